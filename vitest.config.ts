@@ -3,7 +3,7 @@ import { defineConfig } from 'vitest/config'
 import { isUnhandledDriverError } from './coordinator/store/db/errors.ts'
 import { ciReporter } from './test/support/ci-reporter.ts'
 
-// What Node has compiled once, types stripped, is read by all workers and by the processes that tests start.
+// Share Node's compile cache between all workers and the processes that tests start.
 process.env.NODE_COMPILE_CACHE ??= join(import.meta.dirname, '.vitest/compiled')
 
 const shared = {
@@ -19,7 +19,7 @@ const withDatabase = {
   hookTimeout: 60_000,
 }
 
-/** These keep both cores busy, which would make the slow flows late. */
+/** For projects that keep both cores busy, which would delay the slow flow tests. */
 const last = { sequence: { groupOrder: 1 } }
 
 /** These spend most of their time waiting for real processes and timers. */
@@ -34,15 +34,15 @@ const slowFlows = [
 
 /**
  * `npm test` runs `pure` and `flow`, and `npm run test:slow` the others. PostgreSQL is started only when a
- * file needs it. Two workers, because a third would only make timing tests late on two cores.
+ * file needs it. There are two workers, because on two cores a third would only delay timing tests.
  */
 export default defineConfig({
   test: {
     maxWorkers: 2,
     reporters: ['default', ciReporter],
-    // A coordinator's process ignores this one too. Tests run coordinators without that process.
+    // The coordinator's process ignores this error too, but tests run coordinators without its handler.
     onUnhandledError: (error) => !isUnhandledDriverError(error),
-    // Node runs the sources themselves, as in production, and faster than what vite makes of them.
+    // Node runs the sources directly, as in production. That is also faster than Vite's transformed code.
     experimental: { viteModuleRunner: false, nodeLoader: false },
     projects: [
       {

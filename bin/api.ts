@@ -1,6 +1,4 @@
-/**
- * A small client of the HTTP API, for the scripts that set up a trial. Its errors quote the server's answer.
- */
+/** A small HTTP API client for the scripts that set up the demo. Its errors quote the server's response. */
 export type Api = {
   get<T>(path: string): Promise<T>
   post<T>(path: string, body: unknown): Promise<T>

@@ -1,6 +1,6 @@
 /**
- * Builds dist/lib, the program of the installed package: the same tree in JavaScript, because Node strips no
- * types below node_modules.
+ * Builds dist/lib for the installed package: the same tree compiled to JavaScript, because Node does not
+ * strip types below node_modules.
  */
 import { cpSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -22,7 +22,7 @@ for (const file of files) {
   if (!file.endsWith('.ts')) cpSync(join(root, file), target)
   else {
     const { code } = await transform(readFileSync(join(root, file), 'utf8'), { loader: 'ts' })
-    // In imports, and in the paths of the programs that are started.
+    // Rewrite `.ts` in imports and in the paths of spawned programs.
     writeFileSync(target, code.replace(/("[\w./-]+)\.ts"/g, '$1.js"'))
   }
 }

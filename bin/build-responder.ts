@@ -14,7 +14,7 @@ export async function buildResponder(outFile: string = responderBundle): Promise
     outfile: outFile,
     bundle: true,
     platform: 'node',
-    // It starts once for every mail: in 75 ms as CommonJS, but in 112 ms as an ES module.
+    // The responder starts once per message, which takes 75 ms as CommonJS but 112 ms as an ES module.
     format: 'cjs',
     target: 'node18',
     define: { MAILSCOUT_VERSION: JSON.stringify(version) },

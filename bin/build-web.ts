@@ -10,7 +10,7 @@ export const webDirectory = fileURLToPath(new URL('../dist/web', import.meta.url
 
 /**
  * Writes index.html and hashed assets. The page must run under `default-src 'self'`, so it loads nothing from
- * elsewhere, and nothing is inlined: no script, no style, no `data:` address.
+ * other origins and inlines no scripts, styles or `data:` URLs.
  */
 export async function buildWeb(outDir: string = webDirectory): Promise<void> {
   await build({

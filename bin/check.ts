@@ -1,10 +1,10 @@
-/** `mailscout check TARGET`: connects the command to this process. */
+/** The entry point of `mailscout check TARGET`: supplies the environment, prints the output and exits. */
 import { hostname } from 'node:os'
 import { systemRuntime as runtime } from '../common/runtime.ts'
 import { promptPassword } from '../probe/cli/prompt.ts'
 import { runCheck } from '../probe/cli/run.ts'
 
-/** Time for QUIT or LOGOUT to leave. A server that never hangs up must not delay the exit any longer. */
+/** Time to send QUIT or LOGOUT. A server that never closes the connection must not delay the exit further. */
 const lingerMs = 50
 
 export async function check(text: readonly string[]): Promise<void> {

@@ -1,4 +1,4 @@
-/** `mailscout COMMAND`: chooses the folder for the data, and becomes the program of that command. */
+/** `mailscout COMMAND`: chooses the data folder, then replaces this process with the command's program. */
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { version } from '../coordinator/version.ts'
@@ -8,16 +8,18 @@ type Command = {
   summary: string
   help?: string
   program: string
-  /** The program takes the name of the command as its first word. */
+  /** The program takes the command's name as its first argument. */
   named?: true
-  /** Its folder below the home of all data. */
+  /** The command's subfolder of the data directory. */
   data?: string
-  /** Less saves memory, at some cost in speed. Node's own choice on a large machine takes 150 MB more. */
+  /**
+   * A smaller value saves memory at some cost in speed. Node's default on a large machine uses 150 MB more.
+   */
   semiSpaceMb?: number
 }
 
 const [name = '--help', ...args] = process.argv.slice(2)
-/** Whom the doctor examines. */
+/** The component that `mailscout doctor` checks. */
 const patient =
   ['probe', 'coordinator'].find((part) => part === args[0]) ??
   (process.env.MAILSCOUT_COORDINATORS ? 'probe' : 'coordinator')
@@ -134,7 +136,7 @@ else if (isHelp(name)) console.log(overview)
 else if (command === undefined) refuse(`unknown command ${name}\n\n${overview}`)
 // Imported, because starting Node a second time would take longer than the check of a nearby server.
 else if (name === 'check') await (await import(join(root, command.program))).check(args)
-// The responder, export and apply have a help of their own.
+// The responder, export and apply print their own help.
 else if (command.data !== undefined && args.some(isHelp)) console.log(helpOf(command))
 else if (command.usage === undefined && args.length > 0)
   refuse(`${name} takes no options\n\n${helpOf(command)}`)
@@ -142,7 +144,7 @@ else become(command)
 
 function become(command: Command): void {
   const environment = {
-    // Otherwise glibc keeps freed memory apart for each thread.
+    // Otherwise glibc keeps a separate pool of freed memory for each thread.
     ...(command.semiSpaceMb && { MALLOC_ARENA_MAX: '2' }),
     ...process.env,
     DATA_DIR: process.env.DATA_DIR || dataDirOf(command),
@@ -152,7 +154,7 @@ function become(command: Command): void {
     ...(command.semiSpaceMb ? [`--max-semi-space-size=${command.semiSpaceMb}`] : []),
   ]
   const line = [...node, join(root, command.program), ...(command.named ? [name] : []), ...args]
-  // The same process, so that the signals of a service manager reach the program itself.
+  // execve keeps the process id, so that a service manager's signals reach the program itself.
   if (process.execve === undefined) refuse('this command needs Linux or macOS')
   else process.execve(process.execPath, line, environment)
 }

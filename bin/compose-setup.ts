@@ -1,8 +1,7 @@
 /**
- * The one-off `setup` service of docker-compose.yml: `compose-setup.ts COORDINATOR_URL FOLDER` creates the
- * demo's probes and monitor, and writes the enrolment tokens and the responder's configuration into the
- * folder that the other containers read. Run again, it keeps what exists and empties the files of used
- * tokens.
+ * The one-off `setup` service of docker-compose.yml. `compose-setup.ts COORDINATOR_URL FOLDER` creates the
+ * demo's probes and monitor, and writes the enrollment tokens and the responder's configuration into the
+ * folder that the other containers read. A repeat run keeps what exists and empties the files of used tokens.
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,4 +1,4 @@
-/** One process of the trial. Its log goes to a file; what it prints for people goes to the terminal too. */
+/** One process of the demo. Its log goes to a file, and its plain-text output also to the terminal. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { createWriteStream } from 'node:fs'
 import { join } from 'node:path'
@@ -6,11 +6,10 @@ import { createInterface } from 'node:readline'
 
 export type Child = {
   logFile: string
-  /** Resolves once a line of the log contains these words; rejects if the process ends first. */
+  /** Resolves once a log line contains `text`. Rejects if the process exits first. */
   ready(text: string): Promise<void>
-  /** The last lines of its log. */
   lastLines(): string
-  /** How the process ended, the first time. */
+  /** Resolves with the signal or exit status when the process exits for the first time. */
   ended: Promise<string>
   stoppedOnPurpose(): boolean
   stop(): Promise<void>
@@ -23,7 +22,7 @@ export type ChildOptions = {
   environment: Record<string, string>
   root: string
   logFile: string
-  /** Takes what it prints for people. */
+  /** Receives the process's plain-text output. */
   show?: (line: string) => void
 }
 
@@ -50,7 +49,7 @@ export function startChild({
   let child = launch()
 
   function launch(): ChildProcess {
-    // In its own process group, so that Ctrl-C reaches only the trial, which stops its parts in order.
+    // Use a separate process group, so that Ctrl-C reaches only the demo, which stops its children in order.
     const started = spawn(process.execPath, ['--import', leash, ...args], {
       cwd: root,
       env: { ...process.env, ...environment },
@@ -67,7 +66,7 @@ export function startChild({
         if (!line.startsWith('{') && stream === started.stdout) show(line)
       })
     }
-    // Not `exit`: only at `close` have its last lines been read.
+    // Use `close` rather than `exit`, because only then has all output been read.
     started.on('close', (code, signal) => tell(signal ?? `exit status ${code}`))
     return started
   }

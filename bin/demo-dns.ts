@@ -1,7 +1,7 @@
 /**
  * The name server of the demo's probes. It answers for the made-up domains, so that the demo has a domain to
- * show and asks nobody outside about it. Other names are those of monitors that somebody has added, and go to
- * the real resolver.
+ * show without sending outside queries for it. Other names come from monitors that the user has added, and
+ * are forwarded to the real resolver.
  */
 import { createSocket } from 'node:dgram'
 import { lookup, Resolver } from 'node:dns/promises'
@@ -24,7 +24,7 @@ const [serverFailure, nameError] = [2, 3]
 
 type Response = Pick<Packet, 'answers'> & { flags: number }
 
-/** `resolvers`: the real ones; empty means the system's. Resolves with its own address. */
+/** `resolvers` are the upstream servers; empty means the system's. Resolves with this server's address. */
 export async function startDemoDns(resolvers: readonly string[]): Promise<string> {
   const socket = createSocket('udp4').on('message', async (message, from) => {
     try {
@@ -41,7 +41,7 @@ export async function startDemoDns(resolvers: readonly string[]): Promise<string
         from.address,
       )
     } catch {
-      // No DNS query, or a record that cannot be passed on. The client times out.
+      // Not a DNS query, or a record that cannot be forwarded. The client times out.
     }
   })
   await once(socket.bind(0, '127.0.0.1'), 'listening')
@@ -65,7 +65,7 @@ async function realAnswer({ name, type }: Question, checkingDisabled: boolean, r
   })
   const { flags = serverFailure, answers = [] } = typeof response === 'string' ? {} : response
   if (type !== 'A' || (flags & 0xf) === 0) return { flags, answers }
-  // A probe with a name server of its own does not read the hosts file, where `localhost` is.
+  // A probe with a configured name server does not read the hosts file, which defines `localhost`.
   const known = await lookup(name, { family: 4 }).catch(() => undefined)
   return known === undefined
     ? { flags, answers }

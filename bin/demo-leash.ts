@@ -1,3 +1,3 @@
-/** Loaded first in every part of the trial: if the trial is killed, its parts stop too. */
+/** Preloaded in every child process of the demo, so that they stop if the demo is killed. */
 process.on('disconnect', () => process.kill(process.pid, 'SIGTERM'))
 process.channel?.unref()

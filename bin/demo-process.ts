@@ -2,15 +2,15 @@ import { readFile } from 'node:fs/promises'
 import { commandLine } from '../coordinator/store/embedded/processes.ts'
 
 /**
- * The process id in `pidFile` if it is that of a running trial. A killed trial leaves the file behind, and
- * its id may belong to another program by now.
+ * Returns the process id in `pidFile` if it belongs to a running demo. A killed demo leaves the file behind,
+ * and another program may have reused its id.
  */
 export async function runningDemo(pidFile: string): Promise<number | undefined> {
   const pid = Number(await readFile(pidFile, 'utf8').catch(() => ''))
   return pid > 0 && (await commandLine(pid)).includes('bin/demo.ts') ? pid : undefined
 }
 
-/** What a person types: in a checkout, or where the package is installed. */
+/** The commands to show to the user, for an installed package or a source checkout. */
 export const commands = import.meta.filename.endsWith('.js')
   ? {
       start: 'mailscout start',

@@ -1,6 +1,6 @@
 /**
- * Sets up a demonstration through the public API: three probes, a customer with a contact, and one monitor
- * with short times. Whatever exists already is used again.
+ * Sets up the demo through the public API: three probes, a customer with a contact, and one monitor with
+ * short intervals. Anything that already exists is reused.
  */
 import type { Api } from './api.ts'
 
@@ -25,9 +25,7 @@ async function findOrCreate<T extends Named>(
   return data.find((item) => item.name === name) ?? (await api.post<T>(path, { name, ...body }))
 }
 
-/**
- * Creates the probe if there is none. `token` enrols it; it is null if the probe has enrolled or is retired.
- */
+/** Creates the probe if needed. `token` is for enrollment, and null if the probe is enrolled or retired. */
 export async function setUpProbe(
   api: Api,
   region: DemoRegion,
@@ -47,11 +45,9 @@ export async function setUpProbe(
   return { retired: false, token: enrolment_token }
 }
 
-/**
- * Creates the demo customer and monitor; `server` is the customer's mail system. Returns the monitor's id.
- */
+/** Creates the demo customer and monitor, and returns its id. `server` is the customer's mail server. */
 export async function setUpMonitor(api: Api, server: { host: string; port: number }): Promise<string> {
-  // By its address, because whoever tries the dashboard may have renamed it.
+  // Search by address, because the user may have renamed the monitor.
   const {
     data: [known],
   } = await api.get<{ data: Named[] }>(`/v1/monitors?search=scout@${demoDomains.customer}`)
@@ -89,7 +85,7 @@ export async function setUpMonitor(api: Api, server: { host: string; port: numbe
       ...owned,
       kind: 'roundtrip',
       target: { address: `scout@${demoDomains.customer}`, ...server },
-      // Short times, to show it at work. By default a test runs every 20 min and times out after 10 min.
+      // Short times for the demo. By default a test runs every 20 min and times out after 10 min.
       period_s: 10,
       timeout_s: 8,
       slow_s: 3,
@@ -106,10 +102,10 @@ export async function setUpMonitor(api: Api, server: { host: string; port: numbe
   return monitor.id
 }
 
-/** Publishes a status page with the demo monitor. Returns its address. */
+/** Publishes a status page with the demo monitor, and returns its URL. */
 export async function setUpStatusPage(api: Api, monitor_id: string): Promise<string> {
   type Notification = { url: string }
-  // Any page will do, because whoever tries the dashboard may have changed the demo's.
+  // Accept any existing page, because the user may have edited the demo's.
   const { data } = await api.get<{ data: Notification[] }>('/v1/status-pages?limit=500')
   const known = data.at(-1)
   if (known !== undefined) return known.url

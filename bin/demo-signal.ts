@@ -1,4 +1,4 @@
-/** `npm run trial:break` stops the customer's mail system of a running trial; `trial:mend` restarts it. */
+/** `npm run trial:break` stops the customer's mail server in a running demo; `trial:mend` restarts it. */
 import { writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { commands, runningDemo } from './demo-process.ts'

@@ -1,7 +1,7 @@
 /**
- * `npm start`: shows Mailscout at work on this machine, with nothing to configure. It runs the coordinator
- * with its embedded database, three probes, two mail systems made of the responder, and a demo monitor with
- * short times. Data and keys are kept in DATA_DIR (./data), and the next start continues from there.
+ * `npm start`: runs a local demo with nothing to configure. It starts the coordinator with its embedded
+ * database, three probes, two responders that act as mail servers, and a monitor with short intervals. Data
+ * and keys are kept in DATA_DIR (./data), and the next start continues from there.
  */
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -44,7 +44,7 @@ for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.on(signal
 try {
   await start()
 } catch (error) {
-  // If a part has ended, that is the reason, and it has been printed already.
+  // If a child process exited, that is the cause, and it has already been printed.
   if (!stopping) console.error(`\n  Mailscout did not start: ${errorMessage(error)}\n`)
   await stop(1)
 }
@@ -106,7 +106,7 @@ async function startMailSystems(api: Api, state: DemoState): Promise<Child> {
   return customer
 }
 
-/** Returns false if the probe was retired: the coordinator would always refuse it. */
+/** Returns false if the probe was retired, because the coordinator would always reject it. */
 async function startProbe(api: Api, region: DemoRegion, state: DemoState, dns: string): Promise<boolean> {
   const { retired, token } = await setUpProbe(api, region)
   if (retired) {
@@ -117,7 +117,7 @@ async function startProbe(api: Api, region: DemoRegion, state: DemoState, dns: s
   }
   await run(`probe-${region}`, ['probe/main.ts'], {
     DATA_DIR: join(dataDir, `probe-${region}`),
-    // If PORT is set, it is meant for the coordinator: the probes of a trial open no port of their own.
+    // PORT is meant for the coordinator, so the probes must not inherit it.
     PORT: '',
     MAILSCOUT_COORDINATORS: `ws://127.0.0.1:${port}/probe`,
     MAILSCOUT_RETURN_ADDRESS: returnAddress(region),
@@ -130,7 +130,7 @@ async function startProbe(api: Api, region: DemoRegion, state: DemoState, dns: s
   return true
 }
 
-/** Starts a part of the trial. If a part ends by itself, the whole trial stops. */
+/** Starts a child process. If it exits unexpectedly, the whole demo stops. */
 function run(name: string, args: string[], environment: Record<string, string>): Child {
   const child = startChild({ name, args, environment, root, logFile: join(dataDir, 'logs', `${name}.log`) })
   children.push(child)
@@ -145,9 +145,7 @@ function run(name: string, args: string[], environment: Record<string, string>):
   return child
 }
 
-/**
- * `npm run trial:break` and `trial:mend` write their order into a file and send a signal; this obeys them.
- */
+/** Handles `npm run trial:break` and `trial:mend`, which write their command to a file and send a signal. */
 function controlCustomer(customer: Child): void {
   obey = (order) => {
     if (order === 'break' && !customer.stoppedOnPurpose()) {
@@ -168,7 +166,7 @@ function controlCustomer(customer: Child): void {
 }
 
 function greet(state: DemoState, regions: readonly DemoRegion[], statusUrl: string): void {
-  // The other commands find the trial by its data folder.
+  // The other commands find the demo by its data folder.
   const theSame = process.env.DATA_DIR === undefined ? '' : `DATA_DIR='${dataDir}' `
   console.log(`
   Mailscout is running.
@@ -192,11 +190,11 @@ function greet(state: DemoState, regions: readonly DemoRegion[], statusUrl: stri
 `)
 }
 
-/** `because` is printed last, just above the prompt, because the end of a log may have filled the screen. */
+/** `because` is printed last, just above the prompt, since a log excerpt may have filled the screen. */
 async function stop(code: number, because?: string): Promise<void> {
   if (stopping) return
   stopping = true
-  // The coordinator last, so that the probes can still deliver their results.
+  // Stop the coordinator last, so that the probes can still deliver their results.
   const [coordinator, ...others] = children
   await Promise.all(others.map((child) => child.stop()))
   await coordinator?.stop()
@@ -206,7 +204,7 @@ async function stop(code: number, because?: string): Promise<void> {
   process.exit(code)
 }
 
-/** Only one trial at a time may use the data. */
+/** Only one demo at a time may use the data. */
 async function claim(): Promise<void> {
   const pid = await runningDemo(pidFile)
   if (pid !== undefined)
@@ -215,7 +213,7 @@ async function claim(): Promise<void> {
   claimed = true
 }
 
-/** Key and ports are chosen at the first start and kept, because monitors and mail systems refer to them. */
+/** The key and ports are chosen at the first start and kept, because monitors and mail servers use them. */
 async function loadState(): Promise<DemoState> {
   const path = join(dataDir, 'trial.json')
   if (existsSync(path)) return JSON.parse(readFileSync(path, 'utf8')) as DemoState

@@ -1,4 +1,7 @@
-/** `doctor probe [ADDRESS …]` and `doctor coordinator`, with the settings of that part. Status 1: a fault. */
+/**
+ * `doctor probe [ADDRESS …]` and `doctor coordinator`, using that component's settings. Exits with 1 if a
+ * check fails.
+ */
 import { printFindings } from '../common/doctor/examine.ts'
 import { type Finding, failed } from '../common/doctor/finding.ts'
 import { errorMessage } from '../common/errors.ts'

@@ -1,7 +1,7 @@
 /**
- * A container's health check: `healthcheck.ts [URL]`. Its coordinator or probe must be ready; a mail system
- * (`smtp://HOST:PORT`) must greet. Otherwise it prints what is wrong, which `docker inspect` shows, and exits
- * with 1.
+ * A container's health check: `healthcheck.ts [URL]`. A coordinator or probe must be ready, and a mail server
+ * (`smtp://HOST:PORT`) must send its greeting. Otherwise it prints the error, which `docker inspect` shows,
+ * and exits with 1.
  */
 import { once } from 'node:events'
 import { connect } from 'node:net'

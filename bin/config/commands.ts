@@ -50,7 +50,7 @@ async function exportFile(args: string[], environment: Environment): Promise<Out
   const { values } = parseArgs({ args, options: { customer: { type: 'string' } } })
   const answer = await ask<object>(environment, `config?${new URLSearchParams({ ...values })}`)
   if ('problem' in answer) throw new Error(answer.problem.detail)
-  // `compat` quotes what other YAML tools would take for a boolean or a number.
+  // `compat` quotes strings that other YAML tools would read as a boolean or a number.
   const text = stringify(answer.body, { compat: 'yaml-1.1', lineWidth: 0, aliasDuplicateObjects: false })
   return { code: 0, text: text.trimEnd() }
 }
@@ -66,7 +66,7 @@ async function applyFile(args: string[], environment: Environment): Promise<Outc
   const refused = (errors: LineError[]) => ({ code: 1, text: describeErrors(path, errors) })
   if (file.config === undefined) return refused(file.faults)
   const query = new URLSearchParams({
-    // With a variable missing, the coordinator is still asked, to report the other errors too.
+    // If a variable is missing, still do a dry run, so that the other errors are reported too.
     dry_run: String(values['dry-run'] || file.faults.length > 0),
     prune: String(values.prune),
     delete_customers: String(values['delete-customers']),
@@ -84,7 +84,7 @@ async function applyFile(args: string[], environment: Environment): Promise<Outc
   return refused([...file.faults, ...others])
 }
 
-/** Reads one byte beyond the limit at most, whatever kind of file it is. */
+/** Reads at most one byte beyond the limit, whatever kind of file it is. */
 async function readText(path: string): Promise<string> {
   const bytes = await buffer(createReadStream(path, { end: configBytesMax }))
   if (bytes.length > configBytesMax) throw new Error(configTooLarge)
@@ -111,7 +111,7 @@ async function ask<T>(
   const response = await fetch(`${root}/v1/${path}`, {
     ...(body !== undefined && { method: 'POST', body }),
     headers: { authorization: `Bearer ${key}`, 'content-type': 'application/json' },
-    // The body holds secrets, and must not follow a redirect to another host.
+    // The body contains secrets, so it must not follow a redirect to another host.
     redirect: 'manual',
   }).catch((error: Error) => {
     throw new Error(`no response from ${root}: ${errorMessage(error.cause ?? error)}${unknown}`)

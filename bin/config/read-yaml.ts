@@ -1,6 +1,6 @@
 /**
- * Reads a configuration file, and remembers the line of every value. All values stay text, and the
- * coordinator converts them by its schemas: so `NO` is Norway, and `0491570156` keeps its zero.
+ * Reads a configuration file and records the line of every value. All values stay strings, which the
+ * coordinator converts according to its schemas. So `NO` is Norway, and `0491570156` keeps its zero.
  */
 import { isAlias, isMap, isScalar, LineCounter, type ParsedNode, parseDocument, type YAMLMap } from 'yaml'
 import { configBytesMax } from '../../coordinator/core/config/limits.ts'
@@ -12,14 +12,14 @@ export type ConfigFile = {
   /** Undefined if the file is not valid YAML. */
   config: unknown
   faults: LineError[]
-  /** Of a path like `customers.0.name`, or else of the nearest entry around it; 0 if there is none. */
+  /** The line of a path like `customers.0.name`, or else of its nearest ancestor. 0 if there is none. */
   lineOf(path: string): number
 }
 
 const depthMax = 32
 const secretFields = ['password', 'client_secret', 'refresh_token', 'private_key', 'token', 'secret']
 
-/** The parser's own words for these are about its API, or quote the text, which may be a password. */
+/** Replaces parser messages that refer to its API or quote the source text, which may be a password. */
 const syntaxText: Record<string, string> = {
   TAB_AS_INDENT: 'indent with spaces, not with tabs',
   MULTIPLE_DOCS: 'a second document begins here: remove the ---',
@@ -67,10 +67,10 @@ class Unreadable extends Error {
   }
 }
 
-/** `size`: roughly its length as JSON, in which every alias is written out. */
+/** `size` is the approximate length as JSON, with every alias expanded. */
 type Read = { value: unknown; size: number }
 
-/** The library's conversion has no lines, and limits the number of aliases instead of their size. */
+/** Replaces the library's conversion, which has no line numbers and limits aliases by count, not size. */
 class Reader {
   readonly faults: LineError[] = []
   readonly #environment: Environment
@@ -126,7 +126,9 @@ class Reader {
     return read
   }
 
-  /** Its own fields take precedence over those merged with `<<`, and an earlier merge over a later one. */
+  /**
+   * A map's own fields take precedence over those merged with `<<`, and an earlier merge over a later one.
+   */
   #map(node: YAMLMap.Parsed, depth: number): Read {
     const [members, lines] = [new Map<string, unknown>(), new Map<string, number>()]
     let size = 2
@@ -154,8 +156,8 @@ class Reader {
   }
 
   /**
-   * A tag and not a pattern in the text: a customer could otherwise name a monitor after a variable, and
-   * read the operator's secret there after an export and an apply.
+   * Variables use a tag rather than a pattern in the text. Otherwise a customer could name a monitor after a
+   * variable, and read the operator's secret in that name after an export and an apply.
    */
   #scalar(value: unknown, tag: string | undefined, line: number, field: string): unknown {
     if (tag === '!env') {

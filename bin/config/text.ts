@@ -34,7 +34,7 @@ export function describeErrors(file: string, errors: readonly LineError[]): stri
   return [...new Set(lines), 'Nothing was changed.'].join('\n')
 }
 
-/** The line says which entry it is, so `customers.0.monitors.3.target.host` becomes `target.host`. */
+/** The line number identifies the entry, so `customers.0.monitors.3.target.host` becomes `target.host`. */
 export const shortField = (path: string): string =>
   /^(?:customers\.\d+\.[a-z_]+\.\d+|team\.[a-z_]+\.\d+|(?:customers|service_levels)\.\d+)\.(.+)/.exec(
     path.replace(/^(customers\.\d+\.[a-z_]+)\.\d+$/, '$1'),

@@ -1,4 +1,4 @@
-/** The built-in probe's settings, written as any other probe gets them. They never leave this process. */
+/** The built-in probe's settings, as the usual environment variables. They never leave this process. */
 import { isIPv6 } from 'node:net'
 import { join } from 'node:path'
 import type { Environment } from '../../common/config.ts'
@@ -10,7 +10,7 @@ type Place = Pick<CoordinatorConfig, 'host' | 'port' | 'dataDir'>
 
 const mailVariables = ['MAILSCOUT_INBOX', 'MAILSCOUT_RELAY', 'MAILSCOUT_RETURN_ADDRESS']
 
-/** One of them is enough to lock the stored account: half of each would make no sense. */
+/** Setting any one of them locks the stored account, because a mix of the two would make no sense. */
 export const mailVariableOf = (environment: Environment): string | null =>
   mailVariables.find((name) => environment[name]?.trim()) ?? null
 
@@ -22,10 +22,10 @@ export function probeEnvironment(place: Place, given: Environment, plan: ProbePl
     ...given,
     ...(plan.account !== null && mailVariableOf(given) === null && accountVariables(plan.account)),
     DATA_DIR: probeFolder(place),
-    // It is the coordinator's.
+    // PORT belongs to the coordinator.
     PORT: undefined,
     MAILSCOUT_COORDINATORS: `ws://${inUrl(host)}:${place.port}/probe`,
-    // The link stays on this host, whichever of its addresses HOST names.
+    // Bypass any proxy, because the link is local whichever address HOST names.
     no_proxy: `${given.no_proxy?.trim() || given.NO_PROXY || ''},${host}`,
     MAILSCOUT_ENROLMENT_TOKEN: undefined,
     MAILSCOUT_ALLOW_TARGETS: plan.networks.join(','),

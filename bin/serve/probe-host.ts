@@ -1,4 +1,4 @@
-/** Joins the two parts: what the coordinator asks of its built-in probe, done with the probe's code. */
+/** Implements the coordinator's `ProbeHost` interface for the built-in probe, using the probe's code. */
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { Worker } from 'node:worker_threads'
@@ -21,10 +21,10 @@ import { type Identity, loadIdentity, loadProbeKey } from '../../probe/link/iden
 import { mailVariableOf, probeEnvironment, probeFolder } from './probe-environment.ts'
 import type { Task } from './probe-thread.ts'
 
-/** As long as a probe takes to stop by itself. */
+/** The longest that a probe takes to stop gracefully. */
 const stopMsMax = 10_000
 
-/** Throws CONFIG_INVALID for faults in the probe's variables, so that they show at the start. */
+/** Throws CONFIG_INVALID if the probe's variables are invalid, so that errors show at startup. */
 export function createProbeHost(config: CoordinatorConfig, given: Environment): ProbeHost {
   const folder = probeFolder(config)
   const environmentOf = (plan: ProbePlan) => probeEnvironment(config, given, plan)
@@ -39,7 +39,7 @@ export function createProbeHost(config: CoordinatorConfig, given: Environment): 
     },
     start(plan, enrollment) {
       if (enrollment !== null) {
-        // Results that are still queued are kept, unless they are of another installation.
+        // Keep queued results, unless they belong to another installation.
         const isOurs = identityIn(folder)?.rootX === enrollment.rootX
         rmSync(isOurs ? join(folder, 'identity.json') : folder, { recursive: true, force: true })
       }
@@ -50,7 +50,7 @@ export function createProbeHost(config: CoordinatorConfig, given: Environment): 
   }
 }
 
-/** A damaged identity is as good as none: the probe enrolls again. */
+/** A damaged identity is treated as missing, so the probe enrolls again. */
 function identityIn(folder: string): Identity | undefined {
   try {
     return loadIdentity(folder, loadProbeKey(folder))

@@ -1,9 +1,9 @@
-/** The log of `mailscout serve`: plain lines for a person, in place of JSON. */
+/** The log of `mailscout serve`: human-readable lines instead of JSON. */
 import { createLogger, type LogFilter, type Logger } from '../../common/log.ts'
 
 type Entry = { time: string; level: string; msg?: string; part?: string; err?: { message?: string } }
 
-/** `part`: what the lines start with, if anything. */
+/** `part` is the prefix of each line, and may be empty. */
 export const terminalLogger = (part: string, level: string, filter?: LogFilter): Logger =>
   createLogger(part, level, filter, {
     write: (json) => void process.stdout.write(plainLine(JSON.parse(json))),

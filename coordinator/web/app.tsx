@@ -1,4 +1,4 @@
-/** API key ► session ► the view that the address names. */
+/** The root component: signs in, opens the session and shows the view for the current URL. */
 import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { browser, keptZone } from './browser.ts'
@@ -70,7 +70,7 @@ function Dashboard({ children, ...opening }: Opening & { children: ComponentChil
   const session = useLiveSession(opening)
   const { collection, id, action } = session.route
   const place = `${collection}/${id}/${action}`
-  // Whoever goes by keyboard or screen reader begins at the new page, and not where the old one was.
+  // On navigation, move the focus to the new page for keyboard and screen reader users.
   const content = useRef<HTMLDivElement>(null)
   const focus = () => content.current?.focus({ preventScroll: true })
   useLayoutEffect(() => {
@@ -100,7 +100,7 @@ function Dashboard({ children, ...opening }: Opening & { children: ComponentChil
   )
 }
 
-/** Somebody who is setting up their own first monitor is asked for a channel on the way. */
+/** Hides the notice while users set up their own first monitor, because that flow asks for a channel. */
 function UnlessNew({ children }: { children: ComponentChildren }) {
   const { state, isFirstRun, hasOneCustomer } = useSession()
   return isFirstRun || (hasOneCustomer && state.counts.monitors === 0) ? null : children
@@ -128,7 +128,7 @@ const icons: Record<Tone, string> = {
   idle: idleIcon,
 }
 
-/** Title and icon show the state while another tab is in front. */
+/** Shows the status in the tab's title and icon, so that it is visible from other tabs. */
 function useTab({ state, serverOffsetMs }: Session): void {
   const isLive = !state.loaded || state.link.state === 'live'
   const title = tabTitle(state.counts, isLive)

@@ -33,7 +33,7 @@ export const keptTheme = {
   write: (theme: Theme): void => attempt(() => localStorage.setItem(themeItem, theme)),
 }
 
-/** A browser may forbid storage. Then nothing is kept, and everything else works. */
+/** A browser may block storage. The dashboard then works without saving preferences. */
 function read(get: () => string | null): string | null {
   try {
     return get()

@@ -1,7 +1,7 @@
-/** Links within the dashboard: what the part of the address after the `#` means. */
+/** Parses and builds the dashboard's hash URLs. */
 
 export type Params = Record<string, string | undefined>
-/** `#/monitors/ID/settings?…`. Parts that are not there are empty. */
+/** `#/monitors/ID/settings?…`. Missing parts are empty. */
 export type Route = { collection: string; id: string; action: string; params: Params }
 
 export function parseRoute(hash: string): Route {

@@ -1,4 +1,4 @@
-/** Which pages there are, and for whom. */
+/** The dashboard's pages, and who may open each. */
 
 import type { Me } from './api/resources.ts'
 import { LoadingPage } from './parts/loading-page.tsx'
@@ -51,7 +51,7 @@ const ofCustomers = [
   { path: 'import', title: 'Import', isFor: (me: Me) => me.scope === 'operator', View: ImportPage },
 ]
 
-/** With only one customer, its pages move to the end of the settings, where a provider adds the second. */
+/** With only one customer, the customer pages move to the end of Settings, where a provider can add more. */
 const tabsFor = (hasOneCustomer: boolean) =>
   Object.entries({
     Monitors: [

@@ -17,13 +17,13 @@ export type ApiOptions = {
 export type Api = {
   get<T>(path: string): Promise<T>
   post<T>(path: string, body?: unknown): Promise<T>
-  /** `once`: a POST that is repeated with it has no second effect. */
+  /** A POST that is repeated with the same `idempotencyKey` takes effect only once. */
   send<T>(method: string, path: string, body?: unknown, once?: string): Promise<T>
-  /** For a request that waits for other servers. */
+  /** Like `send`, with a longer timeout for requests that wait for other servers. */
   sendSlow<T>(method: string, path: string, body: unknown): Promise<T>
   entrance(): Promise<Entrance>
   signIn(key: string, keep: boolean): Promise<Entrance>
-  /** With the token of a single-use link. */
+  /** `link` is the token of a single-use sign-in link. */
   signInByLink(link: string): Promise<Entrance>
   signOut(): Promise<Entrance>
   forms(): Promise<Forms>
@@ -39,7 +39,7 @@ export type Api = {
   stream(path: string, signal: AbortSignal): Promise<ReadableStream<Uint8Array>>
 }
 
-/** The API allows no more in one page of a list. */
+/** The API's maximum page size. */
 const pageItemsMax = 500
 const answerMsMax = 20_000
 const slowAnswerMsMax = 180_000
@@ -87,7 +87,7 @@ export function createApi(options: ApiOptions): Api {
       },
       waitMs,
     ).catch((error: ApiError) => {
-      // Unlike a read, a change is not repeated by the page itself.
+      // The dashboard retries reads automatically but not writes, so ask the user to try again.
       throw error.status === 0 ? new ApiError(readProblem(0, { detail: unanswered })) : error
     })
   const openSession = async (headers: Record<string, string>, body: object): Promise<Entrance> => {
@@ -106,11 +106,11 @@ export function createApi(options: ApiOptions): Api {
     sendSlow: (method, path, body) => send(method, path, body, undefined, slowAnswerMsMax),
     entrance: () => json('/session', {}),
     async signIn(key, keep) {
-      // Fetch would throw as if the network were down.
+      // With such characters in a header, fetch would throw as if the network were down.
       if (/[^ -\xff]/.test(key)) throw refusal('This is not a valid API key')
       return await openSession({ authorization: `Bearer ${key}` }, { keep })
     },
-    // For long, because its user has no key to enter again.
+    // Keep the session, because this user has no API key to sign in with again.
     signInByLink: (link) => openSession({}, { link, keep: true }),
     signOut: () => json('/session', { method: 'DELETE' }),
     async forms() {
@@ -138,9 +138,9 @@ export function createApi(options: ApiOptions): Api {
 }
 
 /**
- * How far the coordinator's clock is ahead of this device's, by the Date header of an answer: ages on the
- * screen stay right when the device's clock is wrong. The header has whole seconds, so less than 2 s counts
- * as no difference.
+ * How far the coordinator's clock is ahead of this device's, according to a response's Date header. This
+ * keeps relative times correct when the device's clock is wrong. The header has whole seconds, so an offset
+ * below 2 s counts as zero.
  */
 export function serverClockOffsetMs(
   dateHeader: string | null,

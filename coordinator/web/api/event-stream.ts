@@ -2,7 +2,7 @@
 
 export type StreamMessage = { event: string; data: string }
 
-/** A resource has a few kilobytes: a message beyond this is not from our coordinator. */
+/** A resource is a few kilobytes, so a message above this limit cannot be from our coordinator. */
 const bufferLengthMax = 1024 * 1024
 
 /**
@@ -35,7 +35,7 @@ export function createStreamParser(): (chunk: string) => StreamMessage[] {
     rest += chunk
     if (rest.length > bufferLengthMax) throw new RangeError('a message of the event stream is too long')
     const messages: StreamMessage[] = []
-    // A carriage return at the very end may be half of a CRLF: it waits for the next chunk.
+    // A trailing carriage return may be half of a CRLF, so leave it until the next chunk arrives.
     const complete = /^([^\r\n]*)(?:\r\n|\n|\r(?!$))/
     for (let match = complete.exec(rest); match !== null; match = complete.exec(rest)) {
       rest = rest.slice(match[0].length)

@@ -1,6 +1,6 @@
 /**
- * Keeps the dashboard live: connect ► load everything ► pass on events ► after any loss, wait and start over.
- * The stream opens before the load, so that no change is missed between the two.
+ * Keeps the dashboard live: connect, load everything, then forward events. After a disconnect, it waits and
+ * starts over. The stream opens before the load, so that no change is missed between the two.
  */
 import type { StreamEvent } from '../state/state.ts'
 import type { Api } from './client.ts'
@@ -9,15 +9,15 @@ import { ApiError } from './problem.ts'
 
 export type LiveHandlers = {
   onConnecting(): void
-  /** Loads the whole picture. The stream is open by then, and its events are already passed on. */
+  /** Loads the full state. The stream is already open and forwarding events. */
   load(): Promise<void>
   onLive(): void
-  /** Reads, every `refreshMs`, what no event reports. */
+  /** Called every `refreshMs` to poll data that has no events. */
   refresh(): Promise<void>
   onEvents(events: StreamEvent[]): void
-  /** The connection is lost; `retryAtMs` is by this device's clock. */
+  /** The connection was lost. `retryAtMs` uses this device's clock. */
   onLost(error: unknown, retryAtMs: number): void
-  /** The key was refused, so trying again is pointless. */
+  /** The API key was rejected, so retrying is pointless. */
   onRefused(error: ApiError): void
 }
 
@@ -29,7 +29,9 @@ export type LiveRuntime = {
 
 /** The coordinator pings every 15 s: after three missed pings the connection is dead. */
 export const silenceMsMax = 45_000
-/** A coordinator that has lost its database still pings; only an answer proves that the picture is live. */
+/**
+ * A coordinator that has lost its database still pings, so only a successful read proves the data is live.
+ */
 const refreshMs = 20_000
 /** Events are passed on in batches, so that a burst costs one redraw. */
 const batchMs = 120
@@ -41,7 +43,7 @@ export function retryDelayMs(failures: number, random: number): number {
   return Math.round(base * (1 + random / 4))
 }
 
-/** Starts at once; the returned function ends it. */
+/** Starts immediately. Returns a function that stops it. */
 export function runLive(api: Api, runtime: LiveRuntime, handlers: LiveHandlers): () => void {
   const ended = new AbortController()
   void (async () => {
@@ -62,7 +64,7 @@ export function runLive(api: Api, runtime: LiveRuntime, handlers: LiveHandlers):
   return () => ended.abort()
 }
 
-/** Follows one connection until it is lost; returns what ended it. */
+/** Reads one connection until it is lost, and returns the error that ended it. */
 async function follow(
   api: Api,
   runtime: LiveRuntime,
@@ -90,7 +92,7 @@ async function follow(
         await handlers.refresh()
       }
     })
-    // A failed load or refresh ends the connection too, so that there is one way to lose it and retry.
+    // A failed load or refresh also closes the connection, so that all failures share one retry path.
     let loadError: unknown
     loaded.catch((error: unknown) => {
       loadError = error
@@ -121,7 +123,7 @@ async function follow(
   }
 }
 
-/** Does the work at once. Requests during the pause that follows are answered together, once it is over. */
+/** Runs `work` immediately. Calls during the following pause are merged into one run when the pause ends. */
 export function throttle(
   runtime: Pick<LiveRuntime, 'setTimer'>,
   pauseMs: number,
@@ -144,7 +146,7 @@ export function throttle(
   return ask
 }
 
-/** Of reads that overlap, only the last to start is applied. The others succeed or fail with it. */
+/** When reads overlap, only the one that started last is applied. The others succeed or fail with it. */
 export function lastWins<T>(read: () => Promise<T>, apply: (answer: T) => void): () => Promise<void> {
   let last = Promise.resolve()
   return () => {

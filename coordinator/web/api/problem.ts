@@ -1,4 +1,4 @@
-/** What the API says went wrong (RFC 9457), as one sentence for a person. */
+/** Turns an API error response (RFC 9457) into a sentence for the user. */
 
 export type Problem = {
   status: number
@@ -8,7 +8,7 @@ export type Problem = {
   errors: { field: string; message: string }[]
 }
 
-/** A call that the API refused, or that never reached it (`status` 0). `message` is the sentence to show. */
+/** A request that the API rejected, or that never reached it (`status` 0). `message` can be shown as is. */
 export class ApiError extends Error {
   override readonly name = 'ApiError'
   readonly status: number
@@ -65,7 +65,7 @@ export function problemSentence(problem: Problem): string {
   return [asSentence(said), ...fields.map(asSentence)].join(' ')
 }
 
-/** A host name keeps its spelling even at the beginning of a sentence. */
+/** Matches text that starts with a host name, which must not be capitalized. */
 const hostFirst = /^\S+\.[a-z0-9-]+\s/
 
 export const asSentence = (text: string): string => {

@@ -40,17 +40,17 @@ import type * as responder from '../../contract/monitors/responder.ts'
 import type * as status from '../../contract/status/status-pages.ts'
 import type * as warnings from '../../contract/warnings/warnings.ts'
 
-/** For members that the schema leaves open, or that the dashboard reads in another way. */
+/** Overrides fields that the schema leaves untyped, or that the dashboard types differently. */
 type With<T, Members> = Omit<T, keyof Members> & Members
 /** All members of a union in one object, each optional. */
 type Merged<T> = { [K in T extends unknown ? keyof T : never]?: T extends unknown ? T[K & keyof T] : never }
 
 export type List<T> = { data: T[]; next_cursor: string | null }
 
-/** The answer of /session. */
+/** The response of /session. */
 export type Entrance = Static<typeof keys.Session>
 export type Me = NonNullable<Entrance['me']>
-/** `key` is only in the answer that makes it. */
+/** `key` is returned only when the key is created. */
 export type ApiKey = Static<typeof keys.ApiKey> & Partial<Static<typeof keys.CreatedApiKey>>
 export type AuditLine = Static<typeof audit.AuditLine>
 export type Customer = Static<typeof customers.Customer>
@@ -59,7 +59,7 @@ export type CustomerUsage = reports.CustomerUsage
 export type LevelPresets = Static<typeof levels.LevelPresets>
 export type ServiceLevel = Static<typeof levels.ShownServiceLevel>
 
-/** The API's type of a target has only the members that all kinds share. */
+/** The API's target type has only the fields that all kinds share. */
 type Target = With<Merged<MonitorTarget>, Merged<monitors.Monitor['target']>>
 export type Monitor = With<monitors.Monitor, { target: Target }>
 export type Decision = Monitor['decision']
@@ -124,7 +124,7 @@ export type ReadinessStatus = Readiness['status']
 export type ReadinessItem = Static<typeof readiness.Item>
 export type Testable = Static<typeof readiness.Testable>
 
-/** `enrolment_token` is only in the answer that makes it. */
+/** `enrolment_token` is present only in the response that creates the token. */
 export type Probe = probes.Probe & Partial<Static<typeof probes.Enrolling>>
 
 export type ProbeRecords = Static<typeof probeRecords.ProbeRecords>
@@ -138,7 +138,7 @@ export type FieldOfChannel = {
   secret?: true
 }
 
-/** The answer of /forms.json. */
+/** The response of /forms.json. */
 export type Forms = {
   requests: Record<string, Node>
   channels: Record<Destination['kind'], { title: string; fields: Record<string, FieldOfChannel> }>

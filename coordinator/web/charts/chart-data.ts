@@ -9,16 +9,18 @@ import type { YScale } from './ticks.ts'
 
 export type Series = { probeId: string; label: string; place: number }
 
-/** How a test is drawn: on its vantage's line, as a failure at the top, or as a test that does not count. */
+/** How a test is drawn: on its location's line, as a failure at the top, or as a test that does not count. */
 export type PointKind = 'time' | 'failed' | 'void'
 export type Point = { result: Result; kind: PointKind; place: number; atS: number; ms: number | null }
 
 export type ChartData = {
   /** Seconds since the epoch, ascending. */
   times: number[]
-  /** One column per series: milliseconds; `null` breaks the line; `undefined` is another vantage's test. */
+  /**
+   * One column per series, in milliseconds. `null` breaks the line; `undefined` is another location's test.
+   */
   columns: (number | null | undefined)[][]
-  /** The tests. The other times only break the lines. */
+  /** One per test. The other entries in `times` exist only to break the lines. */
   points: Point[]
 }
 
@@ -36,15 +38,15 @@ export const windows: readonly Window[] = [
   { label: '1 y', name: 'the last year', lengthS: 365 * 86_400 },
 ]
 
-/** Up to here each test is drawn, and beyond it percentiles. */
+/** Windows up to this length show individual tests. Longer ones show percentiles. */
 export const testsShownS = 86_400
 
-/** The shortest window that shows about twenty tests of each vantage. */
+/** The shortest window that shows about twenty tests per location. */
 export function windowFor(periodS: number): number {
   return windows.find(({ lengthS }) => lengthS >= Math.min(testsShownS, periodS * 18))?.lengthS ?? testsShownS
 }
 
-/** Vantages in a stable order, by region and name, including former ones that still have results. */
+/** Locations sorted by region and name, including former ones that still have results. */
 export function seriesOf(
   monitor: Monitor | undefined,
   results: readonly Result[],
@@ -116,8 +118,8 @@ export function chartData(
 export type YRange = { minMs: number; maxMs: number; scale: YScale }
 
 /**
- * The logarithmic scale always shows the slow and timeout lines, because their distance matters. The linear
- * scale fits the data, and lines beyond it are named at the upper edge.
+ * The logarithmic scale always includes the slow and timeout lines, because the distance to them matters. The
+ * linear scale fits the data, and lines above its range are only labeled at the upper edge.
  */
 export function yRange(
   points: readonly Point[],
@@ -145,7 +147,7 @@ export function incidentSpans(incidents: readonly Incident[], fromMs: number, no
     .filter(({ fromS, toS }) => toS > fromS && toS * 1000 > fromMs)
 }
 
-/** What a chart shows, in a sentence for people who cannot see it. */
+/** A one-sentence summary of the chart for screen readers. */
 export function chartSummary(data: ChartData, series: readonly Series[], windowName: string): string {
   if (data.points.length === 0) return `No tests in ${windowName}.`
   const failed = data.points.filter((point) => point.kind === 'failed').length
@@ -155,8 +157,8 @@ export function chartSummary(data: ChartData, series: readonly Series[], windowN
 }
 
 /**
- * A failure or a time without tests breaks the line all the way from the last returned mail to the next. The
- * tests of other vantages stand in between (`undefined`), and uPlot would otherwise draw across them.
+ * Extends each break (a failure or an untested period) from the previous successful test to the next one.
+ * Otherwise uPlot would draw across the `undefined` entries for other locations' tests in between.
  */
 function brokenAtFailures(column: (number | null | undefined)[]): (number | null | undefined)[] {
   const broken = [...column]

@@ -43,11 +43,11 @@ export function readPalette(element: HTMLElement): Palette {
 export const seriesColour = (palette: Palette, place: number): string =>
   palette.series[place % palette.series.length] ?? palette.text
 
-/** Failed tests are marked in a strip at the top of the plot, with a lane for each of up to four vantages. */
+/** Failed tests are marked in a strip at the top of the plot, with one lane per location, up to four. */
 const failureLanesMax = 4
-/** In CSS pixels, as all sizes here. */
+/** In CSS pixels, like all sizes in this file. */
 const laneHeight = 11
-/** Room below the lanes for the name of the timeout line. */
+/** Room below the lanes for the label of the timeout line. */
 const limitLabelHeight = 22
 export const failureStripHeight = (seriesCount: number): number =>
   limitLabelHeight + laneHeight * Math.max(1, Math.min(failureLanesMax, seriesCount))
@@ -73,7 +73,7 @@ export function drawBands(chart: uPlot, spans: readonly Span[], palette: Palette
 
 export type Limit = { ms: number; label: string; tone: 'warn' | 'bad' }
 
-/** A dashed line with its name. A limit beyond the scale is only named, with an arrow at the upper edge. */
+/** Draws labeled dashed lines. A limit above the scale gets only its label and an arrow at the upper edge. */
 export function drawLimits(
   chart: uPlot,
   limits: readonly Limit[],
@@ -148,7 +148,7 @@ export function drawPoints(
   const ratio = devicePixelRatio
   const roomy = points.length / Math.max(1, seriesCount) <= bbox.width / ratio / markSpacing
   ctx.save()
-  // uPlot leaves the dashes of its last line behind.
+  // uPlot does not reset the dash pattern after its last line.
   ctx.setLineDash([])
   for (const point of points) {
     const position = pointPosition(chart, point)
@@ -164,7 +164,7 @@ export function drawPoints(
   ctx.restore()
 }
 
-/** Straight strokes, each from one corner to another of a square around the test. */
+/** Line segments, in coordinates from -1 to 1 around the point. */
 type Strokes = readonly (readonly [fromX: number, fromY: number, toX: number, toY: number])[]
 const cross: Strokes = [
   [-1, -1, 1, 1],
@@ -207,7 +207,7 @@ function drawRing(
   ctx.stroke()
 }
 
-/** Vantages differ in shape and stroke as well as in colour. The legend shows the same. */
+/** Locations differ in shape and dash pattern as well as in colour. The legend uses the same styles. */
 export const pointShapes = ['circle', 'square', 'triangle', 'diamond'] as const
 export const lineDashes = [[], [7, 4], [2, 3], [9, 3, 2, 3]]
 
@@ -249,14 +249,14 @@ function drawShape(
   ctx.fill()
 }
 
-/** The test nearest to a position on the plot, within a finger's reach. */
+/** The test nearest to a position on the plot, within touch distance. */
 export function nearestPoint(chart: uPlot, points: readonly Point[], x: number, y: number): Point | null {
   const reach = 48
   let best: Point | null = null
   let bestDistance = reach
   for (const point of points) {
     const position = pointPosition(chart, point)
-    // Height counts half, because people aim at a time first.
+    // Vertical distance counts half, because users mainly aim at a point in time.
     const distance = Math.hypot(position.x - x, (position.y - y) / 2)
     if (distance < bestDistance) {
       best = point

@@ -1,4 +1,4 @@
-/** Percentiles step by step, with the gaps behind them. */
+/** A chart of percentiles per time step, with gaps shaded in the background. */
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { History } from '../api/resources.ts'
 import { figuresText, gapMarks, gapsBetween } from '../text/history.ts'
@@ -88,11 +88,11 @@ function Plot({ history: { steps, gaps, untested, step_s, from, to }, scale, wid
   const y = (ms: number) => bottom - ((bottom - top) * scaled(ms)) / scaled(maxMs)
   const middle = (step: { from: string }) => x(timeOf(step.from) + step_s * 500)
   const stepMs = step_s * 1000
-  // By the start of the step whose middle the line would reach across the gap.
+  // For each untested period, the start of the step whose incoming line segment would cross it.
   const broken = new Set(
     untested.map((gap) => Math.round((timeOf(gap.from) + timeOf(gap.to)) / 2 / stepMs) * stepMs),
   )
-  // A line also ends where a step has no time. `h0` leaves a dot of one that stands alone.
+  // A line also breaks at a step without timings. `h0` draws an isolated point as a dot.
   const line = (name: keyof typeof lines) =>
     timed.map((step, n) => {
       const startMs = timeOf(step.from)

@@ -1,4 +1,4 @@
-/** What one test was, beside its mark on the chart. */
+/** The tooltip for one test on the chart. */
 
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import { measured } from '../../core/text/numbers.ts'

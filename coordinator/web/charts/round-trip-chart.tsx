@@ -35,7 +35,7 @@ export type ChartProps = {
   theme: string
 }
 
-/** What the drawing hooks read. uPlot never takes new options, so the current state reaches them in a box. */
+/** Mutable state for the drawing hooks, needed because uPlot's options cannot change after creation. */
 type Box = {
   props: ChartProps
   palette: Palette
@@ -121,7 +121,7 @@ const size = (element: HTMLElement) => ({
   height: Math.round(Math.min(420, Math.max(260, element.clientWidth * 0.42))),
 })
 
-/** The test that a key leads to: null, hence none, for Escape; undefined if the key does nothing here. */
+/** The test that a key press selects: null for Escape (no selection), undefined if the key is not handled. */
 function stepped(points: readonly Point[], selected: Point | null, key: string): Point | null | undefined {
   const index =
     selected === null ? points.length : points.findIndex((point) => point.result.id === selected.result.id)
@@ -215,7 +215,7 @@ function limitsMs(limits: readonly Limit[]): { slowMs: number; timeoutMs: number
   return { slowMs, timeoutMs: limits.find(({ tone }) => tone === 'bad')?.ms ?? slowMs }
 }
 
-/** Keeps the strip of failures free above the highest value; `strips` is the plot's height in such strips. */
+/** Reserves room for the failure strip above the highest value. `strips` is plot height / strip height. */
 function headroom(
   { minMs, maxMs, scale }: { minMs: number; maxMs: number; scale: YScale },
   strips: number,

@@ -3,12 +3,9 @@ import type { Result } from '../api/resources.ts'
 import { pointKind } from './chart-data.ts'
 
 export type Sparkline = {
-  /**
-   * SVG path data. Each vantage has its own line, because a common one would zigzag between near and far
-   * vantages.
-   */
+  /** SVG path data, with one line per location. A single line would zigzag between near and far locations. */
   line: string
-  /** The end of the line, to be marked; null if the last mail did not come back. */
+  /** The end of the line, which gets a marker. Null if the last test message did not return. */
   last: { x: number; y: number } | null
   failures: number[]
   count: number
@@ -51,7 +48,7 @@ export function sparkline(results: readonly Result[], size: SparklineSize, accep
   }
 }
 
-/** Logarithmic. The height covers at least a factor of four, so that noise does not look like mountains. */
+/** The height covers at least a factor of four, so that noise is not exaggerated. */
 function logScale(known: readonly number[], height: number): (ms: number) => number {
   const positive = known.filter((ms) => ms > 0).map(Math.log)
   const low = positive.reduce((least, value) => Math.min(least, value), Number.POSITIVE_INFINITY)

@@ -1,4 +1,4 @@
-/** Where the axes have their lines: in clock steps (1, 2, 5, 10, 30 s, 1 min …), not powers of ten. Pure. */
+/** Axis ticks, in clock steps (1, 2, 5, 10, 30 s, 1 min …) rather than powers of ten. Pure. */
 import { measured } from '../../core/text/numbers.ts'
 import { clockTime, dayOf, dayStart, zoneOffsetMs } from '../text/time.ts'
 
@@ -36,7 +36,7 @@ const timeSteps = [
   ...[1, 2, 4, 7, 14, 30, 61, 122].map((days) => days * 86_400),
 ]
 
-/** At most `countMax` lines between two round-trip times in milliseconds. */
+/** At most `countMax` ticks between two round-trip times in milliseconds. */
 export function roundTripTicks(minMs: number, maxMs: number, countMax: number, scale: YScale): number[] {
   return scale === 'log' ? logTicks(minMs, maxMs, countMax) : linearTicks(minMs, maxMs, countMax)
 }
@@ -53,13 +53,13 @@ function linearTicks(minMs: number, maxMs: number, countMax: number): number[] {
   return multiples(minMs, maxMs, step)
 }
 
-/** Round instants between two times in seconds since the epoch, at most `countMax`. */
+/** At most `countMax` ticks at round clock times. All times are in seconds since the epoch. */
 export function timeTicks(minS: number, maxS: number, countMax: number): number[] {
   const step = timeSteps.find((candidate) => (maxS - minS) / candidate <= countMax) ?? 86_400
   const offsetS = (atS: number) => zoneOffsetMs(atS * 1000) / 1000
   const shiftS = offsetS(maxS)
   const ticks = multiples(minS + shiftS, maxS + shiftS, step).map((tick) => tick - shiftS)
-  // Days stay at midnight where summer time begins or ends.
+  // Keep day ticks at midnight across daylight saving changes.
   return step < 86_400 ? ticks : ticks.map((tick) => tick + shiftS - offsetS(tick))
 }
 
@@ -75,7 +75,7 @@ function multiples(min: number, max: number, step: number): number[] {
 export const roundTripLabel = (ms: number): string =>
   ms === 0 ? '0' : measured(ms).replace(/^(\d+)\.0 s$/, '$1 s')
 
-/** Hour and minute, or the day at midnight. Seconds only if lines are less than a minute apart. */
+/** Hour and minute, or the day at midnight. Includes seconds only if ticks are less than a minute apart. */
 export function timeLabels(ticksS: readonly number[], nowMs: number): string[] {
   const close = ticksS.some((tick) => tick % 60 !== 0)
   return ticksS.map((tick) =>

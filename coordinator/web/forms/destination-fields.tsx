@@ -1,4 +1,4 @@
-/** The fields of a contact method or an operator's destination. /forms.json says which a channel has. */
+/** The fields of a contact method or an operator's destination. /forms.json lists them per channel. */
 import type { ChannelKind } from '../../core/alerts/channels.ts'
 import type { Destination, FieldOfChannel } from '../api/resources.ts'
 import { useSession } from '../state/session.tsx'
@@ -6,12 +6,12 @@ import { Entries, Field } from './fields.tsx'
 import { useForm } from './form.tsx'
 import { valueAt } from './values.ts'
 
-/** Starts on a channel that works without further setup. */
+/** Defaults to a channel that works without further setup. */
 export const blankDestination = (hasSmsGateway: boolean): { kind: ChannelKind } => ({
   kind: hasSmsGateway ? 'sms' : 'ntfy',
 })
 
-/** `one`: what an entry of the list is called. */
+/** `one` is the singular noun for an entry of the list. */
 export function DestinationList({ name, one }: { name: string; one: string }) {
   return (
     <Entries name={name} one={one} blank={blankDestination(useSession().hasSmsGateway)}>
@@ -58,7 +58,7 @@ function hintFor(
 ): string {
   if (!secret || shown.id === undefined) return description
   const value = valueAt(shown, member)
-  // The API never shows the member `secret` again, not even masked.
+  // The API never returns the `secret` field, not even masked.
   if (member === 'secret' && value === undefined) return 'Leave it empty to keep the current one'
   return String(value).includes('***') ? 'Hidden. Leave it as it is to keep it' : description
 }

@@ -9,7 +9,7 @@ import { choiceLabel, errorSentence, hintOf, isDuration, labelOf } from './label
 import { asn, count, dateAndTime, duration, type Notation, plain } from './typed.ts'
 import { nodeAt, valueAt } from './values.ts'
 
-/** `node`: the field's schema, where that of the request does not describe it. */
+/** `node` is the field's schema, for a field that the request's schema does not describe. */
 export type FieldProps = {
   name: string
   label?: string
@@ -49,9 +49,9 @@ const optionsOf = (node: Node): readonly Option[] | undefined =>
     : node.enum?.map((one) => ({ id: String(one), name: choiceLabel(String(one)) }))
 
 type ChoiceProps = {
-  /** What to call the choice of nothing, where there is one. */
+  /** The label of the empty option, if there is one. */
   none?: string
-  /** Instead of setting the field, for a choice that changes others too. */
+  /** Called instead of setting the field, for a choice that also changes other fields. */
   onChoose?: (chosen: string) => void
 }
 
@@ -100,7 +100,7 @@ function Input({ id, node, value, set, attributes }: ReturnType<typeof useField>
   const read = (text: string) => (text.trim() === '' ? undefined : notation.read(text))
   const write = (one: unknown) =>
     one === undefined ? '' : typeof one === 'string' && !isTime ? one : notation.write(one as never)
-  // What was typed stays as it was typed, for as long as it means the value.
+  // Keep the text as typed while it still parses to the current value.
   const [typed, setTyped] = useState('')
   return (
     <input
@@ -120,7 +120,7 @@ function Input({ id, node, value, set, attributes }: ReturnType<typeof useField>
   )
 }
 
-/** Any number of choices. `partly`: there are more than are offered, and those that were chosen stay. */
+/** A checkbox group. With `partly`, `options` is incomplete, so selected values outside it are kept. */
 export function Choices({ partly = false, ...props }: FieldProps & { partly?: boolean }) {
   const { label, node, options = [], value = [], set, attributes, note } = useField(props)
   const chosen = (value as string[]).filter((one) => partly || options.some(({ id }) => id === one))
@@ -128,7 +128,7 @@ export function Choices({ partly = false, ...props }: FieldProps & { partly?: bo
     const next = chosen.includes(id) ? chosen.filter((one) => one !== id) : [...chosen, id]
     set(next.length === 0 && node.minItems ? undefined : next)
   }
-  // Without a check box, the name tells the form that a fault has its place here.
+  // Without checkboxes, the fieldset carries the name, so the form knows that the error is shown here.
   return (
     <fieldset class="field field-wide" name={options.length === 0 ? props.name : undefined}>
       <legend>{label}</legend>

@@ -1,4 +1,4 @@
-/** A form for one request of the API. The schema of that request gives its fields their rules. */
+/** A form for one API request. The request's schema provides the validation rules. */
 import { type ComponentChildren, createContext } from 'preact'
 import { useContext, useEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { Node } from '../../contract/expectation.ts'
@@ -17,7 +17,7 @@ type FormState = {
   values: Values
   faults: readonly FieldError[]
   set(field: string, value: unknown): void
-  /** For a field that no longer applies: it is not sent, not even as emptied. */
+  /** Omits a field that no longer applies. It is not sent at all, not even as cleared. */
   drop(field: string): void
 }
 
@@ -34,15 +34,15 @@ type Props<T> = {
   request: string
   id?: string
   initial: object
-  /** Values to start with that count as changes, unlike `initial`. */
+  /** Prefilled values that count as changes, unlike `initial`. */
   draft?: Values
-  /** Finds the faults that the schema cannot. */
+  /** Additional validation that the schema cannot express. */
   check?: ((values: Values, forms: Forms) => FieldError[]) | undefined
-  /** Instead of making the request at once. */
+  /** Called instead of sending the request directly. */
   send?: (body: Values) => Promise<T>
   submit: string
   onDone: (answer: T) => unknown
-  /** Further buttons. */
+  /** Additional buttons beside the submit button. */
   beside?: ComponentChildren
   children: ComponentChildren
 }
@@ -75,7 +75,7 @@ function Ready<T>({
   const [values, setValues] = useState({ ...before, ...draft })
   const [busy, setBusy] = useState(false)
   const { element, faults, sentence, refuse, mend } = useRefusal()
-  // Sent again after an answer was lost, the same values make nothing twice.
+  // The key changes only with the values, so resubmitting after a lost response creates no duplicate.
   const once = useMemo(browser.randomId, [values])
   const put = (field: string, value: unknown) => (old: Values) =>
     (withValue(old, field, value) ?? {}) as Values
@@ -99,7 +99,7 @@ function Ready<T>({
     try {
       await onDone(await (sendInstead?.(body) ?? api.send<T>(method, path, body, once)))
     } catch (error) {
-      // A message that is the whole refusal is a sentence of its own.
+      // Field errors start in lower case. Any other message is a full sentence about the whole request.
       const ofFields =
         error instanceof ApiError ? error.errors.filter(({ message }) => /^[a-z]/.test(message)) : []
       refuse(ofFields, ofFields.length > 0 ? '' : errorSentence(error))
@@ -128,7 +128,7 @@ function Ready<T>({
   )
 }
 
-/** Each fault stands at its field, and the first has the focus. What has no field is said below the form. */
+/** Shows each error at its field and focuses the first. Errors without a field appear below the form. */
 function useRefusal() {
   const element = useRef<HTMLFormElement>(null)
   const [refusal, setRefusal] = useState({ faults: [] as readonly FieldError[], sentence: '', count: 0 })

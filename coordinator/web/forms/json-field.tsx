@@ -1,4 +1,4 @@
-/** A field whose value is a JSON object. Other text stays text, which the form may accept or refuse. */
+/** A field for a JSON object. Other input is kept as a string, which the form may accept or reject. */
 import { useState } from 'preact/hooks'
 import { type FieldProps, useField } from './fields.tsx'
 import { jsonObject } from './typed.ts'
@@ -6,7 +6,7 @@ import { jsonObject } from './typed.ts'
 export function JsonField(props: FieldProps) {
   const { id, label, node, value, set, attributes, note } = useField(props)
   const read = (text: string) => (text.trim() === '' ? undefined : jsonObject.read(text))
-  // What was typed keeps its layout for as long as it means the value.
+  // Keep the typed formatting while the text still parses to the current value.
   const [typed, setTyped] = useState('')
   const isTyped = JSON.stringify(read(typed)) === JSON.stringify(value)
   return (

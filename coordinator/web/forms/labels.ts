@@ -1,4 +1,4 @@
-/** What the fields of the API are called in forms, and its messages in the same words. */
+/** Form labels for API fields. The API's messages are reworded to use the same labels. */
 import { modeNames, tlsText } from '../text/kinds.ts'
 import { humanise } from '../text/verdicts.ts'
 import { duration } from './typed.ts'
@@ -51,7 +51,7 @@ const labels: Record<string, string> = {
 
 const choices: Record<string, string> = { ...modeNames, ...tlsText }
 
-/** The other values of enums are abbreviations, like `imap`. */
+/** Enum values without a label are abbreviations, such as `imap`. */
 export const choiceLabel = (value: string): string => choices[value] ?? value.toUpperCase()
 
 export const isDuration = (field: string): boolean => /_s(\.|$)/.test(field)
@@ -62,7 +62,7 @@ export function labelOf(field: string): string {
   return label.charAt(0).toUpperCase() + label.slice(1)
 }
 
-/** A name of the API, in backticks or bare. Its label may follow in brackets. */
+/** Matches an API name, bare or in backticks, optionally followed by its label in parentheses. */
 const apiName = /(?:`(\w+)`|\b([a-z]+_[a-z_]+|vantages|seed|fast|hedged)\b)(?: \([A-Z][^)]*\))?/g
 
 const withLabels = (text: string): string =>
@@ -73,7 +73,7 @@ const withLabels = (text: string): string =>
     })
     .replace(/\bnull\b( or left out)?/, 'empty')
 
-/** The API counts in seconds, and a form takes any unit. */
+/** Drops "in seconds", because the API uses seconds but a form accepts any unit. */
 export const hintOf = (description = ''): string => withLabels(description).replace(', in seconds', '')
 
 export function errorSentence({ field, message }: FieldError, label = labelOf(field)): string {

@@ -1,4 +1,4 @@
-/** A list of short words in one line, with commas or spaces between them. */
+/** A one-line input for a list of short values, separated by commas or spaces. */
 import { useState } from 'preact/hooks'
 import { type FieldProps, useField } from './fields.tsx'
 

@@ -1,4 +1,4 @@
-/** Between a value and the text in its field. What cannot be read stays text, which the schema refuses. */
+/** Converts between values and input text. Unparsable text stays a string, which the schema rejects. */
 import { readAsn, readDuration, unitSeconds } from '../../contract/typed-numbers.ts'
 import { fromShown, shownDate } from '../text/time.ts'
 
@@ -33,7 +33,7 @@ export const asn: Notation = {
   },
 }
 
-/** As `datetime-local` has it, in the zone that the page shows. */
+/** The `datetime-local` format, in the time zone that the page shows. */
 export const dateAndTime: Notation = {
   write: (time: string) => shownDate(Date.parse(time)).toJSON()?.slice(0, 16) ?? '',
   read: (text) => new Date(fromShown(text)).toJSON() ?? text,

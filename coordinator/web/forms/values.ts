@@ -1,4 +1,4 @@
-/** What a form holds, and what the API's schema says of it. Fields are named as the API names them. Pure. */
+/** A form's values and their validation against the API's schema. Fields have their API names. Pure. */
 import { type Node, withoutNull, wrong } from '../../contract/expectation.ts'
 
 export type Values = Record<string, unknown>
@@ -7,7 +7,7 @@ export type FieldError = { field: string; message: string }
 export const valueAt = (values: unknown, field: string): unknown =>
   field.split('.').reduce((inner, name) => (inner as Values | null | undefined)?.[name], values)
 
-/** `undefined` leaves the field out, and with it an object that has nothing else. */
+/** Setting `undefined` removes the field, and also any parent object that becomes empty. */
 export function withValue(values: unknown, field: string, value: unknown): unknown {
   const [name = '', ...rest] = field.split('.')
   const inner = rest.length === 0 ? value : withValue(valueAt(values, name), rest.join('.'), value)
@@ -24,7 +24,7 @@ export const nodeAt = (schema: Node, field: string): Node =>
     return items ?? properties?.[name] ?? {}
   }, schema)
 
-/** Of something that the API has shown, the part that a request may hold. */
+/** Reduces a resource from the API to the fields that a request may contain. */
 export function settable(node: Node, value: unknown): unknown {
   const { items, properties } = withoutNull(node)
   if (value === null || value === undefined) return undefined
@@ -37,7 +37,7 @@ export function settable(node: Node, value: unknown): unknown {
   return Object.fromEntries(members.filter(([, one]) => one !== undefined))
 }
 
-/** Only what was touched, so that a colleague's change of something else stays. What was emptied is null. */
+/** Only changed fields, so that someone else's edit of another field is kept. Cleared fields become null. */
 export const changes = (before: Values, after: Values): Values =>
   Object.fromEntries(
     Object.keys({ ...before, ...after })
@@ -45,7 +45,7 @@ export const changes = (before: Values, after: Values): Values =>
       .map((name) => [name, after[name] ?? null]),
   )
 
-/** Texts are left to the coordinator, which first puts in order what people type. */
+/** Strings are validated by the coordinator, because it normalizes user input first. */
 export function errorsOf(node: Node, value: unknown, path: string[] = []): FieldError[] {
   const { type, items, properties = {}, required = [], minimum = 0, maximum = 0 } = withoutNull(node)
   const error = (message: string) => [{ field: path.join('.'), message }]

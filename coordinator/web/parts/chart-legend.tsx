@@ -1,4 +1,4 @@
-/** The legend of the chart: the colour, shape and stroke of each vantage, as on the canvas. */
+/** The chart legend: each location's colour, shape and dash pattern, as drawn on the canvas. */
 import type { Series } from '../charts/chart-data.ts'
 import { lineDashes, pointShapes, seriesColours } from '../charts/chart-draw.ts'
 

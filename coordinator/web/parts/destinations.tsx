@@ -1,4 +1,4 @@
-/** Contact methods or destinations of the operator, each with its status and a test button. */
+/** Contact methods or the operator's destinations, each with its status and a test button. */
 import type { ComponentChildren } from 'preact'
 import type { Contact, Destination, SmsTest } from '../api/resources.ts'
 import { useNow } from '../state/hooks.ts'
@@ -8,10 +8,10 @@ import { Mark } from './mark.tsx'
 import { TestButton } from './test-message.tsx'
 import { TestSms } from './test-sms.tsx'
 
-/** A phone gets at most three a day, so older ones say little. */
+/** How many test SMS to load. A phone gets at most three a day, so older ones add little. */
 export const testsRead = 500
 
-/** `contact` null: the operator. `tests` has the newest first. */
+/** `contact` is null for the operator. `tests` is sorted newest first. */
 type Owner = { contact: Contact | null; tests: readonly SmsTest[]; onChange: () => void }
 
 export function Methods({ contact, ...rest }: Owner & { contact: Contact }) {

@@ -1,4 +1,4 @@
-/** Buttons that ask before they act. */
+/** Buttons that open a dialog before they act. */
 import type { ComponentChildren } from 'preact'
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { useAction } from '../state/hooks.ts'
@@ -36,7 +36,7 @@ export function Dialog({
 
 type ConfirmProps = Text & { act: () => Promise<unknown>; no?: string; children: ComponentChildren }
 
-/** `children` say what follows from it. */
+/** `children` describe the consequences of the action. */
 export function Confirm({ act, no = 'Cancel', children, ...text }: ConfirmProps) {
   return (
     <Dialog {...text}>

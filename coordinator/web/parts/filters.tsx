@@ -1,4 +1,4 @@
-/** Filters whose values stand in the address. */
+/** Filters whose values are kept in the URL. */
 import { teamId, teamName } from '../../core/access/team.ts'
 import type { Customer } from '../api/resources.ts'
 import { useSession } from '../state/session.tsx'

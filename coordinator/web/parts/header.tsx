@@ -1,4 +1,4 @@
-/** The bar at the top: whether the page is live, the time, the colours, and the way out. */
+/** The top bar: connection state, clock, theme and sign-out. */
 import { roleOf } from '../../core/access/roles.ts'
 import type { Me } from '../api/resources.ts'
 import type { Theme } from '../browser.ts'
@@ -82,7 +82,7 @@ function LinkState() {
   )
 }
 
-/** Stands below the bar while the page is not live, so that nobody takes old facts for current ones. */
+/** Shown below the top bar while disconnected, so that stale data is not mistaken for current data. */
 export function StaleNotice() {
   const { state, serverOffsetMs } = useSession()
   const now = useNow()

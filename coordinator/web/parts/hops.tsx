@@ -1,4 +1,4 @@
-/** The servers that a message passed, each with the time that it took to get there. */
+/** The servers that a message passed through, each with the time it took to get there. */
 import type { Hop } from '../../contract/history/hops.ts'
 import { delayText, legTitles, routeText, slowestHop } from '../text/hops.ts'
 import { Mark } from './mark.tsx'

@@ -1,4 +1,4 @@
-/** Acknowledge and resolve. */
+/** The Acknowledge and Resolve buttons. */
 
 import type { Incident } from '../api/resources.ts'
 import { useAction, useNow } from '../state/hooks.ts'

@@ -1,4 +1,4 @@
-/** What stands in place of a page while its subject is loading, or cannot be loaded. */
+/** The placeholder for a page whose data is loading or failed to load. */
 
 import type { Loading } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'

@@ -1,4 +1,4 @@
-/** The stations on the way of a mail: which it passed, and where it died. */
+/** The stages of a test: which ones it passed, and where it failed. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { Place } from '../api/resources.ts'
 import { placeMeaning, placeWord, stations } from '../text/places.ts'

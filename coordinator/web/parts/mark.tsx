@@ -1,4 +1,4 @@
-/** The shape beside each word for a state, and two ways to show them together. */
+/** Status icons, and two ways to show them with a label. */
 import type { ComponentChildren } from 'preact'
 import type { Mark as MarkText, Shape } from '../text/verdicts.ts'
 
@@ -48,7 +48,7 @@ export function StateShape({ shape }: { shape: Shape }) {
   )
 }
 
-/** Shape and word in a line of text. */
+/** Icon and label, inline. */
 export function Mark({ mark }: { mark: MarkText }) {
   return (
     <span class={`mark tone-${mark.tone}`} title={mark.meaning === '' ? undefined : mark.meaning}>
@@ -58,7 +58,7 @@ export function Mark({ mark }: { mark: MarkText }) {
   )
 }
 
-/** Shape and word as a badge, for the state of a whole thing. */
+/** Icon and label as a badge, for an overall status. */
 export function Badge({ mark }: { mark: MarkText }) {
   return (
     <span class={`badge tone-${mark.tone}`} title={mark.meaning === '' ? undefined : mark.meaning}>

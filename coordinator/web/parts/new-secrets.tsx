@@ -1,6 +1,6 @@
 /**
- * Signing secrets that the coordinator has just generated. Only one response has them, so the dialog that
- * shows them stays open over whichever page follows the form.
+ * Shows newly generated signing secrets. The API returns them only once, so the dialog stays open across the
+ * navigation that follows saving the form.
  */
 import { type ComponentChildren, createContext } from 'preact'
 import { useContext, useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
@@ -11,7 +11,7 @@ type Show = (saved: readonly Destination[]) => void
 
 const ShowContext = createContext<Show>(() => {})
 
-/** Call the result with the destinations of every response that saved some. */
+/** Call the returned function with the destinations from every response that saved any. */
 export const useShowSecrets = (): Show => useContext(ShowContext)
 
 export function NewSecrets({ children }: { children: ComponentChildren }) {

@@ -1,4 +1,4 @@
-/** The frame of a page with a plain heading, and a list that is read part by part. */
+/** The standard page layout, and a paginated list. */
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { useAction, useLoad } from '../state/hooks.ts'
@@ -34,7 +34,7 @@ type ListProps<T> = {
   children: (items: T[]) => ComponentChildren
 }
 
-/** Give it a new `key` with a new path. */
+/** Change the `key` whenever `path` changes. */
 export function PagedList<T>({ path, atOnce = 50, empty, children }: ListProps<T>) {
   const { api } = useSession()
   const [{ items, next }, setRead] = useState({ items: [] as T[], next: null as string | null })

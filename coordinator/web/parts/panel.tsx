@@ -1,4 +1,4 @@
-/** The frame of each part of a page, and what stands there while it is empty, loading or has failed. */
+/** A section of a page, and its empty, loading and error states. */
 import type { ComponentChildren } from 'preact'
 import { useId } from 'preact/hooks'
 import type { Doing, Loading } from '../state/hooks.ts'
@@ -27,7 +27,7 @@ export function Panel({ title, note, tools, class: extra, children }: PanelProps
   )
 }
 
-/** Says what will be here, and what to do next. */
+/** The empty state: says what will appear here and what to do next. */
 export function Empty({ title, children }: { title: string; children?: ComponentChildren }) {
   return (
     <div class="empty">
@@ -50,7 +50,6 @@ export function Failure({ sentence, onRetry }: { sentence: string; onRetry?: () 
   )
 }
 
-/** What went wrong with the last action, if anything did. */
 export function ActionError({ of }: { of: readonly Doing[] }) {
   const failed = of.find((doing) => doing.state === 'failed')
   return failed === undefined ? null : (
@@ -74,7 +73,7 @@ type LoadedProps<T> = {
   children: (value: T) => ComponentChildren
 }
 
-/** `of`: what `useLoad` returns. */
+/** `of` is the return value of `useLoad`. */
 export function Loaded<T>({ of: [loading, reload], what, children }: LoadedProps<T>) {
   if (loading.state === 'loading') return <Waiting what={what} />
   return loading.state === 'failed' ? (

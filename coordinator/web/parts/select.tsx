@@ -1,4 +1,4 @@
-/** A choice between many. */
+/** A drop-down list. */
 import { useId } from 'preact/hooks'
 
 export type Option = { id: string; name: string }

@@ -1,4 +1,4 @@
-/** Warnings about a monitor's settings, with a button that applies the interval that fits. */
+/** Warnings about a monitor's settings, with a button that applies the suggested interval. */
 import type { SettingWarning } from '../../core/monitors/setting-warnings.ts'
 import { seconds } from '../text/time.ts'
 import { StateShape } from './mark.tsx'

@@ -1,4 +1,4 @@
-/** Notifications on any channel, and what became of them. */
+/** Notifications on any channel, with their delivery status. */
 
 import { measured } from '../../core/text/numbers.ts'
 import type { Notification } from '../api/resources.ts'
@@ -51,7 +51,7 @@ function Sms({ page }: { page: Notification }) {
   )
 }
 
-/** Which gateway took it, how fast, and at which attempt. */
+/** Which gateway accepted the notification, how quickly, and on which attempt. */
 function fate(notification: Notification): string {
   const parts: string[] = []
   if (notification.channel === 'sms' && notification.gateway !== null)

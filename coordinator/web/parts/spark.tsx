@@ -1,4 +1,4 @@
-/** The small line of a monitor's latest tests. */
+/** The sparkline of a monitor's latest tests. */
 import type { Result } from '../api/resources.ts'
 import { sparkline } from '../charts/sparkline.ts'
 

@@ -1,4 +1,4 @@
-/** A button that sends a test SMS, the gateway's answer, and the question whether the SMS has arrived. */
+/** A button that sends a test SMS, shows the gateway's response, and asks whether the SMS arrived. */
 import { useState } from 'preact/hooks'
 import type { SmsTest, Testable } from '../api/resources.ts'
 import { useAction } from '../state/hooks.ts'

@@ -1,9 +1,9 @@
-/** Light or dark colours: as the person chose, or else as the device is set. */
+/** The light or dark theme: the user's choice, or else the device's setting. */
 import { createContext } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { keptTheme, type Theme } from '../browser.ts'
 
-/** For what is drawn on a canvas, and must be redrawn when the colours change. */
+/** For canvas drawings, which must be redrawn when the theme changes. */
 export const ThemeContext = createContext<'light' | 'dark'>('dark')
 
 export function useTheme(): { theme: Theme; shown: 'light' | 'dark'; choose: (theme: Theme) => void } {

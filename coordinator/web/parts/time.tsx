@@ -1,4 +1,4 @@
-/** Times on the screen, as an age or by the clock. The tooltip has the full time in UTC. */
+/** Relative and absolute times. The tooltip has the full time in UTC. */
 import { useNow } from '../state/hooks.ts'
 import { ago, moment, timeOf } from '../text/time.ts'
 

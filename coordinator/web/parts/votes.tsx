@@ -1,4 +1,4 @@
-/** Verdicts and votes of the vantages, as chips. */
+/** Results by location, as chips. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { IncidentLocation, Verdict } from '../api/resources.ts'
 import { verdictReason } from '../text/reasons.ts'
@@ -7,7 +7,7 @@ import { outcomeMark, verdictMark } from '../text/verdicts.ts'
 import { StateShape } from './mark.tsx'
 import { Age } from './time.tsx'
 
-/** The current verdicts on a monitor: region, word, round trip, age. */
+/** A monitor's latest result from each location: region, status, round-trip time and age. */
 export function VerdictChips({ verdicts, kind }: { verdicts: readonly Verdict[]; kind: Kind }) {
   if (verdicts.length === 0) return <p class="quiet">No locations assigned yet.</p>
   const shared = (region: string) => verdicts.filter((verdict) => verdict.region === region).length > 1
@@ -42,7 +42,7 @@ export function VerdictChips({ verdicts, kind }: { verdicts: readonly Verdict[];
   )
 }
 
-/** The votes that opened an incident. */
+/** The results, by location, that opened an incident. */
 export function VoteChips({ vantages, kind }: { vantages: readonly IncidentLocation[]; kind: Kind }) {
   return (
     <ul class="votes" aria-label="Results by location">

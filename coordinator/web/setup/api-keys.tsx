@@ -65,7 +65,7 @@ export const apiKeys: Collection<ApiKey> = {
 function Role() {
   const { values, set } = useForm()
   const { hasOneCustomer } = useSession()
-  // With no customer to choose, a new key starts as the operator's read-only one.
+  // With no customer to choose, a new key defaults to the operator's read-only role.
   useLayoutEffect(() => {
     if (hasOneCustomer && values.customer_id === undefined) set('customer_id', null)
   }, [hasOneCustomer])

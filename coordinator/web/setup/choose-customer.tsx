@@ -1,4 +1,4 @@
-/** Whom new monitors are for. With exactly one customer, there is nothing to ask. */
+/** Asks which customer new monitors belong to, unless there is exactly one. */
 import type { ComponentChildren } from 'preact'
 import type { Customer } from '../api/resources.ts'
 import { Form } from '../forms/form.tsx'

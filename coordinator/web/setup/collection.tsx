@@ -1,4 +1,4 @@
-/** The three pages of everything that is set up: its list, a new one, and one to change or delete. */
+/** The three generic pages for a configurable resource: list, create, and edit or delete. */
 import type { ComponentChildren, ComponentType } from 'preact'
 import { useRef, useState } from 'preact/hooks'
 import { teamId } from '../../core/access/team.ts'
@@ -18,29 +18,29 @@ type Item = { id: string; name?: string | null; title?: string; customer_id?: st
 export type FieldsProps = { customerId: string | undefined; isNew: boolean }
 
 export type Collection<T extends Item> = {
-  /** Below /v1, and in the dashboard's address. */
+  /** The path below /v1, and in the dashboard's URL. */
   path: string
   title: string
   one: string
   about: string
-  /** Whether each belongs to a customer. */
+  /** Whether an item belongs to a customer. */
   owned: 'always' | 'maybe' | 'never'
-  /** How many are listed at once, if fewer than usual. */
+  /** The page size, if smaller than the default. */
   atOnce?: number
   searchable?: true
   blank: (params: Params, nowMs: number, session: Session) => object
-  /** Saving them may generate secrets, and changes whether alerts can be sent. */
+  /** An item's destinations. Saving them may generate secrets and change whether alerts can be sent. */
   destinationsOf?: (item: T) => readonly Destination[]
   Fields: ComponentType<FieldsProps>
   Summary: ComponentType<{ item: T }>
-  /** Below the form. Its page is then the one that follows saving. */
+  /** Shown below the edit form. If set, saving leads to the item's page instead of the list. */
   Extra?: ComponentType<{ item: T; reload: () => void }>
   BelowList?: ComponentType
-  /** For a secret that is shown once. */
+  /** Shown after creation, for a secret that is displayed only once. */
   Created?: ComponentType<{ item: T }>
-  /** Where it is not "Delete". */
+  /** For resources whose removal is not called "Delete". */
   deletion?: { verb: string; isDone?: (item: T) => boolean }
-  /** What goes with it. */
+  /** Explains the consequences in the deletion dialog. */
   Loss: ComponentType<{ item: T }>
 }
 
@@ -53,7 +53,7 @@ export function CollectionPages<T extends Item>({ of }: Of<T>) {
 
 const nameOf = ({ name, title, id }: Item): string => name ?? title ?? `Unnamed (…${id.slice(-6)})`
 
-/** The chosen customer goes along. */
+/** Builds links that keep the selected customer. */
 function useHref({ path }: { path: string }) {
   const { customer } = useSession().route.params
   return (id = '') =>
@@ -165,7 +165,7 @@ function New<T extends Item>({ of }: Of<T>) {
   )
 }
 
-/** Asks for whom, unless there is only one. */
+/** Asks for the customer, unless there is only one. */
 function ForCustomer({ children }: { children: (customerId: string) => ComponentChildren }) {
   const { route } = useSession()
   return (
@@ -222,7 +222,7 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
     reloadAll()
     if (!of.Extra) return location.assign(href())
     setSaved(true)
-    // The form is made anew, and would take the focus with it.
+    // The form is remounted, which would otherwise lose the focus.
     status.current?.focus()
     reload()
   }

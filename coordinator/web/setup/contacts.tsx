@@ -41,7 +41,7 @@ export const contacts: Collection<Contact> = {
     )
     const onChange = () => {
       reloadTests()
-      // A test that succeeds enables a disabled method.
+      // A successful test re-enables a disabled method.
       if (item.methods.some(({ disabled }) => disabled)) reload()
     }
     return (

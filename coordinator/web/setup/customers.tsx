@@ -111,7 +111,7 @@ export function CustomerFields() {
   )
 }
 
-/** Two customers may have one name, but it is usually a mistake. */
+/** Two customers may have the same name, but it is usually a mistake. */
 function Namesake() {
   const { api, route } = useSession()
   const name = useSettled(

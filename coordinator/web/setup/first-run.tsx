@@ -1,4 +1,4 @@
-/** The first screen of `mailscout serve`: what it cannot find out by itself. */
+/** The first screen of `mailscout serve`: asks for the settings that cannot be detected. */
 import type { Settings } from '../api/resources.ts'
 import { Form } from '../forms/form.tsx'
 import { Page } from '../parts/page.tsx'

@@ -9,7 +9,7 @@ export const mailSystems: Collection<MailSystem> = {
   about:
     'Named groups of monitors that share one alert when they fail together. Edit a monitor to add it to one.',
   owned: 'always',
-  // Each comes with all its monitors.
+  // Each mail system is loaded with all its monitors.
   atOnce: 12,
   blank: () => ({}),
   Fields: () => <Field name="name" />,

@@ -36,7 +36,7 @@ function comingHour(nowMs: number) {
   return { starts_at: isoTime(startMs), ends_at: isoTime(startMs + hourMs) }
 }
 
-/** As many as a window can name. */
+/** The most monitors that a window can list. */
 const monitorsMax = 500
 
 function Fields({ customerId }: FieldsProps) {

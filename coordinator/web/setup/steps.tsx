@@ -1,4 +1,4 @@
-/** The frame of the steps of "Add monitor", and the box that says what is being waited for. */
+/** The step layout of "Add monitor", and its progress box. */
 import type { ComponentChildren } from 'preact'
 import { StateShape } from '../parts/mark.tsx'
 import { Page } from '../parts/page.tsx'

@@ -1,4 +1,4 @@
-/** The operator's own team: what belongs to no customer, on one page. */
+/** The contacts, schedules and policies of the operator's own team, which belong to no customer. */
 import { teamId } from '../../core/access/team.ts'
 import { withQuery } from '../links.ts'
 import { Page } from '../parts/page.tsx'

@@ -1,6 +1,4 @@
-/**
- * Signing in and out. The key goes to the coordinator once, and a cookie that no script sees stands for it.
- */
+/** Signing in and out. The API key is sent once and exchanged for a cookie that scripts cannot read. */
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
 import { ApiError, errorSentence } from '../api/problem.ts'
 import type { Entrance } from '../api/resources.ts'
@@ -13,7 +11,7 @@ const retryMs = 3000
 export function useEntrance() {
   const [entrance, setEntrance] = useState<Entrance | null>(null)
   const [sentence, setSentence] = useState<string | null>(null)
-  /** The key of a link stays in memory, so that a screen on the wall outlasts its session. */
+  /** A key from the URL stays in memory, so that a wall display can sign in again when its session ends. */
   const linked = useRef<string | undefined>(undefined)
   const singleUse = useRef<string | undefined>(undefined)
   const [round, setRound] = useState(0)
@@ -51,7 +49,7 @@ export function useEntrance() {
     }
   }, [])
   useEffect(() => {
-    /** Takes a key out of the address, so that nobody bookmarks it or reads it over a shoulder. */
+    /** Removes a key from the URL, so that it is not bookmarked or read off the screen. */
     const takeKey = () => {
       const [key, link] = [keyFromHash(location.hash), linkFromHash(location.hash)]
       if (key === undefined && link === undefined) return false

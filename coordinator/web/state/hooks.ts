@@ -4,7 +4,7 @@ import { errorSentence } from '../api/problem.ts'
 import { browser } from '../browser.ts'
 import { useSession } from './session.tsx'
 
-/** The whole page shares one timer, so that all ages change together. */
+/** The whole page shares one timer, so that all relative times update together. */
 const listeners = new Set<() => void>()
 let cancelTick: (() => void) | undefined
 
@@ -34,15 +34,15 @@ export type Loading<T> =
   | { state: 'failed'; sentence: string }
 
 /**
- * Loads when `key` changes, and again when the returned function is called. The result of a load that a newer
- * one has overtaken is dropped. Nothing is loaded while `key` is null.
+ * Loads when `key` changes, and again when the returned function is called. The result of a superseded load
+ * is dropped. Nothing is loaded while `key` is null.
  */
 export function useLoad<T>(load: () => Promise<T>, key: string | null): [Loading<T>, () => void] {
   const [loading, setLoading] = useState<Loading<T>>({ state: 'loading' })
   const [round, setRound] = useState(0)
   const latest = useRef(load)
   latest.current = load
-  // A new `round` asks for another load.
+  // Incrementing `round` triggers a reload.
   useEffect(() => {
     if (key === null) return
     let overtaken = false
@@ -59,7 +59,7 @@ export function useLoad<T>(load: () => Promise<T>, key: string | null): [Loading
   return [loading, useCallback(() => setRound((value) => value + 1), [])]
 }
 
-/** The value once it has stopped changing, so that a search does not start with every letter. */
+/** Debounces a value, so that a search does not run on every keystroke. */
 export function useSettled<T extends string>(value: T, delayMs: number): T {
   const [settled, setSettled] = useState(value)
   useEffect(() => browser.setTimer(delayMs, () => setSettled(value)), [value, delayMs])
@@ -72,7 +72,7 @@ export type Doing =
   | { state: 'done' }
   | { state: 'failed'; sentence: string }
 
-/** A button's action: busy while it runs, with a sentence if it fails. */
+/** Tracks a button's action: busy while it runs, with an error message if it fails. */
 export function useAction(run: () => Promise<void>): [Doing, () => void] {
   const [doing, setDoing] = useState<Doing>({ state: 'idle' })
   const start = () => {

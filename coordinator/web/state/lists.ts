@@ -1,14 +1,14 @@
-/** Whole lists to choose from. */
+/** Loads complete lists for menus. */
 import type { Customer } from '../api/resources.ts'
 import { withQuery } from '../links.ts'
 import { useLoad } from './hooks.ts'
 import { useSession } from './session.tsx'
 
-/** More are no use in a menu. */
+/** A longer menu would be unusable. */
 const choicesMax = 5000
 const { compare } = new Intl.Collator('en', { numeric: true })
 
-/** By name. */
+/** Sorted by name. */
 export function useAll<T extends { name: string }>(
   path: string,
   customer_id?: string,
@@ -24,7 +24,7 @@ export function useAll<T extends { name: string }>(
 
 const none: readonly Customer[] = []
 
-/** For names and filters: none until they are loaded. */
+/** For names and filters. Empty until loaded. */
 export function useCustomers(): readonly Customer[] {
   const [loading] = useAll<Customer>('/customers')
   return loading.state === 'ready' ? loading.value : none

@@ -5,13 +5,13 @@ export const sortColumns = ['name', 'customer', 'status', 'uptime', 'latency'] a
 export type SortColumn = (typeof sortColumns)[number]
 export type Order = { column: SortColumn; isReversed: boolean }
 
-/** From the address: `uptime`, or `-uptime` for the other direction. */
+/** Parses the URL parameter, such as `uptime`, or `-uptime` for reverse order. */
 export function readOrder(text = ''): Order {
   const column = sortColumns.find((name) => text === name || text === `-${name}`) ?? 'status'
   return { column, isReversed: text === `-${column}` }
 }
 
-/** The median of the locations' latest tests; null if none passed. */
+/** The median round-trip time of the locations' latest tests. Null if none passed. */
 export function latencyOf({ verdicts }: Monitor): number | null {
   const times = verdicts.flatMap(({ rtt_ms }) => rtt_ms ?? []).sort((a, b) => a - b)
   return times[Math.floor(times.length / 2)] ?? null
@@ -19,7 +19,7 @@ export function latencyOf({ verdicts }: Monitor): number | null {
 
 const { compare } = new Intl.Collator('en', { numeric: true })
 
-/** `monitors` come worst first. Those without a figure are last in both directions. */
+/** `monitors` must be sorted worst first. Monitors without a value come last in both directions. */
 export function inOrder(
   monitors: readonly Monitor[],
   { column, isReversed }: Order,

@@ -1,4 +1,4 @@
-/** Monitors for views: one by its id, or those that match a search, whether already loaded or not. */
+/** Hooks that get a monitor by id or search for monitors, loading them if necessary. */
 
 import { useRef, useState } from 'preact/hooks'
 import type { Monitor } from '../api/resources.ts'
@@ -7,7 +7,7 @@ import { type Loading, useLoad, useNow, useSettled } from './hooks.ts'
 import { isAsked, listedMonitors, type MonitorQuery, searchMonitors } from './select.ts'
 import { useSession } from './session.tsx'
 
-/** Returns how to load a monitor into the state. */
+/** Returns a function that loads the monitor into the state. */
 export function useFetchMonitor(id: string): () => Promise<void> {
   const { api, dispatch } = useSession()
   return async () => {
@@ -16,7 +16,7 @@ export function useFetchMonitor(id: string): () => Promise<void> {
   }
 }
 
-/** A monitor by its id; loads it if it is `needed` and not there. */
+/** Returns a monitor by id, and loads it if it is `needed` and missing. */
 export function useMonitor(
   id: string,
   needed = true,
@@ -27,7 +27,7 @@ export function useMonitor(
 } {
   const { state } = useSession()
   const known = state.monitors.get(id)
-  // A newly loaded picture may lack this monitor: the last known state is shown until the answer is here.
+  // A new snapshot may lack this monitor. Show its last known state until it is fetched again.
   const last = useRef(known)
   if (known !== undefined) last.current = known
   const [loading, reload] = useLoad(
@@ -44,13 +44,13 @@ export type MonitorList = {
   monitors: readonly Monitor[]
   /** Loads the next page of the list; null if it is complete. */
   more: (() => Promise<void>) | null
-  /** `here`: only the loaded monitors were searched, because the coordinator does not answer. */
+  /** `here` means that only loaded monitors were searched, because the coordinator is not responding. */
   from: 'all' | 'asking' | 'here'
-  /** Why it does not, if known. */
+  /** Why the coordinator's search failed, if known. */
   why: string | null
 }
 
-/** The loaded part of the list of all monitors, worst first; with a query, what the coordinator finds. */
+/** The loaded part of the monitor list, worst first. With a query, the coordinator's search results. */
 export function useMonitorList(query: MonitorQuery): MonitorList {
   const { api, state, dispatch } = useSession()
   const found = useFound(query)
@@ -65,7 +65,7 @@ export function useMonitorList(query: MonitorQuery): MonitorList {
 
 type Found = { path: string; monitors: readonly Monitor[]; next: string | null }
 
-/** What the coordinator finds; until it has answered, what matches among the loaded monitors. */
+/** The coordinator's search results. Until they arrive, the matches among the loaded monitors. */
 function useFound(query: MonitorQuery): MonitorList {
   const { api, state, dispatch } = useSession()
   const now = useNow()
@@ -74,7 +74,7 @@ function useFound(query: MonitorQuery): MonitorList {
   const [wanted, setWanted] = useState({ path, rows: pageRows })
   const rows = wanted.path === path ? wanted.rows : pageRows
   const isLive = state.link.state === 'live'
-  // A change of the counts may change what is found.
+  // When the counts change, the search results may have changed too.
   const key = `${asked} ${rows} ${state.loads} ${JSON.stringify(state.counts)}`
   const [loading] = useLoad(
     async (): Promise<Found> => {

@@ -1,18 +1,18 @@
-/** How each action changes what the dashboard knows. Pure. */
+/** The reducer for the dashboard's state. Pure. */
 
 import type { Incident, Monitor, Result } from '../api/resources.ts'
 import { endedNews, incidentNews } from '../text/incidents.ts'
 import { isUp } from './select.ts'
 import type { Action, Announcement, Link, Picture, State, StreamEvent } from './state.ts'
 
-/** Enough for a day of tests every five seconds from one vantage. The oldest are dropped beyond that. */
+/** Enough for a day of tests every five seconds from one location. Older results are dropped. */
 export const resultsPerMonitorMax = 17_280
-/** Older pages are dropped. The view of an incident loads its own. */
+/** Older notifications are dropped. The incident view loads its own. */
 export const pagesMax = 200
 
 export const reduce = (state: State, action: Action): State => withoutDeleted(applyAction(state, action))
 
-/** After every action, because an event or a response that was under way may still hold such a monitor. */
+/** Runs after every action, because an in-flight event or response may still contain a deleted monitor. */
 function withoutDeleted(state: State): State {
   const { deleted, monitors } = state
   if (deleted.size === 0) return state
@@ -65,7 +65,7 @@ function applyAction(state: State, action: Action): State {
   }
 }
 
-/** Replaces the old picture. Events that arrived meanwhile are applied again, as they may be newer. */
+/** Replaces the old snapshot, then replays the events that arrived during the load, as they may be newer. */
 function applyPicture(state: State, picture: Picture): State {
   const { monitors, next } = picture.list
   const before = state.loaded ? state.incidents : null
@@ -123,8 +123,8 @@ function applyEvent(state: State, event: StreamEvent): State {
 }
 
 /**
- * A monitor that is up and not loaded is ignored, or thousands would pile up here. But if the whole list is
- * loaded, it must be new and is added.
+ * Ignores a monitor that is up and not loaded, or thousands would accumulate here. If the whole list is
+ * loaded, though, the monitor must be new and is added.
  */
 function applyMonitor(state: State, monitor: Monitor): State {
   const { ids, next } = state.listed
@@ -135,8 +135,8 @@ function applyMonitor(state: State, monitor: Monitor): State {
 }
 
 /**
- * Drops incidents that were open and no longer are: they ended while we were not connected, and a view that
- * shows one loads it again. Those older than the loaded ones stay, because they may still be open.
+ * Drops incidents that ended while the dashboard was disconnected. A view that shows one reloads it.
+ * Incidents older than the loaded ones are kept, because they may still be open.
  */
 function withoutEnded(
   known: State['incidents'],
@@ -160,9 +160,9 @@ function applyResult(state: State, result: Result): State {
 }
 
 /**
- * A returned mail settles the verdict of its vantage (core/evaluation/verdict.ts). It is updated here,
- * because the coordinator announces a monitor only when its decision changes. What a failure counts for, only
- * the coordinator can say.
+ * A returned message determines its location's verdict (core/evaluation/verdict.ts). The verdict is updated
+ * here, because the coordinator sends a monitor event only when the status changes. Failures are not applied,
+ * because only the coordinator can tell whether they count.
  */
 function withReturn(monitors: State['monitors'], result: Result): State['monitors'] {
   const monitor = monitors.get(result.monitor_id)
@@ -179,7 +179,7 @@ function withReturn(monitors: State['monitors'], result: Result): State['monitor
   return withOne(monitors, { ...monitor, verdicts })
 }
 
-/** The time at which a result is shown: when its mail was sent, or else when the test began. */
+/** The time at which a result is shown: when its message was sent, or else when the test began. */
 export const resultTimeMs = (result: Result): number => Date.parse(result.sent_at ?? result.started_at)
 
 /** Adds or replaces results by id, in order of time, and drops the oldest beyond the limit. */
@@ -217,7 +217,7 @@ function newest(knownMs: number | null, times: readonly (string | null)[]): numb
   }, knownMs)
 }
 
-/** Announces incidents that opened, were acknowledged or ended. `before` is null for the first picture. */
+/** Announces incidents that opened, were acknowledged or ended. `before` is null for the first snapshot. */
 function announce(
   last: Announcement,
   before: ReadonlyMap<string, Incident> | null,

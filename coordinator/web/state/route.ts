@@ -1,12 +1,12 @@
-/** Where in the dashboard the person is. */
+/** The current route of the dashboard. */
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { overviewHref, type Params, parseRoute, type Route, withQuery } from '../links.ts'
 
 export type Routing = {
   route: Route
-  /** Changes filters, without an entry in the browser's history for each letter. */
+  /** Changes filters without adding a history entry for each keystroke. */
   setParams: (params: Params) => void
-  /** The overview with the filters that it had last. */
+  /** The overview with its most recent filters. */
   backHref: string
 }
 

@@ -1,4 +1,4 @@
-/** What views select from the state, and in which order. Pure. */
+/** Selectors and sort orders for the views. Pure. */
 import { statuses } from '../../core/monitors/display-status.ts'
 import { searchWords } from '../../core/monitors/search-words.ts'
 import type { Counts, Incident, Me, Monitor, Notification, Probe } from '../api/resources.ts'
@@ -6,7 +6,7 @@ import { inMaintenance } from '../text/maintenance.ts'
 import { statusOf } from '../text/verdicts.ts'
 import type { State, StreamEvent } from './state.ts'
 
-/** Which monitors a person wants to see; `status` null: any. */
+/** The filter of the monitor list. A null `standing` matches any status. */
 export type MonitorQuery = {
   search: string
   standing: Counts['standings'][number]['standing'] | null
@@ -21,7 +21,7 @@ export const isUp = (monitor: Monitor): boolean => statusOf(monitor) === 'up'
 const countedStatus = (monitor: Monitor, nowMs: number) =>
   !monitor.pause && inMaintenance(monitor, nowMs) ? 'maintenance' : statusOf(monitor)
 
-/** In the coordinator's order: monitors that are up come last, even in maintenance. */
+/** Matches the coordinator's order: monitors that are up come last, even in maintenance. */
 function severity(monitor: Monitor): number {
   const status =
     !isUp(monitor) && !monitor.pause && monitor.maintenance !== null ? 'maintenance' : statusOf(monitor)
@@ -39,7 +39,7 @@ export function monitorsInOrder(monitors: Iterable<Monitor>): Monitor[] {
   )
 }
 
-/** Customer by customer, but all trouble first: no healthy monitor stands above another's outage. */
+/** Groups monitors by customer, with all problems first, so that no healthy monitor is above an outage. */
 export function byCustomer(monitors: readonly Monitor[], nowMs: number): Monitor[][] {
   const together = (troubled: boolean) =>
     Map.groupBy(
@@ -49,18 +49,18 @@ export function byCustomer(monitors: readonly Monitor[], nowMs: number): Monitor
   return [...together(true), ...together(false)]
 }
 
-/** Monitors of one mail system stand together, in the place of the first of them. */
+/** Groups monitors by mail system, each group at the position of its first monitor. */
 export const bySystem = (monitors: readonly Monitor[]): Monitor[][] => [
   ...Map.groupBy(monitors, ({ id, mail_system_id }) => mail_system_id ?? id).values(),
 ]
 
-/** In an order that stays, whatever becomes of them. */
+/** Sorted by name, so that the order does not change with the status. */
 export const monitorsOfSystem = ({ monitors }: Pick<State, 'monitors'>, systemId: string): Monitor[] =>
   [...monitors.values()]
     .filter(({ mail_system_id }) => mail_system_id === systemId)
     .sort((a, b) => compareText(a.name, b.name) || compareText(a.id, b.id))
 
-/** The loaded part of the list, plus monitors in trouble as soon as we hear of them, up to a limit. */
+/** The loaded part of the list, plus any other known monitors that are not up, up to a limit. */
 export const listedMonitors = ({ monitors, listed }: State): Monitor[] =>
   monitorsInOrder(
     [...monitors.values()].filter((monitor) => !isUp(monitor) || listed.ids.has(monitor.id)),
@@ -82,17 +82,17 @@ export const showsCustomers = ({
 
 const calm: readonly string[] = ['maintenance', 'pending', 'paused', 'up']
 
-/** Whether somebody should look at it. */
+/** Whether the monitor needs attention. */
 export const isTroubled = (monitor: Monitor, nowMs: number): boolean =>
   !calm.includes(countedStatus(monitor, nowMs))
 
-/** How many monitors somebody should look at. */
+/** How many monitors need attention. */
 export const troubledCount = ({ standings: counted }: Counts): number =>
   counted.reduce((sum, { standing, monitors }) => (calm.includes(standing) ? sum : sum + monitors), 0)
 
 /**
- * Whether the loaded monitors disagree with the coordinator's counts. No event reports a deleted monitor, or
- * the beginning of maintenance.
+ * Whether the loaded monitors disagree with the coordinator's counts. This happens because there is no event
+ * for a deleted monitor or for the start of maintenance.
  */
 export function isOutdated({ counts, monitors, listed }: State, nowMs: number): boolean {
   if (listed.next === null && counts.monitors !== monitors.size) return true
@@ -106,7 +106,7 @@ export function isOutdated({ counts, monitors, listed }: State, nowMs: number): 
   })
 }
 
-/** Whether the counts may have changed: not if a monitor that is not loaded is up. */
+/** Whether an event may change the counts. A monitor that is up and not loaded does not. */
 export function changesCounts({ monitors }: State, { kind, resource }: StreamEvent): boolean {
   if (kind === 'incident') return true
   if (kind !== 'monitor') return false
@@ -117,10 +117,10 @@ export function changesCounts({ monitors }: State, { kind, resource }: StreamEve
   )
 }
 
-/** This many monitors in trouble are loaded unasked: more than a person can take in at once. */
+/** At most this many monitors with problems are loaded automatically, which is more than anyone can scan. */
 export const troubledShownMax = 200
 
-/** The newest first: somebody was just woken for it. Those in maintenance, or with mail back, come last. */
+/** Newest first, because the user was probably just alerted. Recovering and in-maintenance ones come last. */
 export function openIncidents({ incidents, monitors }: State, nowMs: number): Incident[] {
   const place = ({ monitor_id }: Incident): number => {
     const monitor = monitors.get(monitor_id)
@@ -132,7 +132,7 @@ export function openIncidents({ incidents, monitors }: State, nowMs: number): In
     .sort((a, b) => place(a) - place(b) || compareText(b.opened_at, a.opened_at))
 }
 
-/** Set if mail is back and only the incident's all-clear is still to come. */
+/** Set if tests pass again and the incident is only waiting for its recovery notification. */
 export const recoveryOf = (state: State, { monitor_id, resolved_at }: Incident): Monitor['recovery'] =>
   resolved_at === null ? (state.monitors.get(monitor_id)?.recovery ?? null) : null
 
@@ -148,7 +148,7 @@ export const notificationsInOrder = (notifications: Iterable<Notification>): Not
     (a, b) => compareText(b.accepted_at ?? b.due_at, a.accepted_at ?? a.due_at) || compareText(b.id, a.id),
   )
 
-/** The notifications that went out as one summary are shown once. */
+/** A deduplication key, so that notifications sent as one summary are shown once. */
 function messageOf({ id, accepted_at, address, text }: Notification): string {
   return accepted_at === null ? id : `${accepted_at} ${address} ${text}`
 }
@@ -168,7 +168,7 @@ export const probesInOrder = (probes: Iterable<Probe>): Probe[] =>
       compareText(a.name, b.name),
   )
 
-/** What the coordinator would find among the loaded monitors. */
+/** Applies the coordinator's search rules to the loaded monitors. */
 export function searchMonitors(
   { monitors, incidents }: Pick<State, 'monitors' | 'incidents'>,
   { search, standing, customer }: MonitorQuery,

@@ -15,17 +15,16 @@ import { type Routing, useRouting } from './route.ts'
 import { changesCounts, isOutdated, type MonitorQuery, troubledCount, troubledShownMax } from './select.ts'
 import { type Action, initialState, type Picture, type State } from './state.ts'
 
-/** What a session is opened with. */
 export type Opening = {
   me: Me
   publicUrl: string
   phonesRing: boolean
   hasSmsGateway: boolean
   isFirstRun: boolean
-  /** Customers and service levels then stay out of the way. */
+  /** If true, the dashboard keeps customers and service levels in the background. */
   hasOneCustomer: boolean
   zone: Zone
-  /** With each load: another tab may have signed in, or a gateway have been set. */
+  /** Called on each load, because another tab may have signed in or a gateway may have been added. */
   onRead: (entrance: Entrance) => void
   onRefused: (sentence: string) => void
 }
@@ -38,9 +37,9 @@ export type Session = Routing &
     /** How far the coordinator's clock is ahead of this device's. */
     serverOffsetMs: number
     mayAct: boolean
-    /** After a change that no event reports. */
+    /** Reloads everything. Call it after a change that has no event. */
     reload: () => void
-    /** The search on the overview, from the address. */
+    /** The overview's search, from the URL. */
     query: MonitorQuery
   }
 
@@ -53,13 +52,15 @@ export function useSession(): Session {
   return session
 }
 
-/** Listed at first, or more: all monitors in trouble, up to `troubledShownMax`. */
+/**
+ * The initial list length. It is extended to include all monitors with problems, up to `troubledShownMax`.
+ */
 const monitorsFirst = 50
 const monitorsMax = 500
 const incidentsMax = 500
 const notificationsShownMax = 100
 const probesMax = 1000
-/** Whatever no event reports is visible after this time at the latest. */
+/** The interval of full reloads, which pick up changes that have no event. */
 const reloadMs = 5 * 60_000
 /** Events come in bursts, so counts are read at most this often. */
 const recountMs = 2000
@@ -142,7 +143,8 @@ export function useLiveSession(opening: Opening): Session {
 }
 
 /**
- * A view may learn of a change before its event, which then brings nothing new. A load has its own counts.
+ * Recounts when a loaded monitor's status changes. A view may fetch the change before its event arrives, and
+ * the event then triggers no recount. A full load brings its own counts.
  */
 function useRecount({ monitors, loads }: State, recount: () => void): void {
   const notUp = [...monitors.values()].map(statusOf).filter((status) => status !== 'up')
@@ -153,7 +155,7 @@ function useRecount({ monitors, loads }: State, recount: () => void): void {
   }, [notUp.sort().join(), loads])
 }
 
-/** Loads at least as many monitors as were listed before, so that none vanishes while somebody reads. */
+/** Loads at least as many monitors as were listed before, so that none disappears while the user reads. */
 async function loadPicture(api: Api, me: Me, { listed }: State): Promise<Picture> {
   const worstFirst = '/monitors?order=worst_first'
   const [counts, first, open, notifications, probes] = await Promise.all([
@@ -178,7 +180,7 @@ async function loadPicture(api: Api, me: Me, { listed }: State): Promise<Picture
   }
 }
 
-/** A probe that falls silent causes no event. */
+/** There is no event when a probe stops responding, so probes are polled. */
 async function refreshProbes(api: Api, { probes }: State, dispatch: (action: Action) => void): Promise<void> {
   if (probes === null) return
   const { items } = await api.list<Probe>('/probes', probesMax)

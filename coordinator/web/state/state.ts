@@ -1,4 +1,4 @@
-/** What the dashboard knows, and what can happen to it. */
+/** The dashboard's state and actions. */
 import type { Counts, Incident, Monitor, Notification, Probe, Result, Warning } from '../api/resources.ts'
 
 export type StreamEvent =
@@ -9,7 +9,7 @@ export type StreamEvent =
   | { kind: 'page'; resource: Notification }
   | { kind: 'probe'; resource: Probe }
 
-/** The connection to the coordinator. `liveAtMs` is when the picture was last known to be complete. */
+/** The connection to the coordinator. `liveAtMs` is when the state was last known to be current. */
 export type Link =
   | { state: 'connecting'; liveAtMs: number | null }
   | { state: 'live'; liveAtMs: number }
@@ -33,15 +33,15 @@ export type Announcement = { serial: number; text: string }
 export type State = {
   link: Link
   loaded: boolean
-  /** Counts complete loads. Results may be missing from before each, so views load theirs again. */
+  /** Counts full loads. Results may have been missed before each one, so views reload theirs. */
   loads: number
-  /** The coordinator's count of all monitors, most of which may not be loaded. */
+  /** The coordinator's counts over all monitors, including those that are not loaded. */
   counts: Counts
   /** Monitors that were loaded or arrived as events, by id. */
   monitors: ReadonlyMap<string, Monitor>
   /** How much of the list of all monitors is loaded, worst first. */
   listed: { ids: ReadonlySet<string>; next: string | null }
-  /** The ids of what this page has deleted. */
+  /** The ids of the resources deleted from this browser tab. */
   deleted: ReadonlySet<string>
   incidents: ReadonlyMap<string, Incident>
   /** More incidents are open than are loaded. */
@@ -52,10 +52,12 @@ export type State = {
   probes: ReadonlyMap<string, Probe> | null
   /** Results by monitor, oldest first; only for monitors that a view asked for. */
   results: ReadonlyMap<string, readonly Result[]>
-  /** Events that arrived during a load: the loaded picture may be older. null when nothing is loading. */
+  /**
+   * Events that arrived during a load, which may be newer than its snapshot. Null when nothing is loading.
+   */
   duringLoad: readonly StreamEvent[] | null
   lastResultAtMs: number | null
-  /** What a screen reader is told. */
+  /** The latest announcement for screen readers. */
   announcement: Announcement
 }
 
@@ -68,9 +70,8 @@ export type Action =
   | { type: 'lost'; retryAtMs: number; sentence: string }
   | { type: 'events'; events: readonly StreamEvent[]; nowMs: number }
   | { type: 'counted'; counts: Counts; nowMs: number }
-  /** The next page of the list. */
   | { type: 'list_continued'; page: MonitorPage }
-  /** For a view that shows them, whether listed or not. */
+  /** Monitors that a view loaded, whether or not they are in the list. */
   | { type: 'monitors_loaded'; monitors: readonly Monitor[] }
   | { type: 'deleted'; id: string }
   | { type: 'results_loaded'; monitorId: string; results: readonly Result[] }

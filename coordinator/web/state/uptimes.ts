@@ -7,7 +7,7 @@ import { useSession } from './session.tsx'
 
 const atOnce = 4
 
-/** The lower end of the range. Null: there is none, or it could not be loaded. Absent: still loading. */
+/** The lower bound of each uptime. Null if there is none or loading failed; absent while loading. */
 export type Uptimes = ReadonlyMap<string, number | null>
 
 export function useUptimes(monitors: readonly Monitor[]): Uptimes {
@@ -17,7 +17,7 @@ export function useUptimes(monitors: readonly Monitor[]): Uptimes {
   const asked = useRef(new Map<string, string>())
   const running = useRef(0)
   const versionOf = ({ incident_id, decision }: Monitor) => `${incident_id} ${decision === 'pending'} ${hour}`
-  // After every render, so each answer starts the next request.
+  // Runs after every render, so each response starts the next request.
   useEffect(() => {
     const outdated = monitors.filter((monitor) => asked.current.get(monitor.id) !== versionOf(monitor))
     for (const monitor of outdated.slice(0, atOnce - running.current)) {

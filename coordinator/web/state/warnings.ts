@@ -4,7 +4,7 @@ import { withQuery } from '../links.ts'
 import { type Loading, useLoad } from './hooks.ts'
 import { useSession } from './session.tsx'
 
-/** The API's filters, which have the names of the members that they compare. */
+/** The API's filters, each named after the field that it compares. */
 export type WarningFilter = Partial<
   Record<'customer_id' | 'monitor_id' | 'state' | 'kind' | 'muted', string | undefined>
 >
@@ -14,7 +14,7 @@ type Listed = { items: Warning[]; complete: boolean }
 export function useWarnings(filter: WarningFilter, count: number): [Loading<Listed>, () => void] {
   const { api, state } = useSession()
   const path = withQuery('/findings', filter)
-  // Each complete load drops the changes that were collected, so the list is read again with it.
+  // A full load discards the collected changes, so reload the list with it.
   const [loading, reload] = useLoad(() => api.list<Warning>(path, count), `${path} ${count} ${state.loads}`)
   if (loading.state !== 'ready') return [loading, reload]
   const { items, complete } = loading.value

@@ -1,20 +1,22 @@
-/** Availability as one line: an interval, because an outage begins and ends between two tests. */
+/** Uptime as one line of text. It is a range, because an outage begins and ends between two tests. */
 import { formatDuration, hourMs, minuteMs } from '../../../common/durations.ts'
 import { percent } from '../../core/text/uptime.ts'
 import type { Availability, Outage } from '../api/resources.ts'
 import { howLong, moment, timeOf } from './time.ts'
 
 export type AvailabilityText = {
-  /** Time in which every test failed. Said first, so that the rest cannot sound like "all well". */
+  /**
+   * Unconfirmed time in which every test failed. Shown first, so that the rest does not read as "all fine".
+   */
   doubt: string | null
   text: string
-  /** Time that does not count. */
+  /** Time that is excluded from uptime. */
   leftOut: string | null
 }
 
 /**
- * `99.93–99.95 % available in the last 30 days, 2 outages`; after an unconfirmed outage, first
- * `Not confirmed: every test failed for 2 h`.
+ * `99.93–99.95 % uptime in the last 30 days, 2 outages`. After an unconfirmed outage, it is preceded by
+ * `Unconfirmed outage: every test failed for 2 h`.
  */
 export function availabilityText(found: Availability): AvailabilityText {
   const { availability_min, availability_max, outages, pending_s, observed_s, unconfirmed_failing_s } = found
@@ -63,7 +65,7 @@ function leftOutText({
   return told.length === 0 ? null : `excluding ${told.join(' and ')}`
 }
 
-/** `Began between 03:00 UTC and 03:02 UTC, ended between 03:40 UTC and 03:42 UTC`. */
+/** `Started between 03:00:10 UTC and 03:02:10 UTC, ended between 03:40:10 UTC and 03:42:10 UTC`. */
 export function outageText(outage: Outage, nowMs: number): string {
   const between = (earliest: string | null, latest: string) =>
     earliest === null

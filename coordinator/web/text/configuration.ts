@@ -1,4 +1,4 @@
-/** A monitor's configuration in words that its owner would use. */
+/** Describes a monitor's configuration for its owner. */
 
 import { calendarDay, dayMs } from '../../../common/durations.ts'
 import { followUpTimes } from '../../../common/follow-up.ts'
@@ -106,7 +106,7 @@ function certificateFact(
   }
 }
 
-/** Where the mail must arrive that nobody returns. */
+/** For a mailbox monitor: the mailbox in which the test message must arrive. */
 function mailboxFacts({ target: { mailbox, submission } }: Monitor): Fact[] {
   if (mailbox === undefined) return []
   const { protocol } = mailbox
@@ -136,7 +136,7 @@ const limitText = {
   quota_percent: { term: 'Quota used', value: (limit: number) => `${limit} %` },
 }
 
-/** What a service is asked beyond its greeting. */
+/** What a service check tests beyond the greeting. */
 function serviceFacts({ kind, target }: Monitor): Fact[] {
   if (!isService(kind)) return []
   const { address } = target

@@ -3,10 +3,10 @@ import { type ChannelKind, channelNames } from '../../core/alerts/channels.ts'
 import type { TestMessage } from '../api/resources.ts'
 import type { Mark } from './verdicts.ts'
 
-/** Within a sentence. A channel that only a newer coordinator knows keeps its name in the API. */
+/** For use within a sentence. An unknown channel, from a newer coordinator, keeps its API name. */
 export const channelName = (kind: string): string => channelNames[kind as ChannelKind] ?? kind
 
-/** On its own. ntfy spells its name in lower case. */
+/** For use as a label. ntfy spells its name in lower case. */
 export const channelTitle = (kind: string): string =>
   kind === 'ntfy' ? kind : channelName(kind).replace(/^./, (letter) => letter.toUpperCase())
 

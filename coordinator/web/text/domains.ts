@@ -1,4 +1,4 @@
-/** What the dashboard calls the status of a domain and of its checks. */
+/** Status labels for a domain and its checks. */
 import { checkTitles } from '../../../common/deliverability/checks.ts'
 import type { Domain, DomainCheck } from '../api/resources.ts'
 import type { Mark } from './verdicts.ts'
@@ -20,7 +20,7 @@ export function domainMark({ status, checked_at }: Domain): Mark {
 export const isTrouble = ({ status }: Pick<DomainCheck, 'status'>): boolean =>
   status === 'bad' || status === 'suspected'
 
-/** The name of the check in place of the word for its status. */
+/** A status mark labeled with the check's name instead of the status. */
 export const namedMark = ({ check, status }: Domain['summary'][number]): Mark => ({
   ...checkMarks[status],
   word: checkTitles[check],

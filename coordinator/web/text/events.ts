@@ -1,4 +1,4 @@
-/** The events of an incident as sentences. An event that this page does not know is shown as plain facts. */
+/** An incident's events as sentences. An unknown event type is shown as name-value pairs. */
 
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
@@ -148,7 +148,7 @@ function causeText(detail: Detail): string | null {
   return text === null ? null : asSentence(text)
 }
 
-/** When the mail came back and where it was held, as far as the two clocks can tell. */
+/** When the reply arrived and where it was delayed, as far as the two clocks allow that to be determined. */
 function returnText({ rtt_ms, stamp_at, place, return_ms, outbound_ms }: Detail): string {
   const after = typeof rtt_ms === 'number' ? `After ${howLong(rtt_ms)}` : 'After the timeout'
   const stamp = word(stamp_at)

@@ -6,7 +6,7 @@ import { explanation } from './results.ts'
 import { seconds } from './time.ts'
 import { outcomeMark } from './verdicts.ts'
 
-/** One line for all regions that say the same. `results`: oldest first. */
+/** Regions with the same explanation share a line. `results` must be sorted oldest first. */
 export function whyStillWaiting(
   monitor: Monitor,
   results: readonly Result[],
@@ -15,7 +15,7 @@ export function whyStillWaiting(
   const { kind, verdicts, timeout_s, pause } = monitor
   if (pause) return ['The monitor is paused.']
   if (verdicts.length === 0) return ['No probe is assigned yet. At least one must be connected.']
-  // A vantage without a verdict has only tested an earlier target.
+  // If a location has no verdict, its results are for an earlier target.
   const ended = results.filter((result) =>
     verdicts.some(({ probe_id, at }) => probe_id === result.probe_id && at !== null),
   )

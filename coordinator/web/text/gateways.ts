@@ -1,4 +1,4 @@
-/** What SMS providers and their settings are called. One that is missing here keeps its name in the API. */
+/** Labels for SMS providers and their settings. Anything missing here keeps its API name. */
 import { humanise } from './verdicts.ts'
 
 type FieldText = { label: string; hint?: string; example?: string; none?: string }

@@ -10,12 +10,12 @@ export type StatusSentence = { tone: Tone; standing: DisplayStatus | null; text:
 
 type Only = Pick<Monitor, 'name' | 'maintenance'>
 type Count = Counts['standings'][number]
-/** Maintenance is announced, so whatever happens in it alarms nobody. */
+/** Maintenance is planned, so monitors in maintenance never count as alarming. */
 type Alarming = Count & { standing: DisplayStatus }
 const isAlarming = (count: Count): count is Alarming => count.standing !== 'maintenance'
 
 /**
- * `1 monitor is down since 03:12 UTC (14 min)`: the worst standing, and how the other monitors stand.
+ * `1 monitor has been down since 03:12 UTC (14 min)`: the worst status, and a summary of the other monitors.
  * `only` is the monitor if there is just one.
  */
 export function statusSentence({ monitors, standings }: Counts, nowMs: number, only?: Only): StatusSentence {
@@ -62,10 +62,10 @@ const states: Record<DisplayStatus, string> = {
   pending: 'waiting for the first successful test',
 }
 
-/** Mail may be getting through at this very moment, so a plain "down" would look wrong. */
+/** Mail may be getting through right now, so a plain "down" would look wrong. */
 const flaps = 'flapping'
 
-/** The headline gives a time only for what wakes people, or has woken them. */
+/** The headline gives a start time only for statuses that cause or follow an alert. */
 function sinceText({ standing, monitors, since }: Alarming, nowMs: number): string {
   if (standing !== 'down' && standing !== 'unconfirmed' && standing !== 'recovering') return ''
   const firstMs = timeOf(since)
@@ -87,7 +87,7 @@ function restSentence(rest: readonly Count[]): string | null {
     : `The other ${amount(only.monitors)} are ${word(only)}`
 }
 
-/** Maintenance last: it needs nobody's attention. */
+/** Maintenance comes last, because it needs no attention. */
 const inOrder = (counts: readonly Count[]): Count[] => [
   ...counts.filter(isAlarming),
   ...counts.filter((count) => !isAlarming(count)),
@@ -96,7 +96,7 @@ const inOrder = (counts: readonly Count[]): Count[] => [
 const word = (count: Count): string =>
   isAlarming(count) ? statusMark(count.standing).word.toLowerCase() : 'in maintenance'
 
-/** The line on the probes below the headline; null where this key may not see them. */
+/** The probe summary below the headline. Null if this key may not see probes. */
 export function probeSentence(probes: readonly Probe[] | null): { tone: Tone; text: string } | null {
   if (probes === null) return null
   const inService = probes.filter((probe) => probe.state !== 'retired')
@@ -108,7 +108,6 @@ export function probeSentence(probes: readonly Probe[] | null): { tone: Tone; te
   return { tone: 'warn', text: `${connected} of ${inService.length} probes connected` }
 }
 
-/** How fresh the picture is. */
 export function freshnessSentence(lastResultAtMs: number | null, nowMs: number): string {
   return lastResultAtMs === null ? 'no results yet' : `last result ${ago(lastResultAtMs, nowMs)}`
 }
@@ -123,7 +122,7 @@ export function tabTitle({ standings }: Counts, isLive: boolean): string {
   return told === null ? 'Mailscout' : `${told} · Mailscout`
 }
 
-/** Why some monitors cannot be judged: stands below the headline. */
+/** Explains, below the headline, why some monitors cannot be evaluated. */
 export function whyUnconfirmed(open: readonly Incident[]): string {
   const unconfirmed = open.filter(({ kind }) => kind === 'unconfirmed')
   const failing = unconfirmed.filter(({ every_test_failed }) => every_test_failed).length

@@ -1,4 +1,4 @@
-/** The past of a monitor in words, and day by day. */
+/** A monitor's history as text, and summarized per day. */
 import { dayMs } from '../../../common/durations.ts'
 import { amount, measured, several } from '../../core/text/numbers.ts'
 import type { Figures, Gap, History } from '../api/resources.ts'
@@ -31,7 +31,7 @@ export const figuresText = ({ tests, failed, p50_ms, p95_ms, p99_ms }: Figures):
     ? ''
     : `; median ${measured(p50_ms)}, 95 % within ${measured(p95_ms)}, 99 % within ${measured(p99_ms)}`)
 
-/** How long each reason held between the two times, the worst first. */
+/** How long each gap reason applied between the two times, worst first. */
 export function gapsBetween(gaps: readonly Gap[], fromMs: number, toMs: number) {
   const shared = ({ from, to }: Gap) =>
     Math.max(0, Math.min(toMs, timeOf(to)) - Math.max(fromMs, timeOf(from)))
@@ -43,10 +43,10 @@ export function gapsBetween(gaps: readonly Gap[], fromMs: number, toMs: number) 
 
 export const daysShown = 30
 
-/** The last days in the zone that is shown, oldest first. */
+/** The last `daysShown` days in the displayed time zone, oldest first. */
 export function daysOf({ gaps, to }: Pick<History, 'gaps' | 'to'>): { tone: Tone; words: string }[] {
   const nowMs = timeOf(to)
-  // From noon, because a day may have 23 hours or 25.
+  // Count from noon, because a day may have 23 or 25 hours.
   const startOf = (daysAgo: number) => dayStart(dayStart(nowMs) + (0.5 - daysAgo) * dayMs)
   return Array.from({ length: daysShown }, (_, index) => {
     const [fromMs, toMs] = [startOf(daysShown - 1 - index), Math.min(nowMs, startOf(daysShown - 2 - index))]

@@ -1,4 +1,4 @@
-/** The hops of a message in words. */
+/** Text for the hops of a message. */
 import type { Hop } from '../../contract/history/hops.ts'
 import { howLong, timeOf } from './time.ts'
 
@@ -7,12 +7,12 @@ export const legTitles: Record<Hop['leg'], string> = {
   back: 'Back to the probe',
 }
 
-/** Headers count whole seconds, so a difference of one may be a few milliseconds. */
+/** Headers have whole seconds, so a difference of 1 s may really be a few milliseconds. */
 const noticeableMs = 2000
 
 /**
- * Undefined if no hop took noticeably long. One wrong clock makes a jump and then a jump back, so a delay
- * counts only as far as all earlier and all later times agree with it.
+ * Undefined if no hop took noticeably long. One wrong clock causes a jump forward and then back, so a delay
+ * counts only to the extent that all earlier and all later timestamps confirm it.
  */
 export function slowestHop(hops: readonly Hop[]): Hop | undefined {
   const timed = hops.filter(({ at }) => at !== null)

@@ -1,4 +1,4 @@
-/** Incidents in sentences: their span, what they wait for, and news of them for the screen reader. */
+/** Text for incidents: their duration, what they are waiting for, and screen reader announcements. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import { asSentence } from '../api/problem.ts'
 import type { Incident, Monitor } from '../api/resources.ts'
@@ -12,7 +12,7 @@ export function incidentSpan(incident: Incident, nowMs: number): string {
   const kind = incident.flapping ? 'Flapping' : evaluatedStatusMark(incident.kind).word
   if (incident.resolved_at === null)
     return `${kind} since ${moment(sinceMs, nowMs)} (${howLong(nowMs - sinceMs)})`
-  // It may have ended long before we heard that it had.
+  // The outage may have ended long before its results reached the coordinator.
   const endMs = timeOf(incident.outage?.latest_end_at ?? incident.resolved_at)
   return `${kind} from ${moment(sinceMs, nowMs)} to ${moment(endMs, nowMs)} (${howLong(endMs - sinceMs)})`
 }
@@ -28,7 +28,7 @@ export function failingSentence({ kind, every_test_failed, resolved_at }: Incide
     : 'Every test failed, but there were too few healthy probes to confirm an outage.'
 }
 
-/** It works again: what the incident still waits for. */
+/** Says when an incident will resolve, given that tests pass again. */
 export function recoverySentence(
   { since, closes_at }: NonNullable<Monitor['recovery']>,
   nowMs: number,
@@ -39,7 +39,7 @@ export function recoverySentence(
   return `${isBack} since ${moment(since, nowMs)}. ${closes}`
 }
 
-/** What happens if nobody resolves the incident by hand. */
+/** What happens if nobody resolves the incident manually. */
 export function resolvesItself(
   { flapping }: Pick<Incident, 'flapping'>,
   recovery: Monitor['recovery'],
@@ -52,8 +52,8 @@ export function resolvesItself(
 }
 
 /**
- * What changed between two states of an incident, for the screen reader. A resolved incident that is only
- * just loaded is no news.
+ * Screen reader announcements for the changes between two versions of an incident. An incident that is
+ * already resolved when first loaded is not announced.
  */
 export function incidentNews(before: Incident | undefined, after: Incident): string[] {
   const name = incidentName(after)

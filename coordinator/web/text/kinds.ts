@@ -1,6 +1,6 @@
 /**
- * A mail must come back, a service must be well. Where one sentence cannot say both, the two stand side by
- * side, in the table that they belong to.
+ * Wording that depends on the monitor type. Where one text cannot cover both test messages and service
+ * checks, a table entry holds both variants.
  */
 import { isService, type Kind } from '../../../common/monitor-types/kinds.ts'
 import { inUnicode } from '../../core/text/international-domains.ts'
@@ -10,13 +10,12 @@ export type Said = string | { mail: string; service: string }
 
 const smtpPort = 25
 
-/** What is said of a monitor of this kind. */
+/** Picks the variant for this kind of monitor. */
 export function say(said: Said, kind: Kind): string {
   if (typeof said === 'string') return said
   return isService(kind) ? said.service : said.mail
 }
 
-/** What the tests of a monitor are about, in headings and labels. */
 export const labels = {
   duration: { mail: 'Round trip', service: 'Response' },
   durations: { mail: 'Round-trip time', service: 'Response time' },
@@ -29,7 +28,7 @@ export const modeNames: Record<Monitor['mode'], string> = {
   hedged: 'Confirm early',
 }
 
-/** Whom the tests ask: an address, `mail.acme.example:993`, or `MX of acme.example`. */
+/** The target of the tests: an address, `mail.acme.example:993`, or `MX of acme.example`. */
 export function targetName({ kind, target }: Pick<Monitor, 'kind' | 'target'>): string {
   const { port } = target
   const [address, host] = [inUnicode(target.address ?? ''), inUnicode(target.host ?? '')]
@@ -38,7 +37,7 @@ export function targetName({ kind, target }: Pick<Monitor, 'kind' | 'target'>): 
   return `${host.includes(':') ? `[${host}]` : host}:${port}`
 }
 
-/** How a service is spoken to; the same words as in the API, for those who set it up. */
+/** Labels for the TLS modes. They use the API's terms, for the people who configure the monitor. */
 export const tlsText: Record<string, string> = {
   implicit: 'Implicit TLS',
   starttls: 'STARTTLS',

@@ -1,10 +1,10 @@
-/** The server's clock and the legs in words: never a bare number, always with its error. */
+/** Text for the server's clock offset and for delivery and return times, always with the error margin. */
 import { minuteMs, secondMs } from '../../../common/durations.ts'
 import { measured } from '../../core/text/numbers.ts'
 import type { Interval, LegsReading } from '../api/resources.ts'
 import { howLong } from './time.ts'
 
-/** `94 s ahead, ± 600 ms`; null as long as no mail has been stamped. */
+/** `94 s ahead, ± 600 ms`. Null until a reply has carried a timestamp. */
 export function clockText({ offset_ms, error_ms }: LegsReading): string | null {
   if (offset_ms === null || error_ms === null) return null
   const bound = `± ${measured(error_ms)}`
@@ -12,13 +12,13 @@ export function clockText({ offset_ms, error_ms }: LegsReading): string | null {
   return `${size(Math.abs(offset_ms))} ${offset_ms > 0 ? 'ahead' : 'behind'}, ${bound}`
 }
 
-/** In seconds for up to ten minutes, as the notice on the same page has them. */
+/** In seconds for up to ten minutes, to match the notice on the same page. */
 function size(ms: number): string {
   if (ms < 10 * secondMs) return measured(ms)
   return ms < 10 * minuteMs ? `${Math.round(ms / secondMs)} s` : howLong(ms)
 }
 
-/** Why there are no legs to see, or what the bars mean. */
+/** Why delivery and return times are unavailable, or else what the bars mean. */
 export function legsExplanation({ state, runs }: LegsReading): string {
   if (state === 'suppressed')
     return 'Delivery and return times are unavailable: the probes’ clocks are off by more than a second.'

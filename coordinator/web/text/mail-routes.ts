@@ -1,4 +1,4 @@
-/** How each route to a target stands, in words. */
+/** Text for the status of each route (MX host and IP version) to a target. */
 import type { MonitorRoute } from '../api/resources.ts'
 import { ago, moment } from './time.ts'
 import { type Mark, outcomeMark } from './verdicts.ts'
@@ -30,7 +30,7 @@ export const routeMark = (status: MonitorRoute['standing']): Mark => marks[statu
 export const routeName = ({ mx, family }: Pick<MonitorRoute, 'mx' | 'family'>): string =>
   `${mx} over ${family === 'ipv6' ? 'IPv6' : 'IPv4'}`
 
-/** What is known of the route, and since when. */
+/** When the route last passed or was tested, or since when and how it has been failing. */
 export function routeNote(route: MonitorRoute, nowMs: number): string {
   const { standing, failing_since, tested_at, passed_at, outcome, words } = route
   if (standing === 'ok') return `last passed ${ago(passed_at, nowMs)}`

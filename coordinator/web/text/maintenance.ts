@@ -2,16 +2,16 @@ import type { MaintenanceWindow, Monitor } from '../api/resources.ts'
 import { dayStart, moment, seconds, timeOf, zonedTime } from './time.ts'
 import type { Mark } from './verdicts.ts'
 
-/** The end counts as soon as it has come, even if the coordinator has not yet announced it. */
+/** Maintenance ends at its end time, even if the coordinator has not yet sent an update. */
 export const inMaintenance = (monitor: Pick<Monitor, 'maintenance'>, nowMs: number): boolean =>
   monitor.maintenance !== null &&
   (monitor.maintenance.ends_at === null || timeOf(monitor.maintenance.ends_at) > nowMs)
 
-/** `until 04:00 UTC`, or `without end`. */
+/** `until 04:00 UTC`, or `with no end time`. */
 export const untilText = (endsAt: string | null, nowMs: number): string =>
   endsAt === null ? 'with no end time' : `until ${moment(endsAt, nowMs)}`
 
-/** `Maintenance until 04:00 UTC` or `Maintenance without end`; null outside maintenance. */
+/** `Maintenance until 04:00 UTC` or `Maintenance with no end time`; null outside maintenance. */
 export function maintenanceMark(monitor: Pick<Monitor, 'maintenance'>, nowMs: number): Mark | null {
   if (monitor.maintenance === null || !inMaintenance(monitor, nowMs)) return null
   const { ends_at } = monitor.maintenance

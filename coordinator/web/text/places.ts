@@ -1,4 +1,4 @@
-/** Where a mail died, in words, and as stations on its way. */
+/** The failure stage (`place`) of a test, as text and as a position on the message's path. */
 import { isService, type Kind } from '../../../common/monitor-types/kinds.ts'
 import type { Place, Result } from '../api/resources.ts'
 import { type Said, say } from './kinds.ts'
@@ -55,7 +55,7 @@ export const placeWord = (place: Place): string => places[place]?.word ?? humani
 export const placeMeaning = (place: Place, kind: Kind = 'roundtrip'): string =>
   say(places[place]?.meaning ?? '', kind)
 
-/** The words for these outcomes already say where the mail died. */
+/** The labels of these outcomes already imply the failure stage. */
 const plainOutcomes: readonly Result['outcome'][] = [
   'dns',
   'unreachable',
@@ -65,7 +65,7 @@ const plainOutcomes: readonly Result['outcome'][] = [
   'not_run',
 ]
 
-/** The place beside an outcome in a table; null where it would only repeat it. */
+/** The failure stage to show beside an outcome in a table. Null if it would only repeat the outcome. */
 export function placeBeside({ outcome, place }: Pick<Result, 'outcome' | 'place'>): string | null {
   if (place === null) return null
   const mayDiffer = place === 'returned_late' || place === 'return_leg'
@@ -79,7 +79,7 @@ const died = { tone: 'bad', shape: 'cross', word: 'failed here' } as const
 const unsure = { tone: 'unsure', shape: 'question', word: 'may have failed here' } as const
 const beyond = { tone: 'idle', shape: 'ring', word: 'not reached' } as const
 
-/** Between which stations the mail died: the first in question, and the last. */
+/** For each failure stage, the first and last step of the path at which the test may have failed. */
 const spans: Partial<Record<Place, readonly [number, number]>> = {
   name_resolution: [0, 0],
   connection: [1, 1],
@@ -91,10 +91,10 @@ const spans: Partial<Record<Place, readonly [number, number]>> = {
   return_leg: [5, 5],
 }
 
-/** A service is tested up to its server, and a mail that nobody returns up to its mailbox. */
+/** The path of a service check ends at the server, and that of a mailbox monitor at the mailbox. */
 const stationsOf = (kind: Kind): number => (isService(kind) ? 3 : kind === 'mailbox' ? 4 : 6)
 
-/** The stations on the mail's way; empty if the place is not on that way. */
+/** The steps of the message's path. Empty if the failure stage is not on that path. */
 export function stations(place: Place, kind: Kind = 'roundtrip'): Station[] {
   const span = spans[place]
   if (span === undefined) return []

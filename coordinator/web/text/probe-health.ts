@@ -1,11 +1,11 @@
-/** A probe's own report of its health (`Health` in common/wire/results.ts) and its clock, in a few words. */
+/** Text for a probe's self-reported health (`Health` in common/wire/results.ts) and its clock. */
 import { minuteMs, secondMs } from '../../../common/durations.ts'
 import { amount, several } from '../../core/text/numbers.ts'
 import type { Probe } from '../api/resources.ts'
 import { clockOffset } from './time.ts'
 import type { Tone } from './verdicts.ts'
 
-/** Results that usually wait on a probe at most; more means that the link or the coordinator is behind. */
+/** The most unsent results that a probe normally has. More means that the link or coordinator is behind. */
 const spoolDepthUsual = 20
 
 export function healthText({ state, health }: Pick<Probe, 'state' | 'health'>): {
@@ -14,7 +14,7 @@ export function healthText({ state, health }: Pick<Probe, 'state' | 'health'>): 
 } {
   if (health === null) return { tone: 'idle', text: 'not reported' }
   const said = reported(health)
-  // Its last report may help to find out why it is lost, but it is no longer current.
+  // The last report is out of date, but may help to explain why the probe is offline.
   return state === 'lost' ? { tone: 'idle', text: `${said.text} (before it went offline)` } : said
 }
 
@@ -25,16 +25,16 @@ function reported(health: NonNullable<Probe['health']>): { tone: Tone; text: str
   return { tone: 'good', text: running === 0 ? 'healthy' : `healthy, ${several(running, 'test')} running` }
 }
 
-/** A clock that is further off makes legs useless, but no round trip. */
+/** A larger offset makes delivery and return times useless, but does not affect round-trip times. */
 const clockOffsetMsMax = secondMs
 
-/** The coordinator refuses what is dated outside these limits (common/wire/seal.ts, hub/handshake.ts). */
+/** The coordinator rejects documents dated outside these limits (common/wire/seal.ts, hub/handshake.ts). */
 const clockAheadMsMax = minuteMs
 const clockBehindMsMax = 11 * minuteMs
 
 /**
- * A probe whose clock is too far off cannot prove itself: it stays lost until somebody sets the clock. That
- * must not look like a probe that is merely switched off.
+ * A probe whose clock is too far off cannot authenticate, and stays offline until the clock is corrected.
+ * That must not look like a probe that is merely switched off.
  */
 export function clockText(probe: Pick<Probe, 'state' | 'clock_offset_ms'>): { tone: Tone; text: string } {
   const { state, clock_offset_ms } = probe

@@ -1,4 +1,4 @@
-/** The headline of the readiness list, and what became of a test SMS. */
+/** Text for the readiness list and for the outcome of a test SMS. */
 import { formatDuration } from '../../../common/durations.ts'
 import { several } from '../../core/text/numbers.ts'
 import type { Readiness, ReadinessStatus, SmsTest } from '../api/resources.ts'
@@ -18,7 +18,7 @@ const marks: Record<ReadinessStatus, Mark> = {
 
 export const suggestionMark: Mark = { tone: 'idle', shape: 'ring', word: 'Suggestion', meaning: '' }
 
-/** A status that only a newer coordinator knows is at least worth a look. */
+/** An unknown status, from a newer coordinator, is shown as a warning. */
 export const readinessMark = (status: ReadinessStatus): Mark => marks[status] ?? marks.warning
 
 export function readinessHeadline({ status, items }: Readiness): string {
@@ -31,7 +31,7 @@ export function readinessHeadline({ status, items }: Readiness): string {
   return `Not ready: ${several(failing, 'problem')} could prevent alerts`
 }
 
-/** What became of a test SMS. A customer's key sees no gateways. */
+/** The outcome of a test SMS. Gateways are not visible to a customer's key. */
 export function testText({ state, address, attempts }: SmsTest): { tone: Mark['tone']; text: string } {
   const said = attempts
     .map(({ gateway, outcome, said }) => said ?? `${gateway}: ${outcome.replaceAll('_', ' ')}`)
@@ -59,11 +59,11 @@ export function testText({ state, address, attempts }: SmsTest): { tone: Mark['t
   }
 }
 
-/** Only a person can say whether an SMS has arrived; nobody is asked about one that was never sent. */
+/** Whether to ask the user if the SMS arrived. There is no need to ask if it was never sent. */
 export const awaitsAnswer = ({ state, arrived }: SmsTest): boolean =>
   arrived === null && state !== 'not_accepted'
 
-/** Whether SMS reach a phone, by the newest answered test. `tests` has the newest first. */
+/** Whether SMS reach a phone, according to the latest answered test. `tests` must be sorted newest first. */
 export function phoneMark(tests: readonly SmsTest[], nowMs: number): Mark {
   const answered = tests.find(({ arrived }) => arrived !== null)
   if (answered === undefined) {

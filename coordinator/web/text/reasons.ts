@@ -1,4 +1,4 @@
-/** The reasons for decisions and verdicts, for people. A code that is not in the tables is shown as words. */
+/** Text for the reason codes of statuses and verdicts. An unknown code is converted to plain words. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { EvaluationReason } from '../../core/evaluation/evidence.ts'
 import type { VerdictReason } from '../../core/evaluation/verdict.ts'

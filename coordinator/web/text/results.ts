@@ -1,4 +1,4 @@
-/** What explains a result, in words. */
+/** Text that explains a result. */
 import type { Result } from '../api/resources.ts'
 import { howLong, timeOf } from './time.ts'
 import { outcomeMark } from './verdicts.ts'
@@ -17,7 +17,7 @@ export const stageWord = (name: string): string => (name === 'route' ? 'dns' : n
 
 type Explained = Pick<Result, 'outcome' | 'detail'> & Partial<Result>
 
-/** A mail that came back after its deadline: it is noted, and changes no verdict. */
+/** A reply that arrived after its deadline is mentioned, but does not change the verdict. */
 export function lateText(result: Explained): string | null {
   if (result.late_returned_at === null || result.late_returned_at === undefined) return null
   const tookMs = timeOf(result.late_returned_at) - timeOf(result.sent_at)
@@ -32,14 +32,14 @@ const directionText: Record<string, string> = {
   both: 'Both directions: ',
 }
 
-/** What the mail server said, or whatever else explains an outcome; null if there is nothing to explain. */
+/** The server's response, or whatever else explains an outcome. Null if there is nothing to explain. */
 export function explanation(result: Explained): string | null {
   const { detail, outcome } = result
   if (detail.mailbox_wait_ms !== undefined)
     return `Includes about ${howLong(detail.mailbox_wait_ms)} waiting for the mailbox agent to poll.`
   if (outcomeMark(outcome).tone === 'good') return null
   if (detail.relay !== undefined && outcome === 'not_run') return detail.reason ?? null
-  // The server has only greeted: what it holds is too much.
+  // The server's response is only its greeting. The reason names the exceeded limit.
   if (outcome === 'over_limit' && detail.reason) return detail.reason
   const said = relayText(detail) ?? detail.server_words ?? detail.dsn_words ?? detail.reason ?? null
   const where = detail.mx ?? detail.address ?? null
@@ -48,13 +48,13 @@ export function explanation(result: Explained): string | null {
   return parts.length === 0 ? null : (directionText[detail.direction ?? ''] ?? '') + parts.join('. ')
 }
 
-/** That the relay has accepted a message explains nothing. */
+/** Replaces the relay's own "accepted" response, which does not explain a failure. */
 const relayText = ({ relay, stage, dsn_words }: Explained['detail']): string | undefined =>
   relay === undefined || stage !== undefined
     ? undefined
     : (dsn_words ?? `Sent through ${relay}, which does not say how far the message got`)
 
-/** What cannot be seen in results that went through a relay; null if none of these did. */
+/** A note on what results sent through a relay cannot show. Null if none used a relay. */
 export function relayNote(results: readonly Explained[]): string | null {
   const relays = new Set(results.flatMap(({ detail }) => detail.relay ?? []))
   if (relays.size === 0) return null
@@ -64,7 +64,7 @@ export function relayNote(results: readonly Explained[]): string | null {
   )
 }
 
-/** When a refused login is tried again, after what the server said of it. */
+/** For a rejected login: when it will be retried. Shown after the server's response. */
 function loginText({ outcome, detail }: Explained): string | null {
   const { server_words, reason } = detail
   if (outcome !== 'auth' || !server_words || !reason || reason.includes(server_words)) return null

@@ -1,9 +1,9 @@
-/** Whether anybody is paged for a monitor, and within what time an outage is reported. */
+/** Text on whether anyone is alerted for a monitor, and on its maximum time to alert. */
 import type { Lack, Monitor } from '../api/resources.ts'
 import { seconds } from './time.ts'
 import type { Mark } from './verdicts.ts'
 
-/** Warns that an outage would page nobody, which is easily overlooked; null if somebody can be paged. */
+/** Warns that an outage would alert nobody, which is easily overlooked. Null if someone can be alerted. */
 export function noAlertsMark(
   monitor: Pick<Monitor, 'escalation_policy_id' | 'alerts_team' | 'detection_bound_lacks'>,
 ): Mark | null {
@@ -22,7 +22,7 @@ export function noAlertsMark(
   }
 }
 
-/** Within what time an outage is reported: as things stand now, and as contracted where that differs. */
+/** The current maximum time to alert, and the configured one if it differs. */
 export function boundSentence(monitor: Monitor): string {
   const { detection_bound_s: contractS, detection_bound_now_s: nowS, maintenance, decision } = monitor
   if (monitor.pause) return 'No alerts: the monitor is paused.'
@@ -46,14 +46,14 @@ export function boundSentence(monitor: Monitor): string {
   )
 }
 
-/** Why no time can be promised at this moment; null if one can. */
+/** Why there is currently no maximum time to alert. Null if there is one. */
 function obstacleTo(monitor: Monitor): string | null {
   const lacks = monitor.detection_bound_lacks
   if (lacks.includes('proof')) return unproven
   return lacks.includes('vantages') ? tooFewLocations(monitor) : null
 }
 
-/** Why no alert would reach anybody, whatever the vantages find. */
+/** Reasons why no alert would reach anyone, regardless of test results. */
 const silences: Partial<Record<Lack, string>> = {
   policy: 'this monitor has no escalation policy',
   contact: 'no contact in its escalation policy has a working destination',
@@ -61,7 +61,7 @@ const silences: Partial<Record<Lack, string>> = {
   gateway_answer: 'SMS sending is currently failing',
 }
 
-/** Null if somebody is told, or if only the policy is missing: `boundSentence` says more about that. */
+/** Null if alerts can be sent, or if only the policy is missing, which `timeToAlertSentence` handles. */
 function silenceSentence(lacks: readonly Lack[]): string | null {
   const reasons = lacks.flatMap((lack) => silences[lack] ?? [])
   if (reasons.length === 0 || (reasons.length === 1 && lacks.includes('policy'))) return null
@@ -79,7 +79,7 @@ export const boundExceptions =
   'If many domains fail at once, alerts may be held for up to 3 min longer, ' +
   'in case the probes are at fault.'
 
-/** `verdicts` still has a lost vantage, but none that never had a probe or whose probe was retired. */
+/** `verdicts` includes offline locations, but not those that never had a probe or whose probe was retired. */
 function missingLocations({ vantages, verdicts }: Monitor): string {
   if (verdicts.length >= vantages) return 'some locations are unhealthy'
   return `only ${verdicts.length} of ${vantages} locations have a probe`

@@ -1,6 +1,4 @@
-/**
- * Times as the dashboard writes them: with their distance from UTC, and short enough to compare at a glance.
- */
+/** Formats times for the dashboard: with their UTC offset, and short enough to compare at a glance. */
 import { dayMs, formatDuration, hourMs, minuteMs, secondMs } from '../../../common/durations.ts'
 import { measured } from '../../core/text/numbers.ts'
 
@@ -11,7 +9,7 @@ export const timeOf = (time: string | number | null | undefined): number =>
   typeof time === 'number' ? time : time === null || time === undefined ? Number.NaN : Date.parse(time)
 
 export type Zone = 'local' | 'utc'
-/** One for the whole page, like its language. */
+/** The displayed time zone, which is global to the page. */
 let zone: Zone = 'utc'
 
 export function showTimesIn(chosen: Zone): void {
@@ -21,16 +19,16 @@ export function showTimesIn(chosen: Zone): void {
 export const zoneOffsetMs = (timeMs: number): number =>
   zone === 'utc' ? 0 : -new Date(timeMs).getTimezoneOffset() * minuteMs
 
-/** Its UTC fields are what the clocks of the zone show. */
+/** A Date whose UTC fields hold the wall-clock time in the displayed zone. */
 export const shownDate = (timeMs: number): Date => new Date(timeMs + zoneOffsetMs(timeMs))
 
-/** When those clocks show `2026-11-23T03:12`. */
+/** Parses a wall-clock time in the displayed zone, such as `2026-11-23T03:12`, to epoch milliseconds. */
 export const fromShown = (text: string): number => Date.parse(zone === 'utc' ? `${text}Z` : text)
 
 export const dayStart = (timeMs: number): number =>
   new Date(timeMs)[zone === 'utc' ? 'setUTCHours' : 'setHours'](0, 0, 0, 0)
 
-/** `UTC+5:30`, not the zone's own letters: an SMS speaks UTC, and the two must be easy to compare. */
+/** `UTC+5:30` rather than the zone's abbreviation, so that it is easy to compare with the UTC in an SMS. */
 export function zoneName(timeMs: number): string {
   const minutes = Math.abs(zoneOffsetMs(timeMs)) / minuteMs
   if (!minutes) return 'UTC'
@@ -78,7 +76,7 @@ export function ago(time: string | number | null | undefined, nowMs: number): st
   return ageMs < 2 * secondMs ? 'just now' : `${oneUnit(ageMs)} ago`
 }
 
-/** `1 h 4 min`. Seconds are left out from ten minutes on: they no longer matter. */
+/** `1 h 4 min`. Seconds are omitted from ten minutes upward. */
 export function howLong(durationMs: number): string {
   if (durationMs < 10 * minuteMs) return formatDuration(durationMs)
   return formatDuration(Math.floor(durationMs / minuteMs) * minuteMs)
@@ -100,7 +98,7 @@ export function measuredShort(durationMs: number): string {
     : `${(durationMs / hourMs).toFixed(1)} h`
 }
 
-/** `3 ms behind`, `1.2 s ahead`. `offsetMs` is what must be added to the clock to set it right. */
+/** `3 ms behind`, `1.2 s ahead`. `offsetMs` is what must be added to the clock to correct it. */
 export function clockOffset(offsetMs: number | null | undefined): string {
   if (offsetMs === null || offsetMs === undefined || !Number.isFinite(offsetMs)) return '–'
   const size = Math.abs(offsetMs)
@@ -108,5 +106,5 @@ export function clockOffset(offsetMs: number | null | undefined): string {
   return `${size < 1 ? '1 ms' : measured(size)} ${offsetMs < 0 ? 'ahead' : 'behind'}`
 }
 
-/** A configured length of time in words: `20 min`, `30 s`, `6 min 40 s`. */
+/** Formats a configured duration: `20 min`, `30 s`, `6 min 40 s`. */
 export const seconds = (lengthS: number): string => formatDuration(lengthS * secondMs)

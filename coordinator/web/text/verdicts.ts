@@ -1,4 +1,4 @@
-/** The words, shapes and tones of everything that has a state. A state never shows by colour alone. */
+/** The label, icon and tone of every status. A status is never shown by colour alone. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { NotificationKind } from '../../core/alerts/alert.ts'
 import type { Decision, Monitor, Notification, Outcome, Probe, VerdictWord } from '../api/resources.ts'
@@ -24,7 +24,7 @@ const mark = (tone: Tone, shape: Shape, word: string, meaning: string): Mark => 
   word,
   meaning,
 })
-/** A mark whose words depend on the kind of the monitor. */
+/** A mark whose text depends on the kind of monitor. */
 type MarkByKind = Omit<Mark, 'word' | 'meaning'> & { word: Said; meaning: Said }
 const byKind = (tone: Tone, shape: Shape, word: Said, meaning: Said): MarkByKind => ({
   tone,
@@ -38,7 +38,7 @@ const markOf = ({ word, meaning, ...shown }: MarkByKind, kind: Kind): Mark => ({
   meaning: say(meaning, kind),
 })
 
-/** For a state that only a newer coordinator knows. */
+/** For an unknown status from a newer coordinator. */
 const unknownMark = (word: string): Mark => mark('idle', 'question', humanise(word), '')
 
 const decisions: Record<Decision, MarkByKind> = {
@@ -64,7 +64,7 @@ const decisions: Record<Decision, MarkByKind> = {
   pending: byKind('idle', 'ring', 'Pending', 'Waiting for the first successful test. No alerts until then.'),
 }
 
-/** How a monitor is shown: once mail is back it is `recovering`, though its decision is still `down`. */
+/** The displayed status. Once tests pass again it is `recovering`, while `decision` is still `down`. */
 export type DisplayStatus = Decision | 'recovering' | 'paused'
 
 export const statusOf = ({
@@ -162,7 +162,7 @@ const deliveryStates: Record<NonNullable<Notification['delivery']>, Mark> = {
   missing: mark('warn', 'dash', 'no receipt', 'No delivery receipt came. It may or may not have arrived.'),
 }
 
-/** What a page is about. `resolved` includes incidents that a person has closed. */
+/** Labels for the notification kinds. `resolved` includes incidents that were resolved manually. */
 const notificationKinds: Record<NotificationKind, string> = {
   down: 'Down',
   resolved: 'Resolved',
@@ -197,7 +197,7 @@ const probeStates: Record<Probe['state'], Mark> = {
   retired: mark('idle', 'dash', 'retired', 'Taken out of service.'),
 }
 
-/** Without a kind, for what is the same of all: tone, shape, and the words of states. */
+/** `kind` can be omitted if only the tone, shape or label is needed, as these are the same for all kinds. */
 export const evaluatedStatusMark = (decision: Decision, kind: Kind = 'roundtrip'): Mark =>
   markOf(decisions[decision] ?? unknownMark(decision), kind)
 export const statusMark = (status: DisplayStatus, kind: Kind = 'roundtrip'): Mark =>

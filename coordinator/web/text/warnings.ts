@@ -1,4 +1,4 @@
-/** What the dashboard calls the kinds of warning, the reasons for closing one, and the ways to send it. */
+/** Labels for warning kinds, close reasons and delivery options. */
 import type { EscalationPolicy, Warning } from '../api/resources.ts'
 
 export const warningKinds: Record<Warning['kind'], string> = {

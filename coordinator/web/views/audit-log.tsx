@@ -1,4 +1,3 @@
-/** Who did what. */
 import type { AuditLine } from '../api/resources.ts'
 import { monitorHref, settingsHref, withQuery } from '../links.ts'
 import { CustomerFilter } from '../parts/filters.tsx'

@@ -1,4 +1,4 @@
-/** The availability of the last 30 days. It is an extra: the line is left out if it cannot be loaded. */
+/** Uptime over the last 30 days. The line is optional, so it is omitted if loading fails. */
 import type { Availability, Monitor } from '../api/resources.ts'
 import { useLoad } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'

@@ -1,4 +1,4 @@
-/** The last 30 days of a monitor, a bar each. Days of trouble are taller, so that colour is not all. */
+/** A monitor's last 30 days, one bar each. Days with problems are taller, so colour is not the only cue. */
 import { useMemo } from 'preact/hooks'
 import { hourMs } from '../../../common/durations.ts'
 import type { History, Monitor } from '../api/resources.ts'
@@ -8,7 +8,7 @@ import { daysOf, daysShown } from '../text/history.ts'
 
 const heights = { bad: 20, unsure: 16, warn: 16, good: 11, idle: 4 }
 
-/** `seen`: its row has come into view. */
+/** `seen` is true once the monitor's row has scrolled into view. */
 export function DayBars({
   monitor: { id, incident_id, decision, pause },
   seen,
@@ -17,7 +17,7 @@ export function DayBars({
   seen: boolean
 }) {
   const { api, zone } = useSession()
-  // Anew every hour, each at a time of its own.
+  // Reload hourly, staggered by monitor id.
   const hour = Math.floor((useNow() + Number.parseInt(id.slice(-6), 16)) / hourMs)
   const key = [id, incident_id, decision === 'pending', pause?.since, hour].join()
   const [loading] = useLoad(() => api.get<History>(`/monitors/${id}/history?daily=true`), seen ? key : null)

@@ -1,4 +1,4 @@
-/** A period of a monitor: its percentiles by region, and its gaps. */
+/** A monitor's history over a time range: percentiles by region, and gaps. */
 import { isoTime, minuteMs } from '../../../common/durations.ts'
 import { amount, measured } from '../../core/text/numbers.ts'
 import type { Gap, History, Monitor } from '../api/resources.ts'
@@ -21,7 +21,7 @@ export function useHistory(monitor: Monitor, lengthS: number) {
   )
 }
 
-/** With a `scale` it draws them too. */
+/** Also draws the chart if `scale` is set. */
 export function MonitorHistory({
   loading,
   scale,

@@ -1,4 +1,4 @@
-/** The first page: is everything well? If not, what fails, since when, and who has been told? */
+/** The start page: overall status, open incidents, monitors, probes and recent notifications. */
 import { useState } from 'preact/hooks'
 import { amount } from '../../core/text/numbers.ts'
 import type { Incident } from '../api/resources.ts'
@@ -32,7 +32,7 @@ export function Overview() {
           <OpenIncidents />
           {state.counts.monitors > 0 && <ReadinessList />}
           <MonitorList />
-          {/* On the first day, the way to begin comes before all that is missing. */}
+          {/* With no monitors yet, the prompt to add one comes before the readiness list. */}
           {state.counts.monitors === 0 && <ReadinessList />}
         </div>
         <div class="column column-side">
@@ -64,7 +64,7 @@ function OpenIncidents() {
   const now = useNow()
   const open = openIncidents(state, now)
   if (open.length === 0) return null
-  // One in maintenance, or with mail back, says so on a card of its own.
+  // An incident that is in maintenance or recovering is not grouped, so that its own card can say so.
   const isFailing = ({ monitor_id }: Incident) => {
     const monitor = state.monitors.get(monitor_id)
     return monitor === undefined || (monitor.recovery === null && !inMaintenance(monitor, now))
@@ -129,7 +129,7 @@ function Status() {
     sentence.standing === 'unconfirmed' ? whyUnconfirmed(openIncidents(state, now)) : null,
     sentence.rest,
   ].filter((fact) => fact !== null)
-  // What was well when the connection was lost may not be well now.
+  // While disconnected, a good status may be out of date.
   const lastKnown = state.link.state !== 'live' && sentence.tone === 'good'
   const text = lastKnown ? `Last known status: ${sentence.text}` : sentence.text
   return (

@@ -1,4 +1,4 @@
-/** The probes, and whether they can be trusted. */
+/** The probes and their health. */
 import type { Probe } from '../api/resources.ts'
 import { Mark } from '../parts/mark.tsx'
 import { Empty, Panel } from '../parts/panel.tsx'
@@ -47,7 +47,7 @@ function ProbeRow({ probe }: { probe: Probe }) {
         {probe.name !== probe.region && <span class="quiet">{probe.name}</span>}
         <Mark mark={probeMark(probe.state)} />
       </p>
-      {/* The last report of a retired probe no longer matters. */}
+      {/* A retired probe's last report is irrelevant. */}
       {probe.state !== 'retired' && <ProbeFacts probe={probe} />}
     </li>
   )

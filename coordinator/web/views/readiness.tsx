@@ -1,4 +1,4 @@
-/** What is missing before an outage reaches somebody, for the operator; a single line once all is well. */
+/** The operator's checklist of what could prevent an alert. It collapses to one line when all checks pass. */
 import { useRef } from 'preact/hooks'
 import { builtInProbeId } from '../../core/operations/built-in.ts'
 import type { Readiness, ReadinessItem } from '../api/resources.ts'
@@ -10,7 +10,7 @@ import { useLoad, useNow } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
 import { readinessHeadline, readinessMark, suggestionMark } from '../text/readiness.ts'
 
-/** So that a fault that is fixed elsewhere disappears here without a click. */
+/** Polled, so that a problem fixed elsewhere disappears without a manual reload. */
 const reloadMs = 15_000
 
 export function ReadinessList() {
@@ -24,7 +24,7 @@ function Loaded() {
     () => api.get<Readiness>('/readiness'),
     String(Math.floor(now / reloadMs)),
   )
-  // The last list stays while it cannot be loaded: another part of the page says that the connection is lost.
+  // Keep the last list if loading fails. Another part of the page reports the lost connection.
   const known = useRef<Readiness | null>(null)
   if (loading.state === 'ready') known.current = loading.value
   if (known.current === null) return null
@@ -93,7 +93,7 @@ function WellItems({ items }: { items: readonly ReadinessItem[] }) {
   )
 }
 
-/** Where it is put right by hand. */
+/** For each readiness item, the page where it can be fixed. */
 const pages: Record<string, { href: string; words: string }> = {
   independent_probes: { href: '#/probes/new', words: 'Add a probe here, or use the commands below' },
   monitors: { href: '#/monitors/new', words: 'Add a monitor here, or use the commands below' },

@@ -1,4 +1,4 @@
-/** Choosing a report: all customers in one table, or one customer's main figures and its files. */
+/** The reports page: all customers in one table, or one customer's main figures and downloads. */
 
 import { addMonths, daysOfMonth, monthAt } from '../../core/reports/period.ts'
 import { doubtText, lengthText, periodText, targetText, uptimeText } from '../../core/reports/text.ts'

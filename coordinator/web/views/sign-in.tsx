@@ -1,4 +1,4 @@
-/** Asks for the API key, or leads to the identity provider. */
+/** Asks for the API key, or links to the identity provider. */
 import { useState } from 'preact/hooks'
 import type { SignInError } from '../../contract/access/api-keys.ts'
 import { errorSentence } from '../api/problem.ts'

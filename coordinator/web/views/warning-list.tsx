@@ -1,4 +1,4 @@
-/** The warnings of all monitors, and those of one. */
+/** The list of all warnings, and the warnings on a monitor's page. */
 import { useState } from 'preact/hooks'
 import type { Monitor } from '../api/resources.ts'
 import { CustomerFilter } from '../parts/filters.tsx'

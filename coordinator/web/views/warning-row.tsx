@@ -16,7 +16,7 @@ function toneOf({ state, muted, urgency }: Warning) {
   return urgency === 'highest' ? 'bad' : 'warn'
 }
 
-/** `named`: with the name of its monitor. */
+/** With `named`, the row includes the monitor's name. */
 export function WarningRow({ finding, named = false }: { finding: Warning; named?: boolean }) {
   const session = useSession()
   return (

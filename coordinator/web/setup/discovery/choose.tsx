@@ -1,4 +1,4 @@
-/** The second step: tick proposals, confirm where a password goes, and say who is alerted. */
+/** The second step: select proposals, confirm which servers get the password, and choose who is alerted. */
 
 import { useMemo, useState } from 'preact/hooks'
 import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
@@ -88,7 +88,7 @@ function Outcome({ discovery }: { discovery: Discovery }) {
 }
 
 type Props = { discovery: Discovery; customerId: string }
-/** Among more, an earlier mail system for the domain is not looked for: each comes with all its monitors. */
+/** Limits the search for the domain's existing mail system, because each is loaded with all its monitors. */
 const systemsMax = 200
 const systemNameLengthMax = 100
 
@@ -226,7 +226,7 @@ function useCreate(customer_id: string, system: { id?: string; name: string }) {
     const created = await send(monitors, policyId).catch((error: unknown) => Promise.reject(asText(error)))
     dispatch({ type: 'monitors_loaded', monitors: created })
     reload()
-    // The way back must not lead to a second set of monitors.
+    // Replace the history entry, so that the Back button cannot create a second set of monitors.
     location.replace(withQuery('#/monitors/new/created', { monitors: created.map(({ id }) => id).join() }))
   }
 }

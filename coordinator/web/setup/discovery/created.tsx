@@ -1,4 +1,4 @@
-/** The last step: the new monitors wait for their first passing test, and a round trip for its responder. */
+/** The last step: waits for each new monitor's first passing test, and shows how to install the responder. */
 import { monitorHref, overviewHref } from '../../links.ts'
 import { Mark } from '../../parts/mark.tsx'
 import { Panel } from '../../parts/panel.tsx'
@@ -15,7 +15,7 @@ export function Created({ ids }: { ids: readonly string[] }) {
   const done = !ids.some(isWaiting)
   const roundTrips = ids.filter(isWaiting).flatMap((id) => {
     const monitor = monitors.get(id)
-    // The steps name the probes' domains.
+    // The instructions include the probes' domains, so locations must be assigned first.
     return monitor?.kind === 'roundtrip' && monitor.verdicts.length > 0 ? [id] : []
   })
   return (

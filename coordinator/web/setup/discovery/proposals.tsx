@@ -10,7 +10,7 @@ import { monitoredNetworks } from '../settings/networks.tsx'
 
 type Remedy = { href: string; words: string }
 
-/** The settings pages are for the built-in probe. Any other gets its settings when it is started. */
+/** The settings pages configure only the built-in probe. Other probes get their settings at startup. */
 function remedyFor(code: Discovery['advice'][number]['code'], hasBuiltIn: boolean): Remedy | undefined {
   if (code === 'port_25_blocked' || code === 'no_return_mail')
     return hasBuiltIn
@@ -61,7 +61,7 @@ export function AdviceList({ discovery }: { discovery: Discovery }) {
 type ListProps = {
   proposals: readonly Proposal[]
   ticked: readonly Proposal[]
-  /** Those that have a monitor already. */
+  /** Proposals that already have a monitor. */
   monitored: readonly Proposal[]
   onToggle: (proposal: Proposal) => void
 }

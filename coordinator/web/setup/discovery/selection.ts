@@ -1,4 +1,4 @@
-/** What was ticked and typed among a discovery's proposals, and the monitors that follow from it. Pure. */
+/** Turns the selected proposals and the user's input into monitors. Pure. */
 
 import { isService } from '../../../../common/monitor-types/kinds.ts'
 import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
@@ -13,7 +13,7 @@ export type Selection = {
   /** Where a round trip sends its test messages. */
   testAddress: string
   preset: Preset
-  /** The interval of the monitors that send messages, where the default one exceeds a quota. */
+  /** The interval for monitors that send messages. Set when the default would exceed a quota. */
   periodS?: number | undefined
 }
 
@@ -42,7 +42,7 @@ export function monitorsOf({
 
 const needsPassword = ({ monitor }: Proposal): boolean => monitor.kind === 'mailbox'
 
-/** What must be mended before the monitors can be created. */
+/** What the user must fix before the monitors can be created. */
 export function errorOf({ ticked, user, password, testAddress }: Selection): string | undefined {
   if (ticked.length === 0) return 'Tick at least one monitor.'
   if (password === '' && ticked.some(needsPassword)) return 'Enter the password, which mailbox checks need.'
@@ -53,7 +53,7 @@ export function errorOf({ ticked, user, password, testAddress }: Selection): str
   return undefined
 }
 
-/** Every server that would get the password. Letters can look alike, so the ASCII form is shown too. */
+/** Every server that would get the password. The ASCII form is shown too, to expose look-alike letters. */
 export function passwordHosts(ticked: readonly Proposal[]): string[] {
   const hosts = ticked
     .flatMap(({ logins }) => logins)
@@ -64,7 +64,7 @@ export function passwordHosts(ticked: readonly Proposal[]): string[] {
   return [...new Set(hosts)]
 }
 
-/** Whether one of these monitors tests the same thing. */
+/** Whether one of these monitors already tests the proposal's target. */
 export const isMonitored = (
   { monitor: { kind, target } }: Proposal,
   monitors: readonly Pick<Monitor, 'kind'>[],

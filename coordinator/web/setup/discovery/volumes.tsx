@@ -1,4 +1,4 @@
-/** Quick or Classic for the ticked monitors, and whether a sending limit stands against their messages. */
+/** The Quick or Classic choice for the selected monitors, with warnings about sending limits. */
 import { isService } from '../../../../common/monitor-types/kinds.ts'
 import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
 import { SettingWarnings } from '../../parts/setting-warnings.tsx'

@@ -17,7 +17,7 @@ export function Progress({ id }: { id: string }) {
   const [loading, reload] = useLoad(() => api.get<Import>(path), path)
   const state = loading.state === 'ready' ? loading.value.state : loading.state
   useEffect(() => {
-    // A failed read is repeated, because the import goes on after a restart of the coordinator.
+    // Retry a failed read, because the import continues after a coordinator restart.
     if (state === 'failed') return browser.setTimer(5 * pollMs, reload)
     return state === 'preparing' || state === 'importing' ? browser.setTimer(pollMs, reload) : undefined
   }, [loading, state, reload])
@@ -40,7 +40,7 @@ export function Progress({ id }: { id: string }) {
   )
 }
 
-/** Rows that share a customer each list it in the preview. */
+/** Counts distinct names, because every row that shares a customer lists it in the preview. */
 function countCreated(rows: readonly Row[], what: string): string {
   const names = rows.flatMap(({ customer, created }) =>
     created.filter((one) => one.startsWith(`${what} `)).map((one) => `${customer} ${one}`.toLowerCase()),

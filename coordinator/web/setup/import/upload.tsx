@@ -22,7 +22,7 @@ export function Upload() {
   )
 }
 
-/** The coordinator finds the encoding, so the bytes are sent as they are. */
+/** The coordinator detects the encoding, so the bytes are sent unchanged. */
 async function base64Of(file: File): Promise<string> {
   const bytes = new Uint8Array(await file.arrayBuffer())
   return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''))

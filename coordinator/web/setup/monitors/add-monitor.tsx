@@ -1,6 +1,6 @@
 /**
- * "Add monitor" starts from a domain (discovery/), or with the first two steps by hand, which are here. What
- * is chosen stands in the address, and so outlasts a reload.
+ * "Add monitor" starts either from a domain (discovery/) or manually. The first two manual steps are here.
+ * Choices are kept in the URL, so they survive a reload.
  */
 
 import { isService, type Kind, kinds, monitorTypes } from '../../../../common/monitor-types/kinds.ts'
@@ -74,7 +74,7 @@ function Address({ kind, customerId }: { kind: Kind; customerId: string }) {
             target: monitorTypes[kind].form.initial ?? {},
           }}
           submit="Next"
-          // The way back must not lead to a second monitor.
+          // Replace the history entry, so that the Back button cannot create a second monitor.
           onDone={({ id }) =>
             location.replace(withQuery(`${monitorHref(id)}/woken`, { system: params.system }))
           }

@@ -20,7 +20,7 @@ import { seconds } from '../../text/time.ts'
 import { PresetChoice } from './preset-choice.tsx'
 
 type Selected = { monitors: readonly Monitor[] }
-/** One request, and what to call it if it fails. */
+/** One request, and the name to show if it fails. */
 type Task = { name: string; run: () => Promise<unknown> }
 
 const lengths = [3600, 4 * 3600, 86_400, 7 * 86_400].map((s) => ({ id: String(s), name: seconds(s) }))
@@ -156,7 +156,7 @@ function Policy({ monitors, close }: DialogProps) {
   )
 }
 
-/** As many as one request takes. */
+/** The most monitors that one request accepts. */
 const presetBatch = 500
 
 function Presets({ monitors, close }: DialogProps) {
@@ -179,7 +179,7 @@ type ChoiceProps = {
   ownerId: string
   label: string
   none: string
-  /** Undefined: leave it as it is. */
+  /** Undefined leaves the policy unchanged. */
   value: string | null | undefined
   onChange: (id: string | null | undefined) => void
 }
@@ -202,7 +202,7 @@ function PolicyChoice({ ownerId, label, none, value, onChange }: ChoiceProps) {
 
 type RunProps = { submit: string; tasks: () => Task[]; close: () => void; children?: ComponentChildren }
 
-/** One request after the other. One that fails does not stop the rest, and is named. */
+/** Runs the requests one at a time. A failure is listed by name and does not stop the rest. */
 function Run({ submit, tasks, close, children }: RunProps) {
   const { reload } = useSession()
   const [progress, setProgress] = useState('')

@@ -1,4 +1,4 @@
-/** The last step of "Add monitor": what to install, and the wait for the first test that passes. */
+/** The last step of "Add monitor": shows what to install and waits for the first passing test. */
 
 import type { Monitor, Result, TestUnderWay } from '../../api/resources.ts'
 import { monitorHref, withQuery } from '../../links.ts'
@@ -27,7 +27,7 @@ export function FirstMail({ monitor }: { monitor: Monitor }) {
           </a>
         </div>
       </Progress>
-      {/* The steps name the probes' domains. */}
+      {/* The instructions include the probes' domains, so locations must be assigned first. */}
       {!done && kind === 'roundtrip' && verdicts.length > 0 && (
         <Panel title="Install the responder">
           <Guide key={verdicts.length} monitorId={id} />
@@ -55,7 +55,7 @@ export function Remedies({ monitor }: { monitor: Monitor }) {
   )
 }
 
-/** No event tells how far a test is. */
+/** A test's progress has no event, so it is polled. */
 const askMs = 2000
 
 export function Reasons({ monitor }: { monitor: Monitor }) {

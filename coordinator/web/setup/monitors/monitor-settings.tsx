@@ -1,4 +1,4 @@
-/** Every setting of a monitor, and its end. */
+/** The page for editing or deleting a monitor. */
 
 import { isService } from '../../../../common/monitor-types/kinds.ts'
 import type { EscalationPolicy, MailSystem, Monitor } from '../../api/resources.ts'
@@ -26,7 +26,7 @@ export function MonitorSettings({ monitor }: { monitor: Monitor }) {
   }
   const remove = async () => {
     await api.send('DELETE', `/monitors/${id}`)
-    // Not before this page is left, which would ask for it again.
+    // Wait until this page is left, or it would request the deleted monitor again.
     addEventListener('hashchange', () => dispatch({ type: 'deleted', id }), { once: true })
     location.replace(backHref)
     reload()
@@ -68,7 +68,7 @@ export function MonitorSettings({ monitor }: { monitor: Monitor }) {
   )
 }
 
-/** Every other setting of the schema has a plain field, also one that is added later. */
+/** Settings with a custom field. Every other setting in the schema automatically gets a generic one. */
 const placed = [
   'name',
   'kind',

@@ -1,4 +1,4 @@
-/** Quick or Classic, each with what it promises and what it costs. */
+/** The Quick or Classic choice, each with its maximum time to alert and message volume. */
 import { useId } from 'preact/hooks'
 import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
 import { amount } from '../../../core/text/numbers.ts'
@@ -8,7 +8,7 @@ import { useLoad, useSettled } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { seconds } from '../../text/time.ts'
 
-/** `detection_bound_s`: null while the other settings have a mistake. */
+/** `detection_bound_s` is null while the other settings are invalid. */
 type Figures = { detection_bound_s: number | null; messages_per_day: number; period_s: number }
 
 const presets: readonly { preset: Preset; name: string; about: string }[] = [
@@ -48,7 +48,7 @@ function figureText({ detection_bound_s: boundS, messages_per_day, period_s }: F
   return boundS === null ? cost : `Alert within ${seconds(Math.ceil(boundS))} · ${cost}`
 }
 
-/** `queries`: for the preview, one for each monitor that gets the preset. Undefined until it has answered. */
+/** `queries` has one preview query per monitor that gets the preset. Returns undefined until loaded. */
 export function usePresetPreviews(queries: readonly Params[]) {
   const { api } = useSession()
   const settled = useSettled(JSON.stringify(queries), 200)

@@ -1,4 +1,4 @@
-/** What the settings in a monitor's form would promise, and what the contract grants. */
+/** Previews the maximum time to alert for the form's settings, and the limits of the service level. */
 
 import { several } from '../../../core/text/numbers.ts'
 import type { MonitorPreview } from '../../api/resources.ts'

@@ -44,7 +44,7 @@ export function TargetFields({ kind }: { kind: Kind }) {
   )
 }
 
-/** Few servers need these, so within a group they are folded away too. */
+/** Few servers need these, so they are collapsed within a group too. */
 const rare = ['verify_tls', 'ca', 'legacy_tls']
 
 function Member({ name }: { name: string }) {

@@ -1,4 +1,4 @@
-/** What `GET /monitors/preview` is told of a target. No password is part of it. */
+/** A target as query parameters for `GET /monitors/preview`. Never includes a password. */
 import { allowsLegacyTls } from '../../../core/monitors/setting-warnings.ts'
 import { valueAt } from '../../forms/values.ts'
 import type { Params } from '../../links.ts'

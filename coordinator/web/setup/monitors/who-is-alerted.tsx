@@ -1,4 +1,4 @@
-/** Who is alerted about new monitors. A contact and a policy that are missing are made here. */
+/** Chooses who is alerted about new monitors, and creates a contact and a policy if needed. */
 import { useMemo, useState } from 'preact/hooks'
 import type { Contact, EscalationPolicy, Monitor } from '../../api/resources.ts'
 import { browser } from '../../browser.ts'
@@ -38,10 +38,10 @@ export function WhoIsAlerted({ monitor: { id, customer_id, escalation_policy_id 
 
 type Props = {
   customerId: string
-  /** The policy to offer first. */
+  /** The preselected policy. */
   policyId: string | null
   submit: string
-  /** What keeps the caller from going on. No contact is created until that is mended. */
+  /** An error in the caller that blocks submitting. No contact is created until it is fixed. */
   fault?: string | undefined
   /** If it rejects, the reason is shown and the choice can be submitted again. */
   onChosen: (policyId: string | null) => Promise<void>

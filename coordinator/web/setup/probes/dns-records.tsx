@@ -1,4 +1,4 @@
-/** The DNS records that a probe with its own inbox needs, each with what DNS answers now. */
+/** The DNS records that a probe with its own inbox needs, each checked against live DNS. */
 import { useState } from 'preact/hooks'
 import type { ProbeRecords } from '../../api/resources.ts'
 import { withQuery } from '../../links.ts'

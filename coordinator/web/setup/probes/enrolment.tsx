@@ -1,4 +1,6 @@
-/** After a probe was added: how it gets its replies, the command that starts it, and the wait for it. */
+/**
+ * Enrolls a new probe: asks how it receives replies, shows its start command, and waits for it to connect.
+ */
 import { useState } from 'preact/hooks'
 import { isLocal } from '../../../core/readiness/commands.ts'
 import type { Probe } from '../../api/resources.ts'
@@ -29,7 +31,7 @@ const abouts: Record<ReturnWay, string> = {
 
 export const useLive = (probe: Probe): Probe => useSession().state.probes?.get(probe.id) ?? probe
 
-/** For a probe that enrolls again, the way that it had. */
+/** A probe that re-enrolls defaults to its previous return method. */
 const wayOf = ({ abilities }: Probe): ReturnWay =>
   abilities?.relay ? 'relay' : abilities?.return_mail === false ? 'none' : 'inbox'
 
@@ -46,7 +48,7 @@ export function Enrolment({ item }: { item: Probe }) {
     return (
       <p>The probe was added, but its enrollment token was not received. Open the probe and re-enroll it.</p>
     )
-  // Without PUBLIC_URL, where this browser found the coordinator is the better guess.
+  // Without PUBLIC_URL, the URL in this browser is the better guess.
   const address = isLocal(publicUrl) ? browserUrl() : publicUrl
   const { command, faults } = startCommand(address, item.enrolment_token, way, typed)
   const domain = way === 'inbox' ? readDomain(typed.domain) : undefined

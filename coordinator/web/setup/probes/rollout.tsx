@@ -1,4 +1,4 @@
-/** After a location was added: the responders to update, a test from there, and then a quorum of two. */
+/** Rolls out a new location: update the responders, test from it, then raise the quorum to two. */
 import { useState } from 'preact/hooks'
 import { inUnicode } from '../../../core/text/international-domains.ts'
 import { several } from '../../../core/text/numbers.ts'
@@ -13,9 +13,9 @@ import { outcomeMark } from '../../text/verdicts.ts'
 
 type Step = Rollout['data'][number]
 
-/** Pages without anything to do are skipped, but not without end: the API has the rest. */
+/** Empty result pages are skipped, up to this limit. The rest remain available through the API. */
 const pagesMax = 5
-/** No event reports a test from a probe that is not assigned. */
+/** Tests from an unassigned probe have no event, so they are polled. */
 const askMs = 3000
 const awaitTestsMs = 2 * 60_000
 

@@ -1,16 +1,16 @@
-/** The command that starts a new probe, from what was typed. Pure: none of it is sent to the coordinator. */
+/** Builds a new probe's start command from the user's input. Pure: nothing is sent to the coordinator. */
 import { ownInbox, probeCommand } from '../../../core/readiness/commands.ts'
 
 export type ReturnWay = 'inbox' | 'relay' | 'none'
 export type Typed = Record<'domain' | 'address' | 'user' | 'password' | 'smtp' | 'imap' | 'networks', string>
 export type FieldErrors = Partial<Record<keyof Typed, string>>
 
-/** `command` is absent while a field is empty or wrong. Only a wrong one has a fault. */
+/** `command` is absent while a field is empty or invalid. Only invalid fields have an error. */
 export type Start = { command?: string; faults: FieldErrors }
 
-/** Anything but a host name is refused, because it goes into a command. */
+/** Accepts only host names, because the value goes into a shell command. */
 function readServer(typed: string): { host: string; port: string } | undefined {
-  // With a scheme that browsers know, international names are converted. Its own port is no mail port.
+  // A scheme that browsers know converts international names. FTP's default port is not a mail port.
   const address = `ftp://${typed.trim().replace(/^\w+:\/\//, '')}`
   if (!URL.canParse(address)) return undefined
   const { hostname, port, username } = new URL(address)
@@ -33,7 +33,7 @@ function readNetworks(typed: string): string | undefined {
     : undefined
 }
 
-/** What is left has no meaning to a shell, a URL or an environment file. */
+/** Percent-encodes every character that is special in a shell, a URL or an environment file. */
 const encoded = (text: string): string =>
   encodeURIComponent(text.toWellFormed()).replace(
     /[!'()*~]/g,

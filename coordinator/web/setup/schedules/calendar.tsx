@@ -1,4 +1,4 @@
-/** Four weeks of a schedule, day by day, on the clock of its own time zone. */
+/** Four weeks of a schedule, day by day, in the schedule's time zone. */
 import { useState } from 'preact/hooks'
 import { dayMs, isoTime } from '../../../../common/durations.ts'
 import { instantOf, localDayMs, offsetMs } from '../../../core/time/local-time.ts'
@@ -55,7 +55,7 @@ export function Calendar({ schedule }: { schedule: Schedule }) {
   )
 }
 
-/** Each change of the day with its time, gaps included. */
+/** Lists one day's shifts and gaps with their start times. */
 function Day({ shifts, zone, day }: { shifts: readonly Shift[]; zone: string; day: number }) {
   const [startMs, endMs] = [instantOf(zone, day, 0), instantOf(zone, day + dayMs, 0)]
   const edges = shifts.flatMap(({ starts_at, ends_at }) => [Date.parse(starts_at), Date.parse(ends_at)])

@@ -1,4 +1,4 @@
-/** The address at which a calendar program gets the shifts. */
+/** The iCalendar URL for subscribing to the shifts. */
 import { useState } from 'preact/hooks'
 import type { Schedule } from '../../api/resources.ts'
 import { CopyBlock } from '../../parts/copy.tsx'

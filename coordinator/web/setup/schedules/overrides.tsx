@@ -1,4 +1,4 @@
-/** Who stands in for whom, and when. */
+/** Lists, adds and removes a schedule's overrides. */
 import { dayMs, isoTime, minuteMs } from '../../../../common/durations.ts'
 import type { Contact, Schedule } from '../../api/resources.ts'
 import { Field } from '../../forms/fields.tsx'

@@ -22,7 +22,7 @@ export const schedules: Collection<Schedule> = {
   blank: (_params, nowMs) => ({
     time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
     rotation: 'weekly',
-    // The Monday before today, so that somebody is on call from the start.
+    // A past Monday, so that someone is on call right away.
     start_date: lastMonday(nowMs),
     handover_time: '09:00',
   }),

@@ -43,7 +43,7 @@ export function GatewayFields({ name }: { name: string }) {
   )
 }
 
-/** The coordinator checks the same, but in the words of a configuration file. */
+/** The coordinator runs the same checks, but its messages are worded for a configuration file. */
 export function gatewayErrors(values: Values, forms: Forms): FieldError[] {
   return ((values.sms_gateways ?? []) as Values[]).flatMap((gateway, index) => {
     const { properties = {}, required = [] } = forms.gateways[String(gateway.kind)] ?? {}

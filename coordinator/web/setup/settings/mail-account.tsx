@@ -93,7 +93,7 @@ export function MailAccountPage({ settings }: { settings: Settings }) {
         {!isSaved && (
           <Form<AccountTest>
             request={`PUT ${request}`}
-            // A user name that equals the address follows it.
+            // Leave the user name empty if it equals the address, so that it changes with the address.
             initial={
               account ? { ...account, user: account.user === account.address ? null : account.user } : {}
             }
@@ -160,7 +160,7 @@ function Fields({ isNew }: { isNew: boolean }) {
   )
 }
 
-/** Fills in the servers of a known provider, but never over what was typed. Returns its name. */
+/** Fills in a known provider's servers without overwriting user input. Returns the provider's name. */
 function useProvider(): string | null {
   const { api } = useSession()
   const form = useForm()
@@ -180,7 +180,7 @@ function useProvider(): string | null {
       set('imap', found.imap ?? undefined)
       setFilled(found.provider === null ? null : found)
     }
-    // Without an answer the fields are simply left to the user.
+    // If the lookup fails, the user fills in the fields.
     api.get<MailProvider>(withQuery(`${request}/provider`, { address })).then(fill, () => {})
     return () => {
       isCurrent = false

@@ -3,7 +3,7 @@ import { Field } from '../../forms/fields.tsx'
 import { useForm } from '../../forms/form.tsx'
 import type { Section } from './section.ts'
 
-/** Where this browser found the dashboard. */
+/** The dashboard's base URL as seen by this browser. */
 export const browserUrl = (): string => new URL('.', location.href).href.slice(0, -1)
 
 export const publicUrl: Section = {

@@ -1,4 +1,6 @@
-/** The URL to enter at each SMS provider, so that replies reach us. They are secrets, and load on request. */
+/**
+ * The URL to enter at each SMS provider for incoming replies. The URLs are secret, so they load on demand.
+ */
 import { useState } from 'preact/hooks'
 import type { SmsGateway } from '../../api/resources.ts'
 import { CopyBlock } from '../../parts/copy.tsx'

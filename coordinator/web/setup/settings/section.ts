@@ -12,15 +12,15 @@ export type Section = {
   member: Exclude<keyof Settings, 'operator_phone' | 'locked' | 'mail_account' | 'built_in_probe'>
   title: string
   about: string
-  /** The button while nothing is set, and what the form then starts with. */
+  /** The button label while nothing is set. The form then starts with `blank`. */
   add: string
   blank: (session: Session) => object | string
-  /** Only `mailscout serve` has it. */
+  /** Shown only with the built-in probe of `mailscout serve`. */
   needsBuiltIn?: true
   Summary: ComponentType<SummaryProps>
   Fields: ComponentType
-  /** For what the request's schema leaves open. */
+  /** Additional validation that the request's schema cannot express. */
   check?: (values: Values, forms: Forms) => FieldError[]
-  /** For an account, which is removed as a whole: what stops working then. */
+  /** For an account that is removed as a whole: says what stops working. */
   loss?: string
 }

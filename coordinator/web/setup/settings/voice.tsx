@@ -42,13 +42,13 @@ export const voice: Section = {
   loss: 'No alerts are sent by phone call until you add another one.',
 }
 
-/** There are too many for check boxes, so only the chosen ones have one. */
+/** There are too many countries for checkboxes, so only the selected ones get one. */
 function Countries() {
   const name = 'voice.countries'
   const { schema, values, set } = useForm()
   const all = useMemo(() => countryOptions(nodeAt(schema, name).items?.enum), [schema])
   const chosen = (valueAt(values, name) ?? []) as string[]
-  // A button adds it: with a keyboard, a menu passes through other countries on the way.
+  // Adding takes a button press, because keyboard navigation in a select also picks each option it passes.
   const [picked, pick] = useState('')
   const add = () => {
     set(name, [...chosen, picked])

@@ -1,4 +1,4 @@
-/** Publishing a status page, and its addresses. */
+/** Publishes a status page and shows its URLs. */
 import type { StatusPage } from '../../api/resources.ts'
 import { CopyBlock } from '../../parts/copy.tsx'
 import { Confirm } from '../../parts/dialog.tsx'

@@ -1,4 +1,4 @@
-/** Writing on a status page: notices on the page's own form, updates from an incident's page. */
+/** Posts to a status page: notices from the status page's form, updates from an incident's page. */
 import { useState } from 'preact/hooks'
 import { noticesOf, updateStateNames } from '../../../core/status/updates.ts'
 import type { Incident, StatusPage, StatusUpdate } from '../../api/resources.ts'

@@ -1,4 +1,4 @@
-/** Changes of a domain's records, on its page and on an incident. */
+/** Changes to a domain's DNS records, shown on the domain page and the incident page. */
 import { recordTitles } from '../../../../common/deliverability/checks.ts'
 import { minuteMs } from '../../../../common/durations.ts'
 import type { DomainChange, DomainDetail, Incident, IncidentChange } from '../../api/resources.ts'
@@ -62,7 +62,9 @@ export function ChangesPanel({ domain: { id, checked_at } }: { domain: DomainDet
   )
 }
 
-/** Nothing unless there are some. The check that the incident calls for may still find one. */
+/**
+ * Renders nothing without changes. Polls, because the check that the incident triggers may still find one.
+ */
 export function IncidentChanges({ incident }: { incident: Incident }) {
   const { api } = useSession()
   const round = Math.floor(useNow() / (minuteMs / 4))

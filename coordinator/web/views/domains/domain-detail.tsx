@@ -1,4 +1,4 @@
-/** One domain: what is wrong first, then all checks, its records and their changes. */
+/** The domain page: problems first, then all checks, the records and their changes. */
 import { recordKinds, recordTitles } from '../../../../common/deliverability/checks.ts'
 import { inUnicode } from '../../../core/text/international-domains.ts'
 import type { DomainDetail } from '../../api/resources.ts'
@@ -15,7 +15,7 @@ import { ChangesPanel, Lines } from './changes.tsx'
 import { CheckRows, CheckSummary } from './checks.tsx'
 import { MessagePanel } from './message-panel.tsx'
 
-/** Checks send no events. */
+/** Domain checks have no events, so they are polled. */
 const reloadMs = 5000
 
 export function DomainPage({ id }: { id: string }) {
@@ -27,7 +27,7 @@ export function DomainPage({ id }: { id: string }) {
   if (loading.state !== 'ready') return <LoadingPage what="the domain" loading={loading} onRetry={reload} />
   const domain = loading.value
   const all = [...domain.checks, ...domain.monitors.flatMap(({ checks }) => checks)]
-  // Monitors that send the same way show the same problem.
+  // Deduplicate, because monitors that send over the same path report the same problem.
   const troubles = new Map(all.filter(isTrouble).map((check) => [`${check.check} ${check.subject}`, check]))
   return (
     <main class="page">
@@ -97,7 +97,7 @@ function Head({ domain, reload }: { domain: DomainDetail; reload: () => void }) 
   )
 }
 
-/** Why something is missing from the page. */
+/** Explains why some checks are missing from the page. */
 function Hint({ domain: { regions, checks } }: { domain: DomainDetail }) {
   const isOperator = useSession().me.customer_id === null
   if (regions.length === 0)

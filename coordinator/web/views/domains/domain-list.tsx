@@ -1,4 +1,4 @@
-/** The domains of all monitors, and the one of a monitor on its page. */
+/** The list of monitored domains, and the deliverability panel on a monitor's page. */
 
 import { minuteMs } from '../../../../common/durations.ts'
 import { sendsMail } from '../../../../common/monitor-types/kinds.ts'

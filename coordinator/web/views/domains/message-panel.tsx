@@ -1,4 +1,4 @@
-/** What the last authenticated message of a monitor showed. */
+/** The check results for a monitor's last authenticated message. */
 import type { DomainDetail } from '../../api/resources.ts'
 import { monitorHref } from '../../links.ts'
 import { Hops } from '../../parts/hops.tsx'

@@ -39,7 +39,7 @@ export function EscalationPanel({ monitor }: { monitor: Monitor }) {
       tests: tests.items,
     }
   }, policyId)
-  // The page already says elsewhere that nobody is paged.
+  // The page already says elsewhere that nobody is alerted.
   if (policyId === null) return null
   return (
     <Panel title="Who is alerted" tools={<a href={`#/escalation-policies/${policyId}`}>View policy</a>}>

@@ -1,4 +1,4 @@
-/** An incident as a card: what fails, since when, why, who says so, and what a person can do. */
+/** An incident as a card: the monitor, start time, cause, results by location, and actions. */
 import { asSentence } from '../../api/problem.ts'
 import type { Incident, Monitor } from '../../api/resources.ts'
 import { incidentHref, monitorHref } from '../../links.ts'
@@ -16,7 +16,7 @@ import { failingSentence, incidentSpan, recoverySentence } from '../../text/inci
 import { maintenanceMark } from '../../text/maintenance.ts'
 import { type Mark, statusMark } from '../../text/verdicts.ts'
 
-/** The current state of an incident, by its monitor. `maintenance` is set only while the incident is open. */
+/** An incident's current status, based on its monitor. `maintenance` is set only for an open incident. */
 export function useIncidentMarks(incident: Incident): {
   mark: Mark
   maintenance: Mark | null
@@ -65,7 +65,7 @@ export function IncidentCard({ incident }: { incident: Incident }) {
   )
 }
 
-/** Why it was opened. It is not shown once it works again. */
+/** Why the incident was opened. Hidden once tests pass again. */
 function Trouble({ incident, kind }: { incident: Incident; kind: Monitor['kind'] }) {
   const { cause, vantages } = incident
   const failing = failingSentence(incident)
@@ -96,7 +96,7 @@ export function Acknowledgement({ incident }: { incident: Incident }) {
   )
 }
 
-/** Where the customer's policy and the team's both run, each side sees how far the other is. */
+/** When both the customer's policy and the team's run, each side sees whether the other has acknowledged. */
 function OtherSide({ incident: { team, acknowledged_at, acknowledged_by } }: { incident: Incident }) {
   const isOperator = useSession().me.customer_id === null
   if (!team?.alerted_at || acknowledged_by === 'operator') return null

@@ -1,4 +1,4 @@
-/** One incident: what happened in which order, who voted how, who was paged. */
+/** The incident page: timeline, results by location, and notifications. */
 import type { Kind } from '../../../../common/monitor-types/kinds.ts'
 import { asSentence } from '../../api/problem.ts'
 import type { Incident, IncidentEvent, Notification } from '../../api/resources.ts'
@@ -121,7 +121,7 @@ const eventsMax = 500
 function Timeline({ incident }: { incident: Incident }) {
   const { api, state } = useSession()
   const now = useNow()
-  // Every change of the incident and each of its pages adds an event.
+  // Every change to the incident or its notifications adds an event, so reload on each.
   const changes = [
     incident.kind,
     incident.cause?.text,

@@ -16,7 +16,7 @@ const choices = [
   { name: 'acknowledged', label: 'Acknowledged', options: optionsFrom({ true: 'Yes', false: 'No' }) },
 ]
 
-/** A year is typed digit by digit, and is none until then. */
+/** Ignores the date until its year, which is typed digit by digit, is complete. */
 const edgeOf = (day = '', time: string) =>
   /^2\d{3}-/.test(day) ? (new Date(fromShown(`${day}T${time}`)).toJSON() ?? undefined) : undefined
 
@@ -36,7 +36,7 @@ export function IncidentList() {
   const path = useSettled(withQuery('/incidents', asked), 250)
   const ownerOf = ({ customer_id }: Incident) =>
     customers.length > 1 ? customers.find(({ id }) => id === customer_id)?.name : undefined
-  // A new incident loads the list again.
+  // Reload the list when a new incident appears.
   const newest = [...state.incidents.keys()].sort().at(-1)
   return (
     <Page title="Incidents">

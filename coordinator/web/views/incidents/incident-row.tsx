@@ -7,7 +7,7 @@ import { useNow } from '../../state/hooks.ts'
 import { incidentSpan, recoverySentence } from '../../text/incidents.ts'
 import { Acknowledgement, useIncidentMarks } from './incident-card.tsx'
 
-/** `named`: with the name of its monitor. */
+/** With `named`, the row includes the monitor's name. */
 export function IncidentRow({
   incident,
   named = false,

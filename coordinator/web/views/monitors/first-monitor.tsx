@@ -1,4 +1,4 @@
-/** Stands in the list of monitors until there is one: how to get there. */
+/** The empty state of the monitor list, which explains how to add the first monitor. */
 import { Empty } from '../../parts/panel.tsx'
 import { useSession } from '../../state/session.tsx'
 

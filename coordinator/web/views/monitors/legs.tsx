@@ -1,4 +1,4 @@
-/** How long mails took out and back, as far as two clocks can tell. Hidden until somebody asks. */
+/** Delivery and return times, as precisely as two clocks allow. The list is collapsed by default. */
 import { useState } from 'preact/hooks'
 import { measured } from '../../../core/text/numbers.ts'
 import { asSentence } from '../../api/problem.ts'
@@ -98,7 +98,7 @@ function LegRow({ test }: { test: LegsOfTest }) {
   )
 }
 
-/** The whole round trip as one bar: out, then the part that may be either, then back. */
+/** The round trip as one bar: delivery time, the part that could be either, then return time. */
 function LegBar({ outMin, outMax, whole }: { outMin: number; outMax: number; whole: number }) {
   const share = (ms: number): number => (whole <= 0 ? 0 : (100 * ms) / whole)
   return (

@@ -1,4 +1,4 @@
-/** The routes to a monitor's target if there are several, and how each stands. */
+/** The status of each route to a monitor's target, if there are several. */
 import type { Monitor } from '../../api/resources.ts'
 import { Mark } from '../../parts/mark.tsx'
 import { Panel } from '../../parts/panel.tsx'

@@ -1,4 +1,4 @@
-/** The monitors of a mail system side by side, on the page of each of them. */
+/** Links to all monitors of a mail system, shown on each one's page. */
 import { nameWithin } from '../../../core/monitors/mail-system.ts'
 import type { Monitor } from '../../api/resources.ts'
 import { monitorHref } from '../../links.ts'
@@ -11,7 +11,7 @@ import { statusMark, statusOf } from '../../text/verdicts.ts'
 export function MailSystem({ of }: { of: Monitor }) {
   const { api, state, dispatch } = useSession()
   const { mail_system_id: id, mail_system_name: name } = of
-  // The list may be long, and the others further down in it.
+  // The other monitors may be beyond the loaded part of the list.
   useLoad(
     async () => {
       const { monitors } = await api.get<{ monitors: Monitor[] }>(

@@ -1,4 +1,4 @@
-/** Maintenance of a monitor: a badge while it lasts, and the announced windows. */
+/** A monitor's maintenance: a badge while it is active, and the scheduled windows. */
 import type { MaintenanceWindow, Monitor } from '../../api/resources.ts'
 import { Badge } from '../../parts/mark.tsx'
 import { Failure, Panel } from '../../parts/panel.tsx'

@@ -1,5 +1,3 @@
-/** What can be done to a monitor. */
-
 import { isService } from '../../../../common/monitor-types/kinds.ts'
 import type { Monitor } from '../../api/resources.ts'
 import { monitorHref } from '../../links.ts'

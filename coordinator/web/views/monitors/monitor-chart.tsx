@@ -1,4 +1,4 @@
-/** The panel around the chart: it loads the results, and offers a choice of period and scale. */
+/** The panel around the chart: loads the results and offers a choice of time range and scale. */
 
 import { useContext, useMemo, useState } from 'preact/hooks'
 import type { History, Incident, Monitor, Result } from '../../api/resources.ts'
@@ -26,7 +26,7 @@ import { moment } from '../../text/time.ts'
 import { MonitorHistory, useHistory } from '../history.tsx'
 
 const noResults: readonly Result[] = []
-/** At most ten calls of the API. One is enough for a day of an ordinary monitor. */
+/** At most ten API calls. One is enough for a day of an ordinary monitor. */
 const loadedResultsMax = Math.min(5000, resultsPerMonitorMax)
 
 type Props = { monitor: Monitor; incidents: readonly Incident[] }
@@ -41,7 +41,7 @@ export function MonitorChart({ monitor, incidents }: Props) {
   const choose = (chosenS: number) =>
     setParams({ range: windows.filter((one) => one.lengthS === chosenS).map(rangeOf)[0] })
   const isLong = lengthS > testsShownS
-  // The table of results needs them also where the chart does not.
+  // The results table needs these even when the chart does not.
   const results = useResults(monitor.id, isLong ? windowFor(monitor.period_s) : lengthS)
   const history = useHistory(monitor, lengthS)
   const untested = history[0].state === 'ready' ? history[0].value.untested : undefined
@@ -128,7 +128,7 @@ function Tests({ monitor, incidents, lengthS, scale, untested, of: [loading, rel
   )
 }
 
-/** Loads the results of a period. Ready: the time of the oldest one if there are more than can be shown. */
+/** Loads the results of a time range. The value is the oldest one's time if truncated, and otherwise null. */
 function useResults(monitorId: string, lengthS: number): [Loading<number | null>, () => void] {
   const { api, state, dispatch } = useSession()
   const now = useNow()

@@ -1,4 +1,4 @@
-/** Everything about one monitor. */
+/** The page of one monitor. */
 
 import { minuteMs } from '../../../../common/durations.ts'
 import type { Incident, Monitor } from '../../api/resources.ts'
@@ -37,7 +37,7 @@ export function MonitorDetail({ monitor }: { monitor: Monitor }) {
   const incidents = incidentsOf(state, monitor.id)
   const open = incidents.find((incident) => incident.resolved_at === null)
   const guide = monitor.kind === 'roundtrip' && <ResponderGuidePanel monitorId={monitor.id} />
-  // Until the first mail is back, installing is what there is to do.
+  // Until the first reply arrives, the next step is installing the responder, so the guide comes first.
   const isPending = monitor.decision === 'pending'
   return (
     <main class="page">
@@ -130,7 +130,7 @@ function MonitorHead({ monitor }: { monitor: Monitor }) {
   )
 }
 
-/** Loads the monitor again every minute, because a vantage that falls silent causes no event. */
+/** Reloads the monitor every minute, because there is no event when a location stops reporting. */
 function useMinutely(id: string): void {
   const now = useNow()
   useLoad(useFetchMonitor(id), `${id} ${Math.floor(now / minuteMs)}`)

@@ -1,4 +1,4 @@
-/** How a person finds monitors: by words, or by their standing. */
+/** The search box and status filter of the monitor list. */
 
 import { amount } from '../../../core/text/numbers.ts'
 import type { Counts } from '../../api/resources.ts'
@@ -28,7 +28,7 @@ type Choice = Counts['standings'][number]['standing'] | 'all'
 const text: Partial<Record<Choice, string>> = { all: 'All', maintenance: 'Maintenance' }
 const word = (choice: Choice): string => text[choice] ?? statusMark(choice as DisplayStatus).word
 
-/** One choice for each standing that some monitor has. The chosen one stays even if no monitor has it now. */
+/** One option per status that some monitor has. The selected option stays even if its count drops to zero. */
 export function MonitorFilter() {
   const { api, state, query, setParams } = useSession()
   const { customer } = query

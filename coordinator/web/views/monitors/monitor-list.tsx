@@ -82,7 +82,7 @@ export function MonitorList() {
   )
 }
 
-/** Says what was searched, so that nobody concludes too much from an empty list. */
+/** Says which monitors were searched, so that an empty or partial result is not misleading. */
 function Searched({ list: { monitors, from, why } }: { list: List }) {
   const { state } = useSession()
   const here = `${amount(state.monitors.size)} of ${amount(state.counts.monitors)}`
@@ -154,7 +154,7 @@ function BySystem({ monitors }: { monitors: readonly Monitor[] }) {
   ))
 }
 
-/** The monitors of one mail system below its name, or one that belongs to none. */
+/** The monitors of one mail system below its name, or a single monitor without a mail system. */
 function Together({ monitors }: { monitors: readonly Monitor[] }) {
   const rows = monitors.map((monitor) => <MonitorRow key={monitor.id} monitor={monitor} />)
   const name = monitors[0]?.mail_system_name
@@ -212,7 +212,7 @@ function MonitorRow({ monitor }: { monitor: Monitor }) {
 
 const sparkResults = 60
 
-/** A row loads its line and bars only once it comes into view, because a list may be long. */
+/** A row loads its sparkline and day bars only once it scrolls into view, because the list may be long. */
 function useSeen(row: { current: HTMLLIElement | null }): boolean {
   const [seen, setSeen] = useState(false)
   useEffect(() => {
@@ -232,13 +232,13 @@ function useSeen(row: { current: HTMLLIElement | null }): boolean {
 function useRecentResults(monitorId: string, seen: boolean): readonly Result[] | undefined {
   const { api, state, dispatch } = useSession()
   const { loads } = state
-  // Each new load may leave a gap to fill.
+  // Fetch again after each full load, because results may have been missed before it.
   useEffect(() => {
     if (!seen) return
     api
       .list<Result>(`/monitors/${encodeURIComponent(monitorId)}/results`, sparkResults)
       .then(({ items }) => dispatch({ type: 'results_loaded', monitorId, results: items }))
-      // The line is an extra: without it, the row still says everything.
+      // The sparkline is optional, so errors are ignored.
       .catch(() => undefined)
   }, [api, dispatch, monitorId, seen, loads])
   return state.results.get(monitorId)

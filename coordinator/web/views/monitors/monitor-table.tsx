@@ -1,4 +1,4 @@
-/** Many monitors, one line each, to sort and to select. */
+/** A sortable, selectable table for many monitors. */
 import { useEffect, useState } from 'preact/hooks'
 import { amount, measured } from '../../../core/text/numbers.ts'
 import { percent } from '../../../core/text/uptime.ts'
@@ -30,7 +30,7 @@ export function MonitorTable({ list: { monitors, more } }: { list: MonitorList }
   useEffect(() => {
     if (isPartial && monitors.length < sortedMax && loadingMore.state !== 'failed') loadMore()
   }, [isPartial, monitors.length, loadingMore.state])
-  // What a filter hides is not acted on.
+  // Bulk actions skip monitors that a filter hides.
   const selected = monitors.filter(({ id }) => chosen.has(id))
   const toggle = (id: string) =>
     setChosen(new Set(chosen.has(id) ? [...chosen].filter((one) => one !== id) : [...chosen, id]))
@@ -130,7 +130,7 @@ function Cells({ monitor, uptime, withCustomer }: CellProps) {
   )
 }
 
-/** By itself, so that only these cells are drawn again every second. */
+/** A separate component, so that only these cells re-render every second. */
 function InMaintenance({ monitor }: { monitor: Monitor }) {
   const mark = maintenanceMark(monitor, useNow())
   return mark && <Mark mark={{ ...mark, word: 'Maintenance', meaning: mark.word }} />

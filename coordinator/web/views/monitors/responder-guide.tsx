@@ -1,4 +1,4 @@
-/** What to install on the mail system so that test mails come back. */
+/** Instructions for installing the responder on the mail server. */
 
 import { useState } from 'preact/hooks'
 import { isLocal } from '../../../core/readiness/commands.ts'

@@ -1,4 +1,4 @@
-/** The latest tests, one row each, with their stages and the server's words. */
+/** The latest tests, one row each, with their stages and the server's response. */
 
 import { useState } from 'preact/hooks'
 import type { Kind } from '../../../../common/monitor-types/kinds.ts'
