@@ -1,6 +1,6 @@
 /**
- * The login and the TLS options in the URL of a mail account, the same for MAILSCOUT_INBOX and
- * MAILSCOUT_RELAY. The URL holds secrets, which no message repeats.
+ * Parses the login and TLS options in a mail account URL (MAILSCOUT_INBOX and MAILSCOUT_RELAY). The URL
+ * contains secrets, so error messages never quote it.
  */
 
 import { readFileSync } from 'node:fs'
@@ -19,8 +19,8 @@ export type AccountLogin = { user: string } & (
 )
 
 /**
- * Undefined if the URL has none. `userScope`: what to ask Microsoft for with a refresh token. An application
- * asks for all that an administrator has granted it.
+ * Returns undefined if the URL has no login. `userScope` is the scope to request from Microsoft with a
+ * refresh token. Without one, the application requests everything an administrator has granted it.
  */
 export function loginOf(
   url: URL,
@@ -80,7 +80,9 @@ function tokenUrlOf(given: string | undefined, preset: string | undefined): stri
   throw new Error('needs a tenant= for Exchange Online, or the token_url= of another provider')
 }
 
-/** `?name=value&…`, percent-encoded. A plus sign stays one: secrets have them. */
+/**
+ * Parses a percent-encoded query string. A plus sign is not decoded as a space, because secrets contain it.
+ */
 export function optionsOf<Name extends string>(
   url: URL,
   known: readonly Name[],

@@ -1,9 +1,9 @@
 /**
- * The probe, put together:
+ * Starts the parts of the probe in this order:
  *
- *   settings ─► lock ─► store ─► who we are (or enrolment) ─► orders from disk ─► inbox ─► tester ─► link
+ *   settings ─► lock ─► store ─► identity (or enrollment) ─► stored assignments ─► inbox ─► tester ─► link
  *
- * It stops in an order that loses nothing: no more mail in, no more tests, the last results out.
+ * To lose nothing on shutdown, it stops the inbox, then the tests, and then sends the last results.
  */
 import { createHash } from 'node:crypto'
 import { mkdirSync } from 'node:fs'
@@ -30,14 +30,14 @@ import { startStatusServer } from './status-server.ts'
 import { openStore } from './store.ts'
 import { version } from './version.ts'
 
-/** How long a stop waits, once the tests have ended, for the last results to be sent. */
+/** How long shutdown waits for the last results to be sent, once the tests have ended. */
 const farewellMsMax = 3000
 
 export type ProbeOptions = {
   config: ProbeConfig
   runtime: Runtime
   logger: Logger
-  /** Ends an enrolment that waits for its coordinator. */
+  /** Aborts an enrollment that is waiting for the coordinator. */
   signal: AbortSignal
 }
 
@@ -47,8 +47,8 @@ export type RunningProbe = {
 }
 
 /**
- * Resolves once the probe tests and receives mail; it may still be dialling. Throws a coded error for
- * whatever an operator must fix.
+ * Resolves once the probe is testing and receiving mail, possibly before it has connected to a coordinator.
+ * Throws a coded error for anything the operator must fix.
  */
 export async function startProbe(options: ProbeOptions): Promise<RunningProbe> {
   const unlock = lockFolder(options.config.dataDir)
@@ -157,7 +157,7 @@ async function startParts(options: ProbeOptions): Promise<RunningProbe> {
   }
 }
 
-/** Loads our identity from disk, or enrols with the token. Once there is an identity the token is ignored. */
+/** Loads the identity from disk, or enrolls with the token. The token is ignored once an identity exists. */
 async function identify({ config, runtime, logger, signal }: ProbeOptions): Promise<Identity> {
   const { dataDir, coordinators, enrolmentToken: token } = config
   const keyPair = loadProbeKey(dataDir)
@@ -196,7 +196,7 @@ async function identify({ config, runtime, logger, signal }: ProbeOptions): Prom
   return enrolled
 }
 
-/** In a domain of its own, because probes that share a return domain count as one location. */
+/** Uses a unique domain, because probes that share a return domain count as one location. */
 const placeholderAddress = (keyId: string): string =>
   `probe@${createHash('sha256').update(keyId).digest('hex').slice(0, 16)}.${noReturnDomain}`
 

@@ -1,6 +1,6 @@
 /**
- * Asks time servers, and keeps to what they ask of us (RFC 5905 §7.4): who says DENY or RSTR is never asked
- * again while this process runs, and who says RATE much more rarely, for good.
+ * Queries NTP servers and obeys their kiss-o'-death codes (RFC 5905 §7.4). For the life of the process, a
+ * server that sends DENY or RSTR is not queried again, and one that sends RATE is queried much less often.
  */
 import { createSocket } from 'node:dgram'
 import { lookup } from 'node:dns/promises'
@@ -10,24 +10,24 @@ import { instantNow, type Runtime } from '../common/runtime.ts'
 import { type ClockSample, type Kiss, ntpRequest, readKiss, readNtpAnswer } from './ntp.ts'
 
 export type NtpServer = { host: string; port: number }
-/** One of the addresses that a server's name stands for. */
+/** One of the addresses that a server's name resolves to. */
 type Address = NtpServer & { address: string; family: number }
 
 export type TimeAnswers = {
   samples: ClockSample[]
-  /** A server did not answer, or its name was not found: worth another try soon. */
+  /** A server did not answer or its name did not resolve, so an early retry is worthwhile. */
   isIncomplete: boolean
 }
 
 const answerMs = 3000
-/** A pool name stands for many servers: this many of its addresses are asked. */
+/** A pool name resolves to many servers. Only this many are queried. */
 const addressesPerServerMax = 3
-/** RATE: from once an hour to once in four, and four times as rarely after each further one. */
+/** Each RATE code multiplies the query interval, initially one hour, by this factor. */
 const restFactor = 4
 
-/** The returned function asks all that may be asked now. */
+/** The returned function queries every server that is not backed off. */
 export function createTimeAsker({ runtime, logger }: { runtime: Runtime; logger: Logger }) {
-  /** By address: how long it is left alone after each question, and until when it is now. */
+  /** Per address: the minimum interval between queries, and when the next one is allowed. */
   const rests = new Map<string, { restMs: number; untilMs: number }>()
 
   const mayBeAsked = (server: Address): boolean =>
@@ -54,7 +54,7 @@ export function createTimeAsker({ runtime, logger }: { runtime: Runtime; logger:
   return async (servers: readonly NtpServer[]): Promise<TimeAnswers> => {
     const found = await Promise.all(servers.map(addressesOf))
     const chosen = found.flatMap((addresses) => addresses.filter(mayBeAsked).slice(0, addressesPerServerMax))
-    // Several names may stand for one address.
+    // Several names may resolve to the same address.
     const asked = new Map(chosen.map((server) => [keyOf(server), server]))
     const answers = await Promise.all([...asked.values()].map(askOne))
     return {
@@ -76,7 +76,7 @@ async function addressesOf(server: NtpServer): Promise<Address[]> {
   return found.map((address) => ({ ...server, ...address }))
 }
 
-/** One question, at most one answer. The socket is connected, so that the kernel drops what others send. */
+/** Sends one query. The socket is connected, so the kernel drops packets from other senders. */
 function ask(runtime: Runtime, server: Address): Promise<ClockSample | Kiss | undefined> {
   return new Promise((resolve) => {
     const socket = createSocket(server.family === 6 ? 'udp6' : 'udp4')

@@ -1,7 +1,7 @@
 /**
- * Checks the probe's wall clock against NTP every hour. The offset is reported and never applied: durations
- * come from the monotonic clock, and setting the wall clock is up to the machine. Without an answer the
- * offset is unknown, no more.
+ * Checks the probe's wall clock against NTP every hour. The offset is reported but never applied: durations
+ * use the monotonic clock, and setting the wall clock is the machine's job. If no server answers, the offset
+ * is simply unknown.
  */
 import { hourMs } from '../common/durations.ts'
 import { errorMessage } from '../common/errors.ts'
@@ -9,26 +9,26 @@ import type { Logger } from '../common/log.ts'
 import type { Runtime } from '../common/runtime.ts'
 import { createTimeAsker, type NtpServer } from './ask-time-servers.ts'
 
-/** `errorMs` bounds the offset from both sides. */
+/** The true offset is within ±`errorMs` of `offsetMs`. */
 export type ClockReading = { offsetMs: number; errorMs: number }
 
 export type Clock = {
   /** The latest reading; null before the first and once the last is too old to be trusted. */
   reading(): ClockReading | null
-  /** Asks all servers now that may be asked. */
+  /** Queries all servers that are not backed off. */
   check(): Promise<void>
   start(): void
   stop(): void
 }
 
 const retryMs = 5 * 60_000
-/** The drift of an ordinary quartz, 50 ppm: the error of a reading grows by this much. */
+/** The drift of an ordinary quartz oscillator. The error of a reading grows at this rate. */
 const driftPpm = 50
 const readingAgeMsMax = 4 * hourMs
 
 export function createClock(options: {
   runtime: Runtime
-  /** A function is called before each check. */
+  /** If this is a function, it is called before each check. */
   servers: readonly NtpServer[] | (() => readonly NtpServer[])
   logger: Logger
 }): Clock {
@@ -44,7 +44,7 @@ export function createClock(options: {
     const wanted = typeof servers === 'function' ? servers() : servers
     const { samples, isIncomplete } = await ask(wanted)
     const best = samples.sort((a, b) => a.delayMs + 2 * a.rootErrorMs - (b.delayMs + 2 * b.rootErrorMs))[0]
-    // Where every server wants to be left alone, it is no use to try again soon, and each has said so.
+    // If every server has told us to back off, an early retry is pointless and the reason is already logged.
     if (best !== undefined || !isIncomplete) waitMs = hourMs
     if (best === undefined) {
       if (isIncomplete)
@@ -60,8 +60,8 @@ export function createClock(options: {
   const reading = (): ClockReading | null => {
     const ageMs = latest === null ? 0 : runtime.monotonicMs() - latest.atMs
     if (latest === null || ageMs > readingAgeMsMax) return null
-    // If the wall clock was set since the reading, its offset has changed by as much. Less than 2 ms is
-    // rounding.
+    // If the wall clock was stepped since the reading, the offset changed by the same amount. Less than 2 ms
+    // is rounding error.
     const setByMs = runtime.wallMs() - latest.atWallMs - ageMs
     return {
       offsetMs: Math.abs(setByMs) < 2 ? latest.offsetMs : latest.offsetMs - setByMs,

@@ -1,4 +1,4 @@
-/** The probe's settings: one value from the environment, with all faults reported at once. */
+/** Reads the probe's settings from the environment, and reports all errors at once. */
 
 import { isIP } from 'node:net'
 import {
@@ -20,31 +20,31 @@ import { type InboxConfig, parseInbox } from './inbox/setting.ts'
 import { parseRelay, type RelayConfig } from './relay/setting.ts'
 
 export type ProbeConfig = {
-  /** Where to dial, in order of preference. */
+  /** Coordinator URLs, in order of preference. */
   coordinators: readonly string[]
   /** Needed at the first start only. */
   enrolmentToken: string | undefined
-  /** Also the envelope sender of every test mail. Without it and an inbox, only service checks are run. */
+  /** Also the envelope sender of every test message. Without it and an inbox, only service checks run. */
   returnAddress: string | undefined
   inbox: InboxConfig | undefined
   /** Undefined: test messages go straight to the mail servers. */
   relay: RelayConfig | undefined
   /** `ADDRESS` or `ADDRESS:PORT` as node:dns takes them; empty means the system's. */
   dnsServers: readonly string[]
-  /** Empty means that the clock is not checked, undefined by the time servers of this machine. */
+  /** Empty disables the clock check. Undefined uses this machine's time servers. */
   ntpServers: readonly { host: string; port: number }[] | undefined
-  /** Private networks that may be targets all the same, on any port. */
+  /** Private networks that are allowed as targets, on any port. */
   allowTargets: readonly string[]
   /** For the link and for OAuth. Mail never goes through a proxy. */
   proxies: Proxies
   proxyVariables: Environment
   dataDir: string
   logLevel: (typeof logLevels)[number]
-  /** Where /healthz and /metrics are served; undefined means nowhere. */
+  /** Where /healthz and /metrics are served. Undefined disables them. */
   status: { host: string; port: number } | undefined
 }
 
-/** Throws CONFIG_INVALID naming every fault. */
+/** Throws CONFIG_INVALID listing every error. */
 export function readProbeConfig(environment: Environment): ProbeConfig {
   const settings = new SettingsReader(environment)
   settings.required(
@@ -74,7 +74,7 @@ export function readProbeConfig(environment: Environment): ProbeConfig {
   return config
 }
 
-/** All three may be left out, but none of them is of any use without a return address and an inbox. */
+/** All three are optional, but setting any of them requires both a return address and an inbox. */
 function readMailSettings(settings: SettingsReader): Pick<ProbeConfig, 'returnAddress' | 'inbox' | 'relay'> {
   const inbox = settings.parsed('MAILSCOUT_INBOX', undefined, parseInbox)
   const login = inbox?.kind === 'imap' && isMailAddress(inbox.user) ? inbox.user : undefined
@@ -135,7 +135,7 @@ function parseToken(text: string): string {
   return text
 }
 
-/** A valid address is kept letter by letter: the probe has enrolled with it. */
+/** A valid address is kept verbatim, because the probe enrolled with it. */
 function parseReturnAddress(text: string): string {
   const address = isMailAddress(text) ? text : readMailbox(text)
   if (isMailAddress(address)) return address

@@ -1,6 +1,6 @@
 /**
- * Why a running probe is not ready, for a health check or the doctor on its machine. An abstract socket of
- * Linux needs no port, and leaves no file behind.
+ * Reports why a running probe is not ready, to a health check or `mailscout doctor` on the same machine. Uses
+ * a Linux abstract socket, which needs no port and leaves no file behind.
  */
 import { createHash } from 'node:crypto'
 import { connect, createServer } from 'node:net'
@@ -10,7 +10,7 @@ import { json } from 'node:stream/consumers'
 const pathOf = (dataDir: string) =>
   `\0mailscout-probe-${createHash('sha256').update(resolve(dataDir)).digest('hex')}`
 
-/** The probe works without it too. Returns how to end it. */
+/** Best effort, since the probe also works without it. Returns a function that closes the server. */
 export function serveLocalStatus(dataDir: string, reasons: () => readonly string[]): () => void {
   if (process.platform !== 'linux') return () => {}
   const server = createServer((socket) =>

@@ -1,7 +1,7 @@
 /**
- * The time servers that this machine is configured to use. Its operator or his distribution chose them for
- * it, so the probe may ask them too; the NTP pool allows no product to choose it for everybody. Only files
- * are read: those of chrony, ntpsec, ntpd and systemd-timesyncd.
+ * Finds the time servers that this machine is configured to use. The operator or the distribution chose them,
+ * so the probe may query them too, whereas the NTP pool does not allow products to use it as a default. Only
+ * reads configuration files: those of chrony, ntpsec, ntpd and systemd-timesyncd.
  */
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -11,11 +11,11 @@ import type { NtpServer } from './ask-time-servers.ts'
 type Daemon = {
   files: readonly string[]
   serversIn: (text: string) => NtpServer[]
-  /** Is there only while the daemon runs, for one whose files come with every system. */
+  /** A path that exists only while the daemon runs. Needed if its files ship with every system. */
   runs?: string
 }
 
-/** The first that names a server is taken. */
+/** The first daemon with a configured server is used. */
 const daemons: readonly Daemon[] = [
   {
     files: [
@@ -42,7 +42,7 @@ const daemons: readonly Daemon[] = [
   },
 ]
 
-/** The returned function reads them anew, and logs them where they have changed. */
+/** The returned function rereads the servers, and logs them if they have changed. */
 export function machineTimeServers(logger: Logger, root = '/'): () => NtpServer[] {
   let told: string | undefined
   return () => {
@@ -70,7 +70,7 @@ function readTimeServers(root: string): NtpServer[] {
   return []
 }
 
-/** What the probe may not read says nothing. */
+/** An unreadable file counts as empty. */
 function textOf(path: string): string {
   try {
     return readFileSync(path, 'utf8')
@@ -88,14 +88,14 @@ function directivesIn(text: string): NtpServer[] {
         host,
         port: Number(/\bport[ \t]+(\d+)/i.exec(options)?.[1] ?? 123),
       }))
-      // To ntpd, 127.127.x.y is a clock that is plugged in.
+      // For ntpd, 127.127.x.y denotes a local reference clock.
       .filter(({ host, port }) => !host.startsWith('127.127.') && port >= 1 && port <= 65_535)
   )
 }
 
 /**
- * `NTP=` or else `FallbackNTP=`. Where neither is set, what systemd was built with holds, which its own file
- * states in a comment.
+ * Reads `NTP=`, or else `FallbackNTP=`. If neither is set, systemd's compiled-in default applies, which its
+ * stock file shows in a comment.
  */
 function assignmentsIn(text: string): NtpServer[] {
   const own = hostsAfter('NTP', text) ?? []
@@ -104,7 +104,7 @@ function assignmentsIn(text: string): NtpServer[] {
   return [...new Set(hosts)].map((host) => ({ host, port: 123 }))
 }
 
-/** Several lines add up, and an empty one forgets those before it. Undefined if there is none. */
+/** Lines accumulate, and an empty one resets the list. Returns undefined if the key is absent. */
 function hostsAfter(key: string, text: string): string[] | undefined {
   const lines = [...text.matchAll(new RegExp(`^[ \\t]*${key}[ \\t]*=(.*)$`, 'gm'))]
   if (lines.length === 0) return undefined

@@ -6,7 +6,7 @@ import { unreadSettings, unreadText } from '../common/setting-names.ts'
 import { type RunningProbe, startProbe } from './app.ts'
 import { readProbeConfig } from './config.ts'
 
-/** A stop that takes longer is cut off: everything that matters is on disk. */
+/** A longer shutdown is cut short, because everything important is already on disk. */
 const stopMsMax = 10_000
 
 const stopping = new AbortController()
@@ -21,7 +21,9 @@ async function end(code: number): Promise<void> {
   process.exit(code)
 }
 
-/** Ends without a tidy stop: after an unexpected error the disk can be trusted, but nothing in memory. */
+/**
+ * Exits without a graceful shutdown: after an unexpected error the disk can be trusted, but memory cannot.
+ */
 function fail(error: unknown): void {
   if (stopping.signal.aborted && error === stopping.signal.reason) process.exit(0)
   const coded = isMailscoutError(error)

@@ -1,6 +1,6 @@
-/** One SNTP exchange (RFC 5905 §7.3, §14), as bytes: what to send, and what an answer says. */
+/** Encodes SNTP requests and decodes their responses (RFC 5905 §7.3, §14). */
 
-/** Seconds from 1900, where NTP counts from, to 1970. */
+/** Seconds from the NTP epoch (1900) to the Unix epoch. */
 const epochOffsetS = 2_208_988_800
 const packetBytes = 48
 /** RFC 5905 §7.3: 0 is unspecified or "kiss of death", 16 and above not synchronized. */
@@ -9,13 +9,13 @@ const stratumMax = 15
 export type ClockSample = {
   /** What to add to our wall clock: positive if it is behind. */
   offsetMs: number
-  /** The answer's round trip. Half of it bounds the error that the network adds. */
+  /** The round-trip delay. Half of it bounds the error that the network adds. */
   delayMs: number
-  /** The most the server itself may be wrong: half its way to the reference clock, and its dispersion. */
+  /** The server's own maximum error: half its root delay, plus its root dispersion. */
   rootErrorMs: number
 }
 
-/** The kisses-o'-death that ask something of a client (RFC 5905 §7.4); the others may be ignored. */
+/** The kiss-o'-death codes that a client must obey (RFC 5905 §7.4). The others may be ignored. */
 const kisses = ['DENY', 'RSTR', 'RATE'] as const
 export type Kiss = (typeof kisses)[number]
 
@@ -52,14 +52,14 @@ export function readNtpAnswer(
   }
 }
 
-/** Undefined unless the server answers `request` by asking not to be asked, or not so often. */
+/** Returns the code if the packet is a kiss-o'-death response to `request`. */
 export function readKiss(packet: Buffer, request: Buffer): Kiss | undefined {
   if (!isAnswer(packet, request) || packet.readUInt8(1) !== 0) return undefined
   const code = packet.toString('latin1', 12, 16)
   return kisses.find((kiss) => kiss === code)
 }
 
-/** Only who has seen the request can repeat its timestamp. */
+/** Only a party that has seen the request can echo its timestamp. */
 const isAnswer = (packet: Buffer, request: Buffer): boolean =>
   packet.length >= packetBytes &&
   (packet.readUInt8(0) & 7) === 4 &&

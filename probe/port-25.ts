@@ -1,6 +1,6 @@
 /**
- * Whether this probe gets out on port 25, which many hosting providers block by dropping its packets. The
- * probe contacts nobody for this: it learns from the connections that its tests make.
+ * Tracks whether outbound port 25 works, which many hosting providers block by dropping packets. The state is
+ * learned from the connections that tests make, without contacting any other server.
  */
 import { dayMs, hourMs, minuteMs } from '../common/durations.ts'
 import type { Runtime } from '../common/runtime.ts'
@@ -8,7 +8,7 @@ import type { NotePort25 } from '../common/smtp/try-hosts.ts'
 import type { Abilities } from '../common/wire/results.ts'
 import type { Store } from './store.ts'
 
-/** `silent`: the newest addresses that have timed out since the last answer. */
+/** `silent`: the most recent addresses that timed out since a server last answered. */
 export type Port25Record = { answeredMs: number; silent: string[] }
 
 const silentMin = 2
@@ -16,7 +16,8 @@ const silentMax = 3
 const retryMs = 10 * minuteMs
 
 /**
- * One silent server may be down. An answer counts for a day, so that an outage does not look like a block.
+ * One timeout may just be a server that is down. An answer counts for a day, so that an outage does not look
+ * like a block.
  */
 export function port25Of({ answeredMs, silent }: Port25Record, nowMs: number): Abilities['port_25'] {
   if (nowMs - answeredMs < dayMs) return 'open'
@@ -31,7 +32,7 @@ export function readPort25(database: Store['database']): Port25Record {
 type Options = {
   runtime: Runtime
   store: Store
-  /** Connects to port 25 of this address, which leads to a call of `note`. Never rejects. */
+  /** Connects to port 25 of this address, which results in a call to `note`. Never rejects. */
   retry: (address: string, signal: AbortSignal) => Promise<void>
 }
 
@@ -57,7 +58,7 @@ export class Port25 {
     const { answeredMs, silent } = this.#record
     const nowMs = this.#options.runtime.wallMs()
     if (what === 'answered') {
-      // Written once an hour, not once a test.
+      // Write once an hour, not once per test.
       if (nowMs - answeredMs > hourMs) this.#save({ answeredMs: nowMs, silent: [] })
     } else if (this.state() !== 'open' && !silent.includes(address))
       this.#save({ answeredMs, silent: [...silent, address].slice(-silentMax) })
@@ -77,11 +78,11 @@ export class Port25 {
         .prepare('INSERT OR REPLACE INTO port_25 (id, json) VALUES (1, ?)')
         .run(JSON.stringify(record))
     } catch {
-      // A full disk must not fail the test that reports this. After a restart it is learned again.
+      // A full disk must not fail the calling test. The state is relearned after a restart.
     }
   }
 
-  /** A blocked probe may be assigned nothing that would show it when the port has been opened. */
+  /** Retries are needed because a blocked probe may have no assignments that would reveal an opened port. */
   #planRetry(): void {
     const { runtime, retry } = this.#options
     this.#cancelRetry()

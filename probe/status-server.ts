@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net'
 import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client'
 import { errorMessage, MailscoutError } from '../common/errors.ts'
 
-/** Figures by the metric's name without its prefix; undefined if there is none at the moment. */
+/** Metrics by name, without the prefix. `value` is undefined if there is currently none. */
 export type Figures = Readonly<Record<string, { value: number | undefined; help: string }>>
 
 export type Status = {
@@ -16,10 +16,10 @@ export type Status = {
 
 export type StatusServer = { address: { host: string; port: number }; close(): Promise<void> }
 
-/** Requests come from a supervisor or a metrics server on the same network: they are short. */
+/** Requests are quick, because they come from a supervisor or a metrics server on the same network. */
 const requestMsMax = 5000
 
-/** Throws CONFIG_INVALID where the address cannot be listened on. */
+/** Throws CONFIG_INVALID if it cannot listen on the address. */
 export async function startStatusServer(
   at: { host: string; port: number },
   readStatus: () => Status,
@@ -74,7 +74,7 @@ export async function startStatusServer(
   }
 }
 
-/** The figures are read when they are asked for: nothing has to be counted twice. */
+/** Values are read at scrape time, so that nothing has to be counted in two places. */
 function createMetrics(readFigures: () => Figures): Registry {
   const registry = new Registry()
   collectDefaultMetrics({ register: registry })

@@ -1,31 +1,31 @@
 /**
- * The probe's database: everything that must survive a restart. Each module makes its own tables. This file
- * opens, versions and closes the database, and runs the transactions of all.
+ * The probe's database, for everything that must survive a restart. Each module creates its own tables. This
+ * file opens, versions and closes the database, and runs all transactions.
  */
 import { closeSync, mkdirSync, openSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { errorMessage, MailscoutError } from '../common/errors.ts'
 
-/** Raised when a table changes in a way that an older probe would misread. */
+/** Increment when a table changes in a way that an older probe would misread. */
 const storeVersion = 1
 
-/** How long to wait before asking a store again that refused to write. */
+/** How long to wait before retrying a failed write. */
 export const storeRetryMs = 1000
 
-/** Takes an action that is to follow once the transaction is durable. If the transaction fails, none runs. */
+/** Registers an action to run once the transaction is durable. If the transaction fails, none runs. */
 export type AfterCommit = (action: () => void) => void
 
-/** What a committed transaction lasts through: the end of this process, or also a power failure. */
+/** What a committed transaction survives: the end of this process, or also a power failure. */
 export type Lasting = 'process' | 'power'
 
 export type Store = {
   readonly database: DatabaseSync
   /**
-   * Runs `work`, which must be synchronous, and commits all that it wrote, or nothing if it throws. Then runs
-   * the actions given to `afterCommit`, in their order. A call within a call joins the outer transaction.
+   * Runs `work`, which must be synchronous, and commits its writes, or rolls back if it throws. Then runs the
+   * `afterCommit` actions in order. A nested call joins the outer transaction.
    *
-   * It lasts through a power failure unless told otherwise. Waiting for the disk is nine tenths of its cost.
+   * By default the commit survives a power failure. Waiting for the disk is 90% of its cost.
    */
   transaction<T>(work: (afterCommit: AfterCommit) => T, through?: Lasting): T
   close(): void
@@ -51,11 +51,12 @@ export function openStore(path: string): Store {
 function openDatabase(path: string): DatabaseSync {
   if (path !== ':memory:') {
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
-    // Made here, because SQLite would make it readable for everybody; it gives -wal and -shm the same mode.
+    // Create the file here, because SQLite would make it world-readable. The -wal and -shm files inherit its
+    // mode.
     closeSync(openSync(path, 'a', 0o600))
   }
   const database = new DatabaseSync(path, { timeout: 5000 })
-  // FULL: whatever is committed is on the disk. At 4,400 results a second that is far more than a probe
+  // FULL: every commit is synced to disk. That still allows 4,400 results a second, far more than a probe
   // needs.
   database.exec('PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA foreign_keys = ON')
   return database

@@ -1,4 +1,4 @@
-/** What every check of a service takes and gives. A kind of check is a file behind this signature. */
+/** The interface that every service check implements. */
 
 import type { Credentials } from '../../common/dialogue/credentials.ts'
 import type { TalkOptions, TalkReport } from '../../common/dialogue/talk.ts'
@@ -12,15 +12,15 @@ import type { NotePort25, Tried } from '../../common/smtp/try-hosts.ts'
 import type { TargetOf } from '../../common/wire/assignment.ts'
 import type { Measures } from './limits.ts'
 
-/** What a mailbox held at a login, by IMAP or by POP3. Whatever is not among it has arrived since. */
+/** The contents of an IMAP or POP3 mailbox at login. Any message not included arrived later. */
 export type Contents = { folder?: OpenFolder; ids?: ReadonlySet<string> }
 
 export type CheckOptions = {
   runtime: Runtime
   resolver: MailResolver
-  /** Asked about each address right before it is used. */
+  /** Called for each address just before connecting to it. */
   admit: (address: string, port: number) => TargetVerdict
-  /** Who we are: the address that test mails come from. */
+  /** The probe's own address, from which test messages are sent. */
   sender: string
   deadlineMs: number
   signal: AbortSignal
@@ -34,16 +34,16 @@ export type CheckOptions = {
 
 export type Checked = Tried<
   TalkReport & {
-    /** What the server said of itself, or last. */
+    /** The server's greeting or last response. */
     words: string
     measures?: Measures
   }
 >
 
-/** @throws DialogueFailure where the service is not well, MailscoutError where nobody could be asked. */
+/** @throws DialogueFailure if the service fails, MailscoutError if there was no server to contact. */
 export type Check<K extends ServiceKind> = (target: TargetOf<K>, options: CheckOptions) => Promise<Checked>
 
-/** Tries the addresses of the host that keeps mailboxes. */
+/** Tries each address of an IMAP or POP3 host. */
 export const atService = <T>(
   { host, port, tls, ca, legacy_tls }: TargetOf<'imap' | 'pop3'>,
   options: CheckOptions,

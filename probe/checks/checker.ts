@@ -1,4 +1,4 @@
-/** Carries out the check of a service, and says what it means for the test. */
+/** Runs a service check and converts its result to a test outcome. */
 
 import { type Credentials, credentialsOf } from '../../common/dialogue/credentials.ts'
 import { responseIn } from '../../common/dialogue/failure.ts'
@@ -25,13 +25,13 @@ export type CheckerOptions = {
   resolver: MailResolver
   policy: AddressPolicy
   notePort25?: NotePort25
-  /** The password of a login, for which it waits so long (link/secrets.ts). Rejects with a reason. */
+  /** Waits up to `waitMs` for a login's password (link/secrets.ts). Rejects with a reason. */
   passwordOf: (secret: string, waitMs: number) => Promise<string>
 }
 
 export type CheckOutcome = { kind: 'checked'; sent: Sent } | { kind: 'failed'; failure: Failure }
 
-/** `startedAt`: of the test. `forced`: somebody asked for it, so it logs in despite a back-off. */
+/** `startedAt` is the start of the test. `forced`: a user requested it, so it logs in despite a back-off. */
 export type CheckHow = Listening & { budgetMs: number; startedAt?: Instant; forced?: boolean }
 type Listening = Pick<CheckOptions, 'signal' | 'onContents'>
 
@@ -44,7 +44,7 @@ export type Checker = {
 
 /** A probe that has just started gets its passwords within this time. */
 export const passwordMsMax = 3000
-/** How long a test waits for another session on its mailbox, of this probe or of anybody else. */
+/** How long a test waits for another session on its mailbox, whether from this probe or another client. */
 export const turnMsMax = 5000
 const lockedRetries = 2
 
@@ -93,7 +93,7 @@ export function createChecker(options: CheckerOptions): Checker {
       const endMs = runtime.monotonicMs() + budgetMs
       const auth = 'auth' in plan.target ? plan.target.auth : undefined
       try {
-        // Waiting out a short LOGIN-DELAY says more than skipping the login.
+        // Waiting out a short LOGIN-DELAY gives a more useful result than skipping the login.
         const delayMs = auth === undefined ? 0 : logins.delayLeftMs(plan)
         if (delayMs > 0 && delayMs < budgetMs / 2) await sleep(runtime, delayMs + 1, signal)
         const skipReason = auth && logins.skipReason(plan, { forced })
@@ -142,7 +142,7 @@ function ask(plan: TestPlan, options: CheckOptions): Promise<Checked> {
   return runCheck({ kind, target: target as TargetOf<ServiceKind> }, options)
 }
 
-/** A check has one attempt: its re-test is a test of its own. */
+/** A check gets one attempt. Its re-test is a separate test. */
 const failed = (failure: Failure): CheckOutcome => ({
   kind: 'failed',
   failure: { ...failure, permanent: true },

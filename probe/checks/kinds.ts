@@ -1,4 +1,4 @@
-/** The code of each service check. Mail tests run as round trips instead. */
+/** The implementation of each service check. Mail tests run as round trips instead. */
 import type { ServiceKind } from '../../common/monitor-types/kinds.ts'
 import type { TargetOf } from '../../common/wire/assignment.ts'
 import type { Check, Checked, CheckOptions } from './check.ts'

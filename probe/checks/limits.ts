@@ -1,4 +1,4 @@
-/** What a mailbox holds, against the limits of its monitor. */
+/** Compares a mailbox's measurements with the limits of its monitor. */
 import type { Limit } from '../../common/wire/assignment.ts'
 import type { LimitExcess } from '../../common/wire/results.ts'
 
@@ -7,7 +7,7 @@ export type Limits = Partial<Record<LimitExcess['what'], Limit>>
 
 export const limitNames = ['quota_percent', 'messages', 'oldest_s'] as const
 
-/** What is over a limit. A measure that the server does not tell is over none. */
+/** A measurement that the server does not report exceeds no limit. */
 export function exceededLimits(measures: Measures, limits: Limits): LimitExcess[] {
   return limitNames.flatMap((what): LimitExcess[] => {
     const [value, { warn, fail } = {}] = [measures[what], limits[what]]

@@ -6,16 +6,16 @@ import { secretsOf, type TestPlan } from '../../common/wire/assignment.ts'
 import type { Outcome, ResultDetail } from '../../common/wire/results.ts'
 
 type Memory = {
-  /** A new password is another secret, and starts afresh. */
+  /** A new password has a different secret, which resets this state. */
   secret: string | undefined
   usedMs: number
   backoff?: LoginBackoff | undefined
-  /** A login is under way. */
+  /** A login is in progress. */
   isTrying?: boolean
   loggedInMs?: number
-  /** The last session logged in and ended well. */
+  /** The last session logged in and succeeded. */
   isWorking?: boolean
-  /** What the server announced as LOGIN-DELAY when it was last asked; 0: none. */
+  /** The LOGIN-DELAY that the server last announced, or 0 if it has none. */
   delay?: { seconds: number; askedMs: number }
 }
 
@@ -29,11 +29,11 @@ export class Logins {
     this.#clock = clock
   }
 
-  /** Why this test must not log in, as the detail of its result; undefined: it may. */
+  /** Returns the result detail that explains why this test must not log in, or undefined if it may. */
   skipReason(plan: TestPlan, { forced }: { forced: boolean }): ResultDetail | undefined {
     const { backoff, delay, isTrying } = this.#of(plan)
     const waitMs = Math.max(0, (backoff?.nextAtMs ?? 0) - this.#clock.monotonicMs())
-    // A slot and a re-test may start together, and only one of them has the retry.
+    // A scheduled test and a re-test may start together, and only one of them may retry the login.
     if (backoff !== undefined && !forced && (waitMs > 0 || isTrying)) {
       const nextAt = isoTime(this.#clock.wallMs() + waitMs).slice(11, 16)
       const reason =
@@ -84,7 +84,7 @@ export class Logins {
     memory.backoff = afterFailedLogin(memory.backoff, { startedMs: testStartedMs, confirmAtMs })
   }
 
-  /** Undefined: the server has not been asked today. */
+  /** Returns undefined if the server has not been asked in the last 24 hours. */
   delayS(plan: TestPlan): number | undefined {
     const { delay } = this.#of(plan)
     return delay !== undefined && this.#clock.monotonicMs() < delay.askedMs + dayMs

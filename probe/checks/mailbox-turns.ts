@@ -1,6 +1,6 @@
 /**
- * A POP3 session locks its mailbox, so this probe's sessions on one mailbox follow each other. Two monitors
- * of one account would otherwise lock each other out. The coordinator spaces the jobs of different locations.
+ * Serializes this probe's sessions on each mailbox, because a POP3 session locks it. Two monitors of one
+ * account would otherwise lock each other out. The coordinator staggers the jobs of different locations.
  */
 import type { Runtime } from '../../common/runtime.ts'
 
@@ -8,7 +8,7 @@ export type MailboxAddress = { host: string; port: number; user: string }
 
 export class MailboxTurns {
   readonly #runtime: Pick<Runtime, 'setTimer'>
-  /** By mailbox, the end of the last session in line. */
+  /** Per mailbox, a promise that resolves when the last queued session ends. */
   readonly #last = new Map<string, Promise<unknown>>()
 
   constructor(runtime: Pick<Runtime, 'setTimer'>) {

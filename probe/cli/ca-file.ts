@@ -6,7 +6,7 @@ import { readCertificates } from '../../common/pem.ts'
 import type { Service } from '../checks/service.ts'
 import { UsageError } from './usage.ts'
 
-/** The service with the certificates in the place of their file's name. */
+/** Replaces the file name in `ca` with the certificates from that file. */
 export function withCa<S extends Service>(service: S): S {
   const { ca } = service.target
   return ca === undefined ? service : { ...service, target: { ...service.target, ca: certificatesIn(ca) } }

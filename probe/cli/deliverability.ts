@@ -18,7 +18,7 @@ function describe({ check, subject, status, code, detail }: CheckResult) {
   return { check, subject, status: isAdvice ? ('advice' as const) : status, code, detail, impact, fix }
 }
 
-/** For the first line. Undefined if nothing is bad. */
+/** The summary for the first line of output, or undefined if no check failed. */
 export function deliverabilityProblem({ checks }: DeliverabilityReport): string | undefined {
   const [first, ...others] = checks.filter(({ status }) => status === 'bad')
   if (first === undefined) return undefined
@@ -29,7 +29,7 @@ export function deliverabilityProblem({ checks }: DeliverabilityReport): string 
 const labels = { good: 'OK', bad: 'WARNING', advice: 'advice', unknown: 'unknown' }
 
 export function deliverabilityLines({ checks }: DeliverabilityReport): string[] {
-  // Such as a domain that does not exist, where advice on each record would only distract.
+  // All checks have the same detail if, say, the domain does not exist. Advice on each would only distract.
   const details = new Set(checks.map(({ detail }) => detail))
   if (details.size === 1) return ['Deliverability', ...[...details].map((detail) => `  ${detail}`)]
   const rows = checks.flatMap(({ check, status, detail, impact, fix }) => [

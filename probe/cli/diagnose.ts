@@ -20,7 +20,7 @@ export const formatMs = (ms: number): string =>
 
 export function diagnose(service: Service, result: ServiceResult, context: DiagnosisContext): Diagnosis {
   if (result.outcome !== 'ok') {
-    // These two are about this machine, and say nothing about the service.
+    // These two outcomes are caused by this machine and say nothing about the service.
     const status = ['blocked', 'not_run'].includes(result.outcome) ? 'UNKNOWN' : 'CRITICAL'
     return { status, diagnosis: [describeFailure(service, result), ...advice(service, result)].join(' ') }
   }
@@ -88,7 +88,7 @@ function warnings({ ms, tls, attempts }: ServiceResult, { slowMs, nowMs }: Diagn
         `The certificate ${valid_until > nowMs ? 'expires' : 'expired'} on ${calendarDay(valid_until)}.`,
       )
   }
-  // Not for a failed connection: this machine may simply lack IPv4 or IPv6.
+  // Ignore failed connections, because this machine may simply lack IPv4 or IPv6.
   const earlier = attempts.slice(0, -1).find((attempt) => !neverConnected(attempt))
   if (earlier !== undefined) {
     const how = tls === undefined ? ', without TLS' : ''

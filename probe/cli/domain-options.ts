@@ -7,7 +7,7 @@ import type { Blocklist, SendingAddress } from '../../common/wire/deliverability
 import { UsageError } from './usage.ts'
 
 export type DomainOptions = {
-  /** Without a domain, the key is that of the target. */
+  /** `domain` defaults to the target domain. */
   selectors: { selector: string; domain: string | undefined }[]
   addresses: SendingAddress[]
   blocklists: Blocklist[]
@@ -23,7 +23,7 @@ export const domainOptions = {
 
 type Values = Record<string, string | boolean | (string | boolean)[] | undefined>
 
-/** Undefined if none of them is given. */
+/** Returns undefined if none of these options is given. */
 export function parseDomainOptions(values: Values): DomainOptions | undefined {
   const given = Object.keys(domainOptions).filter((name) => values[name] !== undefined)
   if (given.length === 0) return undefined
@@ -42,7 +42,7 @@ export function parseDomainOptions(values: Values): DomainOptions | undefined {
 
 /** An option may be repeated, and may hold several values separated by commas. */
 function itemsOf(values: Values, name: string, max: number): string[] {
-  // Without a value, an option is read as true, or takes the next option for its value.
+  // An option without a value is parsed as true, or takes the next option as its value.
   const texts = [values[name] ?? []].flat().map((value) => (typeof value === 'string' ? value : ''))
   const items = texts.flatMap((text) => text.split(',')).map((item) => item.trim().toLowerCase())
   if (items.some((item) => item === '' || item.startsWith('--')))

@@ -15,7 +15,7 @@ export async function examineDomain(
   given: DomainOptions | undefined,
   options: Options,
 ): Promise<[Discovery, DomainCheckReport | undefined]> {
-  // Before any service is timed, because loading mailauth blocks the process for a moment.
+  // Load this before timing any service, because loading mailauth briefly blocks the process.
   const checks = given?.servicesOnly ? undefined : await import('../deliverability/domain/check-domain.ts')
   // Each check listens for the abort, and Node warns about more than ten listeners.
   setMaxListeners(0, options.signal)

@@ -1,4 +1,4 @@
-/** Prints a report as Nagios plugin output or as JSON. Everything that servers said passes through here. */
+/** Prints a report as Nagios plugin output or as JSON. All server responses are sanitized here. */
 import { domainToUnicode } from 'node:url'
 import { printable } from '../../common/printable.ts'
 import type { Source } from '../discovery/candidates.ts'
@@ -11,7 +11,7 @@ import type { Report, ServiceReport } from './report.ts'
 export const formatJson = (report: Report): string =>
   JSON.stringify(report, (_, value: unknown) => (typeof value === 'string' ? printable(value) : value), 2)
 
-/** Without `run`, the report is that of a usage error. */
+/** `run` is absent when reporting a usage error. */
 export function formatText(report: Report, run?: Thresholds & { target: string }): string {
   const { status, summary, provider, services, deliverability, notes } = report
   const lines = [
@@ -21,7 +21,7 @@ export function formatText(report: Report, run?: Thresholds & { target: string }
     ...(deliverability === undefined ? [] : ['', ...deliverabilityLines(deliverability)]),
     ...(notes.length === 0 ? [] : ['', ...notes.map((note) => `Note: ${note}`)]),
   ]
-  // Nagios takes whatever follows a | on any line for performance data.
+  // Nagios treats everything after a | on any line as performance data.
   const [first, ...rest] = lines.map((line) => printable(asTyped(line, run?.target)).replaceAll('|', '/'))
   const data = run === undefined ? '' : performanceData(services, run)
   return [data === '' ? first : `${first} | ${data}`, ...rest].join('\n')

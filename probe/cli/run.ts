@@ -86,7 +86,7 @@ async function loginFor(
   const password =
     configured ?? (await promptPassword(printable(`Password for ${user} at ${urlOf(service)}: `)))
   if (!password) throw new UsageError('No password. Set MAILSCOUT_CHECK_PASSWORD, or enter it in a terminal.')
-  // A line break would begin another command.
+  // A line break would inject another command.
   if (/\p{Cc}/u.test(password)) throw new UsageError('The password contains a control character.')
   return { user, password }
 }

@@ -7,7 +7,7 @@ import { mailboxError, readMailbox } from '../../common/typed.ts'
 import { type Limits, limitNames } from '../checks/limits.ts'
 import { UsageError } from './usage.ts'
 
-/** `ca`: here the name of a file. */
+/** Here `ca` is a file name. */
 export type TargetOptions = Limits & {
   tls?: TlsMode
   verify_tls?: boolean
@@ -17,7 +17,7 @@ export type TargetOptions = Limits & {
   folder?: string
 }
 
-/** The URL itself has the server and the user. */
+/** The server and the user come from the URL itself, not from its query. */
 const optionsOf = (kind: ServiceKind): string[] =>
   monitorTypes[kind].fields
     .filter((name) => !['host', 'port', 'auth'].includes(name))
@@ -25,7 +25,7 @@ const optionsOf = (kind: ServiceKind): string[] =>
 
 /** `path`: the URL's path, which is another way to name the folder. */
 export function parseOptions(kind: ServiceKind, query: string, path: string | undefined): TargetOptions {
-  // A + is part of an address here, not a blank.
+  // A + is part of an address here, not a space.
   const given = new URLSearchParams(query.replaceAll('+', '%2B'))
   if (path !== undefined) given.append('folder', path)
   const options: TargetOptions = {}

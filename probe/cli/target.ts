@@ -103,7 +103,7 @@ function checkLogin({ target: { host, tls, verify_tls } }: Service): void {
 function userName(text: string): string {
   const user = decoded(text)
   if (user.includes(':')) throw new UsageError(passwordAdvice)
-  // A line break would begin another command.
+  // A line break would inject another command.
   if (!/^\P{Cc}+$/u.test(user)) throw new UsageError('The user name is empty or has a control character.')
   return user
 }

@@ -35,7 +35,7 @@ export type DeliverabilityOptions = {
   runtime: Runtime
   settings: ThreadSettings
   port25Blocked: () => boolean
-  /** Whether a coordinator that knows samples is connected. */
+  /** Whether a coordinator that supports samples is connected. */
   takesSamples: () => boolean
   reportSample: (sample: MessageSample) => Promise<void>
   logger: Logger
@@ -71,7 +71,7 @@ export class Deliverability {
     return report
   }
 
-  /** For a message that the customer's server wrote, once its test has recorded it. Never throws. */
+  /** Called with a message from the customer's server, after its test has recorded it. Never throws. */
   noteReply(order: MonitorOrder, mail: ReturnedMail): void {
     this.#sample(order, mail).catch((error: unknown) =>
       this.#options.logger.error({ err: error, test: order.id }, 'a reply was not authenticated'),

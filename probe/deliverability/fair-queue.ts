@@ -1,6 +1,6 @@
 /**
- * Runs tasks a limited number at a time. A free place goes to the customer with the fewest running, and no
- * customer gets all places, so slow tasks of one never hold up the others.
+ * Runs tasks with limited concurrency. The customer with the fewest running tasks goes next, and no customer
+ * can use the whole capacity, so one customer's slow tasks never block the others.
  */
 import { FairShare } from '../../common/fair-share.ts'
 
@@ -53,7 +53,7 @@ export class FairQueue {
     })
   }
 
-  /** Its customer moves to the end, so that customers with equally many running take turns. */
+  /** Also moves the task's customer to the end, so that customers with equal running counts take turns. */
   #remove(task: Task): void {
     const tasks = this.#waiting.get(task.customer)
     this.#share.delete(task.customer, task)

@@ -11,7 +11,7 @@ const traceCharsMax = 32 * 1024
 
 type Arrived = Pick<ReturnedMail, 'raw' | 'receivedAtWallMs' | 'connection' | 'envelope'>
 
-/** Oldest first. Of a leg that is too long, the last hops are kept. */
+/** Oldest first. If one direction has too many hops, its last ones are kept. */
 export function hopsOf(mail: Arrived): Hop[] {
   const message = readMessage(mail.raw)
   const legOf = (leg: Hop['leg'], values: string[]) =>

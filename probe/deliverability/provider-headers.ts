@@ -1,6 +1,6 @@
 /**
- * What the provider of an IMAP return mailbox recorded about a message. Servers add headers at the top, so
- * the provider's own end with the `Received` of the first hop from outside. The sender wrote the rest. Pure.
+ * Reads what the provider of an IMAP return mailbox recorded about a message. Servers prepend headers, so the
+ * provider's headers end with the `Received` of the first external hop. The sender wrote the rest. Pure.
  */
 import { isWithin } from '../../common/domains.ts'
 import { headerValues, type Message } from '../../common/mail/message.ts'
@@ -30,7 +30,7 @@ export const isLoopback = (address: string): boolean => address === '::1' || add
 export const isOutsideAddress = (address: string, policy: AddressPolicy): boolean =>
   !isLoopback(address) && ['public', 'allowed'].includes(classifyAddress(address, policy).kind)
 
-/** Undefined if no hop from outside can be told, as for mail that never left the provider. */
+/** Returns undefined if no external hop can be identified, as for mail that never left the provider. */
 export function readProviderHeaders(message: Message, policy: AddressPolicy): ProviderRecord | undefined {
   let hops = 0
   for (const [index, { name, value }] of message.headers.entries()) {
@@ -45,7 +45,7 @@ export function readProviderHeaders(message: Message, policy: AddressPolicy): Pr
   return undefined
 }
 
-/** `unclear`: what is below it may be the sender's. */
+/** `unclear`: the headers below this hop may have been written by the sender. */
 function kindOf(hop: Received, policy: AddressPolicy): 'internal' | 'entry' | 'unclear' {
   const { address, by, protocol, text } = hop
   const isSubmitted =
@@ -56,7 +56,7 @@ function kindOf(hop: Received, policy: AddressPolicy): 'internal' | 'entry' | 'u
   if (isWithin(by ?? '', microsoft) && !isMicrosoftEntry(hop)) return 'internal'
   if (address === null) return hop.from === null || isLmtp(hop) || isOwn(hop) ? 'internal' : 'unclear'
   if (isLoopback(address) || isLmtp(hop)) return 'internal'
-  // From a public address of its own, a provider also receives the mail of its own customers.
+  // Mail from one of the provider's own public addresses may come from its own customers.
   if (isOwn(hop)) return classifyAddress(address, policy).kind === 'public' ? 'unclear' : 'internal'
   return isOutsideAddress(address, policy) ? 'entry' : 'unclear'
 }
@@ -66,7 +66,7 @@ const isOwn = ({ helo, reverseName, by }: Received): boolean => isSameOrganizati
 
 function recordOf(message: Message, index: number, entry: ProviderRecord['entry']): ProviderRecord {
   const own = { headers: message.headers.slice(0, index) }
-  // Gmail always writes its results directly below that hop, and so above anything of the sender's.
+  // Gmail always writes its results directly below that hop, and so above all of the sender's headers.
   const google = isGoogleEntry(entry) ? { headers: message.headers.slice(index + 1, index + 3) } : undefined
   const googleResults = headerValues(google ?? { headers: [] }, 'authentication-results')
     .slice(0, 1)
@@ -82,7 +82,10 @@ function recordOf(message: Message, index: number, entry: ProviderRecord['entry'
   }
 }
 
-/** Postfix gives delivery agents a name for the null sender. After SRS, the domain is the provider's own. */
+/**
+ * Postfix writes the null sender as MAILER-DAEMON. An SRS address has the provider's domain, not the
+ * sender's.
+ */
 function senderIn(returnPath: string): string | null {
   const sender = returnPath.replace(/^<|>$/g, '').trim()
   if (/^(?:MAILER-DAEMON)?$/i.test(sender)) return ''

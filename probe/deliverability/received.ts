@@ -4,7 +4,7 @@ import { timeMsMax } from '../../common/limits.ts'
 import { plainText } from '../../common/mail/headers.ts'
 
 export type Received = {
-  /** The word after `from`: the client's HELO name at most servers, its reverse name at Exim and qmail. */
+  /** The word after `from`: the client's HELO name on most servers, its reverse name on Exim and qmail. */
   from: string | null
   helo: string | null
   /** The client's reverse name, as the server looked it up. */

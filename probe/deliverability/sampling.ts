@@ -1,9 +1,11 @@
-/** Which replies are authenticated: the next one after a request, and one whose sender has changed. Pure. */
+/** Selects the replies to authenticate: the first after a request, and any whose sender has changed. Pure. */
 import { hourMs } from '../../common/durations.ts'
 
-/** Large providers use another address for nearly every message. */
+/** Large providers use a different address for nearly every message. */
 const changesPerHourMax = 4
-/** Five times the monitors that a probe is sized for. Beyond it, the one unused longest is forgotten. */
+/**
+ * Five times the monitors that a probe is sized for. Beyond that, the least recently used entry is evicted.
+ */
 const entriesMax = 50_000
 
 export type SeenReply = {
@@ -35,7 +37,7 @@ export class Sampling {
     if (request <= monitor.request) {
       if (sender === monitor.sender) return false
       monitor.changesMs = monitor.changesMs.filter((atMs) => nowMs - atMs < hourMs)
-      // The old sender stays, so that a change that lasts is still sampled later.
+      // Keep the old sender, so that a lasting change is still sampled later.
       if (monitor.changesMs.length >= changesPerHourMax) return false
       monitor.changesMs.push(nowMs)
     }

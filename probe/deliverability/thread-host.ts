@@ -1,6 +1,6 @@
 /**
- * Starts, watches and ends the deliverability thread. It evaluates strangers' records with a large library,
- * so whatever happens to it costs only the tasks that it had, and never a round trip.
+ * Starts, supervises and stops the deliverability thread. The thread evaluates untrusted records with a large
+ * library. If it crashes or hangs, only its own tasks are lost, never a round trip.
  */
 import { join } from 'node:path'
 import { Worker } from 'node:worker_threads'
@@ -11,11 +11,11 @@ import type { Logger } from '../../common/log.ts'
 import { type Runtime, sleep } from '../../common/runtime.ts'
 import type { Answer, Tasks, ThreadSettings } from './tasks.ts'
 
-/** Every task ends by a deadline of its own before this, unless the thread is stuck. */
+/** Every task reaches its own deadline before this, unless the thread is stuck. */
 export const hangMs = domainCheckLimits.ms + 20_000
 /** A start costs half a second of CPU, and a running thread some 50 MiB. */
 export const idleMs = 10 * minuteMs
-/** So that a thread that always fails is not started for every task. */
+/** Prevents a thread that always fails from being restarted for every task. */
 export const restartMs = 10_000
 const resourceLimits = { maxOldGenerationSizeMb: 192, maxYoungGenerationSizeMb: 16 }
 

@@ -10,7 +10,7 @@ export type Candidate = Endpoint & { sources: Source[] }
 
 export type Published = {
   domain: string
-  /** Preferred host first. Empty: no MX record. Undefined: the domain takes no mail, or DNS failed. */
+  /** Preferred host first. Empty: no MX record. Undefined: the domain accepts no mail, or DNS failed. */
   mx: readonly string[] | undefined
   srv: readonly { service: ClientService; records: readonly SrvRecord[] }[]
   autoconfig: readonly Endpoint[]

@@ -1,4 +1,4 @@
-/** From a domain or a mail address to the monitors that it could have. Discovery never logs in. */
+/** Finds the monitors to propose for a domain or a mail address. Discovery never logs in. */
 import { errorMessage } from '../../common/errors.ts'
 import { domainOf } from '../../common/mail/headers.ts'
 import { isAnswer, type MailResolver, mailExchanges, type SrvResolver } from '../../common/smtp/mx.ts'

@@ -14,12 +14,12 @@ import { reportOf } from './report.ts'
 export type DiscovererOptions = {
   runtime: Runtime
   config: Pick<ProbeConfig, 'dnsServers' | 'allowTargets' | 'proxies'>
-  /** The address whose domain the probe greets SMTP servers with. */
+  /** The domain of this address is used as the EHLO name. */
   sender: string
   notePort25: NotePort25
 }
 
-/** A person is waiting, and a port that drops packets takes all of this time. */
+/** Kept short, because a user is waiting and a filtered port uses up the whole time. */
 const checkMsMax = 8000
 
 export async function runDiscovery(

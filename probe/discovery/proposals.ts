@@ -5,12 +5,12 @@ import type { Service, ServiceResult } from '../checks/service.ts'
 import type { Source } from './candidates.ts'
 import type { Role } from './endpoints.ts'
 
-/** A monitor that could be created, where it was learned, and what the server answered without a login. */
+/** A possible monitor, the sources that named its server, and the result of checking it without a login. */
 export type Proposal = Service & { role: Role; sources: Source[]; result: ServiceResult }
 
 /**
- * What the domain publishes is kept even if it is down, because that is worth knowing. A guess is kept only
- * if a server answered, and only one for each port: the usual names are mostly aliases of one server.
+ * A published server is kept even if it is down, because that is worth knowing. A guess is kept only if a
+ * server answered, and only one per port, because the usual names are mostly aliases of one server.
  */
 export function chooseProposals(tried: readonly Proposal[]): Proposal[] {
   const isGuess = ({ sources }: Proposal) => sources.includes('guess')

@@ -1,4 +1,4 @@
-/** What a discovery found, as the coordinator is told. Pure. */
+/** Converts a discovery to the report sent to the coordinator. Pure. */
 import { type DiscoveredService, type DiscoveryReport, discoveredMax } from '../../common/wire/discovery.ts'
 import { bounded } from '../runner/failed-attempt.ts'
 import type { Discovery } from './discover.ts'

@@ -1,4 +1,4 @@
-/** `mailscout doctor probe [ADDRESS …]`. It asks mail servers as far as RCPT, and sends no mail. */
+/** `mailscout doctor probe [ADDRESS …]`. Its SMTP sessions stop after RCPT, so no mail is sent. */
 
 import {
   answerMsMax,
@@ -19,7 +19,7 @@ import { machineTimeServers } from '../machine-time-servers.ts'
 import { examineMail } from './mail.ts'
 import { examineNames } from './names.ts'
 
-/** `others`: the return addresses of other probes, or any that should take our mail. */
+/** `others`: the return addresses of other probes, or any address that should accept our mail. */
 export async function examineProbe(
   config: ProbeConfig,
   runtime: Runtime,

@@ -1,4 +1,4 @@
-/** Whether mail can leave this probe and reach it. It asks servers as far as RCPT, and sends nothing. */
+/** Checks that mail can leave and reach this probe. SMTP sessions stop after RCPT, so nothing is sent. */
 
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
@@ -24,7 +24,7 @@ const useRelay =
   'Ask the provider to open outbound port 25, or send test messages through an outside mail account: ' +
   'MAILSCOUT_RELAY=smtps://user:password@host'
 
-/** `others`: addresses that should take our mail. */
+/** `others`: addresses that should accept our mail. */
 export async function examineMail(
   config: ProbeConfig,
   runtime: Runtime,
@@ -42,7 +42,7 @@ export async function examineMail(
           ...{ deadlineMs: answerMsMax, signal: AbortSignal.timeout(2 * answerMsMax) },
           sender: returnAddress ?? `probe@doctor.${noReturnDomain}`,
           admit: (address, port) => checkTarget(address, port, policy),
-          // The probe's own inbox answers even where nothing gets out.
+          // Ignore the probe's own inbox, which answers even if outbound port 25 is blocked.
           notePort25: (_, how) => (to.address === returnAddress && inbox?.kind === 'smtp') || seen.add(how),
         },
       )

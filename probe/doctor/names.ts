@@ -1,4 +1,4 @@
-/** What mail servers look up about a probe before they take its mail. */
+/** Checks the DNS records that mail servers look up before accepting a probe's mail. */
 import { Resolver } from 'node:dns/promises'
 import { isIPv6 } from 'node:net'
 import { networkInterfaces } from 'node:os'

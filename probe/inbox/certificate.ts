@@ -1,4 +1,4 @@
-/** The certificate of the probe's own inbox: from files, and read again each day, as authorities renew it. */
+/** Loads the SMTP inbox's certificate from files, and reloads it daily to pick up renewals. */
 import { readFileSync } from 'node:fs'
 import { createSecureContext } from 'node:tls'
 import type { SMTPServer } from 'smtp-server'
@@ -9,21 +9,21 @@ import type { Runtime } from '../../common/runtime.ts'
 
 /** Both as PEM; `cert` may hold a chain. */
 export type Certificate = { key: string; cert: string }
-/** A function is asked anew each day. */
+/** A function is called again every day. */
 export type CertificateSource = Certificate | (() => Certificate)
 
 export const certificateIn =
   (files: { certificate: string; key: string }): (() => Certificate) =>
   () => ({ cert: readFileSync(files.certificate, 'utf8'), key: readFileSync(files.key, 'utf8') })
 
-/** Throws where key and certificate do not belong together. */
+/** Throws if the key does not match the certificate. */
 export function readCertificate(source: CertificateSource): Certificate {
   const certificate = typeof source === 'function' ? source() : source
   createSecureContext(certificate)
   return certificate
 }
 
-/** The returned function ends the reading. */
+/** Returns a function that stops the daily reload. */
 export function renewCertificate(
   server: Pick<SMTPServer, 'updateSecureContext'>,
   source: CertificateSource | undefined,

@@ -1,4 +1,4 @@
-/** How to connect to the return mailbox: limits, pauses between failures, and what a failure says. */
+/** The IMAP client for the return mailbox: connection limits, reconnect back-off and error messages. */
 import { ImapFlow, type ImapFlowOptions } from 'imapflow'
 import { type TlsChoices, tlsOptionsOf } from '../../common/dialogue/tls-options.ts'
 import { explainTls } from '../../common/dialogue/tls-problem.ts'
@@ -29,7 +29,7 @@ export function createClient(account: ImapAccount, accessToken?: string): ImapFl
   return client
 }
 
-/** Every bound of the library is set: its defaults allow a server a gigabyte. */
+/** Sets all of the library's size limits, because its defaults let a server send a gigabyte. */
 export function clientOptions(account: ImapAccount, accessToken?: string): ImapFlowOptions {
   const { host, port, secure, user, password } = account
   return {
@@ -43,7 +43,7 @@ export function clientOptions(account: ImapAccount, accessToken?: string): ImapF
     disableAutoIdle: true,
     disableCompression: true,
     connectionTimeout: 30_000,
-    // The poll speaks every 30 s: a connection silent for longer than two of them is dead.
+    // We poll every 30 s, so a connection that is silent for more than two intervals is dead.
     socketTimeout: 75_000,
     maxLiteralSize: 2 * rawBytesMax,
     maxLineLength: 4 * rawBytesMax,
@@ -52,7 +52,7 @@ export function clientOptions(account: ImapAccount, accessToken?: string): ImapF
   }
 }
 
-/** From 1 s doubling up to a minute; half of it is random, so that many probes do not come back at once. */
+/** Doubles from 1 s up to a minute. Half of it is jitter, so that probes do not all reconnect at once. */
 export function backoffMs(failures: number, error: unknown, runtime: Pick<Runtime, 'randomBytes'>): number {
   const wholeMs = isRefusal(error)
     ? backoffAfterRefusalMs
@@ -75,9 +75,7 @@ export const within = <T>(
     work.then(resolve, reject).finally(cancel)
   })
 
-/**
- * IMAP4rev2 includes what were extensions before, and its servers need not list them (RFC 9051, appendix E).
- */
+/** IMAP4rev2 includes these extensions, so its servers need not list them (RFC 9051, appendix E). */
 export function supports(
   { capabilities, enabled }: Pick<ImapFlow, 'capabilities' | 'enabled'>,
   extension: 'IDLE' | 'UIDPLUS',
@@ -86,7 +84,7 @@ export function supports(
   return isRev2 || capabilities.has(extension)
 }
 
-/** imapflow says "Command failed" and keeps the server's words beside it. */
+/** imapflow's message is just "Command failed". The server's response is in a separate field. */
 export function imapMessage(error: unknown): string {
   const outdated = explainTls(error)
   if (outdated !== undefined) return `TLS failed: ${outdated}`

@@ -4,7 +4,7 @@ import type { Credentials } from '../../common/dialogue/credentials.ts'
 import { cramResponse } from '../../common/dialogue/sasl.ts'
 
 type Challenge = { attributes?: { value?: string }[] }
-/** What imapflow has but does not declare. Its version is pinned, and a test on Dovecot covers these. */
+/** Undeclared imapflow internals. Its version is pinned, and a test against Dovecot covers them. */
 type Internals = {
   expectCapabilityUpdate: boolean
   authenticate(): Promise<boolean>

@@ -1,10 +1,12 @@
-/** What is known of a mailbox: up to which UID it was read, what to try again, and what to purge. Pure. */
+/** Tracks progress in a mailbox: the last UID read, and which messages to retry or purge. Pure. */
 
-/** After this many failures to record a mail it is left where it is, or it would be fetched for ever. */
+/** After this many failures to record a message it is left in place, or it would be fetched forever. */
 export const triesMax = 5
-/** The most mails in one round. The rest follow in the next. */
+/** The maximum number of messages per round. The rest follow in the next round. */
 export const batchMax = 100
-/** If a server keeps refusing to purge, we remember this many mails. The others just stay in the mailbox. */
+/**
+ * If a server keeps refusing to purge, only this many messages are remembered. The rest stay in the mailbox.
+ */
 const purgeMax = 1000
 
 export class ImapCursor {
@@ -14,8 +16,8 @@ export class ImapCursor {
   readonly #toPurge = new Set<number>()
 
   /**
-   * Call it whenever the mailbox was selected. True if UIDVALIDITY has changed: the UIDs then name other
-   * mails (RFC 9051 §2.3.1.1), so all that was known is forgotten, above all what was to be purged.
+   * Call whenever the mailbox is selected. Returns true if UIDVALIDITY has changed. The UIDs then refer to
+   * other messages (RFC 9051 §2.3.1.1), so all state is discarded, most importantly the purge list.
    */
   opened(uidValidity: bigint): boolean {
     const changed = this.#uidValidity !== undefined && this.#uidValidity !== uidValidity
@@ -28,14 +30,14 @@ export class ImapCursor {
     return changed
   }
 
-  /** Up to where the mailbox was read; 0 before the first mail. */
+  /** The highest UID read, or 0 before the first message. */
   get lastUid(): number {
     return this.#lastUid
   }
 
-  /** What to fetch: mails that failed before, then the new ones of those found, in order. */
+  /** The UIDs to fetch: earlier failures first, then the new ones among `found`, in order. */
   pick(found: readonly number[]): number[] {
-    // `n:*` names the last mail even if its UID is below n (RFC 9051 §9, seq-range).
+    // `n:*` includes the last message even if its UID is below n (RFC 9051 §9, seq-range).
     const fresh = [...new Set(found)].filter((uid) => uid > this.#lastUid).sort((a, b) => a - b)
     return [...this.#failures.keys(), ...fresh].slice(0, batchMax)
   }
@@ -45,13 +47,13 @@ export class ImapCursor {
     if (this.#toPurge.size < purgeMax) this.#toPurge.add(uid)
   }
 
-  /** Not ours, or gone meanwhile: never looked at again. */
+  /** Skips a message permanently, because it is not ours or no longer exists. */
   passed(uid: number): void {
     this.#failures.delete(uid)
     this.#lastUid = Math.max(this.#lastUid, uid)
   }
 
-  /** True when the mail is given up. */
+  /** Returns true if the message will not be retried. */
   failed(uid: number): boolean {
     const tries = (this.#failures.get(uid) ?? 0) + 1
     this.passed(uid)
@@ -60,7 +62,7 @@ export class ImapCursor {
     return false
   }
 
-  /** Only mails that were recorded as ours, at most a batch. */
+  /** At most one batch of the messages that were recorded as ours. */
   purgeable(): number[] {
     return [...this.#toPurge].slice(0, batchMax)
   }

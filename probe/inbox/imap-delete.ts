@@ -1,13 +1,13 @@
-/** Deletes messages of the return mailbox for good, as common/imap/remove.ts does for our own client. */
+/** Permanently deletes messages from the return mailbox, as common/imap/remove.ts does for our own client. */
 import type { ImapFlow } from 'imapflow'
 import { supports } from './imap-client.ts'
 
-/** Gmail's trash, by connection: listing all folders for each message would be slow. */
+/** Caches Gmail's trash folder per connection, because listing all folders for each message would be slow. */
 const trashes = new WeakMap<ImapFlow, string | undefined>()
 
 /**
- * `uids`: in the open folder, which is open again afterwards. At Gmail an expunged message only loses a label
- * and stays in "All Mail", unless it is in the trash.
+ * `uids` refer to the open folder, which is open again afterwards. In Gmail an expunged message only loses a
+ * label and stays in "All Mail", unless it is in the trash.
  */
 export async function deleteMessages(
   client: ImapFlow,
@@ -27,13 +27,15 @@ export async function deleteMessages(
 }
 
 async function trashOf(client: ImapFlow): Promise<string | undefined> {
-  // By the server's mark alone: a label that is only named so is no trash.
+  // Trust only the \Trash flag, because any label could be named "Trash".
   if (!trashes.has(client))
     trashes.set(client, (await client.list()).find(({ flags }) => flags.has('\\Trash'))?.path)
   return trashes.get(client)
 }
 
-/** Without UID EXPUNGE (RFC 4315) they are only marked: EXPUNGE would also take what a person has marked. */
+/**
+ * Without UID EXPUNGE (RFC 4315), only flags them: EXPUNGE would also remove messages that a user flagged.
+ */
 const expunge = (client: ImapFlow, uids: readonly number[]): Promise<boolean> =>
   supports(client, 'UIDPLUS')
     ? client.messageDelete(uids.join(','), { uid: true })

@@ -1,6 +1,6 @@
 /**
- * A folder of the return mailbox: finds new mail, hands it on, and purges ours once it is recorded. The mail
- * of others is never touched, nor marked as seen.
+ * One folder of the return mailbox. Passes new messages to `onMail`, and purges ours once they are recorded.
+ * Other messages are never changed or marked as seen.
  */
 import type { FetchMessageObject, ImapFlow } from 'imapflow'
 import { errorMessage, MailscoutError } from '../../common/errors.ts'
@@ -10,9 +10,9 @@ import { ImapCursor } from './imap-cursor.ts'
 import { deleteMessages } from './imap-delete.ts'
 import { type OnMail, rawBytesMax } from './inbox.ts'
 
-/** Late mail is noted for a day; SINCE knows whole days of the server's time zone only. */
+/** Late messages are tracked for a day, and SINCE compares only whole days in the server's time zone. */
 const lookBackMs = 48 * 3_600_000
-/** One by one, a distant server would hand out no more than five a second. */
+/** Fetching one at a time from a distant server would yield at most five messages a second. */
 const mailsAtOnce = 20
 
 export const folderCounters = {
@@ -27,7 +27,7 @@ export const folderCounters = {
 
 export type ImapFolderOptions = {
   name: string
-  /** What is found here was returned, but filed as junk. */
+  /** Replies found here did arrive, but were filed as spam. */
   isJunk: boolean
   onMail: OnMail
   runtime: Runtime
@@ -46,8 +46,8 @@ export class ImapFolder {
   }
 
   /**
-   * One round in the open folder: find, fetch, hand on, purge. `announced` is when the server told of the
-   * mail, if it did. False when there is more to do.
+   * Runs one round in the open folder: search, fetch, process, purge. `announced` is when the server
+   * announced the mail, if it did. Returns false if there is more to do.
    */
   async collect(client: ImapFlow, announced?: Instant): Promise<boolean> {
     const { counters, logger, runtime } = this.#options
@@ -62,14 +62,14 @@ export class ImapFolder {
     for (let first = 0; first < picked.length; first += mailsAtOnce) {
       const uids = picked.slice(first, first + mailsAtOnce)
       const mails = await this.#fetch(client, uids)
-      // In order: where we are interrupted, all up to there must have been read.
+      // Process in UID order, so that after an interruption everything up to the cursor has been read.
       for (const uid of uids) await this.#take(uid, mails.get(uid), instant)
     }
     const hasLeftFolder = await this.#purge(client)
     return !hasLeftFolder && found.every((uid) => uid <= this.#cursor.lastUid)
   }
 
-  /** Whether a mail that could not be recorded waits for another try. */
+  /** Whether a message that could not be recorded is waiting for a retry. */
   hasFailures(): boolean {
     return this.#cursor.pick([]).length > 0
   }
@@ -89,7 +89,7 @@ export class ImapFolder {
     return new Map(mails.map((mail) => [mail.uid, mail]))
   }
 
-  /** `mail`: undefined if it is gone. */
+  /** `mail` is undefined if the message no longer exists. */
   async #take(uid: number, mail: FetchMessageObject | undefined, instant: Instant): Promise<void> {
     const { onMail, counters, logger, isJunk } = this.#options
     if (mail?.source === undefined) return this.#cursor.passed(uid)
@@ -115,7 +115,10 @@ export class ImapFolder {
     }
   }
 
-  /** Removes our recorded mails. True if another folder was open meanwhile, so that news may be missed. */
+  /**
+   * Deletes our recorded messages. Returns true if it had to leave the folder, and so may have missed new
+   * mail.
+   */
   async #purge(client: ImapFlow): Promise<boolean> {
     const uids = this.#cursor.purgeable()
     if (uids.length === 0) return false

@@ -1,13 +1,15 @@
-/** The folder for junk of the return mailbox, where a mail that came back may have been filed. */
+/** The return mailbox's spam folder, where replies may have been filed. */
 import type { ImapFlow } from 'imapflow'
 import type { Logger } from '../../common/log.ts'
 import { imapMessage } from './imap-client.ts'
 import type { ImapFolder } from './imap-folder.ts'
 
 export type JunkFolderOptions = {
-  /** The folder that is read otherwise. */
+  /** The main folder. */
   mailbox: string
-  /** Its name; by default the folder that the server marks as such. False leaves junk alone. */
+  /**
+   * The spam folder's name. Defaults to the folder that the server marks as such. False disables reading it.
+   */
   junk?: string | false
   folderAt: (name: string) => ImapFolder
   logger: Logger
@@ -16,19 +18,19 @@ export type JunkFolderOptions = {
 export class JunkFolder {
   readonly #options: JunkFolderOptions
   #folder: ImapFolder | undefined
-  /** Its name, UIDVALIDITY and UIDNEXT, as they were when all its mail had been read. */
+  /** The folder's name, UIDVALIDITY and UIDNEXT when it was last read completely. */
   #read: string | undefined
 
   constructor(options: JunkFolderOptions) {
     this.#options = options
   }
 
-  /** Undefined where there is none to read. */
+  /** Undefined if there is no spam folder to read. */
   get name(): string | undefined {
     return this.#folder?.name
   }
 
-  /** Some servers make the folder only with its first mail, so call it from time to time. */
+  /** Call periodically, because some servers create the folder only for its first message. */
   async find(client: ImapFlow): Promise<void> {
     const { junk, mailbox, folderAt } = this.#options
     if (junk === false) return
@@ -38,15 +40,15 @@ export class JunkFolder {
   }
 
   /**
-   * Reads the folder if something new is in it. Then the other folder must be read again, because it
-   * announced nothing meanwhile: true.
+   * Reads the spam folder if it has new mail. Returns true if it left the main folder, which must then be
+   * read again because its new mail was not announced in the meantime.
    */
   async visit(client: ImapFlow): Promise<boolean> {
     const folder = this.#folder
     if (folder === undefined) return false
     try {
       const status = await client.status(folder.name, { uidNext: true, uidValidity: true })
-      // Where the server refuses to say, opening the folder shows why.
+      // If the server rejects STATUS, opening the folder reveals why.
       const content = status ? `${folder.name} ${status.uidValidity} ${status.uidNext}` : undefined
       if (content !== undefined && content === this.#read) return false
       await client.mailboxOpen(folder.name)

@@ -1,6 +1,6 @@
 /**
- * Reads returned mail from a mailbox at some mail provider. IDLE announces new mail, and a poll finds what
- * IDLE has missed, and what was filed as junk.
+ * Reads replies from a mailbox at a mail provider. IDLE announces new mail, and polling finds what IDLE
+ * missed or what was filed as spam.
  */
 import type { ExistsEvent, ImapFlow } from 'imapflow'
 import { errorMessage } from '../../common/errors.ts'
@@ -25,14 +25,14 @@ export type ImapInboxOptions = ImapAccount &
   }
 
 /**
- * The mailbox is selected again this often, because some servers fall silent. Dovecot, for one, keeps a
- * session on a mailbox that was deleted and created again, and never announces anything.
+ * The mailbox is reselected this often, because some servers stop announcing mail. Dovecot, for example,
+ * keeps a session attached to a mailbox that was deleted and recreated, and never announces anything.
  */
 const reopenMsDefault = 5 * 60_000
 const pollMsDefault = 30_000
-/** Without IDLE the poll is all there is. */
+/** Shorter, because without IDLE only polling finds new mail. */
 const pollMsWithoutIdle = 10_000
-/** Connecting, and each round of fetching, may take this long. Then the connection counts as dead. */
+/** The timeouts for connecting and for each fetch round, after which the connection counts as dead. */
 const connectMsMax = 60_000
 const roundMsMax = 120_000
 const goodbyeMs = 1000
@@ -51,14 +51,14 @@ class ImapInbox implements Inbox {
     connects: 0,
     connects_failed: 0,
     /**
-     * Mails that the server announced only when the poll asked. More than a few mean that IDLE does not work.
+     * Messages that the server announced only during a poll. More than a few mean that IDLE does not work.
      */
     idle_deaf: 0,
   }
   #state: InboxState
   #client: ImapFlow | undefined
   #announced: Instant | undefined
-  /** The poll began the current round, not IDLE. */
+  /** The current round was started by the poll timer, not by IDLE. */
   #polling = false
   #wake: (() => void) | undefined
   #running: Promise<void> | undefined
@@ -94,7 +94,7 @@ class ImapInbox implements Inbox {
     return this.#counters
   }
 
-  /** One connection after the other, with growing pauses between failures, until stopped. */
+  /** Reconnects with back-off until stopped. */
   async #run(): Promise<void> {
     const { runtime, logger, host } = this.#options
     const { signal } = this.#stopping
@@ -116,7 +116,7 @@ class ImapInbox implements Inbox {
     }
   }
 
-  /** `renewed`: the access token neared its end, and there is a new one for the next session. */
+  /** Returns `renewed` if the access token is about to expire and a new one is ready for the next session. */
   async #session(): Promise<'renewed' | undefined> {
     const { host, mailbox, logger, accessTokens } = this.#options
     const token = await accessTokens?.current()
@@ -179,15 +179,16 @@ class ImapInbox implements Inbox {
       if (!complete) continue
       junkVisited = !junkVisited && (await this.#within(roundMsMax, client, this.#junk.visit(client)))
       if (junkVisited) continue
-      // The next command ends IDLE by itself. If IDLE fails, the connection closes or the poll makes up for
-      // it.
+      // The next command ends IDLE automatically. If IDLE fails, the connection closes or polling takes over.
       if (canIdle && this.#announced === undefined) void client.idle().catch(() => {})
       await this.#untilWoken(client, canIdle ? pollMs : Math.min(pollMs, pollMsWithoutIdle))
     }
     return undefined
   }
 
-  /** Servers end a session with its token. A new one is fetched before, while mail still arrives. */
+  /**
+   * Servers end a session when its token expires, so a new token is fetched while the old one still works.
+   */
   async #hasRenewed(token: AccessToken): Promise<boolean> {
     const { accessTokens, runtime, logger } = this.#options
     if (accessTokens === undefined || runtime.monotonicMs() < token.renewAtMs) return false

@@ -10,38 +10,38 @@ export type InboundConnection = {
 }
 
 export type ReturnedMail = {
-  /** The mail as it arrived; of a longer one the first `rawBytesMax` bytes. */
+  /** The message as received, truncated to `rawBytesMax` bytes. */
   raw: Buffer
-  /** The end of DATA, or for IMAP the instant at which the mailbox announced the mail. */
+  /** The end of DATA, or for IMAP the time at which the server announced the message. */
   receivedAtWallMs: number
   receivedAtMonotonicMs: number
-  /** When the connection that brought it was opened; own listener only. */
+  /** When the delivering connection was opened. SMTP listener only. */
   connectedAtMonotonicMs?: number
   envelope?: { from: string; to: string }
   connection?: InboundConnection
   via: 'smtp' | 'imap'
-  /** It came back, but into the mailbox's folder for junk. */
+  /** The message arrived in the spam folder. */
   filedAsJunk?: true
-  /** When the mailbox says that it received the mail, by the clock of that server. */
+  /** The IMAP server's time of receipt, on that server's clock. */
   internalDateMs?: number
 }
 
 /**
- * Resolves once the mail is safely recorded, or known not to be ours; only then is the sender told 250, or
- * the mail purged. A rejection makes the inbox ask again: 451 by SMTP, another try by IMAP.
+ * Resolves once the message is durably recorded, or known not to be ours. Only then does the sender get a
+ * 250, or is the message purged. A rejection causes a retry: a 451 over SMTP, another fetch over IMAP.
  */
 export type OnMail = (mail: ReturnedMail) => Promise<'recorded' | 'not_ours'>
 
 export type InboxState = {
   ok: boolean
-  /** For a person: what it listens to, or what is wrong. */
+  /** Human-readable: where the inbox listens, or what is wrong. */
   detail: string
-  /** Since when `ok` is as it is. */
+  /** When `ok` last changed. */
   sinceWallMs: number
 }
 
 export type Inbox = {
-  /** Resolves when mail can arrive. By IMAP it resolves at once and goes on trying to connect. */
+  /** Resolves when mail can arrive. The IMAP inbox resolves at once and connects in the background. */
   start(): Promise<void>
   stop(): Promise<void>
   state(): InboxState
@@ -49,7 +49,7 @@ export type Inbox = {
   counters(): Readonly<Record<string, number>>
 }
 
-/** A returned mail has some 10 KiB; a bounce may carry more around it. */
+/** A reply is about 10 KiB. A bounce may be larger. */
 export const rawBytesMax = 256 * 1024
 
 /** Keeps `sinceWallMs` while only the detail changes. */

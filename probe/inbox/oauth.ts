@@ -1,4 +1,4 @@
-/** The login of a return mailbox or a relay: its access tokens, and whether it was refused. */
+/** Access tokens for a return mailbox or a relay, and detection of rejected logins. */
 
 import { createHash } from 'node:crypto'
 import { isForNow } from '../../common/dialogue/for-now.ts'
@@ -42,13 +42,13 @@ export const isRefusal = (error: unknown): boolean =>
   error.authenticationFailed === true &&
   !isForNow(textOf(error))
 
-/** imapflow keeps the server's code apart from its words. */
+/** imapflow stores the server's response code and text in separate fields. */
 const textOf = (error: Error & { serverResponseCode?: unknown; responseText?: unknown }): string =>
   `[${error.serverResponseCode ?? ''}] ${error.responseText ?? ''}`
 
 /**
- * Microsoft sends a new refresh token with each access token, and lets one end that is not replaced for 90
- * days. So the latest is kept, until the operator sets another or the provider refuses it.
+ * Microsoft issues a new refresh token with each access token, and expires one that is not replaced for 90
+ * days. So the latest is stored until the operator sets another or the provider rejects it.
  */
 function keptToken({ database }: Store, table: string, given: string): RefreshToken {
   database.exec(`CREATE TABLE IF NOT EXISTS ${table} (given TEXT PRIMARY KEY, latest TEXT NOT NULL)`)

@@ -1,5 +1,5 @@
 /**
- * An SMTP server that greets at once, and knows of each session when it was opened and whether TLS failed.
+ * An SMTP server that greets without delay, and tracks when each session was opened and whether TLS failed.
  */
 import type { Socket } from 'node:net'
 import { SMTPServer, type SMTPServerOptions, type SMTPServerSession } from 'smtp-server'
@@ -12,14 +12,14 @@ const startedTls = new WeakSet<object>()
 /** When the connection of a session was opened, on the monotonic clock. */
 export const openedAtMs = (session: SMTPServerSession): number | undefined => openedAt.get(session)
 
-/** The client sent STARTTLS, and the handshake never ended well. */
+/** The client sent STARTTLS, but the handshake never completed. */
 export const hasFailedTls = (session: SMTPServerSession): boolean =>
   startedTls.has(session) && !session.secure
 
 /**
- * smtp-server waits 100 ms before each banner, to catch senders that talk too soon, and has no option against
- * it (3.21). That wait would be part of every measured return leg. `init` sets the timer; we make the
- * connection ready at once, and ignore the timer's call when it comes.
+ * smtp-server (3.21) waits 100 ms before each banner to catch early talkers, with no option to disable it.
+ * That wait would add to every measured return time. `init` sets the timer, so we make the connection ready
+ * at once and ignore the timer's later call.
  */
 class PromptConnection extends SMTPConnection {
   #isReady = false
@@ -41,7 +41,7 @@ class PromptConnection extends SMTPConnection {
   }
 }
 
-/** As SMTPServer, with prompt connections. */
+/** An SMTPServer that uses PromptConnection. */
 export class PromptServer extends SMTPServer {
   readonly #runtime: Runtime
 

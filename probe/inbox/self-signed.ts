@@ -1,6 +1,6 @@
 /**
- * Makes a self-signed certificate, so that an inbox without one of its own offers TLS too. Node reads
- * certificates but writes none, so the few fields of one (RFC 5280 §4.1) are put together here.
+ * Creates a self-signed certificate, so that an inbox without a configured one still offers TLS. Node can
+ * read certificates but not write them, so the few required fields (RFC 5280 §4.1) are encoded here.
  */
 import { generateKeyPairSync, sign } from 'node:crypto'
 import { dayMs } from '../../common/durations.ts'
@@ -61,7 +61,7 @@ const der = {
 
 const ecdsaWithSha256 = der.sequence(der.id('2a8648ce3d040302'))
 
-/** X.520 allows 64 characters; the alternative name holds the whole. */
+/** X.520 allows 64 characters. The subject alternative name holds the full name. */
 const commonName = (name: string): Buffer =>
   der.sequence(der.set(der.sequence(der.id('550403'), der.text(name.slice(0, 64)))))
 

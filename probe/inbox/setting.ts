@@ -1,4 +1,4 @@
-/** Reads MAILSCOUT_INBOX: one address that says where returned mail arrives, and how to get at it. */
+/** Parses MAILSCOUT_INBOX: a URL that says where replies arrive and how to read them. */
 
 import type { TlsChoices } from '../../common/dialogue/tls-options.ts'
 import {
@@ -20,7 +20,7 @@ export type InboxConfig =
       port: number
       secure: boolean
       mailbox: string
-      /** The folder for junk; by default the one that the server marks as such. */
+      /** The spam folder. Defaults to the one that the server marks as such. */
       junk?: string | false
     } & AccountLogin &
       TlsChoices)
@@ -29,7 +29,7 @@ const forms =
   'must be smtp://ADDRESS:PORT, imaps://USER:PASSWORD@HOST[:PORT]/MAILBOX or imap://… ' +
   '(the password percent-encoded)'
 
-/** The text may hold secrets, which no message repeats. */
+/** The text may contain secrets, so error messages never quote it. */
 export function parseInbox(text: string): InboxConfig {
   if (!URL.canParse(text)) throw new Error(forms)
   const url = new URL(text)

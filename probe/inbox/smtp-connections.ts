@@ -1,18 +1,18 @@
-/** Who may connect to the probe's own inbox how often, and whom it offers TLS. */
+/** Per-address connection limits and TLS fallback for the probe's SMTP inbox. */
 import { isIPv6 } from 'node:net'
 import type { SMTPServerOptions, SMTPServerSession } from 'smtp-server'
 import { ipv6Groups } from '../../common/smtp/address-policy.ts'
 import type { InboundConnection } from './inbox.ts'
 import { hasFailedTls } from './prompt-server.ts'
 
-/** Of more mail servers with which TLS failed, the others go on being offered it. */
+/** How many addresses with failed TLS are remembered. Any further ones are still offered TLS. */
 const withoutTlsMax = 1000
 
-/** The answer to a sender, with its reply code. */
+/** An error that smtp-server sends to the client with this reply code. */
 export const reply = (responseCode: number, message: string): Error =>
   Object.assign(new Error(message), { responseCode })
 
-/** Bounds the connections of each address, and offers no TLS to a server with which it failed. */
+/** Limits the connections per address, and stops offering TLS to a server whose handshake failed. */
 export function connectionHandlers(
   perAddressMax: number,
   counters: { failed_tls: number; refused_connections: number },
@@ -46,7 +46,7 @@ export function connectionHandlers(
         counters.failed_tls += 1
         if (withoutTls.size < withoutTlsMax) withoutTls.add(key)
       } else if (session.disabledCommands !== undefined && !hasBroughtMail(session)) {
-        // It insists on TLS, so it gets another try.
+        // The client left without sending, so it probably requires TLS. Offer it again.
         withoutTls.delete(key)
       }
     },
@@ -60,10 +60,10 @@ export const connectionOf = (session: SMTPServerSession, hasCertificate: boolean
   offeredTls: hasCertificate && !session.disabledCommands?.includes('STARTTLS'),
 })
 
-/** `transaction` is the number of the next mail. */
+/** `transaction` is the number of the next message. */
 const hasBroughtMail = ({ transaction }: SMTPServerSession): boolean => transaction > 1
 
-/** One customer of an IPv6 provider has at least a /64: its addresses count as one. */
+/** Addresses in one IPv6 /64 count as one, because each customer of a provider has at least that many. */
 function addressKey(address: string): string {
   return isIPv6(address) ? ipv6Groups(address).slice(0, 4).join(':') : address
 }

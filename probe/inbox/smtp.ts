@@ -1,4 +1,4 @@
-/** The probe's own listener for returned mail. It takes mail for its return address, and for nobody else. */
+/** The probe's own SMTP listener for replies. It accepts mail only for its return address and postmaster. */
 import type { AddressInfo } from 'node:net'
 import { domainToASCII } from 'node:url'
 import type { SMTPServer, SMTPServerOptions } from 'smtp-server'
@@ -15,27 +15,30 @@ import { connectionHandlers, connectionOf, reply } from './smtp-connections.ts'
 
 export type SmtpInboxOptions = {
   host: string
-  /** 0 takes any free port; `address()` tells which. */
+  /** 0 picks any free port, which `address()` then returns. */
   port: number
   returnAddress: string
-  /** The name that the listener gives itself; default: the domain of the return address. */
+  /** The host name that the listener announces. Defaults to the domain of the return address. */
   name?: string
   /** STARTTLS is offered only where there is a certificate. */
   tls?: CertificateSource
   onMail: OnMail
   runtime: Runtime
   logger: Logger
-  /** Connections at once from one address (IPv6: one /64), and altogether. */
+  /** Limits on concurrent connections per address (per /64 for IPv6), and in total. */
   connectionsPerAddressMax?: number
   connectionsMax?: number
 }
 
 export type SmtpInbox = Inbox & { address(): { host: string; port: number } | undefined }
 
-/** A mail system returns tests over a few connections. Whoever opens more should wait. */
+/** A mail system needs only a few connections for its replies. Any more have to wait. */
 const connectionsPerAddressMaxDefault = 20
 const connectionsMaxDefault = 200
-/** RFC 5321 §4.5.3.2 gives a sender minutes; one that is silent for a minute on our small mails is gone. */
+/**
+ * RFC 5321 §4.5.3.2 allows a sender minutes, but with our small messages a minute of silence means it is
+ * gone.
+ */
 const idleMsMax = 60_000
 const closeMsMax = 500
 
@@ -140,7 +143,7 @@ function handlers(options: SmtpInboxOptions, counters: Counters): SMTPServerOpti
   }
 }
 
-/** RFC 5321 §4.5.1: a server takes mail for `postmaster`, with its domain and without. */
+/** RFC 5321 §4.5.1: a server must accept mail for `postmaster`, with or without its domain. */
 function recipientOf(address: string, returnAddress: string): 'return' | 'postmaster' | undefined {
   const recipient = comparable(address)
   if (recipient === comparable(returnAddress)) return 'return'
@@ -148,13 +151,13 @@ function recipientOf(address: string, returnAddress: string): 'return' | 'postma
   return isPostmaster ? 'postmaster' : undefined
 }
 
-/** smtp-server hands an international domain on in its Unicode form. */
+/** smtp-server passes an internationalized domain in its Unicode form. */
 function comparable(address: string): string {
   const domain = domainOf(address)
   return address.slice(0, -domain.length).toLowerCase() + (domainToASCII(domain) || domain)
 }
 
-/** Hands a mail on, then answers its sender: 250 once it is recorded or is not ours, or 451 to try again. */
+/** Passes a message to `onMail`, then responds 250 if it was recorded or is not ours, or 451 for a retry. */
 function dataHandler(
   { runtime, logger, returnAddress, onMail, tls }: SmtpInboxOptions,
   counters: Counters,
@@ -162,14 +165,14 @@ function dataHandler(
   return (stream, session, done) => {
     const chunks: Buffer[] = []
     stream.on('data', (chunk: Buffer) => {
-      // An oversized mail is refused after its end; until then nothing of it needs keeping.
+      // An oversized message is rejected after its end, so the rest need not be buffered.
       if (!stream.sizeExceeded) chunks.push(chunk)
     })
-    // A sender that breaks off in the middle has delivered nothing: there is nobody left to answer.
+    // The sender disconnected mid-message, so nothing was delivered and no response is possible.
     stream.on('error', (error) => done(error))
     stream.on('end', () => {
       const [receivedAtWallMs, receivedAtMonotonicMs] = [runtime.wallMs(), runtime.monotonicMs()]
-      // The server itself answers 552 then.
+      // smtp-server itself responds with 552 in this case.
       if (stream.sizeExceeded) return done()
       const raw = Buffer.concat(chunks)
       const { mailFrom, rcptTo } = session.envelope
@@ -193,8 +196,7 @@ function dataHandler(
       onMail(mail).then(
         (fate) => {
           counters[fate] += 1
-          // Mail that is not ours is accepted and dropped. If refused, it would bounce to somebody
-          // uninvolved.
+          // Mail that is not ours is accepted and dropped, because rejecting it would cause backscatter.
           done(null, fate === 'recorded' ? 'recorded' : 'taken')
         },
         (error: unknown) => {

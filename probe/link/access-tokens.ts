@@ -1,6 +1,6 @@
 /**
- * The access tokens of logins by OAuth, in memory only. The coordinator fetches them; a probe never sees the
- * credentials. A token is renewed in the background, and serves until it ends if that fails.
+ * Holds the access tokens of OAuth logins, in memory only. The coordinator fetches them, so a probe never
+ * sees the credentials. A token is renewed in the background. If that fails, it is used until it expires.
  */
 import { hourMs, secondMs } from '../../common/durations.ts'
 import { MailscoutError } from '../../common/errors.ts'
@@ -24,13 +24,13 @@ type Entry = {
   token?: { text: string; endsAtMs: number }
   refusal?: { reason: string; rejected: boolean } | undefined
   askAtMs: number
-  /** Resolves with the answer to the request that is under way. */
+  /** Resolves when the pending request is answered. */
   answer?: PromiseWithResolvers<void> | undefined
 }
 
-/** The coordinator gives a provider 10 s. After this long the request is made again. */
+/** The request is repeated after this long. The coordinator itself waits 10 s for the provider. */
 const answerMsMax = 15 * secondMs
-/** So that a token does not end between here and the login. */
+/** Keeps a token from expiring between its retrieval and the login. */
 const marginMs = 30 * secondMs
 
 export class AccessTokens {
@@ -52,7 +52,7 @@ export class AccessTokens {
     for (const entry of this.#entries.values()) if (entry.answer !== undefined) this.#settle(entry, 0)
   }
 
-  /** Waits so long for one. Rejects with a reason for people. */
+  /** Waits up to `waitMs` for a token. Rejects with a human-readable reason. */
   async tokenOf(secret: string, waitMs: number): Promise<string> {
     const { runtime } = this.#options
     const entry = this.#entries.get(secret) ?? this.#add(secret)
@@ -71,7 +71,7 @@ export class AccessTokens {
     throw new MailscoutError(rejected ? 'OAUTH_REJECTED' : 'NOT_READY', `OAuth: ${reason}`)
   }
 
-  /** Takes the coordinator's answer. Throws a coded error for one that is not for us. */
+  /** Handles the coordinator's response. Throws a coded error if it is not addressed to this probe. */
   async accept(jws: string): Promise<void> {
     const { runtime, identity, keys } = this.#options
     const nowMs = runtime.wallMs()
@@ -88,7 +88,7 @@ export class AccessTokens {
     this.#settle(entry, body.renew_in_ms)
   }
 
-  /** Logins that were replaced are forgotten when a new one comes. */
+  /** Also drops stale entries, such as those of replaced logins. */
   #add(secret: string): Entry {
     const staleMs = this.#options.runtime.monotonicMs() - 24 * hourMs
     for (const [known, { askAtMs }] of this.#entries) if (askAtMs < staleMs) this.#entries.delete(known)

@@ -1,4 +1,4 @@
-/** Standing orders on disk: the manifest in force, and the pages by their hash. */
+/** Stores assignments on disk: the current manifest, and its chunks by hash. */
 import type { Store } from '../store.ts'
 
 export type AssignmentStore = {
@@ -6,7 +6,7 @@ export type AssignmentStore = {
   pages(): { hash: string; jws: string }[]
   saveChunk(hash: string, jws: string): void
   forgetChunk(hash: string): void
-  /** Puts a manifest in force and forgets the pages that it does not name, in one transaction. */
+  /** Replaces the manifest and deletes the chunks that it does not list, in one transaction. */
   swap(next: { jws: string; acceptedMs: number; pageHashes: readonly string[] }): void
 }
 

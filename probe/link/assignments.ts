@@ -1,10 +1,11 @@
 /**
- * The standing orders: a signed manifest and its pages, kept on disk, so that the probe goes on by itself.
+ * The probe's assignments: a signed manifest and its chunks, kept on disk so that tests continue without a
+ * coordinator.
  *
- *   manifest ─► verify ─► want_pages ─► page by page: verify, keep
- *                                   └─► all there: swap in one transaction ─► applied
+ *   manifest ─► verify ─► want_pages ─► verify and store each chunk
+ *                                   └─► all present: swap in one transaction ─► applied
  *
- * Whatever is forged, foreign or outdated is refused with a code, and the old orders stay.
+ * A forged, misaddressed or outdated document is rejected with an error code, and the old assignments stay.
  */
 import { isMailscoutError, MailscoutError } from '../../common/errors.ts'
 import { clockToleranceMs } from '../../common/limits.ts'
@@ -23,14 +24,14 @@ import type { Identity } from './identity.ts'
 export type CurrentAssignments = {
   readonly assignments: readonly Assignment[]
   readonly references: readonly Reference[]
-  /** UTC, ms since 1970; 0 where there have never been orders. */
+  /** Unix time in ms, or 0 if the probe has never had assignments. */
   readonly validUntilMs: number
 }
 
 export type AssignmentSet = {
-  /** The orders in force; none once they have expired. */
+  /** Empty once the assignments have expired. */
   current(): CurrentAssignments
-  /** Calls back after each change, renewal and expiry included; the returned function ends that. */
+  /** Calls back after each change, including renewal and expiry. Returns an unsubscribe function. */
   onChange(callback: () => void): () => void
 }
 
@@ -49,7 +50,7 @@ const nothing: CurrentAssignments = { assignments: [], references: [], validUnti
 export class AssignmentBook implements AssignmentSet {
   readonly #options: AssignmentBookOptions
   readonly #assignmentStore: AssignmentStore
-  /** Every page at hand, of the manifest in force and of the one that is arriving. */
+  /** All available chunks, of both the current and the incoming manifest. */
   readonly #chunks = new Map<string, readonly Assignment[]>()
   readonly #listeners = new Set<() => void>()
   #accepted: Signed | undefined
@@ -72,23 +73,23 @@ export class AssignmentBook implements AssignmentSet {
     return () => this.#listeners.delete(callback)
   }
 
-  /** The version that is followed, 0 for none. */
+  /** The version of the manifest in use, or 0 if there is none. */
   version(): number {
     return this.#orders === nothing ? 0 : (this.#accepted?.manifest.version ?? 0)
   }
 
-  /** Takes up what is on disk, verified again. What fails is logged and left out. */
+  /** Loads and re-verifies the stored assignments. Anything invalid is logged and skipped. */
   async load(): Promise<void> {
     const { runtime, logger } = this.#options
     const saved = this.#assignmentStore.manifest()
-    // Checked as of when they were accepted: a coordinator's key may have ended since, but the orders hold
-    // until `valid_until`.
+    // Verify as of the time of acceptance. The coordinator's key may have expired since, but the assignments
+    // apply until `valid_until`.
     const asOfMs = saved?.acceptedMs ?? runtime.wallMs()
     await this.#loadChunks(asOfMs)
     if (saved === undefined) return
     try {
       const { body: manifest } = await open('manifest', saved.jws, this.#trust(asOfMs))
-      // Its version stays the minimum, even if the orders cannot be followed.
+      // Its version remains the minimum, even if the assignments turn out to be unusable.
       this.#accepted = { manifest, jws: saved.jws }
       const missing = this.#missingChunks(manifest)
       if (missing.length > 0)
@@ -100,7 +101,7 @@ export class AssignmentBook implements AssignmentSet {
     }
   }
 
-  /** Returns what to answer: `want_pages`, or `applied`. Throws a coded error, and the old orders stay. */
+  /** Returns the response, `want_pages` or `applied`. On a coded error, the old assignments stay in use. */
   async acceptManifest(jws: string): Promise<ProbeFrame> {
     const nowMs = this.#options.runtime.wallMs()
     const { body: manifest } = await open('manifest', jws, this.#trust(nowMs))
@@ -111,7 +112,7 @@ export class AssignmentBook implements AssignmentSet {
     return { v: wireVersion, type: 'want_pages', hashes: missing }
   }
 
-  /** Returns `applied` with the last missing page. Throws a coded error. */
+  /** Returns `applied` when the last missing chunk arrives. Throws a coded error. */
   async acceptNotification(hash: string, jws: string): Promise<ProbeFrame | undefined> {
     if (!this.#arriving?.missing.has(hash))
       throw new MailscoutError('FRAME_UNEXPECTED', `The page ${hash} was not requested`)
@@ -122,7 +123,7 @@ export class AssignmentBook implements AssignmentSet {
     return this.#arriving?.missing.size === 0 ? this.#swap(this.#arriving) : undefined
   }
 
-  /** The session has ended: a half-arrived manifest is forgotten, its pages are kept. */
+  /** Call when the session ends. Discards a partly received manifest but keeps its chunks. */
   abandon(): void {
     this.#arriving = undefined
   }
@@ -206,7 +207,7 @@ export class AssignmentBook implements AssignmentSet {
 
   #expire(): void {
     const { runtime, logger } = this.#options
-    // A timer holds 24 days at most, and the wall clock may have been set back.
+    // A timer can run for 24 days at most, and the wall clock may have been set back.
     if (this.#orders.validUntilMs > runtime.wallMs()) {
       this.#watchExpiry()
       return
@@ -223,7 +224,10 @@ export class AssignmentBook implements AssignmentSet {
   }
 }
 
-/** The same version again is a renewal. It must not end sooner, or a replay could cut our orders short. */
+/**
+ * The same version again is a renewal. It must not expire sooner, or a replay could end the assignments
+ * early.
+ */
 function checkSuccession(manifest: Manifest, newest: Manifest | undefined, nowMs: number): void {
   if (manifest.valid_until <= nowMs) {
     throw new MailscoutError(

@@ -1,4 +1,4 @@
-/** From the rows of the spool to the body of a batch. Pure. */
+/** Builds the body of a batch from spooled records. Pure. */
 import { isMailscoutError } from '../../common/errors.ts'
 import { type Capabilities, type Capability, capabilities } from '../../common/wire/capabilities.ts'
 import type { ResultBatch } from '../../common/wire/documents.ts'
@@ -17,7 +17,7 @@ import type { SpooledRecord } from './spool.ts'
 
 export type SortedRecords = {
   body: Pick<ResultBatch, 'results' | 'overdues' | 'lates' | 'controls' | 'routes'>
-  /** Of the records in the body. */
+  /** The sequence numbers of the records in `body`. */
   seqs: number[]
   malformed: { seq: number; id: string; why: string }[]
 }
@@ -28,7 +28,7 @@ const checkLate = checker(LateReturn, 'RESULT_MALFORMED')
 const checkControl = checker(SelfCheck, 'RESULT_MALFORMED')
 const checkRoute = checker(RouteTest, 'RESULT_MALFORMED')
 
-/** Checks every record, because a single malformed one would cost its whole batch. */
+/** Validates every record, because a single malformed one would get its whole batch rejected. */
 export function sortRecords(records: readonly SpooledRecord[]): SortedRecords {
   const body: SortedRecords['body'] = { results: [], overdues: [], lates: [], controls: [] }
   const seqs: number[] = []
@@ -45,16 +45,16 @@ export function sortRecords(records: readonly SpooledRecord[]): SortedRecords {
   return { body, seqs, malformed }
 }
 
-/** The coordinator of a session. */
+/** The coordinator at the other end of a session. */
 export type Receiver = { version: string | undefined; capabilities: Capabilities }
 
-/** Leaves out the members that this coordinator does not know, because it would reject the whole batch. */
+/** Omits the fields that this coordinator does not know, because it would reject the whole batch. */
 export function understoodBy(
   { version, capabilities }: Receiver,
   body: SortedRecords['body'],
 ): SortedRecords['body'] {
   const known = knowsMembersOf02(version) ? body : asOf01(body)
-  // While coordinators are upgraded one by one, an older one may get the result of a newer one's plan.
+  // During a rolling upgrade, an older coordinator may receive the result of a newer one's plan.
   const withCause = (result: TestResult): TestResult =>
     result.cause !== 'follow_up' || capabilities.includes('follow_ups')
       ? result

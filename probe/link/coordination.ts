@@ -1,7 +1,7 @@
 /**
- * Everything between the probe and its coordinators, put together: orders and jobs come in, records go out.
+ * Wires up all communication with the coordinators: assignments and jobs come in, records go out.
  *
- *   link ─► frames ─► orders, jobs, secrets, discoveries          spool ─► reporter ─► link
+ *   link ─► frames ─► assignments, jobs, secrets, discoveries          spool ─► reporter ─► link
  */
 
 import type { Proxies } from '../../common/http/proxies.ts'
@@ -28,10 +28,10 @@ import { Reporter } from './report-results.ts'
 import { Secrets } from './secrets.ts'
 import { createSpool, type Spool } from './spool.ts'
 
-/** What the rest of the probe brings. */
+/** Callbacks provided by the rest of the probe. */
 type Parts = {
   health: () => Health
-  /** Called once a job, after it has been recorded; it must start before `startBeforeMs` (UTC). */
+  /** Called once per job, after it has been recorded. The job must start before `startBeforeMs` (UTC). */
   onJob: (job: Job, startBeforeMs: number) => void
   discover: Discover
   checkDomain: CheckDomain
@@ -40,22 +40,20 @@ type Parts = {
 export type Coordination = {
   readonly spool: Spool
   readonly orders: AssignmentSet
-  /**
-   * The password or access token of a login, for which it waits so long. Rejects with a reason for people.
-   */
+  /** Waits for a login's password or access token. Rejects with a human-readable reason. */
   passwordOf(secret: string, waitMs: number): Promise<string>
-  /** Lost if no coordinator listens. */
+  /** The report is dropped if no coordinator is connected. */
   reportProgress(jobId: string, progress: Progress): void
-  /** Whether a coordinator that knows the deliverability checks is connected. */
+  /** Whether a coordinator that supports the deliverability checks is connected. */
   takesSamples(): boolean
-  /** Lost if none is. */
+  /** The sample is dropped unless `takesSamples()` is true. */
   reportSample(sample: MessageSample): Promise<void>
-  /** Dials. */
+  /** Starts connecting. */
   start(parts: Parts): void
-  /** Records were put into the spool. */
+  /** Call after adding records to the spool. */
   wake(isRoutine?: boolean): void
   isConnected(): boolean
-  /** Why no coordinator will talk to us until somebody fixes it here; undefined if nothing is known. */
+  /** A local problem that prevents any session until the operator fixes it, if one is known. */
   trouble(): string | undefined
   assignmentsVersion(): number
   counts(): ReturnType<Reporter['counts']>
@@ -74,7 +72,7 @@ export type CoordinationOptions = {
   logger: Logger
 }
 
-/** The orders on disk are in force when this resolves. */
+/** The stored assignments are loaded by the time this resolves. */
 export async function createCoordination(options: CoordinationOptions): Promise<Coordination> {
   const { runtime, coordinators, proxies, identity, store, version, logger } = options
   const spool = createSpool({ store, logger })
@@ -162,7 +160,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     spool,
     orders,
     passwordOf: (secret, waitMs) =>
-      // A token may have to come from the provider first.
+      // Wait longer for a token, which may have to be fetched from the provider first.
       secrets.isOAuth(secret) ? tokens.tokenOf(secret, 2 * waitMs) : secrets.passwordOf(secret, waitMs),
     reportProgress(job_id, given) {
       const progress = withDetailFor(shared, given)

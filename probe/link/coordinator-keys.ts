@@ -1,7 +1,7 @@
 /**
- * The keys that speak for a coordinator: each certified by the root key, and remembered on disk, so that
- * standing orders can be verified again while no coordinator can be reached. Any certified key of the
- * installation may sign any order.
+ * The coordinators' signing keys, each certified by the root key. They are stored on disk, so that
+ * assignments can be re-verified while no coordinator is reachable. Any certified key of the installation may
+ * sign any assignment or job.
  */
 import type { KeyObject } from 'node:crypto'
 import { decodeJwt } from 'jose'
@@ -19,9 +19,9 @@ export type CertifiedKey = { kid: string; publicKey: KeyObject; endsMs: number }
 export type CoordinatorKeys = {
   /** Verifies the certificate at `nowMs` and remembers its key. Throws a coded error. */
   admit(certificate: string, nowMs: number): Promise<CertifiedKey>
-  /** The lookup of keys that were certified at the instant `atMs`. */
+  /** Returns a lookup function for the keys whose certificates were valid at `atMs`. */
   trustedAt(atMs: number): (kid: string) => KeyObject | undefined
-  /** Reads back what was remembered; what does not verify is forgotten. */
+  /** Loads the stored keys, and deletes those that fail verification. */
   load(nowMs: number): Promise<void>
 }
 
@@ -84,7 +84,7 @@ export function createCoordinatorKeys(options: {
         const kid = String(row.kid)
         const endsMs = Number(row.ends_ms)
         try {
-          // Orders that were signed before the key's end stay good until they expire themselves.
+          // Assignments signed before the key expired stay valid until their own expiry.
           if (endsMs + manifestValidMs < nowMs)
             throw new MailscoutError('DOCUMENT_EXPIRED', 'Nothing signed by it can still be valid')
           hold(await verifyCoordinatorCertificate(String(row.certificate), root, Math.min(nowMs, endsMs)))

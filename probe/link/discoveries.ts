@@ -1,6 +1,6 @@
 /**
- * Discovery requests: verified, run a few at a time, and answered. Nothing is kept on disk, because the
- * coordinator repeats an unanswered request in the next session, and a discovery changes nothing.
+ * Verifies discovery requests, runs a few at a time, and responds. Nothing is kept on disk, because the
+ * coordinator repeats an unanswered request in the next session, and a discovery has no side effects.
  */
 import { errorMessage } from '../../common/errors.ts'
 import { discoveriesPerProbeMax } from '../../common/limits.ts'

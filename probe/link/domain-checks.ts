@@ -1,6 +1,6 @@
 /**
- * Deliverability on the link: requests are verified, and reports and samples are signed. Nothing is kept on
- * disk or sent twice, because the coordinator asks again.
+ * Verifies deliverability requests, and signs reports and samples. Nothing is kept on disk or resent, because
+ * the coordinator repeats its requests.
  */
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
@@ -15,7 +15,7 @@ import type { CoordinatorKeys } from './coordinator-keys.ts'
 import type { Identity } from './identity.ts'
 import { fromCoordinator, toCoordinator } from './parties.ts'
 
-/** Undefined: there is nothing to report. */
+/** Resolves with undefined if there is nothing to report. */
 export type CheckDomain = (request: DomainCheckRequest) => Promise<DomainCheckReport | undefined>
 
 export type DomainChecksOptions = {

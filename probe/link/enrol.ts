@@ -1,6 +1,6 @@
 /**
- * The first start: with a single-use token the probe tells the coordinator its new key. It receives its id,
- * its certificate and the root key, which it trusts because the token names that key's thumbprint.
+ * Enrollment on first start: the probe registers its new key using a single-use token. It receives its id,
+ * its certificate and the root key, which it trusts because the token contains that key's thumbprint.
  */
 
 import { type ErrorCode, errorCodes, isMailscoutError, MailscoutError } from '../../common/errors.ts'
@@ -39,9 +39,9 @@ export type EnrolmentOptions = {
 }
 
 /**
- * Asks one coordinator after another until one answers. The identity is on disk when this resolves. Throws
- * ENROLMENT_REFUSED or another coded error that no retry can cure. If the answer is lost, the same token may
- * be used again with the same key.
+ * Tries each coordinator until one answers. The identity is on disk when this resolves. Throws
+ * ENROLMENT_REFUSED or another permanent coded error. If the response is lost, the same token may be used
+ * again with the same key.
  */
 export async function enrol(options: EnrolmentOptions): Promise<Identity> {
   const { runtime, coordinators, logger, signal } = options

@@ -1,4 +1,4 @@
-/** What the probe does with each frame of an open session. */
+/** Dispatches the frames of an open session. */
 
 import { secondMs } from '../../common/durations.ts'
 import type { Logger } from '../../common/log.ts'
@@ -15,7 +15,7 @@ import type { Reporter } from './report-results.ts'
 import type { Secrets } from './secrets.ts'
 import type { Delivery } from './session.ts'
 
-/** Signed documents are refused beyond a minute; half of that is worth a warning. */
+/** Signed documents are rejected beyond a minute of clock skew, so warn at half of that. */
 const clockDifferenceMsMax = 30 * secondMs
 
 export type FrameHandlerOptions = {
@@ -33,7 +33,7 @@ export type FrameHandlerOptions = {
   logger: Logger
 }
 
-/** If it throws a coded error, the coordinator is sent an error frame. */
+/** If the handler throws a coded error, the coordinator is sent an error frame. */
 export function createFrameHandler(options: FrameHandlerOptions): (frame: Delivery) => Promise<void> {
   const { runtime, identity, orders, jobs, reporter, secrets, discoveries, onJob, send, logger } = options
 

@@ -1,6 +1,6 @@
 /**
- * Who this probe is: its key (`keys/probe.pem`), and what the enrolment gave it (`identity.json`): id, root
- * key, return address and the newest probe certificate.
+ * The probe's identity: its key (`keys/probe.pem`) and its enrollment data (`identity.json`), which are its
+ * id, the root key, the return address and the newest probe certificate.
  */
 import type { KeyObject } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
@@ -29,15 +29,16 @@ export type Identity = {
   readonly returnAddress: string
   readonly rootX: string
   readonly root: Root
-  /** The installation's name: issuer of what we accept, audience of what we say. */
+  /** The installation's name: the issuer of documents we accept, and the audience of those we sign. */
   readonly installation: string
-  /** The newest certificate, to travel in test mails. */
+  /** The newest certificate, which is included in test messages. */
   certificate(): string
-  /** When it ends, ms since 1970. */
+  /** The certificate's expiry, as Unix time in ms. */
   certificateEndsMs(): number
   /**
-   * Keeps a newer certificate, on disk first; false if it is no newer. Throws CERTIFICATE_INVALID,
-   * ISSUER_UNKNOWN, SIGNATURE_INVALID or DOCUMENT_MALFORMED for one that is not for this probe.
+   * Saves a newer certificate to disk, then uses it. Returns false if it is not newer. Throws
+   * CERTIFICATE_INVALID, ISSUER_UNKNOWN, SIGNATURE_INVALID or DOCUMENT_MALFORMED if it is not valid for this
+   * probe.
    */
   renew(certificate: string): boolean
 }
@@ -59,16 +60,14 @@ export const loadProbeKey = (dataDir: string): KeyPair =>
 
 export const rootFromX = (x: string): Root => ({ x, kid: thumbprint(x), publicKey: publicKeyFromX(x) })
 
-/**
- * The identity on disk; undefined before the enrolment. Throws IDENTITY_UNREADABLE and what `renew` throws.
- */
+/** Returns undefined before enrollment. Throws IDENTITY_UNREADABLE, or the same errors as `renew`. */
 export function loadIdentity(dataDir: string, keyPair: KeyPair): Identity | undefined {
   const path = identityPath(dataDir)
   if (!existsSync(path)) return undefined
   return identityOver(dataDir, keyPair, readIdentityFile(path))
 }
 
-/** Verifies what the enrolment gave and writes it down before anybody relies on it. */
+/** Verifies the enrollment data and saves it before it is used. */
 export function adoptIdentity(dataDir: string, keyPair: KeyPair, enrolled: Enrolled): Identity {
   const identity = identityOver(dataDir, keyPair, enrolled)
   save(dataDir, enrolled)

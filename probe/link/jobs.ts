@@ -1,4 +1,6 @@
-/** One-off orders: verified, and handed over once, also across restarts and under another signature. */
+/**
+ * Verifies one-off test requests and accepts each only once, even across restarts or under a new signature.
+ */
 import { decodeJwt } from 'jose'
 import { MailscoutError } from '../../common/errors.ts'
 import { clockToleranceMs, jobStartMsMax } from '../../common/limits.ts'
@@ -10,14 +12,14 @@ import type { CoordinatorKeys } from './coordinator-keys.ts'
 import type { Identity } from './identity.ts'
 import { fromCoordinator } from './parties.ts'
 
-/** Longer than any difference between clocks at which a job could still pass as timely. */
+/** Longer than any clock skew at which a job could still be accepted. */
 const rememberMs = 10 * 60_000
 
 export type Jobs = {
   /**
-   * Verifies and records a job, and returns it with the instant (UTC, ms) before which it must start. Throws
-   * DOCUMENT_REPLAYED for one that was taken before, DOCUMENT_EXPIRED, AUDIENCE_WRONG, ISSUER_UNKNOWN,
-   * SIGNATURE_INVALID or DOCUMENT_MALFORMED.
+   * Verifies and records a job, and returns it with its start deadline (UTC, ms). Throws DOCUMENT_REPLAYED if
+   * it was accepted before, or DOCUMENT_EXPIRED, AUDIENCE_WRONG, ISSUER_UNKNOWN, SIGNATURE_INVALID or
+   * DOCUMENT_MALFORMED.
    */
   accept(jws: string): Promise<{ job: Job; startBeforeMs: number }>
 }
@@ -37,7 +39,7 @@ export function createJobs(options: {
   )
   const forget = store.database.prepare('DELETE FROM jobs_seen WHERE forget_ms < ?')
 
-  /** True the first time only, for the document and for the job in it. */
+  /** True only if neither the document nor its job has been seen before. */
   const isNew = (names: readonly string[], forgetMs: number): boolean =>
     store.transaction(() => {
       forget.run(runtime.wallMs())
@@ -51,8 +53,8 @@ export function createJobs(options: {
       const { exp } = decodeJwt(jws)
       if (exp === undefined || id === undefined || issuedAtMs === undefined)
         throw new MailscoutError('DOCUMENT_MALFORMED', 'A test request must have iat, exp and jti')
-      // A job that is dated in the future is run: if our clock is behind, all jobs are, and our votes would
-      // be missing.
+      // Jobs dated in the future are run. If our clock is behind, that is every job, and the quorum would
+      // lack our results.
       if (nowMs - issuedAtMs > jobStartMsMax + clockToleranceMs)
         throw new MailscoutError('DOCUMENT_EXPIRED', 'The test request is too old')
       const names = [`document ${id}`, `job ${job.id}`]

@@ -1,8 +1,8 @@
 /**
- * The probe's side of the link: keeps one session open to one of the coordinators, and dials again whenever
- * it ends.
+ * The probe's side of the link. Keeps one session open to one of the coordinators, and reconnects whenever it
+ * ends.
  *
- *   plan ─► dial ─► session (session.ts) ─► open: frames to and fro ─► end ─► plan …
+ *   plan ─► dial ─► session (session.ts) ─► open: exchange frames ─► end ─► plan …
  */
 
 import { type ErrorCode, isMailscoutError, type MailscoutError } from '../../common/errors.ts'
@@ -23,13 +23,14 @@ import { type Attempts, afterEnd, firstAttempt, isRefusal, planAttempt } from '.
 import { codeNamed, type Delivery, greet, type SessionState, type Step, step } from './session.ts'
 import { dial, type Socket } from './socket.ts'
 
-/** From the dialling to the welcome. */
+/** The timeout from starting to connect until the `welcome` frame. */
 const greetingMsMax = 15_000
 
 export type LinkHandlers = {
-  /** A session is open; its welcome follows. `version` is the coordinator's, if it tells it. */
+  /**
+   * A session has opened, and its `welcome` frame follows. `version` is the coordinator's, if it sent one.
+   */
   opened(version: string | undefined, capabilities: Capabilities): void
-  /** The open session has ended. */
   closed(): void
   /** One frame of an open session. If this throws a coded error, the coordinator is sent an error frame. */
   frame(frame: Delivery): Promise<void>
@@ -59,7 +60,7 @@ export class Link {
   readonly #options: LinkOptions
   #attempts: Attempts
   #session: Session | undefined
-  /** Of the next attempt, or of the greeting in progress. */
+  /** Cancels the timer of the next attempt, or the timeout of the current handshake. */
   #cancelTimer = (): void => {}
   #stopped = false
   #trouble: string | undefined
@@ -73,7 +74,7 @@ export class Link {
     this.#plan()
   }
 
-  /** False where no session is open: the frame is not sent. */
+  /** Returns false, without sending, if no session is open. */
   send(frame: ProbeFrame): boolean {
     if (this.#session?.openedMs === undefined) return false
     this.#session.socket.send(writeFrame(frame))
@@ -84,17 +85,17 @@ export class Link {
     return this.#session?.openedMs !== undefined
   }
 
-  /** Why no session can open until somebody fixes it here; undefined if nothing is known. */
+  /** A local problem that prevents any session until the operator fixes it, if one is known. */
   trouble(): string | undefined {
     return this.#trouble
   }
 
-  /** Ends the session and dials again. */
+  /** Ends the session and reconnects. */
   restart(why: string): void {
     this.#session?.socket.close(why)
   }
 
-  /** Ends the session for good. */
+  /** Ends the session without reconnecting. */
   stop(): void {
     this.#stopped = true
     this.#cancelTimer()
@@ -146,7 +147,7 @@ export class Link {
       session.socket.close(`${frame.code}: ${frame.detail}`)
       return
     }
-    // Remembered for the close that may follow: only this frame tells its reason.
+    // Remember the code, because the close that may follow carries no reason of its own.
     session.end = frame.type === 'error' && isFarewell(frame.code) ? codeNamed(frame.code) : 'LINK_LOST'
     const next = await step(session.state, frame, identity, runtime.wallMs())
     if (next.coordinatorCertificate !== undefined)
@@ -170,7 +171,9 @@ export class Link {
     handlers.opened(next.deliver?.type === 'welcome' ? next.deliver.version : undefined, session.capabilities)
   }
 
-  /** In an open session a fault concerns one frame. Before that, it concerns the coordinator itself. */
+  /**
+   * In an open session, an error rejects only the frame. During the handshake, it rejects the coordinator.
+   */
   #refuse(session: Session, error: MailscoutError): void {
     const { logger } = this.#options
     const { code, message } = error
@@ -206,11 +209,14 @@ export class Link {
 export const freshNonce = (runtime: Pick<Runtime, 'randomBytes'>): string =>
   Buffer.from(runtime.randomBytes(24)).toString('base64url')
 
-/** What a coordinator says before it closes an open session; any other error concerns one frame. */
+/** The errors that a coordinator sends before closing an open session. Any other concerns only one frame. */
 const isFarewell = (code: string): boolean =>
   ['SESSION_SUPERSEDED', 'PROBE_UNKNOWN', 'VERSION_UNSUPPORTED'].includes(code)
 
-/** The proofs in a greeting are fresh. If one seems to be of another time, one of the two clocks is wrong. */
+/**
+ * Handshake proofs are freshly signed, so one that seems expired or not yet valid means that a clock is
+ * wrong.
+ */
 export const isClockFault = (code: ErrorCode): boolean =>
   code === 'DOCUMENT_NOT_YET_VALID' || code === 'DOCUMENT_EXPIRED'
 export const clockAdvice =

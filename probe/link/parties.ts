@@ -1,4 +1,4 @@
-/** Who signs a document on the link, and for whom: the arguments of `open` and `seal`. */
+/** Builds the issuer and audience arguments of `open` and `seal` for documents on the link. */
 import type { OpenOptions, SealOptions } from '../../common/wire/seal.ts'
 import type { CoordinatorKeys } from './coordinator-keys.ts'
 import type { Identity } from './identity.ts'

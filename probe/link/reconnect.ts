@@ -1,37 +1,38 @@
 /**
- * When to dial which coordinator: each in turn, at once within a round, with a doubling pause between rounds.
- * A coordinator that refuses us is left alone for a while, because asking again soon changes nothing. Pure.
+ * Decides which coordinator to connect to next, and when. Each round tries them all in quick succession, and
+ * the pause between rounds doubles. A coordinator that rejects the probe is skipped for a while, because an
+ * early retry would fail too. Pure.
  */
 import type { ErrorCode } from '../../common/errors.ts'
 
 const pauseMsMin = 1000
 /**
- * A coordinator that returns has to wait for the probes before it can judge what happened meanwhile: a longer
- * pause would keep it waiting.
+ * Kept short, because a restarted coordinator must wait for the probes to reconnect before it can evaluate
+ * what happened in the meantime.
  */
 const pauseMsMax = 10_000
-/** Between two coordinators of one round: spreads the probes of a coordinator that died. */
+/** Maximum jitter between two attempts in one round, which spreads out the probes of a failed coordinator. */
 const turnMsMax = 500
 const refusalMs = 10 * 60_000
-/** Two processes with one identity would otherwise take the session from each other for ever. */
+/** Without this pause, two processes with the same identity would keep displacing each other's session. */
 const supersededMs = 60_000
-/** A session that lasted this long was a good one: the next failure counts as the first. */
+/** A session that lasts this long resets the failure count. */
 const stableMs = 10_000
 
 export type Attempts = {
-  /** The address to dial next. */
+  /** The index of the next address to try. */
   readonly next: number
-  /** Ends in a row without a stable session. */
+  /** Consecutive disconnects or failed attempts since the last stable session. */
   readonly failures: number
-  /** Until when each address is left alone, ms of the monotonic clock. */
+  /** Until when each address is skipped, on the monotonic clock. */
   readonly heldUntilMs: readonly number[]
 }
 
-/** How a session or an attempt at one ended. */
+/** How a session or connection attempt ended. */
 export type End = { code: ErrorCode; openForMs: number }
 
 /**
- * What no retry cures: the coordinator does not know us, or cannot prove that it belongs to our installation.
+ * Permanent errors: the coordinator does not know us, or cannot prove that it belongs to our installation.
  */
 const refusals: ReadonlySet<ErrorCode> = new Set([
   'PROBE_UNKNOWN',

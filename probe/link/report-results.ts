@@ -1,11 +1,11 @@
 /**
- * Sends what is in the spool to the coordinator: in batches, sealed when they are sent and kept until
+ * Sends spooled records to the coordinator in batches, which are signed when sent. Records are kept until
  * they are acknowledged.
  *
  *   put ─► wake ─► gather ─► batch, with the probe's health ─► ack ─► settled
  *
- * A batch without an answer ends the session. The next one sends everything unsettled again; the coordinator
- * knows each record by its id.
+ * An unacknowledged batch ends the session. The next session resends all unacknowledged records, and the
+ * coordinator deduplicates them by id.
  */
 import { resultsPerBatchMax } from '../../common/limits.ts'
 import type { Logger } from '../../common/log.ts'
@@ -19,15 +19,15 @@ import type { Identity } from './identity.ts'
 import { toCoordinator } from './parties.ts'
 import type { Spool } from './spool.ts'
 
-/** Records of one moment travel together. No person notices the delay. */
+/** Lets simultaneous records share a batch, with no noticeable delay. */
 const gatherMs = 20
-/** Signing, sending and committing a batch cost the same for one result as for many. */
+/** Routine results wait longer, because signing, sending and committing cost the same for any batch size. */
 const gatherRoutineMs = 1000
 const healthMs = 30_000
 const acknowledgementMsMax = 30_000
-/** Two, so that the next batch is sealed and sent while the coordinator commits the last. */
+/** Two, so that the next batch is signed and sent while the coordinator commits the previous one. */
 const inFlightMax = 2
-/** In base64 a third more: well below `frameBytesMax`. */
+/** Stays well below `frameBytesMax`, even after base64 adds a third. */
 const batchBytesMax = 512 * 1024
 
 export type ReporterOptions = {
@@ -35,9 +35,9 @@ export type ReporterOptions = {
   spool: Spool
   identity: Pick<Identity, 'probeId' | 'keyPair' | 'installation'>
   health: () => Health
-  /** False where no session is open. */
+  /** Returns false if no session is open. */
   send: (frame: ProbeFrame) => boolean
-  /** Ends a session in which batches are not answered. */
+  /** Ends a session in which batches are not acknowledged. */
   restart: (why: string) => void
   logger: Logger
 }
@@ -47,7 +47,9 @@ type Batch = { seqs: number[]; cancelTimeout: () => void }
 export class Reporter {
   readonly #options: ReporterOptions
   readonly #inFlight = new Map<string, Batch>()
-  /** The open session: a new object each time, so that work left over from the last one is recognised. */
+  /**
+   * The open session. Each gets a new object, so that work left over from the previous one can be detected.
+   */
   #session: Receiver | undefined
   /** Everything up to here has been sent in this session. */
   #sentSeq = 0
@@ -67,7 +69,7 @@ export class Reporter {
     return this.#counts
   }
 
-  /** Something was put into the spool. */
+  /** Call after adding records to the spool. */
   wake(isRoutine = false): void {
     const { runtime } = this.#options
     const waitMs = isRoutine ? gatherRoutineMs : gatherMs
@@ -81,7 +83,7 @@ export class Reporter {
     this.#wake = { atMs, cancel }
   }
 
-  /** A session is open: sends again whatever the last one left without an answer, and our health with it. */
+  /** Call when a session opens. Resends all unacknowledged records, along with the probe's health. */
   opened(version: string | undefined, capabilities: Capabilities = []): void {
     this.closed()
     this.#session = { version, capabilities }
@@ -126,7 +128,7 @@ export class Reporter {
   }
 
   async #pump(): Promise<void> {
-    // If asked again while under way, it looks once more: there may be something new.
+    // A call during a run triggers one more pass, because there may be new records.
     this.#asked = true
     if (this.#pumping) return
     this.#pumping = true
@@ -170,8 +172,8 @@ export class Reporter {
   }
 
   /**
-   * Drops records that we, or an older version, have made wrongly: the coordinator would refuse their whole
-   * batch for ever.
+   * Drops records that this or an older version wrote incorrectly. The coordinator would otherwise reject
+   * their whole batch forever.
    */
   #dropMalformed(malformed: readonly { seq: number; id: string; why: string }[]): void {
     if (malformed.length === 0) return

@@ -1,8 +1,8 @@
 /**
- * The passwords of our logins, in the memory of this process alone. What orders and jobs name and is not here
- * is asked for; it comes encrypted to a key that this process made for itself.
+ * Holds login passwords, in this process's memory only. Any password that an assignment or job needs is
+ * requested from the coordinator, which encrypts it to a key that this process generated.
  *
- *   orders, jobs ─► lacking ─► want_secrets ─► secrets ─► passwordOf
+ *   assignments, jobs ─► missing ─► want_secrets ─► secrets ─► passwordOf
  */
 import { hourMs, minuteMs } from '../../common/durations.ts'
 import { MailscoutError } from '../../common/errors.ts'
@@ -19,9 +19,11 @@ import type { CoordinatorKeys } from './coordinator-keys.ts'
 import type { Identity } from './identity.ts'
 import { fromCoordinator, toCoordinator } from './parties.ts'
 
-/** The re-tests of a job need its password too, and no order may name it. */
+/**
+ * How long a job's password is kept. Its re-tests need it too, and there may be no assignment that uses it.
+ */
 const jobMsMax = hourMs
-/** Somebody may have put right why one was refused. */
+/** A refused password is requested again after this long, because the cause may have been fixed. */
 const refusalMs = 5 * minuteMs
 
 export type SecretsOptions = {
@@ -37,17 +39,17 @@ export class Secrets {
   readonly #options: SecretsOptions
   readonly #boxKeys = createBoxKeyPair()
   readonly #passwords = new Map<string, string>()
-  /** Those of jobs, and until when they are kept, on the monotonic clock. */
+  /** The secrets that jobs use, and until when each is kept, on the monotonic clock. */
   readonly #ofJobs = new Map<string, number>()
-  /** Why the coordinator does not give one. */
+  /** Per secret, the coordinator's reason for refusing it. */
   readonly #refusals = new Map<string, string>()
-  /** When the refused ones may be asked for again, all at once, on the monotonic clock. */
+  /** When all refused secrets may be requested again, on the monotonic clock. */
   #askAgainMs = 0
-  /** Logins by OAuth, which have no password (access-tokens.ts). */
+  /** The secrets of OAuth logins, which have no password (access-tokens.ts). */
   readonly #ofOAuth = new Set<string>()
-  /** Who waits for one. */
+  /** Per secret, the callers waiting for it. */
   readonly #waiting = new Map<string, Set<() => void>>()
-  /** What was asked for in the open session and has no answer yet; undefined: nobody can be asked. */
+  /** Unanswered requests in the open session, or undefined if no coordinator can be asked. */
   #asked: Set<string> | undefined
 
   constructor(options: SecretsOptions) {
@@ -60,7 +62,7 @@ export class Secrets {
     return this.#ofOAuth.has(secret)
   }
 
-  /** An old coordinator is asked for nothing. */
+  /** Nothing is requested from a coordinator that is too old to support secrets. */
   opened(coordinatorVersion: string | undefined): void {
     this.#asked = knowsSecrets(coordinatorVersion) ? new Set() : undefined
     this.#askAgainMs = 0
@@ -78,7 +80,7 @@ export class Secrets {
     this.#ask(secrets)
   }
 
-  /** Waits so long for one that is not here yet. Rejects with a reason for people. */
+  /** Waits up to `waitMs` for a missing password. Rejects with a human-readable reason. */
   async passwordOf(secret: string, waitMs: number): Promise<string> {
     if (!this.#passwords.has(secret)) await this.#answered(secret, waitMs)
     const password = this.#passwords.get(secret)
@@ -86,7 +88,7 @@ export class Secrets {
     throw new MailscoutError('NOT_READY', this.#refusals.get(secret) ?? this.#silence())
   }
 
-  /** Takes the coordinator's answer. Throws a coded error for one that is not for us. */
+  /** Handles the coordinator's response. Throws a coded error if it is not addressed to this probe. */
   async accept(jws: string): Promise<void> {
     const { runtime, identity, keys, logger } = this.#options
     const nowMs = runtime.wallMs()
@@ -119,7 +121,7 @@ export class Secrets {
     return new Set([...assignments.flatMap(({ plan }) => this.#passwordsOf(plan)), ...this.#ofJobs.keys()])
   }
 
-  /** Asks for what new orders name, and forgets what nothing names. */
+  /** Requests the passwords of new assignments, and discards those that are no longer used. */
   #review(): void {
     const named = this.#named()
     for (const known of [this.#passwords, this.#refusals])
@@ -151,7 +153,9 @@ export class Secrets {
     if (asked === this.#asked) send({ v: wireVersion, type: 'want_secrets', request })
   }
 
-  /** Resolves with the answer, at once where it is known, or after `waitMs`. */
+  /**
+   * Resolves when the coordinator answers or after `waitMs`, or at once if the secret was already refused.
+   */
   async #answered(secret: string, waitMs: number): Promise<void> {
     this.#ask([secret, ...this.#refusals.keys()])
     if (this.#refusals.has(secret) && !this.#asked?.has(secret)) return

@@ -1,10 +1,10 @@
 /**
- * One session on the probe link, as pure logic: a state, a frame, and what follows from it.
+ * The state machine of one session on the probe link. Pure.
  *
- *   hello ─► challenge: the coordinator proves itself ─► prove ─► welcome
- *        ─► open: orders, jobs, acknowledgements
+ *   hello ─► challenge: the coordinator authenticates ─► prove ─► welcome
+ *         ─► open: assignments, jobs, acknowledgements
  *
- * Nothing is believed before the coordinator has proved that the root key certified it and that it saw our
+ * Nothing is trusted until the coordinator has proved that the root key certified it and that it saw our
  * nonce.
  */
 import { type ErrorCode, errorCodes, MailscoutError } from '../../common/errors.ts'
@@ -37,11 +37,11 @@ export type Delivery = Extract<
 export type Step = {
   state: SessionState
   send?: ProbeFrame
-  /** For the parts behind the link. */
+  /** A frame to pass on to the frame handler. */
   deliver?: Delivery
-  /** The certificate of the coordinator that has just proved itself. */
+  /** The certificate of the coordinator that has just authenticated. */
   coordinatorCertificate?: string
-  /** What that coordinator and this probe both understand. */
+  /** The capabilities that both sides support. */
   capabilities?: Capabilities
 }
 
@@ -52,7 +52,7 @@ export const greet = (self: Self, nonce: string, version: string, bootId: string
   send: { v: wireVersion, type: 'hello', probe_id: self.probeId, nonce, version, boot_id: bootId },
 })
 
-/** Throws a coded error for a frame that is out of place or fails a proof. The state stays as it was. */
+/** Throws a coded error for an unexpected frame or an invalid proof, leaving the state unchanged. */
 export async function step(
   state: SessionState,
   frame: CoordinatorFrame,
@@ -83,7 +83,7 @@ async function answerChallenge(
     { nonce: frame.nonce },
     { key: self.keyPair, issuer: self.probeId, audience: self.installation, issuedAtMs: nowMs },
   )
-  // An older coordinator rejects a frame with a member that it does not know.
+  // An older coordinator rejects a frame with an unknown field.
   const announced = frame.capabilities === undefined ? {} : { capabilities: [...capabilities] }
   return {
     state: { phase: 'proving' },
@@ -93,7 +93,7 @@ async function answerChallenge(
   }
 }
 
-/** The nonce shows that it is fresh, so its age does not matter. */
+/** The nonce shows that the proof is fresh, so its age does not matter. */
 async function checkProof(
   proof: string,
   key: CertifiedKey,

@@ -1,5 +1,6 @@
 /**
- * One WebSocket to a coordinator: text frames in order, one at a time, bounded in size, number and silence.
+ * A WebSocket to a coordinator. Delivers text frames one at a time, and limits their size, their backlog and
+ * the idle time.
  */
 
 import { WebSocket } from 'ws'
@@ -9,17 +10,17 @@ import { frameBytesMax, heartbeatMs, linkSilenceMsMax } from '../../common/limit
 import type { Runtime } from '../../common/runtime.ts'
 
 const handshakeMsMax = 10_000
-/** The most frames that may wait to be read. Beyond that the coordinator has to wait. */
+/** The socket is paused when this many frames are waiting to be handled. */
 const waitingFramesMax = 64
-/** How long the other side may take to say goodbye before the connection is cut. */
+/** How long the closing handshake may take before the connection is terminated. */
 const goodbyeMsMax = 1000
 
-/** By this close code a coordinator says that a newer session of the same probe has taken over. */
+/** The close code with which a coordinator says that a newer session of the same probe has taken over. */
 const closeSuperseded = 4001
 
 export type SocketHandlers = {
   opened(): void
-  /** The next frame waits until this one is dealt with. */
+  /** The next frame is delivered only after this resolves. */
   frame(text: string): Promise<void>
   /** Called once, even if it never opened. `superseded`: a newer session of this probe took over. */
   closed(why: string, superseded: boolean): void
@@ -27,7 +28,9 @@ export type SocketHandlers = {
 
 export type Socket = {
   send(text: string): void
-  /** Says goodbye and cuts the connection soon after. No handler but `closed` is called any more. */
+  /**
+   * Starts the closing handshake, and terminates soon after. No handler except `closed` is called afterwards.
+   */
   close(why: string): void
 }
 
@@ -79,7 +82,7 @@ export function dial(
   socket.on('message', (data, isBinary) => {
     if (ended) return
     heard()
-    // A binary frame is read as an empty text, and so gets the same coded error as any other nonsense.
+    // A binary frame is treated as empty text, so it gets the same coded error as any other malformed frame.
     frames.push(isBinary ? '' : data.toString())
   })
   socket.on('error', (error) => end(error.message))
@@ -105,7 +108,7 @@ export function dial(
   }
 }
 
-/** Hands on one frame after the other, and makes the coordinator wait if too many have come. */
+/** Delivers frames one at a time, and pauses the socket if too many are waiting. */
 function frameQueue(socket: WebSocket, handlers: Pick<SocketHandlers, 'frame'>) {
   const waiting: string[] = []
   let reading = false

@@ -1,15 +1,17 @@
 /**
- * The durable queue of what the probe has to report. A record stays until the coordinator has acknowledged
- * it. Bounded, so that a long silence of the coordinator cannot fill the disk.
+ * The durable queue of records to report. A record stays until the coordinator has acknowledged it. The size
+ * is limited, so that a long coordinator outage cannot fill the disk.
  */
 import type { Logger } from '../../common/log.ts'
 import type { LateReturn, Overdue, RouteTest, SelfCheck, TestResult } from '../../common/wire/results.ts'
 import type { Store } from '../store.ts'
 
-/** A probe of 1,000 tests an hour fills this in three weeks. Results older than a week are refused anyhow. */
+/** Three weeks' worth at 1,000 tests an hour. Results older than a week are rejected anyway. */
 const spoolRowsMax = 500_000
 const spoolBytesMax = 512 * 1024 * 1024
-/** What is lost first when there is no room. Votes go last, and first those of whoever has the most. */
+/**
+ * What a full spool drops first. Test results go last, starting with the customer who uses the most space.
+ */
 const sacrifices = [
   "kind IN ('overdue', 'control', 'route')",
   "kind = 'late'",
@@ -24,21 +26,21 @@ export type SpoolRecord =
   | { kind: 'route'; id: string; body: RouteTest }
 export type RecordKind = SpoolRecord['kind']
 
-/** A record as it is stored. `seq` rises with every record, and names it when it is settled. */
+/** A stored record. `seq` increases with every record, and identifies it for `settle`. */
 export type SpooledRecord = { seq: number; kind: RecordKind; id: string; json: string }
 
 export type Spool = {
-  /** Durable when it returns. Kind and id name a record: putting it again while it waits changes nothing. */
+  /** The record is durable on return. Adding the same kind and id again while it is queued has no effect. */
   put(record: SpoolRecord): void
   /**
    * The oldest records after `afterSeq`: at most `rowsMax`, and at most `bytesMax` of JSON unless the first
    * alone has more.
    */
   next(options: { afterSeq: number; rowsMax: number; bytesMax: number }): SpooledRecord[]
-  /** Forgets records that the coordinator has made durable or will never take. */
+  /** Deletes records that the coordinator has stored or permanently rejected. */
   settle(seqs: readonly number[]): void
   depth(): number
-  /** Records lost for want of room since the start. */
+  /** The number of records dropped since startup because the spool was full. */
   dropped(): number
 }
 
@@ -56,7 +58,7 @@ export function createSpool(options: {
   const insert = database.prepare(
     'INSERT INTO spool (kind, id, json, customer) VALUES (?, ?, ?, ?) ON CONFLICT (kind, id) DO NOTHING',
   )
-  // Without a LIMIT, for which SQLite would plan the query anew each time.
+  // No LIMIT, because SQLite would then replan the query every time.
   const select = database.prepare('SELECT seq, kind, id, json FROM spool WHERE seq > ? ORDER BY seq')
   const remove = database.prepare('DELETE FROM spool WHERE seq = ?')
   const size = database.prepare('SELECT rows, bytes FROM spool_size')
@@ -77,7 +79,7 @@ export function createSpool(options: {
   const makeRoom = (): void => {
     while (overfull() && dropOldest.some((statement) => Number(statement.run().changes) > 0)) {
       dropped += 1
-      // The first loss is news; after that a line for every thousand keeps the log readable.
+      // Log the first drop, then only every thousandth, to keep the log readable.
       if (dropped % 1000 === 1) {
         logger.error(
           { dropped, ...measure() },
@@ -113,7 +115,7 @@ export function createSpool(options: {
       return records
     },
     settle(seqs) {
-      // What a power failure brings back is sent again, and the coordinator knows it by its id.
+      // If a power failure undoes the deletion, the records are resent and the coordinator deduplicates them.
       store.transaction(() => {
         for (const seq of seqs) remove.run(seq)
       }, 'process')
@@ -123,7 +125,7 @@ export function createSpool(options: {
   }
 }
 
-/** Triggers keep the size: it is right after a rollback, and half a million rows need not be counted. */
+/** Triggers maintain the size, so it stays correct after a rollback and the rows never need counting. */
 function createTables(store: Store): void {
   renewTable(store)
   store.database.exec(`
@@ -145,7 +147,7 @@ function createTables(store: Store): void {
   addShares(store)
 }
 
-/** Keeps the size of each customer's results. Those of an unknown customer count together. */
+/** Tracks the size of each customer's results. Results without a customer are counted together. */
 function addShares(store: Store): void {
   const { database } = store
   if (database.prepare("SELECT 1 FROM pragma_table_info('spool') WHERE name = 'customer'").get()) return
@@ -175,14 +177,13 @@ const spoolTable = `
   )`
 
 /**
- * An older table refuses tests of routes, and SQLite cannot change a CHECK. So it is made anew, with all that
- * waits in it.
+ * Rebuilds an older table whose CHECK rejects `route` records, keeping its rows. SQLite cannot alter a CHECK.
  */
 function renewTable(store: Store): void {
   const { database } = store
   const made = database.prepare("SELECT sql FROM sqlite_master WHERE type = 'table' AND name = 'spool'").get()
   if (made === undefined || String(made.sql).includes("'route'")) return
-  // Its triggers and its index go with the old table, so that the size counts nothing twice.
+  // The triggers and the index stay with the old table, so the copied rows are not counted twice.
   store.transaction(() =>
     database.exec(`
       ALTER TABLE spool RENAME TO spool_before;

@@ -1,10 +1,12 @@
 /**
- * How many messages each customer may have relayed. The account's quota is shared by all of them, so each
- * gets a token bucket that holds an hour's worth. Times are monotonic.
+ * Rate-limits relayed messages per customer. All customers share the account's quota, so each gets a token
+ * bucket that holds an hour's worth. Times are monotonic.
  */
 import { hourMs } from '../../common/durations.ts'
 
-/** Routine tests leave this share, so that a failure can still be confirmed by a customer at the limit. */
+/**
+ * Routine tests cannot use this share, so that a customer at the limit can still have a failure confirmed.
+ */
 const reservedShare = 1 / 3
 
 export class Allowance {
@@ -16,7 +18,7 @@ export class Allowance {
     this.#perHour = perHour
   }
 
-  /** False if the customer has no message left. */
+  /** Returns false if the customer's allowance is used up. */
   take(customer: string, { isRoutine }: { isRoutine: boolean }, nowMs: number): boolean {
     const fullAtMs = Math.max(nowMs, this.#fullAtMs.get(customer) ?? 0) + hourMs / this.#perHour
     if (Math.floor(fullAtMs - nowMs) > hourMs * (isRoutine ? 1 - reservedShare : 1)) return false

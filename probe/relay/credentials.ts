@@ -1,4 +1,4 @@
-/** What to log in to the relay with: its password, or a current access token. */
+/** Provides the relay's credentials: its password, or a current access token. */
 import type { Credentials } from '../../common/dialogue/credentials.ts'
 import type { Proxies } from '../../common/http/proxies.ts'
 import type { Runtime } from '../../common/runtime.ts'

@@ -1,7 +1,7 @@
-/** Recognizes the bounces by which a relay says that our account may not send. Pure. */
+/** Recognizes bounces in which a relay says that our account may not send. Pure. */
 import type { ResultDetail } from '../../common/wire/results.ts'
 
-/** Each row speaks of the sender. A full mailbox is a quota too, but that is the customer's. */
+/** Only the sender's limits. A full mailbox is a quota too, but it is the customer's. */
 const senderLimits: readonly RegExp[] = [
   // Gmail: "You have reached a limit for sending mail", "Daily user sending limit exceeded"
   /\blimit for sending\b/i,

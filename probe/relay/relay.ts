@@ -1,4 +1,4 @@
-/** Sends test messages through the relay, and says whose fault it is if the relay does not take one. */
+/** Sends test messages through the relay, and decides whether a rejection is the customer's fault or ours. */
 
 import { minuteMs } from '../../common/durations.ts'
 import { instantNow, type Runtime } from '../../common/runtime.ts'
@@ -10,7 +10,7 @@ import { type RelayMessage, type Submission, submitToRelay } from './submit.ts'
 type How = { budgetMs: number; signal: AbortSignal }
 type Rejection = Extract<Submission, { ok: false }>
 
-/** Microsoft 365 allows no more. */
+/** The limit of Microsoft 365. */
 const sessionsMax = 3
 /** Providers lock accounts that fail to log in too often. */
 const pauseAfterRejectedLoginMs = 5 * minuteMs
@@ -19,7 +19,7 @@ export class Relay {
   readonly #account: RelayAccount
   readonly #runtime: Runtime
   readonly #credentials: ReadCredentials
-  /** The end of the last session in each lane. */
+  /** Per lane, a promise that resolves when its last queued session ends. */
   readonly #lanes: Promise<unknown>[] = Array.from({ length: sessionsMax }, () => Promise.resolve())
   #sessions = 0
   #rejectedLogin: { rejection: Rejection; untilMs: number } | undefined
@@ -32,13 +32,13 @@ export class Relay {
     this.#runtime = runtime
   }
 
-  /** What is wrong with the relay or the mailbox behind it, for the operator; null if nothing is known. */
+  /** Describes a problem with the relay or the inbox for the operator, or returns null if none is known. */
   problem(): string | null {
     const lost = `A control message through ${this.#account.host} did not reach the probe's inbox.`
     return this.#problem ?? (this.#isControlLost ? lost : null)
   }
 
-  /** A relayed message has reached the inbox, or a control message has not. */
+  /** Call with true when a relayed message reaches the inbox, and with false when a self-check does not. */
   noteDelivery(arrived: boolean): void {
     this.#isControlLost = !arrived
   }
@@ -88,11 +88,12 @@ export class Relay {
   }
 }
 
-/** RFC 3463: no such mailbox, no such domain, a null MX. Anything else is between the relay and us. */
+/** RFC 3463: no such mailbox, no such domain, a null MX. Any other error is a problem of our relay. */
 const aboutRecipient = /^\d{3}[ -][45]\.1\.(1|2|10)\b/
 
 /**
- * Never tried again within the test: the wait would make the customer's mail look slow. Pure.
+ * The failure is never retried within the test, because the wait would make the customer's mail look slow.
+ * Pure.
  */
 export function failureOf({ stages, stage, smtpStage, code = 0, words }: Rejection, relay: string): Failure {
   if (smtpStage === 'rcpt' && aboutRecipient.test(words)) {

@@ -18,12 +18,12 @@ export type RelayAccount = TlsChoices & {
   port: number
   /** The certificate is verified in both cases. */
   tls: 'implicit' | 'starttls'
-  /** Absent for a relay that knows the probe by its IP address. */
+  /** Absent for a relay that authorizes the probe by its IP address. */
   login?: AccountLogin
 }
 
 export type RelayConfig = RelayAccount & {
-  /** Relayed test messages for one customer. */
+  /** The hourly limit of relayed test messages per customer. */
   perHour: number
 }
 
@@ -33,11 +33,11 @@ const forms =
 
 const userScope = 'https://outlook.office.com/SMTP.Send offline_access'
 
-/** The text holds a password, which no message repeats. */
+/** The text contains a password, so error messages never quote it. */
 export function parseRelay(text: string): RelayAccount {
   const url = URL.parse(text)
   if (url === null || !/^smtps?:$/.test(url.protocol)) throw new Error(forms)
-  // What follows the host is usually the rest of a password.
+  // A path or fragment is usually the rest of a password that was not percent-encoded.
   if (url.pathname.length > 1 || url.hash !== '') throw new Error(forms)
   const named = decoded(url.hostname).replace(/^\[(.*)\]$|\.$/, '$1')
   const host = isIP(named) === 0 ? domainToASCII(named) : named

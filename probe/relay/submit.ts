@@ -24,7 +24,7 @@ export type SubmitHow = {
   signal: AbortSignal
 }
 
-/** For the connection, the greeting and TLS. */
+/** The timeout for connecting, the greeting and TLS. */
 const openingMs = 40_000
 const textCharsMax = 250
 
@@ -60,7 +60,7 @@ export async function submitToRelay(
   }
 }
 
-/** The relay's stages have names of their own, so that nobody takes them for the customer's server. */
+/** Relay stages have their own names, so that they are not mistaken for stages of the customer's server. */
 function relayStage(stage: string): string {
   if (stage === 'auth') return 'relay_login'
   return ['mail', 'rcpt', 'data', 'accept'].includes(stage) ? 'relay_accept' : 'relay_connect'

@@ -1,4 +1,4 @@
-/** Tries a mail account before a probe depends on it: mailbox, relay, and a message from one to the other. */
+/** Tests a mail account before a probe relies on it: the mailbox, the relay, and delivery between them. */
 
 import type { ImapFlow } from 'imapflow'
 import { errorMessage } from '../../common/errors.ts'
@@ -16,7 +16,7 @@ const stepMsMax = 15_000
 const deliveryMsMax = 30_000
 const lookEveryMs = 500
 
-/** For an account with a password. Never rejects, and stops at the first step that fails. */
+/** Supports password logins only. Never rejects, and stops at the first step that fails. */
 export async function tryAccount(
   { inbox, relay, returnAddress }: Pick<ProbeConfig, 'inbox' | 'relay' | 'returnAddress'>,
   runtime: Runtime,

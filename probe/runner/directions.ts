@@ -1,6 +1,6 @@
 /**
- * A mailbox test in both directions. The two messages travel at the same time, so that each has the whole
- * timeout: the incoming one is `found` in the mailbox, and the outgoing one reaches the probe as an `echo`.
+ * Evaluates a mailbox test in both directions. The two messages travel concurrently, so each has the whole
+ * timeout. The incoming one is `found` in the mailbox, and the outgoing one reaches the probe as an `echo`.
  * Pure.
  */
 import { isFailure } from '../../common/wire/results.ts'
@@ -14,7 +14,7 @@ export function bothArrived({ found, echo }: RoundTrip): Back | null {
   return echo.at.monotonicMs > back.at.monotonicMs ? { ...back, at: echo.at } : back
 }
 
-/** The ending with the direction that is to blame. */
+/** Adds the direction that is at fault to the ending. */
 export function withDirection(state: RoundTrip, ending: Ending): Ending {
   const { course, found, echo, back } = state
   const { outcome, detail } = ending
@@ -24,7 +24,7 @@ export function withDirection(state: RoundTrip, ending: Ending): Ending {
     detail: { ...detail, direction },
   })
   if (outcome === 'slow') return blaming(back?.at === echo?.at ? 'outgoing' : 'incoming')
-  // With a port it is the mailbox that cannot be read, which says nothing about either direction.
+  // A `port` means that the mailbox could not be read, which says nothing about either direction.
   if (!(isFailure(outcome) || outcome === 'blocked') || detail.port !== undefined) return ending
   if (outcome !== 'timeout') return blaming('incoming')
   if (found === undefined) return blaming(echo === null ? 'both' : 'incoming')

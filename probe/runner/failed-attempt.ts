@@ -1,4 +1,4 @@
-/** What an attempt says about the mail system where it fails: its outcome, and the evidence for it. */
+/** Converts the error of a failed attempt to an outcome and its evidence. */
 import { isIP } from 'node:net'
 import type { TlsReport } from '../../common/dialogue/certificate.ts'
 import { DialogueFailure, formatResponse, responseIn } from '../../common/dialogue/failure.ts'
@@ -20,7 +20,7 @@ export function failureOf(error: unknown): Failure {
   }
 }
 
-/** `lookup` is proved only by a server that was found by its name. */
+/** `lookup` counts as reached only if a server was found by name. */
 export function reachOf({
   attempts,
   reached,
@@ -28,7 +28,7 @@ export function reachOf({
   return [...(attempts.some(({ host }) => isIP(host) === 0) ? ['lookup' as const] : []), ...reached]
 }
 
-/** Elsewhere it speaks of our address, but every answer to a login has one (RFC 4954 §6). */
+/** X.7.X codes usually concern our address, but every login rejection has one (RFC 4954 §6). */
 const securityCode = /\b[45]\.7\.\d{1,3}\b/g
 
 function evaluationOf(error: DialogueFailure): Pick<Failure, 'outcome' | 'permanent'> {
@@ -63,7 +63,7 @@ function failureBeforeDialogue(error: unknown): Failure {
   }
   if (isMailscoutError(error, 'OAUTH_REJECTED'))
     return { stages: [], detail: { ...failure.detail, stage: 'oauth' }, outcome: 'not_run', permanent: true }
-  // A forbidden target, or a fault of our own: neither says anything about the mail system.
+  // A forbidden target, or an internal error. Neither says anything about the mail system.
   return { ...failure, outcome: 'not_run', permanent: true }
 }
 
@@ -84,7 +84,7 @@ export function detailOf(error: DialogueFailure): ResultDetail {
   }
 }
 
-/** Whom an attempt spoke to. */
+/** The result detail that identifies the server of an attempt. */
 export function serverAt(server: {
   host: string
   address: string

@@ -1,7 +1,7 @@
 /**
- * Finds the routes of a target: each of its mail servers, over each address family that it has. Tests that
- * vote take the first that works, as a mail server does, and never show that the second is broken. A survey
- * sends one mail over each.
+ * Finds a target's routes: one per mail server and address family. Regular tests use the first route that
+ * works, as a mail server does, so they never reveal a broken second one. A route check sends one message
+ * over each.
  */
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
@@ -22,7 +22,7 @@ import type { MailRoute } from '../../common/wire/results.ts'
 /** `refusal`: why this probe cannot test the route. It says nothing about the route itself. */
 export type FoundRoute = { route: MailRoute; refusal: string | undefined }
 
-/** Rejects if the target cannot be looked up. Tests that vote report that. */
+/** Rejects if the target cannot be resolved. Regular tests report that failure. */
 export type RouteCheck = (target: TargetOf<'roundtrip'>) => Promise<FoundRoute[]>
 
 export type RouteCheckOptions = {
@@ -32,7 +32,7 @@ export type RouteCheckOptions = {
   hasWayTo?: (address: string) => Promise<boolean>
 }
 
-/** Finds none if there is only one: tests that vote take that. */
+/** Finds no routes if there is only one, because regular tests already cover it. */
 export function createRouteCheck({
   runtime,
   resolver,
@@ -64,7 +64,7 @@ const families = [
 
 const familyName = ({ family }: MailRoute): string => (family === 'ipv6' ? 'IPv6' : 'IPv4')
 
-/** Best first, then by name, so that the same ones are left out each time if there are too many. */
+/** Sorted by priority, then by name, so that the same routes are omitted each time if there are too many. */
 function routesOver(hosts: readonly MailHost[]): { route: MailRoute; addresses: string[] }[] {
   const ordered = hosts.toSorted((a, b) => a.priority - b.priority || (a.host < b.host ? -1 : 1))
   return ordered.flatMap(({ host, addresses }) =>

@@ -1,6 +1,6 @@
 /**
- * Tells how far the tests are that a person has asked for. Their results may be ten minutes away, and whoever
- * sets up a monitor wants to know before. Nothing is judged by it, so nothing of it is kept.
+ * Reports the progress of tests that a user requested. A result can take ten minutes, and a user setting up a
+ * monitor wants feedback sooner. Progress is never evaluated, so it is not stored.
  */
 import type { Runtime } from '../../common/runtime.ts'
 import type { Progress } from '../../common/wire/results.ts'
@@ -10,14 +10,17 @@ export type ReportProgress = (jobId: string, progress: Progress) => void
 
 type Options = {
   runtime: Pick<Runtime, 'setTimer'>
-  /** Undefined once the trip is over. */
+  /** Returns undefined once the test has ended. */
   stateOf: (testId: string) => Pick<RoundTrip, 'sent' | 'failure' | 'echo'> | undefined
   tell: ReportProgress
 }
 
-/** A mail system that is well has answered by then. */
+/** A healthy mail system has replied by then. */
 const lookMs = 5000
-/** Nobody watches each of thousands of new monitors: the customer with the most loses its oldest. */
+/**
+ * Nobody watches thousands of new monitors. Beyond this, the oldest job of the customer with the most is
+ * dropped.
+ */
 const followedMax = 20
 
 export function followJobs({ runtime, stateOf, tell }: Options) {

@@ -1,7 +1,6 @@
 /**
- * What a restart must not forget: the tests under way, the slots that were taken, the tests of the last day
- * (for late mail), and the pending re-tests. A slot is written down before its mail is sent, so that it never
- * runs twice.
+ * Persists what must survive a restart: running tests, used slots, the last day's tests (to match late
+ * replies), and pending re-tests. A slot is recorded before its message is sent, so it never runs twice.
  */
 import { hourMs } from '../../common/durations.ts'
 import { lateMailMsMax } from '../../common/limits.ts'
@@ -10,25 +9,25 @@ import type { Store } from '../store.ts'
 import type { Instant, RoundTrip } from './round-trip-state.ts'
 import type { RunningTest } from './test-order.ts'
 
-/** A trip that was under way when the journal was last written. */
+/** A test that was running when the journal was last written. */
 export type JournalledTest = RunningTest & { bootId: string }
 
-/** What is still known of a trip that has ended. */
+/** What is kept of a test after it has ended. */
 export type PastTest = {
   id: string
   kind: 'test' | 'control'
   monitorId: string | null
   startedAt: Instant
   bootId: string
-  /** It came back, in time or late: whatever comes now is a duplicate. */
+  /** The reply has arrived, on time or late, so any further one is a duplicate. */
   returned: boolean
 }
 
 export type Journal = {
-  /** Writes a trip down; false where its slot has been taken already. */
+  /** Records a new test. Returns false if its slot is already taken. */
   begin(test: RunningTest): boolean
   save(id: string, state: RoundTrip): void
-  /** The trip is over. Call it in the transaction that puts its result into the spool. */
+  /** Marks a test as ended. Call it in the transaction that adds its result to the spool. */
   end(id: string, returned: boolean, nowMs: number): void
   underWay(): JournalledTest[]
   past(id: string): PastTest | undefined
@@ -36,7 +35,7 @@ export type Journal = {
   sequences(): { sequence: Sequence; bootId: string }[]
   saveSequence(sequence: Sequence): void
   dropSequence(monitorId: string): void
-  /** Forgets what ended more than a day ago. */
+  /** Deletes tests that ended more than a day ago. */
   prune(nowMs: number): void
 }
 
@@ -61,7 +60,7 @@ export function createJournal(options: { store: Store; bootId: string }): Journa
   return {
     begin({ order, state }) {
       const { startedAt } = state
-      // A late mail of a route test is not reported: it belongs to no result.
+      // A late reply to a route test is not reported, because it belongs to no result.
       const monitorId = order.kind === 'test' ? order.plan.monitor_id : null
       const slot = order.kind === 'test' ? order.slot : null
       const { changes } = insert.run(
@@ -98,7 +97,7 @@ export function createJournal(options: { store: Store; bootId: string }): Journa
     },
     markReturned: (id) => void setReturned.run(id),
     ...sequenceJournal(database, bootId),
-    // An hour longer than late mail is noted, so that the two limits cannot race.
+    // Keep tests an hour longer than late replies are accepted, so that the two limits cannot race.
     prune: (nowMs) => void removeOld.run(nowMs - lateMailMsMax - hourMs),
   }
 }
@@ -125,7 +124,7 @@ function sequenceJournal(database: Store['database'], bootId: string): SequenceJ
 }
 
 /**
- * Two generations that overlap must not run one instant of a monitor twice: hence the second unique index.
+ * The second unique index keeps overlapping assignment generations from testing a monitor twice at one time.
  */
 function createTables(store: Store): void {
   store.database.exec(`

@@ -1,7 +1,7 @@
 /**
- * Finds the trip that a mail belongs to, and what the mail means for it. Only a verified token of our own, or
- * the ENVID of a bounce, names the trip. A mail is `recorded` only once the journal or the spool holds what
- * it says.
+ * Matches an incoming message to its test and converts it to an event. Only a verified token of our own, or
+ * the ENVID of a bounce, identifies a test. A message is `recorded` only once its effect is in the journal or
+ * the spool.
  */
 import { lateMailMsMax, responseCharsMax, timeMsMax } from '../../common/limits.ts'
 import type { Logger } from '../../common/log.ts'
@@ -20,7 +20,7 @@ import type { RunningTests } from './running-tests.ts'
 import type { MonitorOrder, RunningTest } from './test-order.ts'
 import { lateReturnOf } from './test-result.ts'
 
-/** What became of a mail, for the counters. */
+/** How a message was classified, for the counters. */
 export const mailFates = [
   'returned',
   'echo',
@@ -34,14 +34,14 @@ export const mailFates = [
 ] as const
 export type MailFate = (typeof mailFates)[number]
 
-/** When and how a mail came. */
+/** When and how a message arrived. */
 type Arrived = Pick<ReturnedMail, 'receivedAtWallMs' | 'receivedAtMonotonicMs' | 'via' | 'filedAsJunk'>
 
 export type Arrival =
   | { tid: string; event: TestEvent }
   | { tid: string | undefined; fate: 'auto_reply' | 'foreign' }
 
-/** What a mail says, and of which test. Pure. */
+/** Classifies a message and extracts its test id. Pure. */
 export function readArrival(mail: ReturnedMail, trusted: { rootX: string; probeX: string }): Arrival {
   const inbound = readReturnedMail(mail.raw, { rootKeysX: [trusted.rootX], probeX: trusted.probeX })
   switch (inbound.kind) {
@@ -76,19 +76,19 @@ export type MatcherOptions = {
   trusted: { rootX: string; probeX: string }
   onFate: (fate: MailFate) => void
   onRecord: () => void
-  /** A message that the customer's server wrote for this test has been recorded. Must not throw. */
+  /** Called once a message from the customer's server has been recorded for this test. Must not throw. */
   onReply?: ((order: MonitorOrder, mail: ReturnedMail) => void) | undefined
   logger: Logger
 }
 
-/** Takes mail from the inbox. Rejects where it could not be recorded, so that the inbox asks for it again. */
+/** Creates the inbox's message handler, which rejects if recording fails so that the inbox retries. */
 export function createMatcher(options: MatcherOptions): OnMail {
   const { journal, trips, trusted, onFate, logger } = options
   return async (mail) => {
     const arrival = readArrival(mail, trusted)
     if ('fate' in arrival) {
       onFate(arrival.fate)
-      // An absence note about a test of ours says nothing, but is ours to clear away.
+      // An out-of-office reply to one of our tests has no effect, but we should delete it.
       return arrival.tid === undefined ? 'not_ours' : 'recorded'
     }
     const { tid, event } = arrival
@@ -118,7 +118,7 @@ type ReplyEvent = Extract<TestEvent, { back: Back }>
 const isFromCustomer = ({ course }: RoundTrip, event: TestEvent): event is ReplyEvent =>
   event.kind === (course.bothWays ? 'echo' : 'returned')
 
-/** Only where somebody will look at them: hops would double the size of every result. */
+/** Adds hops only to requested or slow tests, because they would double the size of every result. */
 function withHops(
   event: ReplyEvent,
   mail: ReturnedMail,
@@ -132,8 +132,8 @@ function withHops(
 }
 
 /**
- * The first late return of a test becomes a record of its own, and the result stays. Anything else that comes
- * is a duplicate.
+ * Reports a test's first late reply as a separate record, without changing the result. Anything else is a
+ * duplicate.
  */
 function noteLate(options: MatcherOptions, past: PastTest, event: TestEvent): MailFate {
   const { runtime, store, journal, spool, onRecord } = options
@@ -155,7 +155,7 @@ function noteLate(options: MatcherOptions, past: PastTest, event: TestEvent): Ma
   return 'late'
 }
 
-/** What came back with a responder's stamp. */
+/** Describes a reply that carries a responder's timestamp. */
 export function stampedBack(
   mail: Arrived,
   inbound: Pick<
@@ -167,7 +167,7 @@ export function stampedBack(
   const { stampMs, firstStampMs, mailboxWaitMs, clockSuspect, responderVersion } = inbound
   return {
     at,
-    // For a repeated delivery the first stamp counts: the mail then waited behind the responder.
+    // After a repeated delivery the first timestamp counts, because the delay occurred after the responder.
     stampAtMs: onTheWire(firstStampMs ?? stampMs),
     detail: {
       ...detail,

@@ -1,13 +1,14 @@
 /**
- * Whether a refusal is about us: about the probe's address, domain or behaviour, or about the form of its
- * mail. This is a guess from the wording, so it never decides alone: a rejection that no other location
- * contradicts is an outage (coordinator/core/evaluation/counting.ts). What no rule knows is taken for the
- * customer's fault, because "554 5.7.1 Relay access denied" is one, and has the code of many a block list.
+ * Decides whether a rejection concerns the probe (its address, domain, behavior or message format) rather
+ * than the customer. This is a guess from the wording, so it never decides alone: a rejection that no other
+ * location contradicts is an outage (coordinator/core/evaluation/counting.ts). A response that matches no
+ * rule counts as the customer's fault, because "554 5.7.1 Relay access denied" is one, and shares its code
+ * with many blocklists.
  *
- * The rules run from the plainest words to the vaguest; the first that knows the reply decides. To teach
- * another reply, add its words to the kind that it belongs to, with a line in
- * test/unit/probe/refusal.test.ts. The wordings come from what providers and mail servers document: Gmail,
- * Microsoft, Yahoo, Apple, GMX, Orange, Comcast, Proofpoint, Mimecast, Postfix, Exim, Sendmail and others.
+ * The rules run from the most specific wording to the vaguest, and the first match decides. To support
+ * another response, add its wording to the appropriate rule, and a line to test/unit/probe/refusal.test.ts.
+ * The wordings come from the documentation of providers and mail servers: Gmail, Microsoft, Yahoo, Apple,
+ * GMX, Orange, Comcast, Proofpoint, Mimecast, Postfix, Exim, Sendmail and others.
  */
 import { responseCharsMax } from '../../common/limits.ts'
 import { findStatus } from '../../common/mail/report-text.ts'
@@ -65,7 +66,7 @@ const rules: readonly Rule[] = [
       ),
       /\b(open|public) resolver\b|\b127\.255\.255\.25[245]\b/i,
       /\bconfiguration (error|problem)\b|\btemporary lookup failure\b/i,
-      // What Postfix and Sendmail answer when a milter does not.
+      // The response of Postfix and Sendmail when a milter does not answer.
       /^(451 )?(4\.7\.1 )?service unavailable - try again later$/i,
     ],
   },
@@ -215,15 +216,16 @@ const rules: readonly Rule[] = [
   },
 ]
 
-/** A reply may name the list that has our address and say nothing else. */
+/** A response may name only the blocklist that lists our address. */
 const blocklistHost = anyOf(
   '(^|\\.)(spamhaus|spamcop|sorbs|barracuda(central|networks)|uceprotect|abuseat)\\.(org|net|com)$',
   '(^|\\.)(senderscore|senderbase|mailspike|cloudmark)\\.(org|net|com)$',
 )
 
 /**
- * Without addresses, links and host names, which say nothing of the reason: a customer's server may well be
- * called spamfilter.example. A link that asks about an IP address still shows that it is about one.
+ * Removes addresses, links and host names, which say nothing about the reason: a customer's server may well
+ * be called spamfilter.example. A link with an `ip=` parameter keeps it, since it shows that an IP address is
+ * the cause.
  */
 function withoutNames(text: string): string {
   const host = (name: string) => (blocklistHost.test(name) ? 'dnsbl' : '-')
@@ -239,10 +241,10 @@ function withoutNames(text: string): string {
     .trim()
 }
 
-/** `status`: the enhanced status code, where there is one. `text`: all the server said. */
+/** `status`: the enhanced status code, if any. `words`: the server's full response. */
 export function isAboutUs(status: string | undefined, words: string): boolean {
   const text = withoutNames(words)
-  // Who passes a refusal on may know less than its words: 5.0.0 beside `550 5.7.26 …`.
+  // Prefer the code in the text, because a bounce may give a vaguer one: 5.0.0 with `550 5.7.26 …`.
   const exact = findStatus(text) ?? status ?? ''
   const rule = rules.find(
     (candidate) =>

@@ -1,6 +1,7 @@
 /**
- * Whether the failure of a relayed test is the customer's. It is only if a control message has passed the
- * same relay and the same inbox, and none was lost meanwhile. Otherwise the test counts as not run. Pure.
+ * Decides whether a relayed test's failure is the customer's. That requires a self-check to have passed
+ * through the same relay and inbox, with none lost in the meantime. Otherwise the test counts as not run.
+ * Pure.
  */
 import { controlTurnMs } from '../../common/limits.ts'
 import { isFailure } from '../../common/wire/results.ts'
@@ -9,11 +10,11 @@ import { controlMsMax } from '../schedule/self-checks.ts'
 import { controlMarkOf } from './round-trip-marks.ts'
 import type { Ending, RoundTrip, TestEvent } from './round-trip-state.ts'
 
-/** By then a control message has had its turn and its timeout. */
+/** How long a failure is held: long enough for a self-check to start and time out. */
 export const holdEndOf = (held: Ending): number =>
   held.finishedAt.monotonicMs + controlTurnMs + controlMsMax + 1000
 
-/** A missing message needs a late control: the inbox may have failed while the test was waiting. */
+/** A timeout needs a self-check from late in the test, because the inbox may have failed during the wait. */
 export function controlSinceMs(state: RoundTrip, { outcome, detail }: Ending): number {
   if (outcome !== 'timeout') return state.startedAt.monotonicMs
   return (
@@ -33,14 +34,14 @@ export function withControl(
   return { ...state, controls }
 }
 
-/** The ending to report; undefined while that depends on a control message. */
+/** Returns the ending to report, or undefined while it still depends on a self-check. */
 export function confirmedEnding(state: RoundTrip, ending: Ending): Ending | undefined {
   if (!state.course.relayed) return ending
   const { outcome, detail } = ending
   const { relay } = state.sent?.detail ?? detail
   if (isQuotaBounce(detail)) return notRun(ending, relay, 'has reached a sending limit')
-  // With a port it was decided at the customer's mailbox or submission server, which the probe contacts
-  // itself.
+  // A `port` means that the customer's mailbox or submission server failed, which the probe contacts
+  // directly.
   const needsControl = (isFailure(outcome) || outcome === 'blocked') && detail.port === undefined
   const { lost = false, newestReturnedMs = null } = state.controls ?? {}
   if (needsControl && lost) return unconfirmed(state, ending)

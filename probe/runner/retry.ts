@@ -1,9 +1,9 @@
-/** When to offer a deferred mail again: like a mail server, but within the test's one deadline. */
+/** When to retry a deferred message: like a mail server, but within the test's deadline. */
 
 const offsetsMs = [30_000, 90_000, 210_000, 330_000, 450_000, 570_000]
-/** The timeout that those offsets are made for. */
+/** The timeout that these offsets are designed for. */
 const fullTimeoutMs = 600_000
-/** Beyond them, the pace of a mail server's queue. */
+/** Beyond that timeout, retry at the pace of a mail server's queue. */
 const queuePaceMs = 300_000
 const apartMsMin = 1000
 

@@ -1,4 +1,4 @@
-/** The instants of a round trip, on the monotonic clock. */
+/** The key times of a round trip, on the monotonic clock. */
 import type { Course, RoundTrip } from './round-trip-state.ts'
 
 export const deadlineOf = ({ startedAt, course }: RoundTrip): number =>
@@ -7,16 +7,19 @@ export const slowMarkOf = ({ startedAt, course }: RoundTrip): number =>
   startedAt.monotonicMs +
   Math.min(course.slowMs, course.timeoutMs, (course.followUp?.overdueS ?? Number.POSITIVE_INFINITY) * 1000)
 
-/** 60 s before the deadline; where the time is short, midway between slow mark and deadline. */
+/**
+ * When the last self-check starts: 60 s before the deadline or, if time is short, midway between the slow
+ * mark and the deadline.
+ */
 export function controlMarkOf(state: RoundTrip): number {
   const leftMs = deadlineOf(state) - slowMarkOf(state)
   return deadlineOf(state) - Math.min(60_000, Math.floor(leftMs / 2))
 }
 
 /**
- * The server put the mail off until less time was left than a slow mail needs. Then its absence at the
- * deadline says nothing, and the server's earlier words say more. A control trip is short and has no slow
- * mark, so this never applies to it.
+ * Whether the server deferred the message until less than the latency threshold remained. A timeout then
+ * proves nothing, and the earlier deferral is more informative. Never true for a self-check, which is short
+ * and has no latency threshold.
  */
 export const wasTakenTooLate = ({ course, startedAt, sent, failure }: RoundTrip): boolean =>
   course.kind !== 'control' &&
@@ -25,9 +28,9 @@ export const wasTakenTooLate = ({ course, startedAt, sent, failure }: RoundTrip)
   sent.at.monotonicMs + course.slowMs > startedAt.monotonicMs + course.timeoutMs
 
 /**
- * The time for one attempt. It ends a little before the deadline, so that it can report where it was stuck,
- * and takes at most half of the timeout, so that a server that hangs leaves time for another. A check has no
- * other attempt.
+ * The time allowed for one attempt. It ends shortly before the deadline, so that it can report where it was
+ * stuck. It is at most half the timeout, so that a hanging server leaves time for a retry, except for service
+ * checks, which have only one attempt.
  */
 export function budgetMs(course: Course, leftMs: number): number {
   const timeoutMs = course.followUp === undefined ? course.timeoutMs : course.followUp.timeoutS * 1000

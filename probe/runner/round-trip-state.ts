@@ -1,4 +1,4 @@
-/** What a round trip is at any time, what happens to it, and what it asks for: plain data. */
+/** The state, events and effects of a round trip, as plain data. */
 import type { FollowUpTimes } from '../../common/follow-up.ts'
 import type { Instant } from '../../common/runtime.ts'
 import type { Outcome, Reach, ResultDetail, Stage } from '../../common/wire/results.ts'
@@ -7,33 +7,34 @@ export type { Instant } from '../../common/runtime.ts'
 
 /** The times and rules of one round trip. */
 export type Course = {
-  /** The one deadline, from the start. */
+  /** The overall timeout, from the start of the test. */
   timeoutMs: number
   slowMs: number
   acceptEcho: boolean
   /**
-   * A `test` asks for a proof of the probe's health, and so does the `check` of a service where it fails. A
-   * control trip is that proof, and the test of a route never votes.
+   * A `test` requests self-checks, and so does a service `check` that fails. `control` is the self-check
+   * itself. A `route` test never counts towards the quorum.
    */
   kind: 'test' | 'check' | 'control' | 'route'
-  /** Nobody returns the mail: it is back once it was found in its mailbox. */
+  /** No responder is involved: the message counts as returned once it is found in its mailbox. */
   inMailbox?: true
   /** A second message goes from the customer to the probe, where it arrives as an echo (directions.ts). */
   bothWays?: true
   /** The message goes through a relay, so a failure may be the relay's (relayed-failure.ts). */
   relayed?: true
-  /** If its message is overdue, a second one follows (probe/schedule/follow-up.ts). */
+  /** If the message is overdue, a second one is sent (probe/schedule/follow-up.ts). */
   followUp?: FollowUpTimes
 }
 
-/** A dialogue that ended in acceptance, or broke off after the final dot: the mail must not go out again. */
+/** A session that ended in acceptance, or broke off after the final dot. The message must not be resent. */
 export type Sent = {
   startedAt: Instant
   /**
-   * Of a service check: the probe's own wait for a password or its turn, which is no slowness of the server.
+   * Service checks only: time spent waiting for a password or a locked mailbox, which does not count as
+   * latency.
    */
   waitedMs?: number
-  /** When the last byte had left. */
+  /** When the last byte was sent. */
   at: Instant
   stages: Stage[]
   detail: ResultDetail
@@ -44,7 +45,7 @@ export type Sent = {
 export type Failure = {
   outcome: Exclude<Outcome, 'ok' | 'slow' | 'timeout' | 'echo' | 'bounced'>
   permanent: boolean
-  /** We ran out of time. What the server said in an earlier attempt tells more. */
+  /** The attempt ran out of time, so the response to an earlier attempt is more informative. */
   cutOff?: boolean
   stages: Stage[]
   detail: ResultDetail
@@ -53,7 +54,7 @@ export type Failure = {
 
 export type SendingOutcome = { kind: 'sent'; sent: Sent } | { kind: 'failed'; failure: Failure }
 
-/** A mail of ours that came back. `at` is when it had arrived, or when the mailbox announced it. */
+/** A message that came back. `at` is when it arrived, or when the IMAP server announced it. */
 export type Back = { at: Instant; stampAtMs: number | null; detail: ResultDetail }
 
 export type Ending = { outcome: Outcome; finishedAt: Instant; hard: boolean; detail: ResultDetail }
@@ -63,25 +64,27 @@ export type RoundTrip = {
   readonly phase: 'sending' | 'waiting' | 'out' | 'held' | 'over'
   readonly startedAt: Instant
   readonly attempts: number
-  /** Monotonic; null if no further attempt fits into the time. */
+  /** Monotonic. Null if no further attempt fits before the deadline. */
   readonly retryAtMs: number | null
   readonly sent: Sent | null
   readonly failure: Failure | null
   readonly back: Back | null
-  /** A copy came back without a stamp. This is the outcome only if no stamped one follows in time. */
+  /**
+   * A copy that came back without a responder timestamp. It is the outcome only if no reply follows in time.
+   */
   readonly echo: Back | null
-  /** What a delivery status notification said of a delay: evidence, not a verdict. */
+  /** The detail of a delay DSN. It is reported as evidence, but does not decide the outcome. */
   readonly notice: ResultDetail | null
   readonly told: { readonly slow: boolean; readonly control: boolean }
-  /** Set if the probe was restarted meanwhile. After a reboot neither clock goes on as before. */
+  /** Set if the probe restarted during the test. After a reboot, neither clock is continuous. */
   readonly resumed?: 'same_boot' | 'new_boot'
-  /** Of a test in both directions: the incoming message is in its mailbox. */
+  /** Two-way tests only: set once the incoming message is found in its mailbox. */
   readonly found?: { readonly back: Back; readonly outgoing: ResultDetail }
-  /** Of a relayed test: what became of the control messages sent since its start. */
+  /** Relayed tests only: the outcome of the self-checks sent since the test started. */
   readonly controls?: { readonly lost: boolean; readonly newestReturnedMs: number | null }
-  /** `startedMs` is monotonic. `ended`: it has a result of its own, or could not be sent. */
+  /** `startedMs` is monotonic. `ended`: the follow-up has its own result, or could not be sent. */
   readonly followUp?: { readonly startedMs: number; readonly ended?: true }
-  /** A relayed failure that waits for its control message. */
+  /** A relayed failure that is waiting for a self-check. */
   readonly held?: Ending
   readonly ending: Ending | null
 }
@@ -89,32 +92,32 @@ export type RoundTrip = {
 export type TestEvent =
   | { kind: 'sent'; attempt: number; sent: Sent }
   | { kind: 'failed'; attempt: number; failure: Failure }
-  /** The service is well: a check is over with its one dialogue. */
+  /** A service check passed, which ends the test. */
   | { kind: 'checked'; attempt: number; sent: Sent }
-  /** `outgoing`: what the submission server said as it accepted the message for the other direction. */
+  /** `outgoing`: the submission server's response when it accepted the outgoing message. */
   | { kind: 'returned'; back: Back; outgoing?: ResultDetail }
-  /** The mailbox cannot be read, so nobody knows whether the mail is there; or the submission has failed. */
+  /** The mailbox cannot be read, so delivery is unknown, or the outgoing submission failed. */
   | { kind: 'unread'; failure: Failure }
   | { kind: 'echo'; back: Back }
   | { kind: 'bounce'; blocked: boolean; detail: ResultDetail }
   | { kind: 'delayed'; detail: ResultDetail }
-  /** A control message through the relay has ended. `startedMs` is monotonic. */
+  /** A self-check through the relay has ended. `startedMs` is monotonic. */
   | { kind: 'control_ended'; startedMs: number; returned: boolean }
   | { kind: 'follow_up_ended' }
   | { kind: 'timer' }
-  /** The process was started again. */
+  /** The process has restarted. */
   | { kind: 'resume'; sameBoot: boolean }
-  /** The trip is not run after all. Nothing has been sent. */
+  /** Ends the test as not run. */
   | { kind: 'refuse'; reason: string }
 
 export type TestEffect =
   /** Make attempt number `attempt`, which must end within `budgetMs`. */
   | { kind: 'send'; attempt: number; budgetMs: number }
-  /** Look for the mail in its mailbox, for `budgetMs` at most. */
+  /** Poll the mailbox for the message, for at most `budgetMs`. */
   | { kind: 'look'; budgetMs: number }
   | { kind: 'report_overdue' }
   | { kind: 'follow_up' }
-  /** See to it that a control trip is started at `sinceMs` (monotonic) or later. */
+  /** Ensure that a self-check starts at or after `sinceMs` (monotonic). */
   | { kind: 'control_trip'; sinceMs: number }
   | { kind: 'report_result'; ending: Ending }
 

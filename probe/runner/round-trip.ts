@@ -1,10 +1,10 @@
 /**
- * One round trip, pure: begin ─► sending ⇄ waiting ─► out ─► (held ─►) over. Timers, ends of dialogues and
- * mails come in as events. What is to be done goes out as effects. The state is plain data, which the journal
- * keeps.
+ * The pure state machine of one round trip: begin ─► sending ⇄ waiting ─► out ─► (held ─►) over. Timers,
+ * ended sessions and incoming messages are its events, and it returns the actions to take as effects. The
+ * state is plain data, which the journal stores.
  *
- * The round-trip time runs from the start of the first attempt to the arrival of the returned mail, on the
- * monotonic clock. A server that first puts us off is therefore slow, and the stages say where the time went.
+ * The round-trip time runs from the start of the first attempt to the arrival of the reply, on the monotonic
+ * clock. A server that defers the message therefore counts as slow, and the stages show where the time went.
  */
 
 import { isFailure } from '../../common/wire/results.ts'
@@ -34,7 +34,9 @@ import type {
   TestReason,
 } from './round-trip-state.ts'
 
-/** How long a mail that is back already waits for the server's answer to the final dot, for its stages. */
+/**
+ * If the reply arrives first, how long to wait for the response to the final dot, to get the stage timings.
+ */
 const answerWaitMs = 5000
 
 export function begin(course: Course, now: Instant): Step {
@@ -53,7 +55,8 @@ export function begin(course: Course, now: Instant): Step {
     ending: null,
   }
   const { effects, ...first } = atMarks(state, [], now)
-  // Sent together with the test, so that a gap in our own inbox loses both. At the slow mark it may be over.
+  // Start a self-check with the test, so that an outage of our own inbox loses both. By the slow mark that
+  // outage may be over.
   const hasControl = course.kind === 'test' && !course.relayed
   const control = hasControl ? [{ kind: 'control_trip' as const, sinceMs: now.monotonicMs }] : []
   return { ...first, effects: [...effects, ...control], reason: 'begun' }
@@ -90,7 +93,7 @@ export function step(state: RoundTrip, event: TestEvent, now: Instant): Step {
       if (!state.course.bothWays) return returned(state, event.back, now)
       return arrived({ ...state, found: { back: event.back, outgoing: event.outgoing ?? {} } }, now)
     case 'unread':
-      // There was no time to look: what the server said as it put the mail off says more.
+      // If there was too little time to poll, the server's earlier deferral is more informative.
       return wasTakenTooLate(state) ? goOn(state, 'nothing_to_do', now) : endFailed(state, event.failure, now)
     case 'echo':
       if (state.course.bothWays) return arrived({ ...state, echo: state.echo ?? event.back }, now)
@@ -116,7 +119,7 @@ export function step(state: RoundTrip, event: TestEvent, now: Instant): Step {
   }
 }
 
-/** When `step` wants a timer event, monotonic; null once it is over. */
+/** When `step` next needs a timer event (monotonic), or null once the test has ended. */
 export function nextWakeAt(state: RoundTrip): number | null {
   if (state.phase === 'over') return null
   if (state.held !== undefined) return holdEndOf(state.held)
@@ -133,13 +136,13 @@ export function nextWakeAt(state: RoundTrip): number | null {
   return Math.min(...marks)
 }
 
-/** Between arrival and start, on the monotonic clock of the one boot that saw both. */
+/** From start to arrival, on the monotonic clock. Both must be from the same boot. */
 export const rttMs = (state: RoundTrip, back: Back): number =>
   back.at.monotonicMs - state.startedAt.monotonicMs - (state.sent?.waitedMs ?? 0)
 
 /**
- * Mail that arrived in time counts, even if this process read it a moment too late. So does a bounce, and a
- * mailbox that nobody can read: they say more than silence.
+ * A reply that arrived in time counts even if this process reads it just after the deadline. So do a bounce
+ * and an unreadable mailbox, which are more informative than a timeout.
  */
 function arrivedInTime(state: RoundTrip, event: TestEvent): boolean {
   if (event.kind === 'returned' || event.kind === 'echo') return event.back.at.monotonicMs < deadlineOf(state)
@@ -158,7 +161,7 @@ function accepted(state: RoundTrip, sent: Sent, now: Instant): Step {
 
 function failed(state: RoundTrip, failure: Failure, now: Instant): Step {
   const next: RoundTrip = { ...state, failure: lastWord(state, failure) }
-  // A verified return proves more than the end of a dialogue.
+  // A verified reply outweighs a failed SMTP session.
   if (next.back !== null) return endReturned(next, next.back, now)
   if (failure.permanent) return endFailed(next, failure, now)
   const elapsedMs = now.monotonicMs - state.startedAt.monotonicMs
@@ -174,7 +177,7 @@ function failed(state: RoundTrip, failure: Failure, now: Instant): Step {
 const endFailed = (state: RoundTrip, { outcome, detail }: Failure, now: Instant): Step =>
   end(state, { outcome, hard: !saysLittle.has(outcome), detail }, now)
 
-/** The answer of a service is what comes back. */
+/** For a service check, the server's response counts as the reply. */
 function answered(state: RoundTrip, sent: Sent, now: Instant): Step {
   const back: Back = { at: sent.at, stampAtMs: null, detail: {} }
   return endReturned({ ...state, sent, back }, back, now)
@@ -200,7 +203,10 @@ function timer(state: RoundTrip, now: Instant): Step {
   return goOn(state, 'nothing_to_do', now)
 }
 
-/** A mail whose dialogue a restart cut off may be out: it is not sent again, and proves nothing. */
+/**
+ * If a restart interrupted the SMTP session, the message may have gone out. It is not resent, and the test
+ * counts as not run.
+ */
 function resume(before: RoundTrip, sameBoot: boolean, now: Instant): Step {
   const state: RoundTrip = { ...before, resumed: sameBoot ? 'same_boot' : 'new_boot' }
   const notRun = (reason: string) => end(state, { outcome: 'not_run', hard: false, detail: { reason } }, now)
@@ -219,7 +225,7 @@ function goOn(state: RoundTrip, reason: TestReason, now: Instant): Step {
   return { ...step, reason: reason === 'nothing_to_do' && step.effects.length > 0 ? 'mark_passed' : reason }
 }
 
-/** Does what is due: the next attempt, the report that the mail is slow, the control trips. */
+/** Emits the effects that are due: the next attempt, the overdue report, the follow-up and self-checks. */
 function atMarks(state: RoundTrip, effects: TestEffect[], now: Instant): Omit<Step, 'reason'> {
   if (state.back !== null) return { state, effects }
   let next = state
@@ -245,7 +251,7 @@ function atMarks(state: RoundTrip, effects: TestEffect[], now: Instant): Omit<St
   return { state: next, effects }
 }
 
-/** Keeps what an event at the deadline still adds to the result. */
+/** Keeps what an event at or after the deadline still adds to the result. */
 function remembering(state: RoundTrip, event: TestEvent): RoundTrip {
   if (event.kind === 'sent' && event.attempt === state.attempts)
     return { ...state, phase: 'out', sent: event.sent }
@@ -254,7 +260,9 @@ function remembering(state: RoundTrip, event: TestEvent): RoundTrip {
   return state
 }
 
-/** Soon over, or about us: such an end of a test is no answer that must have lasted for a while. */
+/**
+ * These outcomes are transient or caused by the probe, so the alert delay after a rejection does not apply.
+ */
 const saysLittle: ReadonlySet<Failure['outcome']> = new Set(['unreachable', 'blocked', 'not_run'])
 
 const lastWord = (state: RoundTrip, failure: Failure): Failure =>
@@ -267,7 +275,7 @@ function endAtDeadline(state: RoundTrip, now: Instant): Step {
     return end(state, { outcome: 'echo', hard: false, detail: { ...state.echo.detail, reason } }, now)
   }
   if (state.phase === 'out' && state.resumed !== undefined) {
-    // A server that tried to return it found a closed door, and will try again after this test has ended.
+    // A server that sent the reply during the restart could not connect, and will retry after this test ends.
     const reason = 'The probe restarted during this test and may have missed the reply.'
     return end(
       state,
@@ -318,7 +326,7 @@ function whileHeld(before: RoundTrip, held: Ending, event: TestEvent, now: Insta
     const resumed = event.sameBoot ? 'same_boot' : 'new_boot'
     return report({ ...before, resumed }, unconfirmed(before, ending))
   }
-  // A reply that arrives with the control message was most likely stuck in the same place.
+  // A reply that arrives together with the self-check was most likely stuck in the same place.
   if (event.kind === (before.course.bothWays ? 'echo' : 'returned') || now.monotonicMs >= holdEndOf(held))
     return report(before, unconfirmed(before, ending))
   const state = event.kind === 'control_ended' ? withControl(before, event) : before

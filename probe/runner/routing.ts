@@ -1,4 +1,4 @@
-/** How the messages of this probe leave: directly, through its relay, or not at all. */
+/** How this probe sends its messages: directly, through its relay, or not at all. */
 
 import { isRelayable, isReturnAddress } from '../../common/wire/abilities.ts'
 import type { Reference } from '../../common/wire/assignment.ts'
@@ -14,14 +14,14 @@ import {
 } from './test-order.ts'
 
 export type Routing = {
-  /** The order as it is to be run, and why it cannot be, if so. */
+  /** Returns the order as it should be run, with a reason if it cannot be. */
   test(order: MonitorOrder, nowMs: number): { order: MonitorOrder; refusal?: string }
   control(order: SelfCheckOrder): SelfCheckOrder
-  /** Where control messages go, given the coordinator's reference servers. */
+  /** Where self-checks are sent, given the coordinator's reference servers. */
   references(given: readonly Reference[]): readonly Reference[]
-  /** Whether control messages are also sent while there is nothing to test. */
+  /** Whether self-checks also run while there is nothing to test. */
   readonly controlsWhenIdle: boolean
-  /** Whether a control message is sent for this trip, which has asked for one. */
+  /** Whether to grant this test's request for a self-check. */
   grantsControl(test: RunningTest, given: readonly Reference[], nowMs: number): boolean
 }
 
@@ -43,9 +43,8 @@ const withoutMail: Routing = {
 }
 
 /**
- * The control message goes to the probe's own return address, so it passes the same relay and the same inbox
- * as a test. Every message counts against the account's quota, so none is sent before something has gone
- * wrong.
+ * Self-checks go to the probe's own return address, so they pass through the same relay and inbox as a test.
+ * Every message counts against the account's quota, so none is sent until something has gone wrong.
  */
 function relayed({ host: relay, perHour }: RelayConfig, returnAddress: string): Routing {
   const allowance = new Allowance(perHour)
@@ -62,7 +61,7 @@ function relayed({ host: relay, perHour }: RelayConfig, returnAddress: string): 
     grantsControl({ order, state }, given, nowMs) {
       if (order.kind !== 'test') return false
       if (order.relay !== undefined) return true
-      // The coordinator expects proof for other tests only if it has reference servers.
+      // For tests that are not relayed, the coordinator expects self-checks only if it has reference servers.
       const isInTrouble = state.phase === 'over' || state.told.slow
       return given.length > 0 && isInTrouble && allowance.take(holderOf(order), { isRoutine: false }, nowMs)
     },

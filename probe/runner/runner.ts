@@ -1,4 +1,4 @@
-/** One attempt at the test of any kind: a mail that is sent, or a service that is checked. */
+/** Runs one attempt of any kind of test: sends a message or checks a service. */
 
 import type { Runtime } from '../../common/runtime.ts'
 import { type CheckerOptions, type CheckOutcome, createChecker } from '../checks/checker.ts'
@@ -18,8 +18,8 @@ export type Runner = {
     how: { budgetMs: number; signal: AbortSignal },
   ): PromiseLike<AttemptOutcome>
   /**
-   * Looks for the mail of a test in its mailbox until it is there, and sends the outgoing one if the monitor
-   * has one; undefined: it was not there in time. Never rejects, and ends as `send` does.
+   * Polls the mailbox for the test's message, and sends the outgoing message if the monitor has one. Resolves
+   * with undefined if the message did not arrive in time. Never rejects, and ends as `send` does.
    */
   look(
     order: MailboxOrder,

@@ -1,8 +1,8 @@
 /**
- * The trips under way: every event goes through `step`, what it changes is written down, then what it asks
- * for is done.
+ * Drives the running tests. Every event goes through `step`, the new state is persisted, and then its effects
+ * are performed.
  *
- *   event ─► step ─► journal and spool, in one transaction ─► effects: send, ask for a control trip
+ *   event ─► step ─► journal and spool, in one transaction ─► effects: send, request a self-check
  */
 
 import { errorMessage, MailscoutError } from '../../common/errors.ts'
@@ -37,25 +37,27 @@ export type RunningTestsOptions = {
   runner: Runner
   /** The offset of the wall clock; null if it is unknown. */
   clock: () => ClockReading | null
-  /** Called in the transaction that ends a trip, to write down what follows from it. */
+  /** Called in the transaction that ends a test, to persist its consequences. */
   onEnd: (test: RunningTest, afterCommit: AfterCommit) => void
   onControlWanted: (sinceMs: number, testTimeoutMs: number, test: RunningTest) => void
-  /** Begins the follow-up of this test, if it can, and returns its id. */
+  /** Starts the follow-up of this test, if possible, and returns its id. */
   followUp: (first: MonitorOrder) => string
-  /** Something new is in the spool. `isRoutine`: nobody is waiting for it. */
+  /** A record was added to the spool. `isRoutine`: it is not urgent. */
   onRecord: (isRoutine: boolean) => void
   /** `nextWakeAt` may have changed. */
   onChange: () => void
   logger: Pick<Logger, 'error'>
 }
 
-/** A trip that is to begin. `alongside` writes in the same transaction. */
+/** A test to start. `alongside` writes in the same transaction. */
 type Due = { order: TestOrder; alongside?: ((afterCommit: AfterCommit) => void) | undefined }
 
-/** `isWait`: it looks for a mail, which may take minutes, and may be cut off at any time. */
+/** `isWait`: it is polling a mailbox, which may take minutes and can be aborted at any time. */
 type Dialogue = { abort: AbortController; done: PromiseLike<void>; isWait: boolean }
 
-/** The timetable's own test has passed, and a second is nothing beside its period. */
+/**
+ * A scheduled test that passed, with an interval so long that reporting it a second later does not matter.
+ */
 const isRoutine = ({ order, state }: RunningTest): boolean =>
   order.kind === 'test' &&
   order.cause === 'slot' &&
@@ -69,7 +71,9 @@ export class RunningTests {
   readonly #queue = new Heap<string>()
   readonly #dialogues = new Map<string, Dialogue>()
   readonly #retries = new Set<() => void>()
-  /** Control trips need no place, so that no customer can keep the probe from checking itself. */
+  /**
+   * Self-checks are exempt from these limits, so that no customer can keep the probe from checking itself.
+   */
   readonly #places = { test: new FairShare<string>(), route: new FairShare<string>() }
   #stopping = false
   #stopped = false
@@ -78,14 +82,13 @@ export class RunningTests {
     this.#options = options
   }
 
-  /** How many trips of this kind are under way. */
   running(kind: 'test' | 'route'): number {
     return this.#places[kind].size
   }
 
   /**
-   * Whether there is a place for this order among `placesMax` of its kind. If all are taken, a test of a
-   * customer that has more than its share ends as not run.
+   * Whether this order fits within the limit of `placesMax` running tests of its kind. At the limit, a test
+   * of a customer that exceeds its share is ended as not run.
    */
   makeRoom(order: MonitorOrder | RouteOrder, placesMax: number): boolean {
     const places = this.#places[order.kind]
@@ -97,7 +100,7 @@ export class RunningTests {
     return true
   }
 
-  /** How many tests of this monitor are under way. */
+  /** The number of running tests of this monitor. */
   testsOf(monitorId: string): number {
     let count = 0
     for (const { order } of this.#tests.values())
@@ -114,9 +117,9 @@ export class RunningTests {
   }
 
   /**
-   * Writes a trip down, then begins it, or reports it as not run for the reason in `refusal`. `alongside`
-   * writes in the same transaction. False if the slot was taken already. If the store throws, so does this,
-   * and nothing has begun.
+   * Records a test, then starts it, or reports it as not run with the reason in `refusal`. `alongside` writes
+   * in the same transaction. Returns false if the slot was already taken. If the store throws, the error
+   * propagates and nothing has started.
    */
   begin(
     order: TestOrder,
@@ -126,9 +129,9 @@ export class RunningTests {
   }
 
   /**
-   * As `begin`, for trips that are due together: they share one commit, and so one wait for the disk. Then
-   * `refusalOf` is asked about each whose slot was free, once those before it have taken their places.
-   * Returns how many those were.
+   * Like `begin`, for tests that are due together. They share one commit, and so one disk sync. `refusalOf`
+   * is then called for each test whose slot was free, after the earlier ones have been added. Returns the
+   * number of those tests.
    */
   beginAll<T extends Due>(due: readonly T[], refusalOf: (one: T) => string | undefined): number {
     if (due.length === 0) return 0
@@ -151,7 +154,7 @@ export class RunningTests {
     return began.length
   }
 
-  /** Takes up what was under way before a restart. */
+  /** Resumes the tests that were running before a restart. */
   resume(): void {
     const { journal, runtime } = this.#options
     for (const { order, state, bootId } of journal.underWay()) {
@@ -160,7 +163,7 @@ export class RunningTests {
     }
   }
 
-  /** Applies an event to a trip. If it cannot be written down, it is applied a second later. */
+  /** Applies an event to a test. If the write fails, it is retried a second later. */
   dispatch(id: string, event: TestEvent): void {
     if (this.#stopped) return
     try {
@@ -178,7 +181,7 @@ export class RunningTests {
     }
   }
 
-  /** As `dispatch`, but throws if the event cannot be written down: for callers that can report that. */
+  /** Like `dispatch`, but throws if the write fails. For callers that can report the failure. */
   take(id: string, event: TestEvent): void {
     if (this.#stopped) throw new MailscoutError('NOT_READY', 'The probe is stopping: try again later')
     const test = this.#tests.get(id)
@@ -199,7 +202,7 @@ export class RunningTests {
       if (state.course.relayed) this.dispatch(order.id, event)
   }
 
-  /** Gives a timer event to every trip whose time has come. */
+  /** Sends a timer event to every test that is due. */
   wake(nowMs: number): void {
     for (let id = this.#queue.popDue(nowMs); id !== undefined; id = this.#queue.popDue(nowMs)) {
       const test = this.#tests.get(id)
@@ -212,7 +215,7 @@ export class RunningTests {
     return this.#queue.peek()?.atMs ?? null
   }
 
-  /** Gives open dialogues `waitMs` to end, then cuts them off. The journal keeps what is under way. */
+  /** Gives open sessions `waitMs` to finish, then aborts them. Running tests stay in the journal. */
   async stop(waitMs: number): Promise<void> {
     this.#stopping = true
     const dialogues = [...this.#dialogues.values()]
@@ -226,11 +229,11 @@ export class RunningTests {
     for (const cancelRetry of this.#retries) cancelRetry()
   }
 
-  /** The trip itself changes only once its new state is durable. */
+  /** The in-memory state changes only once the new state is durable. */
   #write(test: RunningTest, next: Step): void {
     const { store, journal, spool, clock, onEnd, runtime } = this.#options
     const { order } = test
-    // After a power failure a trip whose mail is not back counts as not run, however far it had come.
+    // After a power failure, a test without a reply counts as not run anyway, so its progress needs no fsync.
     const through = next.state.phase === 'over' || next.state.back !== null ? 'power' : 'process'
     store.transaction((afterCommit) => {
       afterCommit(() => {
@@ -268,8 +271,8 @@ export class RunningTests {
       .send(order, state.startedAt, { budgetMs, signal: abort.signal })
       .then((outcome) => {
         this.#dialogues.delete(order.id)
-        // A dialogue that we cut off ourselves says nothing about the mail system, unless the mail may be
-        // out.
+        // Ignore the failure of a session that we aborted ourselves. A message that may have gone out still
+        // counts.
         if (abort.signal.aborted && outcome.kind === 'failed') return
         this.dispatch(order.id, { ...outcome, attempt })
       })
@@ -304,7 +307,7 @@ export class RunningTests {
     if (order.cause === 'follow_up') this.dispatch(order.firstTestId ?? '', { kind: 'follow_up_ended' })
   }
 
-  /** An entry for an earlier wake may remain: it finds nothing to do. */
+  /** Stale queue entries may remain. `wake` ignores them. */
   #schedule({ order, state }: RunningTest): void {
     const wakeAt = nextWakeAt(state)
     if (wakeAt !== null) this.#queue.push(wakeAt, order.id)

@@ -1,6 +1,7 @@
 /**
- * One attempt to send the mail of a trip: mail ─► route ─► dialogue ─► outcome. All attempts send the same
- * mail: token, Message-ID and date come from the trip, and Ed25519 signs the same words in the same way.
+ * One attempt to send a test's message: message ─► route ─► SMTP session ─► outcome. Every attempt sends an
+ * identical message, because the token, Message-ID and date derive from the test and Ed25519 signatures are
+ * deterministic.
  */
 
 import { DialogueFailure, formatResponse } from '../../common/dialogue/failure.ts'
@@ -37,7 +38,7 @@ export type MailerOptions = {
   policy: AddressPolicy
   relay?: Pick<Relay, 'send'> | undefined
   notePort25?: NotePort25
-  /** For messages that go out directly. Must not reject. */
+  /** Signs messages that are sent directly. Must not reject. */
   sign?: Sign | undefined
 }
 
@@ -84,7 +85,7 @@ async function deliver(
     notePort25,
     admit: (candidate: string, candidatePort: number) => checkTarget(candidate, candidatePort, policy),
     heloName: domainOf(identity.returnAddress),
-    // One real and stable envelope sender: greylisting keys on it.
+    // The envelope sender is real and never changes, because greylisting keys on it.
     envelope: { from: identity.returnAddress, to: address },
     dsn: { envid: envelopeId(order.id), notify: ['FAILURE', 'DELAY'] },
     message: sign === undefined ? message : await sign(message),
@@ -100,7 +101,7 @@ async function deliver(
     : await submitMail({ ...common, host, family: familyOf(order) })
 }
 
-/** The test of a route does not fall back to the other address family. `targetOf` names its one server. */
+/** A route test does not fall back to the other address family. `targetOf` pins its server. */
 function familyOf(order: MailOrder): AddressFamily | undefined {
   if (order.kind !== 'route') return undefined
   return order.route.family === 'ipv6' ? 6 : 4
@@ -114,7 +115,7 @@ function sentOf(delivered: Delivered, begunAt: Instant): Sent {
   return {
     startedAt: begunAt,
     at: { wallMs: delivered.sentAtWallMs, monotonicMs: delivered.endOfDataMonotonicMs },
-    // For looking up names, and for addresses that did not answer.
+    // Time spent on DNS lookups and on addresses that did not answer.
     stages: [{ name: 'route', ms: routeMs }, ...delivered.stages],
     detail: { server_words: bounded(formatResponse(delivered.reply)), ...serverAt(delivered) },
     reached: reachOf(delivered),
@@ -124,8 +125,8 @@ function sentOf(delivered: Delivered, begunAt: Instant): Sent {
 function outcomeOf(error: unknown, begunAt: Instant, now: Instant): SendingOutcome {
   if (!(error instanceof DialogueFailure) || !error.acceptedUnknown)
     return { kind: 'failed', failure: failureOf(error) }
-  // The answer to the final dot is missing, so the mail may be on its way. It is waited for, and not sent
-  // again.
+  // There was no response to the final dot, so the message may be on its way. Wait for it instead of
+  // resending.
   const { stages } = error
   const answerMs = stages.at(-1)?.ms ?? 0
   const at = { wallMs: Math.round(now.wallMs - answerMs), monotonicMs: now.monotonicMs - answerMs }

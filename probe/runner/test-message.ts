@@ -7,10 +7,10 @@ import { isMailboxOrder, type MailOrder, targetOf, tokenWindow } from './test-or
 
 export type Sender = Pick<Identity, 'probeId' | 'keyPair' | 'returnAddress' | 'certificate'>
 
-/** The highest attempt that a token can name. The faster rhythm of an open incident may count further. */
+/** The highest attempt number that a token can carry. Tests during an open incident may count higher. */
 const tokenAttemptMax = 99
 
-/** `outgoingFrom`: for the opposite direction, from this address of the customer to the probe. */
+/** `outgoingFrom`: builds the outgoing message instead, from this customer address to the probe. */
 export function testMessage(
   identity: Sender,
   order: MailOrder,

@@ -1,4 +1,7 @@
-/** What a probe sets out to test: a monitor, one route to it, or a reference. Fixed once written down. */
+/**
+ * An order describes what to test: a monitor, one of its routes, or a reference server. It never changes once
+ * it is in the journal.
+ */
 import { followUpTimes } from '../../common/follow-up.ts'
 import { lateMailMsMax } from '../../common/limits.ts'
 import {
@@ -15,27 +18,27 @@ import type { MailRoute, TestResult } from '../../common/wire/results.ts'
 import type { Sequence } from '../schedule/retest.ts'
 import type { Course, Instant, RoundTrip } from './round-trip-state.ts'
 
-/** A token stays good this long after the deadline, so that late mail is still recognised. */
+/** A token stays valid this long after the deadline, so that late replies are still recognized. */
 const tokenLateS = lateMailMsMax / 1000
 
 export type MonitorOrder = {
   kind: 'test'
   id: string
   plan: TestPlan
-  /** Unknown where the coordinator is older than 0.3. */
+  /** Undefined if the coordinator is older than 0.3. */
   customerId?: string | undefined
   cause: TestResult['cause']
   attempt: number
   generation: number | null
   jobId: string | null
   firstTestId: string | null
-  /** The slot that this test takes, so that no other can. */
+  /** The slot that this test claims, so that it cannot run twice. */
   slot: { assignmentId: string; number: number; atMs: number } | null
-  /** It logs in even during the back-off after a failed login. */
+  /** Log in even during the back-off after a failed login. */
   forcesLogin?: true
-  /** A person asked for it. */
+  /** A user requested this test. */
   requested?: true
-  /** The host that its message is submitted to, instead of the target's mail servers. */
+  /** The host to submit the message to, instead of the target's mail servers. */
   relay?: string
 }
 
@@ -47,7 +50,7 @@ export type SelfCheckOrder = {
   relay?: string
 }
 
-/** A mail over one route to the target, without fallback. It never votes, and no further test follows. */
+/** Tests one route to the target, without fallback. It never counts towards the quorum and has no re-test. */
 export type RouteOrder = {
   kind: 'route'
   id: string
@@ -59,12 +62,12 @@ export type RouteOrder = {
 
 export type TestOrder = MonitorOrder | SelfCheckOrder | RouteOrder
 
-/** A test whose mail must arrive in its mailbox, where we look for it. */
+/** A test whose message must arrive in a mailbox, which the probe polls. */
 export type MailboxOrder = MonitorOrder & { plan: PlanOf<'mailbox'> }
 export const isMailboxOrder = (order: TestOrder): order is MailboxOrder =>
   order.kind === 'test' && isOfKind(order.plan, 'mailbox')
 
-/** What is tested by a mail. Everything else asks a service. */
+/** The orders that send a message. All others are service checks. */
 export type MailOrder =
   | SelfCheckOrder
   | RouteOrder
@@ -73,7 +76,7 @@ export type MailOrder =
 export const isMailOrder = (order: TestOrder): order is MailOrder =>
   order.kind !== 'test' || isOfKind(order.plan, 'roundtrip') || isMailboxOrder(order)
 
-/** Whose share of the probe a test uses. Where the customer is unknown, each monitor has its own. */
+/** The key for fair sharing of the probe: the customer or, if that is unknown, the monitor. */
 export const holderOf = ({ customerId, plan }: MonitorOrder | RouteOrder): string =>
   customerId ?? plan.monitor_id
 
@@ -97,7 +100,7 @@ export const slotOrder = (
   slot: { assignmentId: assignment.id, number: slot, atMs: slotAtMs },
 })
 
-/** The next test of a sequence, by the assignment that holds the monitor now. */
+/** The next test of a re-test sequence, using the monitor's current assignment. */
 export const sequenceOrder = (id: string, assignment: Assignment, sequence: Sequence): MonitorOrder => ({
   kind: 'test',
   id,
@@ -114,7 +117,7 @@ export const sequenceOrder = (id: string, assignment: Assignment, sequence: Sequ
 export const jobOrder = (id: string, job: Job): MonitorOrder => ({
   kind: 'test',
   id,
-  // During an incident a test looks for its end, and a slow reply must get its full time.
+  // During an incident the test looks for recovery, so a slow reply must get the full timeout.
   plan: job.cause === 'open' ? withoutFollowUps(job.plan) : job.plan,
   customerId: job.customer_id,
   cause: 'job',
@@ -163,7 +166,7 @@ export function targetOf(order: MailOrder): TargetOf<'roundtrip'> {
 
 export function courseOf(order: TestOrder): Course {
   if (order.kind === 'control') {
-    // Through a relay it goes to our own address, where no responder is.
+    // A relayed self-check goes to our own address, which has no responder.
     const acceptEcho = order.relay !== undefined
     return { timeoutMs: order.timeoutMs, slowMs: order.timeoutMs, acceptEcho, kind: 'control' }
   }
@@ -185,7 +188,7 @@ export function courseOf(order: TestOrder): Course {
 
 export const isRelayed = (order: TestOrder): boolean => order.kind !== 'route' && order.relay !== undefined
 
-/** From when until when the token of a mail is valid, in seconds since 1970. */
+/** The validity period of a message's token, as Unix time in seconds. */
 export function tokenWindow(order: TestOrder, startedAt: Instant): { iat: number; exp: number } {
   const iat = Math.floor(startedAt.wallMs / 1000)
   const timeoutS = order.kind === 'control' ? Math.ceil(order.timeoutMs / 1000) : order.plan.timeout_s

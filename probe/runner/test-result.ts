@@ -1,4 +1,4 @@
-/** What the coordinator is told of a trip: its result, and what becomes known before or after it. */
+/** Builds the records sent to the coordinator: a test's result, and its overdue and late reports. */
 import { durationMsMax } from '../../common/limits.ts'
 import type { LateReturn, Overdue, RouteTest, SelfCheck, TestResult } from '../../common/wire/results.ts'
 import type { ClockReading } from '../clock.ts'
@@ -7,7 +7,7 @@ import { rttMs } from './round-trip.ts'
 import type { Back, Instant, RoundTrip } from './round-trip-state.ts'
 import type { MonitorOrder, RouteOrder, RunningTest, SelfCheckOrder } from './test-order.ts'
 
-/** The record of a trip that is over. */
+/** The record for a test that has ended. */
 export function recordOf(
   { order, state }: RunningTest,
   clock: ClockReading | null,
@@ -94,9 +94,9 @@ export function selfCheckOf(order: SelfCheckOrder, state: RoundTrip, bootId: str
   }
 }
 
-/** How far the attempt that got the mail out has come, or else the last attempt. */
+/** The stages reached by the attempt that sent the message, or else by the last attempt. */
 function reachedBy({ sent, failure, ending }: RoundTrip): Pick<TestResult, 'reached'> {
-  // The result then names the port of the submission server, which that attempt did not use.
+  // In this case the result has the port of the submission server, which that attempt did not use.
   if (ending?.detail.direction === 'outgoing') return {}
   const reached = sent?.reached ?? failure?.reached
   return reached === undefined ? {} : { reached }
@@ -109,7 +109,7 @@ export const overdueOf = (order: MonitorOrder, state: RoundTrip, nowMs: number):
   at: nowMs,
 })
 
-/** `rttMs` is by the wall clock if the machine has rebooted in between, and may then even be negative. */
+/** After a reboot, `rttMs` comes from the wall clock and may even be negative. */
 export const lateReturnOf = (
   test: { id: string; monitorId: string },
   late: { returnedAtMs: number; rttMs: number; stampAtMs: number | null },
@@ -121,20 +121,19 @@ export const lateReturnOf = (
   stamp_at: late.stampAtMs,
 })
 
-/** If the outcome is an echo, that is what came back. It has no stamp. */
+/** If the outcome is `echo`, the echo counts as the reply. It has no responder timestamp. */
 const backOf = (state: RoundTrip) => state.back ?? (state.ending?.outcome === 'echo' ? state.echo : null)
 
-/** By the wall clock as it stood at the start, so that setting it in between changes no times. */
+/** Relative to the wall clock at the start of the test, so that a later clock step changes no times. */
 const wallOf = ({ startedAt }: RoundTrip, at: Instant): number =>
   Math.round(startedAt.wallMs + at.monotonicMs - startedAt.monotonicMs)
 
-/** Two readings of the clocks may differ by this much although nobody has set one. */
+/** Readings of the two clocks may differ by this much without a clock step. */
 const readingMs = 2
 
 /**
- * `setMs`: by how much somebody has set the wall clock since the start; null if nobody can tell. Added to the
- * offset that is known at the end, it gives that of the start. After a reboot both uptimes are that of the
- * end.
+ * `setMs`: how far the wall clock was stepped since the start, or null if unknown. Adding it to the offset at
+ * the end gives the offset at the start. After a reboot, both uptimes are those of the end.
  */
 function timesOf(state: RoundTrip) {
   const { startedAt, ending, resumed } = state
@@ -151,8 +150,8 @@ function timesOf(state: RoundTrip) {
 }
 
 /**
- * The stages of the dialogue that got the mail out, or of the last one that failed. If the first attempt was
- * not the last, the wait since the start stands before them. The way back comes after them.
+ * The stages of the session that sent the message, or of the last one that failed. After several attempts
+ * they are preceded by the wait since the start. The return time comes last.
  */
 function stagesOf(state: RoundTrip): TestResult['stages'] {
   const { sent, startedAt } = state
@@ -174,7 +173,7 @@ const rounded = (stages: TestResult['stages']) =>
   stages.slice(0, 30).map(({ name, ms }) => ({ name, ms: duration(ms) }))
 
 /**
- * Within the limits of the wire. A mail may be back before we read our clock after the final dot, which would
- * make a duration negative. A wall clock that was set in between may make one huge.
+ * Clamps a duration to the limits of the wire format. A reply may arrive before we read the clock after the
+ * final dot, which makes it negative, and a wall clock step may make it huge.
  */
 const duration = (ms: number): number => Math.min(durationMsMax, Math.max(0, Math.round(ms * 1000) / 1000))

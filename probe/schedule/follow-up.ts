@@ -1,6 +1,7 @@
 /**
- * A second message behind one that is overdue. It is a test of its own. If it goes unanswered too, the first
- * one ends at the short timeout, and needs no re-test. In every other case the first has its full timeout.
+ * A follow-up is a second message, sent as a separate test when the first is overdue. If it also gets no
+ * reply, the first test ends at the short timeout and needs no re-test. Otherwise the first test has its full
+ * timeout.
  */
 import type { FollowUpTimes } from '../../common/follow-up.ts'
 import type { Failure, RoundTrip } from '../runner/round-trip-state.ts'
@@ -8,13 +9,13 @@ import type { Failure, RoundTrip } from '../runner/round-trip-state.ts'
 /** RFC 3463: the server's own storage, configuration or network. postscreen uses 4.3.2 to greylist. */
 const serverError = /^452\b|\b4\.(3\.[015]|4\.\d|2\.2)\b/
 
-/** Greylisting has no code of its own, so any temporary rejection may be that unless it says otherwise. */
+/** Greylisting has no code of its own, so any deferral may be greylisting unless it names another cause. */
 function mayBeGreylisting({ outcome, detail: { server_words = '' } }: Failure): boolean {
   if (outcome !== 'deferred') return outcome === 'blocked'
   return !serverError.test(server_words) || /gr[ae]y.?list/i.test(server_words)
 }
 
-/** A time of the follow-up on the monotonic clock. After greylisting they count from the acceptance. */
+/** A follow-up time on the monotonic clock. After greylisting, these count from the message's acceptance. */
 function markOf({ course, startedAt, failure, sent, resumed }: RoundTrip, name: keyof FollowUpTimes): number {
   // A probe that has restarted may have missed a reply.
   if (course.followUp === undefined || resumed !== undefined) return Number.POSITIVE_INFINITY
@@ -22,11 +23,11 @@ function markOf({ course, startedAt, failure, sent, resumed }: RoundTrip, name: 
   return (from?.monotonicMs ?? Number.POSITIVE_INFINITY) + course.followUp[name] * 1000
 }
 
-/** When the follow-up is to be sent; infinite if never, or not again. */
+/** When to send the follow-up, or Infinity if there is none or it was already sent. */
 export const followUpMarkOf = (state: RoundTrip): number =>
   state.followUp === undefined ? markOf(state, 'sendS') : Number.POSITIVE_INFINITY
 
-/** When the first message is given up; infinite unless its follow-up is out and unanswered. */
+/** When the first test times out early. Infinity unless its follow-up is sent and still unanswered. */
 export function shortDeadlineOf(state: RoundTrip): number {
   const { followUp, course } = state
   if (followUp === undefined || followUp.ended || course.followUp === undefined)
@@ -35,12 +36,12 @@ export function shortDeadlineOf(state: RoundTrip): number {
 }
 
 /**
- * More would only fill the server's queue and the relay's quota. After these, each further message is itself
- * the follow-up of unanswered ones, so it ends at the short timeout without another.
+ * More follow-ups would only fill the server's queue and use up the relay's quota. Beyond this limit, each
+ * test is in effect a follow-up of the unanswered ones, so it ends at the short timeout without its own.
  */
 const inARowMax = 3
 
-/** How many follow-ups each monitor has had since its last pass. */
+/** Counts each monitor's follow-ups since its last passing test. */
 export class FollowUpAllowance {
   readonly #sent = new Map<string, number>()
 

@@ -1,6 +1,4 @@
-/**
- * A binary min-heap: what is due first comes out first. The caller skips entries that are no longer wanted.
- */
+/** A binary min-heap ordered by due time. Entries cannot be removed, so the caller skips stale ones. */
 export class Heap<T> {
   readonly #entries: { atMs: number; value: T }[] = []
 

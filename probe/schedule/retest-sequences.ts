@@ -1,4 +1,4 @@
-/** The pending re-tests of all monitors, kept and timed. What follows a test is decided in `retest.ts`. */
+/** Stores and schedules the pending re-tests of all monitors. `retest.ts` decides what follows a test. */
 import type { TestPlan } from '../../common/wire/assignment.ts'
 import type { Journal } from '../runner/journal.ts'
 import type { Instant } from '../runner/round-trip-state.ts'
@@ -19,7 +19,7 @@ export class Sequences {
     return this.#byMonitor.size
   }
 
-  /** Takes up what the journal holds from before a restart. */
+  /** Loads the sequences from the journal after a restart. */
   load(bootId: string, now: Instant): void {
     for (const saved of this.#journal.sequences())
       this.#keep(resumed(saved.sequence, saved.bootId === bootId, now))
@@ -41,7 +41,7 @@ export class Sequences {
     this.#byMonitor.delete(sequence.monitorId)
   }
 
-  /** Takes out the sequences whose next test is due. The caller begins, drops or puts back each of them. */
+  /** Dequeues the sequences whose next test is due. The caller must begin, drop or put back each one. */
   takeDue(nowMs: number): Sequence[] {
     const due: Sequence[] = []
     for (let next = this.#queue.popDue(nowMs); next !== undefined; next = this.#queue.popDue(nowMs)) {
@@ -50,7 +50,7 @@ export class Sequences {
     return due
   }
 
-  /** For a test that could not begin: it is due again at `atMs` (monotonic). */
+  /** Reschedules a test that could not start for `atMs` (monotonic). */
   putBack(sequence: Sequence, atMs: number): void {
     this.#queue.push(atMs, sequence)
   }

@@ -1,6 +1,6 @@
 /**
- * The tests that a probe adds by itself after a failing test: one re-test and, if that fails too, a faster
- * rhythm until a test passes. Pure: a sequence goes in, the next one comes out.
+ * The tests that a probe schedules itself after a failure: one re-test and, if that fails too, tests at the
+ * shorter incident interval until one passes. Pure.
  */
 import type { TestPlan } from '../../common/wire/assignment.ts'
 import type { TestCause } from '../../common/wire/results.ts'
@@ -10,18 +10,20 @@ import type { Ending, Instant } from '../runner/round-trip-state.ts'
 export type Sequence = {
   monitorId: string
   firstTestId: string
-  /** When the failing first test was sent; null if in an earlier boot, so before all newer tests. */
+  /**
+   * When the first failing test started. Null if that was in an earlier boot, and so before all newer tests.
+   */
   firstStartedAt: Instant | null
-  /** What the next test is: the one re-test, or one of the faster rhythm. */
+  /** The kind of the next test: the single re-test, or one at the incident interval (`open`). */
   cause: 'retest' | 'open'
   attempt: number
-  /** When the next test is due; null while the re-test is under way. */
+  /** When the next test is due, or null while the re-test is running. */
   due: Instant | null
-  /** How long the wait was when `due` was set; absent if an older version wrote the sequence. */
+  /** The length of the wait when `due` was set. Absent if an older version wrote the sequence. */
   waitMs?: number
 }
 
-/** A test that has ended, as far as sequences are concerned. */
+/** The fields of an ended test that sequences need. */
 export type EndedTest = {
   id: string
   monitorId: string
@@ -31,19 +33,20 @@ export type EndedTest = {
   ending: Ending
 }
 
-/** A monitor's sequence after one of its tests has ended; undefined if none goes on. */
+/**
+ * Returns a monitor's sequence after one of its tests has ended, or undefined if there is none to continue.
+ */
 export function afterTest(
   sequence: Sequence | undefined,
   test: EndedTest,
   plan: TestPlan,
 ): Sequence | undefined {
-  // A job answers a question of the coordinator, which then decides what follows. So it does after a
-  // follow-up.
+  // After a job or a follow-up, the coordinator decides what comes next.
   if (test.cause === 'job' || test.cause === 'follow_up') return sequence
   const { outcome } = test.ending
   if (sequence === undefined)
     return test.cause === 'slot' && isFailure(outcome) ? firstFailure(test, plan) : undefined
-  // Where our address is refused by policy, a faster rhythm would be bad manners and prove nothing.
+  // If our address is blocked by policy, testing more often would be abusive and prove nothing.
   if (outcome === 'blocked') return isSentSince(test, sequence) ? undefined : sequence
   if (sequence.cause === 'retest')
     return test.cause === 'retest' ? afterRetest(sequence, test, plan) : sequence
@@ -51,26 +54,27 @@ export function afterTest(
   return passes && isSentSince(test, sequence) ? undefined : sequence
 }
 
-/** By the monotonic clock: somebody may have set the wall clock in between. */
+/** Uses the monotonic clock, because the wall clock may have been stepped in between. */
 const isSentSince = ({ startedAt }: EndedTest, { firstStartedAt }: Sequence): boolean =>
   firstStartedAt === null || startedAt.monotonicMs >= firstStartedAt.monotonicMs
 
 /**
- * The sequence once the test that was due has begun. The faster rhythm keeps its pace, whatever the outcome.
+ * Returns the sequence after its due test has started. Tests at the incident interval keep their pace,
+ * whatever the outcome.
  */
 export function afterBegin(sequence: Sequence, plan: TestPlan, now: Instant): Sequence {
   if (sequence.cause === 'retest') return { ...sequence, due: null }
   return { ...sequence, attempt: sequence.attempt + 1, ...dueAfter(now, openPeriodMs(plan)) }
 }
 
-/** After a long silence of this probe the slots have taken over: an old sequence is not caught up. */
+/** After a long pause of this probe, scheduled tests take over and an old sequence is not caught up. */
 export const isStale = (sequence: Sequence, plan: TestPlan, now: Instant): boolean =>
   sequence.due !== null && now.monotonicMs - sequence.due.monotonicMs > plan.period_s * 1000
 
 /**
- * Carries a sequence over a restart. Within one boot the monotonic clock goes on; otherwise the wall clock
- * must do. Some machines boot with a clock that is hours behind, so the wait never gets longer than it was at
- * first.
+ * Restores a sequence after a restart. Within one boot the monotonic clock continues; after a reboot the wall
+ * clock is used. Some machines boot with a clock that is hours behind, so the wait is capped at its original
+ * length.
  */
 export function resumed(sequence: Sequence, sameBoot: boolean, now: Instant): Sequence {
   if (sameBoot) return sequence
@@ -82,7 +86,7 @@ export function resumed(sequence: Sequence, sameBoot: boolean, now: Instant): Se
 
 function firstFailure(test: EndedTest, plan: TestPlan): Sequence {
   const { finishedAt, hard } = test.ending
-  // A refusal that lasts less than this is a slip in the configuration, and wakes nobody.
+  // A rejection shorter than this counts as a brief misconfiguration, and alerts nobody.
   const confirmedMs = hard ? sinceStartMs(test, plan.hard_confirm_s * 1000) : 0
   return {
     monitorId: test.monitorId,
@@ -96,7 +100,7 @@ function firstFailure(test: EndedTest, plan: TestPlan): Sequence {
 
 function afterRetest(sequence: Sequence, test: EndedTest, plan: TestPlan): Sequence | undefined {
   const { outcome, finishedAt } = test.ending
-  // A re-test that could not run proves nothing. It is repeated at the pace of the faster rhythm.
+  // A re-test that could not run proves nothing, so it is repeated after the incident interval.
   if (outcome === 'not_run') return { ...sequence, ...dueAfter(finishedAt, openPeriodMs(plan)) }
   if (!isFailure(outcome)) return undefined
   const pacedMs = sinceStartMs(test, openPeriodMs(plan))
@@ -108,7 +112,7 @@ function afterRetest(sequence: Sequence, test: EndedTest, plan: TestPlan): Seque
   }
 }
 
-/** How long after the end of the test it is `afterStartMs` since its start. */
+/** Converts a delay from the start of the test to a delay from its end. */
 const sinceStartMs = ({ startedAt, ending }: EndedTest, afterStartMs: number): number =>
   startedAt.monotonicMs + afterStartMs - ending.finishedAt.monotonicMs
 
@@ -117,7 +121,7 @@ const dueAfter = (now: Instant, waitMs: number): Pick<Sequence, 'due' | 'waitMs'
   waitMs,
 })
 
-/** Never slower than the monitor's own period. */
+/** The interval during an incident, never longer than the monitor's normal one. */
 const openPeriodMs = (plan: TestPlan): number => Math.min(plan.open_period_s, plan.period_s) * 1000
 
 const later = (instant: Instant, byMs: number): Instant => ({

@@ -1,6 +1,6 @@
 /**
- * Carries out a survey: one test for each route of the target. They never vote, and must not get in the way
- * of tests that do.
+ * Runs a route check: one test for each route of the target. These tests never count towards the quorum, and
+ * must not get in the way of those that do.
  */
 import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
@@ -14,12 +14,12 @@ export type RouteTestsOptions = {
   trips: Pick<RunningTests, 'begin' | 'makeRoom'>
   newId: () => string
   isRunning: () => boolean
-  /** The most that may be under way at once. Any beyond that are reported as not run. */
+  /** The limit on concurrent route tests. Any beyond it are reported as not run. */
   routeTestsMax: number
   logger: Pick<Logger, 'info'>
 }
 
-/** If the routes cannot be looked up or written down, there is no survey: the next one is due in an hour. */
+/** Skips the route check if the routes cannot be resolved or recorded. The next one is due in an hour. */
 export async function testRoutes(
   { survey, trips, newId, isRunning, routeTestsMax, logger }: RouteTestsOptions,
   job: Job,

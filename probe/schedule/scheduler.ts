@@ -1,6 +1,6 @@
 /**
- * Starts every test at its time: slots, re-tests and control trips when they are due, jobs when they arrive.
- * One timer wakes all of it. What is due is decided in `timetable`, `retest` and `control-trips`.
+ * Starts scheduled tests, re-tests and self-checks when they are due, and jobs when they arrive, using a
+ * single timer. `timetable`, `retest` and `self-checks` decide what is due.
  */
 
 import { hourMs } from '../../common/durations.ts'
@@ -27,7 +27,7 @@ export type SchedulerOptions = {
   sequences: Sequences
   controls: ControlTurns
   routing: Routing
-  /** Tests under way at once, shared fairly among customers. Any beyond that are reported as not run. */
+  /** The limit on concurrent tests, shared fairly among customers. Any beyond it are reported as not run. */
   testsMax: number
   logger: Pick<Logger, 'error'>
 }
@@ -41,12 +41,12 @@ export type SchedulerCounts = {
 }
 
 /**
- * Tests under way at once for one monitor, so that it cannot crowd out the others. In an outage a monitor
- * that is tested every minute with a timeout of ten has ten slots, ten tests of the faster rhythm, a re-test
- * and about 30 jobs under way: half of this.
+ * The limit on concurrent tests per monitor, so that one cannot crowd out the others. In an outage, a monitor
+ * with a one-minute interval and a ten-minute timeout reaches half of it: ten scheduled tests, ten at the
+ * incident interval, a re-test and about 30 jobs.
  */
 const testsOfMonitorMax = 100
-/** Somebody may set the wall clock at any time, so it is read at least this often. */
+/** The wall clock may be stepped at any time, so it is read at least this often. */
 const sleepMsMax = 10_000
 
 export class Scheduler {
@@ -56,7 +56,7 @@ export class Scheduler {
   #refused = 0
   #running = false
   #prunedAtMs = Number.NEGATIVE_INFINITY
-  /** When the timer goes off, monotonic. */
+  /** When the timer fires, on the monotonic clock. */
   #wakeAtMs = Number.NaN
   #cancelWake = (): void => {}
   #endSubscription = (): void => {}
@@ -89,8 +89,8 @@ export class Scheduler {
   }
 
   /**
-   * Begins a test, or reports it as not run for the reason in `refusal`. A test that cannot be written down
-   * is not run at all: by the time the disk is repaired its slot has passed.
+   * Starts a test, or reports it as not run with the reason in `refusal`. A test that cannot be recorded is
+   * skipped, because its slot will have passed by the time the disk is repaired.
    */
   begin(order: MonitorOrder, refusal?: string): void {
     try {
@@ -111,7 +111,7 @@ export class Scheduler {
     if (slotAtMs !== null) delays.push(slotAtMs - wallMs)
     const delayMs = Math.max(0, Math.min(sleepMsMax, ...delays))
     const wakeAtMs = monotonicMs + delayMs
-    // Most events of a trip change nothing: only the wall clock's fraction of a millisecond differs.
+    // Most events do not move the wake time, apart from the wall clock's sub-millisecond rounding.
     if (Math.abs(wakeAtMs - this.#wakeAtMs) < 1) return
     this.#cancelWake()
     this.#wakeAtMs = wakeAtMs
@@ -127,7 +127,6 @@ export class Scheduler {
     this.#work()
   }
 
-  /** Does everything that is due, then sleeps until the next thing is. */
   #work(): void {
     this.#wakeAtMs = Number.NaN
     if (!this.#running) return
@@ -196,7 +195,7 @@ export class Scheduler {
     }
   }
 
-  /** Throws what the store throws. */
+  /** Propagates errors from the store. */
   #begin(
     given: MonitorOrder,
     options: { refusal?: string | undefined; alongside?: (afterCommit: AfterCommit) => void },
@@ -212,7 +211,7 @@ export class Scheduler {
     else this.#refused += 1
   }
 
-  /** Why there is no place for this test; undefined if there is one. */
+  /** Makes room for this test. Returns the reason if it cannot. */
   #findPlace(order: MonitorOrder): string | undefined {
     const { trips, testsMax } = this.#options
     if (trips.testsOf(order.plan.monitor_id) >= testsOfMonitorMax)

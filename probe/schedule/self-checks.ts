@@ -1,27 +1,27 @@
 /**
- * Decides when control trips start, which prove the probe's health. Many tests may ask for one at once; a
- * trip that started late enough serves them all. Trips go to two references at a time: if neither mail
- * returns, the fault is ours, and if one does, the other reference is out of order. A probe that has nothing
- * to test makes them too, so that a dead reference is found before the first monitor depends on it.
+ * Schedules self-checks, which show that the probe is healthy. Many tests may request one at once, and a
+ * single round that started late enough serves them all. Each round uses two reference servers: if neither
+ * replies, the probe is at fault, and if one does, the other server is broken. An idle probe runs self-checks
+ * too, so that a dead reference server is found before the first monitor depends on it.
  */
 import { controlTurnMs } from '../../common/limits.ts'
 import type { Reference } from '../../common/wire/assignment.ts'
 
 /**
- * The longest timeout of a control trip. It gets at most half of the test's own, so that a trip sent together
- * with the test ends first.
+ * The longest timeout of a self-check. It is also capped at half the test's timeout, so that a self-check
+ * sent together with the test ends first.
  */
 export const controlMsMax = 60_000
-/** Older turns serve no test: none lasts this long without asking again. */
+/** Older rounds are discarded, because no test runs this long without requesting another. */
 const rememberedMs = 15 * 60_000
 const togetherMax = 2
-/** Between the turns of a probe that has nothing to test. */
+/** The interval between rounds while the probe has nothing to test. */
 const idleMs = 2 * 60_000
 
-/** Its trips that are still under way, and whether one has returned. */
+/** A round of self-checks: those still running, and whether any has returned. */
 type Turn = { startedMs: number; timeoutMs: number; underWay: Set<string>; returned: boolean }
 
-/** To be asked at the same time. */
+/** The reference servers to test concurrently. */
 export type ControlTurn = { references: readonly Reference[]; timeoutMs: number }
 
 /** All times monotonic, in ms. */
@@ -30,13 +30,13 @@ export class ControlTurns {
   #next = 0
   #freeAtMs = 0
   #turns: Turn[] = []
-  /** The timeout of the trips that are wanted; null if none are. */
+  /** The timeout for the requested round, or null if none is requested. */
   #wantedTimeoutMs: number | null = null
-  /** References that failed in a row. Once every one has, only a new request tries again. */
+  /** Consecutive failed self-checks. Once every reference server has failed, only a new request retries. */
   #failures = 0
   #idle = false
 
-  /** `idle`: the probe has no monitor whose tests would ask. */
+  /** `idle`: the probe has no monitors, so no test would request a self-check. */
   setReferences(references: readonly Reference[], { idle = false } = {}): void {
     this.#idle = idle
     const known = new Set(this.#references.map(keyOf))
@@ -46,8 +46,8 @@ export class ControlTurns {
   }
 
   /**
-   * Asks for trips started at `sinceMs` or later, for a test with this timeout. Trips that are under way or
-   * have returned will do.
+   * Requests a round that starts at or after `sinceMs`, for a test with this timeout. A round that is running
+   * or has passed satisfies the request.
    */
   request(sinceMs: number, testTimeoutMs: number): void {
     if (this.#turns.some((turn) => turn.startedMs >= sinceMs)) return
@@ -55,7 +55,7 @@ export class ControlTurns {
   }
 
   /**
-   * The references to go to now, if trips are wanted and the last turn is long enough ago. The caller must
+   * Returns the round to start, if one is needed and enough time has passed since the last. The caller must
    * then call `started`.
    */
   next(nowMs: number): ControlTurn | undefined {
@@ -76,7 +76,7 @@ export class ControlTurns {
     this.#turns.push({ startedMs: nowMs, timeoutMs, underWay: new Set(ids), returned: false })
   }
 
-  /** A turn from which nothing returned serves nobody: the next references are asked, each of them once. */
+  /** If a whole round fails, the next reference servers are tried, each of them once. */
   ended(id: string, returned: boolean): void {
     const turn = this.#turns.find(({ underWay }) => underWay.delete(id))
     if (turn === undefined) return
@@ -92,14 +92,14 @@ export class ControlTurns {
     if (!servedSince && this.#failures < this.#references.length) this.request(turn.startedMs, turn.timeoutMs)
   }
 
-  /** When `next` should be asked again; null where nothing is wanted or there is nobody to ask. */
+  /** When to call `next` again, or null if no round is needed or there are no reference servers. */
   nextWakeAt(): number | null {
     if (this.#references.length === 0) return null
     if (this.#wantedTimeoutMs !== null) return this.#freeAtMs
     return this.#idle ? this.#nextIdleMs() : null
   }
 
-  /** Counted from the last turn; at once for references that have had none. */
+  /** Counts from the last round. New reference servers are checked at once. */
   #nextIdleMs(): number {
     return this.#freeAtMs === 0 ? 0 : this.#freeAtMs - controlTurnMs + idleMs
   }

@@ -1,8 +1,8 @@
 /**
- * Everything that tests, put together:
+ * Wires up everything that runs tests:
  *
- *   slots, jobs, re-tests, control trips ─► scheduler ─► trips ─► send-mail ─► the mail world
- *   the mail world ─► inbox ─► match-mail ─► trips ─► spool
+ *   slots, jobs, re-tests, self-checks ─► scheduler ─► running-tests ─► send-mail ─► mail servers
+ *   mail servers ─► inbox ─► match-mail ─► running-tests ─► spool
  */
 
 import type { Logger } from '../../common/log.ts'
@@ -39,21 +39,24 @@ export type TesterOptions = MailAccessOptions & {
   logger: Logger
   reportProgress?: ReportProgress
   onReply?: MatcherOptions['onReply']
-  /** Carries the mails; by default SMTP to the target's mail servers. */
+  /** Sends the messages. Defaults to SMTP to the target's mail servers. */
   runner?: Runner
   /** Finds the routes of a target; by default from DNS and this machine's network. */
   survey?: RouteCheck
-  /** Tests under way at once; any beyond that are reported as not run. */
+  /** The limit on concurrent tests. Any beyond it are reported as not run. */
   testsMax?: number
 }
 
 export type TesterCounts = SchedulerCounts & { mails: Readonly<Partial<Record<MailFate, number>>> }
 
-/** A probe of 10,000 monitors has about 30 under way, and this many only if most of them fail at once. */
+/**
+ * A probe with 10,000 monitors runs about 30 tests at once, and this many only if most monitors fail
+ * together.
+ */
 const testsMaxDefault = 2000
-/** Route tests get at most one place for every four tests. */
+/** Route tests are limited to a quarter of `testsMax`. */
 const routeTestsShare = 4
-/** How long a stop waits for open dialogues, so that no mail is cut off in the middle. */
+/** How long shutdown waits for open sessions, so that no message is cut off midway. */
 const stopMsMax = 5000
 
 export class Tester {
@@ -144,7 +147,7 @@ export class Tester {
     })
   }
 
-  /** Resumes what the journal holds and begins to work. The inbox should be open by then. */
+  /** Resumes the journal's tests and starts scheduling. The inbox should already be open. */
   start(): void {
     const { runtime } = this.#options
     this.#sequences.load(runtime.bootId, instantNow(runtime))
@@ -154,7 +157,7 @@ export class Tester {
     this.#clock.start()
   }
 
-  /** Starts nothing more and lets open dialogues end. The next start resumes the rest from the journal. */
+  /** Stops scheduling and lets open sessions finish. The next start resumes the rest from the journal. */
   async stop(): Promise<void> {
     this.#scheduler.stop()
     this.#clock.stop()
@@ -169,7 +172,7 @@ export class Tester {
     const isLate = runtime.wallMs() >= startBeforeMs
     const refusal = isLate ? 'The test request arrived after its start deadline.' : undefined
     if (job.cause === 'routes') {
-      // A survey that arrives too late is dropped without a report: the next one is due in an hour.
+      // A late route check is dropped without a report, because the next one is due in an hour.
       if (!isLate) this.#testRoutes(job)
       return
     }
@@ -178,13 +181,13 @@ export class Tester {
     if (job.cause === 'test_now') this.#progress?.follow(job.id, order.id, job.customer_id)
   }
 
-  /** Takes a mail from the inbox; before the start it waits. Rejects if the mail could not be recorded. */
+  /** Handles a message from the inbox, waiting for `start` if needed. Rejects if it could not be recorded. */
   readonly receive: OnMail = async (mail) => {
     await this.#started.promise
     return await this.#matcher(mail)
   }
 
-  /** Calls back whenever something new is in the spool; the returned function ends that. */
+  /** Calls back whenever a record is added to the spool. Returns an unsubscribe function. */
   onRecord(callback: (isRoutine: boolean) => void): () => void {
     this.#listeners.add(callback)
     return () => this.#listeners.delete(callback)
@@ -218,7 +221,7 @@ export class Tester {
     return { ...this.#scheduler.counts(), mails: this.#mails }
   }
 
-  /** What follows from the end of a trip: a re-test, or another control trip. */
+  /** Handles the end of a test, which may lead to a re-test or another self-check. */
   #ended({ order, state }: RunningTest, afterCommit: AfterCommit): void {
     const { ending, startedAt } = state
     if (order.kind === 'control') afterCommit(() => this.#controls.ended(order.id, state.back !== null))

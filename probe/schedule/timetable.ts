@@ -1,36 +1,38 @@
 /**
- * Which slots are due. Given the assignments and the wall clock it hands out each slot once, in order of
- * start. What a test then does changes nothing here. One heap holds the next slot of every assignment, so
- * that ten thousand of them need one timer.
+ * Decides which slots (scheduled tests) are due. Given the assignments and the wall clock, it returns each
+ * slot once, in order of start time, regardless of test outcomes. One heap holds the next slot of every
+ * assignment, so ten thousand of them need only one timer.
  */
 import { firstSlotFrom, slotStartMs } from '../../common/timetable.ts'
 import { type Assignment, isOfKind } from '../../common/wire/assignment.ts'
 import { Heap } from './heap.ts'
 
 /**
- * A slot that could not start within this time is missed: it is counted and never caught up. Slots are late
- * if the probe was restarting or asleep, or if more are due in one second than it can write down.
+ * A slot that cannot start within this time is counted as missed and never caught up. Slots are late if the
+ * probe was restarting or suspended, or if more are due in one second than it can record.
  */
 export const slotLateMsMax = 30_000
 /**
- * The part of that delay for which the detection bound has room. A slot that starts even later is outside of
- * the bound: an outage meanwhile is found by the other vantages, or counts from the return of this one.
+ * How much of that delay the maximum time to alert allows for. A later start is not covered by it: an outage
+ * in the meantime is found by the other locations, or counts from when this one resumes.
  */
 const lateMsInBudget = 5000
-/** Slots are written to disk and started in one go, so only this many are handed out at a time. */
+/** Slots are recorded and started in one go, so only this many are returned at a time. */
 const slotsAtOnceMax = 50
 /**
- * Mails start together, at whole multiples of this. Beside others a round trip costs a third less CPU time,
- * because the processor's caches are warm.
+ * Mail tests start together, at multiples of this. In a batch, a round trip takes a third less CPU time
+ * because the caches are warm.
  */
 const togetherMs = 2000
-/** A start is never put off for more than this part of the period, so that short periods stay even. */
+/** A start is never delayed by more than this fraction of the interval, so that short intervals stay even. */
 const delayShare = 1 / 20
 
-/** All times UTC in ms. `slotAtMs` is the planned instant, `startAtMs` the same with its delay. */
+/** Times are UTC in ms. `slotAtMs` is the scheduled time, and `startAtMs` adds the start delay. */
 export type DueSlot = { assignment: Assignment; slot: number; slotAtMs: number; startAtMs: number }
 
-/** How long after its planned instant a slot starts. A service would seem slow if many were asked at once. */
+/**
+ * How long after its scheduled time a slot starts. Service checks are not batched, as they would seem slow.
+ */
 export function startDelayMs(assignment: Assignment, slot: number): number {
   const { plan } = assignment
   if (!isOfKind(plan, 'roundtrip') && !isOfKind(plan, 'mailbox')) return 0
@@ -43,24 +45,26 @@ type Entry = { assignment: Assignment; slot: number }
 export class Timetable {
   #entries = new Map<string, Entry>()
   #generations = new Map<string, Assignment[]>()
-  /** When each monitor's newest slot was due, so that a successor that comes late does not rerun it. */
+  /**
+   * When each monitor's latest slot was due, so that a newer assignment that arrives late does not rerun it.
+   */
   #newestMs = new Map<string, number>()
   #queue = new Heap<Entry>()
   #askedMs = Number.NEGATIVE_INFINITY
   #missed = 0
   #late = 0
 
-  /** Slots that were missed: it was too late to start a test for them. */
+  /** The number of slots that were too late to start. */
   get missed(): number {
     return this.#missed
   }
 
-  /** Slots that started later than the detection bound has room for. */
+  /** The number of slots that started later than the maximum time to alert allows for. */
   get late(): number {
     return this.#late
   }
 
-  /** Takes over new standing orders. An assignment that was there before goes on where it stood. */
+  /** Replaces the assignments. One that was already known continues from its current slot. */
   replace(assignments: readonly Assignment[], nowMs: number): void {
     const before = this.#entries
     this.#entries = new Map()
@@ -77,7 +81,7 @@ export class Timetable {
     }
   }
 
-  /** The assignment that gives the monitor to this probe at this instant, if one does. */
+  /** The assignment under which this probe tests the monitor at this time, if any. */
   holderOf(monitorId: string, atMs: number): Assignment | undefined {
     return (this.#generations.get(monitorId) ?? [])
       .filter((assignment) => holds(assignment, atMs))
@@ -88,12 +92,12 @@ export class Timetable {
   }
 
   /**
-   * Takes out slots that are due, the earliest first and a limited number at a time. Each is handed out once,
-   * unless somebody sets the clock back.
+   * Dequeues a limited number of due slots, earliest first. Each is returned once, unless the clock is set
+   * back.
    */
   due(nowMs: number): DueSlot[] {
-    // Otherwise no slot would start until the clock is back where it was. The journal knows which slots have
-    // run.
+    // After the clock is set back, no slot would otherwise start until it has caught up. The journal prevents
+    // slots from running twice.
     if (nowMs < this.#askedMs - slotLateMsMax) this.#startAnew(nowMs)
     this.#askedMs = nowMs
     const due: DueSlot[] = []
@@ -112,7 +116,7 @@ export class Timetable {
           this.#newestMs.set(slot.assignment.plan.monitor_id, slot.slotAtMs)
         }
         if (!isMissed && lateMs > lateMsInBudget) this.#late += 1
-        // After a long sleep the slots passed over are counted in one go, not with one heap operation each.
+        // After a long sleep, skipped slots are counted in one go instead of with one heap operation each.
         this.#missed += (isMissed ? 1 : 0) + skippedSlots(slot, next)
       }
       entry.slot = next
@@ -129,12 +133,12 @@ export class Timetable {
     }
   }
 
-  /** When `due` is to be asked next, UTC in ms; null while no slot lies ahead. */
+  /** When to call `due` next (UTC, ms), or null if there are no further slots. */
   nextWakeAt(): number | null {
     return this.#queue.peek()?.atMs ?? null
   }
 
-  /** If two assignments of a monitor overlap, the latest generation that has begun runs the slot, alone. */
+  /** If two assignments of a monitor overlap, only the latest generation that has begun runs the slot. */
   #wins({ assignment, slotAtMs }: DueSlot): boolean {
     const { monitor_id } = assignment.plan
     return (
@@ -153,7 +157,7 @@ function dueSlot({ assignment, slot }: Entry): DueSlot {
   return { assignment, slot, slotAtMs, startAtMs: slotAtMs + startDelayMs(assignment, slot) }
 }
 
-/** The first slot of all that may still start in time. */
+/** The assignment's first slot that can still start in time. */
 const firstStartable = (assignment: Assignment, nowMs: number): number =>
   Math.max(assignment.first_slot, firstSlotFrom(rateOf(assignment), nowMs - slotLateMsMax))
 
@@ -174,7 +178,7 @@ const sameRate = (a: Assignment, b: Assignment): boolean =>
   a.plan.period_s === b.plan.period_s &&
   a.first_slot === b.first_slot
 
-/** From the start of its first slot until the slot after its last would start. */
+/** An assignment applies from the start of its first slot until the slot after its last would start. */
 function holds(assignment: Assignment, atMs: number): boolean {
   const rate = rateOf(assignment)
   if (atMs < slotStartMs(rate, assignment.first_slot)) return false

@@ -5,7 +5,9 @@ import { isOutsideAddress } from '../deliverability/provider-headers.ts'
 
 const addressesMax = 8
 
-/** `ofDomain`: those of the return domain, if that points at this probe. Behind NAT only they are public. */
+/**
+ * `ofDomain`: the return domain's addresses, if it points at this probe. Behind NAT, only these are public.
+ */
 export function sendingAddresses(
   ofInterfaces: readonly string[],
   ofDomain: readonly string[],

@@ -26,7 +26,7 @@ export async function loadDkimKey(dataDir: string, domain: string): Promise<Dkim
   if (privateKey.asymmetricKeyType !== 'rsa' || bits < 1024 || bits > 4096)
     throw new Error(`${path} is not an RSA key of 1024 to 4096 bits`)
   const publicKey = createPublicKey(privateKey).export({ type: 'spki', format: 'der' })
-  // From the key, so that probes with the same return domain need not agree on selectors.
+  // Derived from the key, so that probes with the same return domain need not coordinate selectors.
   const selector = `mailscout-${hash('sha256', publicKey).slice(0, 8)}`
   const name = `${selector}._domainkey.${domain}`
   if (name.length > 253) throw new Error('the return domain is too long for the name of a DKIM record')
@@ -34,7 +34,7 @@ export async function loadDkimKey(dataDir: string, domain: string): Promise<Dkim
   return { privateKey, domain, selector, record: { name, value } }
 }
 
-/** `texts`: the TXT records at its name. With several, verifiers may take any (RFC 6376 §3.6.2.2). */
+/** `texts`: the TXT records at the key's name. With several, verifiers may use any (RFC 6376 §3.6.2.2). */
 export function isPublished({ record }: DkimKey, texts: readonly string[]): boolean {
   const [ours, theirs] = [tagsOf(record.value), tagsOf(texts[0] ?? '')]
   const agrees = (tag: string) => (theirs.get(tag) ?? ours.get(tag)) === ours.get(tag)

@@ -12,7 +12,7 @@ const headerFieldNames = [
   ...['MIME-Version', 'Content-Type', 'Content-Transfer-Encoding', 'Auto-Submitted', tokenHeaderName],
 ].join(':')
 
-/** Rejects unless a trial signature verifies: when nodemailer cannot sign, it says nothing. */
+/** Rejects unless a trial signature verifies, because nodemailer fails silently when it cannot sign. */
 export async function createSigner({ privateKey, domain, selector }: DkimKey): Promise<Sign> {
   const dkim = new DKIM({ domainName: domain, keySelector: selector, privateKey, headerFieldNames })
   const sign: Sign = (message) =>

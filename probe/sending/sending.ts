@@ -17,7 +17,7 @@ import { sendingAddresses } from './addresses.ts'
 import { type DkimKey, isPublished, loadDkimKey } from './dkim-key.ts'
 import { createSigner, type Sign } from './dkim-signer.ts'
 
-/** Somebody may be publishing the record just now, and waiting. */
+/** Short, because the operator may be publishing the record and waiting for it to take effect. */
 export const lookUnpublishedMs = 2 * minuteMs
 export const lookPublishedMs = 15 * minuteMs
 
@@ -42,7 +42,7 @@ export class OwnSending {
     this.#options = options
   }
 
-  /** Resolves after the first look at DNS. Never rejects, and nothing needs to wait for it. */
+  /** Resolves after the first DNS check. Never rejects, and need not be awaited. */
   async start(): Promise<void> {
     const { config, logger } = this.#options
     // A relay sends from its own addresses, and signs with its own key.

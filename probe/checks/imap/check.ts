@@ -1,4 +1,4 @@
-/** Asks an IMAP server whether people can read their mail: greeting, TLS, login, what the mailbox holds. */
+/** Checks an IMAP server: greeting, TLS, login and mailbox contents. */
 import { type OpenFolder, openFolder } from '../../../common/imap/open-folder.ts'
 import { internalDateMs } from '../../../common/imap/reply.ts'
 import { ImapSession } from '../../../common/imap/session.ts'
@@ -15,7 +15,7 @@ export const checkImap: Check<'imap'> = (target, options) =>
       const words = await talk.opening(() => session.open(target.tls, target.verify_tls ?? true))
       if (login === undefined) return { ...talk.report, words }
       await talk.during('auth', () => session.logIn(login))
-      // To read only, so that no mail loses its mark of being new.
+      // Open read-only, so that no message loses its \Recent flag.
       const folder = await talk.during('select', () =>
         openFolder(session, 'EXAMINE', target.folder ?? 'INBOX'),
       )
@@ -40,16 +40,16 @@ async function measure(
     if (!Number.isNaN(receivedMs)) measures.oldest_s = Math.max(0, Math.round((nowMs - receivedMs) / 1000))
   }
   if (quota_percent === undefined) return measures
-  // Many servers offer QUOTA only to those who have logged in.
+  // Many servers advertise QUOTA only after login.
   if (!session.offers('QUOTA')) await session.askCapabilities()
   const used = session.offers('QUOTA') ? await talk.during('quota', () => percentsUsed(session, name)) : []
   return used.length === 0 ? measures : { ...measures, quota_percent: Math.floor(Math.max(...used)) }
 }
 
-/** Of each limit (RFC 9208). Some servers refuse the question for an account without one. */
+/** The usage of each quota (RFC 9208). Some servers reject the command for an account without a quota. */
 async function percentsUsed(session: ImapSession, folder: string): Promise<number[]> {
   let data = await session.optional('GETQUOTAROOT', folder)
-  // Some name only the root, and must be asked for its figures.
+  // Some servers return only the quota root, whose usage must then be requested separately.
   if (!data.some(({ text }) => /^\* QUOTA /i.test(text))) {
     const line = data.find(({ text }) => /^\* QUOTAROOT /i.test(text))
     const [, , root] = line?.text.slice(2).match(/"(?:[^"\\]|\\.)*"|\{\d+\}|[^\s"]+/g) ?? []

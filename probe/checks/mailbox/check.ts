@@ -1,10 +1,10 @@
 /**
- * A mail that must arrive in its mailbox:
+ * Checks that a test message arrives in its mailbox:
  *
- *   login ─► test mail ─► look into the mailbox until it is there ─► delete it
+ *   log in ─► send the message ─► poll the mailbox until it arrives ─► delete it
  *
- * No mail is sent before the login has succeeded. The sessions follow each other, so that a test has one
- * connection at a time, and none is left when it ends.
+ * Nothing is sent until the login has succeeded. Sessions run in sequence, so a test has one connection at a
+ * time and leaves none open.
  */
 import { credentialsOf } from '../../../common/dialogue/credentials.ts'
 import { responseIn } from '../../../common/dialogue/failure.ts'
@@ -30,10 +30,10 @@ type How = { budgetMs: number; signal: AbortSignal }
 
 export type LookOutcome = Extract<TestEvent, { kind: 'returned' | 'unread' }>
 
-/** The first pauses are short, because most mail takes seconds. Each POP3 look is a login of its own. */
+/** The first pauses are short, because most mail arrives in seconds. Each POP3 poll needs a new login. */
 const restMsMin = 5000
 const restMsMax = { imap: 20_000, pop3: 60_000 } as const
-/** So long before a mark by which the mail must be there we look once more. */
+/** How long before the latency threshold and the timeout the mailbox is polled once more. */
 const beforeMarkMsMax = 10_000
 const lookMsMax = 60_000
 
@@ -42,23 +42,23 @@ export function createMailboxes({ mailer, checker, ...parts }: Parts): {
   look(order: MailboxOrder, how: How & { startedAt: Instant }): Promise<LookOutcome | undefined>
 } {
   const { runtime } = parts
-  /** What the mailbox held before the test's message was sent. */
+  /** The mailbox's contents before the test message was sent. */
   const before = new WeakMap<MailboxOrder, Contents>()
   return {
     async send(order, startedAt, { budgetMs, signal }) {
       const begunAt = instantNow(runtime)
       const { mailbox } = order.plan.target
-      // Under a LOGIN-DELAY, a login now would hold up the first look. The last one vouches for the account.
+      // Under a LOGIN-DELAY, a login now would delay the first poll. Rely on the last successful login.
       if (checker.logins.delayS(order.plan) && checker.logins.isWorking(order.plan))
         return await mailer.send(order, startedAt, { budgetMs, signal })
       const forced = order.forcesLogin === true
       const onContents = (contents: Contents) => before.set(order, contents)
       const how = { budgetMs, signal, startedAt, forced, onContents }
       const login = await checker.check(loginPlan(order.plan), how)
-      // A login that has to wait for the server's delay follows one that succeeded.
+      // A login skipped for LOGIN-DELAY implies that the previous one succeeded.
       if (login.kind === 'failed' && login.failure.detail.login_skipped !== 'delay') {
         const failure = inMailbox(mailbox, login.failure)
-        // The last attempt may have no time left: then what an earlier one met says more.
+        // The last attempt may run out of time, in which case an earlier failure is more informative.
         return { kind: 'failed', failure: { ...failure, permanent: failure.permanent && !failure.cutOff } }
       }
       const loginMs = runtime.monotonicMs() - begunAt.monotonicMs
@@ -120,13 +120,13 @@ export function createMailboxes({ mailer, checker, ...parts }: Parts): {
   }
 }
 
-/** The login is the check of a service: it fails in the same ways, and with the same words. */
+/** The login runs as a service check, so it fails in the same ways and with the same messages. */
 const loginPlan = ({ target, ...plan }: PlanOf<'mailbox'>): TestPlan => {
   const { protocol, ...access } = target.mailbox
   return { ...plan, kind: protocol, target: access }
 }
 
-/** The port tells the coordinator that this is about the mailbox, and not about sending. */
+/** The port tells the coordinator that the failure concerns the mailbox, not sending. */
 const inMailbox = ({ port }: Mailbox, failure: Failure): Failure => ({
   ...failure,
   detail: { ...failure.detail, port },
@@ -169,9 +169,9 @@ async function openReader(
 }
 
 /**
- * Looks again and again, and for the last time just before the end; undefined: the mail was not there even
- * then. Throws why the mailbox cannot be read, where that is so at the end. `delay`: the server's
- * LOGIN-DELAY, and how much of it is left since our last login.
+ * Polls until just before the deadline. Returns undefined if the message never arrived, and throws if the
+ * mailbox is still unreadable at the end. `delay` is the server's LOGIN-DELAY and how much of it remains
+ * since our last login.
  */
 async function lookUntil(
   reader: Pick<Reader, 'look' | 'rest'>,
@@ -180,16 +180,16 @@ async function lookUntil(
   { runtime, budgetMs, signal }: How & Pick<Parts, 'runtime'>,
 ): Promise<Instant | undefined> {
   const endMs = runtime.monotonicMs() + budgetMs
-  // Under a LOGIN-DELAY the last look may be the only one, and needs the time for a whole session.
+  // Under a LOGIN-DELAY the last poll may be the only one, so it needs time for a whole session.
   const beforeMs = Math.min(beforeMarkMsMax, budgetMs / (delay.everyMs > 0 ? 4 : 10))
-  // A mail that is there by the slow mark must be seen by then, or our pauses would make it slow.
+  // Poll just before the latency threshold, or our own pauses could make a timely message count as slow.
   const marks = [endMs - (timeout_s - slow_s) * 1000, endMs].map((markMs) => markMs - beforeMs)
-  /** A look that would keep the last one from logging in waits for that one. */
+  /** Skips ahead to the last poll if an earlier one would block its login under the LOGIN-DELAY. */
   const rest = (restMs: number) => {
     const untilLastMs = Math.max(0, endMs - beforeMs - runtime.monotonicMs())
     return reader.rest(restMs + delay.everyMs > untilLastMs ? untilLastMs : restMs)
   }
-  // A first look that comes before the delivery costs a whole LOGIN-DELAY.
+  // Polling before the message is delivered would waste a whole LOGIN-DELAY.
   if (delay.everyMs > 0) await rest(Math.max(delay.leftMs, Math.min(restMsMin, delay.everyMs / 4)))
   let fault: unknown
   for (let looks = 0; ; looks += 1) {
@@ -203,7 +203,7 @@ async function lookUntil(
     } catch (error) {
       const { outcome, cutOff } = failureOf(error)
       if (outcome === 'auth') throw error
-      // Where our own time has run out, the mailbox is as it was at the look before.
+      // If our own deadline cut this poll short, keep the result of the previous one.
       if (looks === 0 || !cutOff || leftMs >= lookMsMax) fault = error
     }
     if (nextMark === undefined || signal.aborted) {

@@ -1,6 +1,6 @@
 /**
- * Reads a mailbox by IMAP. One connection stays open, over which the server announces new mail if it can. The
- * mail of others keeps its place and its marks.
+ * Reads a mailbox over IMAP. One connection stays open, on which the server announces new mail if it can.
+ * Other people's messages are not moved and keep their flags.
  */
 import { DialogueFailure } from '../../../common/dialogue/failure.ts'
 import { dayMs } from '../../../common/durations.ts'
@@ -17,24 +17,24 @@ import { atService } from '../check.ts'
 import { mayBeOurs } from './own-mail.ts'
 import type { Reader, ReaderOptions } from './reader.ts'
 
-/** Late mail is noted for a day; SINCE knows whole days of the server's time zone only. */
+/** Late messages are tracked for a day, and SINCE compares only whole days in the server's time zone. */
 const lookBackMs = 2 * dayMs
-/** So many messages from before the test are read at most. */
+/** The maximum number of messages from before the test that are read. */
 const olderMax = 20
 const headersAtOnce = 100
-/** For the server's answer to the end of IDLE. */
+/** How long to wait for the server's response after ending IDLE. */
 const doneMsMax = 5000
 
 export class ImapReader implements Reader {
   readonly #mailbox: Mailbox
   readonly #options: ReaderOptions
   #open: Tried<{ session: ImapSession }> | undefined
-  /** As it was last opened in this session. */
+  /** The folder as last opened in this session. */
   #folder: OpenFolder | undefined
   #validity: string | undefined
   /** Messages below this UID have been read, or are older than the test. */
   #nextUid: number | undefined
-  /** Messages that the server would not hand out. They must not hide ours, and may be ours. */
+  /** Messages that the server refused to return. They must not block the search, and one may be ours. */
   readonly #refused = new Set<number>()
   #hasTidied = false
   #messages = 0
@@ -58,10 +58,10 @@ export class ImapReader implements Reader {
     try {
       await session.talk.step(endMs - runtime.monotonicMs(), () => this.#collect(session))
     } catch (error) {
-      // The mail was there, whatever has kept us from deleting it.
+      // The message arrived, even if deleting it failed.
       if (this.#foundAt !== undefined) return this.#foundAt
       if (!(error instanceof DialogueFailure)) throw error
-      // Servers end a session when they please, or when its token expires.
+      // A server may close a session at any time, or when its token expires.
       if (kept !== undefined && error.category !== 'deadline')
         return await this.look(endMs - runtime.monotonicMs())
       throw error.withAttempts(attempts, error.reached)
@@ -74,7 +74,7 @@ export class ImapReader implements Reader {
     const pause = sleep(runtime, ms, AbortSignal.any([signal, this.#news.signal])).catch(() => {})
     const session = this.#open?.session
     if (session?.supports('IDLE') && !this.#news.signal.aborted) {
-      // If it fails, the next look finds the mail all the same.
+      // If IDLE fails, the next poll still finds the message.
       const idling = session.idle(pause).catch(() => {})
       await pause
       await session.talk.within(doneMsMax, () => idling)
@@ -118,7 +118,7 @@ export class ImapReader implements Reader {
       }
       for (let first = 0; first < arrived.length && !this.#foundAt; first += headersAtOnce) {
         const uids = arrived.slice(first, first + headersAtOnce)
-        // So the bodies of other people's messages are read only while ours is missing.
+        // This order reads the bodies of other people's messages only while ours is missing.
         for (const uid of await likelyFirst(session, uids)) {
           if (this.#foundAt) break
           await read(uid).catch((error: unknown) => {
@@ -133,14 +133,15 @@ export class ImapReader implements Reader {
       if (ours.length > 0) {
         // A mailbox that lets us read but not delete still shows that mail arrives.
         await removeMessages(session, ours).catch(ifRefused)
-        // The trash may be open now, where nothing would be announced: look again at once.
+        // The trash folder may be selected at this point, where no new mail is announced, so poll again at
+        // once.
         this.#news.abort()
       }
       if (refusal !== undefined) throw refusal
     })
   }
 
-  /** For each look again, because some servers show new messages only then. */
+  /** Reselects the folder for every poll, because some servers show new messages only then. */
   async #select(session: ImapSession): Promise<OpenFolder> {
     session.onData = undefined
     this.#news = new AbortController()
@@ -169,7 +170,7 @@ export class ImapReader implements Reader {
     this.#messages = count
   }
 
-  /** The UIDs to read, in order. By FETCH, because some servers find a message by SEARCH only much later. */
+  /** The UIDs to read, in order. Uses FETCH, because SEARCH lags far behind on some servers. */
   async #arrived(session: ImapSession, { messages, uidNext }: OpenFolder): Promise<number[]> {
     const from = this.#nextUid
     if (messages === 0) return []
@@ -177,15 +178,15 @@ export class ImapReader implements Reader {
       from === undefined
         ? `FETCH ${Math.max(1, messages - olderMax + 1)}:* (UID)`
         : `UID FETCH ${Math.max(1, from)}:* (UID)`
-    // Some servers refuse a range without messages.
+    // Some servers reject an empty range.
     const mustHaveSome = from === undefined || from < (uidNext ?? 0)
     const data = await (mustHaveSome ? session.command(command) : session.optional(command))
-    // `n:*` names the last message even if its UID is below n (RFC 9051 §9, seq-range).
+    // `n:*` includes the last message even if its UID is below n (RFC 9051 §9, seq-range).
     const uids = data.map(uidOf).filter((uid) => uid >= (from ?? 0))
     return [...new Set(uids)].sort((a, b) => a - b)
   }
 
-  /** Once in a test: messages that came too late for earlier tests. */
+  /** Once per test, finds messages that arrived too late for earlier tests. */
   async #leftOver(session: ImapSession, { messages }: OpenFolder): Promise<number[]> {
     if (this.#hasTidied) return []
     this.#hasTidied = true
@@ -204,13 +205,13 @@ export class ImapReader implements Reader {
   }
 }
 
-/** Lets the session go on after NO or BAD, and after nothing else. */
+/** Returns the error if it is a NO or BAD response, so that the session can continue. Rethrows any other. */
 function ifRefused(error: unknown): unknown {
   if (isRefused(error)) return error
   throw error
 }
 
-/** NaN if the line has none. */
+/** NaN if the line has no UID. */
 const uidOf = ({ text }: ImapData): number => Number(/^\* \d+ FETCH .*?\bUID (\d+)/i.exec(text)?.[1])
 
 async function likelyFirst(session: ImapSession, uids: readonly number[]): Promise<readonly number[]> {

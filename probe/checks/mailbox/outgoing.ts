@@ -31,7 +31,7 @@ export function createOutgoing({
   policy,
   passwordOf,
 }: CheckerOptions & { identity: Sender }) {
-  // Apart from the mailbox's logins, whose success would end the back-off at every test.
+  // Tracked separately from the mailbox logins, whose success would reset the back-off on every test.
   const logins = new Logins(runtime)
 
   /** One attempt. Never rejects. */
@@ -45,7 +45,7 @@ export function createOutgoing({
     if (skipped !== undefined)
       return failed({ outcome: 'not_run', permanent: true, stages: [], detail: skipped })
     const { auth } = plan.target.mailbox
-    // Submission servers let a user send under the own address, but not always under an alias.
+    // Submission servers let users send from their own address, but not always from an alias.
     const from = isMailAddress(auth.user) && !auth.user.includes('\\') ? auth.user : plan.target.address
     try {
       const delivered = await logins.trying(plan, async () =>

@@ -1,4 +1,4 @@
-/** Tells our test mails from the mail of others in a mailbox. Pure. */
+/** Distinguishes our test messages from other people's mail in a mailbox. Pure. */
 
 import { lateMailMsMax } from '../../../common/limits.ts'
 import { ownToken, readReturnedMail } from '../../../common/mail/inbound-mail.ts'
@@ -6,10 +6,10 @@ import { answerable } from '../../../common/mail/loop-guard.ts'
 import { findTokens, headerValue, readHeaders, readMessage } from '../../../common/mail/message.ts'
 import { recipientHash } from '../../../common/mail/token.ts'
 
-/** `left_over`: of a test of ours that has ended and could not delete it. */
+/** `left_over`: from one of our tests that ended without deleting it. */
 export type Claim = 'wanted' | 'left_over' | 'not_ours'
 
-/** Such a message is read first, and however old it is. Its token then proves whose it is. */
+/** Matching messages are read first, regardless of age. The token then proves whether they are ours. */
 export const mayBeOurs = (headers: string): boolean => /mailscout/i.test(headers)
 
 /** Whether its last server received it after `sinceMs`, by the first Received header or else by Date. */
@@ -19,7 +19,7 @@ export function arrivedSince(headers: string, sinceMs: number): boolean {
   return Date.parse(date ?? '') >= sinceMs
 }
 
-/** `testId`: the test whose mail is wanted. Another test of ours may still look for its own. */
+/** `testId` is the test whose message is wanted. Another test may still be waiting for its own message. */
 export function claimOf(
   raw: Uint8Array | string,
   testId: string,
@@ -28,10 +28,11 @@ export function claimOf(
 ): Claim {
   const keys = { rootKeysX: [trusted.rootX], probeX: trusted.probeX }
   const mail = readReturnedMail(raw, keys)
-  // With its token and without a stamp it is the very mail that we sent.
+  // An `echo` has our token and no responder timestamp, so it is the message exactly as we sent it.
   if (mail.kind !== 'echo') {
-    // A gateway may attach or quote our message below words of its own, and a responder would answer that.
-    // Only while its test runs: later it could be somebody's letter about it, which must not be deleted.
+    // A gateway may attach or quote our message below its own text, and a responder would reply to that.
+    // Accept it only during its test: later it could be a person's message about it, which must not be
+    // deleted.
     const message = readMessage(raw)
     const token = answerable(message).answer ? ownToken(findTokens(message), keys) : undefined
     return token?.tid === testId && token.rcpt !== recipientHash(token.ret) ? 'wanted' : 'not_ours'

@@ -1,6 +1,6 @@
 /**
- * Reads a mailbox by POP3. A session shows the mails that were there when it began, so each look is a new
- * one. Messages are read by TOP: unlike RETR it marks nothing as read.
+ * Reads a mailbox over POP3. A session shows only the messages that existed when it began, so each poll opens
+ * a new one. Messages are read with TOP, which unlike RETR does not mark them as read.
  */
 import { DialogueError } from '../../../common/dialogue/failure.ts'
 import { hourMs } from '../../../common/durations.ts'
@@ -11,9 +11,9 @@ import { Pop3Session } from '../pop3/session.ts'
 import { arrivedSince, mayBeOurs } from './own-mail.ts'
 import type { Reader, ReaderOptions } from './reader.ts'
 
-/** Of the messages from before the test, the headers of so many are read, to find what a test has left. */
+/** How many messages from before the test have their headers read, to find leftovers of earlier tests. */
 const olderMax = 50
-/** The start of a message that the round trip reads too (`messageBytesMax`), in lines of 50 characters. */
+/** About as much of a message as a round trip reads (`messageBytesMax`), at 50 characters per line. */
 const linesMax = 5000
 /** Allows for a server whose clock or time zone is off. */
 const recentMs = 2 * hourMs
@@ -23,7 +23,7 @@ type Listed = { number: string; id: string }
 export class Pop3Reader implements Reader {
   readonly #mailbox: Mailbox
   readonly #options: ReaderOptions
-  /** By their unique ids. `headers`: they show nothing of ours, but the body is still to be read. */
+  /** Keyed by unique id. `headers`: the headers do not look like ours, and the body is still unread. */
   readonly #read = new Map<string, 'headers' | 'all'>()
   #foundAt: Instant | undefined
 
@@ -43,13 +43,13 @@ export class Pop3Reader implements Reader {
           await talk.during('auth', () => session.logIn(login))
           const at = instantNow(runtime)
           await talk.during('fetch', () => this.#readNew(session, at))
-          // Deletions count only once the server has taken leave (RFC 1939 §6).
+          // Deletions take effect only after a successful QUIT (RFC 1939 §6).
           await talk.during('quit', () => session.ask('QUIT'))
           return talk.report
         })
       })
     } catch (error) {
-      // The mail was there, whatever came after. It may be deleted, and the next look would not find it.
+      // Ignore errors once the message is found. It may be deleted already, so the next poll would miss it.
       if (this.#foundAt === undefined) throw error
     }
     return this.#foundAt
@@ -60,11 +60,11 @@ export class Pop3Reader implements Reader {
   }
 
   close(): void {
-    // Each look has closed its own connection.
+    // Each poll closes its own connection.
   }
 
   /**
-   * The likely ones first, so that the bodies of other people's messages are read only while ours is missing.
+   * Reads likely matches first, so that other people's message bodies are read only while ours is missing.
    */
   async #readNew(session: Pop3Session, at: Instant): Promise<void> {
     const known = this.#options.before?.ids
@@ -73,7 +73,7 @@ export class Pop3Reader implements Reader {
     const older = listed.filter(({ id }) => known?.has(id) !== false).slice(-olderMax)
     let fault: unknown
     const skip = (error: unknown) => {
-      // Another test has deleted its own mail since the session began. Ours may be the next.
+      // Another test may have deleted its message since the session began. Ours may still follow.
       if (!(error instanceof DialogueError) || error.reply === undefined) throw error
       fault ??= error
     }

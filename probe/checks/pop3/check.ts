@@ -1,4 +1,4 @@
-/** Asks a POP3 server whether people can fetch their mail: greeting, TLS, login, what the mailbox holds. */
+/** Checks a POP3 server: greeting, TLS, login and mailbox contents. */
 import { DialogueError } from '../../../common/dialogue/failure.ts'
 import { atService, type Check } from '../check.ts'
 import { Pop3Session } from './session.ts'
@@ -24,7 +24,7 @@ export const checkPop3: Check<'pop3'> = (target, options) =>
         const listed = messages === 0 ? [] : await talk.during('fetch', () => session.messageIds())
         onContents({ ids: new Set(listed.map(({ id }) => id)) })
       }
-      // Only now does the server know the user, whose delay may differ from that of others.
+      // Ask after the login, because the delay may differ per user.
       await askDelay()
       return { ...talk.report, words, measures: { messages } }
     })

@@ -1,12 +1,12 @@
 /**
- * Puts the lines of a POP3 server together to replies. Pure: bytes in, replies out. Characters are octets
- * (latin1), so that a message stays exactly as the server has it.
+ * Assembles a POP3 server's lines into replies. Pure. Bytes are decoded as latin1, so that a message stays
+ * exactly as the server stores it.
  */
 import type { ReplyParser } from '../../../common/dialogue/channel.ts'
 
-/** More than any server says in a status line. */
+/** Longer than any real status line. */
 const statusCharsMax = 64 * 1024
-/** More than the list of a mailbox with 100,000 mails. */
+/** Longer than the listing of a mailbox with 100,000 messages. */
 const listCharsMax = 8 * 1024 * 1024
 
 export const isOk = (reply: string): boolean => /^\+OK\b/i.test(reply)
@@ -17,7 +17,7 @@ export class Pop3Parser implements ReplyParser<string> {
   #list: string[] | undefined
   #listChars = 0
 
-  /** `asksForList`: the answer to the command has more lines, and a dot ends it (RFC 1939 §3). */
+  /** `asksForList`: the current command has a multi-line response, ended by a dot (RFC 1939 §3). */
   constructor(asksForList: () => boolean) {
     this.#asksForList = asksForList
   }

@@ -1,4 +1,4 @@
-/** A POP3 session from its greeting to the login, and then command by command (RFC 1939). */
+/** A POP3 client session (RFC 1939). */
 import { createHash } from 'node:crypto'
 import { type Credentials, type Endpoint, redactor } from '../../../common/dialogue/credentials.ts'
 import { DialogueError, redacted } from '../../../common/dialogue/failure.ts'
@@ -20,10 +20,10 @@ import { isOk, Pop3Parser } from './replies.ts'
 
 /** CAPA is optional, and a server that ignores it must not fail the check. */
 const capabilitiesMsMax = 1000
-/** Where the login depends on the answer. */
+/** The longer timeout applies when the login depends on the CAPA response. */
 const loginCapabilitiesMsMax = 5000
 const loginDelaySMax = 86_400
-/** To USER, as Exchange answers where it accepts only NTLM or OAuth. */
+/** Matches a rejection of the USER command itself, as from Exchange when it accepts only NTLM or OAuth. */
 const commandRejected =
   /\b(command|disabled|not (supported|allowed|available|implemented)|APOP|AUTH(?!\]))\b/i
 
@@ -36,7 +36,7 @@ export class Pop3Session {
   /** In upper case; undefined: not asked since the login. */
   #capabilities: string[] | undefined
 
-  /** `login` is taken out of the server's words wherever they are reported. */
+  /** `login` is redacted from every server response that is reported. */
   constructor(options: TalkOptions, login: Credentials | undefined) {
     this.#server = options
     this.#clean = redactor(login, options)
@@ -44,7 +44,7 @@ export class Pop3Session {
     this.talk = new Talk({ createParser, goodbye: 'QUIT' }, options)
   }
 
-  /** Up to the point where the server takes a login. Returns its greeting. */
+  /** Connects and sets up TLS, up to the point where the server accepts a login. Returns the greeting. */
   async open({ tls, verify_tls = true }: TargetOf<'pop3'>): Promise<string> {
     const { talk } = this
     await talk.connect()
@@ -64,7 +64,7 @@ export class Pop3Session {
     return this.#response(this.#greeting)
   }
 
-  /** The usual way first, so that only a server that does not have it is asked for its others. */
+  /** Tries the usual method first, and asks for alternatives only if the server does not support it. */
   async logIn(login: Credentials): Promise<void> {
     try {
       await (login.isToken ? this.#authenticate('XOAUTH2', login) : this.#logInByUser(login))
@@ -75,7 +75,7 @@ export class Pop3Session {
     this.#capabilities = undefined
   }
 
-  /** The least time between logins that the server announces (RFC 2449 §6.5); 0: none, or no answer. */
+  /** The announced minimum time between logins (RFC 2449 §6.5), or 0 if there is none or no response. */
   async loginDelayS(): Promise<number> {
     const [seconds = ''] = (await this.#capability('LOGIN-DELAY', capabilitiesMsMax)) ?? []
     return /^\d+$/.test(seconds) ? Math.min(Number(seconds), loginDelaySMax) : 0
@@ -93,7 +93,7 @@ export class Pop3Session {
     return this.#mustBeOk(await this.#send(line))
   }
 
-  /** The lines below the first one of the answer. */
+  /** Returns a multi-line response without its status line. */
   async list(line: string): Promise<string[]> {
     this.#asksForList = true
     try {
@@ -109,7 +109,7 @@ export class Pop3Session {
       const error = this.#error(toUser)
       if (error.category !== 'permanent') throw error
       if (commandRejected.test(toUser) || blamesMethod(toUser)) throw asUnsupported(error)
-      // The user may be unknown, unless the server lists other ways and not this one.
+      // Assume an unknown user, unless the server lists SASL mechanisms but not USER.
       const hasOthers = (await this.#capability('SASL', capabilitiesMsMax)) !== undefined
       throw hasOthers && !this.#capabilities?.includes('USER') ? asUnsupported(error) : error
     }
@@ -144,7 +144,7 @@ export class Pop3Session {
     if (!isOk(reply)) throw sasl.hasResponded ? this.#error(reply) : asUnsupported(this.#error(reply))
   }
 
-  /** Its parameters; undefined if the server does not list it. */
+  /** Returns the capability's parameters, or undefined if the server does not list it. */
   async #capability(name: string, waitMs: number): Promise<string[] | undefined> {
     this.#capabilities ??= (await this.talk.within(waitMs, () => this.list('CAPA')).catch(() => [])).map(
       (line) => line.trim().toUpperCase(),

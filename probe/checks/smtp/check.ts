@@ -1,4 +1,4 @@
-/** Asks a mail server whether it is ready for mail, and where an address is given, for mail to it. */
+/** Checks that an SMTP server is ready for mail and, if an address is given, accepts it as a recipient. */
 
 import { formatResponse } from '../../../common/dialogue/failure.ts'
 import { domainOf } from '../../../common/mail/headers.ts'
@@ -46,8 +46,8 @@ const tlsModes: Record<TargetOf<'smtp'>['tls'], TlsMode> = {
 }
 
 /**
- * Mail servers take any certificate of each other. Whoever logs in must know whom he talks to. Undefined: as
- * the mode of TLS says.
+ * Mail servers accept any certificate from each other, but a login requires a verified server. Undefined
+ * leaves the decision to the TLS mode.
  */
 export const verifiesSmtp = ({ port, tls, verify_tls, auth }: TargetOf<'smtp'>): boolean | undefined =>
   verify_tls ?? (tls === 'starttls' && port === smtpPort && auth === undefined ? false : undefined)

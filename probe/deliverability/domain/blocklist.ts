@@ -16,14 +16,14 @@ export type BlocklistOptions = {
 }
 type Family = 4 | 6
 
-/** §5: every list has the first, and none has the second. */
+/** RFC 5782 §5: every list contains `listed`, and none contains `unlisted`. */
 const testPoints = {
   4: { listed: '127.0.0.2', unlisted: '127.0.0.1' },
   6: { listed: '::ffff:7f00:2', unlisted: '::ffff:7f00:1' },
 }
 
 const testedForMs = 5 * minuteMs
-/** What the test points showed, across the checks of all domains. No problem: the list works. */
+/** Caches test point results across all domains. An undefined `problem` means that the list works. */
 const tested = new Map<string, { untilMs: number; problem: Verdict | undefined }>()
 
 const unusable = (detail: string): Verdict => ({ status: 'unknown', code: 'blocklist_unusable', detail })

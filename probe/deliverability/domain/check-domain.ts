@@ -28,7 +28,7 @@ type Checked = Outcome & { check: CheckName; subject: string }
 type Context = DomainCheckOptions & DomainNetwork
 type OwnOutcomes = Record<'mx' | 'spf' | 'dmarc' | 'mta_sts' | 'dane', Outcome>
 
-/** All I/O ends at the abort, and the checks then need a moment to say what is unfinished. */
+/** Time reserved after I/O is aborted, for the checks to report what is unfinished. */
 const windUpMs = 1000
 
 /** Never rejects. What is unfinished at the time limit, or when `signal` aborts, is `unknown`. */
@@ -105,7 +105,7 @@ async function checkDelivery(domain: string, { mx, verdict: dnssec }: DnssecOutc
     return { mx: outcome(failure), mta_sts, dane: outcome(failure) }
   }
   const all = await findMailHosts(domain, mx.records, network.dns)
-  // A host without an address is for the MX check alone to report.
+  // Only the MX check reports a host without an address.
   const hosts = all.filter((host) => !hasNoAddress(host))
   const [mta_sts, dane] = await Promise.all([
     safely(checkMtaSts(domain, hosts, network)),
@@ -113,7 +113,7 @@ async function checkDelivery(domain: string, { mx, verdict: dnssec }: DnssecOutc
       ? safely(checkDane(hosts, { domain, network, nowMs: network.runtime.wallMs() }))
       : outcome(daneWithoutDnssec(domain, dnssec)),
   ])
-  // A host without STARTTLS fails both, and has one repair.
+  // A host without STARTTLS fails both checks for the same reason, so report it once.
   const isSameCause = dane.verdict.code === 'dane_no_tls' && mta_sts.verdict.code === 'mta_sts_tls'
   const deferred = unknown(`${dane.verdict.detail} The MTA-STS check reports that.`)
   return {
@@ -131,7 +131,7 @@ const daneWithoutDnssec = (domain: string, dnssec: Verdict): Verdict =>
 const behindBrokenDnssec = (domain: string): Outcome =>
   outcome(unknown(`This cannot be checked while DNSSEC is broken for ${domain}.`))
 
-/** Such as an internal name. */
+/** The outcomes for a domain that is not in DNS, such as an internal name. */
 function missingDomain(domain: string): OwnOutcomes {
   const detail = `${domain} does not exist in DNS.`
   return {
@@ -158,7 +158,9 @@ function checkBlocklists(
   )
 }
 
-/** Input that a parser does not expect costs one check, not the report. The error may quote a key. */
+/**
+ * Unexpected input fails one check, not the whole report. The error is dropped because it may quote a key.
+ */
 const safely = (check: Promise<Outcome>): Promise<Outcome> =>
   check.catch(() => outcome(unknown('The check ended with an unexpected error.')))
 
@@ -173,7 +175,7 @@ const distinct = <T>(items: readonly T[], keyOf: (item: T) => string): T[] => [
 ]
 
 function resultOf({ check, subject, verdict }: Checked): CheckResult {
-  // The operator names the lists. All other details quote strangers.
+  // Blocklist names come from the operator. All other details quote untrusted text.
   const text = check === 'blocklist' ? verdict.detail : ascii(verdict.detail)
   if (text.length <= limits.detailChars) return { check, subject, ...verdict, detail: text }
   const start = text.slice(0, limits.detailChars - 3)

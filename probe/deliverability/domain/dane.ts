@@ -20,14 +20,14 @@ import {
 
 type Context = { domain: string; network: DomainNetwork; nowMs: number }
 
-/** Each may cost several signature checks. Real hosts have a handful. */
+/** Each record may cost several signature checks. Real hosts have only a handful. */
 const recordsMax = 32
 
-/** For a domain whose MX answer was validated. */
+/** Call only if the domain's MX answer was validated with DNSSEC. */
 export async function checkDane(hosts: readonly Host[], context: Context): Promise<Outcome> {
   const outcomes = await Promise.all(hosts.slice(0, visitedHostsMax).map((host) => checkHost(host, context)))
   const verdicts = outcomes.map(({ verdict }) => verdict)
-  // A host with unusable records still gets its mail, so that must not hide one that gets none.
+  // A host with unusable records still receives mail, so it must not hide a host that receives none.
   const rejecting = verdicts.filter(({ status, code }) => status === 'bad' && code !== 'dane_unusable')
   const verdict = gravest(rejecting) ?? gravest(verdicts) ?? absent('dane_missing', 'There is no MX host.')
   return outcome(verdict, ...outcomes.flatMap(({ records }) => records))
@@ -35,7 +35,7 @@ export async function checkDane(hosts: readonly Host[], context: Context): Promi
 
 async function checkHost(host: Host, context: Context): Promise<Outcome> {
   if (host.failure !== undefined) return outcome(lookupFailed('address', host.name, host.failure))
-  // §2.2.2: senders do not ask, since name servers of unsigned zones often mishandle TLSA queries.
+  // §2.2.2: senders skip the lookup, since name servers of unsigned zones often mishandle TLSA queries.
   if (!host.secure) return outcome(absent('dane_missing', `The zone of ${host.name} is not signed.`))
   const { name, answer } = await findTlsa(host, context.network.dns)
   if (answer.status === 'failed') return outcome(lookupFailed('TLSA', name, answer))
@@ -48,7 +48,7 @@ async function checkHost(host: Host, context: Context): Promise<Outcome> {
   return outcome(evaluate(host, name, records, await context.network.visit(host), context), record)
 }
 
-/** §2.2.3: for an alias, the name that it leads to comes first. */
+/** §2.2.3: for an alias, the canonical name is tried first. */
 async function findTlsa({ name, canonicalName }: Host, dns: DnsClient) {
   const ask = async (base: string) => {
     const name = `_25._tcp.${base}`

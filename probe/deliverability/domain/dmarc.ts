@@ -41,7 +41,7 @@ export async function checkDmarc(domain: string, dns: DnsClient): Promise<Outcom
     const values = readings.get(name)?.texts?.map((text) => normalTags(text, 'p'))
     return values === undefined ? [] : [recordOf('dmarc', `_dmarc.${name}`, values)]
   })
-  // A broken record of the domain's own is a mistake even where a parent's record takes its place.
+  // The domain's own broken record is an error even if a parent's record applies instead.
   const problem = readings.get(domain)?.problem
   if (problem !== undefined) return outcome(problem, ...records)
   if (found?.record) return outcome(evaluatePolicy(domain, owner, found.record), ...records)

@@ -4,7 +4,7 @@ import type { DnsAnswer, Mx } from '../../../common/dns/records.ts'
 import { type Runtime, sleep } from '../../../common/runtime.ts'
 import { absent, bad, good, lookupFailed, unknown, type Verdict } from './verdict.ts'
 
-/** `mx`: the last answer that a mail server would have got. */
+/** `mx`: the latest MX answer, as a sending mail server would see it. */
 export type DnssecOutcome = { verdict: Verdict; mx: DnsAnswer<Mx> }
 type Context = { dns: DnsClient; runtime: Runtime; signal: AbortSignal }
 
@@ -20,7 +20,10 @@ export async function checkDnssec(domain: string, context: Context): Promise<Dns
   return { mx, verdict: evaluate(domain, mx, isBroken, validator) }
 }
 
-/** Broken signatures give SERVFAIL, but an answer with CD. So does a name server that has just come back. */
+/**
+ * Broken signatures give SERVFAIL, but an answer with the CD bit set. A name server that has just recovered
+ * looks the same, so the test is repeated.
+ */
 async function confirmBroken(domain: string, first: DnsAnswer<Mx>, { dns, runtime, signal }: Context) {
   const failsValidation = async (answer: DnsAnswer<Mx>) =>
     answer.status === 'failed' &&

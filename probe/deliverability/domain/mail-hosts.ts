@@ -1,17 +1,17 @@
-/** The hosts that take a domain's mail, with their addresses. The MX, MTA-STS and DANE checks share them. */
+/** A domain's mail hosts and their addresses, shared by the MX, MTA-STS and DANE checks. */
 import type { DnsClient } from '../../../common/dns/client.ts'
 import type { FailedAnswer, Mx } from '../../../common/dns/records.ts'
 import { mailHostsMax } from '../../../common/smtp/mx.ts'
 
 export type Host = {
   name: string
-  /** Where its aliases end. */
+  /** The end of its CNAME chain. */
   canonicalName: string
   /** IPv4 first. */
   addresses: string[]
   /** The addresses were validated with DNSSEC. */
   secure: boolean
-  /** No address was found, but DNS did not say that there is none. */
+  /** Set if no address was found because the lookup failed. */
   failure?: FailedAnswer
 }
 
@@ -28,7 +28,7 @@ export async function findHost(name: string, dns: DnsClient): Promise<Host> {
   }
 }
 
-/** Best first, in a stable order. Without MX records the domain itself takes its mail (RFC 5321 §5.1). */
+/** Sorted by priority, in a stable order. Without MX records the domain is its own host (RFC 5321 §5.1). */
 export function findMailHosts(domain: string, records: readonly Mx[], dns: DnsClient): Promise<Host[]> {
   const names = records
     .toSorted((a, b) => a.priority - b.priority || (a.exchange < b.exchange ? -1 : 1))

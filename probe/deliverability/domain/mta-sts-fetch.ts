@@ -18,13 +18,13 @@ export type FetchOptions = {
 const policyBytesMax = 64 * 1024
 const fetchMs = 12_000
 
-/** An unknown issuer is not among them: that may be a firewall of ours that inspects TLS. */
+/** Omits an unknown issuer, which may be caused by TLS inspection on the probe's network. */
 const certificateProblems: Record<string, string> = {
   CERT_HAS_EXPIRED: 'has expired',
   DEPTH_ZERO_SELF_SIGNED_CERT: 'is self-signed',
   ERR_TLS_CERT_ALTNAME_INVALID: 'is for another name',
 }
-/** How a web firewall turns away this one client. */
+/** Statuses with which a web application firewall blocks a single client. */
 const refusals = [403, 429]
 
 const invalid = (detail: string): Verdict => bad('mta_sts_invalid', detail)

@@ -1,4 +1,4 @@
-/** Whether the MX records lead to hosts that exist. Whether these answer is for the monitors to say. */
+/** Checks that the MX records point to hosts that exist. Monitors test whether those hosts respond. */
 import type { Mx } from '../../../common/dns/records.ts'
 import { type Host, hasNoAddress } from './mail-hosts.ts'
 import { recordOf } from './records.ts'

@@ -15,7 +15,7 @@ export type DomainCheckOptions = {
   dnsServers: readonly string[]
   policy: AddressPolicy
   proxies: Proxies
-  /** The address whose domain is our name in EHLO. */
+  /** The domain of this address is used as the EHLO name. */
   sender: string
   port25Blocked: boolean
   signal: AbortSignal
@@ -23,7 +23,7 @@ export type DomainCheckOptions = {
 
 export type DomainNetwork = {
   dns: DnsClient
-  /** With a budget of its own, which the domain's records cannot use up. */
+  /** Has a separate lookup budget, which the domain's records cannot exhaust. */
   blocklistDns: DnsClient
   fetchPolicy(url: URL): Promise<string | Verdict>
   /** Connects once to each host, however many checks ask. */
@@ -33,7 +33,7 @@ export type DomainNetwork = {
 /** More than the checks need within their own limits. */
 const lookupsMax = 150
 
-/** `smtp`: tests can neither listen on port 25 nor get a public certificate. */
+/** `smtp` is for automated tests, which can neither listen on port 25 nor get a public certificate. */
 export function createNetwork(
   options: DomainCheckOptions,
   smtp: Pick<VisitOptions, 'port' | 'ca'> = { port: smtpPort },

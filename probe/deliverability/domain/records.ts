@@ -1,10 +1,10 @@
-/** Records in a form in which only a change of meaning is a change, and within the limits of a report. */
+/** Normalizes DNS records so that only a change of meaning shows as a change, and fits them into a report. */
 import { createHash } from 'node:crypto'
 import type { RecordKind } from '../../../common/deliverability/checks.ts'
 import { domainCheckLimits as limits } from '../../../common/deliverability/limits.ts'
 import type { DomainRecord } from '../../../common/wire/deliverability.ts'
 
-/** For all values of a record together. Every change is stored, with the values before and after. */
+/** The limit for all values of a record together. Every change is stored with its old and new values. */
 const recordCharsMax = 4000
 export const nameCharsMax = 320
 
@@ -22,7 +22,10 @@ export function recordOf(kind: RecordKind, name: string, values: readonly string
   return { kind, name: ascii(name).slice(0, nameCharsMax), values: kept }
 }
 
-/** DNS allows any byte. Escaped, an invisible character is visible, and cannot control a terminal. */
+/**
+ * DNS allows any byte. Escaping makes invisible characters visible and keeps them from controlling a
+ * terminal.
+ */
 export const ascii = (text: string): string =>
   text.replace(/[^ -~]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`)
 
@@ -36,8 +39,8 @@ function withinLength(value: string): string {
 }
 
 /**
- * A tag list (RFC 6376 §3.2) without blanks. The first tag stays first if it is the version, which is only
- * valid there. `leading` comes next, for the reader's sake, and the others are sorted.
+ * Normalizes a tag list (RFC 6376 §3.2) and removes its whitespace. A leading version tag stays first, the
+ * only place where it is valid. `leading` comes next for readability, and the other tags are sorted.
  */
 export function normalTags(text: string, leading?: string): string {
   const tags = text
@@ -50,14 +53,14 @@ export function normalTags(text: string, leading?: string): string {
 }
 
 /**
- * The first matching mechanism decides, so only neighbours with the same qualifier may change places.
- * Modifiers may stand anywhere (RFC 7208 §4.6.3).
+ * The first matching mechanism decides, so only adjacent terms with the same qualifier may be reordered.
+ * Modifiers may appear anywhere (RFC 7208 §4.6.3).
  */
 export function normalSpf(text: string): string {
   const [version = '', ...terms] = text
     .split(' ')
     .filter((term) => term !== '')
-    // The case of a macro letter has a meaning (§7.3).
+    // Macro letters are case-sensitive (§7.3).
     .map((term) => (term.includes('%') ? term : term.toLowerCase()))
     .map((term) => (term === 'all' ? '+all' : term.replace(/^\+(?=[a-z])(?!all$)/, '')))
   const isModifier = (term: string) => /^[^:/]*=/.test(term)

@@ -21,7 +21,7 @@ const textOf = (record: string): string[] =>
     .filter((word) => word !== '')
     .slice(1)
 
-/** Completes "The SPF record …". One bad term spoils the whole record, wherever it stands. */
+/** Completes "The SPF record …". One bad term anywhere invalidates the whole record. */
 export function syntaxError(record: string): string | undefined {
   const text = textOf(record)
   const invalid = text.find((word) => /[^ -~]/.test(word) || validateTerms([word]) !== false)

@@ -24,7 +24,7 @@ import {
 const lookupsMax = 10
 const voidLookupsMax = 2
 const mxHostsMax = 10
-/** Counting goes on past the limit, to say how much has to go. */
+/** Counting continues past the limit, to report by how much it is exceeded. */
 const countedMax = 30
 
 type Tally = {
@@ -37,7 +37,7 @@ type Tally = {
   /** The first part that could not be read. */
   unread?: Verdict
 }
-/** `path`: the domain of the record at hand, then those that led to it. */
+/** `path`: the domain of the current record, followed by those that led to it. */
 type Walk = { dns: DnsClient; tally: Tally; path: readonly [string, ...string[]] }
 
 export async function checkSpf(domain: string, dns: DnsClient): Promise<Outcome> {
@@ -121,7 +121,7 @@ async function follow(term: SpfTerm, target: string, walk: Walk): Promise<boolea
 async function isVoid(term: SpfTerm, target: string, walk: Walk): Promise<boolean> {
   const { dns, tally } = walk
   if (term.kind === 'a') {
-    // A host with addresses of one family is void only for senders of the other, which may not exist.
+    // A host with only IPv4 or only IPv6 is void just for senders of the other family, which may not exist.
     const host = await findHost(target, dns)
     return host.failure
       ? noteUnread(lookupFailed('address', target, host.failure), tally)

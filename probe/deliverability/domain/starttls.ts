@@ -1,4 +1,4 @@
-/** Visits an MX host as a sending server would, to see its certificate. No message is offered. */
+/** Connects to an MX host as a sending server would, to inspect its certificate. No message is sent. */
 import type { X509Certificate } from 'node:crypto'
 import { DialogueFailure } from '../../../common/dialogue/failure.ts'
 import { domainOf } from '../../../common/mail/headers.ts'
@@ -25,7 +25,7 @@ export type VisitOptions = {
   signal: AbortSignal
 }
 
-/** MTA-STS and DANE look at this many of the best MX hosts. */
+/** The MTA-STS and DANE checks inspect this many of the most preferred MX hosts. */
 export const visitedHostsMax = 5
 const addressesMax = 2
 const connectMs = 6000

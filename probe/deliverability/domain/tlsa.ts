@@ -32,16 +32,16 @@ export const recommendedTlsa = (certificate: X509Certificate): string =>
 
 /** `names`: the certificate may be for any of them. */
 export type Presented = { chain: readonly X509Certificate[]; names: readonly string[]; nowMs: number }
-/** The last two: the trust anchor matches, but the certificate that it has issued is refused. */
+/** `wrong_name`, `expired`: the trust anchor matches, but the certificate it issued is not acceptable. */
 export type Match = 'match' | 'mismatch' | 'wrong_name' | 'expired'
 
-/** For a usable record. */
+/** The record must satisfy `isUsable`. */
 export function matchTlsa(record: Tlsa, { chain, names, nowMs }: Presented): Match {
   const [leaf] = chain
   if (leaf === undefined) return 'mismatch'
   const isMeant = (certificate: X509Certificate) =>
     dataOf(certificate, record.selector, record.matchingType) === record.data
-  // §3.1.1: neither the name nor the dates count.
+  // §3.1.1: the name and the validity dates are ignored.
   if (record.usage === endEntity) return isMeant(leaf) ? 'match' : 'mismatch'
   const path = pathFrom(leaf, chain)
   const key = anchorKey(record)

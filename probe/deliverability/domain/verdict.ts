@@ -5,7 +5,7 @@ import type { DnsFailure, FailedAnswer } from '../../../common/dns/records.ts'
 import type { DomainRecord } from '../../../common/wire/deliverability.ts'
 
 export type Verdict = { status: CheckStatus; code?: ProblemCode; detail: string }
-/** `records`: what the check has read on the way. */
+/** `records`: the DNS records that the check read. */
 export type Outcome = { verdict: Verdict; records: DomainRecord[] }
 
 export const good = (detail: string): Verdict => ({ status: 'good', detail })
@@ -45,7 +45,7 @@ export function listed(items: readonly string[]): string {
   return shown.length < 2 ? shown.join('') : `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}`
 }
 
-/** The gravest of several verdicts: bad, unknown, good, absent. Those that are alike share the detail. */
+/** The worst verdict, in the order bad, unknown, good, absent. Details of equivalent verdicts are joined. */
 export function gravest(verdicts: readonly Verdict[]): Verdict | undefined {
   const [first] = (['bad', 'unknown', 'good', 'absent'] as const).flatMap((status) =>
     verdicts.filter((verdict) => verdict.status === status),

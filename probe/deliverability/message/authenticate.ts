@@ -82,13 +82,13 @@ export async function sampleOf(
   }
 }
 
-/** A responder may be set to another From, and a mailbox test sends as the user who logs in. */
+/** A responder may be configured with another From, and a mailbox test sends as its login user. */
 function fromElsewhere(from: string | null, domain: string): Verdict | undefined {
   if (from === null || isSameOrganization(domainOf(from), domain)) return undefined
   return unknown(`The message is from ${from}, so it does not show how mail from ${domain} is authenticated.`)
 }
 
-/** If DNS fails, the HELO name must do: otherwise a provider's listing could be blamed on the customer. */
+/** Falls back to the HELO name if DNS fails, so that a provider's listing is not blamed on the customer. */
 function senderOf({ address, helo }: Client, { verdict, name }: ReverseOutcome): SendingAddress {
   const known = verdict.status === 'good' ? name : verdict.status === 'unknown' ? (name ?? helo) : null
   return { address, shared: isSharedSender(known) }

@@ -75,7 +75,7 @@ function behindProvider(own: Verdict, result: DKIMResult, verdicts: readonly Pro
   const failure = about.find((one) => ['fail', 'neutral', 'permerror', 'hardfail'].includes(one.result))
   if (failure !== undefined && own.status === 'good')
     return unknown(`${capital(name)} is valid now, but the return mailbox's provider rejected it.`)
-  // A key that is missing or weak is so whatever the provider did to the message.
+  // A missing or weak key is a problem regardless of what the provider did to the message.
   if (own.code !== 'dkim_body_changed' && own.code !== 'dkim_bad_signature') return own
   // Providers also report their own DNS failures as "fail" or "no key".
   if (

@@ -1,4 +1,4 @@
-/** Where a message came from: by our own SMTP session, or by the headers of the return mailbox's provider. */
+/** Where a message came from, according to our own SMTP session or the return mailbox provider's headers. */
 import type { DnsClient } from '../../../common/dns/client.ts'
 import { domainOf } from '../../../common/mail/headers.ts'
 import type { Message } from '../../../common/mail/message.ts'
@@ -16,9 +16,11 @@ export type Origin = {
   helo: string | null
   /** Empty for the null sender; null if it is not known. */
   envelopeFrom: string | null
-  /** Behind a return mailbox: the provider's Authentication-Results. It may have altered the message. */
+  /**
+   * With a return mailbox: the Authentication-Results of its provider, which may have altered the message.
+   */
   providerResults?: readonly string[]
-  /** The message may not have taken the way of mail to the outside, so it says nothing at all. */
+  /** The message may not have taken the route of external mail, so no conclusions are drawn from it. */
   isInternal?: true
 }
 

@@ -18,7 +18,7 @@ export const becauseOfNullSender = (detail: string): Verdict => ({
   detail: `The reply has an empty envelope sender. ${detail}`,
 })
 
-/** Details quote what strangers wrote. */
+/** Sanitizes the detail, because it quotes untrusted text. */
 export const resultOf = (check: CheckName, verdict: Verdict): CheckResult => ({
   check,
   subject: '',

@@ -1,6 +1,6 @@
 /**
- * Providers that send many customers' mail from the same addresses, by the reverse names of those. Their
- * rented machines have other names (googleusercontent.com, cloudapp.azure.com, amazonaws.com).
+ * The reverse DNS domains of providers that send many customers' mail from shared addresses. Their rented
+ * machines use other domains (googleusercontent.com, cloudapp.azure.com, amazonaws.com).
  */
 import { isWithin } from '../../../common/domains.ts'
 

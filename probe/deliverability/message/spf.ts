@@ -6,7 +6,7 @@ import { domainOf } from '../../../common/mail/headers.ts'
 import type { Origin } from './origin.ts'
 import { absent, bad, becauseOfNullSender, good, unknown, type Verdict } from './result.ts'
 
-/** `domain`: the one that SPF is about; null if even that is not known. */
+/** `domain`: the domain that SPF applies to, or null if unknown. */
 export type SpfOutcome = { verdict: Verdict; domain: string | null }
 
 export async function checkSpf(origin: Origin, resolve: MailauthResolver): Promise<SpfOutcome> {
@@ -52,7 +52,7 @@ async function evaluate(
   return bad(code, `SPF of ${domain} gives a permanent error for ${ip}: ${why}.`)
 }
 
-/** mailauth tells the causes apart only in words, which is one reason why its version is pinned. */
+/** mailauth distinguishes the causes only by error text, which is one reason why its version is pinned. */
 function permanentError(text: string): [ProblemCode, string] {
   const duplicated = /^multiple SPF records found for (\S+)/.exec(text)?.[1]
   if (duplicated !== undefined) return ['spf_duplicate', `${duplicated} has more than one SPF record`]
