@@ -1,4 +1,4 @@
-/** How much one customer, or the team, may have. Monitors have a quota instead. */
+/** Resource limits for each customer and for the team. Monitors have a quota instead. */
 
 export const customerLimits = {
   contacts: { max: 1000, what: 'contacts' },
@@ -9,16 +9,16 @@ export const customerLimits = {
   system_monitors: { max: 100, what: 'monitors in one mail system' },
   status_pages: { max: 10, what: 'status pages' },
   maintenance_windows: { max: 100, what: 'maintenance windows' },
-  /** Each change leaves a version, and alerting reads those of the last day. */
+  /** Each change stores a version, and alerting reads all versions of the last day. */
   window_changes: { max: 1000, what: 'new or changed maintenance windows in 24 hours' },
 } as const
 
 export type Limited = keyof typeof customerLimits
 
-/** A count beyond its limit. `of`: the id of the customer, or of the mail system. */
+/** A count that exceeds its limit. `of` is the id of the customer or mail system. */
 export type Excess = { kind: Limited; customer_id: string; of: string; count: number }
 
-/** What was over a limit before may stay there, so that old data and its exports keep working. */
+/** Finds an excess that has grown. Existing ones are tolerated, so old data and its exports keep working. */
 export function grownExcess(before: readonly Excess[], after: readonly Excess[]): Excess | undefined {
   const counts = new Map(before.map(({ kind, of, count }) => [`${kind} ${of}`, count]))
   return after.find(({ kind, of, count }) => count > (counts.get(`${kind} ${of}`) ?? 0))

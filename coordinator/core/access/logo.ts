@@ -1,6 +1,6 @@
-/** What may be the operator's logo. SVG is not accepted, because it can carry scripts. */
+/** Validates the operator's logo. SVG is not accepted, because it can carry scripts. */
 
-/** As base64, it still fits into the body of a request. */
+/** Small enough to fit into a request body as base64. */
 export const logoBytesMax = 128 * 1024
 /** A small file can unpack to gigabytes in the browser that shows it. */
 export const logoPixelsMax = 2000
@@ -10,7 +10,7 @@ type Image = { type: 'image/png' | 'image/jpeg'; width: number; height: number }
 export const logoTooLarge = (bytes: number): string =>
   `has ${Math.ceil(bytes / 1024)} KiB: use an image of at most ${logoBytesMax / 1024} KiB`
 
-/** The logo as it is stored, labelled with its real type, or what is wrong with it. */
+/** Returns the logo as it is stored, labeled with its real type, or an error message. */
 export function readLogo(dataUrl: string): { logo: string } | { fault: string } {
   const base64 = /^data:[\w/+.-]{0,100};base64,([A-Za-z0-9+/]+={0,2})$/.exec(dataUrl)?.[1]
   if (base64 === undefined || base64.length % 4 !== 0)
@@ -26,7 +26,7 @@ export function readLogo(dataUrl: string): { logo: string } | { fault: string } 
   return { logo: `data:${type};base64,${base64}` }
 }
 
-/** `bytes` has one byte in each character. Big-endian. */
+/** Reads a big-endian integer. `bytes` has one byte per character. */
 const numberAt = (bytes: string, start: number, length: number): number =>
   [...bytes.slice(start, start + length)].reduce((sum, byte) => sum * 256 + byte.charCodeAt(0), 0)
 
@@ -36,7 +36,7 @@ function readPng(bytes: string): Image | null {
   return { type: 'image/png', width: numberAt(bytes, 16, 4), height: numberAt(bytes, 20, 4) }
 }
 
-/** ITU-T T.81 annex B: segments with their lengths, up to a frame header of a kind that browsers show. */
+/** ITU-T T.81 annex B: skips segments until it finds a frame header of a type that browsers can display. */
 function readJpeg(bytes: string): Image | null {
   if (!bytes.startsWith('\xff\xd8')) return null
   let at = 2

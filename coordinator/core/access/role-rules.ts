@@ -1,4 +1,4 @@
-/** Which role a person gets who signs in through the identity provider. */
+/** Assigns roles to people who sign in through the identity provider. */
 import type { KeyScope } from './roles.ts'
 
 /** `customer`: a name or an id; null for the operator's roles. */
@@ -15,7 +15,7 @@ const scopes: Record<string, KeyScope> = {
   'customer-viewer': 'read',
 }
 
-// A group may be an LDAP name with = and commas in it, so the role is found by its word.
+// A group may be an LDAP name that contains = and commas, so the pattern looks for the role's keyword.
 const rulePattern = /^(.+?)=\s*(?:(operator|operator-read-only)|(customer-admin|customer-viewer)\s*:(.+))$/i
 
 /** Rules are separated by semicolons or line ends. The error completes the sentence "NAME …". */
@@ -41,10 +41,10 @@ function parseRule(rule: string): RoleRule {
   throw refuse('group:NAME, an e-mail address or @DOMAIN before the role')
 }
 
-/** Only ASCII: the Kelvin sign must not become the k of somebody else's address. */
+/** Lowercases ASCII only: the Kelvin sign must not turn into the k of somebody else's address. */
 const fold = (text: string): string => text.replace(/[A-Z]/g, (letter) => letter.toLowerCase())
 
-/** The first rule that applies. Group names must match exactly: a provider may tell them apart by case. */
+/** Returns the first matching rule. Group names are case-sensitive, as they may be at the provider. */
 export function roleFor(rules: readonly RoleRule[], { address, groups }: Membership): Role | undefined {
   return rules.find(({ by, value }) => {
     if (by === 'group') return groups.includes(value)

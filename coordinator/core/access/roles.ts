@@ -1,4 +1,4 @@
-/** What people call a key's scope, with a customer or without. */
+/** The role names that users see for each key scope, with and without a customer. */
 export type KeyScope = 'operator' | 'customer' | 'read'
 
 export const roles = [

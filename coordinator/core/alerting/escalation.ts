@@ -1,33 +1,31 @@
-/** The steps of a policy and their times: one after the other, in rounds. */
+/** The order and timing of an escalation policy's steps, which repeat in rounds. */
 
 export type StepTargets = { contact_ids: string[]; schedule_ids?: string[] }
 export type PolicyStep = StepTargets & { after_s: number }
 export type EscalationPolicy = { steps: PolicyStep[]; repeat: number; repeat_until_acknowledged?: boolean }
 export type StepCursor = { step: number; round: number; due_ms: number }
 
-/** The contacts and schedules that a step names. */
 export const targetIdsOf = ({ contact_ids, schedule_ids = [] }: StepTargets): string[] =>
   contact_ids.concat(schedule_ids)
 
 /** The last step that was taken. */
 export type TakenStep = Pick<StepCursor, 'step' | 'round'> & { taken_ms: number }
 
-/** The wait between the last step of a round and the first of the next, on top of the first step's own. */
+/** The pause between two rounds, in addition to the first step's own delay. */
 export const roundGapS = 15 * 60
-/** Repeated until it is acknowledged, a policy starts once an hour after this many rounds. */
+/** After this many rounds, a policy that repeats until acknowledged slows down to one round an hour. */
 const quickRounds = 4
 const slowRoundS = 3600
 
-/** The first step of an incident opened at `openedMs`; null: the policy has none. */
+/** Null if the policy has no steps. */
 export function firstStep(policy: EscalationPolicy, openedMs: number): StepCursor | null {
   const [first] = policy.steps
   return first === undefined ? null : { step: 0, round: 0, due_ms: openedMs + first.after_s * 1000 }
 }
 
 /**
- * The step after the one taken at `takenMs`; null: the policy is exhausted. Each wait counts from the step
- * before it, so that a step that was taken late (the coordinator was away) delays the following ones rather
- * than firing them all at once.
+ * The step after the one taken at `takenMs`, or null if the policy is exhausted. Each delay counts from the
+ * previous step, so after coordinator downtime the remaining steps do not all fire at once.
  */
 export function stepAfter(
   policy: EscalationPolicy,
@@ -46,7 +44,7 @@ export function stepAfter(
   return { step: 0, round, due_ms: takenMs + (gapS + first.after_s) * 1000 }
 }
 
-/** The steps whose turn has been, each with the latest round in which it was. */
+/** The steps taken so far, each with the latest round in which it was taken. */
 export function passedSteps(
   { steps }: EscalationPolicy,
   last: Pick<StepCursor, 'step' | 'round'>,

@@ -1,4 +1,4 @@
-/** Which subjects are reported together: those of one monitor, one mail system or one server. */
+/** Groups subjects that are reported together, because they share a monitor, a mail system or a server. */
 import { createHash } from 'node:crypto'
 
 export type Groupable = {
@@ -22,8 +22,8 @@ const keysOf = ({ is_warning, monitor_id, mail_system_id, server, server_name }:
 export const groupsOf = <T extends Groupable>(subjects: readonly T[]): T[][] => connected(subjects, keysOf)
 
 /**
- * What one look includes: the groups of `wantedIds`, in that order, until it has about `max` subjects.
- * NOT WATCHED is one message about all unconfirmed incidents, so those count as a group.
+ * Selects the subjects for one run: the groups of `wantedIds`, in that order, up to about `max` subjects. All
+ * unconfirmed incidents count as one group, because one NOT WATCHED message covers them all.
  */
 export function withTheirGroups<T extends Groupable>(
   all: readonly T[],
@@ -42,7 +42,7 @@ export function withTheirGroups<T extends Groupable>(
   return chosen
 }
 
-/** By a hash of the monitor, so that the parts stay the same until the group doubles or halves. */
+/** Splits by a hash of the monitor id, so that the parts are stable until the group doubles or halves. */
 function split<T extends Groupable>(group: T[], max: number): T[][] {
   if (group.length <= max) return [group]
   const parts = 2 ** Math.ceil(Math.log2(group.length / max))

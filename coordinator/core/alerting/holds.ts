@@ -1,4 +1,4 @@
-/** What keeps a subject from alerting for now, and from when on it may. */
+/** The holds that delay a subject's alerts, and when its escalation may start. */
 import { dayMs, isoTime } from '../../../common/durations.ts'
 import { roomForNotificationMs } from '../evaluation/flapping.ts'
 import { type CustomerWord, customerWord } from '../evaluation/unconfirmed.ts'
@@ -7,7 +7,7 @@ import { lastEnded, type MaintenanceWindow, maintenanceAt } from '../monitors/ma
 import type { IncidentSubject, Look, Subject } from './inputs.ts'
 import type { Outcome } from './outcome.ts'
 
-/** No wait that counts from the end of maintenance is longer. */
+/** How long ended maintenance stays relevant. No delay that counts from its end is longer. */
 export const maintenanceMemoryMs = dayMs
 
 export const maintenanceStatus = (
@@ -22,7 +22,10 @@ export const maintenanceStatus = (
 const maintenanceEndedMs = ({ maintenance: { ended_ms }, since_ms }: Subject): number =>
   ended_ms !== null && ended_ms > since_ms ? ended_ms : 0
 
-/** Maintenance often ends only just in time, so an outage that saw its end also waits for fresh tests. */
+/**
+ * Maintenance work often finishes at the last moment, so an outage that outlasts the window is also held
+ * until fresh test results can arrive.
+ */
 export function maintenanceHold(subject: Subject, nowMs: number) {
   const { current } = subject.maintenance
   const until_ms =
@@ -49,7 +52,7 @@ export function isInMaintenance(out: Outcome, subject: Subject, isWaiting: boole
   return true
 }
 
-/** It delays only first alerts. */
+/** The mass-outage hold delays only first alerts. */
 export function isInMassOutage(out: Outcome, subject: Subject, { mass_outage }: Look): boolean {
   if (mass_outage === null || subject.incident === null) return false
   const { until_ms, ...counts } = mass_outage
@@ -60,7 +63,7 @@ export function isInMassOutage(out: Outcome, subject: Subject, { mass_outage }: 
   return true
 }
 
-/** What the owner is to hear of an unconfirmed incident, and when. */
+/** Which notification the owner gets about an unconfirmed incident, and when. */
 export function unconfirmedWord(subject: IncidentSubject, { operator, now_ms }: Look): CustomerWord {
   const { witnessed_ms, votes, put_off } = subject.incident
   const failures = votes.filter(sawFailure)
@@ -76,13 +79,13 @@ export function unconfirmedWord(subject: IncidentSubject, { operator, now_ms }: 
   return customerWord(incident, operator.wait_ms)
 }
 
-/** From when the first step's delay counts. Null: the subject does not escalate as things stand. */
+/** The time from which the first step's delay counts, or null if the subject does not currently escalate. */
 export function startMs(subject: Subject, look: Look): number | null {
   const { from_ms = 0 } = subject.progress
   if (subject.incident === null || subject.incident.status === 'down')
     return Math.max(subject.incident?.down_ms ?? subject.opened_ms, from_ms)
   const { kind, at_ms } = unconfirmedWord(subject, look)
-  // Unlike a confirmed outage, it waits for room under the flapping limit.
+  // Unlike a confirmed outage, an unconfirmed one waits until the flapping limit allows another notification.
   const roomMs = roomForNotificationMs({ told_ms: subject.incident.notices_ms }, look.now_ms)
   return kind === 'escalation' ? Math.max(at_ms, roomMs > look.now_ms ? roomMs : 0) : null
 }

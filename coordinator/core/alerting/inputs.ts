@@ -1,4 +1,4 @@
-/** What the alerting engine (plan.ts) decides from. */
+/** The inputs of the alerting engine (plan.ts). */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { Ending, NotificationKind, WarningAlert } from '../alerts/alert.ts'
 import type { ChannelKind } from '../alerts/channels.ts'
@@ -20,13 +20,13 @@ export type Destination = {
 export type Method = Destination & { contact_name: string; is_disabled: boolean }
 export type Contact = { id: string; name: string; methods: Method[] }
 
-/** One entry of the notification log: a message to a destination said this about a subject. */
+/** An entry of the notification log: what one message told one destination about one subject. */
 export type Entry = Destination & {
   message_id: string
   kind: NotificationKind
   /** `failed` includes a message that was accepted and then reported as not delivered. */
   state: 'pending' | 'sending' | 'sent' | 'failed' | 'cancelled'
-  /** An attempt may have arrived, whatever the state. */
+  /** An attempt may have been delivered, regardless of `state`. */
   in_doubt: boolean
   is_update: boolean
   written_ms: number
@@ -36,29 +36,29 @@ export type Entry = Destination & {
 
 export type Unreached = { since_ms: number; reason: string; is_nobody: boolean }
 
-/** The engine's memory of one subject and owner. It is stored as JSON, and starts empty. */
+/** The engine's state for one subject and owner. It is stored as JSON, and starts empty. */
 export type Progress = {
   last?: TakenStep | undefined
-  /** Follows from `last` and the policy. Stored for those who show it. */
+  /** Derived from `last` and the policy, and stored for display. */
   next?: StepCursor | undefined
   /** "Alert the next person" has made this step due. */
   hastened?: Pick<StepCursor, 'step' | 'round'> | undefined
-  /** By address, when a step last named it; 0 if it became due between steps. */
+  /** By address, when a step last targeted it, or 0 if it became due between steps. */
   asked?: Record<string, number>
-  /** Set after a hold: the first step's delay counts from then. */
+  /** Set when a hold ends. The first step's delay counts from this time. */
   from_ms?: number
   /** The hold that was logged last. */
   hold?: string | undefined
-  /** The status for which the operator and the mass-outage hold have seen it. */
+  /** The incident status for which the operator's alert and the mass-outage hold have been handled. */
   screened?: 'down' | 'unconfirmed'
-  /** It was over before anybody could be alerted. */
+  /** Set if the outage ended before anybody could be alerted. */
   past?: 'waiting' | 'due' | 'dropped'
-  /** The incident of the same mail system whose steps it follows. */
+  /** The incident of the same mail system whose escalation this one follows. */
   joined?: string | undefined
   lacks_policy?: boolean | undefined
-  /** Deliveries that failed before this edit are tried again at once. */
+  /** The time of the last edit. Deliveries that failed before it are retried at once. */
   edited_ms?: number
-  /** The look that followed an edit had no room for it. */
+  /** The subject did not fit into the run that followed an edit. */
   missed_edit?: true | undefined
   alerted_ms?: number | undefined
   unreached?: Unreached | undefined
@@ -78,33 +78,35 @@ export type Incident = {
   witnessed_ms: number | null
   /** While unconfirmed: the operator's acknowledgement. */
   put_off: Acknowledgement | null
-  /** Newest first, the monitor's notifications that count towards the flapping limit. */
+  /** The times of the monitor's notifications that count towards the flapping limit, newest first. */
   notices_ms: number[]
 }
 
-/** An incident or an escalating warning, as one owner's escalation sees it. */
+/**
+ * An incident or an escalating warning, with the escalation state of one owner (the customer or the team).
+ */
 export type Subject = Groupable & {
   customer: { id: string; name: string }
   monitor_name: string
   mail_system_name: string | null
   since_ms: number
   opened_ms: number
-  /** False while the tests do not show the problem, although it is still open. */
+  /** False if the subject is still open but the tests do not currently show the problem. */
   is_failing: boolean
-  /** `well_ms`: since when it works again. `votes`: those that ended it. */
+  /** `well_ms`: when it recovered. `votes`: the votes that ended it. */
   end: { at_ms: number; well_ms: number; by: Ending; votes: VoteView[] } | null
   acknowledged: Acknowledgement | null
   policy: Policy | null
   /** A policy of the operator's team applies too. */
   has_team: boolean
   windows: readonly MaintenanceWindow[]
-  /** `ended_ms`: when the last one ended, if that was recently. */
+  /** `ended_ms`: the end of the last window, if it was recent. */
   maintenance: { current: Maintenance | null; ended_ms: number | null }
-  /** How long after maintenance the tests need to show the new state. */
+  /** How long tests need after maintenance to show the current state. */
   grace_ms: number
-  /** The engine has not looked at it before. */
+  /** The engine has not processed it before. */
   is_new: boolean
-  /** Its owner has edited policies, contacts, schedules or monitors since the last look. */
+  /** Its owner has edited policies, contacts, schedules or monitors since the last run. */
   is_edited: boolean
   progress: Progress
   log: Entry[]
@@ -112,7 +114,7 @@ export type Subject = Groupable & {
 
 export type IncidentSubject = Subject & { incident: Incident }
 
-/** One look at some of an owner's subjects. It must include the whole group of each. */
+/** The input of one run of the engine: some of an owner's subjects, always in whole groups. */
 export type Look = {
   now_ms: number
   is_team: boolean
@@ -120,6 +122,6 @@ export type Look = {
   contacts: ReadonlyMap<string, Contact>
   schedules: ReadonlyMap<string, OnCallSchedule>
   mass_outage: { until_ms: number; failing: number; watched: number } | null
-  /** For unconfirmed incidents. `hears_until_ms`: an alert to the operator counts as arriving until then. */
+  /** For unconfirmed incidents. The operator counts as reachable until `hears_until_ms`. */
   operator: { wait_ms: number; hears_until_ms: number; unjudged_systems: number }
 }

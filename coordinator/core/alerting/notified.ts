@@ -1,18 +1,18 @@
-/** Reading the notification log: what one destination knows of one subject, and what it is owed. */
+/** Queries on the notification log entries of one destination and subject. */
 import { dayMs, hourMs, minuteMs } from '../../../common/durations.ts'
 import type { NotificationKind } from '../alerts/alert.ts'
 import type { Entry, Subject } from './inputs.ts'
 
 const retryMsMin = 2 * minuteMs
 const retryMsMax = hourMs
-/** After that, news of an outage that is over is given up. */
+/** Notifications about an outage that has ended are abandoned after this long. */
 export const followUpMsMax = dayMs
 
 export const alertKindOf = ({ warning }: Subject): NotificationKind => (warning === null ? 'down' : 'warning')
 
 export const isQueued = ({ state }: Entry): boolean => state === 'pending' || state === 'sending'
 
-/** It has arrived, is on its way, or was tried until more attempts would only be duplicates. */
+/** The message was sent, is queued, or was retried until more attempts would only cause duplicates. */
 export const counts = (entry: Entry): boolean =>
   isQueued(entry) || entry.state === 'sent' || (entry.state === 'failed' && entry.in_doubt)
 
@@ -30,8 +30,8 @@ export const believesDown = (entries: readonly Entry[]): boolean =>
   !has(entries, 'resolved')
 
 /**
- * When a message of this kind may be written again after a failed one; 0 if none failed. Waiting as long as
- * the news is old doubles the pause each time.
+ * The earliest time to queue a message of this kind again after one has failed, or 0 if none has. The pause
+ * equals the age of the event, so it doubles each time.
  */
 export function retryMs(subject: Subject, entries: readonly Entry[], kind: NotificationKind): number {
   const failedMs = Math.max(

@@ -1,4 +1,4 @@
-/** Collects what one look decides. */
+/** Collects the results of one run of the alerting engine. */
 import type { Alert, NotificationKind } from '../alerts/alert.ts'
 import type { Destination, Subject } from './inputs.ts'
 
@@ -8,9 +8,9 @@ export type Line = { subject: Subject; kind: NotificationKind; step?: number; ro
 export type Message = {
   to: Destination
   alert: Alert
-  /** The message is filed under the subject of the first. */
+  /** The message is stored under the subject of the first line. */
   lines: [Line, ...Line[]]
-  /** The incidents that it names as down, which an acknowledgement of it covers. */
+  /** The incidents that the message lists as down. Acknowledging the message acknowledges all of them. */
   listed?: string[]
   is_update?: boolean
 }
@@ -29,7 +29,7 @@ export type LogEventType =
   | 'page_suppressed_by_flapping'
   | 'page_held_by_fleet_guard'
 
-/** The customer reads the incident's log, so it says little about the team and names nobody. */
+/** The customer can read the incident's log, so it shows only a few of the team's events, without names. */
 const ofTeam: Partial<Record<LogEventType, LogEventType>> = {
   paged: 'team_alerted',
   policy_changed: 'team_alerted',
@@ -43,7 +43,7 @@ export class Outcome {
   /** Queued messages that must not be sent any more. */
   readonly cancelled = new Set<string>()
   readonly events: { subject: Subject; type: LogEventType; detail: Record<string, unknown> }[] = []
-  /** By subject, when to look again. One that is missing here is finished. */
+  /** The time of the next run, by subject id. A subject without an entry is finished. */
   readonly wakes = new Map<string, number>()
   readonly #isTeam: boolean
   readonly #latestMs: number
@@ -54,18 +54,18 @@ export class Outcome {
     this.#latestMs = latestMs
   }
 
-  /** Keeps the earliest time that is still to come. Infinity means never. */
+  /** Keeps the earliest future time. Infinity means never. */
   lookAgain({ id }: Subject, atMs: number): void {
     if (atMs > this.nowMs && Number.isFinite(atMs))
       this.wakes.set(id, Math.min(atMs, this.wakes.get(id) ?? this.#latestMs))
   }
 
-  /** It is not finished, although nothing is due at a known time. */
+  /** Keeps the subject active although nothing is due at a known time. */
   keep(subject: Subject): void {
     this.lookAgain(subject, this.#latestMs)
   }
 
-  /** If it is not, the subject gets another look then. */
+  /** If `atMs` is in the future, also schedules a run for that time. */
   isDue(subject: Subject, atMs: number): boolean {
     this.lookAgain(subject, atMs)
     return atMs <= this.nowMs

@@ -1,4 +1,4 @@
-/** Compares one subject with what one destination was told of it. The same for people and for programs. */
+/** Finds the notifications about one subject that are due to one destination, whether person or program. */
 import { secondMs } from '../../../common/durations.ts'
 import type { NotificationKind } from '../alerts/alert.ts'
 import { carries } from '../alerts/carries.ts'
@@ -13,7 +13,7 @@ import type { Escalated, Scene } from './steps.ts'
 /** `contact_name` is missing if the destination has been removed or disabled. */
 export type Addressee = Destination & { contact_name?: string }
 
-/** What the destination should be told now, in order. What it should be told later sets the next look. */
+/** Returns the notifications that are due now, in order, and schedules a run for those due later. */
 export function owedTo(scene: Scene, escalated: Escalated, to: Addressee, entries: readonly Entry[]): Line[] {
   const { subject, due, isAlerting } = escalated
   const { incident, end, progress } = subject
@@ -28,7 +28,7 @@ export function owedTo(scene: Scene, escalated: Escalated, to: Addressee, entrie
     const againMs = retryMs(subject, entries, kind)
     if (!carries(to.channel, { type }) || (againMs > 0 && to.contact_name === undefined)) return
     if (!scene.out.isDue(subject, Math.max(fromMs, againMs))) return
-    // It may have to wait for another message.
+    // The notification may have to wait for another message.
     scene.out.keep(subject)
     lines.push({ subject, kind, ...place })
   }
@@ -57,13 +57,16 @@ function owesAcknowledgement(
   const { acknowledged, end } = subject
   if (acknowledged === null || has(entries, 'acknowledged', () => true)) return false
   if (!isSystem(to.channel) && end !== null) return false
-  // A team contact is one person, who knows. Single sign-on puts the account in brackets after the name.
+  // The team member who acknowledged needs no notification. SSO appends the account to the name in brackets.
   if (look.is_team && `${acknowledged.by} (`.startsWith(`${to.contact_name} (`)) return false
   const knewBefore = (entry: Entry) => mayHaveArrived(entry) && entry.written_ms <= acknowledged.at_ms
   return has(entries, 'down', knewBefore) && !has(entries, 'resolved')
 }
 
-/** People are reminded if they are on duty now, or if nobody is. Null: no reminder. */
+/**
+ * When the reminder is due, or null for none. It goes to those now on duty, or else to those who were
+ * alerted.
+ */
 function reminderMs({ out }: Scene, { subject, due }: Escalated, to: Addressee, entries: readonly Entry[]) {
   const { acknowledged, policy, end, is_failing } = subject
   if (acknowledged === null || !policy?.remind_after_s || end !== null || !is_failing) return null

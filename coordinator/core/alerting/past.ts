@@ -7,9 +7,7 @@ import { followUpMsMax, has } from './notified.ts'
 import { namesOf } from './recipients.ts'
 import type { Escalated, Scene } from './steps.ts'
 
-/**
- * Also one that opened and ended while no coordinator looked at it, if it outlasted the first step's delay.
- */
+/** Includes an outage that opened and ended between two runs, if it outlasted the first step's delay. */
 export function isPast({ incident, end, opened_ms, is_new, policy, progress }: Subject): boolean {
   if (progress.past !== undefined) return true
   if (!is_new || incident?.status !== 'down' || end?.by !== 'resolved') return false
@@ -19,7 +17,7 @@ export function isPast({ incident, end, opened_ms, is_new, policy, progress }: S
 export const wasInMaintenance = ({ windows, since_ms, end }: Subject) =>
   end === null ? null : maintenanceOver(windows, { start_ms: since_ms, end_ms: end.well_ms })
 
-/** `reported`: the past outages of its group that this look has decided to report. */
+/** `reported`: the past outages of the same group that this run has already decided to report. */
 export function reportPast(scene: Scene, subject: IncidentSubject, reported: Subject[]): Escalated {
   const { out, recipients } = scene
   const { progress, policy, log } = subject

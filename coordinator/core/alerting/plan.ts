@@ -1,9 +1,9 @@
 /**
- * The alerting engine. It compares what everybody should know with what they were told:
+ * The alerting engine. It compares what each destination should know with what it has been sent:
  *
- *   subjects ─► groups ─► steps that are due ─► what each destination is owed ─► messages, and the next look
+ *   subjects ─► groups ─► due steps ─► due notifications per destination ─► messages, and the next run
  *
- * It never reacts to an event, so a look that is late, repeated or needless does no harm.
+ * It works from state, not from events, so a late, repeated or unnecessary run is harmless.
  * docs/internals/alerting.md explains the rules.
  */
 import { minuteMs } from '../../../common/durations.ts'
@@ -21,7 +21,7 @@ import { lateMs, unreachedOf } from './unreached.ts'
 import { updateEveryMs, updatePerson } from './updates.ts'
 import { alertAbout } from './wording.ts'
 
-/** Unfinished subjects get a look this often, in case an input has changed unnoticed. */
+/** Active subjects are rechecked this often, in case an input has changed without triggering a run. */
 export const recheckMs = 5 * minuteMs
 
 /** `subjects`: copies, with their new progress. */
@@ -60,7 +60,7 @@ export function planAlerts(look: Look): Plan {
     subjects.filter(isIncident).filter(({ was_unconfirmed }) => was_unconfirmed),
   )
   const lines = out.messages.flatMap((message) => message.lines)
-  // Whatever is queued now needs a look once it is late.
+  // Check later whether the newly queued messages were delivered in time.
   for (const { subject } of lines) out.lookAgain(subject, now_ms + lateMs)
   for (const subject of new Set(lines.flatMap((line) => (line.kind === 'reminder' ? [line.subject] : []))))
     if (!has(subject.log, 'reminder', () => true)) out.log(subject, 'reminded')
@@ -69,7 +69,7 @@ export function planAlerts(look: Look): Plan {
 
 const isIncident = (subject: Subject): subject is IncidentSubject => subject.incident !== null
 
-/** `names`: by address, the contacts of the destinations that work. */
+/** `names`: the contact name of each enabled destination, by address. */
 function notifyGroup(scene: Scene, members: readonly Escalated[], names: ReadonlyMap<string, string>): void {
   const addressees = new Map<string, Addressee>()
   const logs = members.map(({ subject, due }) => {
@@ -92,14 +92,14 @@ function notifyGroup(scene: Scene, members: readonly Escalated[], names: Readonl
       entries: logs[index]?.get(to.address) ?? [],
     }))
     if (!isSystem(to.channel)) updatePerson(scene, to, theirs)
-    // A program keeps its own record of each incident, so it gets every event, and none is withdrawn.
+    // A program keeps its own record of each incident, so it gets every event, and none is canceled.
     else
       for (const line of theirs.flatMap((member) => owedTo(scene, member, to, member.entries)))
         scene.out.messages.push({ to, lines: [line], alert: alertAbout(scene.look, line) })
   }
 }
 
-/** Brings the rest of its progress up to date, and keeps it for another look unless it is finished. */
+/** Updates the rest of the subject's progress, and schedules another run unless the subject is finished. */
 function conclude({ out, look }: Scene, member: Escalated, open: ReadonlyMap<string, Subject>): void {
   const { subject } = member
   const { progress, log, end } = subject
@@ -120,7 +120,7 @@ function conclude({ out, look }: Scene, member: Escalated, open: ReadonlyMap<str
   const isOpen =
     end === null && (subject.incident !== null || (subject.acknowledged === null && subject.policy !== null))
   if (isOpen || log.some(isQueued)) out.keep(subject)
-  // Its entries space the group's next update.
+  // Keep an ended subject while its log entries still affect the time of the group's next update.
   for (const { written_ms, sent_ms } of end === null ? [] : log)
     out.lookAgain(subject, (sent_ms ?? written_ms) + updateEveryMs)
 }

@@ -1,4 +1,4 @@
-/** Whom the steps of a policy reach at one moment: their contacts, and whoever is on call. */
+/** Resolves policy steps to recipients at one point in time: their contacts and the people on call. */
 
 import { type OnCallSchedule, shiftsIn } from '../on-call/shifts.ts'
 import type { EscalationPolicy, StepTargets } from './escalation.ts'
@@ -8,7 +8,7 @@ export class Recipients {
   readonly #contacts: Look['contacts']
   readonly #shifts = new Map<string, { contact_id: string | undefined; changes_ms: number }>()
 
-  /** Handovers are looked for until `untilMs`. */
+  /** Finds on-call handovers up to `untilMs`. */
   constructor(
     { contacts, schedules, now_ms }: Pick<Look, 'contacts' | 'schedules' | 'now_ms'>,
     untilMs = now_ms + 1,
@@ -28,11 +28,11 @@ export class Recipients {
     return [...new Set([...contact_ids, ...onCall])].flatMap((id) => this.#contacts.get(id) ?? [])
   }
 
-  /** Without the disabled ones. */
+  /** Leaves out disabled methods. */
   methodsOf = (step: StepTargets | undefined): Method[] =>
     this.contactsOf(step).flatMap(({ methods }) => methods.filter(({ is_disabled }) => !is_disabled))
 
-  /** For what is sent only once: the first step that reaches anybody. */
+  /** The methods of the first step that has any, for notifications that are sent only once. */
   first = (policy: Pick<EscalationPolicy, 'steps'> | null): Method[] =>
     policy?.steps.map(this.methodsOf).find((methods) => methods.length > 0) ?? []
 

@@ -1,4 +1,4 @@
-/** Takes the steps of one subject that are due, and finds everybody who should know of it by now. */
+/** Takes a subject's due escalation steps, and finds everybody who should have been alerted by now. */
 import { hourMs } from '../../../common/durations.ts'
 import { patienceMs } from '../evaluation/unconfirmed.ts'
 import { firstStep, passedSteps, type StepCursor, stepAfter } from './escalation.ts'
@@ -12,7 +12,7 @@ export type Scene = { look: Look; out: Outcome; recipients: Recipients }
 
 export type DueMethod = Method & { step: number; round: number }
 
-/** `isAlerting`: false while it is held, acknowledged or over. `due` is by address. */
+/** `isAlerting` is false while the subject is held, acknowledged or over. `due` is keyed by address. */
 export type Escalated = {
   subject: Subject
   isAlerting: boolean
@@ -20,14 +20,14 @@ export type Escalated = {
   contacts: Contact[]
 }
 
-/** After its last step, an escalation is still joined for this long. */
+/** Other subjects can join an escalation for this long after its last step. */
 const joinableMs = hourMs
 
-/** `leaders`: by policy, the escalation that runs in this group. */
+/** `leaders`: by policy id, the subject whose escalation is running in this group. */
 export function escalate(scene: Scene, subject: Subject, leaders: Map<string, Subject>): Escalated {
   const { out, recipients } = scene
   const { policy, progress } = subject
-  // Whoever acknowledged before anybody was alerted did not know that the outage would be confirmed.
+  // Drop an acknowledgement from before the outage was confirmed, unless the escalation had already started.
   if (
     progress.last === undefined &&
     (subject.acknowledged?.at_ms ?? out.nowMs) < (subject.incident?.down_ms ?? 0)
@@ -72,7 +72,7 @@ function noteLackOfPolicy({ out }: Scene, subject: Subject): void {
   subject.progress.lacks_policy = lacks || undefined
 }
 
-/** One outage is one escalation, so a subject follows the steps that its group has taken already. */
+/** One outage has one escalation, so a subject adopts the steps that its group has already taken. */
 function start(scene: Scene, subject: Subject, policy: Policy, leader: Subject | undefined): void {
   const { look, out } = scene
   const first = nextStep(scene, subject, policy)
@@ -103,7 +103,7 @@ function nextStep({ look, out, recipients }: Scene, subject: Subject, policy: Po
   if (next === null) return null
   const putOffMs = subject.incident?.status === 'unconfirmed' ? (subject.incident.put_off?.at_ms ?? 0) : 0
   if (putOffMs > last.taken_ms) return { ...next, due_ms: Math.max(next.due_ms, putOffMs + patienceMs) }
-  // Nobody waits for the answer to a step that has reached nobody. A new round still has its pause.
+  // If a step reached nobody, take the next one at once. The pause before a new round still applies.
   const kind = alertKindOf(subject)
   const mayReach = ({ address }: Method) =>
     retryMs(
@@ -134,7 +134,7 @@ function take(
   else out.log(subject, 'paged', { step, round, to: namesOf(methods) })
 }
 
-/** Whoever has become due without a step: by an edit, a handover, or because the subject joined others. */
+/** Adds recipients who became due between steps: by an edit, a handover, or joining another escalation. */
 function catchUp(scene: Scene, subject: Subject, policy: Policy, isEdited: boolean): void {
   const { progress } = subject
   const added = [...dueMethods(scene, subject, policy).values()].filter(
@@ -148,7 +148,7 @@ function catchUp(scene: Scene, subject: Subject, policy: Policy, isEdited: boole
   else scene.out.log(subject, 'paged', { step: first.step, round: first.round, to })
 }
 
-/** Each with the latest step that names it. */
+/** The methods of all steps taken so far, by address, each with the latest step that includes it. */
 function dueMethods({ recipients }: Scene, { progress }: Subject, policy: Policy): Map<string, DueMethod> {
   const passed = progress.last === undefined ? [] : passedSteps(policy, progress.last)
   const methods = passed

@@ -1,6 +1,6 @@
 /**
- * The messages about incidents that nobody can confirm: NOT WATCHED to the customer, and what follows that or
- * the operator's UNCONFIRMED. MAYBE DOWN is an ordinary alert.
+ * Notifications about unconfirmed incidents: NOT WATCHED to the customer, and the follow-ups to it and to the
+ * operator's UNCONFIRMED. MAYBE DOWN is sent as an ordinary alert.
  */
 import { carries } from '../alerts/carries.ts'
 import { isSystem } from '../alerts/channels.ts'
@@ -15,7 +15,7 @@ import { factsOf, unconfirmedEnd } from './wording.ts'
 const isOperators = ({ recipient }: Entry): boolean => recipient === 'operator'
 
 /**
- * By destination, the entries of each that was told that the status is unknown and has heard no end of it.
+ * The destinations notified that the status is unknown but not that this has ended, each with its entries.
  */
 function uninformed(out: Outcome, { log }: IncidentSubject, ofOperator: boolean): [Entry, Entry[]][] {
   const entries = log.filter(
@@ -42,7 +42,7 @@ export function followUpUnconfirmed(scene: Scene, subjects: readonly IncidentSub
       const isAnswered = isOperators(entry) && (incident.put_off ?? acknowledged) !== null
       if ((end !== null || isAnswered) && !entry.in_doubt) out.cancelled.add(entry.message_id)
     }
-    // A destination that was alerted to the outage gets its recovery instead.
+    // A destination that was alerted to the outage gets the recovery notification instead.
     const sendEnd = (to: Entry) => {
       const alert = unconfirmedEnd(subject)
       const isAlerted = has(log, 'down', (entry) => entry.address === to.address && mayHaveArrived(entry))
@@ -66,7 +66,7 @@ export function followUpUnconfirmed(scene: Scene, subjects: readonly IncidentSub
       }
       if (end !== null) sendEnd(to)
     }
-    // NOT WATCHED is about all of the customer's monitors, so it ends with the last of them.
+    // NOT WATCHED covers all of the customer's monitors, so it ends with the last unconfirmed incident.
     for (const [to] of uninformed(out, subject, false)) {
       if (end !== null && unknown.length === 0) sendEnd(to)
       else notWatched.add(to.address)

@@ -1,4 +1,4 @@
-/** Alerts that do not reach those who are due, and what the operator is told about them. */
+/** Detects alerts that do not reach their recipients, and builds the operator's notification about them. */
 import { hourMs, minuteMs } from '../../../common/durations.ts'
 import type { UnreachedAlert } from '../alerts/alert.ts'
 import { channelNames } from '../alerts/channels.ts'
@@ -7,12 +7,12 @@ import type { Outcome } from './outcome.ts'
 import type { Escalated } from './steps.ts'
 import { updateEveryMs } from './updates.ts'
 
-/** Enough for a gateway to restart, and for all the others to be tried. */
+/** Long enough for a gateway to restart, and for all other gateways to be tried. */
 export const lateMs = 2 * minuteMs
 const reasonLengthMax = 300
 const namedMax = 5
 
-/** One method of a contact is enough. */
+/** A contact counts as reached if any of its methods was. */
 export function unreachedOf(
   out: Outcome,
   { subject, isAlerting, contacts }: Escalated,
@@ -24,7 +24,7 @@ export function unreachedOf(
     if (sentTo.has(address)) return null
     if (is_disabled) return `${channelNames[channel]} is disabled`
     const tried = alerts.filter((entry) => entry.address === address)
-    // Once it is reported, only a delivery ends that.
+    // Once reported as unreached, the subject stays so until a delivery succeeds.
     const isLate =
       subject.progress.unreached !== undefined ||
       tried.some((entry) => entry.state === 'failed' || out.isDue(subject, entry.written_ms + lateMs))
@@ -45,8 +45,8 @@ export function unreachedOf(
 export type UnreachedIncident = Unreached & { name: string; monitor_id: string }
 
 /**
- * The same rule as for a person, over the whole installation: at once, and then whenever the list differs
- * from what the operator was told. `all`: newest first. Null: nothing to say now.
+ * The operator's notification for the whole installation, or null if none is due. Like alerts to a person, it
+ * is sent at once and then updated when the list changes. `all` is sorted newest first.
  */
 export function unreachedNotice(
   all: readonly UnreachedIncident[],

@@ -1,6 +1,6 @@
 /**
- * What one person is sent about one group: the first alert at once, and then an update whenever what is down
- * differs from what they were told. At most one message is on its way, so they arrive in order.
+ * The messages to one person about one group: the first alert at once, then an update whenever the set of
+ * outages changes. At most one message is queued at a time, so they arrive in order.
  */
 import { minuteMs } from '../../../common/durations.ts'
 import type { NotificationKind } from '../alerts/alert.ts'
@@ -12,10 +12,10 @@ import type { Escalated, Scene } from './steps.ts'
 import { alertAbout } from './wording.ts'
 
 const firstUpdateMs = 2 * minuteMs
-/** Also the default interval during an incident, so most recoveries fit into one update. */
+/** Equal to the default test interval during an incident, so most recoveries fit into one update. */
 export const updateEveryMs = 5 * minuteMs
 
-/** `entries`: those to this person. */
+/** `entries`: the subject's log entries for this person. */
 export type Member = Escalated & { entries: Entry[] }
 
 export function updatePerson(scene: Scene, to: Addressee, members: readonly Member[]): void {
@@ -23,7 +23,7 @@ export function updatePerson(scene: Scene, to: Addressee, members: readonly Memb
   const entries = members.flatMap((member) => member.entries)
   const queued = entries.filter(({ state }) => state === 'pending')
   let message = nextMessage(scene, to, members, false)
-  // Its outcome causes the next look.
+  // The result of the delivery will trigger the next run.
   if (entries.some(({ state }) => state === 'sending')) return
   if (queued.length > 0) {
     const isOvertaken =
@@ -38,13 +38,13 @@ export function updatePerson(scene: Scene, to: Addressee, members: readonly Memb
   if (message !== null) out.messages.push(message)
 }
 
-/** Whether it is down as far as this person should be concerned. */
+/** Whether to present the subject to this person as down. */
 const isDown = ({ subject: { incident, end, is_failing, progress }, entries }: Member): boolean =>
   incident !== null &&
   end === null &&
   ((is_failing && (incident.status === 'down' || progress.last !== undefined)) || believesDown(entries))
 
-/** The queued message is no longer true, or no longer wanted. */
+/** Whether the queued message has become untrue or unwanted. */
 function isOutdated(to: Addressee, members: readonly Member[]): boolean {
   const saying = (...kinds: NotificationKind[]) =>
     members.filter(({ entries }) =>
@@ -54,7 +54,7 @@ function isOutdated(to: Addressee, members: readonly Member[]): boolean {
   if (saying('resolved', 'past').length > 0)
     return members.some((one) => isDown(one) && !believesDown(one.entries))
   const alerts = saying('down', 'warning')
-  // A change of duty or number withdraws only a message that has trouble getting through.
+  // A handover or a changed number cancels a message only if its delivery is failing.
   const isStuck = ({ state, error }: Entry) => state === 'pending' && error !== null
   const isWanted = ({ subject, due, entries }: Member) =>
     subject.acknowledged === null && (due.has(to.address) || !entries.some(isStuck))
@@ -77,11 +77,11 @@ function nextMessage(
   const is_update = down.some(({ entries }) => believesDown(entries))
   const spacedMs = is_update && !isDue ? nextUpdateMs(members) : 0
   const recoveries = owed.get('resolved') ?? []
-  // Servers come back one service after the other, so a partial recovery waits for the rest.
+  // A server's services recover one after another, so a partial recovery waits for the rest.
   const settledMs =
     recoveries.reduce((ms, { subject }) => Math.min(ms, subject.end?.at_ms ?? ms), out.nowMs) + updateEveryMs
   const dueMs: [NotificationKind, number][] = [
-    // The steps of a single outage keep the times of their policy.
+    // A single outage follows the timing of its policy, without the spacing of updates.
     ['down', down.length <= 1 ? 0 : spacedMs],
     ['resolved', down.length === 0 || isDue ? 0 : Math.max(spacedMs, settledMs)],
     ['past', spacedMs],
@@ -98,13 +98,13 @@ function nextMessage(
       return { to, is_update, lines: [first, ...more], alert: alertAbout(look, first, { named }) }
     const isNamed = new Set(named)
     const systemId = first.subject.mail_system_id
-    // An alert leaves out what is other people's to answer for. Good news must name all that is left.
+    // An alert omits outages that other people are responsible for. A recovery must list all that remain.
     const concerns = ({ subject, entries }: Member) =>
       kind !== 'down' || believesDown(entries) || (systemId !== null && subject.mail_system_id === systemId)
     const listed = down.filter((one) => isNamed.has(one.subject) || concerns(one))
     const others = listed.filter(({ subject }) => !isNamed.has(subject))
     const ended = kind === 'down' ? recoveries : []
-    // Whatever the message names as down must be followed up too.
+    // Log every outage that the message lists, so that its recovery is reported too.
     const mentioned = others.flatMap(({ subject, entries }): Line[] =>
       believesDown(entries) ? [] : [{ subject, kind: 'down' }],
     )
@@ -118,7 +118,7 @@ function nextMessage(
   return null
 }
 
-/** Whoever was alerted to a later outage of the same monitor gets only the recovery of that one. */
+/** If the person was alerted to a later outage of the same monitor, only that one's recovery is reported. */
 function withoutSuperseded(members: readonly Member[]): Member[] {
   const newestMs = new Map<string, number>()
   for (const { subject, entries } of members)

@@ -1,4 +1,4 @@
-/** The facts that a message carries: those of one subject, or a summary of several. */
+/** Builds the facts of a message, for one subject or as a summary of several. */
 import type { Alert, IncidentAlert, NotificationFacts, SummaryAlert } from '../alerts/alert.ts'
 import { withoutDoubt } from '../alerts/cause.ts'
 import { listOf } from '../alerts/summary.ts'
@@ -47,7 +47,9 @@ function incidentAlert(subject: IncidentSubject, kind: Line['kind'], nowMs: numb
   return { type: 'down', ...facts, up_from_ms: earliestRecoveryMs(incident, earlierMs, nowMs) }
 }
 
-/** `named`: those of the first line's kind. `stillDown` and `ended`: the rest of the group's state. */
+/**
+ * `named`: the subjects with the same notification kind as the first line. `stillDown`, `ended`: the others.
+ */
 type Contents = { named: Subject[]; stillDown?: Subject[]; ended?: Subject[] }
 
 export function alertAbout(look: Look, { subject, kind }: Line, contents?: Contents): Alert {
@@ -55,12 +57,12 @@ export function alertAbout(look: Look, { subject, kind }: Line, contents?: Conte
   if (subject.incident === null) return { ...subject.warning, ...ofCustomer }
   const alone = { ...incidentAlert(subject, kind, look.now_ms), ...ofCustomer }
   const { named = [], stillDown = [], ended = [] } = contents ?? {}
-  // An earlier outage of a monitor that is down again is not worth a word.
+  // Omit the earlier outage of a monitor that is down again.
   const downAgain = new Set(
     [...stillDown, ...(kind === 'down' ? named : [])].map(({ monitor_id }) => monitor_id),
   )
   const over = (kind === 'resolved' ? named : ended).filter(({ monitor_id }) => !downAgain.has(monitor_id))
-  // A customer's alert about one monitor lists the others of its mail system.
+  // A customer's alert about one monitor already lists the other monitors of its mail system.
   const isListed = ({ mail_system_id: id, incident }: Subject) =>
     alone.type === 'down' &&
     !look.is_team &&

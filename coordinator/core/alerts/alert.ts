@@ -1,36 +1,32 @@
-/**
- * What a notification says, as facts. The outbox stores them, and each channel puts them into its own form.
- */
+/** The contents of notifications as typed facts. The outbox stores them, and each channel renders them. */
 import type { Urgency } from '../monitors/certificates.ts'
 import type { SystemFacts } from '../monitors/mail-system.ts'
 import type { Problem } from '../operations/self-monitoring.ts'
 import type { ChannelKind } from './channels.ts'
 
-/** `alert` should wake somebody. */
+/** `alert` is urgent enough to wake somebody up. */
 export type Level = 'alert' | 'warning' | 'recovery' | 'info'
 
-/** Only in notifications to the operator's team. The others belong to their customer. */
+/** Set only in notifications to the operator's team. In all others the customer is implied. */
 type OfCustomer = { customer?: { id: string; name: string } }
 
 export type NotificationFacts = OfCustomer & {
   monitor_name: string
   /** Null or absent: the monitor belongs to no mail system. */
   system?: SystemFacts | null
-  /** Absent: a mail is sent. */
+  /** Absent for a round-trip monitor. */
   is_service?: boolean
   code: string
   cause: string
   since_ms: number
-  /** Regions whose mail fails. */
   failing_regions: string[]
   passing_regions: string[]
-  /** One outage of a series. */
   flapping: boolean
-  /** In a series: when the all-clear can come at the earliest, if mail returned at once. */
+  /** While flapping: the earliest time of the recovery notification, even if tests pass from now on. */
   up_from_ms?: number
 }
 
-/** Why an incident ended although nobody knows whether mail works again. */
+/** Reasons for closing an incident without knowing whether mail works again. */
 export const closings = {
   resolved_by_hand: 'resolved manually',
   monitor_deleted: 'no longer monitored',
@@ -59,11 +55,11 @@ export type WarningAlert = OfCustomer & {
   urgency: Urgency
   text: string
   since_ms: number
-  /** It runs through the steps of the policy, and should wake somebody. */
+  /** The warning escalates through the policy's steps, as urgently as an outage. */
   escalates?: true
 }
 
-/** `text` names the first few. */
+/** `text` lists the first few names. */
 export type Monitors = { count: number; text: string }
 
 /** One message about several monitors of a group. */
@@ -73,29 +69,29 @@ export type SummaryAlert = OfCustomer & {
   /** The name of the server, or else of the mail system or monitor. */
   place: string
   is_server: boolean
-  /** Those that `of` applies to. Recoveries are in `up` and `closed` instead. */
+  /** The monitors that `of` applies to. Recoveries are in `up` and `closed` instead. */
   named: Monitors
   still_down: Monitors
   up: Monitors
   closed: Monitors
-  /** The cause and the code of one of them. */
+  /** `reason` and `code` are those of one of the incidents. */
   reason: string
   code: string
   since_ms: number
   by?: string
 }
 
-/** For the operator: how many open incidents have not reached somebody who is due, and the newest few. */
+/** For the operator: the number of open incidents whose alerts missed a recipient, and the newest few. */
 export type UnreachedAlert = {
   type: 'unreached' | 'unreached_over'
   count: number
   newest_ms: number
-  /** A new one has reached nobody at all. */
+  /** A newly listed incident has reached nobody at all. */
   is_urgent: boolean
   incidents: { name: string; reason: string }[]
 }
 
-/** What belongs to no incident. */
+/** Notifications that belong to no incident. */
 export type Notice =
   | WarningAlert
   | UnreachedAlert
@@ -104,7 +100,7 @@ export type Notice =
   | { type: 'probe_listed'; name: string; listings: string }
   | { type: 'relay_capped'; name: string; customer_name: string; per_hour: number }
 
-/** For the operator, about many monitors or a customer. The incident is the one that revealed it. */
+/** For the operator, about many monitors or a customer. `code` is that of the incident that triggered it. */
 type InstallationAlert = { code: string } & (
   | { type: 'fleet'; failing: number; watched: number; until_ms: number }
   | { type: 'blind'; unjudged: number }
@@ -112,12 +108,12 @@ type InstallationAlert = { code: string } & (
   | { type: 'sms_exceeded'; name: string; service_level: string; sms: number; sms_per_day: number }
 )
 
-/** These do not pass through the outbox. */
+/** Alerts about Mailscout itself. They bypass the outbox. */
 export type SelfAlert =
   | { type: 'self_down'; host: string; problem: Problem; since_ms: number }
   | { type: 'self_up'; host: string; since_ms: number; until_ms: number }
 
-/** Stored rows outlive a version, so members may be added here but never renamed or removed. */
+/** Stored rows survive upgrades, so types and fields may be added here but never renamed or removed. */
 export type Alert =
   | IncidentAlert
   | SummaryAlert

@@ -6,7 +6,7 @@ import { type ChannelKind, isSystem } from './channels.ts'
 type InFlight = { channel: ChannelKind; customer_id: string | null; recipient: string; address: string }
 
 /**
- * These go through the operator's accounts, which limit connections. They have this room to themselves, so
+ * These channels use the operator's accounts, which limit connections. Their capacity is reserved, so
  * customers' webhooks cannot use it up.
  */
 const perChannelMax: Partial<Record<ChannelKind, number>> = { sms: 8, email: 4, voice: 4 }
@@ -15,17 +15,17 @@ export const accountChannels = Object.keys(perChannelMax)
 const perDestinationMax = (channel: ChannelKind): number => (isSystem(channel) ? 8 : 1)
 const perCustomerMax = 200
 const allCustomersMax = 2000
-/** Each claim is a commit, which takes long on a slow disk. */
+/** Claims are batched, because each needs a commit, which is expensive on a slow disk. */
 const perClaimMax = 25
 
-/** What may not be claimed now. The operator's notifications are limited only by `destinations`. */
+/** The limits that are currently reached. Only `destinations` applies to the operator's notifications. */
 export type Saturated = {
   /** `owner`: the customer, or null for the operator. */
   destinations: { owner: string | null; address: string }[]
   channels: string[]
   customers: string[]
   allCustomers: boolean
-  /** How many the next claim may take without passing a customer's limit, or that of all. */
+  /** The size of the next claim that stays within the per-customer and overall limits. */
   room: number
 }
 
@@ -54,7 +54,7 @@ export function saturatedBy(inFlight: readonly InFlight[]): Saturated {
   }
 }
 
-/** One page of each group that has reached its maximum. */
+/** Returns one notification from each group that has reached its maximum. */
 const full = (
   notifications: readonly InFlight[],
   keyOf: (notification: InFlight) => string | null,

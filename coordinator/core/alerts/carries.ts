@@ -1,9 +1,9 @@
-/** Which alerts a channel is sent at all. */
+/** Which alert types each channel supports. */
 
 import type { Alert } from './alert.ts'
 import type { ChannelKind } from './channels.ts'
 
-/** Nobody wants a call at night to hear that all is well. */
+/** Recoveries and other non-urgent notifications do not justify a phone call. */
 export const notWorthACall: readonly Alert['type'][] = [
   'not_watched',
   'acknowledged',

@@ -1,4 +1,4 @@
-/** What is wrong with the mail and where it died, for the person who is woken by it. */
+/** Describes the cause and the failure stage of an outage for the recipient of an alert. */
 
 import { formatDuration } from '../../../common/durations.ts'
 import { relayCapOf } from '../../../common/wire/relay-cap.ts'
@@ -6,12 +6,12 @@ import type { Outcome } from '../../../common/wire/results.ts'
 import type { VoteView } from '../evaluation/evidence.ts'
 import { type Diagnosis, diagnose, type Place, type TestEvidence } from './diagnosis.ts'
 
-/** `place`: null if no probe has a result that shows it. */
+/** `place` is the failure stage, or null if no result shows it. */
 export type Cause = { outcome: Outcome | 'no_data'; place: Place | null; text: string }
 
 /**
- * The vantages with the most frequent outcome of those that fail. If none fails yet, vantages whose votes do
- * not count are taken instead. Of equally frequent outcomes the first wins.
+ * The failing votes with the most frequent outcome; the first outcome wins a tie. If no failure counts yet,
+ * uses those that do not count.
  */
 export function leadingFailures(votes: readonly VoteView[]): VoteView[] {
   const others = votes.filter((vote) => vote.outcome !== null && vote.vote !== 'pass')
@@ -23,8 +23,8 @@ export function leadingFailures(votes: readonly VoteView[]): VoteView[] {
 }
 
 /**
- * Uses the vantage whose evidence says most; `evidence` is by test id. `passing`: the regions whose mail
- * returns, if nothing fails but they are too few to agree.
+ * Describes the vote with the most specific evidence. `evidence` is keyed by test id. `passing`: the regions
+ * that pass, if none fails but they are too few for a quorum.
  */
 export function describeCause(
   failures: readonly VoteView[],
@@ -56,7 +56,7 @@ export const isRelayCap = (cause: string): boolean => cause.startsWith(relayCapp
 
 const directionText = { incoming: 'incoming: ', outgoing: 'outgoing: ', both: 'both directions: ' }
 
-/** A refusal by policy speaks against the server only if it refuses every region. */
+/** A policy rejection is blamed on the server only if all regions are rejected. */
 const asVoted = ({ vote }: VoteView, diagnosis: Diagnosis | null): Diagnosis | null =>
   diagnosis?.evidence === 'blocked' && vote === 'fail'
     ? { ...diagnosis, evidence: 'refuses_all', place: 'refused' }
@@ -68,13 +68,13 @@ const silenceText = (passing: readonly string[]): string =>
     : `only ${passing.join(', ')} reporting, too few for a quorum: add a location`
 
 /**
- * Why a probe's vote does not count. This comes before what the probe saw, so that the reader knows at once
- * that the trouble may be ours.
+ * Why a probe's vote does not count. It prefixes the cause, so that the reader sees at once that the problem
+ * may be on our side.
  */
 const whyNotCounted: Partial<Record<VoteView['reason'], string>> = {
   probe_unproven: 'probe not verified',
-  // When the question was given up, the proof was still missing: tests that follow each other within a minute
-  // each get a new minute for it.
+  // The self-check can still be pending at the confirmation deadline, because each new test gets another
+  // minute for it.
   awaiting_proof: 'probe not verified',
   fails_widely: 'probe may be faulty',
   never_passed_greylisting: 'probe may be greylisted',
@@ -84,16 +84,13 @@ const whyNotCounted: Partial<Record<VoteView['reason'], string>> = {
 /** Causes are stored, so an open incident may still have the wording of an earlier version. */
 const earlierDoubts = ['our probe unproven', 'our probe fails widely', 'our probe perhaps greylisted']
 
-/** What the probe saw, for a text that expresses the doubt in its own words. */
+/** Removes the prefix from `whyNotCounted`, for messages that state the doubt themselves. */
 export function withoutDoubt(text: string): string {
   const doubt = [...Object.values(whyNotCounted), ...earlierDoubts].find((why) => text.startsWith(`${why}: `))
   return doubt === undefined ? text : text.slice(doubt.length + 2)
 }
 
-/**
- * First what happened, then what the server said, then the host: a text that is cut at its end loses the name
- * first.
- */
+/** The order is event, server response, host, so that truncation removes the host name first. */
 function sentence(
   { evidence, words }: Diagnosis,
   { service, detail, late }: TestEvidence,
@@ -101,10 +98,10 @@ function sentence(
 ): string {
   const isOutgoing = detail.direction === 'outgoing'
   const inMailbox = service === 'mailbox'
-  // A mail that is looked for in its mailbox may be refused before it gets there.
+  // In a mailbox check, the message may be rejected before it reaches the mailbox.
   const what = inMailbox && (detail.port === undefined || isOutgoing) ? 'mail' : (service ?? 'mail')
   const said = words === null ? '' : `: ${words}`
-  // The words of a bounce are not those of the first server.
+  // A bounce does not come from the server that the probe contacted.
   const by = detail.mx === undefined || detail.dsn_words !== undefined ? '' : ` (${detail.mx})`
   const awaited = isOutgoing ? 'received' : inMailbox ? 'found' : 'back'
   const notBack = `not ${awaited} in ${formatDuration((detail.short_timeout_s ?? timeoutS) * 1000)}`
@@ -157,5 +154,5 @@ function sentence(
   }
 }
 
-/** The connection was made, and ended within the dialogue. */
+/** The connection was established, and broke during the dialogue. */
 const brokeOff = (stage: string | undefined): boolean => stage !== undefined && stage !== 'connect'

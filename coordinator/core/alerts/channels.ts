@@ -12,7 +12,7 @@ export const channelKinds = [
 ] as const
 export type ChannelKind = (typeof channelKinds)[number]
 
-/** As they stand in a sentence: "sent by …". */
+/** For use within a sentence: "sent by …". */
 export const channelNames: Record<ChannelKind, string> = {
   sms: 'SMS',
   voice: 'phone call',
@@ -31,8 +31,8 @@ export const paidChannels = ['sms', 'voice'] as const
 export const isPaid = (channel: ChannelKind): boolean => (paidChannels as readonly string[]).includes(channel)
 
 /**
- * Read by a program that keeps a record of each incident. It gets every event in order, however late, where a
- * person is spared what no longer matters.
+ * Channels read by a program that tracks each incident. It gets every event in order, however late, whereas
+ * outdated messages to a person are dropped.
  */
 export const systemChannels: readonly ChannelKind[] = ['pagerduty', 'webhook']
 export const isSystem = (channel: ChannelKind): boolean => systemChannels.includes(channel)

@@ -1,7 +1,6 @@
 /**
- * Where on its way a mail died, by the evidence of its result. The first rule that holds decides, and each
- * claims no more than its evidence shows. docs/internals/evaluation-rules.md has the same table for people; a
- * test keeps the two equal.
+ * Determines the failure stage of a test. The first matching rule wins, and each claims no more than its
+ * evidence shows. docs/internals/evaluation-rules.md has the same table, and a test keeps the two equal.
  *
  *   name resolution ─► connection ─► TLS ─► server (refused, deferred)
  *                                             └► mailbox (lost) ─► responder ─► return leg ─► probe
@@ -25,11 +24,11 @@ export const places = [
 export type Place = (typeof places)[number]
 
 export type TestEvidence = {
-  /** `IMAP` and the like, where a service was tested; `mailbox`: a mail was looked for; absent: sent. */
+  /** `IMAP` and the like for a service check, `mailbox` for a mailbox check, and absent for a round trip. */
   service?: string | null
   outcome: Outcome
   detail: ResultDetail
-  /** The stamped mail came back after the deadline; its legs, if known. */
+  /** Set if the reply arrived after the timeout. `legs`: its delivery and return times, if known. */
   late: { rtt_ms: number; legs: Legs | null } | null
 }
 
@@ -56,23 +55,22 @@ export type EvidenceKind =
   | 'nothing'
 
 /**
- * `text`: what a mail server said about the failure. If the mail has come back, what the first server said
- * when it took the mail does not count.
+ * `words` is the mail server's response about the failure. If the message came back, the response with which
+ * the first server accepted it is left out.
  */
 export type Diagnosis = { evidence: EvidenceKind; place: Place | null; words: string | null }
 
 type Rule = {
   evidence: EvidenceKind
-  /** Null: the evidence does not show it. */
+  /** Null if the evidence does not show the failure stage. */
   place: Place | null
-  /** The evidence in words. */
+  /** A description of the evidence. */
   means: string
   holds: (test: TestEvidence) => boolean
 }
 
 const has = (outcome: Outcome) => (test: TestEvidence) => test.outcome === outcome
 
-/** In order: the first rule that holds decides. */
 export const rules: readonly Rule[] = [
   {
     evidence: 'not_run',
@@ -187,7 +185,7 @@ export const rules: readonly Rule[] = [
   },
 ]
 
-/** Null: the mail came back in time. */
+/** Null if the test passed. */
 export function diagnose(test: TestEvidence): Diagnosis | null {
   if (isPass(test.outcome)) return null
   const rule = rules.find(({ holds }) => holds(test))
@@ -203,7 +201,7 @@ export function diagnose(test: TestEvidence): Diagnosis | null {
   }
 }
 
-/** What mail servers say of a program that failed or could not be run. Each row has a sample. */
+/** How mail servers report a delivery command that failed or could not be run. Each pattern has a sample. */
 const programWords: readonly RegExp[] = [
   // Command died with status 127: "/usr/local/bin/mailscout-responder" (Postfix, Exim)
   /\bmailscout[-\w]*responder\b/i,
@@ -216,7 +214,7 @@ const programWords: readonly RegExp[] = [
   /\bunknown mailer error \d+\b/i,
 ]
 
-/** `NO [AUTHENTICATIONFAILED] Authentication failed.` would say it twice, in half the room of an SMS. */
+/** Removes the code from `NO [AUTHENTICATIONFAILED] Authentication failed.`, which would fill half an SMS. */
 const codedStatus = /^(NO|BAD|BYE|-ERR) \[[^\]]*\] (?=\S)/i
 
 const namesTheProgram = (text: string | undefined): boolean =>

@@ -1,6 +1,6 @@
 /** An alert about an e-mail outage should not depend on e-mail. */
 
-/** `monitored`: those domains of its e-mail addresses that the policy's monitors test. */
+/** `monitored`: the domains of the policy's e-mail addresses that its own monitors test. */
 export type PolicyReach = { has_other_channels: boolean; domains: string[]; monitored: string[] }
 
 export function emailOnlyNotice({ has_other_channels, domains, monitored }: PolicyReach): string | null {

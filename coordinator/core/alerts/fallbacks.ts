@@ -1,13 +1,13 @@
-/** Through which of a customer's methods to say that one of them was disabled. */
+/** Chooses the contact methods through which to report that another method was disabled. */
 import { type ChannelKind, isPaid, isSystem } from './channels.ts'
 
 type Method = { channel: ChannelKind; contact_name: string; is_same_contact: boolean }
 
-/** A message that a person reads and that costs nothing is best. A call is the last resort. */
+/** Lower is better: free channels that a person reads come first, and calls last. */
 const rankOf = ({ channel }: Method): number =>
   channel === 'voice' ? 3 : isSystem(channel) ? 2 : isPaid(channel) ? 1 : 0
 
-/** The best other method of each contact that had the destination, or else the best one of anybody. */
+/** The best other method of each affected contact or, if there is none, the best method of any contact. */
 export function chooseFallbacks<M extends Method>(methods: readonly M[]): M[] {
   const ranked = methods.toSorted((a, b) => rankOf(a) - rankOf(b))
   const own = Map.groupBy(

@@ -1,4 +1,4 @@
-/** An alert in words, for the channels that have more room than an SMS. All of it is plain text. */
+/** Renders an alert as plain text, for the channels that have more room than an SMS. */
 import { formatDuration } from '../../../common/durations.ts'
 import { cutEnd, tidy } from '../sms/room.ts'
 import { causeOfProblem } from '../sms/self-alert-text.ts'
@@ -15,11 +15,11 @@ const valueLengthMax = 500
 /** A warning ends with what to change, which must not be cut off. */
 const warningLengthMax = 1000
 
-/** Cuts between characters as a reader sees them. */
+/** Truncates at a grapheme boundary. */
 export const cutTo = (text: string, length: number): string =>
   cutEnd(text, length, { size: (part) => part.length })
 
-/** `customer`: null if it concerns none. */
+/** `customer` is null if the alert is not about a customer. */
 export function describeAlert(alert: Alert, customer: string | null): Message {
   const [level, title, facts] = draftOf(alert)
   const details = Object.entries({ Customer: customer, ...facts }).flatMap(([label, value]): Detail[] =>

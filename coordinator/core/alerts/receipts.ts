@@ -1,17 +1,17 @@
-/** What delivery receipts mean for a notification that a provider has accepted. */
+/** Evaluates the delivery receipts of a notification that a provider has accepted. */
 import { minuteMs } from '../../../common/durations.ts'
 import { type GatewayName, isConsole } from '../sms/way.ts'
 import type { ChannelKind } from './channels.ts'
 
 /** `unanswered` is for calls only. */
 export type Receipt = { delivery: 'delivered' | 'failed' | 'unanswered'; said: string }
-/** By the name of the gateway. */
+/** Keyed by gateway name. */
 export type Receipts = Partial<Record<string, Receipt>>
 
 export const deliveryStates = ['awaited', 'delivered', 'failed', 'unanswered', 'missing'] as const
 export type DeliveryState = (typeof deliveryStates)[number]
 
-/** A receipt that comes later still counts. */
+/** How long to wait before a receipt is `missing`. One that arrives later still counts. */
 export const receiptMsMax = 5 * minuteMs
 
 export type AcceptedNotification = {
@@ -20,9 +20,9 @@ export type AcceptedNotification = {
   receipts: Receipts
   queued_by: readonly string[]
   delivery: DeliveryState | null
-  /** Since the gateway accepted it. */
+  /** The time since the gateway accepted the notification. */
   waited_ms: number
-  /** It is an alert, and its incident is acknowledged or over. */
+  /** The notification is an alert whose incident is acknowledged or over. */
   is_handled: boolean
 }
 
@@ -30,11 +30,11 @@ export type DeliveryChange = {
   delivery: Exclude<DeliveryState, 'awaited'>
   gateway: string
   said: string | null
-  /** Send it again, through a gateway that has not had it. */
+  /** Send the notification again, through a gateway that has not been tried. */
   movesOn: boolean
 }
 
-/** Null: nothing new. */
+/** Null if nothing has changed. */
 export function evaluateReceipts(
   notification: AcceptedNotification,
   gateways: readonly GatewayName[],
@@ -59,7 +59,7 @@ export function evaluateReceipts(
   }
 }
 
-/** The gateways for the next attempt: those that have not failed to deliver it, as long as there are any. */
+/** The gateways for the next attempt: those without a failed delivery, or all if none is left. */
 export function usableGateways<G extends GatewayName>(
   gateways: readonly G[],
   receipts: Receipts,

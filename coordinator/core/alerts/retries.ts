@@ -1,4 +1,4 @@
-/** When a notification that was not accepted is tried again, and when it is given up. */
+/** The retry schedule for notifications that were not accepted. */
 import { dayMs, hourMs, minuteMs } from '../../../common/durations.ts'
 import type { NotificationKind } from './alert.ts'
 import { type ChannelKind, isSystem } from './channels.ts'
@@ -12,7 +12,7 @@ type Tried = {
   kind: NotificationKind
 }
 
-/** The engine cancels these once they no longer matter. */
+/** These are retried until the alerting engine cancels them. */
 const awaitedKinds: readonly NotificationKind[] = ['down', 'unconfirmed', 'blind']
 
 const firstRetryMs = 2_000
@@ -20,13 +20,13 @@ const retryMsMax = minuteMs
 /** About two hours. */
 const attemptsMax = 130
 /**
- * If earlier attempts may have reached a person, each pause is twice the last one: eight attempts in the
- * first half hour, then one an hour.
+ * If earlier attempts may have reached a person, the pause doubles each time: eight attempts in the first
+ * half hour, then one an hour.
  */
 const firstDoubtMs = 15_000
 const doubtMsMax = hourMs
 const doubtsMax = 8
-/** A program gets its events even if it is down for a night, and is asked less often after the first hour. */
+/** Events to a program survive an overnight outage. Retries slow down after the first hour. */
 const systemAgeMsMax = dayMs
 const systemRetryMsMax = 10 * minuteMs
 /** A longer Retry-After would silence a destination for whole outages. */
@@ -35,21 +35,21 @@ const retryAfterMsMax = hourMs
 export const isDoubtfulForLong = ({ doubts }: Pick<Tried, 'doubts'>): boolean => doubts + 1 >= doubtsMax
 
 /**
- * How long nothing is sent to a destination after an attempt has failed. Without the minimum, a dead one with
- * a large backlog would keep the dispatcher busy.
+ * How long to pause a destination after a failed attempt. Without the minimum, a dead destination with a
+ * large backlog would keep the dispatcher busy.
  */
 export const heldForMs = (retryAfterMs: number): number =>
   Math.min(Math.max(retryAfterMs, firstRetryMs), retryAfterMsMax)
 
 /**
- * The pause before the next attempt; null: give up. `inDoubt`: this attempt may have arrived. Nothing that
- * somebody is waiting for is given up.
+ * The pause before the next attempt, or null to give up. `inDoubt`: this attempt may have arrived.
+ * `awaitedKinds` to a person are never given up.
  */
 export function retryInMs(notification: Tried, inDoubt: boolean): number | null {
   const { attempts, doubts, age_ms } = notification
   const awaited = awaitedKinds.includes(notification.kind)
   const growingMs = firstRetryMs * 2 ** (attempts - 1)
-  // A program recognizes a repeat by its id, so doubt costs nothing.
+  // A program recognizes duplicates by their id, so a retry is always safe.
   if (isSystem(notification.channel)) {
     if (age_ms > systemAgeMsMax) return null
     return Math.min(growingMs, awaited || age_ms < hourMs ? retryMsMax : systemRetryMsMax)

@@ -1,11 +1,11 @@
-/** The words that all channels share in a message about several monitors. */
+/** The text that all channels share in a message about several monitors. */
 import type { IncidentAlert, Level, Monitors, SummaryAlert, UnreachedAlert } from './alert.ts'
 
 type Named = Pick<IncidentAlert, 'monitor_name' | 'customer'>
 
 const namesMax = 20
 
-/** For the team, which looks after many customers. */
+/** Adds the customer's name for the team, which looks after many customers. */
 export const fullNameOf = ({ monitor_name, customer }: Named): string =>
   customer === undefined || monitor_name.toLowerCase().includes(customer.name.toLowerCase())
     ? monitor_name
@@ -15,7 +15,7 @@ const firstOf = (names: readonly string[]): string =>
   names.toSorted().slice(0, namesMax).join(', ') +
   (names.length > namesMax ? ` and ${names.length - namesMax} more` : '')
 
-/** A name that many monitors share is said once, and not at all if it only repeats the `place`. */
+/** A name that several monitors share is listed once, and omitted if it only repeats `place`. */
 export function listOf(monitors: readonly Named[], place: string): Monitors {
   const byName = [...Map.groupBy(monitors, ({ monitor_name }) => monitor_name)]
   const names = byName.flatMap(([name, same]) => {
@@ -37,7 +37,9 @@ const headlines: Record<SummaryAlert['of'], [Level, string]> = {
   resolved: ['warning', 'STILL DOWN'],
 }
 
-/** A recovery reads as one only if nothing is left. Incidents that a person closed are not known to be up. */
+/**
+ * The headline is UP only if nothing is still down. Incidents that a person closed are not known to be up.
+ */
 export function headlineOf(alert: SummaryAlert): { level: Level; word: string; subject: string } {
   const { of, place, is_server, named, still_down, up, closed, customer } = alert
   const isOver = of === 'resolved' && still_down.count === 0

@@ -3,15 +3,13 @@ import { dayMs } from '../../../common/durations.ts'
 import type { ChannelKind } from './channels.ts'
 
 export const testsPerCustomerMax = 100
-/** These reach somebody who has not agreed to it, whichever customer asks. Some also cost money. */
+/** Limited across all customers, because the recipient may not have agreed to them. Some also cost money. */
 export const testsPerAddressMax: Partial<Record<ChannelKind, number>> = { sms: 3, email: 10, voice: 3 }
 export const testCallsPerCustomerMax = 10
-/**
- * Includes those that no gateway took: correcting a wrong password takes some tries, but not endlessly many.
- */
+/** Includes attempts that no gateway accepted. It leaves enough tries to correct a wrong gateway password. */
 const triesPerPhoneMax = 20
 
-/** One of the last 24 hours, by the same customer or to the same address. */
+/** A test message of the last 24 hours, from the same customer or to the same address. */
 export type EarlierTest = {
   created_ms: number
   channel: ChannelKind
@@ -20,7 +18,7 @@ export type EarlierTest = {
   may_have_arrived: boolean
 }
 
-/** Why no further test may be sent, and until when; null if one may. `earlier`: newest first. */
+/** The limit that blocks another test and when it clears, or null. `earlier` is sorted newest first. */
 export function testLimitError(channel: ChannelKind, earlier: readonly EarlierTest[]) {
   const limits: [max: number | undefined | false, what: string, counts: (test: EarlierTest) => boolean][] = [
     [

@@ -1,4 +1,4 @@
-/** Finds what a reference names, and how to refer to something. */
+/** Resolves names and ids in both directions. */
 import { type List, nameKey, nouns, scopeOf } from './entries.ts'
 
 type Named = { list: List; owner: string | null; id: string; name: string }
@@ -9,7 +9,7 @@ export class Directory {
   readonly #byId: Map<string, Named>
   readonly #byName: Map<string, Named[]>
 
-  /** Of several with the same id, the last one counts. */
+  /** If an id occurs more than once, the last entry wins. */
   constructor(all: readonly Named[]) {
     this.#byId = new Map(all.map((one) => [one.id, one]))
     this.#byName = Map.groupBy(this.#byId.values(), keyOf)

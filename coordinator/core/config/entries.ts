@@ -1,6 +1,6 @@
-/** A configuration as plain data: what is wanted, what is stored, and the changes between the two. */
+/** A configuration as plain data: the desired state, the stored state, and the changes between them. */
 
-/** In an order in which each list refers only to those before it. */
+/** Ordered so that each list refers only to earlier lists. */
 export const ownedLists = [
   'contacts',
   'schedules',
@@ -24,11 +24,11 @@ export const nouns: Record<List, string> = {
   maintenance_windows: 'maintenance window',
 }
 
-/** As the API takes them, including `name`. */
+/** In the API's input format, including `name`. */
 export type Fields = Record<string, unknown>
 
 export type Entry = {
-  /** Where faults are reported, like `customers.0.monitors.3`. */
+  /** The path for error messages, like `customers.0.monitors.3`. */
   path: string
   name: string
   id?: string

@@ -1,10 +1,10 @@
-/** The size of a configuration that is applied at once. */
+/** Size limits for one configuration file. */
 
 export const configBytesMax = 10 * 2 ** 20
 /** Customers, monitors, contacts and so on, together. */
 export const configEntriesMax = 20_000
 
-/** More errors would not be read, and they mostly have the same cause. No more are looked for. */
+/** Validation stops here. Nobody would read more errors, and they usually share a cause. */
 export const configErrorsMax = 200
 
 export const configTooLarge = `The file must be at most ${configBytesMax / 2 ** 20} MiB: split it by customer`

@@ -1,6 +1,6 @@
 /**
- * Which stored thing each entry means. An entry is identified by its name within its owner and list. Names
- * need not be unique, so an entry may give an id instead, and ambiguity is a fault, never a guess.
+ * Matches entries to stored objects, by name within their owner and list. Names need not be unique, so an
+ * entry may give an id instead. An ambiguous name is an error.
  */
 import { teamId } from '../access/team.ts'
 import {
@@ -21,7 +21,7 @@ export type Match = { list: List; owner: string | null; id: string; entry: Entry
 
 export type Matching = {
   matches: Match[]
-  /** What is stored in a list that the file has, and is not in it. */
+  /** Stored objects that are missing from a list that the file contains. */
   unlisted: Stored[]
   faults: FieldError[]
 }

@@ -1,11 +1,11 @@
-/** The overrides of a schedule that are configuration. Those that have ended are history. */
+/** Only current and future schedule overrides are configuration. Those that have ended are history. */
 import { isoTime } from '../../../common/durations.ts'
 
 type Override = { starts_at: string; ends_at: string }
 
 const inUtc = (time: string): string => (Number.isNaN(Date.parse(time)) ? time : isoTime(Date.parse(time)))
 
-/** A time that cannot be read is kept, so that saving the schedule reports it. */
+/** An invalid time is kept, so that saving the schedule reports it. */
 export const currentOverrides = (overrides: unknown, nowMs: number): Override[] =>
   (overrides as Override[])
     .filter(({ ends_at }) => !(Date.parse(ends_at) <= nowMs))

@@ -1,8 +1,8 @@
-/** Where the API has an id, a file has a name: `contact_ids` is `contacts` there. */
+/** A file uses names where the API uses ids: `contact_ids` becomes `contacts`. */
 import { teamId } from '../access/team.ts'
 import type { List } from './entries.ts'
 
-/** `owner`: whose it is, if not that of the entry that refers to it. */
+/** `owner` is set if the referenced object has another owner than the referring entry. */
 export type Reference = { written: string; list: List; owner?: string }
 
 export const references = new Map<string, Reference>([

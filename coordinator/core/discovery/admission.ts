@@ -5,14 +5,14 @@ export type CustomerLoad = { running: number; last_hour: number }
 /** A connected probe that can run discoveries. */
 export type Discoverer = { id: string; running: number; port_25_blocked: boolean }
 
-/** Less than half of a probe's places, so that one customer cannot take them all. */
+/** Less than half of a probe's capacity, so that one customer cannot use all of it. */
 export const runningPerCustomerMax = 3
 /** Each discovery connects to servers that the customer names but need not own. */
 export const perCustomerHourMax = 120
 
 export type Admission = { probe_id: string } | { refusal: string; retry_after_s: number }
 
-/** `probes` must not be empty. Among equals, the first is chosen. */
+/** `probes` must not be empty. The first probe wins a tie. */
 export function admitDiscovery(load: CustomerLoad, probes: readonly Discoverer[]): Admission {
   if (load.last_hour >= perCustomerHourMax)
     return { refusal: `At most ${perCustomerHourMax} discoveries are allowed per hour`, retry_after_s: 600 }

@@ -5,7 +5,7 @@ import { isAtGoogle, isAtMicrosoft } from '../quotas/providers.ts'
 import { inUnicode } from '../text/international-domains.ts'
 import type { Advice, Proposal } from './proposal.ts'
 
-/** What a probe in service can do. */
+/** The abilities of an active probe. */
 export type FleetProbe = { id: string; returns_mail: boolean; has_relay: boolean; port_25_blocked: boolean }
 
 export type Discovered = { subject: string; probe_id: string; report: DiscoveryReport }
@@ -79,7 +79,7 @@ const serverOf = ({ host, port, tls, state }: DiscoveredService) => ({
 const takesPassword = ({ role, tls }: DiscoveredService): boolean =>
   role !== 'mx' && (tls === 'implicit' || tls === 'starttls')
 
-/** By the host, because a domain whose MX is Microsoft's may still keep mailboxes on its own server. */
+/** Checks the host, because a domain whose MX is at Microsoft may still keep mailboxes on its own server. */
 const needsOAuth = ({ role, host }: DiscoveredService): boolean =>
   role !== 'mx' && isAtMicrosoft({ address: '', hosts: [host] })
 
@@ -93,7 +93,7 @@ const loginAt = (field: string, { host, port, state }: DiscoveredService) => ({
   verified: state !== 'untrusted',
 })
 
-/** The best server that answers, among those of the first of these roles that has one. */
+/** The best responding server with one of these roles. Earlier roles win a tie. */
 function bestOf(all: readonly DiscoveredService[], ...roles: DiscoveredService['role'][]) {
   const rank = (service: DiscoveredService) =>
     (service.state === 'ok' ? 0 : 2) + Number(!takesPassword(service))
@@ -125,7 +125,7 @@ function describe({ state, port, ms, reason = '' }: DiscoveredService, isBlocked
   }
 }
 
-/** None is recommended: no message is sent to an address that nobody chose. */
+/** None of these is recommended, so that no message goes to an address that the user did not choose. */
 function proposeMessages(subject: string, services: readonly DiscoveredService[]): Proposal[] {
   const domain = subject.slice(subject.lastIndexOf('@') + 1)
   const untested = { recommended: false, status: 'untested' as const }
@@ -197,7 +197,7 @@ function advise(report: DiscoveryReport, fleet: readonly FleetProbe[], isBlocked
         `The probe may not connect to private addresses (${closed.join(', ')}). The operator can allow the ` +
         "network: in the settings for the built-in probe, or in another probe's MAILSCOUT_ALLOW_TARGETS.",
     })
-  // The advice about port 25 has offered the same account already.
+  // The advice about port 25 already suggests a mail account.
   if (!isBlocked && !fleet.some(({ returns_mail }) => returns_mail))
     advice.push({
       code: 'no_return_mail',

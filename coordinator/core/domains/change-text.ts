@@ -1,4 +1,4 @@
-/** A change of a record, as it is shown on an incident. */
+/** Describes a change of a DNS record for display on an incident. */
 import { type RecordKind, recordTitles } from '../../../common/deliverability/checks.ts'
 import { hourMs, minuteMs } from '../../../common/durations.ts'
 
@@ -10,7 +10,7 @@ function roughly(ms: number): string {
   return `${count} ${unit}${count === 1 ? '' : 's'}`
 }
 
-/** All that is known is when the old value was last seen, and when the new one first was. */
+/** The change happened somewhere between `last_seen_ms` (old value) and `noticed_ms` (new value). */
 export function changeBefore({ kind, last_seen_ms, noticed_ms }: Change, sinceMs: number): string {
   const what = `${recordTitles[kind]} changed`
   if (noticed_ms <= sinceMs) return `${what} ${roughly(sinceMs - noticed_ms)} before`

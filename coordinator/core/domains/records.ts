@@ -1,4 +1,4 @@
-/** Tells a changed record from a stale cache, and from answers that differ by location. */
+/** Distinguishes a changed DNS record from a stale cache and from answers that differ by location. */
 import { createHash } from 'node:crypto'
 import { domainCheckLimits } from '../../../common/deliverability/limits.ts'
 import { dayMs } from '../../../common/durations.ts'
@@ -15,7 +15,7 @@ export type RecordChange = Pick<DomainRecord, 'kind' | 'name'> & {
   noticed_ms: number
 }
 
-/** For names that are no longer looked up, such as an old DKIM selector. */
+/** Expires names that are no longer looked up, such as an old DKIM selector. */
 const unseenMsMax = 7 * dayMs
 
 const hashOf = (values: readonly string[]): string =>
@@ -34,7 +34,7 @@ export function withRecords(
     const old = records.get(keyOf(record))
     const next = observed(old, record, observer)
     records.set(keyOf(record), next)
-    // The first sight of a name is no change, except for the key that follows another selector's.
+    // A new name is not a change, unless it is a DKIM selector that follows another one.
     const before = old ?? (record.kind === 'dkim' ? newestKeyWithoutValues(known) : undefined)
     if (before !== undefined && hashOf(before.values) !== hashOf(next.values))
       changes.push({
@@ -65,7 +65,7 @@ function observed(old: KnownRecord | undefined, record: DomainRecord, observer: 
   if (old === undefined) return { ...record, seen_ms: now_ms, views }
   const current = hashOf(old.values)
   const hasChangedHere = (old.views[by.probe_id] ?? view) !== view
-  // A location that still sees what it saw before has a stale cache, or gets answers of its own.
+  // A location that still sees its previous values has a stale cache or gets location-specific answers.
   const isOwnView = view !== current && !hasChangedHere && Object.values(views).includes(current)
   return isOwnView ? { ...old, views } : { ...record, seen_ms: now_ms, views }
 }

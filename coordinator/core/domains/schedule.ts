@@ -1,6 +1,6 @@
 /**
- * When a domain is checked, and from where: hourly by one location in turn, and by all of them whenever there
- * is something to confirm.
+ * Schedules domain checks: hourly from one location in rotation, and from all locations when a result needs
+ * confirmation.
  */
 import { hourMs, minuteMs, secondMs } from '../../../common/durations.ts'
 
@@ -8,7 +8,7 @@ import { hourMs, minuteMs, secondMs } from '../../../common/durations.ts'
 export type Schedule = { due_ms: number; ask_all: boolean; repeats: number }
 
 export type DueDomain = Schedule & {
-  /** The connected ones among those that can check it. */
+  /** The connected probes that can check the domain. */
   probe_ids: readonly string[]
   last_probe_id: string | null
   was_checked: boolean
@@ -16,17 +16,17 @@ export type DueDomain = Schedule & {
 }
 
 const intervalMs = hourMs
-/** So that a repair is noticed soon. */
+/** Shorter, so that a fix is noticed soon. */
 const intervalWithProblemMs = 15 * minuteMs
-/** Long enough for a resolver to have got over a passing fault. */
+/** Long enough for a resolver to recover from a transient error. */
 const confirmAfterMs = minuteMs
-/** Locations that disagree for good are not asked every minute. */
+/** Keeps locations that permanently disagree from being asked every minute. */
 const repeatsMax = 3
 const probesAtOnceMax = 10
-/** The least time before a check that a person or an incident calls for. */
+/** The minimum gap before a check that a user or an incident triggers. */
 export const checkGapMs = 30 * secondMs
 
-/** `spread`: a random number below 1. It pulls apart the domains that were created together. */
+/** `spread` is a random number below 1. It adds jitter, to separate domains that were created together. */
 export function planCheck(domain: DueDomain, nowMs: number, spread: number): Schedule & { asked: string[] } {
   const { ask_all, last_probe_id, was_checked, has_problem } = domain
   const sorted = domain.probe_ids.toSorted()
@@ -44,7 +44,7 @@ export function planCheck(domain: DueDomain, nowMs: number, spread: number): Sch
   return { asked, ask_all: false, repeats, due_ms: nowMs + Math.round(waitMs) }
 }
 
-/** After an observation that the other locations should confirm. */
+/** Schedules an early check from all locations, to confirm an observation. */
 export const confirming = (schedule: Schedule, nowMs: number): Schedule =>
   schedule.repeats >= repeatsMax
     ? schedule

@@ -1,4 +1,4 @@
-/** The addresses that a customer's mail has come from lately. They are looked up in the blocklists. */
+/** The IP addresses that recently sent a customer's mail. They are looked up in the blocklists. */
 import { domainCheckLimits } from '../../../common/deliverability/limits.ts'
 import { hourMs } from '../../../common/durations.ts'
 import type { SendingAddress } from '../../../common/wire/deliverability.ts'
@@ -7,10 +7,10 @@ export type Sender = SendingAddress & { seen_ms: number }
 
 /** An address that is in use is seen about hourly. */
 const unusedMsMax = 6 * hourMs
-/** A large provider has thousands, and one shows how they stand. */
+/** A large provider has thousands of shared addresses, and one is enough as a sample. */
 const sharedMax = 1
 
-/** Newest first. Time only counts between messages, so an outage forgets nothing. */
+/** Newest first. Age is measured from the newest message, so addresses do not expire during an outage. */
 export function recentSenders(senders: readonly Sender[]): Sender[] {
   const oldestFirst = senders.toSorted((a, b) => a.seen_ms - b.seen_ms)
   const newestMs = oldestFirst.at(-1)?.seen_ms ?? 0

@@ -1,13 +1,13 @@
-/** The status of a check as users see it, taken over all locations. */
+/** The status of a check as users see it, across all locations. */
 import type { CheckName } from '../../../common/deliverability/checks.ts'
 import { errorsOf, type Observation, type Tally } from './tally.ts'
 
-/** Worst first. `unknown` comes before `good`, so that a list that cannot be asked is not hidden. */
+/** Worst first. `unknown` comes before `good`, so that a blocklist that cannot be queried is not hidden. */
 export const statuses = ['bad', 'suspected', 'advice', 'unknown', 'good'] as const
 export type Status = (typeof statuses)[number]
 export type Summary = Partial<Record<CheckName, Status>>
 
-/** With the observation that explains it. */
+/** `seen` is the observation that explains the status. */
 export function statusOf(tally: Tally): { status: Status; seen: Observation | undefined } {
   if (tally.problem !== null) return { status: 'bad', seen: tally.problem.seen }
   const [error] = errorsOf(tally)
@@ -28,7 +28,7 @@ export function mergeSummaries(summaries: readonly Summary[]): Summary {
 export const summaryOf = (tallies: readonly Tally[]): Summary =>
   mergeSummaries(tallies.map((tally) => ({ [tally.check]: statusOf(tally).status })))
 
-/** Of a whole domain. Advice is no fault, and nearly every domain has some. */
+/** The status of a whole domain. Advice is ignored: it is not a problem, and nearly every domain has some. */
 export function overallStatus(summary: Summary): Exclude<Status, 'advice'> {
   const all = Object.values(summary)
   const trouble = (['bad', 'suspected'] as const).find((status) => all.includes(status))

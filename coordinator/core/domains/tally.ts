@@ -1,4 +1,4 @@
-/** From the observations of several locations to a confirmed problem, and back. */
+/** Confirms and clears the problems of a domain from the observations of several locations. */
 import type { CheckName } from '../../../common/deliverability/checks.ts'
 import { problemOf } from '../../../common/deliverability/problems.ts'
 import { dayMs, hourMs } from '../../../common/durations.ts'
@@ -6,7 +6,7 @@ import type { CheckResult } from '../../../common/wire/deliverability.ts'
 
 export type Location = { probe_id: string; region: string }
 
-/** The latest one of a location. `count`: how many in a row had this status, the first at `since_ms`. */
+/** A location's latest result. `count`: how many in a row had this status, the first at `since_ms`. */
 export type Observation = Location &
   Pick<CheckResult, 'status' | 'code' | 'detail'> & { at_ms: number; since_ms: number; count: number }
 
@@ -14,22 +14,22 @@ export type Tally = {
   check: CheckName
   subject: string
   observations: Observation[]
-  /** It has passed once, or was confirmed as a problem. Its absence then is no longer a matter of advice. */
+  /** The check has passed once or had a confirmed problem. From then on, a missing record is an error. */
   was_set_up: boolean
-  /** `seen`: the latest observation that showed it. */
+  /** `seen`: the latest observation that showed the problem. */
   problem: { since_ms: number; seen: Observation } | null
 }
 
-/** `locations`: all that are expected to observe, including `by`. */
+/** `locations`: all that are expected to report, including `by`. */
 export type Observer = { by: Location; locations: readonly Location[]; now_ms: number }
 
-/** A location that has said nothing for this long is not waited for. */
+/** Confirmation does not wait for a location that has not reported for this long. */
 const silenceMsMax = 3 * hourMs
 const observationMsMax = dayMs
-/** Longer than a warning stays open without evidence, so that it is not reported as repaired. */
+/** Longer than a warning stays open without evidence, so that the warning is not reported as fixed. */
 const unobservedMsMax = 8 * dayMs
 
-/** Switching one of these off makes nobody reject mail. */
+/** Disabling one of these does not cause mail to be rejected. */
 const optional: readonly CheckName[] = ['dnssec', 'mta_sts', 'dane']
 
 export function isError({ check, was_set_up }: Tally, { status, code }: Observation): boolean {
@@ -45,7 +45,7 @@ export const errorsOf = (tally: Tally): Observation[] =>
 const allClearsOf = (tally: Tally): Observation[] =>
   tally.observations.filter((one) => one.status !== 'unknown' && !isError(tally, one))
 
-/** A report is complete: what it leaves out, such as an address that is no longer used, is forgotten. */
+/** A report is complete, so tallies that it omits, such as for an address no longer in use, are dropped. */
 export function withResults(before: readonly Tally[], results: readonly CheckResult[], observer: Observer) {
   const distinct = new Map(results.map((result) => [`${result.check} ${result.subject}`, result]))
   return [...distinct.values()].map(({ check, subject, ...seen }): Tally => {
@@ -94,7 +94,7 @@ function settled(tally: Tally, observer: Observer): Tally {
   return { ...tally, problem: isRepaired || isForgotten ? null : { ...problem, seen: seen ?? problem.seen } }
 }
 
-/** The location has seen it twice in a row, and no other one is able to confirm or contradict that. */
+/** The location saw the error twice in a row, and no other location can confirm or contradict it. */
 function isOnlyIndependentLocation(
   { observations }: Tally,
   error: Observation,

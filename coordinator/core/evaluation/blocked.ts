@@ -1,7 +1,7 @@
 /**
- * Vantages whose address the target refuses by policy (a block list, a rule about senders). While another
- * location passes, that is no outage (counting.ts), and their tests count for nothing until somebody lets
- * them through. A notice is shown from the first refusal until a mail passes again.
+ * Tracks locations whose address the target rejects by policy, such as a blocklist or a sender rule. While
+ * another location passes, this is not an outage (counting.ts), and their tests do not count. A warning is
+ * shown from the first rejection until a test from that location passes.
  */
 import type { Effect, Evidence, LocationEvidence, MonitorState } from './evidence.ts'
 import { isPass } from './verdict.ts'
@@ -12,13 +12,13 @@ export function findBlocked(before: Blocked, evidence: Evidence): { blocked: Blo
   const found = evidence.vantages.flatMap(({ planned, probe_id, tests }) => {
     const block = planned ? blockOf(tests, before[probe_id]) : undefined
     if (block === undefined) return []
-    // Kept in the state: the pass may be that of a spare probe, whose tests are soon out of sight.
+    // Stored in the state, because the pass may come from a spare probe, whose tests soon leave the evidence.
     const passed = block.passed_elsewhere || firstPassSince(block.since_ms, evidence) !== null
     return [[probe_id, passed ? { ...block, passed_elsewhere: true as const } : block] as const]
   })
   const blocked = Object.fromEntries(found)
   const begun = found.filter(([probe_id]) => before[probe_id] === undefined)
-  // A block ends when a mail passes, or when nobody tests from there any more.
+  // A block ends when a test passes, or when the location is no longer assigned.
   const ended = Object.keys(before).filter((probe_id) => blocked[probe_id] === undefined)
   return {
     blocked,
@@ -29,9 +29,7 @@ export function findBlocked(before: Blocked, evidence: Evidence): { blocked: Blo
   }
 }
 
-/**
- * Blocked if a test was refused since the last pass. Other outcomes change nothing. `tests`: newest first.
- */
+/** A location is blocked if a test was rejected since its last pass. `tests` is sorted newest first. */
 function blockOf(
   tests: LocationEvidence['tests'],
   before: Blocked[string] | undefined,
@@ -46,7 +44,7 @@ function blockOf(
   return { since_ms: refusals.at(-1)?.started_ms ?? newest.started_ms, ...status, test_id: newest.id }
 }
 
-/** The start of the first passed test of any location since then; null: there is none. */
+/** The start of the first passing test from any location since `sinceMs`, or null. */
 export function firstPassSince(sinceMs: number, { vantages }: Pick<Evidence, 'vantages'>): number | null {
   const starts = vantages.flatMap(
     ({ tests }) =>
@@ -55,14 +53,14 @@ export function firstPassSince(sinceMs: number, { vantages }: Pick<Evidence, 'va
   return starts.length === 0 ? null : Math.min(...starts)
 }
 
-/** A refusal as it is shown; `text`: what the server said. */
+/** A rejection as it is shown to users. `words` is the server's response. */
 export type SeenBlock = { region: string; sender: string | null; server: string | null; words: string | null }
 
-/** What a mail server said, to stand behind a sentence; nothing if it said nothing. */
+/** Formats a server's response for the end of a sentence. Empty if there is none. */
 export const serverSaid = (text: string | null): string =>
   text === null ? '' : `: ${text.replace(/[.\s]+$/, '')}`
 
-/** Says what to do. The server itself names the address that it refuses. */
+/** The text leaves out the probe's IP address, because the server's response names it. */
 export function blockedNotification({ region, sender, server, words }: SeenBlock): string {
   const refusal = `${server ?? 'the mail server'} rejects our probe in ${region} by policy`
   const remedy = `allowlist ${sender ?? 'our probe'} and the IP address in the SMTP response`

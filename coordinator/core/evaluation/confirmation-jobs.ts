@@ -1,39 +1,40 @@
-/** Which vantages are asked for a test out of turn while a suspicion is open, and when to judge again. */
+/** Decides which locations get an unscheduled test during a confirmation, and when to evaluate again. */
 
 import { unnoticedMs } from '../fleet/probe-clock.ts'
 import type { Confirmation, Effect, Location, MonitorRules } from './evidence.ts'
 import { selfCheckWaitMs } from './verdict.ts'
 import { beganToFail, type CastVote, testsItself, testsSince } from './votes.ts'
 
-/** A test is given this long after its timeout to be reported. */
+/** The time allowed for a result to arrive after the test's timeout. */
 export const reportGraceMs = 15_000
-/** How often to check on a probe that has not answered: it may be lost, or back again. */
+/** How often to recheck a probe that has not reported: it may have gone offline or come back. */
 export const lookAgainMs = 30_000
 
 const neverMs = Number.POSITIVE_INFINITY
 
-/** The longest that an answer to a question asked now may take. */
+/** The longest time from requesting a test until its result arrives. */
 export const answerMs = (rules: MonitorRules): number => rules.timeout_s * 1000 + reportGraceMs
 
-/** What an open suspicion waits for, besides the votes. */
+/** What an open confirmation waits for, besides the votes. */
 export type Waiting = {
-  /** When the suspicion is given up. */
   deadlineMs: number
-  /** When the hard failures will have lasted long enough; null: that is not what is missing. */
+  /**
+   * When the hard failures will have lasted long enough, or null if the confirmation is not waiting for that.
+   */
   holdEndsMs: number | null
-  /** An unconfirmed incident is open, and vantages are asked in its rhythm. */
+  /** An unconfirmed incident is open, so locations are asked every `open_period_s`. */
   incidentOpen: boolean
 }
 
 type Round = Waiting & {
   suspicion: Confirmation
-  /** When vantages began to fail. */
+  /** When each newly failing location began to fail. */
   failingMs: number[]
   rules: MonitorRules
   nowMs: number
 }
 
-/** Asks every vantage whose time has come; `wakeMs` is when the next one's comes, or a vote may change. */
+/** Requests the tests that are due. `wakeMs` is when the next one is due, or a vote may change. */
 export function askMissing(
   suspicion: Confirmation,
   votes: readonly CastVote[],
@@ -60,7 +61,7 @@ export function askMissing(
   }
 }
 
-/** When to ask this vantage, last asked at `askedMs`: now if that time has come. */
+/** When to request the next test from a location that was last asked at `askedMs`. */
 function askAtMs(cast: CastVote, askedMs: number | undefined, round: Round): number {
   const { suspicion, holdEndsMs, rules } = round
   const { vantage, test, vote } = cast
@@ -73,21 +74,21 @@ function askAtMs(cast: CastVote, askedMs: number | undefined, round: Round): num
     const retestMs = Math.max(loginRetryMs(cast, round) ?? 0, test.finished_ms + rules.retest_wait_s * 1000)
     return (askedMs ?? 0) < test.finished_ms ? retestMs : neverMs
   }
-  // The probe tests it again by itself, unless it was rejected.
+  // The probe that failed first re-tests on its own, unless it was rejected by policy.
   const isFirst = cast.probe_id === suspicion.first_probe_id && test?.id === suspicion.first_test_id
   if (isFirst && cast.outcome !== 'blocked') return neverMs
   if (vote === 'pass') return passAgainMs(cast, askedMs, round)
   const outMs = Math.min(voteOutMs(cast, askedMs, round), notRunAgainMs(cast, askedMs, round))
   if (vote !== 'fail' || holdEndsMs === null) return outMs
-  // Once the hard failures have lasted, those that fail are asked once more.
+  // When the hold for hard failures ends, the failing locations are asked once more.
   const lastedMs = Math.max(holdEndsMs, loginRetryMs(cast, round) ?? 0)
   return (askedMs ?? 0) < lastedMs ? Math.min(outMs, lastedMs) : neverMs
 }
 
-/** So that a probe's own retry comes first, and the two do not both try the password. */
+/** Lets the probe's own retry go first, so that the password is not tried twice. */
 const ownRetryMs = 5000
 
-/** When a location whose login failed may try again (common/login-backoff.ts); null: none failed. */
+/** When a location may retry its failed login (common/login-backoff.ts), or null if no login failed. */
 function loginRetryMs({ vantage, outcome }: CastVote, { suspicion, rules }: Round): number | null {
   const first = testsSince(vantage, suspicion.since_ms).findLast((test) => test.outcome === 'auth')
   if (outcome !== 'auth' || first === undefined) return null
@@ -97,13 +98,13 @@ function loginRetryMs({ vantage, outcome }: CastVote, { suspicion, rules }: Roun
   )
 }
 
-/** In an open incident vantages are asked again in its rhythm; otherwise once. */
+/** Requests are repeated only during an incident. */
 const againMs = ({ incidentOpen, rules }: Round): number =>
   incidentOpen ? rules.open_period_s * 1000 : neverMs
 
 /**
- * A vantage whose vote is out is asked, unless a slot of its own will answer first. In an open incident,
- * vantages whose votes cannot change by themselves are asked too.
+ * When to ask a location whose vote is missing, unless a running scheduled test will supply it. During an
+ * incident, also asks locations whose votes would otherwise never change.
  */
 function voteOutMs(cast: CastVote, askedMs: number | undefined, round: Round): number {
   const { suspicion, incidentOpen, rules, nowMs } = round
@@ -118,8 +119,8 @@ function voteOutMs(cast: CastVote, askedMs: number | undefined, round: Round): n
 }
 
 /**
- * A probe that has reconnected since it was asked may have restarted and forgotten the job. It has not if it
- * has reported the test as overdue: then the answer will come, however often the link drops.
+ * A probe that reconnected after the request may have restarted and lost the job. If it has reported the test
+ * as overdue, the job is running, and the result will arrive however often the link drops.
  */
 function mayBeForgotten(
   location: Location,
@@ -134,7 +135,9 @@ function mayBeForgotten(
   )
 }
 
-/** A vantage that passes is asked again when another has begun to fail since, and in an incident's rhythm. */
+/**
+ * A passing location is asked again when another has begun to fail since, and regularly during an incident.
+ */
 function passAgainMs({ test, vantage }: CastVote, askedMs: number | undefined, round: Round): number {
   if (test === null) return neverMs
   const { failingMs, rules, nowMs } = round
@@ -144,7 +147,7 @@ function passAgainMs({ test, vantage }: CastVote, askedMs: number | undefined, r
   return Math.max(slotMs ?? 0, isOutdated ? nowMs : (askedMs ?? test.finished_ms) + againMs(round))
 }
 
-/** A test that was not run is no answer: ask again soon, but give what was asked for since its time. */
+/** A test that was not run is requested again soon, unless a newer request is still pending. */
 function notRunAgainMs(cast: CastVote, askedMs: number | undefined, { rules, holdEndsMs }: Round): number {
   const [test] = cast.vantage.tests
   const isNeeded = cast.reason === 'not_run' || (cast.vote === 'fail' && holdEndsMs !== null)
@@ -154,7 +157,7 @@ function notRunAgainMs(cast: CastVote, askedMs: number | undefined, { rules, hol
     : askedMs + answerMs(rules)
 }
 
-/** When to look at a vote again although nobody is asked: its probe may be lost, or its proof too late. */
+/** When a vote may change without a new result: the probe may go offline, or its self-check may time out. */
 function voteMayChangeMs({ vote, reason, test }: CastVote, { incidentOpen, nowMs }: Round): number {
   const proofMs = reason === 'awaiting_proof' && test !== null ? test.finished_ms + selfCheckWaitMs : neverMs
   const lostMs = vote === 'missing' && !incidentOpen ? nowMs + lookAgainMs : neverMs
@@ -162,9 +165,8 @@ function voteMayChangeMs({ vote, reason, test }: CastVote, { incidentOpen, nowMs
 }
 
 /**
- * When the vantage's own slot, begun since `sinceMs`, will have answered at the latest; null: none is
- * running. A probe that was not connected when its slot was due may have missed it: that slot is not waited
- * for.
+ * When the result of a scheduled test that started since `sinceMs` is due, or null if none is running. A
+ * probe that was disconnected at the scheduled time may have missed the test, so it is not waited for.
  */
 export function slotAnswersMs(
   location: Location,

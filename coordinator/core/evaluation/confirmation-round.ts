@@ -1,7 +1,7 @@
 /**
- * The questions of a suspicion. The failing test that opened it asks the first one. Each vantage that passed
- * and has begun to fail asks another: has mail stopped since then? Without these, passes from before a new
- * outage would speak against it for as long as an older trouble at one vantage is under discussion.
+ * The rounds of a confirmation. The first failing test starts the first round. Each location that passed and
+ * then begins to fail starts another, in which only later tests vote. Otherwise, while an older problem at
+ * one location is being confirmed, passes from before a new outage would count against that outage.
  */
 import { answerMs, reportGraceMs } from './confirmation-jobs.ts'
 import type { Confirmation, Moment, MonitorRules, MonitorState } from './evidence.ts'
@@ -9,24 +9,23 @@ import { settledMs } from './settled.ts'
 import { isExtra, isHardFailure, type TestFact } from './verdict.ts'
 import { beganToFail, failingRun, isStale } from './votes.ts'
 
-/** The suspicion that the evidence opens, or null. Old news opens nothing. */
+/** The confirmation that the evidence starts, or null. Only new failures start one. */
 export const openConfirmation = (state: MonitorState, moment: Moment): Confirmation | null =>
   confirmationBy(newsOf, state, moment)
 
-/** The suspicion of a moment in the past: nobody can be asked any more, so every failure counts. */
+/** The confirmation for a replayed moment. No tests can be requested in the past, so every failure counts. */
 export const pastConfirmation = (state: MonitorState, moment: Moment): Confirmation | null =>
   confirmationBy((failures) => failures, state, moment)
 
 /**
- * The failures that may open a question, of those that a vantage's newest tests end with. It is news when a
- * vantage begins to fail. Its further failures are news only if its timetable sent the tests:
- * - A test that was asked for answers a question. If it could open another, vantages that fail would go on
- *   asking each other, and those that pass, for as long as they fail.
- * - A test of the faster rhythm looks for the end of its vantage's own trouble, and must not make everybody
- *   test as often. An outage that begins then is found by the slots, on which the detection bound rests.
+ * Of a location's consecutive latest failures, those that may start a confirmation: the first one, and later
+ * ones only if they are scheduled tests or re-tests.
+ * - If a requested test could start one, failing locations would keep triggering tests at all locations.
+ * - A test at the incident interval looks for that location's recovery, and must not make all locations test
+ *   as often. A new outage is found by the scheduled tests, on which the maximum time to alert is based.
  *
- * Stale failures, and those known when a person ended the incident, are passed over: the first one after them
- * counts as the beginning.
+ * Stale failures, and those known when a person resolved the incident, are skipped: the next one counts as
+ * the first.
  */
 function newsOf(
   failures: TestFact[],
@@ -40,7 +39,7 @@ function newsOf(
   )
 }
 
-/** Opened by the failure that ended first, of those that count and are not settled. */
+/** The confirmation starts with the eligible, unsettled failure that finished first. */
 function confirmationBy(counted: typeof newsOf, state: MonitorState, moment: Moment): Confirmation | null {
   const { rules, evidence, nowMs } = moment
   const openers = evidence.vantages.flatMap((vantage) => {
@@ -64,7 +63,7 @@ function confirmationBy(counted: typeof newsOf, state: MonitorState, moment: Mom
   }
 }
 
-/** Oldest first; each keeps the requests that were made since its first failing test. */
+/** The rounds after the first, oldest first. Each keeps the requests made since its first failing test. */
 export function otherRounds(
   state: MonitorState,
   confirmation: Confirmation,
@@ -90,16 +89,14 @@ export function otherRounds(
 const askedSince = (sinceMs: number, asked: Confirmation['asked']): Confirmation['asked'] =>
   Object.fromEntries(Object.entries(asked).filter(([, askedMs]) => askedMs >= sinceMs))
 
-/**
- * How long a question stays open after its first failing test was sent: two timeouts and the wait between.
- */
+/** How long a round stays open after its first failing test started: two timeouts and the re-test delay. */
 export const roundMs = (rules: MonitorRules): number =>
   (2 * rules.timeout_s + rules.retest_wait_s) * 1000 + reportGraceMs
 
 /**
- * When a question that was opened at `nowMs` is given up. Where the failure was reported late, as by a probe
- * that was cut off, the others still get their time to answer. `failedBefore`: the vantage was failing
- * already, so that no re-test follows, but the next test of the faster rhythm.
+ * The deadline of a round that opens at `nowMs`. If the failure was reported late, the other locations still
+ * get time to report. `failedBefore`: the location was already failing, so its next test comes at the
+ * incident interval and not after the re-test delay.
  */
 function deadlineOf(test: TestFact, failedBefore: boolean, rules: MonitorRules, nowMs: number): number {
   const hardMs = isHardFailure(test.outcome) ? rules.hard_confirm_s * 1000 + answerMs(rules) : 0

@@ -1,4 +1,7 @@
-/** The one open question about a monitor: a failing test opens it, and the votes or its deadline end it. */
+/**
+ * Evaluates the confirmation of a suspected outage. A failing test starts it, and the votes or its deadline
+ * end it.
+ */
 import { answerMs, askMissing } from './confirmation-jobs.ts'
 import { otherRounds, roundMs } from './confirmation-round.ts'
 import { isBeyondConfirmation, isSeenByQuorum } from './corroboration.ts'
@@ -45,7 +48,7 @@ export function evaluateConfirmation(
   if (isSettled(first.result)) {
     const open = others.findLast(({ result }) => !isSettled(result))
     if (open === undefined) return settle(state, first.votes, first.result, moment)
-    // The first question is answered. The next one is about what has begun to fail since.
+    // The first round is decided. Continue with the one about failures that began later.
     const next = evaluateConfirmation(state, open.question, moment)
     return { ...next, effects: [...staffing.effects, ...next.effects] }
   }
@@ -56,7 +59,7 @@ export function evaluateConfirmation(
   )
   const unconfirmed = (nowMs >= deadlineMs || isFinal) && state.incident === null
   const open = unconfirmed ? newIncident('unconfirmed', question.since_ms, nowMs) : state.incident
-  // In an incident that was open already, the question still gets its time: a first failure alerts nobody.
+  // Even if an incident is already open, wait for the round's deadline: a first failure must not alert.
   const isDue = nowMs >= deadlineMs || state.incident?.witnessed === true
   const witnessed = isFinal || (isDue && isSeenByQuorum(votes, rules.quorum))
   const since = witnessed && state.reason === 'too_few_witnesses' ? { since_ms: question.since_ms } : {}
@@ -64,7 +67,7 @@ export function evaluateConfirmation(
     witnessed,
     ...since,
   })
-  // Another question may be about failures that began earlier, and have lasted long enough sooner.
+  // Another round may cover failures that began earlier, whose hold ends sooner.
   const holdEndsMs = held ? Math.min(...[first, ...others].flatMap(holdEndsOf(rules))) : null
   const waiting = { deadlineMs, holdEndsMs, incidentOpen: incident !== null }
   const asking = askMissing(question, votes, waiting, rules, nowMs)
@@ -95,8 +98,8 @@ export type Answer = {
 export function answerOf(question: Confirmation, moment: Moment): Answer {
   const { rules, evidence, nowMs } = moment
   const votes = confirmationVotes(question, moment)
-  // Nobody could answer while no coordinator was there: after a break the time to answer starts anew. A
-  // timeout that was raised meanwhile counts too.
+  // No results arrive while no coordinator is running, so the wait restarts after downtime. The deadline also
+  // follows a timeout that was raised in the meantime.
   const deadlineMs = Math.max(
     question.deadline_ms,
     question.since_ms + roundMs(rules),
@@ -104,7 +107,7 @@ export function answerOf(question: Confirmation, moment: Moment): Answer {
   )
   const inTime = decide(tallyVotes(votes), rules.quorum)
   const result = inTime === 'open' && nowMs >= deadlineMs ? decideWithoutAbsent(votes, rules.quorum) : inTime
-  // Too few locations make no quorum, but their failures must last as well before anybody is alerted.
+  // The hold for hard failures also applies if there are too few locations for a quorum.
   const allFail =
     hasTooFewLocations(rules, evidence) && votes.length > 0 && votes.every(({ vote }) => vote === 'fail')
   const decisive = decisiveVotes(votes, rules.quorum)
@@ -114,7 +117,7 @@ export function answerOf(question: Confirmation, moment: Moment): Answer {
   return { question, votes, result, deadlineMs, held, isDown }
 }
 
-/** When each of the failures that are held will have lasted long enough. */
+/** When each held failure will have lasted long enough. */
 const holdEndsOf =
   (rules: MonitorRules) =>
   ({ held, question, votes }: Answer): number[] =>
@@ -122,14 +125,14 @@ const holdEndsOf =
       held && vote === 'fail' && test !== null ? question.since_ms + holdMs(test, rules) : [],
     )
 
-/** Although the others agree, nobody is woken before the suspecting vantage has lost its re-test too. */
+/** Even if the others fail, nobody is alerted until the location that failed first has failed its re-test. */
 const isRetestAwaited = (votes: CastVote[], confirmation: Confirmation): boolean =>
   votes.some(
     ({ probe_id, reason, vantage }) =>
       probe_id === confirmation.first_probe_id && reason === 'retest_awaited' && !vantage.lost,
   )
 
-/** The decision for as long as the votes make none. */
+/** The status and its reason while the votes are not decisive. */
 function decisionSoFar(
   state: MonitorState,
   votes: CastVote[],
@@ -138,7 +141,7 @@ function decisionSoFar(
   if (state.incident !== null)
     return ['unconfirmed', state.decision === 'unconfirmed' ? state.reason : 'votes_stayed_out']
   if (held) return [state.decision === 'partial' ? 'partial' : 'suspected', 'hard_failure_held']
-  // It stays partial until the new question is answered.
+  // The status stays `partial` until the new round is decided.
   if (state.decision === 'partial') return ['partial', 'some_vantages_pass']
   return ['suspected', votes.filter(({ test }) => test !== null).length > 1 ? 'votes_missing' : 'test_failed']
 }
@@ -158,7 +161,7 @@ function declareDown(
   return {
     state: turn(down, 'down', flapping ? 'flapping' : 'quorum_fails', nowMs),
     effects: [effect],
-    // The incident has its own rhythm, and is looked at for the first time at once.
+    // Evaluate the new incident at once. It then has its own schedule.
     wake_ms: nowMs,
     votes: votes.map(viewOf),
   }
@@ -197,7 +200,7 @@ export const newIncident = (kind: OpenIncident['kind'], sinceMs: number, nowMs: 
   well_since_ms: null,
 })
 
-/** The state with its decision; the decision's age counts from when it last changed. */
+/** Sets the status and its reason. `decision_since_ms` changes only if the status does. */
 export function turn(
   state: MonitorState,
   decision: MonitorState['decision'],

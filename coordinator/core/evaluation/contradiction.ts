@@ -1,30 +1,29 @@
 /**
- * Whether mail that fails for one probe returns to others. One mail system like that has trouble with this
- * probe; many of them speak against the probe (`failsWidely` in verdict.ts). Times are UTC ms, by corrected
- * clocks.
+ * Detects mail that fails from one probe but passes from others. One such mail system has a problem with the
+ * probe; many point to a faulty probe (`failsWidely` in verdict.ts). Times are UTC ms, corrected for clock
+ * offset.
  */
 import type { Outcome } from '../../../common/wire/results.ts'
 import { isPass } from './verdict.ts'
 
-/** A probe's newest failing test of one monitor, and the latest results of that monitor's vantages. */
+/** A probe's newest failing test of one monitor, and the latest results from that monitor's locations. */
 export type ProbeFailure = {
   probe_id: string
   region: string
   /** The mail system that failed. */
   domain: string
   started_ms: number
-  /** Mail that the same probe sent there later has come back. */
+  /** A later test from the same probe to this mail system has passed. */
   returned_since: boolean
   others: { region: string; outcome: Outcome; started_ms: number }[]
 }
 
-/** The target is named by an address, IPv4 or IPv6, and not by a host name. */
+/** Matches an IPv4 or IPv6 address, as opposed to a host name. */
 export const isAddress = /^[\d.]+$|:/
 
 /**
- * The mail system that a test met. A provider is one system, however many domains it serves, and its mail
- * servers' names differ only in their first label. Where no name is known, the system is the domain that the
- * mail was for.
+ * The mail system that a test contacted: the MX name without its first label, so that a provider is one
+ * system however many domains it serves. Without a host name, it is the recipient's domain.
  */
 export function mailSystemOf(targetDomain: string, mx: string | undefined): string {
   if (mx === undefined || isAddress.test(mx)) return targetDomain
@@ -33,20 +32,20 @@ export function mailSystemOf(targetDomain: string, mx: string | undefined): stri
 }
 
 /**
- * The mail domain that a monitor watches. A service that is known by its host alone belongs to the domain
- * above it. `domainOf` in store/monitors/monitors.ts is the same in SQL.
+ * The mail domain that a monitor tests. For a service with only a host name, this is the parent domain.
+ * `domainOf` in store/monitors/monitors.ts is the same in SQL.
  */
 export const domainOfTarget = (target: { address?: string; host?: string }): string =>
   target.address === undefined
     ? mailSystemOf(target.host ?? '', target.host)
     : target.address.slice(target.address.lastIndexOf('@') + 1).toLowerCase()
 
-/** How far back a failure counts. A probe that still fails after that has failed again. */
+/** How long a failure counts. A probe that is still faulty will have newer failures by then. */
 export const contradictionWindowMs = 60 * 60_000
 
 /**
- * Mail from another region, sent at the same time or later, has come back. Only the newest result from there
- * counts, as it may have failed again since.
+ * A test from another region, started at the same time or later, has passed. Only the newest result from
+ * there counts, because it may have failed again since.
  */
 export const isContradicted = ({ region, started_ms, returned_since, others }: ProbeFailure): boolean =>
   !returned_since &&

@@ -1,4 +1,4 @@
-/** When an outage that cannot be confirmed has been seen well enough to tell the customer MAYBE DOWN. */
+/** Decides when an unconfirmed outage has enough evidence to send the customer MAYBE DOWN. */
 import type { Moment } from './evidence.ts'
 import { type Ballot, tally } from './quorum.ts'
 import {
@@ -12,7 +12,7 @@ import {
   testsSince,
 } from './votes.ts'
 
-/** As many independent locations as the quorum needs saw a failure, proven or not, and none saw a pass. */
+/** A quorum of independent locations saw a failure, with or without a self-check, and none saw a pass. */
 export function isSeenByQuorum(votes: readonly CastVote[], quorum: number): boolean {
   const seen = votes.map(
     (cast): Ballot => ({
@@ -25,15 +25,15 @@ export function isSeenByQuorum(votes: readonly CastVote[], quorum: number): bool
 }
 
 /**
- * No further vote can confirm the outage, and every location that can tell has seen it twice and for long
- * enough. Either there are fewer locations than the quorum needs, or the only probe is rejected.
+ * No further vote can confirm the outage, because there are too few locations for the quorum or the only
+ * probe is rejected, and every location with a usable result has failed twice and for long enough.
  */
 export function isBeyondConfirmation(votes: readonly CastVote[], sinceMs: number, moment: Moment): boolean {
   const { rules, evidence } = moment
   const telling = votes.filter((cast) => !isAbsent(cast) && (cast.vote !== 'abstain' || sawFailure(cast)))
   const isLoneRejection = telling.length === 1 && telling.every(isRejection) && rules.quorum === 1
   if (!isLoneRejection && !hasTooFewLocations(rules, evidence)) return false
-  // A probe that proved its health the first time is given the time to do so again.
+  // A probe that passed its self-check for the first failure gets time to pass it for the second.
   const sawTwice = ({ vantage, test }: CastVote): boolean =>
     test !== null &&
     sawFailure(test) &&

@@ -1,13 +1,13 @@
 /**
- * Which results count. Every test gets its verdict here, once, and the votes read nothing else:
+ * Decides which results count. Each test gets its verdict here, once, and votes are based only on verdicts:
  *
- * 1. Only a test that really ran says anything (for logins, see logins.ts).
+ * 1. Only a test that really ran counts (for logins, see logins.ts).
  * 2. A pass always counts.
- * 3. A failure does not count if it may be about us as a sender: we are rejected while another location
- *    passes, greylisted as a newcomer, or unknown to the responder.
+ * 3. A failure does not count if it may be specific to the probe as a sender: it is rejected while another
+ *    location passes, greylisted as a new sender, or unknown to the responder.
  * 4. Any other failure counts once its probe has shown that the failed step works elsewhere.
  *
- * verdict.ts applies these rules to one test. This file adds what only the other locations can tell.
+ * verdict.ts applies these rules to one test. This file supplies the context from the other locations.
  */
 import type { Span } from '../time/spans.ts'
 import { firstPassSince } from './blocked.ts'
@@ -21,7 +21,7 @@ type Known = Pick<MonitorState, 'blocked' | 'incident'>
 
 export function weigh(state: Known, rules: MonitorRules, evidence: Evidence, nowMs: number): Moment {
   const rejections = rejectsEverybody(state, evidence)
-  // Without a reference server there may be no proof. A re-test stands in where nobody else has to agree.
+  // Without a reference server, a re-test replaces the self-check if no other location has to agree.
   const waives = evidence.without_references && (rules.quorum === 1 || hasTooFewLocations(rules, evidence))
   const port_confirmed = independentCount(evidence.vantages.filter(hasProvenOutage)) >= 2
   const weighAll = (location: LocationEvidence, more = (_: TestFact): Circumstances => ({})): Location => ({
@@ -45,8 +45,9 @@ export function weigh(state: Known, rules: MonitorRules, evidence: Evidence, now
 }
 
 /**
- * A dead virus scanner reads much like a listing of our probe, so the wording cannot tell them apart. Once a
- * location that used to pass is rejected, every rejection counts until any location passes.
+ * The periods in which policy rejections count as failures. A broken virus scanner responds much like a
+ * blocklist, so the text cannot tell them apart. Once a location that used to pass is rejected, every
+ * rejection counts until any location passes.
  */
 function rejectsEverybody({ blocked, incident }: Known, evidence: Evidence): Span[] {
   return evidence.vantages.flatMap((location): Span[] => {
@@ -54,14 +55,14 @@ function rejectsEverybody({ blocked, incident }: Known, evidence: Evidence): Spa
     if (block === undefined || !isKnownThere(block.since_ms, location) || isRejectedWidely(location))
       return []
     if (!block.passed_elsewhere) return [{ start_ms: block.since_ms, end_ms: Number.POSITIVE_INFINITY }]
-    // An open incident goes on until the locations that were rejected have tested again.
+    // Keep an open incident going until the rejected locations have tested again.
     const isOfIncident = incident?.kind === 'down' && block.since_ms >= incident.since_ms
     const passMs = isOfIncident ? firstPassSince(block.since_ms, evidence) : null
     return passMs === null ? [] : [{ start_ms: block.since_ms, end_ms: passMs }]
   })
 }
 
-/** It used to pass, and has failed since although its self-check passed. */
+/** The location used to pass, and has since failed while its self-check passed. */
 function hasProvenOutage({ tests, passed_ms }: LocationEvidence): boolean {
   const telling = tests.find((test) => isPass(test.outcome) || (test.outcome !== 'not_run' && isProven(test)))
   return passed_ms !== null && telling !== undefined && !isPass(telling.outcome)
@@ -70,7 +71,9 @@ function hasProvenOutage({ tests, passed_ms }: LocationEvidence): boolean {
 /** A connected probe reports a failure within this time. */
 const reportMsMax = 10_000
 
-/** The result had to wait for a new link although a coordinator was there: the probe's network was down. */
+/**
+ * The result was delayed by a reconnect although a coordinator was running, so the probe's network was down.
+ */
 function wasCutOff({ connected_ms }: LocationEvidence, test: TestFact, evidence: Evidence): boolean {
   const { started_ms, finished_ms, reported_ms = finished_ms } = test
   const waited = reported_ms > finished_ms + reportMsMax && (connected_ms ?? 0) > finished_ms
@@ -78,15 +81,16 @@ function wasCutOff({ connected_ms }: LocationEvidence, test: TestFact, evidence:
 }
 
 /**
- * A responder ignores return domains that it was not given, so a new location may lose every message although
- * mail works. Its loss counts only if all locations that the responder answers fail too, and only as much.
+ * A responder ignores return domains that it was not given, so a new location may time out although mail
+ * works. Its timeout counts only if all locations known to the responder fail too, and only as much as
+ * theirs.
  */
 function agreement({ started_ms }: TestFact, answered: readonly Location[]): Circumstances {
   const newestUpTo = (atMs: number, { tests }: Location) =>
     tests.find((test) => test.started_ms <= atMs && (isPass(test.outcome) || sawFailure(test)))
   const latest = answered.flatMap((location) => {
     const test = newestUpTo(Number.POSITIVE_INFINITY, location)
-    // What a location said before it went offline is no objection, and no support.
+    // Ignore what a location reported before it went offline.
     return test === undefined || (location.lost && test.started_ms < started_ms) ? [] : [test]
   })
   const hadBegun = answered.flatMap((location) => newestUpTo(started_ms, location) ?? []).some(sawFailure)

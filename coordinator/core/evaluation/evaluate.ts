@@ -1,10 +1,9 @@
 /**
- * The judgement of one monitor: (state, evidence, now) → state, effects, reason. Pure; judging again with the
- * same evidence changes nothing.
+ * Evaluates one monitor: (state, evidence, now) → state, effects, reason. It is pure and idempotent.
  *
- *   pending ─ first verified return ─► up ─ failing test ─► suspected ─► up | partial | down | unconfirmed
- *                                       ▲                                             │
- *                                       └──────────────── passes return ◄─────────────┘
+ *   pending ─ first passing test ─► up ─ failing test ─► suspected ─► up | partial | down | unconfirmed
+ *                                   ▲                                                │
+ *                                   └──────────────── tests pass again ◄─────────────┘
  */
 
 import { findBlocked } from './blocked.ts'
@@ -57,7 +56,7 @@ export const initialMonitorState = (nowMs: number): MonitorState => ({
   late: null,
 })
 
-/** Nothing is suspected and all is well: another good result needs no judgement. */
+/** The monitor is up with nothing in progress, so another passing result needs no evaluation. */
 export const isQuiet = ({ decision, suspicion, incident, hedge, late, blocked }: MonitorState): boolean =>
   decision === 'up' &&
   suspicion === null &&
@@ -66,10 +65,12 @@ export const isQuiet = ({ decision, suspicion, incident, hedge, late, blocked }:
   late === null &&
   Object.keys(blocked).length === 0
 
-/** One judgement may lead straight to the next (down → the incident's first round), but never this often. */
+/**
+ * One evaluation step can lead straight to another (down → the incident's first step). This bounds the loop.
+ */
 const turnsMax = 5
 
-/** Judges until nothing more changes at this moment. The effects of all turns are in order. */
+/** Repeats evaluation steps until the state is stable, and returns the effects of all steps in order. */
 export function evaluate(
   state: MonitorState,
   rules: MonitorRules,
@@ -100,7 +101,7 @@ export function evaluate(
   return { ...withLoginRetries(all, real, nowMs), awaiting_proof }
 }
 
-/** Each turn judges the state that the one before it left. */
+/** Each step evaluates the state that the previous one returned. */
 export function evaluateInTurns(state: MonitorState, first: Moment): [Evaluation, ...Evaluation[]] {
   let moment = first
   const turns: [Evaluation, ...Evaluation[]] = [evaluateOnce(state, moment)]
@@ -128,7 +129,7 @@ function evaluateOnce(state: MonitorState, moment: Moment): Evaluation {
   return isSettled ? withPastOutages(evaluation, aware, moment) : evaluation
 }
 
-/** Mail returns. Late news may still show that there was an outage before. */
+/** Tests pass again. Delayed results may still reveal an earlier outage. */
 function withPastOutages(
   evaluation: Evaluation,
   before: MonitorState,
@@ -138,7 +139,7 @@ function withPastOutages(
   const told = reportPastOutages(before, afterNotifications(moment, evaluation.effects), shouldReport)
   const settled_all_ms = Math.max(evaluation.state.settled_all_ms, told.state.settled_all_ms)
   const endsIncident = before.incident?.kind === 'down'
-  // A vantage that is away may report more later. After an incident that is not waited for.
+  // An offline location may still send delayed results. They are not waited for after an incident.
   const late = !endsIncident && mayReportMore(told.state, moment) ? told.state.late : null
   const reason = told.effects.length > 0 && !endsIncident ? 'over_before_heard' : evaluation.state.reason
   return {
@@ -148,7 +149,7 @@ function withPastOutages(
   }
 }
 
-/** Mail is down. Outages that were over before this one are reported first, so that they count as notices. */
+/** A new outage is confirmed. Earlier past outages are reported first, so they count towards flapping. */
 function declared(
   evaluation: Evaluation,
   incident: OpenIncident,
@@ -170,7 +171,7 @@ function declared(
   }
 }
 
-/** An incident is open. Outages from before it may still be reported, until it ends. */
+/** While an incident is open, outages from before it can still be reported. */
 function evaluateLasting(state: MonitorState, incident: OpenIncident, moment: Moment): Evaluation {
   const earlier = evaluateLateNews(state, moment)
   const known = afterNotifications(moment, earlier.effects)
@@ -188,13 +189,13 @@ const earliest = (...times: (number | null)[]): number | null => {
   return known.length === 0 ? null : Math.min(...known)
 }
 
-/** Somebody ended the incident by hand: nothing known until now opens a new one. */
+/** A person resolved the incident. Results known so far cannot open a new one. */
 export function resolveByHand(state: MonitorState, nowMs: number): MonitorState {
   const ended = { ...state, incident: null, suspicion: null, hedge: null, late: null, settled_all_ms: nowMs }
   return turn(ended, 'up', 'resolved_by_hand', nowMs)
 }
 
-/** Nothing is judged from here on, whatever results still arrive. */
+/** A paused monitor is not evaluated, even if results still arrive. */
 export const paused = (state: MonitorState, nowMs: number): MonitorState => ({
   ...(state.watched ? resolveByHand(state, nowMs) : state),
   blocked: {},
@@ -203,7 +204,7 @@ export const paused = (state: MonitorState, nowMs: number): MonitorState => ({
 
 export const isPaused = ({ reason }: MonitorState): boolean => reason === 'paused'
 
-/** What failed before counts for nothing. It is not pending again: an outage that lasts must page. */
+/** Earlier failures are ignored. The monitor does not return to `pending`, so a continuing outage alerts. */
 export const resumed = (state: MonitorState, nowMs: number): MonitorState => ({
   ...state,
   settled_all_ms: nowMs,
@@ -211,13 +212,12 @@ export const resumed = (state: MonitorState, nowMs: number): MonitorState => ({
   reason: state.watched ? 'resumed' : 'no_return_yet',
 })
 
-/** Nobody is paged before the first verified return, which also proves that we may send mail there. */
+/** Nobody is alerted before the first passing test, which also proves that we may send mail to the target. */
 function evaluatePending(state: MonitorState, { evidence, nowMs }: Moment): Evaluation {
   const passes = evidence.vantages.flatMap(({ tests }) => tests.filter(({ outcome }) => isPass(outcome)))
   if (passes.length === 0) return { state, effects: [], wake_ms: null, votes: [] }
   const passMs = Math.max(...passes.map(({ started_ms }) => started_ms))
-  // Earlier failures are not held against the monitor. A test sent after the mail that came back may be the
-  // first of an outage.
+  // Ignore failures from before the pass. A test that started after it may be the first of an outage.
   const settled = Object.fromEntries(
     evidence.vantages.map(({ probe_id, tests }) => [
       probe_id,

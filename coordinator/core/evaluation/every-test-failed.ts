@@ -1,11 +1,11 @@
-/** Whether there was any sign that mail worked during an outage that nobody could confirm. */
+/** Checks whether there was any sign that mail worked during an unconfirmed outage. */
 
 import { isFailure } from '../../../common/wire/results.ts'
 import type { VoteView } from './evidence.ts'
 
 /**
- * Tests that say nothing about the customer's mail, whatever their outcome. For the others, at most the
- * probe's own health is in doubt.
+ * Tests with these reasons are no evidence about the customer's mail, whatever their outcome. With any other
+ * reason, at most the probe's own health is in doubt.
  */
 const saysNothing: ReadonlySet<VoteView['reason']> = new Set([
   'no_test_yet',
@@ -17,9 +17,7 @@ const saysNothing: ReadonlySet<VoteView['reason']> = new Set([
   'fails_widely',
 ])
 
-/**
- * Mail was tested, and every test failed. Such time is not known to be down, but must never be called well.
- */
+/** Such a period is not known to be downtime, but must never be reported as up. */
 export function everyTestFailed(votes: readonly Pick<VoteView, 'outcome' | 'reason'>[]): boolean {
   const outcomes = votes.flatMap(({ outcome, reason }) =>
     outcome === null || saysNothing.has(reason) ? [] : [outcome],

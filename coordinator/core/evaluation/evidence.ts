@@ -1,4 +1,4 @@
-/** What a judgement reads and what it returns: plain data, times in UTC ms. */
+/** The inputs and outputs of an evaluation, as plain data. Times are UTC ms. */
 import type { Outcome } from '../../../common/wire/results.ts'
 import type { FailureDomain } from './failure-domain.ts'
 import type { Vote } from './quorum.ts'
@@ -7,7 +7,7 @@ import type { TestFact, VerdictReason, WeighedTest } from './verdict.ts'
 export type Mode = 'seed' | 'fast' | 'hedged'
 export type MonitorStatus = 'pending' | 'up' | 'slow' | 'suspected' | 'partial' | 'down' | 'unconfirmed'
 
-/** The monitor's settings, as far as they matter here. */
+/** The monitor settings that evaluation uses. */
 export type MonitorRules = {
   period_s: number
   timeout_s: number
@@ -26,18 +26,18 @@ export type LocationEvidence<Test = TestFact> = {
   probe_id: string
   region: string
   domain: FailureDomain
-  /** Holds an assignment of the monitor now; otherwise it stands in for a vantage that is lost. */
+  /** The probe is currently assigned to the monitor. Otherwise it is a substitute for an offline one. */
   planned: boolean
-  /** The link has been silent for more than a minute. */
+  /** The probe is offline: its link has been silent for more than a minute. */
   lost: boolean
   assigned_ms: number
-  /** Newest first: every test since the suspicion or incident began, and in any case the newest. */
+  /** Newest first: every test since the confirmation or incident began, and always the newest one. */
   tests: Test[]
-  /** Tests that had been out longer than the slow mark when they were reported. */
+  /** Tests that the probe reported as still running after the latency threshold. */
   overdue: { test_id: string; started_ms: number }[]
-  /** The start of its last planned slot before now. */
+  /** When its most recent scheduled test was due. */
   slot_started_ms: number | null
-  /** When its probe last reconnected; null: not known. */
+  /** When the probe last reconnected, or null if unknown. */
   connected_ms: number | null
   passed_ms: number | null
   address_since_ms: number | null
@@ -48,40 +48,40 @@ export type LocationEvidence<Test = TestFact> = {
   monitors_held: number
 }
 
-/** With a verdict on each of its tests (counting.ts). */
+/** A location with a verdict for each of its tests (counting.ts). */
 export type Location = LocationEvidence<WeighedTest>
 
 export type Evidence<Test = TestFact> = {
   vantages: LocationEvidence<Test>[]
-  /** Healthy, connected probes that are not vantages of this monitor. */
+  /** Healthy, connected probes that are not assigned to this monitor. */
   pool: { probe_id: string; domain: FailureDomain }[]
-  /** Since when a coordinator has been there without a break to receive results. */
+  /** Since when a coordinator has been continuously available to receive results. */
   observing_since_ms: number
-  /** The start of the oldest failing test that was reported late and is not settled; null: there is none. */
+  /** The start of the oldest unsettled failing test whose result was delayed, or null. */
   late_since_ms: number | null
-  /**
-   * When the customer was told that mail is gone, was gone or is back, newest first, as far back as
-   * flapping.ts counts.
-   */
+  /** The times of the outage and recovery notifications within the flapping window, newest first. */
   told_ms: number[]
-  /** The customer has been told of the open incident, or is about to be: its page is written. */
+  /** An alert about the open incident has been sent or queued. */
   incident_told: boolean
-  /** No reference mail system is configured. */
+  /** No reference server is configured. */
   without_references?: boolean
 }
 
-/** All that a judgement reads besides the monitor's state. Past outages are looked for at earlier moments. */
+/**
+ * Everything an evaluation reads besides the monitor's state, at one point in time. The search for past
+ * outages replays earlier moments.
+ */
 export type Moment = { rules: MonitorRules; evidence: Evidence<WeighedTest>; nowMs: number }
 
 export type Confirmation = {
   first_test_id: string
   first_probe_id: string
-  /** The start of the first failing test: only tests sent since then vote. */
+  /** The start of the first failing test. Only tests started since then vote. */
   since_ms: number
   deadline_ms: number
-  /** When each vantage was last asked for a confirmation. */
+  /** By probe, when a confirmation test was last requested. */
   asked: Record<string, number>
-  /** The pool's probe that votes in place of a lost vantage. */
+  /** By offline probe, the probe from the pool that votes in its place. */
   substitutes: Record<string, string>
 }
 
@@ -89,13 +89,13 @@ export type OpenIncident = {
   kind: 'down' | 'unconfirmed'
   since_ms: number
   opened_ms: number
-  /** When the vantages were last asked for a test out of turn. */
+  /** When unscheduled tests were last requested. */
   asked_ms: number
-  /** One of a series (flapping.ts): the incident ends when mail has returned steadily. */
+  /** The monitor is flapping, so the incident ends only after tests have passed for a while (flapping.ts). */
   flapping: boolean
-  /** Since when the votes have said without a break that mail is back; null: they do not say so. */
+  /** Since when the votes have continuously shown a recovery, or null if they do not. */
   well_since_ms: number | null
-  /** Of an unconfirmed incident: a quorum of witnesses saw mail fail, proven or not, and none saw it pass. */
+  /** For an unconfirmed incident: whether it is corroborated (corroboration.ts). */
   witnessed?: boolean
 }
 
@@ -103,36 +103,43 @@ export type MonitorState = {
   decision: MonitorStatus
   reason: EvaluationReason
   decision_since_ms: number
-  /** A verified return has been seen, so we may send mail there and page somebody. */
+  /** A test has passed, so we may send mail to the target and raise alerts. */
   watched: boolean
   suspicion: Confirmation | null
   incident: OpenIncident | null
-  /** Mode `hedged`: a vantage's mail is overdue; who was asked because of it, and when. */
+  /**
+   * Set during early confirmation (hedge.ts): which probes were asked because a message is overdue, and when.
+   */
   hedge: { asked: Record<string, number> } | null
-  /** By probe: tests that started up to here have been judged, and open no new suspicion. */
+  /** By probe: tests that started up to this time have been evaluated, and start no new confirmation. */
   settled: Record<string, number>
-  /** The same for all vantages. Set when a person ends an incident, and when a past outage is reported. */
+  /**
+   * The same for all locations. Set when a person resolves an incident, and when a past outage is reported.
+   */
   settled_all_ms: number
   /**
-   * The vantages whose address the target refuses by policy (blocked.ts), by probe: since when, and the
-   * newest such test. `passed_elsewhere`: another location has passed since, so the rejection is about us.
+   * By probe, the locations that the target rejects by policy (blocked.ts): since when, and the newest
+   * rejected test. `passed_elsewhere`: another location has passed since, so the rejection is specific to
+   * this probe.
    */
   blocked: Record<string, { since_ms: number; test_id: string; passed_elsewhere?: true }>
-  /** By probe, the failed login that it was asked to repeat after another location's success (logins.ts). */
+  /** By probe, the failed login that it was asked to retry after another location's success (logins.ts). */
   login_retries?: Record<string, LoginRetry>
-  /** Failures were reported late (past-outage.ts), and more may follow. */
+  /** Set when failures have arrived late and more may follow (past-outage.ts). */
   late: LateNews | null
 }
 
 export type LateNews = {
   seen_ms: number
   /**
-   * `settled` as it was then. What has been reported or answered since does not settle earlier failures: with
-   * others that are heard of later they may be an outage.
+   * `settled` as it was at `seen_ms`. Later reports and confirmations do not settle earlier failures, which
+   * may still add up to an outage with results that have yet to arrive.
    */
   settled: MonitorState['settled']
   settled_all_ms: number
-  /** The past outages reported since then. Whatever failed during one belongs to it, whoever reports it. */
+  /**
+   * The past outages reported since `seen_ms`. Any failure during one belongs to it, from whichever location.
+   */
   told: { since_ms: number; ended_ms: number }[]
 }
 
@@ -158,7 +165,7 @@ export type EvaluationReason =
   | 'paused'
   | 'resumed'
 
-/** One vantage's vote as it is shown: in the incident, in its events and on the dashboard. */
+/** One location's vote as it is shown in the incident, in its events and on the dashboard. */
 export type VoteView = {
   probe_id: string
   region: string
@@ -166,7 +173,7 @@ export type VoteView = {
   reason: VerdictReason | 'retest_awaited' | 'no_test_yet'
   outcome: Outcome | null
   test_id: string | null
-  /** A failure that counts, was seen twice, and that no further location can confirm (corroboration.ts). */
+  /** The failure counts and was seen twice, and no further location can confirm it (corroboration.ts). */
   final?: true
 }
 
@@ -178,16 +185,13 @@ export type Effect =
       since_ms: number
       last_good_ms: number | null
       flapping: boolean
-      /**
-       * Of an unconfirmed incident: as many witnesses as the quorum needs saw mail fail, and none saw it
-       * pass.
-       */
+      /** For an unconfirmed incident: whether it is corroborated (corroboration.ts). */
       witnessed: boolean
       votes: VoteView[]
     }
   /**
-   * An open unconfirmed incident has become witnessed, or no longer is. `since_ms`: the start of the outage,
-   * where the incident was open before that only for lack of locations.
+   * An open unconfirmed incident has become corroborated, or no longer is. `since_ms` is the start of the
+   * outage, if the incident was already open only because there were too few locations.
    */
   | { kind: 'witness_incident'; witnessed: boolean; votes: VoteView[]; since_ms?: number }
   /** An unconfirmed incident is confirmed by a quorum. */
@@ -198,19 +202,18 @@ export type Effect =
       flapping: boolean
       votes: VoteView[]
     }
-  /** The open incident is no longer one of a series, and the customer has not been told of it yet. */
+  /** The open incident no longer counts as flapping, and the customer has not been alerted to it yet. */
   | { kind: 'series_over' }
   /**
-   * A past outage: opened and resolved at once. `withheld`: the hour has had its notices, so this one wakes
-   * nobody.
+   * A past outage, opened and resolved at once. `withheld`: the flapping limit suppresses its notification.
    */
   | {
       kind: 'past_incident'
       since_ms: number
       last_good_ms: number | null
       /**
-       * The starts of the tests between which it ended. Where no pass is known, `first_pass_ms` is null: it
-       * had ended by now.
+       * The outage ended between the starts of these two tests. If no pass is known, `first_pass_ms` is null
+       * and `ended_ms` is now.
        */
       last_fail_ms: number
       first_pass_ms: number | null
@@ -218,11 +221,10 @@ export type Effect =
       withheld: boolean
       votes: VoteView[]
     }
-  /** `well_since_ms`: since when mail returns, by the votes; null: nobody knew that it was gone. */
+  /** `well_since_ms`: since when the votes show a recovery, or null if the outage was never confirmed. */
   | { kind: 'resolve_incident'; well_since_ms: number | null; votes: VoteView[] }
   /**
-   * The target refuses this vantage's address by policy. That ends when a mail passes, or nobody tests from
-   * there any more.
+   * The target rejects this location's address by policy, until a test passes or the location is unassigned.
    */
   | { kind: 'sender_blocked'; probe_id: string; test_id: string }
   | { kind: 'block_ended'; probe_id: string }
@@ -230,7 +232,7 @@ export type Effect =
 export type Evaluation = {
   state: MonitorState
   effects: Effect[]
-  /** When to judge again if nothing happens first; null: not at all. */
+  /** When to evaluate again if no result arrives first, or null for never. */
   wake_ms: number | null
   votes: VoteView[]
 }

@@ -1,6 +1,6 @@
 /**
- * What two vantages may share. Vantages that share a region, a network (ASN), a return-mail domain or a relay
- * fail together for reasons that are not the customer's, so they are one witness.
+ * Locations that share a region, a network (ASN), a return domain or a relay can fail together for reasons
+ * unrelated to the customer, so they count as one independent location.
  */
 
 export type FailureDomain = {
@@ -17,10 +17,7 @@ export const shareFate = (a: FailureDomain, b: FailureDomain): boolean =>
   a.return_domain === b.return_domain ||
   (a.relay != null && a.relay === b.relay)
 
-/**
- * Groups vantages into witnesses. A vantage that shares something with one member belongs to the whole group.
- * Returns the number of its group for each vantage, in order.
- */
+/** Groups locations transitively by shared failure domain. Returns each location's group number, in order. */
 export function independentLocations(domains: readonly FailureDomain[]): number[] {
   const group = domains.map((_, index) => index)
   const rootOf = (index: number): number => {

@@ -1,18 +1,16 @@
 /**
- * When mail comes and goes, the customer gets at most three notices in any hour. An outage that opens with
- * two notices behind it in that hour makes the monitor unstable: its incident stays open until mail has
- * returned steadily. The first word of trouble is never held back; only the all-clear waits.
+ * A monitor sends at most three notifications in any hour. An outage that follows two notifications within an
+ * hour is flapping: its incident stays open until tests have passed for a while. The first alert is never
+ * delayed, only the recovery notification.
  */
 import type { Effect, Evidence, Moment, OpenIncident } from './evidence.ts'
 
-/**
- * Notices are counted over this window: those that the customer was given, not what maintenance held back.
- */
+/** Only notifications that were sent count in this window, not those that maintenance suppressed. */
 export const notificationWindowMs = 60 * 60_000
-/** Mail must have returned for this long before an unstable monitor is well. */
+/** Tests must pass for this long before a flapping monitor recovers. */
 const steadyMs = 30 * 60_000
 
-/** With this many notices behind it in the window, an outage is one of a series. */
+/** An outage is flapping if it follows this many notifications within the window. */
 const notificationsOfSeries = 2
 
 type Told = Pick<Evidence, 'told_ms'>
@@ -21,24 +19,22 @@ const recent = ({ told_ms }: Told, nowMs: number): number[] =>
   told_ms.filter((atMs) => atMs > nowMs - notificationWindowMs)
 
 /**
- * Whether an incident that opens now is one of a series. In a series an outage that is already over wakes
- * nobody: the hour's third notice is kept for the next one that goes on.
+ * Whether an incident that opens now is flapping. If so, a past outage is not notified, because the hour's
+ * third notification is reserved for an ongoing outage.
  */
 export const isSeries = (told: Told, nowMs: number): boolean =>
   recent(told, nowMs).length >= notificationsOfSeries
 
-/** The most notices that the customer gets in any hour. */
 const notificationsMax = 3
 
-/** From when on the hour has room for another notice. Only that of an unconfirmed outage may wait for it. */
+/** When the hourly limit allows another notification. Only alerts about unconfirmed outages wait for this. */
 export function roomForNotificationMs(told: Told, nowMs: number): number {
   const earliest = recent(told, nowMs)[notificationsMax - 1]
   return earliest === undefined ? nowMs : earliest + notificationWindowMs
 }
 
 /**
- * An outage that the customer has not been told of yet is unstable only because of earlier notices. Once they
- * are an hour old, it is like any other.
+ * An incident that has not been notified yet stops flapping once the earlier notifications are an hour old.
  */
 export const isSeriesOver = (
   incident: Pick<OpenIncident, 'flapping'>,
@@ -47,10 +43,10 @@ export const isSeriesOver = (
 ): boolean => incident.flapping && !evidence.incident_told && !isSeries(evidence, nowMs)
 
 /**
- * When the all-clear may be sent, if mail keeps returning until then: as the second notice of an hour at
- * most, so that the next outage can be the third; for an unstable monitor, after half an hour of working
- * mail. An incident that the customer was not told of ends at once, or the end of maintenance would report an
- * outage that is over. `wellSinceMs`: since when the votes have said without a break that it is over.
+ * When the recovery notification may be sent, if tests keep passing from `passingSinceMs` on. It must be at
+ * most the second notification in an hour, so that the next outage can be the third. A flapping monitor must
+ * also pass for half an hour. An incident that was never notified ends at once; otherwise the end of
+ * maintenance would trigger an alert for an outage that is over.
  */
 export function recoveryMs(
   incident: Pick<OpenIncident, 'flapping'>,
@@ -63,16 +59,14 @@ export function recoveryMs(
   return Math.max(roomMs, wellSinceMs + (incident.flapping ? steadyMs : 0))
 }
 
-/**
- * The earliest all-clear of an incident that is reported now: when it would come if mail returned at once.
- */
+/** When the recovery notification would be sent if the alert went out now and tests passed at once. */
 export const earliestRecoveryMs = (
   incident: Pick<OpenIncident, 'flapping'>,
   earlierMs: readonly number[],
   nowMs: number,
 ): number => recoveryMs(incident, { told_ms: [nowMs, ...earlierMs], incident_told: true }, nowMs)
 
-/** The evidence with the notices that these effects give the customer. */
+/** Adds the notifications that these effects cause to the evidence. */
 export const withNotifications = <T extends Told>(
   evidence: T,
   effects: readonly Effect[],
@@ -90,7 +84,7 @@ export const withNotifications = <T extends Told>(
     : { ...evidence, told_ms: [...told.map(() => nowMs), ...evidence.told_ms] }
 }
 
-/** The same moment after these effects: what is judged next counts their notices. */
+/** The same moment after these effects, so that the next evaluation step counts their notifications. */
 export const afterNotifications = (moment: Moment, effects: readonly Effect[]): Moment => ({
   ...moment,
   evidence: withNotifications(moment.evidence, effects, moment.nowMs),

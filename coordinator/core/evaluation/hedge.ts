@@ -1,6 +1,6 @@
 /**
- * In mode `hedged`, and with follow-up tests: when a message is overdue, the other locations are asked, so
- * that their votes are in early.
+ * Early confirmation, in mode `hedged` and with follow-up tests: when a message is overdue, the other
+ * locations are asked to test, so that their votes arrive early.
  */
 import { followUpTimes } from '../../../common/follow-up.ts'
 import { unnoticedMs } from '../fleet/probe-clock.ts'
@@ -8,30 +8,25 @@ import { answerMs, slotAnswersMs } from './confirmation-jobs.ts'
 import type { Effect, Location, Moment, MonitorRules } from './evidence.ts'
 import { effectiveMode, testsSince } from './votes.ts'
 
-/**
- * A slot starts up to 3 s after its time, and up to 30 s late after an absence (probe/schedule/timetable.ts).
- */
+/** A scheduled test starts up to 3 s late, plus up to 30 s after a restart (probe/schedule/timetable.ts). */
 const slotStartSpreadMs = 33_000
 
-/**
- * `asked`: who was asked, and when. `wake_ms`: when the first late mail will have timed out; null: none is.
- */
+/** `asked`: by probe, when it was asked. `wake_ms`: when the first overdue test times out, or null. */
 type Hedging = { asked: Record<string, number>; effects: Effect[]; wake_ms: number | null }
 
 /**
- * Asks every vantage that has run no test since a late mail was sent. `askedBefore`: when each was last
- * asked.
+ * Asks every location that has not run a test since an overdue message was sent. `askedBefore`: by probe,
+ * when it was last asked.
  */
 export function hedge(askedBefore: Record<string, number>, { rules, evidence, nowMs }: Moment): Hedging {
   const noHedge = { asked: askedBefore, effects: [], wake_ms: null }
   if (effectiveMode(rules) !== 'hedged' && followUpTimes(rules) === null) return noHedge
   const late = evidence.vantages
     .flatMap((vantage) => vantage.overdue.map((overdue) => ({ ...overdue, vantage })))
-    // Only the mail of a slot counts. If tests started by this rule did too, they would start each other for
-    // as long as mail is slow.
+    // Only scheduled tests count. Otherwise early confirmations would trigger each other while mail is slow.
     .filter(({ started_ms, vantage }) => isSlotStart(started_ms, vantage, rules))
     .filter(({ test_id, vantage }) => !vantage.tests.some((test) => test.id === test_id))
-    // A mail dated in the future would be asked about again and again until then.
+    // A test dated in the future would trigger requests repeatedly until that time.
     .filter(({ started_ms }) => started_ms <= nowMs && nowMs < started_ms + answerMs(rules))
     .sort((a, b) => a.started_ms - b.started_ms)
   const [first] = late

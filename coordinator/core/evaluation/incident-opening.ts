@@ -1,9 +1,9 @@
-/** What is reported when an incident opens: the outage as it is known, and whether a quorum witnessed it. */
+/** Builds the effects that open an incident and that report whether it is corroborated. */
 import type { Confirmation, Effect, Evidence, OpenIncident } from './evidence.ts'
 import { isPass } from './verdict.ts'
 import { type CastVote, viewOf } from './votes.ts'
 
-/** The start of the last good test before that moment. */
+/** The start of the last passing test before `beforeMs`. */
 export function lastGoodMs(evidence: Evidence, beforeMs: number): number | null {
   const good = evidence.vantages.flatMap(
     ({ tests }) => tests.find((test) => isPass(test.outcome) && test.started_ms < beforeMs)?.started_ms ?? [],
@@ -40,8 +40,8 @@ export const outageAsKnown = (
 })
 
 /**
- * Keeps in the open unconfirmed incident whether it is witnessed, and reports when that changes later.
- * `since_ms`: the incident was open before the outage began, and counts from then on.
+ * Stores in an unconfirmed incident whether it is corroborated, and reports later changes as an effect.
+ * `since_ms` is the new start time of an incident that was already open before the outage began.
  */
 export function withCorroboration(
   incident: OpenIncident | null,

@@ -1,4 +1,4 @@
-/** An open incident: who is tested out of turn, and when it is over. */
+/** Evaluates an open incident: which locations get unscheduled tests, and when it is over. */
 
 import { turn } from './confirmation.ts'
 import type { Effect, Evaluation, Moment, MonitorRules, MonitorState, OpenIncident } from './evidence.ts'
@@ -8,7 +8,7 @@ import { lastPass, settleUpTo } from './settled.ts'
 import { isPass, staleAfterMs } from './verdict.ts'
 import { type CastVote, isAbsent, tallyVotes, testsItself, testsSince, viewOf, votesSince } from './votes.ts'
 
-/** After the first sign of recovery the others are asked at once, but not more often than this. */
+/** On a sign of recovery the other locations are asked at once, but not more often than this. */
 const recoveryAskMs = 10_000
 
 export function evaluateIncident(state: MonitorState, incident: OpenIncident, moment: Moment): Evaluation {
@@ -50,12 +50,12 @@ export function evaluateIncident(state: MonitorState, incident: OpenIncident, mo
 }
 
 /**
- * A vantage is not waited for if it has been lost for so long that its last result is stale, or if the target
- * itself keeps it from testing. Otherwise an incident with one vantage left would stay open for ever.
+ * Recovery does not wait for a location that has been offline until its last result is stale, or that the
+ * target keeps from testing. Otherwise an incident with one location left would stay open forever.
  */
 function staysAway(vote: CastVote, { rules, evidence, nowMs }: Moment): boolean {
   if (vote.reason === 'sender_blocked' || vote.reason === 'never_passed_greylisting') return true
-  // Its messages would go on being lost after the outage.
+  // The responder may ignore this location, so its tests would still time out after the outage.
   if (vote.vantage.unanswered) return true
   const { tests, assigned_ms } = vote.vantage
   const heardMs = Math.max(tests[0]?.finished_ms ?? 0, assigned_ms, evidence.observing_since_ms)
@@ -63,8 +63,8 @@ function staysAway(vote: CastVote, { rules, evidence, nowMs }: Moment): boolean 
 }
 
 /**
- * Two witnesses pass by tests sent after the incident opened, and no quorum fails. Where there is only one
- * witness, a vantage must pass twice in a row.
+ * Two independent locations pass in tests started after the incident opened, and no quorum fails. If there is
+ * only one independent location, a probe must pass twice in a row.
  */
 export function recovered(votes: CastVote[], openedMs: number, rules: MonitorRules): boolean {
   const { failing, passing } = tallyVotes(votes)
@@ -78,7 +78,7 @@ export function recovered(votes: CastVote[], openedMs: number, rules: MonitorRul
 
 const witnessCount = (votes: CastVote[]): number => independentCount(votes.map(({ vantage }) => vantage))
 
-/** When a vantage last began to pass: one that passes again and again is no new sign of recovery. */
+/** When a location last began to pass. Repeated passes are not a new sign of recovery. */
 function newestTurnMs(votes: CastVote[], openedMs: number): number {
   const turned = votes.flatMap(({ vantage, vote, test }) => {
     const previous = testsSince(vantage, openedMs)[1]
@@ -90,10 +90,9 @@ function newestTurnMs(votes: CastVote[], openedMs: number): number {
 }
 
 /**
- * Vantages whose slot fails test by themselves every `open_period_s`; the others are asked in the same
- * rhythm. When mail begins to return somewhere, everybody who does not pass yet is asked at once, so that the
- * all-clear waits for no timetable. A vantage that is refused by policy is not: the recovery of others does
- * not change that.
+ * Failing locations test every `open_period_s` on their own, and the others are asked at the same interval.
+ * When one location begins to pass, all that do not pass yet are asked at once, so the recovery notification
+ * does not wait for the schedule. Locations rejected by policy are not: a recovery does not change that.
  */
 function ask(
   votes: CastVote[],

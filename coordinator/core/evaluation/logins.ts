@@ -1,17 +1,17 @@
 /**
- * Tests that did not log in. Only a login that was really tried votes.
+ * Handles tests that skipped their login. Only a login that was really attempted votes.
  *
- * - `backoff`: the location's last login failed, and it protects the account (common/login-backoff.ts). Such
- *   a test is left out, and the real one before it stays current.
- * - `delay`: the server allows only one login within a time, and another location has had it. That is a pass
- *   while some location does log in, and a failure otherwise.
+ * - `backoff`: the location's last login failed, and it is avoiding a lockout (common/login-backoff.ts). The
+ *   test is ignored, and the previous real test stays current.
+ * - `delay`: the server allows one login per period, and another location has used it. This counts as a pass
+ *   while some location logs in, and as a failure otherwise.
  */
 import { isFailure } from '../../../common/wire/results.ts'
 import { unnoticedMs } from '../fleet/probe-clock.ts'
 import type { Effect, Evaluation, Evidence, LoginRetry, MonitorRules } from './evidence.ts'
 import { isPass, staleAfterMs, type TestFact } from './verdict.ts'
 
-/** For a server that does not say how long its delay is; the example of RFC 2449 §6.5. */
+/** For a server that does not state its delay. The value is the example in RFC 2449 §6.5. */
 const loginDelaySDefault = 900
 
 export function withoutSkippedLogins(rules: MonitorRules, evidence: Evidence): Evidence {
@@ -22,7 +22,7 @@ export function withoutSkippedLogins(rules: MonitorRules, evidence: Evidence): E
   const loggedInMs = Math.max(0, ...passes)
   const vantages = evidence.vantages.map((location) => {
     const hasSkipped = location.tests[0]?.login_skipped === 'backoff'
-    // A slot that was skipped will not answer, and must not be waited for.
+    // A scheduled test that was skipped will produce no vote, so do not wait for it.
     const isSlotOver = hasSkipped && (location.tests[0]?.finished_ms ?? 0) >= (location.slot_started_ms ?? 0)
     return {
       ...location,
@@ -43,14 +43,14 @@ function withDelayEvaluated(test: TestFact, loggedInMs: number, rules: MonitorRu
   const delayEndsMs = loggedInMs + (test.login_delay_s ?? loginDelaySDefault) * 1000
   if (test.login_skipped === 'delay')
     return { ...test, outcome: test.started_ms <= delayEndsMs + staleAfterMs(rules) ? 'ok' : 'deferred' }
-  // The server gave no reason, and the login came within its delay.
+  // The server gave no reason for the failure, but the login was within its delay.
   const isEarly = isFailure(test.outcome) && Boolean(test.login_delay_s) && test.started_ms <= delayEndsMs
   return isEarly ? { ...test, outcome: 'ok', login_skipped: 'delay' } : test
 }
 
 /**
- * Lets the locations whose last login failed try again where that is of use: at once when another location
- * has logged in since, and when a confirmation is asked of them before an incident is open.
+ * Lets locations retry a failed login when that is useful: at once after another location has logged in, and
+ * when they are asked to confirm a failure before an incident is open.
  */
 export function withLoginRetries(evaluation: Evaluation, { vantages }: Evidence, nowMs: number): Evaluation {
   const { login_retries: before = {}, ...state } = evaluation.state
@@ -83,7 +83,7 @@ export function withLoginRetries(evaluation: Evaluation, { vantages }: Evidence,
   return { ...evaluation, effects, state: retries.length === 0 ? state : { ...state, login_retries } }
 }
 
-/** Tests that were already running when the last retry was requested must not cause one more each. */
+/** Tests that were already running when the last retry was requested must not each cause another retry. */
 const isAfterRetry = (test: TestFact, retry: LoginRetry | undefined): boolean =>
   retry === undefined || (test.id !== retry.test_id && test.started_ms >= retry.asked_ms - unnoticedMs)
 

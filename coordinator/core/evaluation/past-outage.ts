@@ -1,7 +1,7 @@
 /**
- * An outage that was over before we heard of it. No coordinator was there, or the probes were cut off, and
- * their spooled results show that a quorum failed then and that mail returns now. Such an outage is opened
- * and resolved in one commit, with one notice.
+ * Outages that ended before their results arrived, because no coordinator was running or the probes were cut
+ * off. The queued results show that a quorum failed and that tests pass again. Such an outage is opened and
+ * resolved in one commit, with one notification.
  */
 
 import { answerOf, isSettled } from './confirmation.ts'
@@ -24,7 +24,7 @@ import { lastPass, settledMs, settleKnown, settleUpTo } from './settled.ts'
 import { isPass, mayFail, type TestFact } from './verdict.ts'
 import { type CastVote, isStale, plannedOf, tallyVotes, viewOf, votesSince } from './votes.ts'
 
-/** A result that is reported this long after its test ended is late news: it tells of the past. */
+/** A result counts as delayed if it is reported this long after its test ended. */
 export const lateNewsMs = 60_000
 
 export const isLateNews = (finishedMs: number, nowMs: number): boolean => finishedMs < nowMs - lateNewsMs
@@ -54,8 +54,8 @@ const isReported = ({ late }: MonitorState, { started_ms }: TestFact): boolean =
   late?.told.some(({ since_ms, ended_ms }) => started_ms >= since_ms && started_ms <= ended_ms) ?? false
 
 /**
- * There is late news, and failures that were sent before that moment are not settled. The rejections of a
- * single location are no such news: alone they cannot be an outage.
+ * Whether there are delayed results, and unsettled failures that started before `beforeMs`. Policy rejections
+ * at a single location are ignored, because they alone cannot be an outage.
  */
 function hasLateNews(
   state: MonitorState,
@@ -69,7 +69,7 @@ function hasLateNews(
   return failing.length > 1 || failing.flat().some(({ outcome }) => outcome !== 'blocked')
 }
 
-/** Keeps in the state that there is late news. During an outage only failures from before it count. */
+/** Records in the state whether there are delayed results. During an outage, only earlier failures count. */
 export function withLateNews(state: MonitorState, moment: Moment): MonitorState {
   const { settled, settled_all_ms, late } = state
   if (hasLateNews(state, moment.evidence, lastingSinceMs(state)))
@@ -81,8 +81,8 @@ const lastingSinceMs = ({ incident }: MonitorState): number =>
   incident?.kind === 'down' ? incident.since_ms : Number.POSITIVE_INFINITY
 
 /**
- * More late news may come from a vantage that is away, or is back and has reported nothing recent yet: of an
- * outage that is known, or of one that nobody else saw.
+ * A location that is offline, or has reconnected without a recent result, may still send delayed results.
+ * They may belong to a known outage, or to one that no other location saw.
  */
 export const mayReportMore = ({ late }: MonitorState, { rules, evidence, nowMs }: Moment): boolean =>
   late !== null &&
@@ -92,8 +92,8 @@ export const mayReportMore = ({ late }: MonitorState, { rules, evidence, nowMs }
 const newsIsOut = ({ vantages }: Evidence): boolean => vantages.some(({ planned, lost }) => planned && lost)
 
 /**
- * The first moment at which the failures that are not settled would have made a quorum; null: there is none.
- * `fromMs`: earlier tests have been searched already.
+ * Finds the first moment at which the unsettled failures would have made a quorum, or null. Tests before
+ * `fromMs` have already been searched.
  */
 export function findPastOutage(
   state: MonitorState,
@@ -114,7 +114,7 @@ export function findPastOutage(
     if (confirmation === null) continue
     const { votes, result, isDown } = answerOf(confirmation, moment)
     if (isDown) return { since_ms: confirmation.since_ms, decided_ms: moment.nowMs, votes }
-    // As it would have been settled then: failures after the pass are another question.
+    // Settle as a live evaluation would have. Failures after the pass belong to another confirmation.
     if (isSettled(result)) asked = settleUpTo(lastPass(votes), asked, moment.evidence)
   }
   return null
@@ -126,8 +126,8 @@ const withTests = <T>(isKept: (test: T) => boolean, evidence: Evidence<T>): Evid
 })
 
 /**
- * Reports the past outages in order, each opened and resolved at once, until `shouldReport` says that one
- * must wait. Each takes its failures with it, so the search ends.
+ * Reports past outages in order, each opened and resolved at once, until `shouldReport` returns false. Each
+ * outage's failures are excluded from the next search, so the loop terminates.
  */
 export function reportPastOutages(
   state: MonitorState,
@@ -141,7 +141,7 @@ export function reportPastOutages(
     fromMs = past.since_ms - memoryMs(moment.rules)
     const effect = pastIncident(past, lastingSinceMs(told.state), afterNotifications(moment, told.effects))
     const span = { since_ms: past.since_ms, ended_ms: Math.max(effect.ended_ms, past.decided_ms) }
-    // Vantages that are heard later may add to an outage that was reported: it is the same one.
+    // Results that arrive later may extend an outage that was already reported.
     const isMore = told.state.late?.told.some(
       (other) => span.since_ms <= other.ended_ms && span.ended_ms >= other.since_ms,
     )
@@ -151,7 +151,7 @@ export function reportPastOutages(
   }
 }
 
-/** Nothing sent before its end is suspected any more, but an earlier outage may still be found there. */
+/** Tests before the outage's end start no confirmation, but may still reveal an earlier past outage. */
 const withReported = (state: MonitorState, span: LateNews['told'][number]): MonitorState => ({
   ...state,
   settled_all_ms: Math.max(state.settled_all_ms, span.ended_ms),
@@ -159,8 +159,8 @@ const withReported = (state: MonitorState, span: LateNews['told'][number]): Moni
 })
 
 /**
- * `nextSinceMs`: when the outage that goes on began. Its failures are its own: mail that came back before it
- * ends the past one, even where an incident would have waited for more.
+ * `nextSinceMs` is the start of the ongoing outage, whose failures are excluded. A pass before it ends the
+ * past outage, even where a live incident would have waited for more passes.
  */
 function pastIncident(
   { since_ms, decided_ms, votes }: PastOutage,
@@ -181,8 +181,8 @@ function pastIncident(
 }
 
 /**
- * The start of the first pass after which no quorum failed any more, up to when an incident would have ended;
- * null: there is none yet. One vantage that passes all the time ends no outage while a quorum fails.
+ * The start of the first pass after which no quorum failed until the incident would have ended, or null. A
+ * location that passes throughout does not end the outage while a quorum fails.
  */
 function firstPassMs(decidedMs: number, { rules, evidence }: Moment): number | null {
   let wellSinceMs: number | null = null
@@ -198,8 +198,8 @@ function firstPassMs(decidedMs: number, { rules, evidence }: Moment): number | n
 }
 
 /**
- * The start of the last test that failed before the outage ended, of the vantages that pass again: what one
- * region goes on losing is not part of it.
+ * The start of the last failing test before the outage ended. Only locations that recovered count, because
+ * failures that continue in one region are not part of the outage.
  */
 function lastFailMs(sinceMs: number, endedMs: number, { vantages }: Moment['evidence']): number {
   const passAgain = vantages.filter(({ tests }) =>
@@ -216,9 +216,9 @@ function lastFailMs(sinceMs: number, endedMs: number, { vantages }: Moment['evid
 }
 
 /**
- * Judges late news where nothing is suspected at present, or where an outage lasts that began later. The
- * failures are kept until the outage they tell of is over and no more can come: every vantage is there, and
- * has had the time to answer.
+ * Evaluates delayed results while no confirmation is open, or during an outage that began later. The failures
+ * are kept until their outage is over and no more can arrive: every location is online and has had time to
+ * report.
  */
 export function evaluateLateNews(
   state: MonitorState,
@@ -246,15 +246,15 @@ export function evaluateLateNews(
   return { state: { ...settled, late: null }, effects, wake_ms: null }
 }
 
-/** Since then mail has returned to somebody, and no quorum fails. */
+/** Some location has passed since then, and no quorum fails. */
 function isOver(past: PastOutage, moment: Moment): boolean {
   const { failing, passing } = tallyVotes(votesSince(past.decided_ms, moment))
   return passing > 0 && failing < moment.rules.quorum
 }
 
 /**
- * A vantage that failed then is back, and has reported nothing recent yet. Its spooled results come in
- * batches, and the next batch may show that the outage went on.
+ * A location that failed in this outage has reconnected, but has no recent result yet. Its queued results
+ * arrive in batches, and the next one may show that the outage continued.
  */
 function isBeingReported(past: PastOutage, { rules, evidence, nowMs }: Moment): boolean {
   const failed = new Set(past.votes.flatMap(({ vote, probe_id }) => (vote === 'fail' ? [probe_id] : [])))

@@ -1,23 +1,21 @@
-/**
- * What the votes of the vantages make of a suspicion. A missing vote is counted, and is never a failing one.
- */
+/** Turns the locations' votes into a quorum decision. A missing vote never counts as a failure. */
 import { type FailureDomain, independentLocations } from './failure-domain.ts'
 
 export type Vote = 'fail' | 'pass' | 'abstain' | 'missing'
 export type Ballot = { domain: FailureDomain; vote: Vote }
 
 export type Tally = {
-  /** Witnesses (failure domains) in which a vantage fails and none passes. */
+  /** Independent locations in which a probe fails and none passes. */
   failing: number
-  /** Witnesses in which a vantage passes. */
+  /** Independent locations in which a probe passes. */
   passing: number
-  /** Vantages whose vote is not in yet. */
+  /** Probes that have not voted yet. */
   missing: number
 }
 
 export type Quorum = 'down' | 'partial' | 'up' | 'open'
 
-/** A witness that contradicts itself lets mail through: it passes. */
+/** An independent location with both passing and failing probes counts as passing. */
 export function tally(ballots: readonly Ballot[]): Tally {
   const group = independentLocations(ballots.map((ballot) => ballot.domain))
   const groupsWith = (vote: Vote) => new Set(group.filter((_, index) => ballots[index]?.vote === vote))
@@ -33,8 +31,8 @@ export const quorumFails = ({ failing, passing }: Tally, quorum: number): boolea
   failing >= quorum && failing > passing
 
 /**
- * `down` needs `quorum` failing witnesses and more failing than passing ones, and waits for nobody else.
- * `partial` and `up` need every vote and a pass. Everything else stays open.
+ * `down` needs `quorum` failing independent locations, and more failing than passing ones. It does not wait
+ * for missing votes. `partial` and `up` need every vote and a pass. Anything else stays open.
  */
 export function decide(tally: Tally, quorum: number): Quorum {
   const { failing, passing, missing } = tally

@@ -6,13 +6,13 @@ import { weigh } from './counting.ts'
 import type { Evidence, Moment, MonitorRules, MonitorState } from './evidence.ts'
 import type { TestFact } from './verdict.ts'
 
-/** After a location's outcome has changed, what follows from that is decided within this time. */
+/** The longest time from a change in a location's outcome until the resulting status is decided. */
 export const decisionWindowMs = (rules: MonitorRules): number =>
   roundMs(rules) + (rules.hard_confirm_s + rules.open_period_s + 2 * rules.period_s) * 1000
 
 /** Older tests are left out of a step, so that its cost does not grow with the backlog. */
 export const memoryMs = (rules: MonitorRules): number => 2 * decisionWindowMs(rules)
-/** As in a live evaluation, a location's newest tests are seen however old they are. */
+/** As in a live evaluation, a location's newest tests are included regardless of age. */
 const newestKept = 5
 
 /** One step for each test that began at `sinceMs` or later, in the order in which they ended. */
@@ -39,8 +39,8 @@ export function* replay(
     const location = locations[index]
     if (location === undefined) continue
     const nowMs = test.finished_ms
-    // A probe that was faulty proves its health as soon as it has recovered, so only the control trips beside
-    // a test say how it was then.
+    // A faulty probe passes its self-check as soon as it recovers, so only the self-checks around a test show
+    // its health at that time.
     const tests = [{ ...test, proved_since: false }, ...location.tests]
       .sort((a, b) => b.started_ms - a.started_ms)
       .filter(({ finished_ms }, age) => age < newestKept || finished_ms >= nowMs - memoryMs(rules))

@@ -1,21 +1,21 @@
-/** What has been judged already: failures that open no new question. */
+/** Tracks which failures are settled: they have been evaluated, and start no new confirmation. */
 import type { Evidence, LocationEvidence, MonitorState } from './evidence.ts'
 import type { CastVote } from './votes.ts'
 
-/** The vantage's tests that started up to here have been judged, and open no new question. */
+/** The location's tests that started up to this time are settled. */
 export const settledMs = (
   { settled, settled_all_ms }: Pick<MonitorState, 'settled' | 'settled_all_ms'>,
   { probe_id }: LocationEvidence,
 ): number => Math.max(settled_all_ms, settled[probe_id] ?? 0)
 
 /**
- * Settles everything known so far. Use it only where no suspicion opens: a failure that still waits for its
- * proof would have opened one.
+ * Settles all known tests. Use it only if no confirmation starts: a failure that still awaits its self-check
+ * would have started one.
  */
 export const settleKnown = (state: MonitorState, evidence: Evidence): MonitorState =>
   settleUpTo(Number.POSITIVE_INFINITY, state, evidence)
 
-/** Settles what was sent up to then. A vantage's newest pass settles its earlier failures in any case. */
+/** Settles tests started up to `untilMs`. A location's newest pass always settles its earlier failures. */
 export function settleUpTo(untilMs: number, state: MonitorState, evidence: Evidence): MonitorState {
   const settled = evidence.vantages.flatMap((location) => {
     const [newest] = location.tests
@@ -26,7 +26,9 @@ export function settleUpTo(untilMs: number, state: MonitorState, evidence: Evide
   return { ...state, settled: { ...state.settled, ...Object.fromEntries(settled) } }
 }
 
-/** A pass settles no failure that was sent after it: that may be the first of an outage begun in between. */
+/**
+ * The start of the newest pass. Later failures stay unsettled, because they may be the start of an outage.
+ */
 export const lastPass = (votes: readonly CastVote[]): number =>
   Math.max(
     ...votes.map(({ vote, test }) =>

@@ -1,6 +1,6 @@
 /**
- * The judgement while nothing is suspected: what the standing verdicts say, and whether enough witnesses say
- * anything. Silence about the customer's mail is not good news.
+ * Evaluates a monitor without an open confirmation, from the latest verdicts. It also checks that enough
+ * independent locations still report, because missing results do not mean that mail works.
  */
 import { batchAgeMsMax, clockToleranceMs } from '../../../common/limits.ts'
 import { newIncident, turn } from './confirmation.ts'
@@ -25,8 +25,8 @@ export function evaluateSteadyState(state: MonitorState, moment: Moment): Evalua
   const { rules, evidence, nowMs } = moment
   const hedging = hedge(state.hedge?.asked ?? {}, moment)
   const next = { ...state, hedge: hedging.wake_ms === null ? null : { asked: hedging.asked } }
-  // Before silence is reported, a new vantage gets time to speak, and all of them do after a person has ended
-  // the incident of a silence. Silence that has been reported ends only when there are results again.
+  // A new location gets a grace period before missing results are reported, and so do all locations after a
+  // person has resolved such an incident. An open incident ends only when results arrive again.
   const graceFromMs =
     state.incident === null ? Math.max(evidence.observing_since_ms, state.settled_all_ms) : null
   const status = currentIndependentLocations(graceFromMs, moment)
@@ -34,7 +34,7 @@ export function evaluateSteadyState(state: MonitorState, moment: Moment): Evalua
   if (nowMs > staleMs) return evaluateSilence(next, status.length, hedging.effects, moment)
 
   const news = evaluateLateNews(next, moment)
-  // The reason says why the decision was taken, and stands for as long as the decision does.
+  // The reason explains why the status was set, so it is kept while the status is unchanged.
   const reasonOf = (decision: MonitorState['decision'], reason: MonitorState['reason']) =>
     news.effects.length > 0 ? 'over_before_heard' : decision === state.decision ? state.reason : reason
   const decided = (decision: MonitorState['decision'], reason: MonitorState['reason']): Evaluation => ({
@@ -53,7 +53,7 @@ export function evaluateSteadyState(state: MonitorState, moment: Moment): Evalua
     status.filter((independentLocation) =>
       verdicts.some((verdict) => independentLocation.verdicts.has(verdict)),
     ).length
-  // After an incident was ended by hand all may still fail: the next failing test says more.
+  // After a manual resolve, all locations may still be failing. The next failing test starts a confirmation.
   if (count('fail') > 0 && count('pass', 'slow') > 0) return decided('partial', 'some_vantages_pass')
   if (count('slow') >= rules.quorum) return decided('slow', 'mail_is_slow')
   return decided('up', 'all_well')
@@ -62,9 +62,9 @@ export function evaluateSteadyState(state: MonitorState, moment: Moment): Evalua
 type IndependentLocation = { verdicts: Set<Verdict>; freshUntilMs: number }
 
 /**
- * Until when as many witnesses as the quorum needs have something fresh to say. Where there are fewer
- * witnesses than that, nobody could confirm an outage: the vacant places may be filled until one stale time
- * after the last assignment. The quorum itself is never lowered.
+ * Until when a quorum of independent locations has fresh results. If there are too few locations, no outage
+ * could be confirmed, and vacancies are tolerated for `staleAfterMs` after the last assignment. The quorum
+ * itself is never lowered.
  */
 function quorumIsFreshUntil(
   status: readonly IndependentLocation[],
@@ -84,7 +84,7 @@ function byIndependentLocation(planned: readonly Location[]): Location[][] {
   return [...Map.groupBy(planned, (location) => group[planned.indexOf(location)]).values()]
 }
 
-/** The planned vantages by witness: their latest verdicts, and until when one of these is fresh. */
+/** For each assigned independent location: its latest verdicts, and until when one of them is fresh. */
 function currentIndependentLocations(
   graceFromMs: number | null,
   { rules, evidence, nowMs }: Moment,
@@ -105,8 +105,8 @@ function currentIndependentLocations(
 const clockLagMsMax = batchAgeMsMax + clockToleranceMs
 
 /**
- * From when a location's first test is awaited. A replacement follows its own clock, and until its first
- * result nobody knows how slow that is.
+ * From when a location's first test is expected. A replacement probe follows its own clock, whose lag is
+ * unknown until its first result.
  */
 function startsByMs({ assigned_ms, lost, tests }: Location, evidence: Evidence): number {
   const isReplacement = plannedOf(evidence).some((other) => other.assigned_ms < assigned_ms)
@@ -115,19 +115,23 @@ function startsByMs({ assigned_ms, lost, tests }: Location, evidence: Evidence):
 }
 
 /**
- * When the vantage last said anything about the customer's mail. A test that abstains says nothing, but a
- * single one is no silence yet: such a vantage gets one period more, counted from its last mail that passed.
+ * The time from which a location's last usable result ages. A test that abstains is not usable, but a single
+ * one is tolerated: the location gets one more interval, counted from its last passing test.
  */
 const lastWordMs = (location: Location, rules: MonitorRules): number =>
   (toldMs(location) ?? 0) + (saysNothing(location) ? rules.period_s * 1000 : 0)
 
-/** When its newest test ended or, if that abstains, when its last mail that passed was sent; null: never. */
+/**
+ * The end of the newest test or, if that abstains, the start of the last passing one. Null if there is none.
+ */
 const toldMs = (location: Location): number | null =>
   (saysNothing(location) ? location.passed_ms : location.tests.slice(0, 1).map(currentUntilMs)[0]) ?? null
 
 const saysNothing = ({ tests }: Location): boolean => tests[0]?.verdict === 'abstain'
 
-/** Too few vantages have anything to say. That silence is for the operator to look into. */
+/**
+ * Too few locations have usable results. The monitor becomes `unconfirmed`, for the operator to investigate.
+ */
 function evaluateSilence(
   state: MonitorState,
   independentCount: number,
@@ -136,7 +140,7 @@ function evaluateSilence(
 ): Evaluation {
   const planned = plannedOf(evidence)
   const tooFew = independentCount < rules.quorum
-  // Tests that abstain tell the operator why. Where there are too few witnesses, all that are left are shown.
+  // Show the operator the locations that abstain or, if there are too few locations, all of them.
   const telling = planned.filter((location) => tooFew || saysNothing(location))
   const cast = (locations: readonly Location[]) =>
     locations.map((location) => castVote(location, 0, { rules, nowMs }))
@@ -149,7 +153,7 @@ function evaluateSilence(
     const { incident, effects } = withCorroboration(state.incident, false, cast(planned), { witnessed })
     return { state: { ...silent, incident }, effects: [...effects, ...asking], wake_ms, votes }
   }
-  // The decision before this one rested on results of its own: the silence began after it.
+  // The previous status was based on results, so the gap cannot have begun before it.
   const since_ms = Math.max(silentSinceMs(planned, rules, nowMs), state.decision_since_ms)
   const known = { since_ms, last_good_ms: lastGoodMs(evidence, since_ms), flapping: false, witnessed, votes }
   return {
@@ -161,8 +165,8 @@ function evaluateSilence(
 }
 
 /**
- * Since when fewer witnesses than the quorum needs have said anything. A vantage that has said nothing yet is
- * silent since it was assigned.
+ * Since when fewer than a quorum of independent locations have had usable results. A location without any
+ * counts from its assignment.
  */
 function silentSinceMs(planned: readonly Location[], rules: MonitorRules, nowMs: number): number {
   const heardMs = (location: Location): number => toldMs(location) ?? location.assigned_ms

@@ -1,15 +1,15 @@
 /**
- * Probes of the pool that vote on one suspicion: in place of a lost vantage whose vote is out, or as a spare
- * beside a single location that is rejected.
+ * Probes from the pool that vote in one confirmation: in place of an offline location whose vote is missing,
+ * or as a spare when the only location is rejected.
  */
 import type { Confirmation, Effect, Evidence, Location, Moment } from './evidence.ts'
 import { shareFate } from './failure-domain.ts'
 import { confirmationVotes, isAbsent, sawFailure } from './votes.ts'
 
-/** In `substitutes`, the place of a probe that stands in for nobody. */
+/** The key in `substitutes` for a probe that replaces no other. */
 const spare = 'spare'
 
-/** Seats and asks the substitutes. Until they answer, their votes are missing. */
+/** Chooses substitutes and requests their tests. Until they report, their votes are missing. */
 export function seatSubstitutes(
   confirmation: Confirmation,
   moment: Moment,
@@ -35,7 +35,7 @@ export function seatSubstitutes(
   }
   for (const absent of votes.filter(isAbsent)) seat(absent.probe_id, independent())
   const isAlone = present.length === 1 && newcomers.length === 0
-  // Any other address shows whether the rejection is about this probe's, also one in the same region.
+  // Any other address, even in the same region, shows whether the rejection is specific to this probe.
   if (isAlone && present.every((vote) => vote.outcome === 'blocked' && sawFailure(vote)))
     seat(spare, independent() ?? evidence.pool[0])
   return {

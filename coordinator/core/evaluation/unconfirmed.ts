@@ -1,43 +1,36 @@
 /**
- * An outage that nobody can confirm, because no probe has proved its own health. The operator hears of it at
- * once. The customer hears of it too, at the latest when the operator has had time to look, so that no outage
- * ends in silence. Where the trouble is probably ours, the customer is told only that his mail is not being
- * watched.
+ * Decides how the customer learns of an outage that cannot be confirmed, for example because no probe has
+ * passed its self-check. The operator is alerted at once, and the customer after the operator has had time to
+ * investigate. If the problem is probably ours, the customer gets only NOT WATCHED.
  */
 import { hourMs } from '../../../common/durations.ts'
 
 export type Unconfirmed = {
   opened_ms: number
-  /**
-   * Since when a quorum of witnesses has seen mail fail, proven or not, and none has seen it pass; null: this
-   * is not so.
-   */
+  /** Since when the incident has been corroborated (corroboration.ts), or null if it is not. */
   witnessed_ms: number | null
-  /** The probes that saw it are healthy. It is unconfirmed only because there are too few of them. */
+  /** The failing probes are healthy. The outage is unconfirmed only because there are too few of them. */
   proven?: boolean
-  /** How many mail systems cannot be judged at this moment. */
+  /** How many mail systems currently cannot be evaluated. */
   unjudged_systems: number
-  /** False: the operator has no phone set, or no gateway takes his page. */
+  /** False if the operator has no destination, or none accepts the alert. */
   operator_hears: boolean
-  /** When the operator first said that he is looking into it. */
+  /** When the operator first acknowledged the incident. */
   put_off_ms: number | null
 }
 
-/** `escalation`: by the policy, as for any outage. `not_watched`: one message to each phone. */
+/** `escalation`: follow the policy, as for any outage. `not_watched`: one message to each destination. */
 export type CustomerWord = { kind: 'escalation' | 'not_watched'; at_ms: number }
 
-/** If this many mail systems cannot be judged at once, the trouble is probably ours. */
+/** If this many mail systems cannot be evaluated at once, the problem is probably ours. */
 const systemsMin = 5
-/**
- * How long the operator's word delays the customer's page, and how long mail may go unwatched before the
- * customer is told.
- */
+/** How long the operator's acknowledgement postpones the customer's alert, and the delay of NOT WATCHED. */
 export const patienceMs = hourMs
 
-/** `waitMs`: how long the operator has before the customer is told. */
+/** `waitMs`: how long the operator has before the customer is alerted. */
 export function customerWord(incident: Unconfirmed, waitMs: number): CustomerWord {
   const { opened_ms, witnessed_ms, unjudged_systems, operator_hears, put_off_ms } = incident
-  // There is no doubt about a probe for the operator to clear up.
+  // The probes are healthy, so there is nothing for the operator to check first.
   if (witnessed_ms !== null && incident.proven) return { kind: 'escalation', at_ms: witnessed_ms }
   if (witnessed_ms === null || unjudged_systems >= systemsMin)
     return { kind: 'not_watched', at_ms: opened_ms + patienceMs }

@@ -18,7 +18,7 @@ export type VerdictReason =
   | 'no_test_yet'
   | 'stale'
 
-/** One reported test, as far as a judgement needs it. Times are UTC ms. */
+/** The fields of a test result that evaluation needs. Times are UTC ms. */
 export type TestFact = {
   id: string
   cause: TestCause
@@ -27,22 +27,21 @@ export type TestFact = {
   started_ms: number
   finished_ms: number
   outcome: Outcome
-  /** Of the dialogue with the server, where it failed in one. */
+  /** The stage of the dialogue with the server in which the test failed, if any. */
   stage?: string | null
   /**
-   * A control trip of the probe was lost while the test ran, and no reference is to blame: the probe itself
-   * was not healthy.
+   * A self-check failed while the test ran, and not because of the reference server: the probe was unhealthy.
    */
   doubted: boolean
-  /** A control trip that was sent while the test ran, or within `selfCheckWaitMs` after it, has returned. */
+  /** A self-check that started during the test, or within `selfCheckWaitMs` after it, has passed. */
   proved: boolean
-  /** Mail to another mail system that was sent since then has come back. */
+  /** A later test of another mail system has passed. */
   proved_since: boolean
-  /** Its follow-up went unanswered too, so it has been confirmed at its own location. */
+  /** Its follow-up test got no reply either, so the failure is confirmed at this location. */
   followed_up?: true
-  /** The same port fails for this probe at another server too, so its own firewall may be closed. */
+  /** The same port fails for this probe at another server too, so its own firewall may be blocking it. */
   port_suspect?: true
-  /** When a coordinator received it. Only known, and needed, where there is no reference. */
+  /** When a coordinator received the result. Only known, and needed, if there is no reference server. */
   reported_ms?: number
   /** These three are explained in logins.ts. */
   login_skipped?: 'backoff' | 'delay' | null
@@ -50,7 +49,7 @@ export type TestFact = {
   skipped_until_ms?: number
 }
 
-/** What the monitor's other locations say about a failure. counting.ts explains each. */
+/** Context for a failure from the monitor's other locations. counting.ts explains each flag. */
 export type Circumstances = Partial<
   Record<'rejects_all' | 'maybe_ignored' | 'unsupported' | 'port_confirmed' | 'proof_waived', boolean>
 >
@@ -59,37 +58,32 @@ type Weight = { verdict: Exclude<Verdict, 'no_data'> | 'waiting'; reason: Verdic
 export type WeighedTest = TestFact & Weight & Pick<Circumstances, 'proof_waived'>
 
 export type LocationContext = {
-  /** Start of the newest test whose mail passed from this probe to this recipient; null: none is known. */
+  /** The start of the newest passing test from this probe to this recipient, or null if none is known. */
   passed_ms: number | null
-  /** Since when the probe has had its return address; null: it never had another. */
+  /** When the probe's return address last changed, or null if it never did. */
   address_since_ms: number | null
-  /** Unrelated mail systems that reject the probe as a sender. */
+  /** The number of unrelated mail systems that reject the probe as a sender. */
   rejected_by?: number
-  /**
-   * Unrelated mail domains that fail for this probe, although mail sent later from another region returns.
-   */
+  /** The number of unrelated mail domains that fail for this probe but pass later from another region. */
   contradicted: number
-  /** How many monitors the probe holds. */
+  /** The number of monitors assigned to the probe. */
   monitors_held: number
 }
 
-/**
- * How long after a failing test the probe may prove its own health. Without proof its failure does not count.
- */
+/** How long a probe has after a failing test to pass a self-check. Otherwise the failure does not count. */
 export const selfCheckWaitMs = 60_000
 
 const hardFailures: ReadonlySet<Outcome> = new Set(['bounced', 'refused', 'blocked', 'dns', 'tls', 'auth'])
 
-/** It ran beside the probe's own timetable and re-tests, and has no effect on those. */
+/** The test ran outside the probe's own schedule and re-tests, and does not affect them. */
 export const isExtra = ({ cause }: TestFact): boolean => cause === 'job' || cause === 'follow_up'
 
-/** The mail came back, in time or late. */
 export const isPass = (outcome: Outcome): boolean => outcome === 'ok' || outcome === 'slow'
 
-/** A failure, or a rejection of our address, which counts as one while no location passes. */
+/** A failure, or a policy rejection of the probe, which counts as a failure while no location passes. */
 export const mayFail = (outcome: Outcome): boolean => isFailure(outcome) || outcome === 'blocked'
 
-/** The answer may be final at once (5xx, bounce, no such domain, no TLS, no login), without any waiting. */
+/** A failure that is known at once: 5xx, a bounce, an unknown domain, a TLS error or a failed login. */
 export const isHardFailure = (outcome: Outcome): boolean => hardFailures.has(outcome)
 
 export function verdictOf(
@@ -113,15 +107,12 @@ export function verdictOf(
   return { verdict: 'abstain', reason: 'probe_unproven' }
 }
 
-/**
- * How long a server that greylists may remember a sender that has passed. After that it defers a first mail
- * again.
- */
+/** How long a greylisting server may remember a sender that has passed. After that it defers it again. */
 export const passMemoryMs = 30 * dayMs
 
 /**
- * Whether mail of the vantage had passed before then. A pass from an earlier return address does not count:
- * to the server that was another sender.
+ * Whether the server should know this location as a sender at `atMs`. A pass from an earlier return address
+ * does not count, because the server saw a different sender.
  */
 export const isKnownThere = (
   atMs: number,
@@ -129,21 +120,21 @@ export const isKnownThere = (
 ): boolean => passed_ms !== null && passed_ms >= atMs - passMemoryMs && passed_ms >= (address_since_ms ?? 0)
 
 /**
- * Proof is a returned mail that was sent after the test, and no control trip lost while it ran. A probe that
- * has just recovered proves nothing about the time before.
+ * A later self-check or test has passed, and no self-check failed while this test ran. A pass alone is not
+ * enough: a probe that has just recovered may have been faulty before.
  */
 export const isProven = ({ doubted, proved, proved_since }: TestFact): boolean =>
   !doubted && (proved || proved_since)
 
 /**
- * A probe that tests thousands of mail systems always meets a few that only it cannot reach. How many are too
- * many grows with their number, up to a limit.
+ * A probe that tests thousands of mail systems always finds a few that only it cannot reach. The threshold
+ * therefore grows with the number of monitors, up to a limit.
  */
 const contradictedMin = 3
 const contradictedMax = 50
 const contradictedShare = 0.1
 
-/** It fails for many unrelated monitors that are well elsewhere: what they have in common is the probe. */
+/** The probe fails for many unrelated monitors that pass elsewhere, so it is the likely cause. */
 export function failsWidely({
   contradicted,
   monitors_held,
@@ -152,21 +143,21 @@ export function failsWidely({
   return contradicted >= Math.max(contradictedMin, tooMany)
 }
 
-/** Many unrelated mail systems reject it as a sender: its address is on a blocklist, or badly set up. */
+/** Many unrelated mail systems reject the probe as a sender: its address is blocklisted or misconfigured. */
 export const isRejectedWidely = ({
   rejected_by = 0,
   monitors_held,
 }: Pick<LocationContext, 'rejected_by' | 'monitors_held'>): boolean =>
   failsWidely({ contradicted: rejected_by, monitors_held })
 
-/** Until when the test is the location's current word: a skipped login does not age it. */
+/** The time from which a test ages. Skipped logins after it keep it current. */
 export const currentUntilMs = (test: TestFact): number => test.skipped_until_ms ?? test.finished_ms
 
-/** A standing verdict is stale after the period, the timeout and a minute. */
+/** A verdict is stale after the interval, the timeout and a minute. */
 export const staleAfterMs = (monitor: { period_s: number; timeout_s: number }): number =>
   (monitor.period_s + monitor.timeout_s + 60) * 1000
 
-/** The verdict shown for a vantage: its newest test, unless that is too old. */
+/** The verdict shown for a location: that of its newest test, unless that is stale. */
 export function latestVerdict(
   test: WeighedTest | null,
   monitor: { period_s: number; timeout_s: number },

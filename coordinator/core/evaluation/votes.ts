@@ -1,6 +1,6 @@
 /**
- * One vote for each location. A failure that counts stands until a pass or its age ends it, whatever newer
- * tests fail to say. Otherwise the newest test votes.
+ * Each location has one vote. A failure that counts remains its vote until a test passes or the failure
+ * becomes stale, even if newer tests are inconclusive. Otherwise the newest test is the vote.
  */
 import { followUpTimes } from '../../../common/follow-up.ts'
 import type {
@@ -26,22 +26,20 @@ import {
 
 export type CastVote = VoteView & { vantage: Location; test: WeighedTest | null }
 
-/** One vantage is always judged by its double test. */
+/** A monitor with one location always uses Retry first (`seed`). */
 export const effectiveMode = (rules: Pick<MonitorRules, 'vantages' | 'mode'>): MonitorRules['mode'] =>
   rules.vantages === 1 ? 'seed' : rules.mode
 
 export const testsSince = (location: Location, sinceMs: number): WeighedTest[] =>
   location.tests.filter((test) => test.started_ms >= sinceMs)
 
-/** A vote counts for as long as a standing verdict, plus the time that a hard failure must last. */
+/** A vote lasts as long as a verdict, plus the time that a hard failure must last. */
 const voteLastsMs = (rules: MonitorRules): number => staleAfterMs(rules) + rules.hard_confirm_s * 1000
 
 export const isStale = (test: TestFact, rules: MonitorRules, nowMs: number): boolean =>
   nowMs > currentUntilMs(test) + voteLastsMs(rules)
 
-/**
- * By its tests sent since `sinceMs`. `needsRetest`: whether that failure counts only after an earlier one.
- */
+/** Votes by the tests started since `sinceMs`. `needsRetest`: whether a failure counts only if repeated. */
 export function castVote(
   vantage: Location,
   sinceMs: number,
@@ -49,7 +47,7 @@ export function castVote(
   needsRetest = (_: WeighedTest): boolean => false,
 ): CastVote {
   const tests = testsSince(vantage, sinceMs)
-  // Failed logins may lie half an hour apart, and the skipped ones between them age nothing.
+  // Failed logins can be half an hour apart because of the back-off, so they do not become stale here.
   const failed = (one: WeighedTest) =>
     one.verdict === 'fail' && (one.outcome === 'auth' || !isStale(one, rules, nowMs))
   const counts = (one: WeighedTest) =>
@@ -57,7 +55,7 @@ export function castVote(
     (one.followed_up ||
       !needsRetest(one) ||
       tests.some((first) => failed(first) && isRetestOf(one, first, rules)))
-  // A rejection that does not count shows that another location has passed.
+  // A rejection that does not count implies that another location has passed.
   const decisive = tests.find((one) => counts(one) || isPass(one.outcome) || one.reason === 'sender_blocked')
   const stands = decisive !== undefined && counts(decisive) && !isStale(decisive, rules, nowMs)
   const test = (stands ? decisive : tests[0]) ?? null
@@ -77,12 +75,12 @@ const votesByVerdict = {
   waiting: 'missing',
 } as const
 
-/** Two readings of a wall clock may differ by this much, because small steps keep it right. */
+/** The tolerance when comparing wall-clock times, because the clock is adjusted in small steps. */
 const roundingMs = 1000
 
 /**
- * Whether the test is a new observation after the earlier one: it began `retest_wait_s` after that had ended,
- * or only a failure brings such a test about. A slot or a "Test now" that came sooner adds nothing.
+ * Whether the test is a re-test of `earlier`: a failure triggered it, or it started at least `retest_wait_s`
+ * after `earlier` ended. A scheduled test or "Test now" that started sooner does not count.
  */
 export const isRetestOf = (test: TestFact, earlier: TestFact, rules: MonitorRules): boolean =>
   earlier.started_ms < test.started_ms &&
@@ -91,11 +89,11 @@ export const isRetestOf = (test: TestFact, earlier: TestFact, rules: MonitorRule
     test.started_ms >= earlier.finished_ms + Math.max(0, rules.retest_wait_s * 1000 - roundingMs))
 
 /**
- * The votes on a suspicion, of the planned vantages and their substitutes. A substitute votes in place of a
- * lost vantage only until that one is heard from again.
+ * The votes of the assigned locations and their substitutes in a confirmation. A substitute replaces an
+ * offline location only until that location reports again.
  *
- * In mode `seed` the location that failed first needs its re-test. So does any that has no proof of its
- * health, or that too few others could back.
+ * In mode `seed`, the location that failed first needs a re-test. So does any location whose self-check was
+ * waived, and every location if there are too few for a quorum.
  */
 export function confirmationVotes(confirmation: Confirmation, moment: Moment): CastVote[] {
   const { rules, evidence } = moment
@@ -115,50 +113,48 @@ export function confirmationVotes(confirmation: Confirmation, moment: Moment): C
     .filter((vote) => !isAbsent(vote) || confirmation.substitutes[vote.probe_id] === undefined)
 }
 
-/** The vantages that hold an assignment of the monitor, without substitutes. */
+/** The locations that are assigned to the monitor, without substitutes. */
 export const plannedOf = <T>({ vantages }: Evidence<T>): LocationEvidence<T>[] =>
   vantages.filter(({ planned }) => planned)
 
-/** The votes of the planned vantages by what they have sent since then. A single failure will do. */
+/** The votes of the assigned locations by their tests since `sinceMs`. Failures need no re-test. */
 export const votesSince = (sinceMs: number, moment: Moment): CastVote[] =>
   plannedOf(moment.evidence).map((location) => castVote(location, sinceMs, moment))
 
-/** Fewer independent locations hold the monitor than its quorum needs. */
 export const hasTooFewLocations = (rules: MonitorRules, evidence: Evidence): boolean =>
   independentCount(plannedOf(evidence)) < rules.quorum
 
-/** The failures that a vantage's newest tests end with, newest first, and the pass before them if known. */
+/** A location's failures since its last pass, newest first, and that pass if it is known. */
 export function failingRun({ tests }: Location): { failures: TestFact[]; passBefore: TestFact | null } {
   const passBefore = tests.find(({ outcome }) => isPass(outcome)) ?? null
   const since = passBefore === null ? tests : tests.slice(0, tests.indexOf(passBefore))
   return { failures: since.filter(({ verdict }) => verdict !== 'abstain'), passBefore }
 }
 
-/** The first failure of a vantage that has begun to fail since then; null: it passes, or failed before. */
+/** The first failure of a location that went from passing to failing since `sinceMs`, or null. */
 export function beganToFail(location: Location, sinceMs: number): TestFact | null {
   const { failures, passBefore } = failingRun(location)
   const first = failures.at(-1)
   return first !== undefined && passBefore !== null && first.started_ms >= sinceMs ? first : null
 }
 
-/** The vote is out, and its vantage is not there to give it. */
+/** The vote is missing, and the location is offline. */
 export const isAbsent = ({ vote, vantage }: CastVote): boolean => vote === 'missing' && vantage.lost
 
 /**
- * Whether the probe goes on testing by itself. After a failing slot it tests again, and then in the faster
- * rhythm until one of its own mails passes (probe/schedule/retest.ts); tests that were asked for do not
- * change that. A test of that rhythm that was under way when the mail passed may still be lost: nothing
- * follows it.
+ * Whether the probe keeps testing on its own. After a scheduled test fails, it re-tests, and then tests at
+ * the incident interval until one of its own tests passes (probe/schedule/retest.ts). Requested tests do not
+ * affect this. An interval test that was already running at that pass may still fail, and no test follows it.
  */
 export function testsItself(location: Location): boolean {
   const { failures, passBefore } = failingRun(location)
-  // To the probe a refusal by policy is no failure: no test follows it.
+  // The probe does not treat a policy rejection as a failure, so it does not re-test.
   if (failures.find((test) => !isExtra(test))?.outcome === 'blocked') return false
   if (failures.some(({ cause }) => cause === 'slot' || cause === 'retest')) return true
   return failures.some(({ cause }) => cause === 'open') && (passBefore === null || isExtra(passBefore))
 }
 
-/** The vantage saw mail fail, even if its vote does not count because a proof or a re-test is missing. */
+/** The location saw a failure, even if its vote does not count for lack of a self-check or a re-test. */
 export const sawFailure = ({ reason }: Pick<VoteView, 'reason'>): boolean =>
   ['failed', 'probe_unproven', 'awaiting_proof', 'retest_awaited'].includes(reason)
 
@@ -166,9 +162,9 @@ export const tallyVotes = (votes: readonly CastVote[]): Tally =>
   tally(votes.map((vote): Ballot => ({ domain: vote.vantage.domain, vote: vote.vote })))
 
 /**
- * The decision at the deadline, when lost vantages are no longer waited for. The others decide if they make a
- * quorum, and if nothing fails or the lost ones could not turn the result into `down`. Otherwise the question
- * stays open.
+ * The decision at the deadline, without waiting for offline locations. The others decide if they are enough
+ * for a quorum, and if none fails or the missing votes could not make the result `down`. Otherwise it stays
+ * open.
  */
 export function decideWithoutAbsent(votes: readonly CastVote[], quorum: number): Quorum {
   const present = votes.filter((vote) => !isAbsent(vote))
@@ -179,12 +175,12 @@ export function decideWithoutAbsent(votes: readonly CastVote[], quorum: number):
   return decide(tallyVotes(present), quorum)
 }
 
-/** A service check ends with these at once, where a test message would be retried until its timeout. */
+/** A service check fails at once with these outcomes, whereas a test message is retried until its timeout. */
 const quickFailures: ReadonlySet<TestFact['outcome']> = new Set(['unreachable', 'deferred', 'over_limit'])
 
 /**
- * How long a failure that is reported at once must last before it counts. Otherwise the confirmations of the
- * first seconds would outvote a re-test that passes.
+ * How long an immediate failure must last before it counts. Otherwise confirmations from the first seconds
+ * would outvote a re-test that passes.
  */
 export function holdMs({ outcome }: TestFact, rules: MonitorRules): number {
   if (isHardFailure(outcome)) return rules.hard_confirm_s * 1000
@@ -193,7 +189,7 @@ export function holdMs({ outcome }: TestFact, rules: MonitorRules): number {
   return Math.max(retestS, followUpTimes(rules)?.sendS ?? 0) * 1000
 }
 
-/** The test was still failing long enough after the first failing one was sent, or waited for its timeout. */
+/** The test was still failing `holdMs` after the first failing test started, or it ran until its timeout. */
 export const hasLasted = (test: TestFact, sinceMs: number, rules: MonitorRules): boolean =>
   test.followed_up || waitedOut(test, rules) || failedUntilMs(test) >= sinceMs + holdMs(test, rules)
 
@@ -204,12 +200,12 @@ export const hardFailureLasted = (
 ): boolean =>
   votes.some(({ vote, test }) => vote === 'fail' && test !== null && hasLasted(test, sinceMs, rules))
 
-/** A lookup or a TLS handshake that hangs is tried until the timeout, and has lasted then. */
+/** A lookup or TLS handshake that hangs is retried until the timeout, which counts as long enough. */
 const waitedOut = ({ outcome, started_ms, finished_ms }: TestFact, rules: MonitorRules): boolean =>
   outcome !== 'bounced' && finished_ms - started_ms >= rules.timeout_s * 1000 - roundingMs
 
 /**
- * A test that cannot hand over its mail tries until it ends. A bounce tells only of when the mail was sent.
+ * A test that cannot deliver its message retries until it ends. A bounce reflects only the time of sending.
  */
 const failedUntilMs = ({ outcome, started_ms, finished_ms }: TestFact): number =>
   outcome === 'bounced' ? started_ms : finished_ms
@@ -219,11 +215,13 @@ export const isRejection = ({ outcome, vote }: CastVote): boolean => outcome ===
 const restsOnRejections = (votes: readonly CastVote[], quorum: number): boolean =>
   votes.some(isRejection) && !quorumFails(tallyVotes(votes.filter((vote) => !isRejection(vote))), quorum)
 
-/** The votes that must have lasted: the rejections, where there is no quorum without them. */
+/** The votes that must have lasted: only the rejections, if there is no quorum without them. */
 export const decisiveVotes = (votes: readonly CastVote[], quorum: number): readonly CastVote[] =>
   restsOnRejections(votes, quorum) ? votes.filter(isRejection) : votes
 
-/** A quorum of rejections needs more: nobody passes, nobody has still to answer, and two probes saw it. */
+/**
+ * A quorum that depends on rejections also needs no pass, no pending vote, and two probes that saw a failure.
+ */
 export const rejectionsFallShort = (votes: readonly CastVote[], quorum: number): boolean =>
   restsOnRejections(votes, quorum) &&
   (votes.some(({ vote, vantage }) => vote === 'pass' || (vote === 'missing' && !vantage.lost)) ||

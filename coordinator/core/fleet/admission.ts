@@ -1,6 +1,6 @@
 /**
- * Which results a probe may report: those of slots for which it held that generation, and of jobs that it was
- * given.
+ * Checks that a probe reports only scheduled tests of a monitor generation that was assigned to it, and jobs
+ * that it was given.
  */
 import type { ErrorCode } from '../../../common/errors.ts'
 import { resultAgeMsMax } from '../../../common/limits.ts'
@@ -10,10 +10,9 @@ import type { RouteTest, TestResult } from '../../../common/wire/results.ts'
 
 export type ReportingProbe = { id: string; region: string }
 
-/** A record that is refused, and why. */
 export type Refusal = { id: string; code: ErrorCode; detail: string }
 
-/** Of the service that is tested; null: a mail is sent. */
+/** The port of the tested service, or null if the test sends a message. */
 export type ServicePort = number | null
 
 export type Holding = {
@@ -36,20 +35,20 @@ export type GivenJob = {
   monitor_id: string
   cause: JobCause
   generation: number | null
-  /** Null: the target has changed since the job was given. */
+  /** Null if the target has changed since the job was created. */
   target_domain: string | null
   port: ServicePort
 }
 
-/** The generation and the mail domain are those that the test was about. */
+/** The generation and the mail domain are those at the time of the test. */
 export type Admission =
   | Pick<GivenJob, 'customer_id' | 'target_domain' | 'port' | 'generation'>
   | { code: ErrorCode; detail: string }
 
-/** How far ahead a probe's clock may run before its times are refused. */
+/** How far ahead a probe's clock may run before its results are rejected. */
 const futureMsMax = 10 * 60_000
 
-/** `holdings`: what this probe has held of the result's monitor. */
+/** `assignments`: this probe's current and past assignments of the result's monitor. */
 export function admit(
   result: TestResult,
   holdings: readonly Holding[],
@@ -70,7 +69,7 @@ export function admit(
   }
 }
 
-/** The test of a route never votes. It must belong to a survey that this probe was given. */
+/** A route test never votes. It must belong to a route check that this probe was given. */
 export function admitRouteTest(
   test: RouteTest,
   jobs: ReadonlyMap<string, GivenJob>,
@@ -97,7 +96,7 @@ function errorOfTimes(
   return { code: 'RESULT_MALFORMED', detail } as const
 }
 
-/** Mail sent over one route alone is no vote, whatever the probe reports: a survey has no results. */
+/** A route check cannot have results: a message sent over a single route must not vote. */
 function admitJob(result: TestResult, jobs: ReadonlyMap<string, GivenJob>): Admission {
   const job = result.job_id === null ? undefined : jobs.get(result.job_id)
   if (job !== undefined && job.monitor_id === result.monitor_id && job.cause !== 'routes')
@@ -113,8 +112,8 @@ const admitted = ({ customer_id, target_domain, port, generation }: Holding | Gi
 })
 
 /**
- * A slot is checked exactly. Re-tests and tests in an open incident have no slot, and may follow the last
- * one.
+ * A scheduled test must match its slot exactly. Re-tests and tests during an incident have no slot, and may
+ * come after the last one.
  */
 function covers(holding: Holding, result: TestResult): boolean {
   if (result.cause !== 'slot') return result.started_at >= slotStartMs(holding, holding.first_slot)

@@ -1,15 +1,17 @@
 /**
- * When many unrelated mail systems seem to fail at once, the fault is probably ours. The pages to customers
- * then wait for three minutes, and the operator is told. After that they go out, whatever the operator did:
- * the guard ends by itself.
+ * When many unrelated mail systems seem to fail at once, the problem is probably ours. The operator is
+ * alerted, and customer alerts are held for three minutes. They are then sent, whatever the operator has
+ * done.
  */
 
-/** `since_ms`: when the mass failure began; `seen_ms`: when it was last seen. Both null: there is none. */
+/**
+ * `since_ms`: when the mass outage began. `seen_ms`: when it was last seen. Both are null if there is none.
+ */
 export type MassOutageHold = { since_ms: number | null; seen_ms: number | null }
 /** `failing`: how many mail domains have an open outage that was first reported within the window. */
 export type Fleet = { failing: number; watched: number }
 
-/** The failing domains of one server are one system, among the failing and among the watched. */
+/** Failing domains on one server count as one system, in both `failing` and `watched`. */
 export function fleetOf(failing: { domains: number; servers: number }, watchedDomains: number): Fleet {
   const systems = Math.min(failing.domains, failing.servers)
   return { failing: systems, watched: Math.max(0, watchedDomains - (failing.domains - systems)) }
@@ -17,16 +19,16 @@ export function fleetOf(failing: { domains: number; servers: number }, watchedDo
 
 /** Outages that opened within this window count as simultaneous. */
 export const fleetWindowMs = 5 * 60_000
-/** No page waits longer than this after the mass failure began. */
+/** Alerts are held until this long after the mass outage began. */
 export const holdMs = 3 * 60_000
-/** A new mass failure, with a hold of its own, can begin only after this long without one. */
+/** A new hold can begin only after this long without a mass outage. */
 const apartMs = 30 * 60_000
 const failingMin = 5
 const failingShare = 0.1
 
 /**
- * Called when an outage opens, which `fleet` includes. `holdUntilMs`: its page waits until then. `begins`:
- * the operator must be told.
+ * Called when an outage opens, with counts that include it. Its alert waits until `holdUntilMs`. If `begins`
+ * is true, the operator must be alerted.
  */
 export function reviewMassOutageHold(
   hold: MassOutageHold,

@@ -1,35 +1,31 @@
 /**
- * When many monitors cannot be judged at once, they have one cause: a coordinator that is cut off from its
- * probes, or references that are out of order. The operator is told of the first few one by one, then once of
- * all together, and once more when only a few are left. Each is in its incident's log.
+ * When many monitors cannot be evaluated at once, they have a common cause, such as a coordinator cut off
+ * from its probes or broken reference servers. The operator gets separate alerts for the first few, then one
+ * for all, and a recovery notification when only a few are left. Each monitor still has its own incident log.
  */
 
-/** Its pages and its all-clear belong to the incident that began it, and show that incident's code. */
+/** Its notifications belong to the incident that began it, and show that incident's code. */
 export type MonitoringOutage = {
   customer_id: string
   incident_id: string
   code: string
   since_ms: number
-  /** When the operator was last told of it, and how often before that. */
+  /** When the operator was last alerted. `round` counts the alerts before that. */
   told_ms: number
   round: number
 }
 
-/**
- * How the operator hears of a monitor that cannot be judged: by its own page, by one for all, or not at all.
- */
+/** Whether an unevaluated monitor gets its own alert to the operator, a combined one, or none. */
 export type NotifyMode = 'alone' | 'together' | 'not'
 
-/** Up to this many monitors that cannot be judged are reported one by one. */
+/** Up to this many unevaluated monitors are reported individually. */
 const fewMax = 4
-/**
- * After this long, monitors that have joined since are reported once more: a long spell must not hide them.
- */
+/** After this long, newly affected monitors cause another alert, so that a long outage does not hide them. */
 const notifyAgainMs = 60 * 60_000
 
 /**
- * Called when the page of an unconfirmed incident is due. `unevaluated`: how many such incidents are open,
- * this one included, without those held by maintenance.
+ * Called when the alert for an unconfirmed incident is due. `unevaluated`: the number of such open incidents,
+ * including this one but not those held by maintenance.
  */
 export function reportUnevaluated(
   spell: MonitoringOutage | null,
@@ -50,7 +46,7 @@ export function reportUnevaluated(
 }
 
 /**
- * Called when a monitor can be judged again, or is no longer watched. The all-clear names the few that are
- * left.
+ * Called when a monitor can be evaluated again, or is no longer tested. The recovery notification mentions
+ * the few that are left.
  */
 export const isMonitoringOutageOver = (unevaluated: number): boolean => unevaluated <= fewMax

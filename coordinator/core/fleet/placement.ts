@@ -1,6 +1,7 @@
 /**
- * Which probes watch a monitor, and when in the period each starts. Distinct failure domains come first;
- * rendezvous hashing (Thaler and Ravishankar 1998) keeps the choice stable; the phases are spread evenly.
+ * Chooses the probes that test a monitor, and their start offsets (phases) within the interval. Distinct
+ * failure domains come first, rendezvous hashing (Thaler and Ravishankar 1998) keeps the choice stable, and
+ * the phases are spread evenly.
  */
 import { createHash } from 'node:crypto'
 import { type FailureDomain, shareFate } from '../evaluation/failure-domain.ts'
@@ -33,7 +34,7 @@ export function chooseLocations(
   return chosen
 }
 
-/** The phase of vantage `index` of `count`, in ms: evenly spread over the period. */
+/** The phase of location `index` of `count`, in ms, spread evenly over the interval. */
 export const phaseMs = (periodS: number, index: number, count: number): number =>
   Math.floor((periodS * 1000 * index) / count)
 
@@ -43,9 +44,9 @@ const rendezvousWeight = (monitorId: string, probeId: string): string =>
 export type Holder = { probe_id: string; position: number }
 
 /**
- * Who holds the monitor's positions from now on. Healthy holders in distinct failure domains stay. Healthy
- * candidates in further domains come next, then those that share one, holders first, so that nobody is moved
- * without need. A lost holder keeps its place if nobody takes it: it may still be testing.
+ * Assigns probes to the monitor's positions. Healthy holders in distinct failure domains stay. Next come
+ * healthy candidates in other failure domains, then those that share one, with current holders first to avoid
+ * needless moves. An offline holder keeps a position that nobody takes, because it may still be testing.
  */
 export function fillPositions(
   monitorId: string,
@@ -66,7 +67,7 @@ export function fillPositions(
       if (may(candidate)) seats.set(position, candidate)
     }
   }
-  // Vacant places are filled first, then those of lost holders, and those of healthy holders last.
+  // Fill vacant positions first, then those of offline holders, and those of healthy holders last.
   const worth = (position: number): number => {
     const holder = holders.find((candidate) => candidate.position === position)
     if (holder === undefined || !byId.has(holder.probe_id)) return 0

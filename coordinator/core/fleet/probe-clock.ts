@@ -1,25 +1,25 @@
 /**
- * How wrong a probe's clock is, where the probe itself cannot tell, as when its way to NTP is blocked. The
- * times of its batches show it.
+ * Estimates a probe's clock offset from the timestamps of its batches, for when the probe cannot measure it,
+ * for example because NTP is blocked.
  */
 
-/** A probe seals a batch as it sends it, by its own clock. Both times are ms since 1970. */
+/** A probe signs a batch as it sends it, by its own clock. Both times are ms since 1970. */
 export type Journey = { sealedAtMs: number; receivedAtMs: number }
 
-/** The time of sealing is given in whole seconds, rounded down. */
+/** The signing time is in whole seconds, rounded down. */
 const sealedWithinMs = 1000
-/** A batch may take this long to arrive, so a clock that seems wrong by no more is taken for right. */
+/** A batch may take this long to arrive, so a smaller offset is treated as none. */
 const wayMsMax = 5000
 
 /**
- * A clock may be ahead by this much, or be corrected by this much too far, without anybody noticing. Its slot
- * then seems to be due after its own test.
+ * A clock can be ahead, or overcorrected, by this much without being detected. A scheduled test then appears
+ * to start before its slot.
  */
 export const unnoticedMs = wayMsMax + sealedWithinMs
 
 /**
- * What to add to the times of that clock; null: it seems right. The estimate is wrong by the time that the
- * batch took to arrive, so no bound can rest on it.
+ * The correction to add to the probe's times, or null if its clock seems right. The estimate includes the
+ * batch's transit time, so it cannot be used for a guaranteed bound.
  */
 export function estimateLackMs({ sealedAtMs, receivedAtMs }: Journey): number | null {
   const seemsMs = receivedAtMs - sealedAtMs - sealedWithinMs / 2

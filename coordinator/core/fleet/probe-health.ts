@@ -1,22 +1,19 @@
 /**
- * What a probe's other mail says about one failing test: its control trips, and its mail to other monitors.
- * How much proof a test needs depends on what it saw. All times are by the clock of one boot of the probe's
- * machine, which nobody can set. Tests under another boot cannot be compared with it.
+ * Uses a probe's self-checks and its tests of other monitors to decide whether it was healthy during a
+ * failing test. The evidence needed depends on how the test failed. All times are the uptime of the probe's
+ * machine, which cannot be adjusted, so tests from different boots are not comparable.
  */
 import { controlTurnMs } from '../../../common/limits.ts'
 import type { Outcome, Reach } from '../../../common/wire/results.ts'
 import { isPass, selfCheckWaitMs } from '../evaluation/verdict.ts'
 import type { Span } from '../time/spans.ts'
 
-/**
- * A test as its probe reports it, in ms since the boot. `boot_id`: null in reports from before probes sent
- * it.
- */
+/** A test as its probe reports it, in ms since boot. `boot_id` is null in reports from older probes. */
 export type OwnTest = {
   outcome: Outcome
   /** The stage of the dialogue that failed, or `expiredCertificate`. */
   stage: string | null
-  /** The mail server that the test met, by name or address; null: none was found. */
+  /** The name or address of the mail server that the test contacted, or null if none was found. */
   mx: string | null
   boot_id: string | null
   started_uptime_ms: number
@@ -24,8 +21,8 @@ export type OwnTest = {
 }
 
 /**
- * A control trip that has ended. `domain`: the mail domain of the reference. `beside`: if the trip was lost,
- * the mail domains from which mail sent at the same moment has come back.
+ * A finished self-check. `domain`: the mail domain of the reference server. `beside`: if the self-check
+ * failed, the mail domains whose tests passed at the same moment.
  */
 export type SelfCheck = {
   reference: string
@@ -36,30 +33,30 @@ export type SelfCheck = {
   beside: readonly string[]
   /** Null: the probe is too old to report this. */
   reached: readonly Reach[] | null
-  /** The reference had answered nobody before either. */
+  /** The reference server was already not responding to any probe. */
   dead: boolean
 }
-/** The newest mail to that domain that has come back. */
+/** The probe's newest passing test of a mail domain. */
 export type NewestReturn = {
   domain: string
   boot_id: string | null
   started_uptime_ms: number
   reached: readonly Reach[] | null
 }
-/** The newest failing test of another monitor; `domain`: the mail system that it met. */
+/** The newest failing test of another monitor. `domain` is the mail system that it contacted. */
 export type OtherFailure = {
   domain: string
   boot_id: string | null
   started_uptime_ms: number
   outcome: Outcome | null
-  /** Of the service that failed; null: mail failed. */
+  /** The port of the failed service, or null if the test sent a message. */
   port: number | null
-  /** Of the server, if the test got that far. */
+  /** The server's address, if the test got that far. */
   address?: string | null
-  /** Since when that monitor has had an open incident; null: it has none. */
+  /** Since when that monitor has had an open incident, or null. */
   incident_since_ms?: number | null
 }
-/** What is known of a probe around its failing tests. */
+/** A probe's other activity around its failing tests. */
 export type ProbeRecord = {
   trips: readonly SelfCheck[]
   returns: readonly NewestReturn[]
@@ -72,30 +69,26 @@ export type TestedSystem = { domain: string; system: string }
 
 export type HealthBeside = { doubted: boolean; proved: boolean; proved_since: boolean }
 
-/**
- * Mail sent within this time counts as sent at the same moment: two control trips, or one and mail to a
- * monitor.
- */
+/** Tests and self-checks that start within this time of each other count as simultaneous. */
 export const sameMomentMs = 1000
 
-/** A test that came back needs no proof. */
 export const needsSelfCheck = ({ outcome }: Pick<OwnTest, 'outcome'>): boolean => !isPass(outcome)
 
-/** Only control trips that started within this span, both ends included, say anything about the test. */
+/** Only self-checks that started within this span, inclusive, are evidence about the test. */
 export const spanOfSelfChecks = ({ started_uptime_ms, finished_uptime_ms }: OwnTest): Span => ({
   start_ms: started_uptime_ms - controlTurnMs - sameMomentMs,
   end_ms: finished_uptime_ms + selfCheckWaitMs,
 })
 
-/** In the place of a stage: the server showed a certificate whose time was over. */
+/** Used in place of a stage when the server presented an expired certificate. */
 export const expiredCertificate = 'expired_certificate'
 
 /** What the probe must have shown elsewhere before its failure counts. */
 type EvidenceLevel = 'none' | 'dialogue' | 'verified_tls' | 'return'
 
 /**
- * A test that got an answer from the customer's mail server, or got mail back, needs no further proof. If
- * nobody answered, the way there may be broken on our side; if the mail was taken and is gone, the way back.
+ * A response from the customer's mail server, or a returned message, needs no further evidence. Without a
+ * response, the probe's outbound path may be broken. If an accepted message is lost, its return path may be.
  */
 function proofFor({ outcome, stage }: Pick<OwnTest, 'outcome' | 'stage'>): EvidenceLevel {
   switch (outcome) {
@@ -112,20 +105,19 @@ function proofFor({ outcome, stage }: Pick<OwnTest, 'outcome' | 'stage'>): Evide
   }
 }
 
-/** Whether the probe must have reached somebody else before its failure counts. */
+/** Whether the probe must have reached another server before its failure counts. */
 export const needsCorroboration = (test: OwnTest): boolean =>
   needsSelfCheck(test) && proofFor(test) !== 'none'
 
 /**
- * Stages of the dialogue (common/smtp/client.ts). Until EHLO is answered, nobody knows that a mail server is
- * there.
+ * Stages from common/smtp/client.ts. Until EHLO is answered, it is not certain that a mail server is there.
  */
 const beforeDialogue: ReadonlySet<string> = new Set(['connect', 'banner', 'ehlo'])
 
 /**
- * `doubted`: the probe's other mail speaks against its report. `proved`: a control trip to another mail
- * system, sent during the test or soon after it, has shown what is needed. `proved_since`: so has any later
- * mail to another mail system.
+ * `doubted`: the probe's other tests suggest that it is at fault. `proved`: a self-check to another mail
+ * system, started during the test or soon after, gave the required evidence. `proved_since`: any later test
+ * of another mail system did.
  */
 export function healthBeside(test: OwnTest, record: ProbeRecord, target: TestedSystem): HealthBeside {
   if (!needsSelfCheck(test) || test.boot_id === null)
@@ -136,7 +128,7 @@ export function healthBeside(test: OwnTest, record: ProbeRecord, target: TestedS
 }
 
 /**
- * Everything that the probe has tried since has failed in the same way: its host may intercept the mail port.
+ * Everything that the probe has tried since failed in the same way, so its host may intercept the mail port.
  */
 function failsAlike(
   test: OwnTest,
@@ -154,8 +146,8 @@ function failsAlike(
 }
 
 /**
- * Without the failures of monitors that were in trouble already at `sinceMs`, when the tested one still
- * worked. They have a cause of their own, and a customer's dead servers must not cast doubt on the probe.
+ * Drops the failures of monitors that already had an incident at `sinceMs`, when the tested monitor still
+ * worked. They have a separate cause, and a customer's dead servers must not cast doubt on the probe.
  */
 export const withoutOlderTroubles = <T extends ProbeRecord>(record: T, sinceMs: number): T => ({
   ...record,
@@ -163,8 +155,8 @@ export const withoutOlderTroubles = <T extends ProbeRecord>(record: T, sinceMs: 
 })
 
 /**
- * Evidence against a probe that has no reference to ask: its inbox is out of order, or whatever else it has
- * tried since has failed in the same way.
+ * Evidence against a probe that has no reference server: its inbox is broken, or everything else that it has
+ * tried since failed in the same way.
  */
 export function seemsOwnFault(
   test: OwnTest,
@@ -183,9 +175,9 @@ const isAlike = (other: Outcome | null, outcome: Outcome): boolean =>
   other === outcome || (other !== null && saidNo.includes(other) && saidNo.includes(outcome))
 
 /**
- * `doubted`: a control trip was lost during the test, or so shortly before that none could be sent with it,
- * and the probe is to blame. The reference is to blame instead if mail sent elsewhere at the same moment has
- * come back, if it does not answer the next trips either, or if it had answered nobody before.
+ * `doubted`: a self-check failed during the test, or so shortly before that no other could start, and the
+ * probe is at fault. The reference server is at fault instead if a simultaneous test elsewhere passed, if it
+ * also fails the next self-checks, or if it was already not responding to any probe.
  */
 function healthByEvidence(
   test: OwnTest,
@@ -198,7 +190,7 @@ function healthByEvidence(
     ({ boot_id, started_uptime_ms: atMs }) =>
       boot_id === test.boot_id && atMs >= span.start_ms && atMs <= span.end_ms,
   )
-  // A test that names a server has resolved that name itself.
+  // A test that names a server has already shown that DNS works.
   const needsLookup = test.mx === null || test.outcome === 'dns'
   const shows = ({ outcome, reached }: Pick<SelfCheck, 'outcome' | 'reached'>): boolean =>
     showsProof(proof, needsLookup, outcome, reached)
@@ -225,7 +217,7 @@ function healthByEvidence(
   }
 }
 
-/** An older probe reports only the outcome. Mail that got out has met a mail server. */
+/** An older probe reports only the outcome. A message that was sent implies an SMTP dialogue. */
 function showsProof(
   proof: EvidenceLevel,
   needsLookup: boolean,
@@ -241,9 +233,10 @@ function showsProof(
 }
 
 /**
- * A trip speaks against the test if it was lost during it, or so shortly before that no other could be sent
- * with it. A trip that was cut short by a restart of the probe does not: a test whose mail was out by then is
- * `not_run` itself. For a test whose mail never got out, only trips that did not get out either count.
+ * A failed self-check casts doubt on the test if it started during the test, or so shortly before that no
+ * other could start. One that a probe restart interrupted does not: a test in flight at that time is
+ * `not_run` itself. If the test could not send its message, only self-checks that could not send either
+ * count.
  */
 function speaksAgainst({ outcome, started_uptime_ms }: SelfCheck, test: OwnTest): boolean {
   if (outcome === 'not_run' || (gotOut(outcome) && !gotOut(test.outcome))) return false
@@ -253,7 +246,7 @@ function speaksAgainst({ outcome, started_uptime_ms }: SelfCheck, test: OwnTest)
   )
 }
 
-/** A copy without a stamp will do: that reference has no responder, but the mail is back. */
+/** A copy without a timestamp counts: the reference server has no responder, but the message came back. */
 export const cameBack = (outcome: Outcome): boolean => isPass(outcome) || outcome === 'echo'
 
 const gotOut = (outcome: Outcome): boolean =>
@@ -269,9 +262,8 @@ const partnerReturned = (lost: SelfCheck, answered: readonly SelfCheck[]): boole
   )
 
 /**
- * Whether the reference answers, as far as this trip shows; null: it does not show that. A reference that has
- * answered nobody yet, or was silent while other mail came back, is dead: its silence says nothing about the
- * next probe that meets it.
+ * Whether the reference server responds, or null if this self-check does not show it. One that has never
+ * responded, or was silent while other tests passed, is dead: its silence is no evidence against a probe.
  */
 export function referenceAnswers({ outcome, beside }: Pick<SelfCheck, 'outcome' | 'beside'>): boolean | null {
   if (cameBack(outcome)) return true

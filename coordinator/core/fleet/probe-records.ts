@@ -11,7 +11,7 @@ export type ProbeRecord = {
   detail: string
 }
 
-/** A member is null if its lookup got no answer. */
+/** A field is null if its lookup got no answer. */
 export type Answers = {
   domain: string
   /** The probe's public address: as given, or else the domain's first. Null: neither is known. */
@@ -41,7 +41,7 @@ export function checkRecords(answers: Answers): ProbeRecord[] {
 
 export type DkimRecord = { name: string; value: string; signing: boolean; detail: string }
 
-/** The probe's own finding decides whether it signs, so the coordinator does not look this record up. */
+/** The probe's own lookup decides whether it signs, so the coordinator does not look this record up. */
 export function showDkimRecord({ name, value, signing }: Omit<DkimRecord, 'detail'>): DkimRecord {
   const detail = signing
     ? 'The probe has found this record, and signs its test messages.'

@@ -1,7 +1,7 @@
 /**
- * What speaks for and against a probe's health when a service has failed for it. Test mails show that port 25
- * is open to a probe, and nothing of other ports, which a firewall may hold closed. So what counts first is
- * the same port at other mail systems.
+ * Decides whether a probe was healthy during a failing service check. Test messages show only that port 25 is
+ * open for the probe, and a firewall may block other ports. The best evidence is therefore the same port at
+ * other mail systems.
  */
 import type { Reach } from '../../../common/wire/results.ts'
 import {
@@ -14,7 +14,7 @@ import {
   type TestedSystem,
 } from './probe-health.ts'
 
-/** The newest answer of a service at another mail system. */
+/** The newest response from a service at another mail system. */
 export type Greeting = {
   domain: string
   port: number
@@ -23,7 +23,9 @@ export type Greeting = {
   reached: readonly Reach[] | null
 }
 
-/** `port`: of the service; null: a mail was sent. `address`: of the server that was tried, if any. */
+/**
+ * `port`: the service's port, or null if a message was sent. `address`: the server that was tried, if any.
+ */
 export type Tested = TestedSystem & { port: number | null; address?: string | null }
 
 export function healthOf(
@@ -31,7 +33,7 @@ export function healthOf(
   record: ProbeRecord & { greetings: readonly Greeting[] },
   { port, address, ...system }: Tested,
 ): HealthBeside & { port_suspect?: true } {
-  // The names of many customers may lead to one service, and then it has failed only once.
+  // Many customers' host names may point to one service, whose failure must count only once.
   const isSameService = (failure: OtherFailure) => port !== null && !!address && failure.address === address
   const failures = record.failures.filter((failure) => failure.port === port && !isSameService(failure))
   const general = healthBeside(test, { ...record, failures }, system)
@@ -48,6 +50,6 @@ export function healthOf(
       (test.outcome !== 'tls' || greeting.reached?.includes('verified_tls')),
   )
   if (answered) return { doubted: false, proved: true, proved_since: true }
-  // Where the port of others fails as well, a test mail that gets through says nothing.
+  // If the port fails at other servers too, a passing test message does not clear the probe.
   return failures.some(isOther) ? { ...general, port_suspect: true } : general
 }

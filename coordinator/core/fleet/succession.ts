@@ -1,6 +1,6 @@
 /**
- * Which assignments of a monitor begin and end. Successors start before predecessors end: two may test at
- * once for a while, but there is never a gap.
+ * Decides which assignments of a monitor begin and end. New ones start before old ones end, so two probes may
+ * overlap for a while, but there is never a gap.
  */
 
 import { firstSlotFrom } from '../../../common/timetable.ts'
@@ -33,7 +33,7 @@ export type MonitorToAssign = {
   target_generation: number
   epoch_ms: number
   vantages: number
-  /** Nobody is to test it. */
+  /** No probe should test the monitor. */
   idle: boolean
   plan: TestPlan
   now_ms: number
@@ -42,9 +42,9 @@ export type MonitorToAssign = {
 export type Succession = {
   given: (Omit<Assignment, 'id'> & { probe_id: string })[]
   ended: { id: string; probe_id: string; last_slot: number }[]
-  /** A new monitor, or a new target, does not wait for its first slot: all waits for its first return. */
+  /** A new monitor or target is tested at once, because it stays pending until its first pass. */
   testsAtOnce: boolean
-  /** It wants more healthy vantages than there are. */
+  /** The monitor has fewer healthy locations than it asks for. */
   isShort: boolean
 }
 
@@ -63,8 +63,8 @@ export function succession(
   const isOfOldTarget = (held: CurrentAssignment) => held.generation < monitor.target_generation
   const firstSlot = (phase_ms: number) =>
     Math.max(0, firstSlotFrom({ epoch_ms, period_s: plan.period_s, phase_ms }, now_ms))
-  // One period more, the longer of the two: by then the successor has started, wherever it is. An old target
-  // is mailed no longer.
+  // Overlap by the longer of the two intervals, so that the successor has started whatever its phase. Tests
+  // of an old target stop at once.
   const lastSlot = (held: CurrentAssignment) =>
     idle || isOfOldTarget(held)
       ? firstSlotFrom(held, now_ms) - 1
@@ -102,7 +102,7 @@ function chooseHolders(
     probe_id,
     position: Math.round((phase_ms * vantages) / (period_s * 1000)),
   }))
-  // After a change of the number of vantages two may round to one position: the first keeps it.
+  // After the number of locations changes, two holders may round to one position. The first keeps it.
   const distinct = holders.filter((one) => holders.find((other) => other.position === one.position) === one)
   return fillPositions(plan.monitor_id, vantages, distinct, candidates)
 }

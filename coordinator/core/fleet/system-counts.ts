@@ -1,7 +1,7 @@
 /**
- * How many unrelated mail systems speak against a probe. For one customer's monitors all of its own systems
- * count, and those of each other customer count as one: otherwise a customer whose firewall shuts a probe out
- * would take that probe's vote away from everybody.
+ * Counts the unrelated mail systems that are evidence against a probe. For one customer's monitors, each of
+ * its own systems counts, and all systems of another customer count as one. Otherwise a customer whose
+ * firewall blocks a probe would disqualify that probe for everybody.
  */
 
 /** Mail systems by customer. A system that several customers share is counted for the first. */
@@ -23,6 +23,6 @@ export function countByProbe(warnings: readonly SystemFailure[]): Map<string, By
 export const total = (counts: ByCustomer = {}): number =>
   Object.values(counts).reduce((sum, count) => sum + count, 0)
 
-/** `all`: the total, which is what there is until the counts have been broken down. */
+/** `all` is the total, which is used until counts by customer are available. */
 export const countFor = (customerId: string, all: number, counts: ByCustomer | undefined): number =>
   counts === undefined ? all : Object.keys(counts).length + Math.max(0, (counts[customerId] ?? 0) - 1)

@@ -1,14 +1,13 @@
 /**
- * How much of a period mail was available, as an interval. Tests are moments: an outage began after the last
- * good test was sent and before the first failing one was, and ended after the last failing one and before a
- * mail was accepted again. Time that nobody can judge (before the first verified return, while too few probes
- * could decide or none tested) and announced maintenance are left out, and reported as such.
+ * Computes uptime as a range, because tests are only samples. An outage began between the last passing and
+ * the first failing test, and ended between the last failing test and the next accepted message. Maintenance
+ * and time of unknown status (pending, unconfirmed or untested) are excluded and reported separately.
  */
 import { lengthMs, merged, type Span, within, without } from '../time/spans.ts'
 
 /**
- * The times of an incident, UTC ms, by the database's clock: the starts of tests, and when a mail was first
- * accepted again.
+ * The times of an incident, in UTC ms by the database's clock: the starts of tests, and when a message was
+ * first accepted again.
  */
 export type Incident = {
   kind: 'down' | 'unconfirmed'
@@ -18,11 +17,11 @@ export type Incident = {
   last_fail_ms: number | null
   first_pass_ms: number | null
   resolved_ms: number | null
-  /** Of an unconfirmed incident (core/evaluation/every-test-failed.ts). */
+  /** For an unconfirmed incident (core/evaluation/every-test-failed.ts). */
   every_test_failed: boolean
 }
 
-/** Where an outage began and ended; null: not known, or not yet. */
+/** Bounds on the start and end of an outage. Null if unknown, or if it has not ended. */
 export type OutageBounds = {
   earliest_start_ms: number | null
   latest_start_ms: number
@@ -36,11 +35,11 @@ export function outageBounds(
   const { last_good_ms, since_ms, last_fail_ms, first_pass_ms, resolved_ms } = incident
   const ended = resolved_ms !== null
   return {
-    // A good test that was sent after the first failing one says nothing about the beginning.
+    // A pass that started after the first failing test does not bound the start.
     earliest_start_ms: last_good_ms !== null && last_good_ms < since_ms ? last_good_ms : null,
     latest_start_ms: since_ms,
     earliest_end_ms: ended ? Math.max(last_fail_ms ?? since_ms, since_ms) : null,
-    // If somebody ended it by hand before a test passed, that moment counts.
+    // If the incident was resolved manually before a test passed, that time counts.
     latest_end_ms: ended ? Math.max(first_pass_ms ?? resolved_ms, last_fail_ms ?? since_ms, since_ms) : null,
   }
 }
@@ -51,19 +50,19 @@ export type Availability = {
   max: number | null
   observed_ms: number
   /**
-   * Left out of the observed time: before the first verified return (of each target), during maintenance and
-   * pauses, while too few healthy probes could decide, and while none tested.
+   * Excluded from the observed time: before each target's first pass, during maintenance and pauses, while
+   * too few probes were healthy, and while no tests ran.
    */
   pending_ms: number
   maintenance_ms: number
   paused_ms: number
   unconfirmed_ms: number
   unobserved_ms: number
-  /** The part of `unconfirmed_ms` in which every test failed: nobody may say that all was well. */
+  /** The part of `unconfirmed_ms` in which every test failed. It must not be presented as uptime. */
   unconfirmed_failing_ms: number
   down_min_ms: number
   down_max_ms: number
-  /** Outages that touch the observed time. */
+  /** The number of outages that overlap the observed time. */
   outages: number
 }
 
@@ -90,7 +89,7 @@ export function availability(
   const watched = without(without(everWatched, pendingAgain), paused)
   const announced = without(watched, maintenance)
   const outages = incidents.filter((incident) => incident.kind === 'down').map(outageBounds)
-  // Where it turned out later that mail was gone during a silence, that part is known.
+  // Unconfirmed time that later turned out to be an outage counts as downtime.
   const undecidedIn = (some: readonly Incident[]) =>
     without(merged(some.flatMap(unconfirmedSpans)), merged(outages.map(surely)))
   const undecided = undecidedIn(incidents)
@@ -120,7 +119,7 @@ export function availability(
   }
 }
 
-/** Between two failing tests of one outage, mail counts as down also where no test ran. */
+/** Time between two failing tests of one outage counts as down, even if no test ran. */
 export const unobservedSpans = (untested: readonly Span[], outages: readonly OutageBounds[]): Span[] =>
   without(untested, merged(outages.map(surely)))
 
@@ -134,16 +133,18 @@ const perhaps = (bounds: OutageBounds): Span => ({
   end_ms: bounds.latest_end_ms ?? Number.POSITIVE_INFINITY,
 })
 
-/** A single failing test is certain for no length of time, but is an outage if it was observed. */
+/**
+ * A single failing test has no certain duration, but counts as an outage if it falls in the observed time.
+ */
 const touches = (observed: readonly Span[], { start_ms, end_ms }: Span): boolean =>
   observed.some((span) => start_ms < span.end_ms && span.start_ms < Math.max(end_ms, start_ms + 1))
 
 /**
- * When nobody could tell: from the first failing test, or from the start of a silence, until the votes
+ * When the status was unknown: from the first failing test, or since results stopped, until the votes
  * decided.
  */
 export function unconfirmedSpans({ kind, since_ms, opened_ms, resolved_ms }: Incident): Span[] {
   if (kind === 'unconfirmed') return [{ start_ms: since_ms, end_ms: resolved_ms ?? Number.POSITIVE_INFINITY }]
-  // A silence that turned out to be an outage stays undecided up to its first failing test.
+  // An unconfirmed incident that became an outage stays unconfirmed up to the first failing test.
   return [{ start_ms: opened_ms, end_ms: since_ms }]
 }

@@ -10,7 +10,7 @@ import {
   unobservedSpans,
 } from './availability.ts'
 
-/** Where several hold, the first is given. */
+/** If several apply, the first is reported. */
 export const gapReasons = [
   'not_created',
   'paused',
@@ -29,11 +29,11 @@ export type PastIncident = Incident & {
   /** It may quote hosts, addresses and server responses. */
   cause: string
   confirmed_ms: number | null
-  /** By the customer or the operator's team, whoever was first. */
+  /** The first acknowledgement, by the customer or the operator's team. */
   acknowledged_ms: number | null
 }
 
-/** What is known of a period beside its tests. The spans are merged. */
+/** What is known about a period besides its tests. The spans are merged. */
 export type Past<Known extends Incident = PastIncident> = {
   watched_since_ms: number | null
   incidents: readonly Known[]
@@ -45,7 +45,10 @@ export type Past<Known extends Incident = PastIncident> = {
   exact_since_ms: number
 }
 
-/** The one computation of uptime, for the dashboard, reports and status pages. `past` must cover `period`. */
+/**
+ * The only computation of uptime, used by the dashboard, reports and status pages. `past` must cover
+ * `period`.
+ */
 export const uptimeIn = (period: Span, past: Past): Availability =>
   availability(
     period,
@@ -57,7 +60,7 @@ export const uptimeIn = (period: Span, past: Past): Availability =>
     past.untested,
   )
 
-/** For how long after a test was due its result may still be on its way. */
+/** How long after a test was due its result may still arrive. */
 export const resultWaitMs = ({ timeout_s }: { timeout_s: number }): number => timeout_s * 1000 + minuteMs
 
 /** The parts of the period that no test covered. `covered` must be known `resultWaitMs` beyond it. */
@@ -88,7 +91,7 @@ export function gapsOf(
   const outages = past.incidents.filter(({ kind }) => kind === 'down').map(outageBounds)
   const unobserved = unobservedSpans(past.untested, outages)
   const down = outages.map((outage) => ({ ...until(outage.latest_end_ms), start_ms: outage.latest_start_ms }))
-  // The wait for the next test, and for its mail, is no gap.
+  // Waiting for the next test and its result is not a gap.
   const waitMs = (monitor.period_s + monitor.timeout_s) * 1000
   const emptySteps = without([until(past.exact_since_ms)], merged(tested))
   const spans: Record<GapReason, readonly Span[]> = {

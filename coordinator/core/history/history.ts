@@ -1,20 +1,20 @@
 /**
- * The past of a monitor in histograms. They add up exactly, over probes and over time, which percentiles do
- * not. A bin is an outcome and, if there was an answer, a step of its time: `ok 78`, `timeout`.
+ * A monitor's history is stored as histograms, because unlike percentiles they add up exactly across probes
+ * and time. A bin is an outcome and, if there was a response, a step of its duration: `ok 78`, `timeout`.
  */
 import { dayMs, minuteMs } from '../../../common/durations.ts'
 import type { Span } from '../time/spans.ts'
 
-/** Steps for each doubling of the time: a percentile is within 4.5 % of the truth. */
+/** Steps per doubling of the duration. This keeps percentiles within 4.5 % of the true value. */
 export const stepsPerDoubling = 8
 
 export type Period = 'hour' | 'day'
 export const keptMs: Record<Period, number> = { hour: 90 * dayMs, day: 1096 * dayMs }
 
-/** A result that comes this long after the end of its hour has its roll-ups made anew. */
+/** A result that arrives this long after the end of its hour causes its roll-ups to be rebuilt. */
 export const lateAfterMs = 15 * minuteMs
-/** An hour is rolled up this long after its end, when all that was not late is committed. */
+/** An hour is rolled up this long after its end, when all results that were not late are committed. */
 export const rolledUpAfterMs = 20 * minuteMs
 
-/** Where each stretch of a period is read from. Results are added up in steps of `step_ms`. */
+/** Where each part of a period is read from. Results are aggregated in steps of `step_ms`. */
 export type Sources = { days: Span; hours: Span[]; results: Span; step_ms: number }

@@ -1,34 +1,35 @@
 /**
- * Legs: how long a mail was on its way out, and how long on its way back. They are measured by two clocks,
- * the probe's and the responder's, which nobody has ever compared. But a mail cannot be stamped before it
- * left or after it came back. So every run bounds the difference, theta = responder's clock − UTC:
+ * Splits a round trip into its legs: delivery time and return time. They are measured by two unsynchronized
+ * clocks, the probe's and the responder's. But the responder's timestamp must lie between sending and return,
+ * so every run bounds theta = responder's clock − UTC:
  *
- *   stamp − returned − error  <=  theta  <=  stamp + resolution − sent + error
+ *   timestamp − returned − error  <=  theta  <=  timestamp + resolution − sent + error
  *
- * Theta belongs to the responder's machine and not to the path. So the quickest way out of one run and the
- * quickest way back of another bound it together, from whichever vantage they are. What remains unknown is
- * half the time that even the quickest mails needed, so legs are intervals. No alarm rule uses them: a wrong
- * clock can spoil nothing but its own legs.
+ * Theta depends on the responder's machine and not on the path, so the fastest delivery and the fastest
+ * return bound it together, even from different runs and locations. Half of their sum remains uncertain, so
+ * legs are intervals. No alert rule uses them, so a wrong clock affects nothing else.
  */
 import { dayMs, formatDuration, minuteMs, secondMs } from '../../../common/durations.ts'
 
-/** A test as far as legs need it. Times are the probe's wall clock, `rtt_ms` its monotonic one. */
+/**
+ * The fields of a test that legs need. Times are by the probe's wall clock, `rtt_ms` by its monotonic one.
+ */
 export type StampedTest = {
   id: string
   started_at: number
-  /** At the latest when the last byte left. */
+  /** No later than when the last byte was sent. */
   sent_at: number
   returned_at: number
   rtt_ms: number
-  /** The responder's first stamp. */
+  /** The responder's first timestamp. */
   stamp_at: number
-  /** Mailboxes, and some shells, know whole seconds only. */
+  /** Mailboxes and some shells give timestamps in whole seconds only. */
   may_be_in_seconds?: boolean
   clock_offset_ms: number | null
   clock_error_ms: number | null
 }
 
-/** What one mail says about the responder's clock. Times are UTC ms, as far as the probe knows it. */
+/** One test's evidence about the responder's clock. Times are the probe's best estimate of UTC, in ms. */
 export type LegRun = {
   id: string
   sent_ms: number
@@ -37,19 +38,18 @@ export type LegRun = {
   /** By the responder's clock. */
   stamp_ms: number
   in_seconds?: true
-  /** The most by which `sent_ms` may be wrong. */
+  /** The maximum error of `sent_ms`. */
   error_ms: number
   /**
-   * The probe did not know its own clock's error: `assumedErrorMs` stands in for it, and nothing is
-   * guaranteed.
+   * The probe did not know its clock error, so `assumedErrorMs` is used and the bounds are not guaranteed.
    */
   assumed: boolean
 }
 
 export type RemoteClock = {
   /**
-   * How far the clock is ahead of UTC at `at_ms`. The truth is within `offset_ms` ± `error_ms`, unless
-   * somebody has set the clock unnoticed since `since_ms`.
+   * How far the clock is ahead of UTC at `at_ms`. The true value is within `offset_ms` ± `error_ms`, unless
+   * the clock was stepped undetected after `since_ms`.
    */
   offset_ms: number
   error_ms: number
@@ -57,7 +57,7 @@ export type RemoteClock = {
   /** The runs that agree, and when the oldest of them was sent. */
   run_ids: ReadonlySet<string>
   since_ms: number
-  /** By how much, at least, somebody set the clock just before `since_ms`; positive is forward. */
+  /** The minimum size of the clock step just before `since_ms`. Positive is forward. */
   step_ms: number | null
 }
 
@@ -65,8 +65,9 @@ export type Interval = { min: number; max: number }
 export type Legs = { outbound_ms: Interval; return_ms: Interval }
 
 /**
- * `known`: the legs of an ordinary mail can be told apart · `unknown`: the error is more than half of its
- * way, or nothing was stamped yet · `suppressed`: every probe's own clock may be wrong by more than a second.
+ * - `known`: the legs of a typical message can be distinguished.
+ * - `unknown`: the error exceeds half of its transit time, or there is no timestamp yet.
+ * - `suppressed`: every probe's own clock may be wrong by more than a second.
  */
 export type LegsState = 'known' | 'unknown' | 'suppressed'
 
@@ -84,22 +85,21 @@ export const windowMs = dayMs
 const driftPpm = 50
 /** Our own times are in whole ms: a start and an arrival may each be wrong by one. */
 const ownResolutionMs = 2
-/** A machine that synchronises its clock at all is hardly ever further off. */
+/** A machine that synchronizes its clock at all is rarely further off. */
 export const assumedErrorMs = 100
 const errorMsMax = secondMs
-/** From this much on, signatures (DKIM), Kerberos and one-time passwords fail. */
+/** An offset of this size breaks signatures (DKIM), Kerberos and one-time passwords. */
 const noticeMs = 30 * secondMs
 
-/** Stamps are rounded down. */
+/** Timestamps are rounded down. */
 const resolutionMs = (run: LegRun): number => (run.in_seconds ? secondMs : 1)
 
 const driftMs = (durationMs: number): number => (Math.abs(durationMs) * driftPpm) / 1e6
 
 /**
- * If a wall clock was set during the test, its two durations differ, and the times may be wrong by that
- * difference. The probe read its clock's offset at one moment of the test; away from that moment its quartz
- * drifts. An offset without an error is no reading of NTP but an estimate by the coordinator
- * (core/fleet/probe-clock.ts), and nothing bounds its error.
+ * If the wall clock was stepped during the test, the wall and monotonic durations differ, and the difference
+ * adds to the error. So does drift, because the probe read its offset only once. An offset without an error
+ * is the coordinator's estimate (core/fleet/probe-clock.ts) and not from NTP, so its error is unbounded.
  */
 export function legRunOf(test: StampedTest): LegRun {
   const setMs = Math.abs(test.returned_at - test.started_at - test.rtt_ms)
@@ -117,12 +117,14 @@ export function legRunOf(test: StampedTest): LegRun {
   }
 }
 
-/** Everything that the runs say at `nowMs`, in any order. Runs older than the window are ignored. */
+/**
+ * Computes the legs at `nowMs`. The runs may be in any order, and those older than the window are ignored.
+ */
 export function readLegs(runs: readonly LegRun[], nowMs: number): LegsReading {
   const recent = runs.filter((run) => run.sent_ms >= nowMs - windowMs)
   const usable = recent.filter((run) => run.error_ms <= errorMsMax)
   const measured = usable.filter((run) => !run.assumed)
-  // A probe that does not know its own clock must not spoil what the others know.
+  // Prefer runs with a measured clock error, so that assumed ones cannot spoil the estimate.
   const chosen = measured.length > 0 ? measured : usable
   const clock = estimateRemoteClock(chosen)
   if (clock === null) {
@@ -146,16 +148,16 @@ export function readLegs(runs: readonly LegRun[], nowMs: number): LegsReading {
 }
 
 /**
- * Goes back from the newest run for as long as all agree. The first run that contradicts newer ones was
- * stamped before somebody set the clock, and so was everything older. The clock was set between that run and
- * the oldest one that it contradicts. Runs that returned between these two agree with both and may be from
- * before, so they do not count either. Null: there is no run.
+ * Walks back from the newest run while all runs agree. The first run that contradicts newer ones, and all
+ * older runs, are from before a clock step. The step lies between that run and the oldest one that it
+ * contradicts. Runs between these two may be from either side, so they are dropped too. Null if there are no
+ * runs.
  *
- * The true offset is within the bound if the remote clock was not set unnoticed between `since_ms` and
- * `at_ms` and drifted by no more than 50 ppm, and if each probe's clock was within the error that it
- * reported. Runs that agree cannot show a small step: if it is less than the runs leave open, it contradicts
- * none, and the bound may be wrong by as much. Nor can a mail that was under way while the clock was set: if
- * it returns after one that was stamped later, it is taken for the newer, until a run contradicts it.
+ * The bound holds if the remote clock was not stepped undetected between `since_ms` and `at_ms` and drifted
+ * by at most 50 ppm, and each probe's clock was within its reported error. A step smaller than the runs'
+ * uncertainty is not detected, and the bound may be wrong by that much. A message in transit during a step
+ * can also hide it: if it returns after one with a later timestamp, it is treated as the newer until a run
+ * contradicts it.
  */
 export function estimateRemoteClock(runs: readonly LegRun[]): RemoteClock | null {
   const newestFirst = runs.toSorted((a, b) => returnedMs(b) - returnedMs(a))
@@ -164,8 +166,7 @@ export function estimateRemoteClock(runs: readonly LegRun[]): RemoteClock | null
   let agreed: Bounds = everything
   let sinceMs = returnedMs(newest)
   for (const [index, run] of newestFirst.entries()) {
-    // Two runs are compared over the time between them. With the drift since then, a step that was once
-    // noticed could be forgotten.
+    // Allow only for the drift between the runs. Including the drift until now could hide a detected step.
     const thenMs = returnedMs(run)
     const { low, high } = boundsOf(run, thenMs)
     agreed = widened(agreed, driftMs(sinceMs - thenMs))
@@ -175,7 +176,7 @@ export function estimateRemoteClock(runs: readonly LegRun[]): RemoteClock | null
       const oldest = newestFirst
         .slice(0, index)
         .findLastIndex((newer) => disagree({ low, high }, boundsOf(newer, thenMs)))
-      // By less than a rounding error, the runs may agree one by one: then only the newest is certain.
+      // Within rounding error, the runs may agree pairwise. Then only the newest is certain.
       return clockOf(newestFirst.slice(0, Math.max(0, oldest) + 1), stepMs)
     }
     agreed = intersection(agreed, { low, high })
@@ -200,7 +201,7 @@ function clockOf(agreeing: readonly LegRun[], stepMs: number | null): RemoteCloc
 export const errorAt = (clock: RemoteClock, atMs: number): number =>
   clock.error_ms + driftMs(atMs - clock.at_ms)
 
-/** Null while the error is more than half of the way: the legs then say no more than the round trip does. */
+/** Null if the error exceeds half of the transit time, because the legs then add no information. */
 export function legsOf(run: LegRun, clock: RemoteClock): Legs | null {
   const clockErrorMs = errorAt(clock, run.sent_ms)
   if (clockErrorMs > run.transit_ms / 2) return null
@@ -222,7 +223,7 @@ const intersection = (a: Bounds, b: Bounds): Bounds => ({
   high: Math.min(a.high, b.high),
 })
 
-/** What one run says about the remote clock at `atMs`. Its stamp was made at some moment on the way. */
+/** One run's bounds on the remote clock's offset at `atMs`. Its timestamp was taken somewhere in transit. */
 function boundsOf(run: LegRun, atMs: number): Bounds {
   const slackMs = run.error_ms + driftMs(run.transit_ms) + driftMs(atMs - returnedMs(run))
   return {

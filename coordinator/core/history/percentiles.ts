@@ -1,4 +1,4 @@
-/** What histograms (history.ts) say when they are added up. */
+/** Adds up histograms (history.ts) and computes percentiles from them. */
 import { stepsPerDoubling } from './history.ts'
 
 /** The number of tests by bin. */
@@ -9,7 +9,7 @@ export type Figures = { tests: number; failed: number } & Record<
   number | null
 >
 
-/** `slowest_ms`: of the tests that passed; null in old roll-ups. */
+/** `slowest_ms`: the slowest passing test, or null in old roll-ups. */
 export type Sample = { histogram: Histogram; slowest_ms: number | null }
 
 const withoutVote = ['blocked', 'not_run']
@@ -25,7 +25,7 @@ export function sumOf(samples: readonly Sample[]): Sample {
   return { histogram: Object.fromEntries(sum), slowest_ms }
 }
 
-/** The times are those of the tests that passed. */
+/** The percentiles cover only passing tests. */
 export function figuresOf(samples: readonly Sample[]): Figures {
   const { histogram, slowest_ms } = sumOf(samples)
   const counts = { tests: 0, failed: 0 }
@@ -51,7 +51,7 @@ type Timed = { step: number; count: number }
 
 const timeOf = (step: number): number => 2 ** (step / stepsPerDoubling) - 1
 
-/** By the nearest rank. */
+/** Uses the nearest-rank method. */
 function stepAt(timed: readonly Timed[], percent: number): number | null {
   let left = Math.ceil((timed.reduce((sum, { count }) => sum + count, 0) * percent) / 100)
   for (const { step, count } of timed) {

@@ -6,10 +6,10 @@ import type { Discoverer } from '../discovery/admission.ts'
 import type { Advice, Proposal } from '../discovery/proposal.ts'
 import type { RowMonitor } from './rows.ts'
 
-/** The other places stay free for people who add a monitor meanwhile. */
+/** Leaves capacity for users who add a monitor during the import. */
 export const importDiscoveriesPerProbe = discoveriesPerProbeMax - 2
 
-/** One probe id for each free place, spread evenly. A probe without port 25 would miss every MX. */
+/** One probe id for each free discovery slot, spread evenly. A probe without port 25 would miss every MX. */
 export function freePlaces(probes: readonly Discoverer[]): string[] {
   const open = probes.filter(({ port_25_blocked }) => !port_25_blocked)
   return Array.from({ length: importDiscoveriesPerProbe }, (_, place) =>
@@ -17,7 +17,7 @@ export function freePlaces(probes: readonly Discoverer[]): string[] {
   ).flat()
 }
 
-/** Only what answered with a trusted certificate is taken: nobody reviews each proposal. */
+/** Chooses only servers that responded with a trusted certificate, because nobody reviews each proposal. */
 export function chooseProposals(
   { proposals, advice }: { proposals: readonly Proposal[]; advice: readonly Advice[] },
   types: readonly ServiceKind[],

@@ -22,7 +22,7 @@ export type RowRequest = {
   customer: { name: string } & Partial<Record<(typeof customerSettings)[number], string>>
   contact?: { name: string; methods: { kind: 'sms' | 'email'; address: string }[] }
   monitors: RowMonitor[]
-  /** No `types`: whatever is recommended. */
+  /** If `types` is empty, the recommended monitors are created. */
   discover?: { domain: string; types: ServiceKind[]; is_repeated?: boolean }
   /** What the discovery found and did not choose. */
   left_out?: string[]

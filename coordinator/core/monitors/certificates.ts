@@ -1,13 +1,13 @@
 /**
- * Certificates of the servers that a monitor meets, and when somebody must be told to renew one. One that
- * clients refuse fails the test; here is what comes before that.
+ * Tracks the certificates of a monitor's servers, and decides when to warn about their expiry. A certificate
+ * that clients already reject fails the test instead.
  */
 import { noticeFromMs } from '../../../common/certificate-warning.ts'
 import { calendarDay, dayMs } from '../../../common/durations.ts'
 import type { Certificate, Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { CheckedRoute } from './mail-routes.ts'
 
-/** A test that may have met one. */
+/** A test that may have seen a certificate. */
 export type Meeting = {
   probe_id: string
   region: string
@@ -19,7 +19,7 @@ export type Meeting = {
 export type SeenCertificate = Certificate &
   Pick<Meeting, 'probe_id' | 'region' | 'port'> & {
     host: string
-    /** The test failed by it. */
+    /** The test failed because of this certificate. */
     refused: boolean
   }
 
@@ -30,10 +30,10 @@ export type Urgency = (typeof urgencies)[number]
 const highMs = 3 * dayMs
 const highestMs = dayMs
 
-/** Where a target names no port, it is a mail domain. */
+/** A target without a port is a mail domain. */
 const smtpPort = 25
 
-/** By the latest test of each location and of each route. `port`: that of the monitor's target. */
+/** Uses the latest test of each location and each route. `port` is that of the monitor's target. */
 export function certificatesSeen(
   { tests, routes }: { tests: readonly Omit<Meeting, 'port'>[]; routes: readonly CheckedRoute[] },
   port: number | null,
@@ -46,7 +46,7 @@ export function certificatesSeen(
   return certificatesOf([...tests, ...overRoutes].map((test) => ({ ...test, port: port ?? smtpPort })))
 }
 
-/** What each server showed last; alike ones once, although several machines may answer to one name. */
+/** The latest certificate of each server. Identical ones from machines that share a name are listed once. */
 export function certificatesOf(meetings: readonly Meeting[]): SeenCertificate[] {
   const newestFirst = meetings.toSorted((a, b) => b.started_ms - a.started_ms)
   const seen = newestFirst.flatMap(({ detail, outcome, probe_id, region, port }) => {
@@ -65,8 +65,8 @@ const firstOf = <T>(items: readonly T[], keyOf: (item: T) => string): T[] =>
   [...Map.groupBy(items, keyOf).values()].flatMap((alike) => alike.slice(0, 1))
 
 /**
- * Where the test fails by it, that is an outage and no notice. Whoever takes a self-signed one does not ask
- * when it ends: many mail servers have shown an expired one for years.
+ * A certificate that fails the test is an outage, not a warning. Clients that accept a self-signed one ignore
+ * its expiry, and many mail servers have used an expired one for years.
  */
 export const needsNotice = (certificate: Certificate & { refused: boolean }, nowMs: number): boolean =>
   !certificate.refused && certificate.subject !== certificate.issuer && noticeFromMs(certificate) <= nowMs

@@ -1,13 +1,13 @@
-/** How a monitor is shown to people, which is not always what was decided about it. */
+/** The status shown to users, which can differ from the evaluated status. */
 import type { MonitorStatus } from '../evaluation/evidence.ts'
 
 /**
- * `maintenance`: announced, whatever the decision. `recovering`: mail is back, and only the all-clear is
- * still to come.
+ * `maintenance` overrides the evaluated status. `recovering`: tests pass again, and the recovery notification
+ * is still waiting.
  */
 export type DisplayStatus = MonitorStatus | 'recovering' | 'maintenance' | 'paused'
 
-/** Worst first: what needs a person's attention is on top. */
+/** Worst first. */
 export const statuses = [
   'down',
   'unconfirmed',

@@ -1,7 +1,7 @@
 /**
- * How each route to a target stands: one mail server over one address family. Tests that vote fall back from
- * one route to the next, as mail servers do, so they never show a backup that refuses mail. Surveys test each
- * route by itself; what they find wakes nobody and never votes.
+ * The status of each route to a target. A route is one mail server over one address family. Ordinary tests
+ * fall back to the next route, as mail servers do, so they never reveal a broken backup MX. Route checks test
+ * each route separately, and their results neither alert nor vote.
  */
 import { dayMs, hourMs } from '../../../common/durations.ts'
 import type { MailRoute, Outcome, ResultDetail } from '../../../common/wire/results.ts'
@@ -12,27 +12,27 @@ import { isPass, passMemoryMs } from '../evaluation/verdict.ts'
 
 export type RouteFact = {
   id: string
-  /** The survey. */
+  /** The route check that this test belongs to. */
   job_id: string
   probe_id: string
   started_ms: number
   outcome: Outcome
 }
 
-/** What the tests of a route say. Times are those at which the tests were sent. */
+/** A summary of a route's tests. Times are when the tests started. */
 export type RouteRecord = {
   /** The newest test, whatever its outcome. */
   tested_ms: number
-  /** The newest test that says something about the route, and its id. */
+  /** The newest conclusive test, and its id. */
   spoke_ms: number | null
   test_id: string | null
-  /** The newest test whose mail came back. */
+  /** The newest passing test. */
   passed_ms: number | null
-  /** The first failure since then, if the last two surveys failed. */
+  /** The first failure since then, if the last two route checks failed. */
   failing_since_ms: number | null
 }
 
-/** A route with its latest conclusive check. The last five members are null if it has none. */
+/** A route with its latest conclusive check. The last five fields are null if it has none. */
 export type CheckedRoute = MailRoute &
   Omit<RouteRecord, 'test_id'> & {
     probe_id: string | null
@@ -44,19 +44,19 @@ export type CheckedRoute = MailRoute &
 
 export type RouteStatus = 'ok' | 'failing' | 'unknown'
 
-/** One survey is a single moment: a mail server that is being restarted has not failed. */
+/** One failed check is not enough, because the mail server may just be restarting. */
 const routeChecksToFail = 2
 /**
- * The next surveys may come from probes that learn nothing about the route. After this long its state is
- * unknown.
+ * After this long without a conclusive check, a route's status is unknown. Checks from some probes may be
+ * inconclusive.
  */
 export const routeStaleMs = 6 * hourMs
-/** A route that no survey has found for this long no longer leads to the target. */
+/** A route that no route check has found for this long no longer leads to the target. */
 export const routeGoneMs = dayMs
 
 /**
- * `facts`: the tests since the last pass, that one included, newest first. `passedOf`: when a probe's mail
- * last passed over this route, which tells a deferral from a first greylisting.
+ * `facts`: the tests since the last pass, including it, newest first. `passedOf`: when a probe last passed
+ * over this route, which distinguishes a real deferral from initial greylisting.
  */
 export function recordOf(
   facts: readonly [RouteFact, ...RouteFact[]],
@@ -79,10 +79,9 @@ export function recordOf(
 }
 
 /**
- * Whether the test says something about the route. It does not if the server refuses our address by policy,
- * if the test could not run, or if it met a first greylisting. A probe that an earlier survey saw deferred
- * too is not greylisted for the first time: a Postfix that is no backup for the domain defers for ever (454,
- * relay access denied). `before`: older tests.
+ * A test is inconclusive if the probe was rejected by policy, could not run it, or may have been greylisted.
+ * A deferral that repeats one from an earlier route check is not greylisting: a Postfix that is not a backup
+ * for the domain defers forever (454, relay access denied). `before`: older tests.
  */
 function saysSomething(
   { outcome, started_ms, probe_id, job_id }: RouteFact,
@@ -106,7 +105,7 @@ export function statusOf(
   return passed_ms === null ? 'unknown' : 'ok'
 }
 
-/** A failing route as it is shown; `words`: what the mail server said. */
+/** A failing route as it is shown to users. `words` is the server's response. */
 export type SeenRoute = MailRoute & {
   since_ms: number
   region: string
@@ -114,7 +113,7 @@ export type SeenRoute = MailRoute & {
   words: string | null
 }
 
-/** For a person at three in the morning. `arrives`: mail that may take any route still arrives. */
+/** `arrives`: ordinary tests, which may use any route, still pass. */
 export function routeNotice(
   { mx, family, since_ms, region, outcome, words }: SeenRoute,
   arrives: boolean,
@@ -125,7 +124,7 @@ export function routeNotice(
   return `${route} ${deed} since ${shortTime(since_ms)}, last tried from ${region}${serverSaid(words)}${rest}`
 }
 
-/** What a mail server does that takes the mail but does not answer as it should. */
+/** Outcomes in which the server accepted the message, but no proper reply came back. */
 const deeds: Partial<Record<Outcome, string>> = {
   timeout: 'has accepted mail without a reply',
   bounced: 'has accepted and then bounced mail',

@@ -1,4 +1,4 @@
-/** How the other monitors of a mail system stand, for an alert about one of them. */
+/** The status of a mail system's other monitors, for an alert about one of them. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { MonitorStatus } from '../evaluation/evidence.ts'
 
@@ -7,40 +7,41 @@ export type Member = {
   name: string
   kind: Kind
   decision: MonitorStatus
-  /** When its newest test that passed began; null: none did in the last two days. */
+  /** The start of its newest passing test, or null if there was none in the last two days. */
   passed_ms: number | null
   /** Its open incident. */
   incident: {
     kind: 'down' | 'unconfirmed'
-    /** Mail is back, and only the all-clear waits. */
+    /** Tests pass again, and the recovery notification is waiting. */
     returns: boolean
     /** When its first failing test began. */
     since_ms: number
-    /** When it was confirmed; null: it is unconfirmed. */
+    /** When it was confirmed, or null if it is unconfirmed. */
     down_ms: number | null
   } | null
 }
 
-/** The services of a server that shuts down stop one after the other, and the clocks of probes differ. */
+/**
+ * Ignore passes this soon after an outage began: services stop one after another, and probe clocks differ.
+ */
 const shutdownMs = 60_000
 
 type Outage = NonNullable<Member['incident']>
 
-/** With short intervals an outage is confirmed within that minute. Then half of the time is left out. */
+/** With short intervals an outage is confirmed sooner, so at most half of the time until then is ignored. */
 function hasPassedDuring({ passed_ms }: Member, { since_ms, down_ms }: Outage): boolean {
   if (passed_ms === null || down_ms === null) return false
   return passed_ms > since_ms + Math.min(shutdownMs, (down_ms - since_ms) / 2)
 }
 
-/** How the monitors of a mail system stand, for a page about one of them. */
 export type SystemFacts = {
   name: string
-  /** What the page is about, as `SMTP`. */
+  /** The monitor that the alert is about, such as `SMTP`. */
   part: string
   others: { down: string[]; unclear: string[]; well: string[] }
 }
 
-/** `SMTP` for `Acme mail SMTP`, where the name of the mail system stands beside it. */
+/** Shortens `Acme mail SMTP` to `SMTP`, for use next to the name of the mail system. */
 export const nameWithin = (system: string, name: string): string =>
   name.startsWith(`${system} `) ? name.slice(system.length + 1) : name
 
@@ -69,12 +70,12 @@ export const kindName = (kind: string): string => kindNames[kind] ?? kind.toUppe
 
 type Status = keyof SystemFacts['others']
 
-/** Null: it has never been well, so nothing can be said of it. */
+/** Null if the monitor has never passed a test. */
 function statusOf(member: Member, outages: readonly Outage[]): Status | null {
   const { decision, incident } = member
   if (incident?.kind === 'down') return incident.returns ? 'unclear' : 'down'
   if (decision === 'pending') return null
   if (!outages.every((outage) => hasPassedDuring(member, outage))) return 'unclear'
-  // Down without an incident: it ends at this moment.
+  // `down` without an incident means that the monitor is recovering right now.
   return decision === 'up' || decision === 'slow' || decision === 'down' ? 'well' : 'unclear'
 }

@@ -1,4 +1,4 @@
-/** Mailboxes that hold more than their monitor wants to hear of, and less than what fails a test. */
+/** Warnings about mailboxes that are over a warning threshold, but below the failure threshold. */
 import { formatDuration } from '../../../common/durations.ts'
 import type { LimitExcess } from '../../../common/wire/results.ts'
 

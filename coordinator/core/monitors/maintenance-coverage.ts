@@ -5,7 +5,9 @@ import { type Maintenance, type MaintenanceWindow, maintenanceLookup } from './m
 export type CoveringWindow = MaintenanceWindow & { customer_id: string; monitor_ids: string[] | null }
 type Monitor = { customer_id: string; id: string }
 
-/** Gives a monitor what `compute` makes of its windows. Monitors with the same windows share the result. */
+/**
+ * Returns a function that applies `compute` to a monitor's windows, cached for monitors with the same ones.
+ */
 export function byCoverage<W extends CoveringWindow, T>(
   windows: readonly W[],
   compute: (covering: W[], customerId: string) => T,

@@ -1,6 +1,6 @@
 /**
- * Maintenance windows: announced stretches in which tests run and nobody is paged. A window holds from when
- * it was made or last changed, never backwards: yesterday's outage stays an outage.
+ * Maintenance windows: announced periods in which tests run but nobody is alerted. A window applies from when
+ * it was created or last changed, never retroactively, so a past outage stays an outage.
  */
 import { dayMs, secondMs } from '../../../common/durations.ts'
 import { instantOf, localDayMs } from '../time/local-time.ts'
@@ -19,14 +19,14 @@ export type Schedule =
 export type MaintenanceWindow = {
   id: string
   schedule: Schedule
-  /** When this version of the window holds; `valid_until_ms` null: it is the one in force. */
+  /** When this version of the window applies. `valid_until_ms` is null for the current version. */
   valid_from_ms: number
   valid_until_ms: number | null
 }
 
 /**
- * `ends_ms`: when all maintenance ends, of this window and of those that follow it without a gap. `endless`:
- * no end is in sight, and `ends_ms` is only when to look again.
+ * `ends_ms`: the end of this window and of those that follow it without a gap. `endless`: no end was found
+ * within `lookAheadMs`, and `ends_ms` is only the time to check again.
  */
 export type Maintenance = { id: string; started_ms: number; ends_ms: number; endless: boolean }
 
@@ -36,10 +36,7 @@ const dayS = 86_400
 /** The longest weekly window: it must end before it begins again. */
 export const weeklyDurationMaxS = 6 * dayS
 
-/**
- * Each stretch lasts until the next begins, all week round. That is no maintenance: nobody would ever be
- * paged.
- */
+/** Whether the occurrences cover the whole week, so that nobody would ever be alerted. */
 export function isPermanent({ days, duration_s }: Pick<WeeklySchedule, 'days' | 'duration_s'>): boolean {
   const starts = weekdays.flatMap((day, index) => (days.includes(day) ? [index] : []))
   const [first = 0] = starts
@@ -76,7 +73,7 @@ export function maintenanceLookup<W extends MaintenanceWindow>(windows: readonly
 export const isActive = (window: MaintenanceWindow, atMs: number): boolean =>
   spansOf(window, { start_ms: atMs, end_ms: atMs + 1 }).length > 0
 
-/** The maintenance that covers the whole stretch, or null. */
+/** The maintenance that covers the whole span, or null. */
 export function maintenanceOver(
   windows: readonly MaintenanceWindow[],
   { start_ms, end_ms }: Span,
@@ -86,9 +83,8 @@ export function maintenanceOver(
 }
 
 /**
- * How long after maintenance still nobody is paged: until every vantage has sent a mail, and mail that works
- * has come back, even slowly. At most the timeout, within which any outage is found. Maintenance is often
- * finished only just in time.
+ * The grace period after maintenance, which often finishes at the last moment. It lasts until every location
+ * has sent a message and even a slow reply is back, but no longer than the timeout.
  */
 export const freshLookMs = (times: { open_period_s: number; slow_s: number; timeout_s: number }): number =>
   Math.min(times.open_period_s + times.slow_s, times.timeout_s) * secondMs
@@ -99,7 +95,7 @@ export function lastEnded(windows: readonly MaintenanceWindow[], { start_ms, end
   return ends.findLast((endedMs) => endedMs > start_ms && endedMs <= end_ms) ?? null
 }
 
-/** The window's present or next stretch; null: there are no more. */
+/** The window's current or next occurrence, or null if there are no more. */
 export function nextOccurrence(window: MaintenanceWindow, fromMs: number): Span | null {
   const range = { start_ms: fromMs, end_ms: fromMs + 9 * dayMs }
   return (
@@ -108,13 +104,13 @@ export function nextOccurrence(window: MaintenanceWindow, fromMs: number): Span 
   )
 }
 
-/** All maintenance that touches the range, merged but not cut to it. */
+/** All maintenance that overlaps the range, merged but not clipped to it. */
 export const maintenanceSpans = (windows: readonly MaintenanceWindow[], range: Span): Span[] =>
   merged(windows.flatMap((window) => spansOf(window, range)))
 
 const always: Span = { start_ms: Number.NEGATIVE_INFINITY, end_ms: Number.POSITIVE_INFINITY }
 
-/** The stretches of one window that touch the range, while this version of it holds. */
+/** The occurrences of one window that overlap the range, limited to when this version applies. */
 function spansOf({ schedule, valid_from_ms, valid_until_ms }: MaintenanceWindow, range: Span): Span[] {
   const valid = { start_ms: valid_from_ms, end_ms: valid_until_ms ?? Number.POSITIVE_INFINITY }
   const spans =

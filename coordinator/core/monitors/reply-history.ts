@@ -1,4 +1,4 @@
-/** When a monitor's reply is overdue, by how long its replies have taken. */
+/** Learns from a monitor's past reply times when a reply is overdue. */
 import { overdueSMin, timesFor } from '../../../common/follow-up.ts'
 import type { ResultDetail } from '../../../common/wire/results.ts'
 
@@ -14,15 +14,16 @@ const agentSMin = 60
 const secondsOf = ({ rtt_ms, mailbox_wait_ms, login_delay_s = 0 }: Reply): number =>
   Math.max(rtt_ms / 1000, login_delay_s, mailbox_wait_ms === undefined ? 0 : agentSMin)
 
-/** In steps that double, because each change means new assignments. */
+/** The value moves in steps that double, because each change causes new assignments. */
 export function overdueSOf({ scheduled, newest }: ReplyHistory): number {
   const slowestFirst = scheduled.map(secondsOf).toSorted((a, b) => b - a)
   const usualS = Math.max(
     slowestFirst[Math.ceil(slowestFirst.length / 10)] ?? 0,
-    // A server that has just become slow ends its scheduled tests early, so only other tests show that.
+    // If a server has just become slow, its scheduled tests time out early, so only other tests show it.
     newest.length === 0 ? 0 : Math.min(...newest.map(secondsOf)),
   )
-  // One deferred message is chance. Two among so few would soon meet as a message and its follow-up.
+  // One deferred message is chance. With two in so few, a message and its follow-up would soon both be
+  // deferred.
   const deferredS = slowestFirst[1] ?? 0
   let overdueS = overdueSMin
   while (overdueS < 2 * usualS || timesFor(overdueS).timeoutS <= deferredS) overdueS *= 2

@@ -1,7 +1,4 @@
-/**
- * When the routes of a monitor's target are surveyed, and by whom: every hour, by one vantage after another,
- * and never during trouble.
- */
+/** Schedules a monitor's route checks: hourly, from each location in turn, and never during a failure. */
 import { createHash } from 'node:crypto'
 import { hourMs, minuteMs } from '../../../common/durations.ts'
 import type { MonitorStatus } from '../evaluation/evidence.ts'
@@ -9,12 +6,12 @@ import type { MonitorStatus } from '../evaluation/evidence.ts'
 export type RouteCheckCase = {
   due_ms: number
   decision: MonitorStatus
-  /** A suspicion is open, whatever the decision still says. */
+  /** A confirmation is open, even if `decision` does not show it yet. */
   suspected: boolean
   has_incident: boolean
-  /** The vantages that hold an assignment of the monitor. */
+  /** The locations that are assigned to the monitor. */
   vantages: { probe_id: string; lost: boolean }[]
-  /** Who made the last survey. */
+  /** The probe that ran the last route check. */
   last_probe_id: string | null
 }
 
@@ -23,19 +20,16 @@ export type RouteCheckPlan =
   | { probe_id: null; reason: 'missed' | 'in_question' | 'no_vantage' }
 
 const periodMs = hourMs
-/**
- * Surveys that were not ordered in time are not caught up: after a night without a coordinator all would be
- * due at once.
- */
+/** Missed route checks are skipped. Otherwise all would be due at once after coordinator downtime. */
 const lateMsMax = 10 * minuteMs
 const settled: readonly MonitorStatus[] = ['up', 'slow', 'partial']
 
-/** Whose turn it is: the one after the last, so that with several vantages none says the same thing twice. */
+/** Picks the probe after the last one, so that consecutive checks come from different locations. */
 export function planRouteCheck(monitor: RouteCheckCase, nowMs: number): RouteCheckPlan {
   const { due_ms, decision, suspected, has_incident, vantages, last_probe_id } = monitor
   if (nowMs - due_ms > lateMsMax) return { probe_id: null, reason: 'missed' }
-  // Before the first return nobody has proved that we may send mail there, and during trouble every mail
-  // counts.
+  // Before the first pass there is no proof that we may send mail there, and during a failure extra messages
+  // should be avoided.
   if (!settled.includes(decision) || suspected || has_incident)
     return { probe_id: null, reason: 'in_question' }
   const ids = vantages.filter(({ lost }) => !lost).map(({ probe_id }) => probe_id)
@@ -44,10 +38,7 @@ export function planRouteCheck(monitor: RouteCheckCase, nowMs: number): RouteChe
   return next === undefined ? { probe_id: null, reason: 'no_vantage' } : { probe_id: next, reason: 'due' }
 }
 
-/**
- * The monitor's own minute of the hour, drawn from its id: surveys are spread evenly, and each keeps its
- * minute.
- */
+/** The offset within the hour is a hash of the monitor id, so route checks are spread evenly and stay put. */
 export function nextRouteCheckMs(monitorId: string, nowMs: number): number {
   const draw = createHash('sha256').update(`survey ${monitorId}`).digest().readUInt32BE()
   const phaseMs = Math.floor((draw / 2 ** 32) * periodMs)

@@ -1,8 +1,6 @@
-/** What a person searches for, as typed or pasted from a mail, an SMS or a table. */
+/** Splits a search query into words. It may be pasted from an e-mail, an SMS or a table. */
 
-/**
- * Characters that stand around an address in a text and belong to no name, and characters that nobody sees.
- */
+/** Punctuation that surrounds an address in running text, and invisible characters. */
 const around = /^[\s<>()[\]{}"'`“”„‘’«»,;:!?.#]+|[\s<>()[\]{}"'`“”„‘’«»,;:!?.]+$/g
 const invisible = /\p{Cf}/gu
 

@@ -1,4 +1,4 @@
-/** Which server an outage is at. Incidents at the same one most likely have the same cause. */
+/** Identifies the server of an outage. Incidents at the same server most likely have the same cause. */
 import { isWithin } from '../../../common/domains.ts'
 import type { ResultDetail } from '../../../common/wire/results.ts'
 import { providerDomains } from '../quotas/providers.ts'
@@ -10,7 +10,7 @@ export type Contacted = Pick<ResultDetail, 'mx' | 'address' | 'relay'> & {
 }
 export type Server = { server: string | null; server_name: string | null }
 
-/** The probe spoke only to its relay, which delivers to the preferred MX. */
+/** For relayed tests: the probe contacts only its relay, which delivers to the preferred MX. */
 const preferredMx = (records: readonly string[]): string | undefined =>
   records
     .map((record) => record.split(' '))
@@ -19,8 +19,8 @@ const preferredMx = (records: readonly string[]): string | undefined =>
     )[0]?.[1]
 
 /**
- * By address, because each customer of a hosting company may have a name of its own for the same machine. A
- * large provider is one server, and what runs on loopback are several.
+ * Servers are identified by address, because each customer of a hosting company may have its own name for the
+ * same machine. A large provider counts as one server, and each loopback port as a separate one.
  */
 function serverOfTest({ mx, address, relay, port, domain_mx }: Contacted): Server {
   const host =
@@ -35,7 +35,10 @@ function serverOfTest({ mx, address, relay, port, domain_mx }: Contacted): Serve
   }
 }
 
-/** Null if the failed tests reached none, as after a DNS failure. Locations may have tried different ones. */
+/**
+ * Null if the failed tests reached no server, as after a DNS failure. Locations may have tried different
+ * ones.
+ */
 export function serverOf(failedTests: readonly Contacted[]): Server {
   const servers = failedTests
     .map(serverOfTest)

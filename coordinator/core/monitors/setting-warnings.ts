@@ -1,4 +1,4 @@
-/** Settings that are allowed, but that whoever chooses them should know the price of. */
+/** Warnings about settings that are allowed but have drawbacks. */
 import type { Excess } from '../quotas/monitor-quota.ts'
 
 export const settingWarningCodes = ['mailbox_quota', 'probe_quota', 'relay_cap', 'legacy_tls'] as const

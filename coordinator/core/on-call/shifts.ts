@@ -13,7 +13,7 @@ export type Override = { contact_id: string; starts_at: string; ends_at: string 
 
 export type OnCallSchedule = {
   time_zone: string
-  /** In the order of their turns. */
+  /** In rotation order. */
   contact_ids: string[]
   rotation: 'daily' | 'weekly'
   /** `2026-11-23`, and `09:00`. */
@@ -28,7 +28,7 @@ export type Shift = Span & { contact_id: string; is_override: boolean }
 
 const minutesOf = (time: string): number => Number(time.slice(0, 2)) * 60 + Number(time.slice(3))
 
-/** The local days on which something can begin that reaches into the span, as their midnight in UTC. */
+/** The local days on which a shift that overlaps the span can begin, each as midnight UTC of that date. */
 function daysAround(timeZone: string, { start_ms, end_ms }: Span, daysBefore: number): number[] {
   const first = localDayMs(timeZone, start_ms) - daysBefore * dayMs
   const length = (localDayMs(timeZone, end_ms) - first) / dayMs + 1
@@ -67,7 +67,7 @@ const within = <T extends Span>(one: T, other: Span): T[] => {
   return start_ms < end_ms ? [{ ...one, start_ms, end_ms }] : []
 }
 
-/** In order, and cut to the span. Between two of them there may be a gap. */
+/** The shifts in order, clipped to the span. There may be gaps between them. */
 export function shiftsIn(schedule: OnCallSchedule, span: Span): Shift[] {
   const { time_zone, hours } = schedule
   const turns = turnsOf(schedule, span).flatMap((turn) =>
@@ -85,7 +85,7 @@ export const gapsIn = (shifts: readonly Span[], span: Span): Span[] => without([
 
 const nextWithinMs = 62 * dayMs
 
-/** `until_ms` is null if the same person stays on call for as far as this looks. */
+/** `until_ms` is null if the same person stays on call for all of `nextWithinMs`. */
 export function nowAndNext(schedule: OnCallSchedule, nowMs: number) {
   const shifts = shiftsIn(schedule, { start_ms: nowMs, end_ms: nowMs + nextWithinMs })
   const [first] = shifts

@@ -1,4 +1,4 @@
-/** What `mailscout serve` creates by itself. The ids are fixed, so that renaming loses track of nothing. */
+/** The objects that `mailscout serve` creates itself. Their ids are fixed, so they can be renamed safely. */
 
 /** The operator key that sign-in links stand for. Its secret is never shown. */
 export const signInKeyId = '00000000-0000-7000-8000-000000000002'

@@ -1,6 +1,6 @@
 /**
- * When a coordinator tells its operator that it cannot send alerts, and when that it can again. Times are by
- * one monotonic clock.
+ * Decides when a coordinator notifies the operator that it cannot send alerts, and that it has recovered.
+ * Times are from one monotonic clock.
  */
 
 export type DatabaseProblem = 'unavailable' | 'read_only' | 'disk_full' | 'wrong_session'
@@ -13,7 +13,7 @@ export type Problem = { since_ms: number } & (
 
 export type SelfOutage = {
   since_ms: number
-  /** A gateway has taken the alert. */
+  /** A gateway has accepted the alert. */
   alerted: boolean
   /** Null while the problem lasts. */
   healthy_since_ms: number | null
@@ -25,7 +25,7 @@ export type SelfDecision = { outage: SelfOutage | null; send: 'alert' | 'recover
 const alertAfterMs = 60_000
 /** A database that works for a moment now and then has not recovered. */
 const recoveredAfterMs = 10_000
-/** Longer than a statement may take, and than two gateways that do not answer. */
+/** Longer than the statement timeout, and than the timeouts of two gateways. */
 const stalledAfterMs = 30_000
 
 export function decideSelfAlert(

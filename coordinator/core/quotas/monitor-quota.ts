@@ -7,7 +7,7 @@ export type MailboxUse = Traffic & Account
 /** `period_s`: the interval that fits; null if a longer one is not enough. */
 export type Excess = { quota: Quota; text: string; period_s: number | null }
 
-/** What of a target says where its mailbox is. */
+/** The fields of a target that identify its mail provider. */
 export type TargetNames = {
   address?: string | undefined
   host?: string | undefined

@@ -17,8 +17,9 @@ export type ProbeMail = {
 export type LoadedProbe = ProbeMail & { load: ProbeLoad | null }
 
 /**
- * Probes name the host of their return mailbox only in their health report (probe/inbox/imap.ts). While it
- * cannot be read, it is taken to be the relay's account. Undefined: the probe has a listener of its own.
+ * Probes name the host of their return mailbox only in their health report (probe/inbox/imap.ts). While the
+ * mailbox cannot be read, it is assumed to be the relay's account. Undefined if the probe has its own
+ * listener.
  */
 function returnMailboxOf({ return_address, relay, inbox_detail }: ProbeMail): Account | undefined {
   const detail = inbox_detail ?? ''
@@ -67,7 +68,9 @@ export const probeLimits = (probe: LoadedProbe) =>
 /** A monitor that is not part of the load yet, and the accounts that it would use. */
 export type Addition = { period_s: number } & Record<keyof ProbeLoad, boolean>
 
-/** The interval that fits is that of the `added` monitor, or else one for all of the probe's monitors. */
+/**
+ * The suggested interval is for the `added` monitor if there is one, or else for all of the probe's monitors.
+ */
 export function probeExcesses(probe: LoadedProbe, added?: Addition): Excess[] {
   return parts.flatMap(({ part, direction, accountOf, words, verb }) => {
     const [account, load] = [accountOf(probe), probe.load?.[part]]

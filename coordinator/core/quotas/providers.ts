@@ -69,7 +69,7 @@ const isAt = ({ address, hosts }: Account, domains: readonly string[]): boolean 
 export const isAtGoogle = (account: Account): boolean => isAt(account, google)
 export const isAtMicrosoft = (account: Account): boolean => isAt(account, microsoft)
 
-/** The one to report first comes first. Empty if the provider is not known. */
+/** In the order in which to report them. Empty if the provider is not known. */
 export function quotasOf(account: Account): Quota[] {
   const domain = domainOf(account.address)
   if (isWithin(domain, [tenantDomain])) return [ofTenantDomain, ...ofMicrosoft365]
@@ -78,11 +78,11 @@ export function quotasOf(account: Account): Quota[] {
   return isAtMicrosoft(account) ? ofMicrosoft365 : []
 }
 
-/** Addresses with the same key use up the same quota. `accountKey` in store/monitors/volumes.ts agrees. */
+/** Addresses with the same key share a quota. Must match `accountKey` in store/monitors/volumes.ts. */
 export function accountKey(address: string): string {
   const domain = domainOf(address)
   return isWithin(domain, [tenantDomain]) ? domain : address.toLowerCase().replace(/\+[^@]*@/, '@')
 }
 
-/** Below this, only an address that names its provider can be over a limit. */
+/** Below this volume, only an address in a provider's own domain can exceed a limit. */
 export const lowestHiddenQuota = 500

@@ -6,7 +6,7 @@ import { capOf, type RelayLoad } from './relay-cap.ts'
 import { dayS, fittingPeriodS, trafficOf } from './volume.ts'
 
 export const quickPeriodMinS = 300
-/** Nobody who asks for Quick expects more. */
+/** A longer interval would not be what users expect from Quick. */
 const quickPeriodMaxS = 3600
 /** From this many locations on, tests are close enough together at the usual interval. */
 export const quickLocationsEnough = 3
@@ -14,7 +14,7 @@ export const quickLocationsEnough = 3
 /** A monitor that gets the preset. `use.period_s`: its usual interval. */
 export type Candidate = { customer_id: string; use: MailboxUse; is_relayed: boolean }
 
-/** All without the candidates themselves. */
+/** The existing load, without the candidates. */
 export type Surroundings = {
   others: readonly Pick<Candidate, 'customer_id' | 'use'>[]
   probes: readonly LoadedProbe[]
@@ -23,10 +23,10 @@ export type Surroundings = {
   later: { all: number; of_customer: number }
 }
 
-/** `perRound`: how many messages one test from each location causes there. `fixed`: a day's other ones. */
+/** `perRound`: the messages that one test from each location adds. `fixed`: the other messages per day. */
 type Limit = { quota: Quota; fixed: number; perRound: (candidate: Candidate) => number; later: number }
 
-/** In the order of the candidates. Where no interval fits, it is the usual one, and a warning says so. */
+/** One interval per candidate, in order. If none fits, the usual one is kept and a warning says so. */
 export function quickPeriodsS(candidates: readonly Candidate[], around: Surroundings): number[] {
   const isFixed = ({ use }: Candidate) => use.vantages >= quickLocationsEnough
   const [fixed, free] = [candidates.filter(isFixed), candidates.filter((one) => !isFixed(one))]

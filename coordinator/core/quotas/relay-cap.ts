@@ -17,7 +17,7 @@ export const capOf = ({ per_hour }: Pick<RelayLoad, 'per_hour'>): Quota => ({
   rule: `A probe relays at most ${count(per_hour)} test messages an hour for one customer`,
 })
 
-/** `periodS`: of the monitor that is asked about. `isCounted`: it is part of the loads already. */
+/** `periodS`: the interval of the monitor being checked. `isCounted`: `loads` already include it. */
 export function relayExcess(
   loads: readonly RelayLoad[],
   periodS: number,

@@ -1,4 +1,4 @@
-/** How many messages monitoring causes while all is well, and the interval at which they fit a quota. */
+/** How many messages monitoring causes while tests pass, and the interval at which they fit a quota. */
 
 import { formatDuration, secondMs } from '../../../common/durations.ts'
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
@@ -41,8 +41,8 @@ export const exceeded = (quotas: readonly Quota[], direction: Direction, perDay:
   quotas.find((quota) => quota.direction === direction && perDay > quota.per_day)
 
 /**
- * The shortest round interval at which `scheduled` messages a day, now sent every `periodS`, fit beside
- * `fixed` others. Null if none does.
+ * The shortest rounded interval at which `scheduled` messages a day, now sent every `periodS`, fit the quota
+ * together with `fixed` others. Null if none does.
  */
 export function fittingPeriodS(
   quota: Quota,

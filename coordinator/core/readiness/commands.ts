@@ -3,7 +3,7 @@ import { type Step, step } from './item.ts'
 
 const keyWords = 'MAILSCOUT_OPERATOR_KEY is the API key you sign in with'
 
-/** A call of the API: a POST, unless `method` says otherwise. */
+/** A curl command for an API call, by default a POST. */
 export function call(publicUrl: string, path: string, body: object, method?: 'PATCH'): string {
   const json = JSON.stringify(body).replaceAll("'", "'\\''")
   return [
@@ -13,7 +13,7 @@ export function call(publicUrl: string, path: string, body: object, method?: 'PA
   ].join('\n')
 }
 
-/** The first call of a list says what the key is. */
+/** A step that also explains the API key variable, for the first call in a list. */
 export const withKey = (text: string, code: string): Step => step(`${text} (${keyWords}):`, 'Command', code)
 
 export const setting = (text: string, ...lines: string[]): Step =>
@@ -45,7 +45,7 @@ export const probeCommand = (
 export const probeRecords = (host: string): string =>
   `${host}.  A    192.0.2.10\n${host}.  MX   10 ${host}.\n${host}.  TXT  "v=spf1 a -all"`
 
-/** Only this machine can open the address. */
+/** Whether the URL works only on this machine. */
 export function isLocal(publicUrl: string): boolean {
   const { hostname } = new URL(publicUrl)
   return (

@@ -29,12 +29,12 @@ export function diskSpace({ disk, now_ms }: ReadinessFacts): ReadinessItem | nul
   })
 }
 
-/** Null: not within the horizon. Space comes back a week at a time, so the peaks are just before that. */
+/** Null if beyond the horizon. Space is freed a week at a time, so usage peaks just before each drop. */
 function timeUntilFull(disk: DiskUse, nowMs: number): number | null {
   const perMs = growthPerMs(disk, nowMs)
   let room = disk.free_bytes
   for (const { until_ms, bytes } of disk.weeks) {
-    // Weeks are dropped by whole days. One that is overdue is held up by something, and is not counted on.
+    // Weeks are dropped on whole days. An overdue drop is blocked by something, so do not rely on it.
     const droppedInMs = until_ms + (disk.retention_days + 1) * dayMs - nowMs
     if (droppedInMs < 0) continue
     if (droppedInMs > horizonMs || room <= perMs * droppedInMs) break
@@ -44,7 +44,10 @@ function timeUntilFull(disk: DiskUse, nowMs: number): number | null {
   return perMs === 0 ? 0 : room / perMs
 }
 
-/** By the newest week that has been observed for long enough. Roll-ups grow until the first hours expire. */
+/**
+ * Based on the newest week that was observed for long enough. Roll-ups grow until the first hourly ones
+ * expire.
+ */
 function growthPerMs({ weeks, rollup_bytes, began_ms }: DiskUse, nowMs: number): number {
   if (began_ms === null || nowMs - began_ms < observedMsMin) return 0
   const observed = weeks.map(({ until_ms, bytes }, index) => {

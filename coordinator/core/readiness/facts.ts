@@ -13,7 +13,7 @@ import type { ReferenceSelfCheck } from '../time-to-alert/time-to-alert.ts'
 import type { Named, Some } from './item.ts'
 import type { OnCallGap } from './on-call.ts'
 
-/** A probe that is in service. */
+/** A probe that has not been retired. */
 export type ProbeFact = Named & {
   region: string
   asn: number | null
@@ -24,20 +24,20 @@ export type ProbeFact = Named & {
   state: 'pending' | 'connected' | 'lost'
   inbox_ok: boolean
   inbox_detail: string
-  /** Mail systems that reject it as a sender, and how many monitors it holds if there are any. */
+  /** How many mail systems reject it as a sender and, if any do, how many monitors it tests. */
   rejected_by: number
   monitors_held: number
   clock_offset_ms: number | null
-  /** The newest control trips, newest first, with their outcomes. */
+  /** Its latest self-checks, newest first. */
   trips: readonly (ReferenceSelfCheck & { outcome: string; reached?: readonly Reach[] | null })[]
-  /** When mail of each domain last came back. */
+  /** By mail domain, when the last reply arrived. */
   returned_ms: Readonly<Record<string, number>>
 }
 
 export type DiskUse = {
   folder: string
   free_bytes: number
-  /** The tables of results, oldest first. Each covers the time from the end of the one before it. */
+  /** The weekly result tables, oldest first. Each starts where the previous one ends. */
   weeks: readonly { until_ms: number; bytes: number }[]
   rollup_bytes: number
   /** When the first probe enrolled; null: none has, so there are no results. */
@@ -61,13 +61,13 @@ export type ReadinessFacts = {
   references: readonly { address: string; domain: string }[]
   root_key: string
   relay_loads: readonly RelayLoad[]
-  /** Where tests were skipped lately. */
+  /** Where tests were recently skipped at the relay cap. */
   relay_capped: readonly Omit<RelayLoad, 'per_day'>[]
-  /** As MAILSCOUT_RETURN_DOMAINS names them. */
+  /** The value of MAILSCOUT_RETURN_DOMAINS. */
   return_domains: readonly string[]
-  /** Monitors that probes outside these domains test, and whose responders may not answer there. */
+  /** Monitors tested by probes outside these domains, to which their responders may not reply. */
   unanswered: Some<Named>
-  /** `fault`: why no phone can have that number. */
+  /** `fault`: why the number is invalid. */
   operator_phone: { address: string; fault: string | null } | null
   /** The operator's destinations on other channels than SMS. */
   operator_others: readonly { channel: ChannelKind; works: boolean }[]
@@ -75,7 +75,7 @@ export type ReadinessFacts = {
   in_use: { sms: boolean; others: boolean }
   /** Contacts of those policies with a method that cannot be sent to. */
   broken_methods: Some<Named & { channel: ChannelKind; is_disabled: boolean }>
-  /** Those policies that reach nobody but by e-mail. */
+  /** Those policies that alert only by e-mail. */
   email_only: Some<Named & { customer: string }>
   operator_tests: readonly (TestOfWay & { id: string; state: string })[]
   stuck: StuckNotifications | null
@@ -103,7 +103,7 @@ export type ReadinessFacts = {
   on_call_gaps: readonly OnCallGap[]
   /** Steps that reach no phone, in policies that monitors use. */
   silent_steps: Some<Named & { customer: string; step: number }>
-  /** Phones that a monitor's policy rings, but for which nobody has said that a test SMS arrived. */
+  /** Phones that a monitor's policy alerts, but for which no test SMS is confirmed to have arrived. */
   untested: Some<UntestedPhone>
   overdrafts: readonly {
     customer_id: string

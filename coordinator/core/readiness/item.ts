@@ -9,12 +9,12 @@ export type Status = 'ok' | 'warning' | 'failing'
 
 export type Step = {
   text: string
-  /** What to paste, and what it is. */
+  /** Text to copy and paste, and its label. */
   code: string | null
   label: string | null
 }
 
-/** What a test SMS can try out; `request` is the body for POST /v1/sms-tests. */
+/** A target for a test SMS. `request` is the body for POST /v1/sms-tests. */
 export type Testable = {
   name: string
   request: { contact_id?: string; address?: string; gateway?: string }
@@ -30,14 +30,13 @@ export type ReadinessItem = {
   title: string
   /** What was found. If the status is not ok, it says what is wrong. */
   finding: string
-  /** What that means for an outage; null: all is well. */
+  /** The effect on alerting during an outage, or null if there is none. */
   consequence: string | null
   steps: Step[]
   concerns: Some<Named & { kind: 'monitor' | 'probe' | 'policy' | 'contact' | 'customer' }>
   testable: Testable[]
 }
 
-/** An item that is well needs no more than its finding. */
 export const item = (
   id: string,
   title: string,

@@ -1,4 +1,4 @@
-/** Probes and references: whether an outage is seen, and believed. */
+/** Readiness items about probes and reference servers: whether an outage can be detected and confirmed. */
 import { formatDuration, minuteMs, secondMs } from '../../../common/durations.ts'
 import { type FailureDomain, independentLocations, shareFate } from '../evaluation/failure-domain.ts'
 import { builtInProbeId } from '../operations/built-in.ts'
@@ -81,7 +81,7 @@ function probesWarning({ probes }: ReadinessFacts, there: readonly ProbeFact[], 
   return `${plural(there.length, 'probe')} are connected but count as ${groups}: ${what}.`
 }
 
-/** Which two probes share what. */
+/** Describes what two probes share, if anything. */
 function sharing(a: ProbeFact, b: ProbeFact): string[] {
   if (!shareFate(domainOf(a), domainOf(b))) return []
   const what = [
@@ -95,7 +95,7 @@ function sharing(a: ProbeFact, b: ProbeFact): string[] {
   return [`${a.name} and ${b.name} share ${listed(what)}`]
 }
 
-/** To bring back a probe that exists is quicker than to set up a new one. */
+/** Steps to reconnect existing probes, which is quicker than setting up a new one. */
 function returnOf({ probes, public_url }: ReadinessFacts): Step[] {
   const lost = probes.filter(({ state }) => state === 'lost')
   const [pending] = probes.filter(({ state }) => state === 'pending')
@@ -117,7 +117,7 @@ function returnOf({ probes, public_url }: ReadinessFacts): Step[] {
   return steps
 }
 
-/** Where most customers are. Any other word will do. */
+/** Suggestions only, by where most customers are. Any region name is allowed. */
 const regions = ['eu', 'us', 'ap', 'sa', 'af']
 
 function newProbe({ probes, public_url }: ReadinessFacts, missing: number): Step[] {
@@ -155,7 +155,7 @@ export function references(facts: ReadinessFacts): ReadinessItem {
   const effect = 'Probes cannot run a self-check after a failed test, so outages stay unconfirmed.'
   if (facts.references.length === 0) {
     const many = facts.watched_domains >= provingDomainsMin
-    // With a quorum of one, two failed tests count without a proof (core/evaluation/counting.ts).
+    // With a quorum of one, two failed tests count without a self-check (core/evaluation/counting.ts).
     if (facts.monitors.quorum_max === 1 ? !many : facts.monitors.count === 0 && facts.built_in !== null)
       return suggestion('references', title, 'None is configured. With one location it is optional.', {
         consequence: "A fault in a probe's own network may be reported as an outage.",
@@ -242,7 +242,9 @@ const fates: Readonly<Record<string, string>> = {
 
 const notReached: readonly string[] = ['unreachable', 'dns', 'tls']
 
-/** Null: it answers every probe. It counts as silent only when the two newest mails are lost. */
+/**
+ * Describes a reference server that has failed a probe's two newest self-checks. Null if it replies to all.
+ */
 function silenceOf(
   facts: ReadinessFacts,
   there: readonly ProbeFact[],
@@ -337,8 +339,8 @@ export function inboxes(facts: ReadinessFacts): ReadinessItem {
 }
 
 /**
- * Beyond the first, the legs of a mail are useless; beyond the others, the coordinator refuses what the probe
- * signs.
+ * Beyond the first offset, delivery and return times are useless. Beyond the other two, the coordinator
+ * rejects what the probe signs.
  */
 const clockOffMs = secondMs
 const clockAheadMsMax = minuteMs

@@ -1,4 +1,4 @@
-/** Mailboxes, relays and return mailboxes that monitoring takes past their provider's limit. */
+/** Mailboxes, relays and return mailboxes in which test messages exceed the provider's limit. */
 import { type MailboxUse, mailboxExcess } from '../quotas/monitor-quota.ts'
 import { probeExcesses } from '../quotas/probe-quota.ts'
 import { accountKey } from '../quotas/providers.ts'

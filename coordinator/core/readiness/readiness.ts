@@ -1,7 +1,6 @@
 /**
- * Whether this installation is ready to tell somebody of an outage: one list, in the order in which a new
- * operator works through it. An item that is not green says what is wrong, what that means for an outage, and
- * what to do.
+ * The checklist of whether this installation can alert on an outage, in the order in which a new operator
+ * works through it. An item that is not ok says what is wrong, what that means for an outage, and what to do.
  */
 
 import { dailyBackups } from './backups.ts'

@@ -1,18 +1,18 @@
 /**
- * The domains that responders answer to. An installed responder learns of no further one, so an operator may
- * name them before the probes are there.
+ * The domains that responders reply to. An installed responder does not learn new ones, so an operator can
+ * declare them before the probes exist.
  */
 import { isWithin } from '../../../common/domains.ts'
 import type { ProbeFact, ReadinessFacts } from './facts.ts'
 import { item, listed, plural, type ReadinessItem, some, step } from './item.ts'
 
-/** What a responder is told: the domains that were named, and those of probes outside them. */
+/** The domains for a responder's configuration: the declared ones, and those of probes outside them. */
 export const domainsToPin = (named: readonly string[], used: readonly string[]): string[] => [
   ...named,
   ...used.filter((domain) => !isWithin(domain, named)),
 ]
 
-/** The probes that get no answer where only the named domains are known. */
+/** The probes that get no reply from a responder that knows only the declared domains. */
 export const probesOutside = (probes: readonly ProbeFact[], named: readonly string[]): ProbeFact[] =>
   probes.filter(
     ({ return_domain }) => named.length > 0 && return_domain !== null && !isWithin(return_domain, named),

@@ -1,4 +1,4 @@
-/** Settings, the public address, and whether anything is watched for anybody. */
+/** Readiness items about settings, the public URL, and whether there are monitors that alert somebody. */
 
 import { smsWay } from '../sms/way.ts'
 import { call, isLocal, withKey } from './commands.ts'
@@ -93,7 +93,7 @@ export function passwords({ password_fault: error }: ReadinessFacts): ReadinessI
   })
 }
 
-/** The commands name what exists already, so the list grows shorter with each of them. */
+/** Skips the steps that are done and fills in their ids, so the list shrinks after each command. */
 function onboarding({ public_url, newest }: ReadinessFacts): Step[] {
   const { customer_id, contact_id, policy_id } = newest
   const customer = customer_id ?? 'CUSTOMER_ID'

@@ -1,4 +1,4 @@
-/** The way to a phone: gateways, the operator's phone, the phones of customers. */
+/** Readiness items about SMS: gateways, the operator's phone, and the contacts' phones. */
 import { formatDuration } from '../../../common/durations.ts'
 import { type GatewayName, gatewayStatus, isConsole, smsWay } from '../sms/way.ts'
 import { call, setting, withKey } from './commands.ts'

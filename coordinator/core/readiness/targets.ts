@@ -1,4 +1,6 @@
-/** Whom the policies in use may alert sooner or later: their contacts, and all who take turns on call. */
+/**
+ * Everybody whom the policies in use may alert: their contacts, and all members of their on-call rotations.
+ */
 import type { PolicyStep } from '../alerting/escalation.ts'
 
 export type UsedPolicy = { id: string; steps: readonly PolicyStep[] }
@@ -14,7 +16,7 @@ export function contactsIn(policies: readonly UsedPolicy[], rotations: Rotations
   return contacts.union(new Set([...schedules].flatMap((id) => rotations.get(id)?.contact_ids ?? [])))
 }
 
-/** Tests whether a step may alert one of these contacts. */
+/** Returns a predicate for whether a step may alert one of these contacts. */
 export function alertsOneOf(contacts: ReadonlySet<string>, rotations: Rotations) {
   const hasOne = ({ contact_ids }: { contact_ids: readonly string[] }) =>
     contact_ids.some((id) => contacts.has(id))

@@ -1,4 +1,4 @@
-/** Open incidents whose alerts have not reached somebody who is due. */
+/** Open incidents whose alerts have not reached all of their recipients. */
 import type { UnreachedIncident } from '../alerting/unreached.ts'
 import { item, type ReadinessItem, some, step } from './item.ts'
 

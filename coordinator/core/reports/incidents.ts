@@ -6,7 +6,9 @@ import type { Span } from '../time/spans.ts'
 /** `end_ms` is infinite while it is open. */
 export type Listed = Span & { incident: PastIncident }
 
-/** The outages, each at its longest, and the unconfirmed incidents in which every test failed. */
+/**
+ * The outages, each with its longest possible span, and the unconfirmed incidents in which every test failed.
+ */
 export function incidentsIn(period: Span, past: Past): Listed[] {
   return past.incidents
     .filter(({ kind, every_test_failed }) => kind === 'down' || every_test_failed)
@@ -22,7 +24,7 @@ function longestSpan(incident: PastIncident): Span {
   return { start_ms: earliest_start_ms ?? latest_start_ms, end_ms: latest_end_ms ?? open }
 }
 
-/** Its part within the period, outside maintenance and other excluded time. */
+/** The incident's downtime within the period, without maintenance and other excluded time. */
 export const downtimeMsOf = (incident: PastIncident, period: Span, past: Past): number =>
   uptimeIn(period, { ...past, incidents: [incident] }).down_max_ms
 

@@ -4,7 +4,7 @@ export const reportLimits = {
   monitorDays: 500_000,
   /** A report lists the longest, and counts the rest. */
   incidents: 1000,
-  /** Of maintenance periods, and of open warnings. */
+  /** Applies to maintenance periods and to open warnings. */
   listed: 200,
   recipients: 10,
 }

@@ -1,4 +1,4 @@
-/** When a monthly report is queued, and what becomes of it after an attempt to send it. */
+/** When a monthly report is queued, and its state after an attempt to send it. */
 import { dayMs, minuteMs } from '../../../common/durations.ts'
 import { addMonths, mailDueMs, monthAt } from './period.ts'
 
@@ -9,13 +9,16 @@ export type MailState = (typeof mailStates)[number]
 export const retryMs = 30 * minuteMs
 const triedForMs = 7 * dayMs
 
-/** `dueMs`: what this returned before; null at first. `month`: the report to queue now, if any. */
+/**
+ * `dueMs`: the `due_ms` of the previous call, or null for the first. `month`: the report to queue now, if
+ * any.
+ */
 export function nextMail(
   dueMs: number | null,
   timeZone: string,
   nowMs: number,
 ): { month: string | null; due_ms: number } {
-  // Three days earlier is the month before in every zone, so the zone may have changed since.
+  // Three days before the due time is in the report's month in every time zone, even if the zone has changed.
   const month = dueMs === null ? monthAt(timeZone, nowMs) : monthAt('UTC', dueMs - 3 * dayMs)
   const due_ms = mailDueMs(month, timeZone)
   return due_ms > nowMs

@@ -5,7 +5,7 @@ import type { Span } from '../time/spans.ts'
 
 export type Days = { first_day: string; last_day: string }
 
-/** The results of a month's last tests, and the ends of its last outages, are in by then. */
+/** Late enough for the month's last results, and the ends of its last outages, to have arrived. */
 const mailedAtMinute = 6 * 60
 
 export const dateAt = (timeZone: string, atMs: number): string =>
@@ -41,7 +41,7 @@ export const spanOf = ({ first_day, last_day }: Days, timeZone: string): Span =>
   end_ms: instantOf(timeZone, Date.parse(last_day) + dayMs, 0),
 })
 
-/** The part of the days that has passed. Empty, at the present moment, if they have not begun. */
+/** The elapsed part of the days. If they have not begun, an empty span at `nowMs`. */
 export function pastOf(days: Days, timeZone: string, nowMs: number): Span {
   const { start_ms, end_ms } = spanOf(days, timeZone)
   return { start_ms: Math.min(start_ms, nowMs), end_ms: Math.min(end_ms, nowMs) }

@@ -1,12 +1,12 @@
 /**
- * Where a report reads its delivery times. Roll-ups follow UTC, so whole UTC days come from those of days,
- * and only the ends of the period from those of hours: a month in hours would be 24 times as many rows.
+ * Where a report reads its delivery times. Whole UTC days come from daily roll-ups, and only the ends of the
+ * period from hourly ones, which have 24 times as many rows.
  */
 import { dayMs, hourMs } from '../../../common/durations.ts'
 import { keptMs, type Sources } from '../history/history.ts'
 import type { Span } from '../time/spans.ts'
 
-/** Periods that follow each other get the same edge, so no test is in two reports or in none. */
+/** Adjacent periods get the same boundary, so every test is in exactly one report. */
 export function sourcesFor(period: Span, rolledUpUntilMs: number, nowMs: number): Sources {
   const edgeAt = (ms: number) => {
     if (ms >= rolledUpUntilMs) return ms
@@ -28,6 +28,6 @@ export function sourcesFor(period: Span, rolledUpUntilMs: number, nowMs: number)
   }
 }
 
-/** The moment that decides which local day a row is drawn on: its middle. */
+/** The midpoint of a row, which decides on which local day it is drawn. */
 export const middleOf = (startMs: number, { days }: Sources): number =>
   startMs + (startMs >= days.start_ms && startMs < days.end_ms ? dayMs : hourMs) / 2

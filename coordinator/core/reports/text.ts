@@ -1,4 +1,4 @@
-/** What the page, the e-mail and the dashboard all say of a report. */
+/** Report text that the page, the e-mail and the dashboard share. */
 import { formatDuration } from '../../../common/durations.ts'
 import { dateText } from '../text/dates.ts'
 import { percent } from '../text/uptime.ts'
@@ -16,7 +16,7 @@ export function periodText(days: Days): string {
 /** For file names: `2026-11`, or `2026-11-03_2026-11-09`. */
 export const periodName = (days: Days): string => monthOf(days) ?? `${days.first_day}_${days.last_day}`
 
-/** Any time at all is at least a second, so that downtime never reads as none. */
+/** Rounds up to whole seconds, so that a short downtime is never shown as zero. */
 export const lengthText = (lengthS: number): string => formatDuration(Math.ceil(lengthS) * 1000)
 
 export const uptimeText = (uptime: number | null): string => (uptime === null ? 'No data' : percent(uptime))
@@ -29,7 +29,7 @@ export function targetText({ uptime_target_percent, target_met }: Verdict): stri
   return `Target of ${uptime_target_percent}\u00a0%${verdict}`
 }
 
-/** That time is neither uptime nor downtime, but the figure must not be read without it. */
+/** This time is neither uptime nor downtime, but the uptime figure would mislead without it. */
 export const doubtText = ({ unconfirmed_failing_s }: { unconfirmed_failing_s: number }): string | null =>
   unconfirmed_failing_s === 0
     ? null

@@ -2,14 +2,14 @@
 import type { Availability } from '../history/availability.ts'
 import { hundredthsOf } from '../text/uptime.ts'
 
-/** Each monitor weighs as much as it was observed, and each outage counts as long as it can have been. */
+/** Monitors are weighted by observed time, and each outage counts with its longest possible duration. */
 export function uptimeOfAll(parts: readonly Availability[], targetPercent: number | null) {
   const sum = (of: Exclude<keyof Availability, 'min' | 'max'>) =>
     parts.reduce((total, part) => total + part[of], 0)
   const uptime = sum('observed_ms') === 0 ? null : 1 - sum('down_max_ms') / sum('observed_ms')
   return {
     uptime,
-    // By the figure as it is shown, so that nobody reads "99.89 %, target 99.9 % met".
+    // Compare the figure as it is displayed, to avoid "99.89 %, target 99.9 % met".
     target_met:
       uptime === null || targetPercent === null
         ? null

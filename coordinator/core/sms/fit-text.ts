@@ -1,15 +1,14 @@
 /**
- * Fits a page into the room it has. If that is short, it first drops words that only make the text read well,
- * then the ends of causes and lists, then letters of long names, then the link. Facts and the code are never
- * cut.
+ * Fits an alert into an SMS. If it is too long, drops filler words first, then the ends of causes and lists,
+ * then letters of long names, then the link. Facts and the incident code are never cut.
  */
 
 import { type Alphabet, alphabetFor, cutEnd, tidy } from './room.ts'
 import { shortenName, shortestName } from './short-name.ts'
 
 /**
- * `brief`: the same in fewer words. `keeps`: the least room that the piece always has, and how much it gets
- * before later pieces get more than their least.
+ * `brief`: the same in fewer words. `keeps`: the piece's minimum size, and the size that it gets before later
+ * pieces get more than their minimum.
  */
 export type Piece = {
   text: string
@@ -26,17 +25,17 @@ export function nameOf({ monitor_name }: { monitor_name: string }): Piece {
 
 /** `550 5.1.1 <scout@acme.example>: `. Exchange writes `[…]: `, sendmail `<…>... `. */
 const echoedAddress = /(?<=\b[45]\d\d[ -](?:\d\.\d+\.\d+ )?)[<[][^\s@]+@\S+?[>\]](?::|\.{3})? (?=[^(])/g
-/** What Postfix puts before the reason. It goes only if a reason follows. */
+/** Postfix's prefix to the reason. It is removed only if a reason follows. */
 const preamble = /\b(?:Recipient address rejected:|Service unavailable;) (?=[^(])/g
 /** These keep their first word, or `Domain not found` would seem to be about the recipient. */
 const otherPreamble = /(?:<\S+>: )?\b(Sender|Client|Helo) (?:address|host|command) rejected: /g
 
-/** It begins with what happened, followed by what the mail server said. */
+/** A cause begins with what happened, followed by the mail server's response. */
 export function causeOf({ cause }: { cause: string }): Piece {
   const text = tidy(cause).replace(echoedAddress, '')
   return { text, brief: text.replace(preamble, '').replace(otherPreamble, '$1: '), keeps: [24, 36] }
 }
-/** The regions that agree. `lead`: the words before them. */
+/** A list, usually of regions. `lead` is the text before it, which the brief form drops. */
 export const independentLocations = (lead: string, who: string): Piece => ({
   text: `${lead}${tidy(who)}`,
   brief: ` (${tidy(who)})`,
@@ -75,9 +74,7 @@ const cut = (pieces: readonly WrittenPiece[], alphabet: Alphabet, room: number):
     .join('')
 }
 
-/**
- * The room of each piece. Every piece gets its least first; then earlier pieces are served before later ones.
- */
+/** The size of each piece. Every piece gets its minimum first, and then earlier pieces take precedence. */
 function share(pieces: readonly WrittenPiece[], { size }: Alphabet, room: number): number[] {
   const wanted = (level: 0 | 1 | 2) =>
     pieces.map(({ brief, keeps }) => Math.min(size(brief), keeps?.at(level) ?? Number.POSITIVE_INFINITY))

@@ -20,7 +20,7 @@ export function septets(text: string): number | null {
   return count
 }
 
-/** Characters that mean the same to a reader, where Unicode's own decomposition does not say so. */
+/** Replacements for characters that Unicode decomposition does not map to the alphabet. */
 const likenesses: readonly [RegExp, string][] = [
   [/[\p{Pd}−⁃]/u, '-'],
   [/[‘’‚‛′‹›`´ʼ]/u, "'"],
@@ -41,7 +41,7 @@ const letters: Record<string, string> = {
 const likenessOf = (character: string): string =>
   letters[character] ?? likenesses.find(([sign]) => sign.test(character))?.[1] ?? character
 
-/** The text in the alphabet, without accents where it has none; null: a character has no likeness there. */
+/** Converts text to the alphabet, dropping accents that it lacks. Null if a character has no equivalent. */
 export function toGsm7(text: string): string | null {
   let plain = ''
   for (const character of text.normalize('NFC')) {

@@ -1,7 +1,7 @@
 /**
- * Phone numbers as people write them, and what is wrong with a stored one. The numbering plans are
- * libphonenumber's. They age, and in places an SMS reaches a landline. So only numbers that no phone can have
- * are refused; those that are unlikely to work get a warning.
+ * Parses phone numbers as people write them, and validates stored ones. The numbering plans from
+ * libphonenumber become outdated, and in some countries an SMS reaches a landline. So only impossible numbers
+ * are rejected, and those that are unlikely to work get a warning.
  */
 import {
   type CountryCode,
@@ -26,8 +26,7 @@ export type PhoneStatus =
   | { standing: 'doubtful' | 'impossible'; why: string }
 
 /**
- * The stored form (E.164) of what a person typed. `country`: whose numbers may be written as they are dialled
- * there.
+ * Converts user input to the stored form (E.164). Numbers of `country` may be in national format.
  *
  * @throws Error whose message completes the sentence "FIELD …" and says what to write instead.
  */
@@ -40,11 +39,11 @@ export function readPhone(typed: string, country: Country | null = null): string
   throw new Error(refusal(forms[0] ?? '', country))
 }
 
-/** To judge a number takes up to a millisecond, and a list shows hundreds. */
+/** A cache, because evaluating a number takes up to a millisecond and a list shows hundreds. */
 const evaluated = new Map<string, PhoneStatus>()
 const evaluatedMax = 100_000
 
-/** Judges a stored number, in whatever form it was once accepted. */
+/** Evaluates a stored number, in whatever form it was once accepted. */
 export function evaluatePhone(stored: string): PhoneStatus {
   const known = evaluated.get(stored)
   if (known !== undefined) return known
@@ -54,7 +53,7 @@ export function evaluatePhone(stored: string): PhoneStatus {
   return status
 }
 
-/** Why no phone can have a stored number; null: a phone may have it. */
+/** Why a stored number is impossible, or null if it may exist. */
 export function phoneError(stored: string): string | null {
   const { standing, why } = evaluatePhone(stored)
   return standing === 'impossible' ? why : null
@@ -121,7 +120,7 @@ function dialledForms(typed: string): string[] {
   throw new Error(`${why}: write one number with + and the country code, like ${exampleOf('AU')}`)
 }
 
-/** 0061… means +61… everywhere, whatever else a country dials to call abroad. */
+/** Treats 0061… as +61… everywhere, regardless of the country's own international prefix. */
 const fromAbroad = (dialled: string): string => dialled.replace(/^00(?=[1-9])/, '+')
 
 function readings(dialled: string, country: Country | null): PhoneNumber[] {
@@ -133,8 +132,8 @@ function readings(dialled: string, country: Country | null): PhoneNumber[] {
   }
   return [...texts].flatMap((text) => {
     const number = parse(text, country)
-    // The numbering plan drops a 0 behind the country code. Whoever wrote that 0 has not tried the number
-    // from abroad.
+    // The parser drops a 0 after the country code. Reject it: the user cannot have tried this number from
+    // abroad.
     return number === undefined || (text.startsWith('+') && text !== number.number) ? [] : [number]
   })
 }
@@ -150,8 +149,8 @@ function isConceivable(number: PhoneNumber): boolean {
 }
 
 /**
- * How many digits are missing (negative: too many) compared with mobile numbers that begin alike; 0: none
- * does.
+ * How many digits are missing (negative: too many), compared with mobile numbers that have the same prefix. 0
+ * if there are none.
  */
 function missingDigits({ number }: PhoneNumber): number {
   for (const count of [1, 2, 3]) {
@@ -161,7 +160,7 @@ function missingDigits({ number }: PhoneNumber): number {
   return 0
 }
 
-/** Why the number cannot be meant, with the number that probably was, or else an example. */
+/** Why the number is invalid, with the number that was probably meant or else an example. */
 function refusal(dialled: string, country: Country | null): string {
   const written = fromAbroad(dialled)
   const isAbroad = written.startsWith('+')
@@ -177,7 +176,7 @@ function refusal(dialled: string, country: Country | null): string {
   return `has too ${missing < 0 ? 'many' : 'few'} digits: ${advice}`
 }
 
-/** The number that was probably meant, if the typed one differs by a common slip. */
+/** The number that was probably meant, if the input differs from it by a common typo. */
 function likelyNumber(dialled: string, country: Country | null): string | undefined {
   const written = fromAbroad(dialled)
   const known = written.startsWith('+') ? parse(written, null) : undefined
@@ -185,7 +184,7 @@ function likelyNumber(dialled: string, country: Country | null): string | undefi
   const digits = written.replace('+', '')
   const slips = [
     digits.replace(/^0+/, ''),
-    // What Australia and America dial to call abroad.
+    // The international prefixes of Australia and North America.
     dialled.replace(/^0?011/, ''),
     // The country code twice.
     digits.replace(/^(\d{1,3})\1/, '$1'),
@@ -196,7 +195,7 @@ function likelyNumber(dialled: string, country: Country | null): string | undefi
   return [...slips, national].find((number) => number !== undefined) ?? undoubled(digits)
 }
 
-/** One key was pressed twice, and it is clear which. */
+/** Removes a digit that was typed twice, if only one such correction gives a mobile number. */
 function undoubled(digits: string): string | undefined {
   const pairs = [...digits.matchAll(/(\d)\1+/g)].filter(([run]) => run.length === 2)
   const numbers = pairs.map(({ index }) =>

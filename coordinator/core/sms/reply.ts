@@ -1,4 +1,4 @@
-/** What a person may answer to an SMS. */
+/** Parses replies to an SMS. */
 
 /** The incident code in `ACK K7QX`, or null. Words after the code, such as a signature, do not matter. */
 export function acknowledgedCode(text: string): string | null {

@@ -1,7 +1,7 @@
 /**
- * How much one page may say. In the GSM alphabet that is one SMS. A text with a character that has no
- * likeness there goes out as UCS-2, in which an SMS holds 70 characters, or 67 if it is one of several. Three
- * of these say what one does in the GSM alphabet.
+ * The size limit of an alert: one SMS in the GSM alphabet. A text with a character that has no equivalent
+ * there is sent as UCS-2, in which an SMS holds 70 characters, or 67 as part of a longer message. Three such
+ * parts are allowed, to hold the same text.
  */
 import { septets, toGsm7 } from './gsm7.ts'
 
@@ -34,7 +34,7 @@ export const tidy = (text: string): string =>
 
 const segmenter = new Intl.Segmenter('en')
 
-/** What a reader sees as one character may be several to a machine. None is ever cut in half. */
+/** Splits into graphemes, so that a visible character is never cut in half. */
 export const characters = (text: string): string[] =>
   Array.from(segmenter.segment(text), ({ segment }) => segment)
 

@@ -1,4 +1,4 @@
-/** What a coordinator tells its operator about itself. Times are wall-clock times. */
+/** The SMS that a coordinator sends the operator about itself. Times are wall-clock times. */
 import { formatDuration } from '../../../common/durations.ts'
 import { shortTime } from '../alerts/short-time.ts'
 import type { Problem } from '../operations/self-monitoring.ts'

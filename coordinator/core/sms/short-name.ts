@@ -9,7 +9,7 @@ const word = /[\p{L}\p{M}]+/gu
 /** `Mel'e`: with fewer letters, too many words look alike. */
 const leastLetters = 5
 
-/** The shortest form that can still be told from others. */
+/** The shortest form that is still distinguishable from other names. */
 export const shortestName = (name: string): string => contractAll(name, leastLetters)
 
 export function shortenName(name: string, room: number, { size }: Pick<Alphabet, 'size'>): string {

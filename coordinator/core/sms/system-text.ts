@@ -1,4 +1,4 @@
-/** How an SMS about one monitor of a mail system names the system, and how the others stand. */
+/** The parts of an SMS that name a monitor's mail system and give the status of its other monitors. */
 import type { SystemFacts } from '../monitors/mail-system.ts'
 import { causeOf, fixed, nameOf, type Piece } from './fit-text.ts'
 import { tidy } from './room.ts'
@@ -24,7 +24,7 @@ export const othersNow = ({ others: { down, unclear, well } }: SystemFacts): Pie
   wholly([said(unclear, 'unknown'), said(well, 'up')].join('')),
 ]
 
-/** `; IMAP still down; round trip unknown`. Nothing follows if all are well. */
+/** `; IMAP still down; round trip unknown`. Empty if all are up. */
 export const stillOthers = ({ others: { down, unclear } }: SystemFacts): Piece[] => [
   listedParts(down, 'still down'),
   wholly(said(unclear, 'unknown')),
@@ -39,14 +39,14 @@ const said = (parts: readonly string[], how: string): string =>
 const listedParts = (parts: readonly string[], how: string): Piece =>
   listed(said(parts, how), parts.length === 0 ? '' : `; ${parts.length} more ${how}`)
 
-/** Without room for the names it counts them: a list that is cut would lose how they stand. */
+/** Falls back to a count if the names do not fit, because truncating would cut off their status. */
 export const listed = (names: string, count: string): Piece => ({
   text: tidy(names),
   keeps: [count.length, 40],
   shorten: (text, room, { size }) => (size(text) <= room ? text : count),
 })
 
-/** It is left out if it has no room. */
+/** A piece that is omitted if it does not fit in full. */
 export const wholly = (text: string): Piece => ({
   text: tidy(text),
   keeps: [0, 36],

@@ -1,9 +1,8 @@
 /**
- * The text of a page, written to be read at three in the morning: what, since when (UTC), what is wrong,
- * which vantages agree, and the code to say on the phone. Names, causes and lists may be shortened, but never
- * the facts. A cause always keeps enough room for the mail server's reply to begin in it
- * (core/alerts/cause.ts puts what happened and the reply first). Causes and lists stand at the end, where the
- * mark of a repeat takes its room from.
+ * The text of SMS alerts: what failed, since when (UTC), the cause, which locations agree, and the incident
+ * code. Names, causes and lists may be shortened, but never the facts. A cause always keeps enough room for
+ * the start of the server's response (core/alerts/cause.ts puts the event and the response first). Causes and
+ * lists come last, because the repeat marker takes its room from the end.
  */
 
 import { formatDuration } from '../../../common/durations.ts'
@@ -30,7 +29,7 @@ export function downText(facts: NotificationFacts, linkRoom = 0): string {
 }
 
 /**
- * UNSTABLE follows two notices within the hour, so the reader must know that the next one will take its time.
+ * UNSTABLE follows two notifications within the hour, so tell the reader that the next one will be delayed.
  */
 function nextWord({ flapping, up_from_ms }: NotificationFacts): Piece {
   if (!flapping || up_from_ms === undefined) return fixed('')
@@ -57,13 +56,13 @@ export function resolvedText(facts: NotificationFacts & { resolved_ms: number })
   return compose(['UP ', name, when, ...stillOthers(system), ...who, codeOf(facts)])
 }
 
-/** Somebody has acknowledged the incident, and it lasts. */
+/** The incident is acknowledged but still open. */
 export function stillOpenText(facts: NotificationFacts & { by: string }): string {
   const who = independentLocations('. Acknowledged by ', facts.by)
   return compose(['STILL DOWN ', nameOf(facts), since(facts), ': ', causeOf(facts), who, codeOf(facts)])
 }
 
-/** Nobody was woken: the outage was over before we heard of it. */
+/** The outage was over before it was detected. */
 export function pastText(facts: NotificationFacts & { ended_ms: number }): string {
   const when = ` ${shortTime(facts.since_ms)} for ${formatDuration(facts.ended_ms - facts.since_ms)}`
   const who = independentLocations('. Seen by: ', regions(facts.failing_regions))
@@ -77,7 +76,7 @@ export function pastText(facts: NotificationFacts & { ended_ms: number }): strin
   ])
 }
 
-/** To the operator: when many mail systems fail at once, the fault is probably ours. */
+/** To the operator: many mail systems fail at once, so the problem is probably ours. */
 export function fleetText(
   { failing, watched }: { failing: number; watched: number },
   untilMs: number,
@@ -94,14 +93,14 @@ export function fleetText(
   return compose([what, next, codeOf({ code })], linkRoom)
 }
 
-/** To the operator: nobody can tell whether the mail of many monitors works. */
+/** To the operator: many monitors cannot be evaluated. */
 export function monitoringOutageText(unevaluated: number, code: string, linkRoom = 0): string {
   const what = `BLIND ${unevaluated} or more monitors have unknown status: too few healthy probes`
   const look = '. Check the probes and reference servers'
   return compose([fixed(`${what}${look}`, what), codeOf({ code })], linkRoom)
 }
 
-/** `unevaluated`: how many monitors still cannot be judged. */
+/** `unjudged`: how many monitors still cannot be evaluated. */
 export function monitoringOutageOverText(spell: {
   code: string
   since_ms: number
@@ -116,7 +115,7 @@ export function monitoringOutageOverText(spell: {
   ])
 }
 
-/** A person has ended the incident, or its target is no longer monitored. Nobody says that mail returns. */
+/** A person closed the incident, or its target is no longer monitored. This is not a recovery. */
 export function closedText(
   facts: NotificationFacts & { resolved_ms: number },
   by: keyof typeof closings,
@@ -125,13 +124,13 @@ export function closedText(
   return compose(['CLOSED ', nameOf(facts), when, closings[by], codeOf(facts)])
 }
 
-/** To the operator: nobody can tell whether the customer's mail works. */
+/** To the operator: it is unknown whether the customer's mail works. */
 export function unconfirmedText(facts: NotificationFacts, linkRoom = 0): string {
   const why = fixed(', too few healthy probes: ', ': ')
   return compose(['UNCONFIRMED ', nameOf(facts), since(facts), why, causeOf(facts), codeOf(facts)], linkRoom)
 }
 
-/** To the customer: regions saw his mail fail, but our probes have not proved their own health. */
+/** To the customer: tests fail, but the outage could not be confirmed. */
 export function maybeDownText(facts: NotificationFacts, linkRoom = 0): string {
   const seenBy = independentLocations('. Seen by: ', regions(facts.failing_regions))
   return compose(
@@ -148,9 +147,7 @@ export function maybeDownText(facts: NotificationFacts, linkRoom = 0): string {
   )
 }
 
-/**
- * To the customer, about the first of his monitors that nobody can judge; `others`: how many more there are.
- */
+/** To the customer, about the first monitor that cannot be evaluated. `others`: how many more there are. */
 export function notWatchedText(
   facts: Pick<NotificationFacts, 'monitor_name' | 'since_ms' | 'code'> & { others: number },
   linkRoom = 0,
@@ -176,7 +173,7 @@ const regions = (names: string[]): string => (names.length === 0 ? 'none' : name
 
 const repeatMark = '(repeat) '
 
-/** Marks a page that may have been delivered before: a doubled page is better than silence. */
+/** Marks an SMS that may have been delivered before. A duplicate is better than a lost alert. */
 export function markRepeat(text: string): string {
   if (text.startsWith(repeatMark)) return text
   const marked = `${repeatMark}${text}`
@@ -193,7 +190,7 @@ export function addLink(text: string, link: string): string {
   return rest === null ? text : `${rest}${linked}`
 }
 
-/** Makes room behind the text by cutting what stands before the code; null: that would cut the facts. */
+/** Frees `room` by truncating the text before the code. Null if that would cut the facts. */
 function cutTail(text: string, room: number): string | null {
   const alphabet = alphabetFor([text])
   const [, facts = '', rest = '', code = ''] =

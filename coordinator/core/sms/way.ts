@@ -1,13 +1,13 @@
-/** Whether an SMS can leave this installation, by its settings and by what has been tried. */
+/** Whether this installation can send SMS, based on its settings and on past attempts. */
 
 export type GatewayName = { name: string; kind: string }
-/** A test SMS to the operator's phone; `arrived` null: nobody has said. */
+/** A test SMS to the operator's phone. `arrived` is null until somebody confirms or denies it. */
 export type TestOfWay = {
   created_ms: number
   attempts: readonly { gateway: string; outcome: string; said: string | null }[]
   arrived: boolean | null
 }
-/** Pages that no gateway has taken for minutes; null: there are none. */
+/** Notifications that no gateway has accepted for minutes. */
 export type StuckNotifications = { count: number; since_ms: number; error: string }
 
 export type GatewayStatus =
@@ -15,7 +15,7 @@ export type GatewayStatus =
   | { standing: 'proven' | 'unanswered' | 'lost'; at_ms: number }
   | { standing: 'refusing'; at_ms: number; said: string }
 
-/** Judged by the newest test in which that gateway had a part. */
+/** Based on the newest test that tried this gateway. */
 export function gatewayStatus(name: string, tests: readonly TestOfWay[]): GatewayStatus {
   for (const { created_ms: at_ms, attempts, arrived } of tests) {
     const attempt = attempts.find(({ gateway }) => gateway === name)
@@ -28,8 +28,8 @@ export function gatewayStatus(name: string, tests: readonly TestOfWay[]): Gatewa
 }
 
 /**
- * `terminal`: messages are only printed, but somebody watches, as in a trial. `console`: they are printed,
- * and perhaps nobody sees them.
+ * `terminal`: messages are only printed, but somebody is watching, as in the demo. `console`: they are
+ * printed, and perhaps nobody sees them.
  */
 export type SmsWay = 'gateway' | 'terminal' | 'console' | 'failing'
 

@@ -1,4 +1,4 @@
-/** Where a status page is. Addresses end in a slash, so that the page's links can be relative. */
+/** The URLs of status pages. They end in a slash, so that the page's links can be relative. */
 
 export const statusPath = '/status'
 
@@ -19,7 +19,7 @@ export function urlOf(page: Addressed, publicUrl: string): string {
 /** The name in a Host header, as hosts are stored. */
 export const hostNameOf = (header: string): string => header.toLowerCase().replace(/\.?(:\d*)?$/, '')
 
-/** Names by which the installation itself is reached. A page that took one would lock everybody out. */
+/** Host names of the installation itself. A status page on one of them would lock everybody out. */
 export const isReservedHost = (host: string, publicUrl: string): boolean =>
   host === hostNameOf(new URL(publicUrl).hostname) || /(^|\.)(localhost|\d+|0x[\da-f]*)$/.test(host)
 

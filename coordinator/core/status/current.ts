@@ -1,4 +1,4 @@
-/** The status that the public sees now. Whatever is not known to be recent is `unknown`. */
+/** The current public status of a monitor. Without recent results it is `unknown`. */
 import type { MonitorStatus } from '../evaluation/evidence.ts'
 import { lateNewsMs } from '../evaluation/past-outage.ts'
 import { staleAfterMs } from '../evaluation/verdict.ts'
@@ -44,7 +44,9 @@ export function statusOf(monitor: Evaluated, inMaintenance: boolean, nowMs: numb
 export const worstOf = (monitors: readonly { status: Status }[]): Status =>
   statuses.find((status) => monitors.some((monitor) => monitor.status === status)) ?? 'unknown'
 
-/** For a copy that could not be refreshed: its history still holds, its present does not. */
+/**
+ * For a cached page that could not be refreshed: its history is still valid, but its current status is not.
+ */
 export const asUnknown = <Page extends { monitors: { status: Status }[] }>(page: Page): Page => ({
   ...page,
   status: 'unknown',

@@ -19,7 +19,7 @@ type Event = Span & {
   updates: readonly Update[]
 }
 
-/** Those that last come first, then the newest. `updates`: oldest first. */
+/** Ongoing incidents come first, then the newest. `updates` is sorted oldest first. */
 export function publicIncidents(monitors: readonly Named[], updates: readonly Update[], period: Span) {
   const isOver = ({ end_ms }: Span) => Number.isFinite(end_ms)
   return [...detected(monitors, updates, period.end_ms), ...noticesOf(updates).map(asNotice)]
@@ -50,7 +50,7 @@ function asNotice(updates: readonly Update[]): Event {
   }
 }
 
-/** One server that fails takes several monitors with it, so incidents that overlap are shown as one. */
+/** A failing server takes several monitors down with it, so overlapping incidents are shown as one. */
 function detected(monitors: readonly Named[], updates: readonly Update[], nowMs: number): Event[] {
   const written = Map.groupBy(updates, ({ incident_id }) => incident_id)
   const parts = monitors.flatMap(({ name, past }) =>
@@ -60,7 +60,7 @@ function detected(monitors: readonly Named[], updates: readonly Update[], nowMs:
       const soFar = { start_ms, end_ms: Math.max(Math.min(end_ms, nowMs), start_ms + 1) }
       const isOutage = incident.kind === 'down' && without([soFar], past.maintenance).length > 0
       const own = written.get(incident.id) ?? []
-      // What was planned or never confirmed is only shown if somebody has written about it.
+      // An incident that was planned or never confirmed is shown only if it has an update.
       return isOutage || own.length > 0 ? [{ start_ms, end_ms, name, isOutage, updates: own }] : []
     }),
   )

@@ -1,7 +1,7 @@
 /** Counts and measured times as the dashboard and reports write them. */
 import { formatDuration, secondMs } from '../../../common/durations.ts'
 
-/** `10,000`: nobody counts five digits in a row. */
+/** With thousands separators: `10,000`. */
 export const amount = (count: number): string => count.toLocaleString('en')
 
 export const several = (count: number, one: string): string =>

@@ -1,4 +1,4 @@
-/** Of a percent. Always rounded down, so that no outage vanishes in `100 %`. */
+/** Hundredths of a percent, rounded down so that a short outage is never shown as `100 %`. */
 export const hundredthsOf = (share: number): number => Math.floor(share * 10_000 + 1e-9)
 
 export function percent(min: number, max = min): string {

@@ -1,14 +1,14 @@
 /**
- * How long it takes at most from the start of an outage until the gateway accepts the SMS: D = g + T + x +
- * budget. g is the largest gap between the starts of the vantages that watch, T the timeout, x the time to
- * confirm. With follow-up tests T is the short timeout, and x lasts until the other locations are asked.
+ * The maximum time from the start of an outage until the gateway accepts the SMS:
  *
- * A hard failure is reported at once but must last, so where T + x is shorter than that wait, the
- * wait counts instead.
+ *   D = g + T + x + budget
  *
- * The contract's bound holds while all planned vantages are well. While some are away a larger one holds, or
- * none if the others make no quorum. A mass failure may hold the page for three minutes more
- * (mass-outage-hold.ts).
+ * g is the largest gap between the test starts of the active locations, T the timeout, and x the time to
+ * confirm. With follow-up tests, T is the short timeout and x the time until the other locations are asked. A
+ * hard failure is reported at once but must last for `hard_confirm_s`, which replaces T + x if it is longer.
+ *
+ * The contractual maximum applies while all assigned locations are healthy. If some are offline it is larger,
+ * or there is none if the others make no quorum. A mass outage can add three minutes (mass-outage-hold.ts).
  */
 
 import { followUpTimes } from '../../../common/follow-up.ts'
@@ -32,29 +32,29 @@ export type Timing = {
 }
 
 /**
- * Seconds for a slot to start (3), decision (2), gateway and failover (20), and 5 spare for a busy machine. A
- * slot that starts later than that does not count: its vantage was away then (probe/schedule/timetable.ts).
+ * Seconds for a test to start (3), evaluation (2), gateway and failover (20), and a busy machine (5). If a
+ * test starts later than that, its location counts as offline at that time (probe/schedule/timetable.ts).
  */
 export const detectionBudgetS = 30
 
 /**
- * A vantage whose vote counts. `start_ms`: when in the period its slots start. Vantages of one `witness` fail
- * together.
+ * A location whose vote counts. `start_ms`: the offset of its tests within the interval. Locations with the
+ * same `witness` number count as one independent location.
  */
 export type Watcher = { start_ms: number; witness: number }
 
 /**
- * A vantage at present. `start_ms`: when in the period its slots start, by the true time as far as that is
- * known.
+ * A location's current state. `start_ms`: the offset of its tests within the interval, corrected for any
+ * known clock error.
  */
 export type CurrentLocation = { start_ms: number; domain: FailureDomain; lost: boolean; verdict: Verdict }
 
-/** The contract's bound in seconds, with all planned vantages well. */
+/** The contractual maximum in seconds, with all assigned locations healthy. */
 export function detectionBoundS(timing: Timing): number {
   return boundS(timing, plannedWatchers(timing)) ?? Number.POSITIVE_INFINITY
 }
 
-/** The bound in seconds for an outage that begins while these vantages watch; null: they make no quorum. */
+/** The maximum in seconds with these active locations, or null if they make no quorum. */
 export function boundS(timing: Timing, watchers: readonly Watcher[]): number | null {
   const inTurn = watchers.toSorted((a, b) => a.start_ms - b.start_ms)
   const quorumWaitS = slotsOfQuorumS(timing, inTurn)
@@ -67,7 +67,7 @@ export function boundS(timing: Timing, watchers: readonly Watcher[]): number | n
   return largestGapS(timing, inTurn) + Math.max(confirmed, timing.hard_confirm_s) + detectionBudgetS
 }
 
-/** The vantages that could report an outage now: connected, with a latest verdict that counts. */
+/** The locations that could report an outage now: connected, with a latest verdict that counts. */
 export function watchersNow(status: readonly CurrentLocation[]): Watcher[] {
   const groups = independentLocations(status.map(({ domain }) => domain))
   return status.flatMap(({ start_ms, lost, verdict }, index) =>
@@ -91,7 +91,7 @@ function confirmationS(timing: Timing, quorumWaitS: number): number {
   return mode === 'fast' ? Math.min(quorumWaitS, timeout) : Math.min(slow, quorumWaitS, timeout)
 }
 
-/** The last start of a period is followed by the first of the next. */
+/** The last start of an interval is followed by the first of the next. */
 function largestGapS({ period_s }: Timing, inTurn: readonly Watcher[]): number {
   const gaps = inTurn.map(({ start_ms }, index) => {
     const next = inTurn[index + 1]?.start_ms ?? (inTurn[0]?.start_ms ?? 0) + period_s * 1000
@@ -101,8 +101,8 @@ function largestGapS({ period_s }: Timing, inTurn: readonly Watcher[]): number {
 }
 
 /**
- * The longest time from one slot until as many witnesses as the quorum needs have had theirs: (k - 1) g if
- * they are evenly spread.
+ * The longest time from one scheduled test until a quorum of independent locations have started theirs: (k -
+ * 1) g if they are evenly spread.
  */
 function slotsOfQuorumS({ period_s, quorum }: Timing, inTurn: readonly Watcher[]): number | null {
   if (new Set(inTurn.map(({ witness }) => witness)).size < quorum) return null

@@ -1,6 +1,6 @@
 /**
- * What may be missing for a promise (time-to-alert.ts). `return`: no mail has come back yet. `proof`: enough
- * vantages work, but too few can prove that a failure is not their own. `running`: it is paused.
+ * What can be missing for a maximum time to alert (time-to-alert.ts). `return`: no test has passed yet.
+ * `proof`: enough locations work, but too few can run a self-check. `running`: the monitor is paused.
  */
 export const lacks = [
   'running',

@@ -1,6 +1,6 @@
 /**
- * How soon somebody is told of an outage that begins now, or what is missing where no time can be promised. A
- * promise needs vantages, proofs of their health, a way to a phone, and somebody who carries it.
+ * The maximum time to alert for an outage that begins now, or what is missing for one. It requires locations
+ * that can prove their health, a working channel and a contact.
  */
 
 import type { ChannelKind } from '../alerts/channels.ts'
@@ -9,20 +9,20 @@ import type { SmsWay } from '../sms/way.ts'
 import { boundS, type CurrentLocation, detectionBoundS, type Timing, watchersNow } from './detection-bound.ts'
 import { type Lack, lacks } from './lacks.ts'
 
-/** What is the same for all monitors. */
+/** The facts about the installation, which are the same for all monitors. */
 export type Backing = {
   sms: SmsWay
   /** Channels for which the operator has set up no account. */
   without_account: readonly ChannelKind[]
   /** Some contact can be alerted without SMS. */
   has_other_channels: boolean
-  /** The addresses of the reference mail systems. */
+  /** The addresses of the reference servers. */
   references: readonly string[]
-  /** How many mail domains are watched. */
+  /** The number of monitored mail domains. */
   watched_domains: number
 }
 
-/** A control trip that has ended. */
+/** A finished self-check. */
 export type ReferenceSelfCheck = { reference: string; domain: string; returned: boolean }
 
 export type TimedLocation = CurrentLocation & {
@@ -38,7 +38,7 @@ export type Reach =
   | null
 
 export type TimeToAlert = {
-  /** The bound while everything in the contract is well. */
+  /** The maximum while all assigned locations are healthy. */
   contract_s: number
   /** Null: `lacks` says why. */
   now_s: number | null
@@ -59,12 +59,12 @@ export function timeToAlert(
   }))
   const firstS = firstAlertS(working ?? null)
   const needsSms = firstS === null && (reach?.some((step) => step.has_phone) || !backing.has_other_channels)
-  // Before the first return there are no verdicts, but whether the vantages could report an outage is known.
+  // A pending monitor has no verdicts yet, so assume that its locations pass.
   const seats = monitor.pending
     ? locations.map((location) => ({ ...location, verdict: 'pass' as const }))
     : locations
   const watching = boundS(monitor, watchersNow(seats))
-  // Without a proof, it takes two failed tests (core/evaluation/counting.ts).
+  // Without a self-check, it takes two failed tests (core/evaluation/counting.ts).
   const isWaived = isSelfCheckWaived(monitor, backing) && !canSelfCheck([], null, backing)
   const proving = boundS(
     isWaived ? { ...monitor, mode: 'seed' } : monitor,
@@ -104,28 +104,28 @@ function firstAlertS(reach: Reach): number | null {
 export const isSelfCheckWaived = ({ quorum }: Pick<Timing, 'quorum'>, { references }: Backing): boolean =>
   quorum === 1 && references.length === 0
 
-/** A vantage whose failing tests would not count does not watch. */
+/** Treats a location whose failures would not count as offline. */
 const unlessProven = (
   location: TimedLocation,
   domain: string,
   backing: Backing,
   isWaived: boolean,
 ): TimedLocation =>
-  // A probe with a relay brings its own proof: a control message to itself.
+  // A probe with a relay checks itself by sending a message to its own address.
   (isWaived || location.domain.relay != null || canSelfCheck(location.trips, domain, backing)) &&
   !failsWidely(location)
     ? location
     : { ...location, lost: true }
 
 /**
- * Without a reference, this many watched mail domains are enough: mail of another customer is then always on
- * its way.
+ * Without a reference server, this many monitored domains are enough for self-checks, because a test of
+ * another domain is then always running.
  */
 export const provingDomainsMin = 10
 
 /**
- * Whether a failing test from there could be told from a fault of the probe, because a reference on another
- * mail system answers.
+ * Whether the probe can rule out its own fault after a failing test, because a reference server on another
+ * mail system responds.
  */
 export function canSelfCheck(
   selfChecks: readonly ReferenceSelfCheck[],
@@ -136,7 +136,7 @@ export function canSelfCheck(
   return backing.references.some((reference) => answers(selfChecks, reference, targetDomain))
 }
 
-/** A single mail may get lost. */
+/** More than one, because a single message may get lost. */
 const newestLooked = 2
 
 const answers = (

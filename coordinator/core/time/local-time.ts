@@ -5,8 +5,8 @@
 import { dayMs, minuteMs } from '../../../common/durations.ts'
 
 /**
- * Kept, because making one takes about a hundred times longer than using it. The number is bounded, as a zone
- * has many spellings.
+ * Cached, because creating one takes about a hundred times longer than using it. The cache is bounded, as a
+ * zone has many spellings.
  */
 const formats = new Map<string, Intl.DateTimeFormat>()
 
@@ -55,7 +55,7 @@ export function offsetMs(timeZone: string, atMs: number): number {
   return before === offsetAtDay(timeZone, dayStartMs + dayMs) ? before : readOffset(timeZone, atMs)
 }
 
-/** The offsets at midnight UTC, by zone: a year of windows asks for them thousands of times. */
+/** Cached offsets at midnight UTC, by zone. A year of maintenance windows needs them thousands of times. */
 const offsets = new Map<string, Map<number, number>>()
 const daysKeptMax = 2_000
 const zonesKeptMax = 600
@@ -95,8 +95,8 @@ export const localDayMs = (timeZone: string, atMs: number): number =>
 
 /**
  * The instant at which the zone's clocks show `minutes` after midnight of that day (`localDayMs`). As in RFC
- * 5545, 3.3.5: of a time that comes twice, it is the first; a time that is skipped is read by the clocks as
- * they were before the change (02:30 is then what they show as 03:30).
+ * 5545 §3.3.5, a time that occurs twice means the first occurrence, and a skipped time uses the offset from
+ * before the change (02:30 becomes 03:30).
  */
 export function instantOf(timeZone: string, dayStartMs: number, minutes: number): number {
   const wallMs = dayStartMs + minutes * minuteMs

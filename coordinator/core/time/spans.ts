@@ -1,4 +1,4 @@
-/** Stretches of time, from `start_ms` up to but not including `end_ms` (UTC ms). Both may be infinite. */
+/** A span of time, from `start_ms` up to but not including `end_ms` (UTC ms). Both may be infinite. */
 
 export type Span = { start_ms: number; end_ms: number }
 
@@ -27,7 +27,7 @@ export function without(spans: readonly Span[], holes: readonly Span[]): Span[] 
       if (!isReal(hole)) continue
       result.push({ start_ms: startMs, end_ms: hole.start_ms })
       startMs = Math.max(startMs, hole.end_ms)
-      // It also cuts the following span.
+      // Keep this hole, because it may also overlap the next span.
       if (hole.end_ms > span.end_ms) break
     }
     result.push({ start_ms: startMs, end_ms: span.end_ms })
@@ -35,7 +35,7 @@ export function without(spans: readonly Span[], holes: readonly Span[]): Span[] 
   return result.filter(isReal)
 }
 
-/** In order, what is left of each span where those later in the list cover it. */
+/** The visible parts of the spans in time order, where later spans in the list cover earlier ones. */
 export function topmost<T extends Span>(layers: readonly T[]): T[] {
   const times = [...new Set(layers.flatMap(({ start_ms, end_ms }) => [start_ms, end_ms]))].sort(
     (a, b) => a - b,

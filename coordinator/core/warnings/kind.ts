@@ -1,4 +1,4 @@
-/** What a kind of finding provides, and the evidence that it works on. */
+/** The interface of a warning kind, and the evidence that it works on. */
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { Location, Tally } from '../domains/tally.ts'
 import type { SeenBlock } from '../evaluation/blocked.ts'
@@ -10,7 +10,7 @@ export type TestOutcome = { outcome: Outcome; detail: ResultDetail }
 export type BlockedLocation = Location & SeenBlock & { since_ms: number }
 export type JunkLocation = Location & { return_address: string; since_ms: number }
 
-/** What the text of a finding depends on, apart from its facts. */
+/** What the text of a warning depends on, apart from its facts. */
 export type Situation = {
   now_ms: number
   /** The monitor is up, though perhaps slow. */
@@ -32,7 +32,7 @@ export type WarningEvidence = Situation & {
 /** One problem as a person sees it, however many locations report it. `key` is unique within its kind. */
 export type Condition<Facts> = { key: string; urgency: Urgency; since_ms: number; facts: Facts }
 
-/** An entry of a monitor's `notices`. Without `since_ms`, that of the finding applies. */
+/** An entry of a monitor's `notices`. `since_ms` defaults to that of the warning. */
 export type LocalNotice = Location & { text: string; since_ms?: number }
 
 export type Kind<Facts> = {

@@ -1,4 +1,4 @@
-/** All kinds of finding. A new kind is a file in `kinds` and a line here. */
+/** All kinds of warning. A new kind is a file in `kinds` and a line here. */
 
 import type { Kind, TestOutcome } from './kind.ts'
 import { certificateExpires } from './kinds/certificate-expires.ts'
@@ -23,7 +23,7 @@ const kinds = {
 export type WarningKind = keyof typeof kinds
 export const warningKinds = Object.keys(kinds) as WarningKind[]
 
-/** The facts of a finding are only ever handed back to the kind that made them. */
+/** The facts of a warning are only ever passed back to the kind that made them. */
 export const kindOf = (name: WarningKind): Kind<object> => kinds[name]
 
 export const suggestsWarning = (test: TestOutcome, nowMs: number): boolean =>

@@ -1,4 +1,4 @@
-/** When a finding is sent, and by which channels. */
+/** When a warning is sent, and by which channels. */
 
 import { minuteMs } from '../../../common/durations.ts'
 import type { WarningAlert } from '../alerts/alert.ts'
@@ -16,11 +16,11 @@ export type WarningChannels = (typeof warningChannels)[number]
 export const sendsWarnings = (setting: WarningChannels, channel: ChannelKind): boolean =>
   setting === 'all_channels' || (setting === 'free_channels' && !isPaid(channel))
 
-/** Such a warning runs through the steps like an outage. It opens no incident, so uptime does not suffer. */
+/** A severe warning can escalate like an outage. It opens no incident, so it does not affect uptime. */
 export const isSevere = ({ kind, urgency, closed_ms }: Warning): boolean =>
   kind in deliverabilityKinds && urgency !== 'normal' && closed_ms === null
 
-/** A maintenance window can be ended early. */
+/** Recheck every five minutes, because a maintenance window can be ended early. */
 const afterMaintenanceMs = ({ ends_ms }: Maintenance, nowMs: number): number =>
   Math.min(ends_ms, nowMs + 5 * minuteMs)
 
@@ -39,7 +39,7 @@ export function nextStep(warning: Warning, maintenance: Maintenance | null, nowM
   return { action: closed_ms === null ? 'send_opening' : 'send_clearing' }
 }
 
-/** First in the text, so that nobody takes these for a repair even if an SMS cuts off the rest. */
+/** These start the text, so that nobody mistakes the message for a fix even if an SMS cuts off the rest. */
 const reasons: Record<CloseReason, string> = {
   cleared: '',
   unobserved: '(no test could check it for a week) ',

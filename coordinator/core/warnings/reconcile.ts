@@ -1,4 +1,4 @@
-/** Brings the findings of one monitor in line with its evidence. */
+/** Opens, updates and closes the warnings of one monitor according to its evidence. */
 import { dayMs, hourMs } from '../../../common/durations.ts'
 import type { Condition, WarningEvidence } from './kind.ts'
 import { kindOf, type WarningKind, warningKinds } from './kinds.ts'
@@ -8,10 +8,10 @@ import type { Warning } from './warning.ts'
 export const flappingMs = 6 * hourMs
 /** For example, the server that presented a certificate was taken out of service. */
 const unobservedMsMax = 7 * dayMs
-/** Open findings are reviewed this often even without results, which picks up changed policies too. */
+/** Open warnings are reviewed this often even without results, which also picks up changed policies. */
 const openReviewMs = hourMs
 
-/** `known`: the open and the recently closed findings, oldest first. Returns them and any new ones. */
+/** `known`: the open and the recently closed warnings, oldest first. Returns them and any new ones. */
 export function reconcile(
   known: readonly Warning[],
   evidence: WarningEvidence,
@@ -31,7 +31,7 @@ export function reconcile(
   return [...others.map((warning) => notObserved(warning, evidence)), ...distinct]
 }
 
-/** Null if the condition needs a new finding. */
+/** Null if the condition needs a new warning. */
 function continued(last: Warning | undefined, condition: Condition<object>, nowMs: number): Warning | null {
   if (last === undefined) return null
   const current = { ...last, ...condition, unobserved_since_ms: null }

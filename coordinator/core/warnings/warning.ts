@@ -1,4 +1,4 @@
-/** A finding is a stored condition that needs attention but is no outage. Users know it as a warning. */
+/** A warning is a stored condition that needs attention but is not an outage. The API calls it a finding. */
 import type { Condition, LocalNotice, Situation } from './kind.ts'
 import { kindOf, type WarningKind } from './kinds.ts'
 
@@ -31,7 +31,7 @@ export type Warning = Condition<object> & {
   notified: boolean
 }
 
-/** A closed finding reads as it did when it closed. */
+/** A closed warning keeps the text that it had when it closed. */
 export const textOf = ({ kind, facts, closed_ms }: Warning, situation: Situation): string =>
   kindOf(kind).describe(facts, closed_ms === null ? situation : { now_ms: closed_ms, mail_arrives: false })
 

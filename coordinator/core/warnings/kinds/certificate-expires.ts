@@ -1,4 +1,4 @@
-/** A certificate expires soon. It is one finding, however many servers present it. */
+/** A certificate expires soon. It is one warning, however many servers present it. */
 import { noticeFromMs } from '../../../../common/certificate-warning.ts'
 import { dayMs } from '../../../../common/durations.ts'
 import type { Certificate } from '../../../../common/wire/results.ts'
@@ -33,7 +33,7 @@ export const certificateExpires: Kind<{ servers: SeenCertificate[] }> = {
     )
   },
 
-  // Not if the server is unreachable, or if the certificate has expired and now fails the tests.
+  // It is not over if the server is unreachable, or if the certificate has expired and now fails the tests.
   isOver: ({ servers }, { certificates }) =>
     servers.every((server) => {
       const presented = certificates.filter((certificate) => serverOf(certificate) === serverOf(server))

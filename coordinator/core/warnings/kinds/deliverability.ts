@@ -1,6 +1,6 @@
 /**
  * Confirmed problems of the deliverability checks. A broken record and the messages that fail because of it
- * are one finding.
+ * are one warning.
  */
 import type { CheckName } from '../../../../common/deliverability/checks.ts'
 import { problemOf } from '../../../../common/deliverability/problems.ts'
@@ -9,10 +9,10 @@ import type { Kind, Location, WarningEvidence } from '../kind.ts'
 
 type Facts = { key: string; code: string; detail: string; locations: Location[] }
 
-/** An unsigned message from outside SPF fails DMARC too, but that is not where to look. */
+/** A message that fails SPF and DKIM fails DMARC too, but DMARC is then not the cause. */
 const causesOfDmarc: readonly CheckName[] = ['message_spf', 'message_dkim']
 
-/** By key. A listed address is one problem for all domains that send from it. */
+/** Grouped by warning key. A blocklisted address is one problem for all domains that send from it. */
 function problemsOf(checks: readonly CheckName[], { domain }: WarningEvidence): Map<string, Tally[]> {
   if (domain === null) return new Map()
   const confirmed = domain.tallies.filter(({ problem }) => problem !== null)
@@ -28,7 +28,7 @@ function describe({ code, detail }: Facts): string {
   return [detail, problem?.impact, problem?.fix].filter((sentence) => sentence !== undefined).join(' ')
 }
 
-/** `checks`: the one that is closest to the cause first. The first severe one supplies the text. */
+/** `checks` starts with the one closest to the root cause. The first severe problem supplies the text. */
 const kindOf = (...checks: CheckName[]): Kind<Facts> => ({
   observe: (evidence) =>
     [...problemsOf(checks, evidence)].flatMap(([key, tallies]) => {

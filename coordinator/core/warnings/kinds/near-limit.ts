@@ -4,7 +4,7 @@ import { isPass } from '../../evaluation/verdict.ts'
 import { limitNotice } from '../../monitors/mailbox-limits.ts'
 import type { Kind, Location, WarningEvidence } from '../kind.ts'
 
-/** All locations look into the same mailbox, so the latest test that could do so speaks for them. */
+/** All locations read the same mailbox, so only the latest test that could read it matters. */
 const latestLook = ({ tests }: WarningEvidence) =>
   tests
     .filter(({ outcome }) => isPass(outcome) || outcome === 'over_limit')
@@ -24,7 +24,7 @@ export const nearLimit: Kind<Location & Reading> = {
     }))
   },
 
-  // Not if the value has gone on to the `fail` threshold.
+  // It is not over if the value has reached the `fail` threshold.
   isOver({ what }, evidence) {
     const test = latestLook(evidence)
     return test !== undefined && !test.detail.findings?.some((reading) => reading.what === what)

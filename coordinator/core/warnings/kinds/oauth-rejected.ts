@@ -1,4 +1,6 @@
-/** The provider gives no access token for the monitor's login. That stops its tests, and is no outage. */
+/**
+ * The provider issues no access token for the monitor's login. That stops its tests, but is not an outage.
+ */
 import { acrossLocations, type Kind, type TestOutcome } from '../kind.ts'
 
 const isRejected = ({ detail }: TestOutcome): boolean => detail.stage === 'oauth'
