@@ -1,6 +1,6 @@
 /**
- * Mutations of the core: how a failure becomes a suspicion, a suspicion an incident, and how that ends; and
- * the bound that is promised.
+ * Mutations of the evaluation: confirming a failure, opening and resolving incidents, and the maximum time to
+ * alert.
  */
 import type { Mutant } from './mutant.ts'
 

@@ -1,7 +1,4 @@
-/**
- * Mutations of what looks beyond one outage: how often a customer is told, what is told of when it is over,
- * and the fleet as a whole.
- */
+/** Mutations of the rules that span several outages: flapping, past outages, and fleet-wide failures. */
 import type { Mutant } from './mutant.ts'
 
 const flapping = 'test/scenarios/flapping.test.ts'

@@ -1,4 +1,4 @@
-/** Mutations of follow-up tests, and of the rules that let a proven failure stand. */
+/** Mutations of follow-up tests, and of the rules that keep a verified failure valid. */
 import type { Mutant } from './mutant.ts'
 
 const alone = (name: string) => ({ file: 'test/sim/follow-ups.test.ts', test: `from one location > ${name}` })

@@ -1,4 +1,4 @@
-/** Mutations of the core: what the runs say of the remote clock. */
+/** Mutations of the remote clock estimate. */
 import type { Mutant } from './mutant.ts'
 
 const file = 'coordinator/core/history/legs.ts'

@@ -1,6 +1,4 @@
-/**
- * Every mutation that `npm run mutants` makes. Where no test catches a new one, the test is what is missing.
- */
+/** Every mutation that `npm run mutants` applies. If no test catches a new one, add a test. */
 
 import { alertingMutants } from './alerting.ts'
 import { boundMutants, confirmationMutants, incidentMutants } from './evaluation.ts'

@@ -1,9 +1,9 @@
 /**
- * npm run mutants [-- name …]: the tests can fail.
+ * npm run mutants [-- name …]: shows that the tests can fail.
  *
- * Breaks one rule of the product after the other, each in a copy of the tree, and expects the test that is
- * named beside it to fail for it, having passed without. Exits 0 only where every mutant was caught, 1 where
- * one was not, 2 where a name is unknown.
+ * Breaks one product rule at a time, each in a copy of the tree, and expects the named test to pass without
+ * the mutation and fail with it. Exits with 0 if every mutant was caught, 1 if one was not, and 2 if a name
+ * is unknown.
  */
 import { mutants } from './list.ts'
 import type { Mutant } from './mutant.ts'
@@ -29,7 +29,7 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
 const chosen = mutants.filter(({ name }) => wanted.length === 0 || wanted.includes(name))
 const widest = Math.max(...chosen.map(({ name }) => name.length))
 
-// What fails without a mutation catches nothing.
+// A test that fails without a mutation proves nothing.
 const sound = await soundTests(chosen.map(({ caughtBy }) => caughtBy))
 const queue = [...chosen]
 let caught = 0
@@ -59,7 +59,7 @@ async function errorOf(mutant: Mutant): Promise<string | null> {
   const [after] = await tryTests([caughtBy], mutant)
   if (after?.kind === 'passed') return 'the test passes all the same'
   if (after?.kind !== 'failed') return `the test did not run to its end: ${tell(after)}`
-  // The rule must have been missed, not the code broken.
+  // The test must fail because of the changed rule, not because the code crashes.
   if (/^(TypeError|ReferenceError|SyntaxError|RangeError)\b/.test(after.message))
     return `the code is broken: ${tell(after)}`
   return null

@@ -1,21 +1,21 @@
-/** A mutation of the product: one rule broken on purpose, and the test that must notice. */
+/** One product rule broken on purpose, and the test that must catch it. */
 
 export type Mutant = {
   name: string
-  /** Relative to the root of the project, as is the test file. */
+  /** Relative to the project root, like the test file. */
   file: string
-  /** Stands in the file exactly once, however its lines are broken. */
+  /** Must occur in the file exactly once, ignoring line breaks. */
   find: string
   replace: string
   /** The rule that is broken. */
   why: string
-  /** The test's name is that of its suites and its own, joined by ` > `, as the reporter prints it. */
+  /** `test` is the suite names and the test name joined by ` > `, as the reporter prints them. */
   caughtBy: { file: string; test: string }
 }
 
 /**
- * The file's text with the mutation in it. White space does not count, so that the formatter may break lines
- * where it likes. A list that has rotted is told of, and never taken for a mutant that was caught.
+ * Returns the file's text with the mutation applied. Whitespace is ignored, so the formatter may break lines
+ * anywhere. An outdated mutation throws, so it is never mistaken for a caught mutant.
  */
 export function mutated({ name, file, find, replace }: Mutant, text: string): string {
   const pattern = new RegExp([...find.replace(/\s/g, '')].map(RegExp.escape).join('\\s*'), 'g')

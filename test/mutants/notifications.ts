@@ -1,4 +1,4 @@
-/** Mutations of the flows: what is committed when, who is told, once, and what stops it. */
+/** Mutations of the notification flows: commit order, recipients, deduplication and cancellation. */
 import type { Mutant } from './mutant.ts'
 
 const pages = 'test/flow/alerts/evaluate-notifications.test.ts'

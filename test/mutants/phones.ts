@@ -1,4 +1,4 @@
-/** Mutations of what is answered from the phone. */
+/** Mutations of the handling of responses from a phone. */
 import type { Mutant } from './mutant.ts'
 
 const phones = 'test/flow/alerts/phone-page.test.ts'

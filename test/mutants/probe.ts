@@ -1,4 +1,4 @@
-/** Mutations of the probe: what it calls a return, and when it tests again. */
+/** Mutations of the probe: what counts as a reply, and when it re-tests. */
 import type { Mutant } from './mutant.ts'
 
 const deaths = {

@@ -1,4 +1,4 @@
-/** Mutations of what keeps tests of routes from voting, and of when they are made and told of. */
+/** Mutations of route checks: their exclusion from the quorum, their schedule and their reporting. */
 import type { Mutant } from './mutant.ts'
 
 const flow = 'test/flow/monitors/evaluate-routes.test.ts'

@@ -1,8 +1,8 @@
 /**
- * Runs tests in a temporary copy of the tree. The project's own files stay as they are, and node_modules is
- * only linked.
+ * Runs tests in a temporary copy of the tree. The project's files stay unchanged, and node_modules is only
+ * linked.
  *
- *   copy ─► mutate ─► vitest, the named tests only ─► what became of each
+ *  copy ─► mutate ─► vitest, the named tests only ─► each test's outcome
  */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { cp, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
@@ -11,9 +11,9 @@ import { join, relative, resolve, sep } from 'node:path'
 import { type Mutant, mutated } from './mutant.ts'
 
 const root = resolve(import.meta.dirname, '../..')
-/** At the top level. What is installed, built or left behind by a run is not source. */
+/** Top-level entries that are not source: installed, built or left behind by a run. */
 const notCopied = new Set(['node_modules', '.git', 'data', 'dist', '.vitest'])
-/** The slowest named test takes a tenth of this, so one that needs longer hangs. */
+/** The slowest named test takes a tenth of this, so a longer run is considered hung. */
 const runMsMax = 120_000
 
 export type Named = Mutant['caughtBy']
@@ -85,7 +85,7 @@ export function stopTrials(): void {
 
 const killGroup = ({ pid }: ChildProcess): boolean => pid !== undefined && process.kill(-pid, 'SIGKILL')
 
-/** The output of vitest once it has ended, whatever its status; null if it had to be killed. */
+/** Returns vitest's output whatever its exit status, or null if it had to be killed. */
 async function vitest(directory: string, text: string[]): Promise<string | null> {
   const program = join(directory, 'node_modules/vitest/vitest.mjs')
   // In its own process group, because a worker in an endless loop outlives vitest.

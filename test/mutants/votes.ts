@@ -1,4 +1,4 @@
-/** Mutations of the core: how results become votes, and votes a decision. */
+/** Mutations of the core: how results become votes, and votes a status. */
 import type { Mutant } from './mutant.ts'
 
 const quorum = 'test/unit/incidents/core-quorum.test.ts'

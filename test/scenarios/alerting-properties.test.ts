@@ -1,5 +1,5 @@
 /**
- * Random histories on the alerting engine, checked against a simple model. To play more of them:
+ * Random histories run through the alerting engine and checked against a simple model. To run more:
  * `ALERTING_SEEDS=5000 ALERTING_FIRST_SEED=1000 npx vitest run test/scenarios/alerting-properties.test.ts`
  */
 import { beforeAll, expect, test } from 'vitest'
@@ -32,11 +32,11 @@ beforeAll(() => {
   }
 }, seeds * 1000)
 
-test('everybody who is due learns of every outage in time, or the operator learns why not', () => {
+test('every due recipient is notified of each outage in time, or the operator learns why not', () => {
   expect(faults.untold).toEqual([])
 })
 
-test('the last written message that each person got becomes true in time', () => {
+test('the last written message to each person matches the real state in time', () => {
   expect(faults.untrue).toEqual([])
 })
 

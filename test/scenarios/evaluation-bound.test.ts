@@ -1,6 +1,6 @@
 /**
- * The detection bound, measured. The worst moment for an outage to begin is just after a slot, and then the
- * formula is right to the second.
+ * Measures the maximum time to alert. The worst case is an outage that begins just after a scheduled test,
+ * and there the formula is accurate to the second.
  */
 import { describe, expect, test } from 'vitest'
 import type { Mode, MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
@@ -26,11 +26,11 @@ function detected(course: (typeof courses)[number], startS: number): number {
   return (story.opened[0]?.at ?? Number.NaN) - startS
 }
 
-describe('the detection bound', () => {
-  test.each(courses)('$vantages vantages, quorum $quorum, $mode: is met, and reached', (course) => {
+describe('the maximum time to alert', () => {
+  test.each(courses)('$vantages locations, quorum $quorum, $mode: is met, and is tight', (course) => {
     const { period_s } = defaultRules
     const boundS = detectionBoundS({ ...defaultRules, ...course }) - detectionBudgetS
-    // A second after a slot, the next test is a whole gap away.
+    // One second after a scheduled test, the next one is a whole gap away.
     const worst = detected(course, period_s + 1)
     expect(Math.abs(worst - (boundS - 1))).toBeLessThanOrEqual(2)
     for (let startS = period_s; startS < 2 * period_s; startS += 97)
@@ -38,7 +38,7 @@ describe('the detection bound', () => {
   })
 })
 
-describe('an outage that begins while one vantage fails alone', () => {
+describe('an outage that begins while a single location is already failing', () => {
   const regions = ['eu', 'us', 'ap', 'sa', 'me', 'oc', 'in', 'ca']
   const timing = { period_s: 300, quorum: 2 }
   const alone = (outageAt: number, rules: Partial<MonitorRules>) =>
@@ -48,9 +48,9 @@ describe('an outage that begins while one vantage fails alone', () => {
       mail: (region, at) => (at >= outageAt || (region === 'me' && at >= 19 * 60) ? 'lost' : 'ok'),
     })
 
-  // Passes from before the outage do not speak against it, whenever the question about the one vantage was
-  // asked.
-  test.each(['seed', 'fast', 'hedged'] as const)('is found within the bound in mode %s', (mode) => {
+  // Passes from before the outage must not count against it, whenever the confirmation round for the single
+  // location began.
+  test.each(['seed', 'fast', 'hedged'] as const)('is detected within the maximum time in mode %s', (mode) => {
     for (let outageAt = 120 * 60; outageAt < 130 * 60; outageAt += 13) {
       const story = alone(outageAt, { mode }).until(160 * 60)
       const { rules } = story

@@ -1,5 +1,6 @@
 /**
- * Single judgements on evidence made by hand, where a whole story would be contrived. Ages are in seconds.
+ * Single evaluations of fixed evidence, for cases where a whole scenario would be contrived. Ages are in
+ * seconds.
  */
 import { describe, expect, test } from 'vitest'
 import type { Outcome } from '../../common/wire/results.ts'
@@ -85,8 +86,8 @@ const effects = (state: MonitorState, of: Evidence, rules = defaultRules) =>
 const lostTwice = [ended('timeout', 601, 1, 'retest'), ended('timeout', 1231, 631)]
 const pool = [{ probe_id: 'sa', domain: { region: 'sa', asn: null, return_domain: 'sa.example' } }]
 
-describe('a suspicion', () => {
-  test('counts no vote from a test that is older than a standing verdict may be', () => {
+describe('a confirmation round', () => {
+  test('counts no vote from a stale test', () => {
     const old = ended('timeout', 4000, 3400, 'job')
     const since = {
       ...up,
@@ -113,7 +114,7 @@ describe('a suspicion', () => {
     ).toContainEqual(expect.objectContaining({ probe_id: 'us', vote: 'missing', reason: 'stale' }))
   })
 
-  test('is not settled in the turn that seats a substitute: its vote is missing', () => {
+  test('stays open in the evaluation that adds a substitute, whose vote is still missing', () => {
     const passing = location('us', [ended('ok', 100, 96)])
     const lost = location('ap', [], { lost: true })
     const { state } = evaluate(
@@ -125,7 +126,7 @@ describe('a suspicion', () => {
     expect(state).toMatchObject({ decision: 'suspected', suspicion: { substitutes: { ap: 'sa' } } })
   })
 
-  test('is not opened by old news', () => {
+  test('is not opened by an old failure', () => {
     const well = (region: string) => location(region, [ended('ok', 9, 5)])
     const old = evidence([location('eu', [ended('timeout', 5000, 4400)]), well('us'), well('ap')])
     expect(effects(up, old)).toEqual([])
@@ -149,12 +150,12 @@ describe('a test that was not run', () => {
       nowMs + afterS * 1000,
     ).effects.some((effect) => effect.kind === 'ask' && effect.probe_id === 'us')
 
-  test('is no answer: its probe is asked again half a minute later, and not before', () => {
+  test('is requested again after 30 s, and not before', () => {
     const cutShort = ended('not_run', -1, -5, 'job')
     expect([asksUs(cutShort, 6), asksUs(cutShort, 34), asksUs(cutShort, 35)]).toEqual([false, false, true])
   })
 
-  test('is asked for again once: what was asked since has the time to answer', () => {
+  test('is requested again only once, so that the new request has time to finish', () => {
     const news = evidence([failing, location('us', [ended('not_run', -1, -5, 'job')]), location('ap', [])])
     const asked: number[] = []
     let state = suspected
@@ -167,7 +168,7 @@ describe('a test that was not run', () => {
     expect(asked).toEqual([35])
   })
 
-  test('nor does it keep a late mail from asking its probe', () => {
+  test('does not stop an overdue message from triggering a test at its probe', () => {
     const hedged = { ...defaultRules, mode: 'hedged' as const }
     const late = location('eu', [ended('ok', 1330, 1325)], {
       overdue: [{ test_id: 'late', started_ms: ago(130) }],
@@ -183,7 +184,7 @@ describe('a test that was not run', () => {
   })
 })
 
-describe('a probe that has connected anew since it was asked', () => {
+describe('a probe that has reconnected since a test was requested', () => {
   const failing = location('eu', lostTwice)
   const suspected = evaluate(
     up,
@@ -199,14 +200,14 @@ describe('a probe that has connected anew since it was asked', () => {
       nowMs + afterS * 1000,
     ).effects.some((effect) => effect.kind === 'ask' && effect.probe_id === 'us')
 
-  test('is asked again, and whoever was connected all the time is not', () => {
+  test('is asked again, unlike one that stayed connected', () => {
     expect([asksUs(30, { connected_ms: ago(-20) }), asksUs(30, { connected_ms: ago(20) })]).toEqual([
       true,
       false,
     ])
   })
 
-  test('is not where its test is under way', () => {
+  test('is not asked again while its test is running', () => {
     const overdue = [{ test_id: 'late', started_ms: ago(-1) }]
     expect([
       asksUs(150, { connected_ms: ago(-140), overdue }),
@@ -215,7 +216,7 @@ describe('a probe that has connected anew since it was asked', () => {
   })
 })
 
-describe('a mail that is told of as overdue while an older failure is under discussion', () => {
+describe('a message reported as overdue while an older failure is being confirmed', () => {
   test.each([
     ['is asked about once', -130, -130, 1],
     ['starts nobody where it is none of a slot', -130, -330, 0],
@@ -243,7 +244,7 @@ describe('a mail that is told of as overdue while an older failure is under disc
   })
 })
 
-describe('a probe whose clock is ahead by seconds that nobody knows of: its slot seems to begin after the test', () => {
+describe('a probe whose clock is ahead by unknown seconds, so its slot seems to start after the test', () => {
   test.each([
     ['a slot mail that is late starts the others', 5, ['ask us']],
     ['what was started half a minute before the slot starts nobody', 30, []],
@@ -256,7 +257,7 @@ describe('a probe whose clock is ahead by seconds that nobody knows of: its slot
     expect(effects(up, evidence([late, location('us', [ended('ok', 700, 695)])]), hedged)).toEqual(asked)
   })
 
-  test('a slot that has answered is not waited for', () => {
+  test('a scheduled test that has already finished is not waited for', () => {
     const failing = location('eu', [ended('refused', 58, 57)])
     const answered = location('us', [ended('ok', 60, 58)], { slot_started_ms: ago(55) })
     expect(effects(up, evidence([failing, answered]))).toEqual(['ask us'])
@@ -264,7 +265,7 @@ describe('a probe whose clock is ahead by seconds that nobody knows of: its slot
 })
 
 describe('an open incident', () => {
-  test('is not resolved because nobody is left to test', () => {
+  test('is not resolved when no location is left', () => {
     expect(effects(down(), evidence([]))).toEqual([])
   })
 
@@ -277,8 +278,8 @@ describe('an open incident', () => {
   })
 })
 
-describe('without a suspicion', () => {
-  test('a monitor that nobody watches any more is not all well', () => {
+describe('without a confirmation round', () => {
+  test('a monitor with no locations left opens an incident', () => {
     expect(effects(up, evidence([]))).toEqual(['open_incident'])
   })
 })

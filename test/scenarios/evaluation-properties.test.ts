@@ -1,4 +1,4 @@
-/** What holds for any evidence: random tests, times, losses and proofs, judged at random moments. */
+/** Invariants for any evidence: random tests, times, losses and self-checks, evaluated at random moments. */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { isFailure, type Outcome, outcomes } from '../../common/wire/results.ts'
@@ -114,7 +114,7 @@ const evidenceOf = fc.record({
   incident_told: fc.boolean(),
 })
 
-/** A state that an earlier judgement left, under the same rules. */
+/** A state left by an earlier evaluation under the same rules. */
 const history = fc.record({
   rules: rulesOf,
   before: evidenceOf,
@@ -130,8 +130,8 @@ const stateAfter = (rules: MonitorRules, before: Evidence, watched: boolean, atM
     atMs,
   ).state
 
-describe('whatever the evidence', () => {
-  test('judged twice at one moment, the second time changes nothing and asks nobody', () => {
+describe('for any evidence', () => {
+  test('a second evaluation at the same moment changes nothing and requests no tests', () => {
     fc.assert(
       fc.property(history, ({ rules, before, evidence, watched, laterS }) => {
         const state = stateAfter(rules, before, watched, nowMs - laterS * s)
@@ -144,7 +144,7 @@ describe('whatever the evidence', () => {
     )
   })
 
-  test('the next judgement is later than this one, and a question that is open is never forgotten', () => {
+  test('the next evaluation is in the future, and an open confirmation round always has one', () => {
     fc.assert(
       fc.property(history, ({ rules, before, evidence, watched, laterS }) => {
         const state = stateAfter(rules, before, watched, nowMs - laterS * s)
@@ -158,7 +158,7 @@ describe('whatever the evidence', () => {
     )
   })
 
-  test('nothing is down without a quorum of distinct witnesses that fail and have proved their health', () => {
+  test('down requires a quorum of independent, failing locations that are known to be healthy', () => {
     let seen = 0
     fc.assert(
       fc.property(history, ({ rules, before, evidence, watched, laterS }) => {
@@ -193,7 +193,7 @@ describe('whatever the evidence', () => {
     expect(seen).toBeGreaterThan(20)
   })
 
-  test('a monitor that has never returned pages nobody', () => {
+  test('a monitor that has never passed alerts nobody', () => {
     fc.assert(
       fc.property(rulesOf, evidenceOf, (rules, evidence) => {
         const silent = {
@@ -205,14 +205,14 @@ describe('whatever the evidence', () => {
         }
         const { effects, state } = evaluate(initialMonitorState(nowMs), rules, silent, nowMs)
         expect(state.decision).toBe('pending')
-        // A notice that a server refuses the probe is useful from the first test on.
+        // A warning that a server rejects the probe is useful from the first test on.
         expect(effects.filter(({ kind }) => kind !== 'sender_blocked')).toEqual([])
       }),
       runs,
     )
   })
 
-  test('with time passing from wake-up to wake-up alone, every suspicion ends', () => {
+  test('every confirmation round ends through scheduled evaluations alone, without new results', () => {
     fc.assert(
       fc.property(history, ({ rules, before, evidence, laterS }) => {
         let state = stateAfter(rules, before, true, nowMs - laterS * s)

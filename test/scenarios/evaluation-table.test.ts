@@ -1,6 +1,6 @@
 /**
- * The tables of status changes in docs/internals/evaluation-rules.md have every step that the judgement
- * takes, in the transcripts and in hundreds of random histories, and no others.
+ * The status tables in docs/internals/evaluation-rules.md list exactly the transitions that the evaluation
+ * makes in the transcripts and in hundreds of random histories.
  */
 import { globSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -10,10 +10,7 @@ import type { Change } from '../support/evaluation-story.ts'
 import { playTranscript } from '../support/evaluation-transcript.ts'
 import { parseTranscripts } from '../support/transcript.ts'
 
-/**
- * Steps that are rarer than once in a hundred histories have a transcript of their own:
- * testdata/rare-steps.txt.
- */
+/** Transitions rarer than one in a hundred histories have their own transcript: testdata/rare-steps.txt. */
 const historyCount = 600
 
 const stepOf = ({ from, to, reason }: Change): string =>
@@ -43,20 +40,20 @@ function shown(): Set<string> {
   )
 }
 
-describe('the tables of decisions', () => {
+describe('the tables of status changes', () => {
   const seen = shown()
 
-  test('are found, and say everything once', () => {
+  test('are found, and have no duplicates', () => {
     expect(turns.length).toBeGreaterThan(40)
     expect(status.length).toBeGreaterThan(8)
     expect(listed).toEqual([...new Set(listed)])
   })
 
-  test('tell of every step that is taken', () => {
+  test('list every transition that occurs', () => {
     expect([...seen].filter((step) => !listed.includes(step))).toEqual([])
   })
 
-  test('tell of no step that is never taken', () => {
+  test('list no transition that never occurs', () => {
     expect(listed.filter((step) => !seen.has(step))).toEqual([])
   })
 })

@@ -1,6 +1,6 @@
 /**
- * The table of votes in docs/internals/evaluation-rules.md. Each row is what the code makes of such a
- * test, and the first row that applies decides.
+ * Checks the vote table in docs/internals/evaluation-rules.md against the code. The first matching row
+ * decides.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -14,7 +14,7 @@ const nowMs = Date.UTC(2026, 10, 23, 12)
 const ago = (seconds: number): number => nowMs - seconds * 1000
 const sinceMs = ago(7200)
 
-/** A test that was lost a moment ago, by a probe that has proved its health, where no re-test is needed. */
+/** A test that was just lost, at a probe known to be healthy, with no re-test required. */
 type Situation = {
   test: TestFact | null
   vantage: Partial<LocationEvidence>
@@ -41,7 +41,7 @@ const longAgo = ended({
 })
 const unproven = ended({ proved_since: false })
 
-/** By the reason of a row: what makes the row apply. */
+/** For each row's reason, the change that makes the row apply. */
 const situations: Record<VoteView['reason'], (situation: Situation) => Situation> = {
   no_test_yet: (situation) => ({ ...situation, test: null }),
   stale: longAgo,
@@ -58,7 +58,7 @@ const situations: Record<VoteView['reason'], (situation: Situation) => Situation
   retest_awaited: (situation) => ({ ...situation, suspected: true }),
   failed: (situation) => situation,
 }
-/** A test can have only one of these: they exclude each other. */
+/** Mutually exclusive: a test has only one of these. */
 const outcomes = ['returned', 'returned_slow', 'not_run', 'sender_blocked', 'never_passed_greylisting']
 const ages = ['stale', 'probe_unproven', 'awaiting_proof']
 
@@ -101,8 +101,8 @@ const rows = [...notification.matchAll(/^\| .+ \| (pass|fail|abstain|missing) \|
   }),
 )
 
-describe('the table of votes', () => {
-  test('has a row for every reason of a vote, and no other', () => {
+describe('the vote table', () => {
+  test('has a row for every vote reason, and no other', () => {
     expect(rows.map(({ reason }) => reason).toSorted()).toEqual(Object.keys(situations).toSorted())
   })
 
@@ -114,7 +114,7 @@ describe('the table of votes', () => {
   const exclude = (group: string[], { first, second }: (typeof pairs)[number]) =>
     group.includes(first.reason) && group.includes(second.reason)
   test.each(pairs.filter((pair) => !exclude(outcomes, pair) && !exclude(ages, pair)))(
-    '$first.reason stands above $second.reason and decides where both fit',
+    '$first.reason is listed above $second.reason and wins if both apply',
     ({ first, second }) => {
       expect(voteOn(situations[first.reason](situations[second.reason](proven)))).toBe(
         `${first.vote} ${first.reason}`,

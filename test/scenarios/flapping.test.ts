@@ -1,7 +1,7 @@
 /**
- * Mail that comes and goes: at most three notices an hour. The first word of trouble is never held back, and
- * the last state is always reported. Short times fit a series into the hour: a test every 2 min, timeout 30
- * s, re-test after 10 s, three vantages.
+ * A flapping monitor sends at most three notifications an hour. The first alert is never held back, and the
+ * final state is always reported. Short times fit a series into the hour: a test every 2 min, timeout 30 s,
+ * re-test after 10 s, three locations.
  */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
@@ -23,27 +23,27 @@ const lostWithin = (spans: readonly (readonly [number, number])[]) => (_: string
 
 const minutes = (seconds: number[]): number[] => seconds.map((at) => Math.round(at / min))
 
-describe('mail that comes and goes', () => {
-  test('is told of as down, up, and down once more; then the incident stays open until it has been steady for half an hour', () => {
+describe('a flapping monitor', () => {
+  test('reports down, up and down, then keeps the incident open until stable for half an hour', () => {
     const gone = [0, 1, 2, 3, 4].map((nth) => [(10 + 10 * nth) * min, (15 + 10 * nth) * min] as const)
     const story = new Story({ rules, mail: lostWithin(gone) }).until(180 * min)
     const told = minutes(story.notices)
     expect(told.slice(0, 3)).toEqual([11, 15, 21])
-    // The last gap ends at 55 min. Mail is steady from then on, and the hour before the all-clear has only
-    // one notice.
+    // The last outage ends at 55 min. Tests pass from then on, and the hour before the recovery notification
+    // has only one notification.
     expect(told).toHaveLength(4)
     expect(told[3]).toBeGreaterThanOrEqual(85)
     expect(told[3]).toBeLessThanOrEqual(88)
     expect(story.state).toMatchObject({ decision: 'up', incident: null })
   })
 
-  test('says so in its reason while it lasts', () => {
+  test('has the reason flapping while it lasts', () => {
     const gone = [10, 20, 30].map((at) => [at * min, (at + 5) * min] as const)
     const story = new Story({ rules, mail: lostWithin(gone) }).until(40 * min)
     expect(story.state).toMatchObject({ decision: 'down', reason: 'flapping', incident: { flapping: true } })
   })
 
-  test('twice in an hour is no series: each outage has its all-clear', () => {
+  test('with only two separate outages sends a recovery notification for each', () => {
     const story = new Story({
       rules,
       mail: lostWithin([
@@ -54,7 +54,7 @@ describe('mail that comes and goes', () => {
     expect(minutes(story.notices)).toEqual([11, 15, 81, 85])
   })
 
-  test('an outage within the series needs no second page, and is over when it is', () => {
+  test('sends no second alert for a long outage in the series, and recovers only after it ends', () => {
     const gone = [
       [10 * min, 15 * min],
       [20 * min, 25 * min],
@@ -68,7 +68,7 @@ describe('mail that comes and goes', () => {
     expect(minutes(story.notices).at(-1)).toBeGreaterThanOrEqual(230)
   })
 
-  test('whatever the pattern: three notices an hour at most, and what is so for long has been told', () => {
+  test('in any pattern, sends at most three notifications an hour and reports a lasting state', () => {
     const lengths = fc.array(
       fc.tuple(fc.integer({ min: 30, max: 40 * min }), fc.integer({ min: 30, max: 40 * min })),
       {

@@ -1,10 +1,9 @@
 /**
- * What a probe does by itself: a file for each rule, played through its pure parts.
- * test/support/transcript.ts says how they are written, and test/support/probe-transcript.ts what may happen
- * in them.
+ * One transcript per rule of the probe's own behaviour, run through its pure parts.
+ * test/support/transcript.ts describes the format, and test/support/probe-transcript.ts the events.
  *
- * `REWRITE=1 npx vitest run test/scenarios/probe-transcripts.test.ts` writes the present results into the
- * files. Read the difference.
+ * `REWRITE=1 npx vitest run test/scenarios/probe-transcripts.test.ts` writes the current results into the
+ * files. Review the diff.
  */
 import { playProbeTranscript } from '../support/probe-transcript.ts'
 import { transcriptsIn } from '../support/transcript-files.ts'

@@ -1,4 +1,4 @@
-/** What the simulated world gives its coordinator. */
+/** The interface between the simulated world and its coordinator. */
 import type { TestPlan } from '../../common/wire/assignment.ts'
 import type { Effect, MonitorRules, VoteView } from '../../coordinator/core/evaluation/evidence.ts'
 import type { GivenJob } from '../../coordinator/core/fleet/admission.ts'
@@ -24,7 +24,7 @@ export type Surroundings = {
   customerId: string
   epochMs: number
   busy: boolean
-  /** When the coordinator last heard of the probe. */
+  /** When the coordinator last had contact with the probe. */
   lastSeenMs: (probeId: string) => number
   connectedMs: (probeId: string) => number
   /** Whether the probe's own side worked at that moment. */

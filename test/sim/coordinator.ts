@@ -1,6 +1,6 @@
 /**
- * One coordinator over the product's judgement. What its store would hold is held here and
- * survives its crashes. A judgement is one transaction.
+ * A simulated coordinator that runs the production evaluation. Its database state is kept in memory and
+ * survives its crashes. Each evaluation is one transaction.
  */
 
 import { evaluate, initialMonitorState, isQuiet } from '../../coordinator/core/evaluation/evaluate.ts'
@@ -13,7 +13,9 @@ import { Results } from './results.ts'
 import { Seats } from './seats.ts'
 
 const reviewMs = 10_000
-/** Long before a stretch begins, so that nothing in it was reported while nobody was there. */
+/**
+ * Long before a problem period begins, so that none of its results seem to date from coordinator downtime.
+ */
 const alwaysMs = 86_400_000
 
 const wellState = (nowMs: number): MonitorState => ({
@@ -30,7 +32,7 @@ export class SimCoordinator {
   readonly #results: Results
   readonly #jobs: Jobs
   #state: MonitorState
-  /** When the customer was told, newest first. */
+  /** When the customer was notified, newest first. */
   #toldMs: number[] = []
   #startedMs: number
   #evaluateAtMs: number | null = null
@@ -54,7 +56,7 @@ export class SimCoordinator {
     return isQuiet(this.#state)
   }
 
-  /** A server that is always slow stays so. */
+  /** `slow` counts as settled, because a server that is always slow keeps that status. */
   get isSettled(): boolean {
     return isQuiet(this.decision === 'slow' ? { ...this.#state, decision: 'up' } : this.#state)
   }
@@ -72,9 +74,7 @@ export class SimCoordinator {
     this.reviewSoon()
   }
 
-  /**
-   * Healthy slots are skipped: the newest test of each vantage is good, and older troubles have left nothing.
-   */
+  /** Skips healthy tests: each location's newest test has passed, and earlier faults leave no state. */
   fold(): void {
     this.#jobs.clear()
     this.#results.fold(this.seats)

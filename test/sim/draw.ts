@@ -1,4 +1,4 @@
-/** Worlds and troubles drawn from a seed. */
+/** Generates worlds and faults from a seed. */
 
 import { dayMs, hourMs, minuteMs, secondMs } from '../../common/durations.ts'
 import type { MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
@@ -12,7 +12,7 @@ import { firstSlotMs } from './world.ts'
 const startMs = Date.UTC(2026, 0, 1)
 const regions = ['eu', 'us', 'ap', 'sa', 'af', 'me', 'oc', 'in', 'ca', 'uk', 'jp']
 
-/** The defaults, and others. In one the faster rhythm is slower than a re-test that is lost. */
+/** The defaults and some variants. In one, the interval during an incident is longer than a lost re-test. */
 const timings: Omit<MonitorRules, 'vantages' | 'quorum' | 'mode'>[] = [
   { period_s: 1200, timeout_s: 600, slow_s: 120, retest_wait_s: 30, hard_confirm_s: 180, open_period_s: 300 },
   { period_s: 1200, timeout_s: 600, slow_s: 120, retest_wait_s: 30, hard_confirm_s: 180, open_period_s: 300 },
@@ -76,7 +76,7 @@ export function drawSetting(random: Random, { quick }: Pick<Weather, 'quick'> = 
   }
 }
 
-/** Every probe is a witness of its own, except that a spare one may share a network with another. */
+/** Every probe is an independent location, except that one beyond the quorum may share another's network. */
 function drawProbes(random: Random, rules: MonitorRules, spares: number): ProbeSetting[] {
   const count = rules.vantages + spares
   const shared = rules.vantages > rules.quorum && random.chance(0.2)
@@ -91,12 +91,12 @@ function drawProbes(random: Random, rules: MonitorRules, spares: number): ProbeS
   })
 }
 
-/** Most machines keep time. Some do not synchronise their clocks, and some of these do not know it. */
+/** Most clocks are accurate. Some are not synchronised, and some of those probes do not know their offset. */
 function drawClock(random: Random): ClockSetting {
   const driftPpm = random.between(-50, 50)
   const kept = random.chance(0.85)
-  // A probe that is further ahead, or eleven minutes behind, is not heard (signatures.ts). That is drawn as a
-  // trouble.
+  // A probe that is further ahead, or eleven minutes behind, is rejected (signatures.ts). That case is
+  // generated as a fault.
   const aheadMs = kept ? random.between(-50, 50) : random.between(-300, 50) * secondMs
   const readingErrorMs = random.between(-20, 20)
   if (kept || random.chance(0.6)) return { driftPpm, aheadMs, readingErrorMs }
@@ -124,15 +124,15 @@ const faults: MailFault[] = [
 ]
 
 export type Weather = {
-  /** Whether there are true outages among the troubles, or only what must wake nobody. */
+  /** Whether the faults include real outages, or only faults that must alert nobody. */
   outages: boolean
-  /** If there are outages, some begin and end while nobody hears for hours. */
+  /** With `outages`, some begin and end while the coordinator receives no results for hours. */
   away?: boolean
   /** The monitor has the preset Quick. */
   quick?: boolean
 }
 
-/** The troubles of one bad stretch that begins at `atMs`: one, and often others at the same time. */
+/** The faults of a problem period that begins at `atMs`: one, often with simultaneous others. */
 export function drawTroubles(
   random: Random,
   setting: WorldSetting,
@@ -147,8 +147,7 @@ export function drawTroubles(
   const first = outage ? drawOutage(random, setting, atMs) : other(atMs)
   const others = random.chance(0.5) ? random.whole(1, 3) : 0
   const lastsMs = Math.max(first.toMs - first.fromMs, setting.rules.period_s * 1000)
-  // Some begin before the first, so that an outage also meets vantages and links that are already out of
-  // order.
+  // Some begin before the first fault, so that outages also hit locations and links that are already broken.
   const from = () => Math.round(atMs + random.between(0, 1.2) * lastsMs)
   const troubles = [first, ...Array.from({ length: others }, () => other(random.chance(0.4) ? atMs : from()))]
   if (!outage || others === 0 || random.chance(0.5)) return troubles
@@ -156,12 +155,11 @@ export function drawTroubles(
   return [{ ...first, fromMs: first.fromMs + laterMs, toMs: first.toMs + laterMs }, ...troubles.slice(1)]
 }
 
-/** The share of bad stretches, if the weather has them. */
+/** The share of problem periods in which the coordinator receives no results, if `away` is set. */
 const awayShare = 0.08
 
 /**
- * One or two outages that begin and end while nobody hears: for hours the coordinator is away, or all links
- * are cut.
+ * One or two outages that begin and end while the coordinator is offline, or all links are cut, for hours.
  */
 function drawAway(random: Random, setting: WorldSetting, fromMs: number, weather: Weather): Trouble[] {
   const outage = drawOutage(random, setting, fromMs + Math.round(random.spread(minuteMs, 2 * hourMs)))
@@ -169,7 +167,7 @@ function drawAway(random: Random, setting: WorldSetting, fromMs: number, weather
   const outages = random.chance(0.25) ? [outage, drawOutage(random, setting, soonMs)] : [outage]
   const overMs = Math.max(...outages.map((each) => each.toMs))
   const toMs = Math.max(overMs + Math.round(random.spread(minuteMs, 2 * hourMs)), fromMs + hourMs)
-  // The last links are back up to a few minutes after the first.
+  // The last links recover up to a few minutes after the first.
   const apartMs = random.chance(0.3) ? random.between(0, 5 * minuteMs) : 0
   const cut = ({ id: probe }: ProbeSetting): Trouble => {
     return {
@@ -223,7 +221,7 @@ function drawOther(random: Random, setting: WorldSetting, fromMs: number, weathe
   ] as const
   switch (random.pick(kinds)) {
     case 'glitch':
-      // The next mail, wherever in the period that is.
+      // Affects the next message, whenever in the interval it is sent.
       return {
         kind: 'glitch',
         probe,
@@ -238,7 +236,7 @@ function drawOther(random: Random, setting: WorldSetting, fromMs: number, weathe
         ...until(setting.rules.period_s * 1000),
       }
     case 'restart': {
-      // Around a scheduled test and what follows it. At any other time it would meet nothing.
+      // Timed around a scheduled test and its follow-ups. At any other time it would affect nothing.
       const gapMs = (setting.rules.period_s * 1000) / setting.rules.vantages
       const slotMs = startMs + firstSlotMs + Math.ceil((fromMs + minuteMs - startMs) / gapMs) * gapMs
       const atMs = Math.round(slotMs + random.between(-minuteMs, random.chance(0.7) ? 0 : 3 * minuteMs))
@@ -259,7 +257,7 @@ function drawOther(random: Random, setting: WorldSetting, fromMs: number, weathe
         ...until(random.spread(10 * secondMs, 6 * hourMs)),
       }
     case 'brownout':
-      // Where there must be no outage, most mail comes through.
+      // In runs without outages, at least half of the messages get through.
       return {
         kind: 'brownout',
         share: Math.round(random.between(0.05, weather.outages ? 0.95 : 0.5) * 100) / 100,

@@ -1,11 +1,8 @@
-/**
- * The simulator's time: events in order of their instant, and of their making where instants are equal. Times
- * are true time in ms.
- */
+/** The simulator's event queue, ordered by time and then by insertion. Times are true time in ms. */
 
 type Event = { atMs: number; order: number; run: () => void }
 
-/** Everything that only waits for other promises has run by then: no clock is asked. */
+/** Resolves after all pending promise callbacks have run, without using a timer. */
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
 const before = (a: Event, b: Event): boolean => a.atMs < b.atMs || (a.atMs === b.atMs && a.order < b.order)
@@ -24,7 +21,7 @@ export class Events {
     return this.#nowMs
   }
 
-  /** How many events have been made: the work that a run was. */
+  /** The number of events scheduled so far, as a measure of a run's work. */
   get made(): number {
     return this.#made
   }
@@ -47,7 +44,7 @@ export class Events {
     this.at(this.#nowMs + delayMs, run)
   }
 
-  /** Runs what happens up to `endMs`, or until `stop` says so after an event; true where it was stopped. */
+  /** Runs events up to `endMs`, or until `stop` returns true after an event. Returns true if stopped. */
   run(endMs: number, stop: () => boolean = () => false): boolean {
     for (let next = this.#heap[0]; next !== undefined && next.atMs <= endMs; next = this.#heap[0]) {
       this.#removeFirst()
@@ -59,13 +56,13 @@ export class Events {
     return false
   }
 
-  /** What this event did goes on in promises: they come to rest before time does. */
+  /** Marks that the current event started promises, which must settle before time advances. */
   unsettled(): void {
     this.#isUnsettled = true
   }
 
   /**
-   * As `run`, where events set promises going. No promise waits for anything but an event, so that one turn
+   * Like `run`, for events that start promises. Promises wait only for events, so one turn of the event loop
    * settles them all.
    */
   async runSettling(endMs: number, stop: () => boolean = () => false): Promise<boolean> {
@@ -83,10 +80,7 @@ export class Events {
     return false
   }
 
-  /**
-   * Passes over a stretch in which nothing happens but what the caller answers for: what was still to come is
-   * forgotten.
-   */
+  /** Jumps to `toMs` and discards all pending events. The caller accounts for the skipped period. */
   skip(toMs: number): void {
     this.#heap.length = 0
     this.#nowMs = toMs
@@ -111,9 +105,7 @@ export class Events {
   }
 }
 
-/**
- * Settles in the event itself and not a turn later, so that the simulated time need not wait for promises.
- */
+/** Resolves synchronously within the event, so that simulated time need not wait for promises. */
 export function atEvent<T>(when: (done: (value: T) => void) => void): PromiseLike<T> {
   const settling = {
     // biome-ignore lint/suspicious/noThenProperty: being a promise of the simulated time is the purpose

@@ -1,4 +1,4 @@
-/** Follow-up tests, with one trouble at a time in a world where nothing else happens. */
+/** Follow-up tests, with one fault at a time in an otherwise healthy world. */
 import { describe, expect, test } from 'vitest'
 import { hourMs, minuteMs } from '../../common/durations.ts'
 import type { MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
@@ -15,7 +15,7 @@ const alone: MonitorRules = { ...quick, vantages: 1, quorum: 1, period_s: 300 }
 const three: MonitorRules = { ...quick, vantages: 3, quorum: 2 }
 const gatewayS = 20
 const { startMs } = promptWorld(alone)
-/** The first location tests then. */
+/** The time of a scheduled test at the first location. */
 const slotMs = startMs + firstSlotMs + hourMs
 
 function play(rules: MonitorRules, troubles: Trouble[], more: Partial<WorldSetting> = {}) {

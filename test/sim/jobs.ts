@@ -1,4 +1,4 @@
-/** The signed one-off orders that coordinators have given, as their store holds them. */
+/** The signed jobs that coordinators have issued, as their store holds them. */
 
 import { jobStartMsMax } from '../../common/limits.ts'
 import { domainOfTarget } from '../../coordinator/core/evaluation/contradiction.ts'
@@ -44,7 +44,6 @@ export class Jobs {
     onJob(job)
   }
 
-  /** What waits for this probe. */
   waitingFor(probeId: string): SimJob[] {
     const nowMs = this.#around.events.nowMs
     return [...this.#byId.values()].filter(

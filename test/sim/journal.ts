@@ -1,5 +1,5 @@
 /**
- * A probe's disk in memory: what a crash of its process leaves. The same promises as probe/store.ts,
+ * An in-memory probe disk that survives a process crash, with the same guarantees as probe/store.ts,
  * journal.ts and spool.ts.
  */
 
@@ -13,9 +13,9 @@ export type { SpoolRecord } from '../../probe/link/spool.ts'
 
 const pastMax = 400
 
-/** Outside of a transaction a statement is durable at once; inside, with its commit. */
+/** A statement is durable at once outside a transaction, and at the commit inside one. */
 export class MemoryDisk implements Journal {
-  /** Of the boot that writes; the machine that starts again changes it. */
+  /** The current boot. A reboot changes it. */
   bootId: string
   readonly spool: SpoolRecord[] = []
   readonly #open = new Map<string, JournalledTest>()
@@ -129,7 +129,7 @@ export class MemoryDisk implements Journal {
   }
 }
 
-/** What has become durable with a commit, by the statement that tells. */
+/** The crash point that follows a commit, keyed by the transaction's main statement. */
 const durable: Partial<Record<CrashPoint, CrashPoint>> = {
   begin: 'begun',
   save: 'saved',
@@ -137,7 +137,7 @@ const durable: Partial<Record<CrashPoint, CrashPoint>> = {
   markReturned: 'noted',
 }
 
-/** The disk as one process has it: before each statement, before a commit and after it that may die. */
+/** One process's view of the disk. It may crash before each statement, and before or after a commit. */
 export function openDisk(
   disk: MemoryDisk,
   life: Life,

@@ -1,4 +1,4 @@
-/** The tests of one stretch: when each truly began, and what the coordinators make of it. */
+/** The tests of one problem period: when each really began, and what the coordinators recorded. */
 import type { Outcome } from '../../common/wire/results.ts'
 
 const lost: readonly Outcome[] = [
@@ -13,10 +13,7 @@ const lost: readonly Outcome[] = [
   'auth',
 ]
 
-/**
- * What the oracles take for mail that is gone, and for mail that is back: written down by themselves, not
- * asked of the product.
- */
+/** The oracles' own definitions of a lost and a returned message, independent of the product's. */
 export const isLost = (outcome: Outcome): boolean => lost.includes(outcome)
 export const isReturned = (outcome: Outcome): boolean => outcome === 'ok' || outcome === 'slow'
 
@@ -24,12 +21,12 @@ export type KnownTest = {
   id: string
   probeId: string
   outcome: Outcome
-  /** By the clock of its probe, put right as the coordinators do. */
+  /** By the probe's clock, corrected as the coordinators do. */
   startedMs: number
-  /** When a coordinator first heard of it, and when it was begun; true time. */
+  /** When a coordinator first received the result, and when the test began, in true time. */
   toldMs: number
   beganMs: number
-  /** When it ended, in true time as far as its probe measured how long it took. */
+  /** The true start plus the duration that the probe measured. */
   endedMs: number
 }
 

@@ -1,7 +1,7 @@
 /**
- * A slot may start up to 30 s late if its probe was away when it was due. The bound's budget covers 5 s of
- * that. What is found later counts from the probe's return, or against the bound of the vantages that were
- * there. Still, a late start is better than none.
+ * A scheduled test may start up to 30 s late if its probe was offline when it was due. The maximum time to
+ * alert allows for 5 s of that. A later detection is measured from the probe's return, or against the maximum
+ * time for the locations that were online. A late start is still better than none.
  */
 import { describe, expect, test } from 'vitest'
 import {
@@ -17,13 +17,13 @@ import { promptWorld } from './sweep.ts'
 import { firstSlotMs, World } from './world.ts'
 
 /**
- * The outage begins when the slot of the first vantage has started. The slot of the second is due 400 s
+ * The outage begins just after the first location's test has started. The second location's is due 400 s
  * later.
  */
 const afterSlotS = 4
 const untilSlotS = 400 - afterSlotS
 
-/** The second vantage is away when its slot is due, and back `lateS` seconds later. */
+/** The second location is offline when its test is due, and back `lateS` seconds later. */
 function story(mode: 'seed' | 'fast' | 'hedged', lateS: number) {
   const setting = promptWorld({ ...rules, mode })
   const world = new World(setting, new Random(1n))
@@ -47,7 +47,7 @@ function story(mode: 'seed' | 'fast' | 'hedged', lateS: number) {
   return { account, sinceOutageS: (alertedMs - fromMs) / 1000, sinceReturnS: (alertedMs - returnMs) / 1000 }
 }
 
-describe.each(['seed', 'fast', 'hedged'] as const)('a slot that starts late, in mode %s', (mode) => {
+describe.each(['seed', 'fast', 'hedged'] as const)('a scheduled test that starts late, in mode %s', (mode) => {
   const contractS = detectionBoundS({ ...rules, mode })
   const othersS = boundS({ ...rules, mode }, [
     { start_ms: 0, witness: 0 },
@@ -55,7 +55,7 @@ describe.each(['seed', 'fast', 'hedged'] as const)('a slot that starts late, in 
   ])
 
   test.each([8, 28])(
-    'by %i s: the bound holds from the return of its vantage, and that of the others from the outage',
+    "by %i s: meets the maximum time from the probe's return, and the others' from the outage",
     (lateS) => {
       const { account, sinceOutageS, sinceReturnS } = story(mode, lateS)
       expect(account.violations).toEqual([])
@@ -64,15 +64,15 @@ describe.each(['seed', 'fast', 'hedged'] as const)('a slot that starts late, in 
     },
   )
 
-  test('is found the sooner for it: a slot that was missed waits for the next vantage', () => {
+  test('detects the outage sooner than a missed test, which waits for the next location', () => {
     expect(story(mode, 28).sinceOutageS).toBeLessThan(story(mode, 34).sinceOutageS)
     expect(story(mode, 34).account.violations).toEqual([])
   })
 })
 
-// In mode fast the slot of the third vantage, which is on time, confirms the failure.
+// In mode fast, the third location's test is on time and confirms the failure.
 test.each(['seed', 'hedged'] as const)(
-  '28 s late are too much for the budget beside start, decision and gateway, in mode %s',
+  'a start 28 s late exceeds the budget for start, evaluation and gateway, in mode %s',
   (mode) => {
     expect(story(mode, 28).sinceOutageS).toBeGreaterThan(
       detectionBoundS({ ...rules, mode }) - detectionBudgetS + 20,

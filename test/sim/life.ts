@@ -1,11 +1,11 @@
 /**
- * One life of a probe's process: it may die before and after whatever it makes durable, and between that and
- * what it does about it.
+ * The lifetime of one probe process. It may crash before or after any durable write, and between a write and
+ * the action that follows it.
  */
 
 /**
- * The statements of its transactions by their names in the journal and the spool, what follows them, and what
- * leaves the machine.
+ * The statements of its transactions (named as in the journal and the spool), the points after a commit, and
+ * the points where data leaves the machine.
  */
 export const crashPoints = [
   'begin',
@@ -16,13 +16,13 @@ export const crashPoints = [
   'saveSequence',
   'dropSequence',
   'commit',
-  // Durable, and nothing done about it yet: a trip begun and not sent, an answer noted, a trip ended and not
-  // told, a late mail noted.
+  // Committed but not yet acted on: a test begun but not sent, a response saved, a test ended but not
+  // reported, a late reply recorded.
   'begun',
   'saved',
   'ended',
   'noted',
-  // With the mail server, whose answer nobody waits for any more.
+  // Handed to the mail server, whose response is never read.
   'sent',
   'job taken',
   'recorded',
@@ -31,7 +31,7 @@ export const crashPoints = [
 ] as const
 export type CrashPoint = (typeof crashPoints)[number]
 
-/** Ends whatever a process was doing when it died. Nothing of the product knows it. */
+/** Aborts whatever a process was doing when it crashed. Production code does not know this class. */
 export class Died extends Error {}
 
 export class Life {
@@ -50,13 +50,13 @@ export class Life {
     this.#isOver = true
   }
 
-  /** A point at which it may die; what is dead comes past none. */
+  /** A possible crash point. Always throws once the process has crashed. */
   pass(point: CrashPoint): void {
     if (!this.#isOver && this.#dies(point)) this.#isOver = true
     if (this.#isOver) throw new Died(point)
   }
 
-  /** What the outside makes it do; false where it died of it. */
+  /** Runs work triggered from outside. Returns false if the process crashed. */
   live(work: () => void): boolean {
     try {
       work()

@@ -1,7 +1,4 @@
-/**
- * The links between probes and coordinator: sessions that break and are opened again, frames that arrive or
- * do not.
- */
+/** The links between probes and coordinator: sessions that break and reopen, and frames that may be lost. */
 import type { SimBatch } from './coordination.ts'
 import type { Events } from './events.ts'
 import type { SimProbe } from './probe.ts'
@@ -13,9 +10,9 @@ export type LinkSurroundings = {
   events: Events
   random: Random
   setting: WorldSetting
-  /** Whether a session can be open now, as far as the way is concerned. */
+  /** Whether the network currently allows a session. */
   isOpen: (probe: SimProbe) => boolean
-  /** Whether what the coordinator says reaches the probe. */
+  /** Whether the coordinator's frames reach the probe. */
   assignmentsPass: (probe: SimProbe) => boolean
   deliver: (probe: SimProbe, batch: SimBatch) => void
   onOpen: (probe: SimProbe) => void
@@ -34,16 +31,16 @@ type Session = {
 }
 
 /**
- * As probe/link/report-results.ts: records that come together travel together; a batch without an answer
+ * As in probe/link/report-results.ts: records that arrive together are batched, and an unacknowledged batch
  * ends the session.
  */
 const gatherMs = 20
 const acknowledgementMsMax = 30_000
-/** As probe/link/report-results.ts: with nothing else to tell, a probe reports its health. */
+/** As in probe/link/report-results.ts: a probe with nothing else to report sends its health. */
 const healthMs = 30_000
-/** A live session is noted this often (common/limits.ts, heartbeat). */
+/** How often a live session is recorded as seen (the heartbeat in common/limits.ts). */
 const heartbeatMs = 15_000
-/** Loses of a session are reviewed after the minute that makes a probe lost. */
+/** A broken session is reviewed after the minute that makes a probe count as offline. */
 const lostMs = 61_000
 
 export class Links {
@@ -73,10 +70,10 @@ export class Links {
     return session === undefined || session.connected ? this.#around.events.nowMs : session.seenMs
   }
 
-  /** Since when it has been connected, or was. */
+  /** When the probe's current or last session opened. */
   connectedMs = (probeId: string): number => this.#sessions.get(probeId)?.sinceMs ?? 0
 
-  /** Looks which sessions break, and which may be opened again. */
+  /** Breaks and reopens sessions to match the current faults. */
   refresh(probes: readonly SimProbe[]): void {
     for (const probe of probes) {
       const session = this.#sessions.get(probe.id)
@@ -87,7 +84,7 @@ export class Links {
     }
   }
 
-  /** What was lost on the way ends the session, and the next one sends it again. */
+  /** A lost frame ends the session, and the next session resends it. */
   restart(probeId: string): void {
     const session = this.#sessions.get(probeId)
     if (session === undefined || !session.connected) return
@@ -95,9 +92,7 @@ export class Links {
     this.#reopen(session, this.#reconnectMs())
   }
 
-  /**
-   * To the probe, if it is there when the frame arrives; what is lost is sent again with the next session.
-   */
+  /** Delivers a frame if the probe is still connected on arrival. The next session resends lost frames. */
   send(probeId: string, arrive: () => void): void {
     const session = this.#sessions.get(probeId)
     if (session === undefined || !session.connected) return
@@ -107,7 +102,7 @@ export class Links {
     })
   }
 
-  /** Something is in the spool. */
+  /** Sends the probe's spooled records, if any. */
   transmit(probe: SimProbe): void {
     const session = this.#sessions.get(probe.id)
     if (session !== undefined && probe.spool.length > 0) this.#report(session)
@@ -136,7 +131,7 @@ export class Links {
     })
   }
 
-  /** A session stays open under a clock that is set, until the probe reports by it. */
+  /** After a clock step, the session stays open until the probe sends a report with the wrong time. */
   #reportHealth(session: Session): void {
     const { number, probe } = session
     this.#around.events.after(this.#around.random.between(0, healthMs), () => {
@@ -171,7 +166,7 @@ export class Links {
     })
   }
 
-  /** Who cannot prove itself by its clock is refused as it dials, until that is set. */
+  /** A probe whose clock is too wrong to authenticate is rejected until the clock is corrected. */
   #canOpen = (probe: SimProbe): boolean => this.#around.isOpen(probe) && this.#believes(probe)
 
   #believes(probe: SimProbe): boolean {

@@ -1,14 +1,12 @@
 /**
- * The tests of one vantage, and which of them a judgement reads: an in-memory version of the query in
+ * The tests of one location, and which of them an evaluation reads: an in-memory version of the query in
  * coordinator/store/incidents/evidence.ts.
  */
 
 import type { TestFact } from '../../coordinator/core/evaluation/verdict.ts'
 import { needsSelfCheck, type OwnTest } from '../../coordinator/core/fleet/probe-health.ts'
 
-/**
- * `toldMs`: when it started, by the probe's own clock. `own`: the same test by what its probe alone knows.
- */
+/** `toldMs`: the start by the probe's own clock. `own`: the test as only its probe knows it. */
 export type ToldTest = { fact: TestFact; toldMs: number; own: OwnTest }
 
 export type HealthEvidence = Pick<TestFact, 'doubted' | 'proved' | 'proved_since'>
@@ -18,7 +16,7 @@ export const unproved: HealthEvidence = { doubted: false, proved: false, proved_
 const clockMarginMs = 10_000
 const testsKept = 120
 
-/** A judgement reads them far more often than they change, so they are kept in the order in which it does. */
+/** Evaluations read the tests far more often than they change, so they are kept in reading order. */
 export class ToldTests {
   readonly #inOrder: ToldTest[] = []
   readonly #newestFirst: ToldTest[] = []
@@ -40,14 +38,14 @@ export class ToldTests {
     if (this.#unproved[0] === dropped) this.#unproved.shift()
   }
 
-  /** More is known of the probe's health, and so of what it says about tests that did not come back. */
+  /** Updates the tests that got no reply with new evidence of the probe's health. */
   prove(healthBeside: (test: OwnTest) => HealthEvidence): void {
     for (const test of this.#unproved) test.fact = { ...test.fact, ...healthBeside(test.own) }
   }
 
   /**
-   * The newest five by their reported times, without those in the probe's future, and up to 60 of those since
-   * the question by corrected times. `lacksMs`: what is known of the error of the probe's clock.
+   * Returns the newest five by reported time, ignoring those in the probe's future, and up to 60 since the
+   * confirmation round began, by corrected time. `lacksMs` is the known offset of the probe's clock.
    */
   read({
     nowMs,

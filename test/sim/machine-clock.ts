@@ -1,22 +1,19 @@
 /**
- * The two clocks of one machine, against true time in ms: the wall clock may be wrong and may jump, the
- * monotonic one only drifts.
+ * A machine's two clocks, as functions of true time in ms. The wall clock may be wrong and may jump, while
+ * the monotonic clock only drifts.
  */
 import { hourMs } from '../../common/durations.ts'
 
 export type ClockSetting = {
-  /** Parts in a million that the quartz runs too fast. */
+  /** How much too fast the clock runs, in parts per million. */
   driftPpm: number
-  /** What the wall clock is ahead of true time. */
+  /** How far the wall clock is ahead of true time. */
   aheadMs: number
-  /** The error of what NTP says of it; null where NTP does not answer. */
+  /** The error of the NTP reading, or null if NTP does not answer. */
   readingErrorMs: number | null
 }
 
-/**
- * As probe/clock.ts: the offset is asked for every hour, and known to be another as soon as somebody sets the
- * clock.
- */
+/** As in probe/clock.ts: the offset is measured hourly, and adjusted at once when the clock is stepped. */
 const readEveryMs = hourMs
 
 export class MachineClock {
@@ -44,7 +41,7 @@ export class MachineClock {
     return (trueMs - this.#bootedMs) * (1 + this.#setting.driftPpm / 1e6)
   }
 
-  /** True time at a reading of the wall clock, if it is not set before. */
+  /** The true time at which the wall clock will show `wallMs`, unless it is stepped first. */
   trueOfWall(wallMs: number): number {
     const drift = this.#setting.driftPpm / 1e6
     return this.#setMs + (wallMs - this.#setMs - this.#aheadMs) / (1 + drift)
@@ -54,7 +51,7 @@ export class MachineClock {
     return this.#bootedMs + monotonicMs / (1 + this.#setting.driftPpm / 1e6)
   }
 
-  /** What the probe knows that its wall clock lacks. */
+  /** The wall clock's offset, as far as the probe knows it. */
   reading(trueMs: number): { offsetMs: number; errorMs: number } | null {
     if (this.#setting.readingErrorMs === null) return null
     return { offsetMs: this.#offsetMs(trueMs), errorMs: Math.abs(this.#readingErrorMs) }
@@ -75,7 +72,7 @@ export class MachineClock {
     this.#setMs = trueMs
   }
 
-  /** Somebody has set the wall clock as it was meant to be, and asked NTP again. */
+  /** Resets the wall clock to its configured offset and takes a new NTP reading. */
   mend(trueMs: number): void {
     this.#aheadMs = this.#setting.aheadMs
     this.#setMs = trueMs

@@ -1,4 +1,4 @@
-/** The mail world: what becomes of one attempt to send a mail, given the troubles of the moment. */
+/** Simulated mail delivery: the outcome of one attempt to send a message, given the active faults. */
 import { stampedBack } from '../../probe/runner/match-mail.ts'
 import type { Failure, Instant, TestEvent } from '../../probe/runner/round-trip-state.ts'
 import type { Stamping } from '../../responder/decide.ts'
@@ -6,13 +6,13 @@ import type { Random } from './random.ts'
 import { SimResponder, type TestMail } from './responder.ts'
 import { isActive, type MailFault, meets, type Trouble, type WorldSetting } from './setting.ts'
 
-/** A mail on its way back to the probe. */
+/** A message on its way back to the probe. */
 export type Homecoming = { atMs: number } & (
   | { kind: 'returned'; stamp: Stamping }
   | { kind: 'echo' | 'bounce' | 'policy_bounce' }
 )
 
-/** A test mail to the customer, and where it comes from. */
+/** A test message to the customer, with the region that sends it. */
 export type CustomerMail = TestMail & { region: string }
 
 export type Carried = {
@@ -20,21 +20,21 @@ export type Carried = {
   endsMs: number
   failure: Failure | null
   back: Homecoming[]
-  /** The mail world is to blame if this mail is not back in time. */
+  /** True if mail delivery, rather than the probe, is at fault when this message is not back in time. */
   fault: boolean
 }
 
-/** Why the mail world kept a mail, and when that was settled; `mail`: by a trouble of that kind. */
+/** Why and when a message was lost or delayed. `mail` means a fault of the kind `mail`. */
 export type Loss = { why: 'mail' | 'brownout' | 'chance' | 'greylist'; atMs: number }
 
 type FailureKind = Failure['outcome']
 type Blocking = Extract<Trouble, { kind: 'blocked' }>
 
-/** Mail servers that cannot deliver try again after so long (Postfix: minimal_backoff_time). */
+/** The delay before a mail server retries a failed delivery (Postfix: minimal_backoff_time). */
 export const queueRetryMs = 300_000
-/** A port that drops everything is given up after so long, if the attempt has no less. */
+/** The timeout for a port that drops all packets, unless the attempt has less time left. */
 const connectMs = 30_000
-/** No healthy mail takes so long there and back. */
+/** No healthy round trip takes this long. */
 const healthyMsMax = 60_000
 
 const failing = (outcome: FailureKind, permanent: boolean, server_words?: string): Failure => ({
@@ -45,7 +45,7 @@ const failing = (outcome: FailureKind, permanent: boolean, server_words?: string
 })
 
 /**
- * Nobody answered, as far as the time went: where that was short it is our own deadline that says so
+ * No answer in the available time. If that was short, the attempt counts as cut off by our own deadline
  * (probe/runner/send-mail.ts).
  */
 const gaveUp = (budgetMs: number): Failure => ({
@@ -53,7 +53,7 @@ const gaveUp = (budgetMs: number): Failure => ({
   ...(budgetMs < connectMs ? { cutOff: true } : {}),
 })
 
-/** What a mail that is home tells the trip, by the rules of the probe. */
+/** Converts a returned message into a test event, using the probe's rules. */
 export function arrivalOf(home: Homecoming, at: Instant): TestEvent {
   const arrived = { receivedAtWallMs: at.wallMs, receivedAtMonotonicMs: at.monotonicMs, via: 'smtp' } as const
   switch (home.kind) {
@@ -66,10 +66,10 @@ export function arrivalOf(home: Homecoming, at: Instant): TestEvent {
   }
 }
 
-/** A server that can be talked to; who is not let in hears that before anything else. */
+/** Whether the server is reachable. If so, a policy rejection comes before any other failure. */
 const answers = ({ outcome }: Failure): boolean => !['unreachable', 'tls', 'dns'].includes(outcome)
 
-/** Faults of the dialogue: how it ends, and whether at once. */
+/** Faults in the SMTP dialogue: the resulting failure, and whether the attempt hangs first. */
 const dialogueFaults: Partial<Record<MailFault, { failure: Failure; hangs: boolean }>> = {
   dropped: { failure: failing('unreachable', false), hangs: true },
   closed: { failure: failing('unreachable', false), hangs: false },
@@ -86,12 +86,12 @@ export const usualWaitMs = ({ slowness }: Pick<WorldSetting, 'slowness'>, random
 
 export class MailWorld {
   readonly responder: SimResponder
-  /** By test, of its last attempt. */
+  /** The loss of each test's last attempt, by test id. */
   readonly losses = new Map<string, Loss>()
   readonly #setting: WorldSetting
   readonly #random: Random
   readonly #troubles: () => readonly Trouble[]
-  /** When the server first saw the mails of a probe, and when it last let one pass. */
+  /** For each probe, when the server first saw its messages and whether it has passed greylisting. */
   readonly #greylist = new Map<string, { firstMs: number; passed: boolean }>()
 
   constructor(setting: WorldSetting, random: Random, troubles: () => readonly Trouble[]) {
@@ -105,12 +105,12 @@ export class MailWorld {
     this.#greylist.clear()
   }
 
-  /** These have been mailing for long. */
+  /** Marks the probe as a long-standing sender that has passed greylisting. */
   knows(probeId: string): void {
     this.#greylist.set(probeId, { firstMs: 0, passed: true })
   }
 
-  /** To the customer. `reaches` tells whether the probe gets out at all. */
+  /** `reaches` is false if the probe's uplink is down. */
   toCustomer(mail: CustomerMail, nowMs: number, budgetMs: number, reaches: boolean): Carried {
     this.losses.delete(mail.tid)
     const hung = {
@@ -160,7 +160,7 @@ export class MailWorld {
     }
   }
 
-  /** To a reference, on a control trip. */
+  /** Sends a self-check to a reference server. */
   toReference(nowMs: number, budgetMs: number, reaches: boolean): Carried {
     const out =
       !reaches ||
@@ -183,7 +183,7 @@ export class MailWorld {
     }
   }
 
-  /** It says nothing of the customer's mail, whatever that is like. */
+  /** A policy rejection says nothing about the health of the customer's mail system. */
   #refusedByPolicy(way: Blocking['way'], endsMs: number): Carried {
     if (way !== 'bounced')
       return { endsMs, failure: failing('blocked', way === 'refused'), back: [], fault: false }
@@ -224,7 +224,7 @@ export class MailWorld {
     const again = this.#random.chance(chances.doubled) ? this.#random.pick(['delivered', 'returned']) : null
     const laterMs = again === null ? 0 : this.#random.spread(10, 3_600_000)
     const copies = again === 'delivered' ? [thereMs, thereMs + laterMs] : [thereMs]
-    // What waits in a queue may be overtaken by its own copy.
+    // A queued message may be overtaken by its own duplicate.
     const inTurn = copies.map((atMs) => this.#releasedMs(atMs, mail.region)).sort((a, b) => a - b)
     const homes = inTurn.flatMap((atMs) => this.#deliver(mail, atMs))
     return again === 'returned'
@@ -236,7 +236,7 @@ export class MailWorld {
     this.losses.set(mail.tid, { why, atMs })
   }
 
-  /** A mail that is held waits until nothing holds it any more. */
+  /** A held message waits until no fault holds it any more. */
   #releasedMs(atMs: number, region: string): number {
     let releasedMs = atMs
     while (this.#faultAt(releasedMs, region) === 'held')
@@ -244,7 +244,7 @@ export class MailWorld {
     return releasedMs
   }
 
-  /** One copy is at the customer's; what comes of it, there and on its way home. */
+  /** Delivers one copy to the customer, and returns what comes back. */
   #deliver(mail: CustomerMail, atMs: number): Homecoming[] {
     const backMs = atMs + this.#leg()
     switch (this.#faultAt(atMs, mail.region)) {
@@ -264,7 +264,7 @@ export class MailWorld {
     }
   }
 
-  /** The responder gets it at `atMs`, and its answer is home at `homeMs`. */
+  /** The responder receives the message at `atMs`, and its reply reaches the probe at `homeMs`. */
   #answer(mail: CustomerMail, atMs: number, homeMs: number): Homecoming[] {
     const stamp = this.responder.answer(mail, atMs)
     return stamp === null ? [] : [{ atMs: homeMs, kind: 'returned', stamp }]
@@ -303,7 +303,7 @@ export class MailWorld {
       (trouble) => trouble.kind === 'glitch' && trouble.probe === probeId && isActive(trouble, atMs),
     )
     if (glitch?.kind !== 'glitch') return undefined
-    // It meets one mail.
+    // A glitch affects only one message.
     glitch.toMs = atMs
     return { lateMs: glitch.lateMs }
   }

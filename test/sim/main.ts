@@ -1,8 +1,8 @@
 /**
  * npm run sim -- --seeds N --years Y [--seed S] [--no-outages] [--away] [--quick] [--log] [--json]
  *
- * N seeds from S on, Y years of one monitor each, with healthy stretches folded.
- * Exits 1 where something happened that must not; each such seed is printed with how to replay it.
+ * Runs N seeds starting at S, each for Y years of one monitor, skipping healthy periods. Exits with 1 on any
+ * violation, and prints each failing seed with the command that replays it.
  */
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
@@ -27,7 +27,7 @@ const { values } = parseArgs({
 const seeds = whole('seeds', values.seeds)
 const years = Number(values.years)
 if (!(years > 0)) stop(`--years must be a number above 0, not ${values.years}`)
-// Without a seed of its own a run is a new one, printed so that it can be repeated.
+// Without --seed, pick a random one. It is printed so that the run can be repeated.
 const first = values.seed === undefined ? randomBytes(6).readUIntBE(0, 6) : values.seed
 const firstSeed = BigInt(first)
 const commit = commitOf()

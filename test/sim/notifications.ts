@@ -1,4 +1,4 @@
-/** What people were told, in the form that the oracle reads. */
+/** The notifications that were sent, in the form that the oracle reads. */
 import type { Effect, VoteView } from '../../coordinator/core/evaluation/evidence.ts'
 import type { Span } from './oracle.ts'
 
@@ -12,21 +12,19 @@ export type Notification = {
   resolvedMs: number | null
   /** When a past outage was over. */
   endedMs?: number
-  /** Of an unconfirmed incident: when a quorum of witnesses had seen mail fail; null: it has not. */
+  /** For an unconfirmed incident, when a quorum of independent locations had failed, or null. */
   corroboratedMs?: number | null
 }
 
-/** What a judgement causes besides tests. */
+/** The effects of an evaluation, other than test requests. */
 export type EvaluatedEffect = Exclude<Effect, { kind: 'ask' }>
-/** A block is shown as a notice, and nobody is told. */
+/** A blocked sender is shown as a warning and alerts nobody. */
 type AlertingEffect = Exclude<EvaluatedEffect, { kind: 'sender_blocked' | 'block_ended' }>
 
-/**
- * What people were told, and the past outages that are only in the log because the hour had had its notices.
- */
+/** The notifications sent, and the past outages that were only logged because of the hourly limit. */
 export type Told = { pages: Notification[]; withheld: Span[] }
 
-/** Adds it to the pages, or ends them. Returns the line for the log. */
+/** Adds or resolves notifications. Returns the log line. */
 export function carryOut(told: Told, effect: EvaluatedEffect, votes: VoteView[], atMs: number): string {
   if (effect.kind === 'sender_blocked' || effect.kind === 'block_ended')
     return `notice ${effect.kind} ${effect.probe_id}`

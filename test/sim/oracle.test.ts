@@ -1,4 +1,4 @@
-/** The oracle of the core can fail: histories written by hand, each with what it must say of them. */
+/** Shows that the main oracle can fail: fixed histories, each with the expected verdict. */
 import { describe, expect, test } from 'vitest'
 import { hourMs, minuteMs } from '../../common/durations.ts'
 import type { VoteView } from '../../coordinator/core/evaluation/evidence.ts'
@@ -20,7 +20,7 @@ const { startMs } = setting
 const trouble = { fromMs: startMs + hourMs, toMs: startMs + 3 * hourMs }
 const healthy = setting.probes.map(({ id }, index) => ({ probeId: id, startsMs: index * 400_000 }))
 
-/** A page twenty minutes into the trouble, by the failing votes of the first two probes. */
+/** An alert twenty minutes into the fault, based on failures at the first two probes. */
 const notification: Notification = {
   atMs: trouble.fromMs + 20 * minuteMs,
   kind: 'down',

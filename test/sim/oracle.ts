@@ -1,6 +1,6 @@
 /**
- * What should have happened, by what was true in the world: whether an outage had to be reported and by when,
- * and whether a page had a cause. The oracle knows the promised bound, and none of the product's code.
+ * Works out from the simulation's ground truth whether an outage had to be reported and by when, and whether
+ * each alert had a cause. The oracle knows the maximum time to alert, but none of the product's code.
  */
 import type { FailureDomain } from '../../coordinator/core/evaluation/failure-domain.ts'
 import type { Notification } from './notifications.ts'
@@ -8,17 +8,17 @@ import type { Trouble, WorldSetting } from './setting.ts'
 import { addWatch, seeingOf, type Watch } from './watch.ts'
 
 /**
- * The moment from which the bound counts: the start of the outage, with all vantages or with fewer, or a
- * later moment.
+ * Where the maximum time to alert counts from: the start of the outage (with all locations or with fewer), or
+ * a later moment.
  */
 export type CountedFrom = 'start' | 'start_fewer_vantages' | 'later'
 
 export type OutageAccount = {
   fromMs: number
   toMs: number
-  /** The conditions of the bound held for long enough: the outage must be reported. */
+  /** Set if the preconditions of the maximum time held long enough, so the outage must be reported. */
   must: { countedFrom: CountedFrom; fromMs: number; boundMs: number } | null
-  /** From that moment to the page; null: there is none. */
+  /** The time from that moment to the alert, or null without an alert. */
   detectionMs: number | null
 }
 
@@ -41,9 +41,9 @@ export type Account = {
   }[]
 }
 
-/** Start of a slot, decision, gateway and failover. */
+/** Allowance for the test's start, the evaluation, the gateway and failover. */
 const budgetMs = 30_000
-/** How long after a moment mail that was under way, or reported late, may still fail or pass. */
+/** How long after a given moment a message in transit, or reported late, may still fail or pass. */
 const marginMs = 120_000
 
 export type Span = { fromMs: number; toMs: number }
@@ -53,14 +53,14 @@ export type History = {
   troubles: readonly Trouble[]
   pages: readonly Notification[]
   watches: readonly Watch[]
-  /** Tests whose mail was lost in the mail world, and not on a probe's side. */
+  /** Tests whose message was lost in mail delivery rather than at the probe. */
   failedMails: ReadonlySet<string>
 }
 
 export function evaluateHistory(history: History): Account {
   const { setting, troubles, pages, watches } = history
   const total = totalOutages(troubles)
-  // Greylisting is waited out first, so the short timeout is not promised then.
+  // A probe waits out greylisting first, so the short timeout does not apply.
   const isGreylisted =
     setting.greylistMs !== null && troubles.some(({ kind }) => kind === 'greylist_forgotten')
   const promised = isGreylisted ? { ...setting, rules: { ...setting.rules, overdue_s: null } } : setting
@@ -88,13 +88,13 @@ export function evaluateHistory(history: History): Account {
   return { outages, violations: [...violations, ...notificationFaults(history, total)] }
 }
 
-/** When mail failed for everybody. */
+/** The periods in which mail failed for all regions. */
 export const totalOutages = (troubles: readonly Trouble[]): Span[] =>
   union(troubles.filter((trouble) => trouble.kind === 'mail' && trouble.regions === null))
 
 /**
- * The bound for these vantages, in ms, with the gap between the starts of the healthy ones. Where the timeout
- * is short, the time that a hard failure must last is the longer wait.
+ * The maximum time to alert in ms, using the largest gap between the healthy locations' tests. With a short
+ * timeout, the alert delay after a rejection dominates.
  */
 export function boundMs(setting: WorldSetting, healthy: Watch['healthy']): number {
   const { rules } = setting
@@ -122,8 +122,8 @@ export function boundMs(setting: WorldSetting, healthy: Watch['healthy']): numbe
 }
 
 /**
- * The longest time from one slot until as many witnesses as the quorum needs have had theirs: (k - 1) g if
- * each is a witness of its own.
+ * The longest time from one scheduled test until a quorum of independent locations has tested: (k - 1) g if
+ * all locations are independent.
  */
 function quorumBySlotsMs({ rules, probes }: WorldSetting, healthy: Watch['healthy']): number {
   const periodMs = rules.period_s * 1000
@@ -141,9 +141,7 @@ function quorumBySlotsMs({ rules, probes }: WorldSetting, healthy: Watch['health
   return Math.max(...waits)
 }
 
-/**
- * The number of witnesses among these. Vantages that share a region, a network or a return domain are one.
- */
+/** Counts independent locations. Those that share a region, a network or a return domain count as one. */
 export function independentCount(domains: readonly FailureDomain[]): number {
   const groups: FailureDomain[][] = []
   for (const domain of domains) {
@@ -182,8 +180,8 @@ function accountOf(
 }
 
 /**
- * A quorum of witnesses saw the outage until its question was given up, whether or not they could prove their
- * health. Then the customer must hear of it, at the latest as of an outage that nobody can confirm.
+ * If a quorum of independent locations saw the outage until its confirmation round timed out, the customer
+ * must be notified, at least of an unconfirmed outage, even without self-checks. True if that did not happen.
  */
 function isSilent(
   setting: WorldSetting,
@@ -207,7 +205,7 @@ function isSilent(
   )
 }
 
-/** The first moment of the outage from which the conditions held, unchanged, for the whole of their bound. */
+/** The first moment of the outage from which the preconditions held unchanged for the whole maximum time. */
 function duty(
   setting: WorldSetting,
   outage: Span,
@@ -232,7 +230,7 @@ function duty(
   return null
 }
 
-/** Pages without a cause, too many pages, too few witnesses, and an all-clear in the middle of an outage. */
+/** Finds alerts without a cause or quorum, duplicate alerts, and recovery notifications during an outage. */
 function notificationFaults(
   { setting, troubles, pages, failedMails }: History,
   total: readonly Span[],
@@ -263,7 +261,7 @@ function notificationFaults(
       const lost = notification.votes.filter(
         ({ vote, test_id }) => vote === 'fail' && test_id !== null && failedMails.has(test_id),
       )
-      // While no location passes, a rejection counts beside a mail that was lost by chance.
+      // While no location passes, a rejection counts together with a message that was lost by chance.
       const rejections =
         lost.length > 0 && nonePasses(notification) ? notification.votes.filter(isRejection) : []
       const met = [...lost, ...rejections]
@@ -305,9 +303,8 @@ function notificationFaults(
 const settledMs = ({ rules }: WorldSetting): number => rules.timeout_s * 1000 + marginMs
 
 /**
- * The troubles within the time that the votes of one judgement may cover. Results may be reported late
- * because a link or a coordinator was away, or because a clock that was set cut its probe off; they count
- * from then.
+ * The faults within the period that one evaluation's votes may cover. The period is extended by the time for
+ * which results may have been delayed: a link or coordinator was down, or a clock step cut a probe off.
  */
 function near(setting: WorldSetting, troubles: readonly Trouble[], notification: Notification): Trouble[] {
   const { period_s, timeout_s, retest_wait_s, hard_confirm_s } = setting.rules
@@ -321,13 +318,11 @@ function near(setting: WorldSetting, troubles: readonly Trouble[], notification:
   )
 }
 
-/**
- * Mail did fail for a quorum, for long enough to be believed. What a brownout loses is judged mail by mail.
- */
+/** Whether mail really failed for a quorum, for long enough to count. Brownouts are checked per message. */
 function hasCause(setting: WorldSetting, troubles: readonly Trouble[], notification: Notification): boolean {
   const around = near(setting, troubles, notification)
   const blocked = around.filter((trouble) => trouble.kind === 'blocked')
-  // While no location passes, a server that rejects ours by policy fails as one that loses their mail does.
+  // While no location passes, a policy rejection counts as a failure, like a lost message.
   const refusesAll = nonePasses(notification) || regionsOf(blocked) === null
   const mail = [...around.filter((trouble) => trouble.kind === 'mail'), ...(refusesAll ? blocked : [])]
   const regions = regionsOf(mail)
@@ -341,7 +336,7 @@ const nonePasses = ({ votes }: Notification): boolean => !votes.some(({ vote }) 
 const isRejection = ({ vote, outcome }: Notification['votes'][number]): boolean =>
   vote === 'fail' && outcome === 'blocked'
 
-/** Null: all of them. */
+/** Null means all regions. */
 const regionsOf = (troubles: readonly { regions: readonly string[] | null }[]): string[] | null =>
   troubles.some(({ regions }) => regions === null) ? null : troubles.flatMap(({ regions }) => regions ?? [])
 
@@ -349,8 +344,8 @@ const keepsNewsBack = ({ kind }: Trouble): boolean =>
   kind === 'link' || kind === 'coordinator' || kind === 'uplink' || kind === 'crash' || kind === 'clock'
 
 /**
- * A shorter outage cannot meet two tests that are believed: in mode `seed` the double test, else two slots or
- * a test and its confirmation.
+ * A shorter outage cannot affect two tests that count: in mode `seed` a test and its re-test, otherwise two
+ * scheduled tests or a test and its confirmation.
  */
 function shortestMs({ rules }: WorldSetting): number {
   const gapMs = (rules.period_s * 1000) / rules.vantages
@@ -362,7 +357,7 @@ function shortestMs({ rules }: WorldSetting): number {
   return Math.min(gapMs, confirmMs, rules.hard_confirm_s * 1000) - 10_000
 }
 
-/** Whether a fault that meets these regions meets all witnesses, or as many as a quorum needs. */
+/** Whether a fault in these regions affects all independent locations, or a quorum of them. */
 function coversQuorum(
   setting: WorldSetting,
   regions: readonly string[] | null,
@@ -376,7 +371,7 @@ function coversQuorum(
   return independentCount(met) >= setting.rules.quorum
 }
 
-/** Spans that touch or overlap are one. */
+/** Merges spans that touch or overlap. */
 export function union(spans: readonly Span[]): Span[] {
   const merged: Span[] = []
   for (const { fromMs, toMs } of [...spans].sort((a, b) => a.fromMs - b.fromMs)) {

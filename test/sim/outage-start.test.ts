@@ -1,6 +1,6 @@
 /**
- * The start of an outage as an interval: what the product says of played ones, and that the oracle of it can
- * fail.
+ * The time range in which an outage began: what the product reports for simulated outages, and that the
+ * oracle for it can fail.
  */
 import { describe, expect, test } from 'vitest'
 import { hourMs, minuteMs } from '../../common/durations.ts'
@@ -27,8 +27,8 @@ const setting = promptWorld({ ...rules, vantages: 3, quorum: 2, mode: 'fast' })
 const fromMs = setting.startMs + hourMs
 const outage = { kind: 'mail', fault: 'swallowed', regions: null, fromMs, toMs: fromMs + hourMs } as const
 
-describe('an outage that is played', () => {
-  /** Its pages, and what the oracle says of them. */
+describe('a simulated outage', () => {
+  /** Returns the notifications and the oracle's verdict on them. */
   const play = (...troubles: Trouble[]) => {
     const world = new World(setting, new Random(1n))
     world.fold(fromMs - minuteMs)
@@ -46,12 +46,12 @@ describe('an outage that is played', () => {
       const [{ sinceMs = 0, lastGoodMs = 0 } = {}] = pages
       expect(lastGoodMs).toBeLessThan(fromMs)
       expect(sinceMs).toBeGreaterThanOrEqual(fromMs)
-      // A third of the period, and what both slots may start late.
+      // A third of the interval, plus the allowed start delay of both tests.
       expect(sinceMs - (lastGoodMs ?? 0)).toBeLessThan(400_000 + 6000)
     },
   )
 
-  test('so it did where everybody was cut off and told of it afterwards', () => {
+  test('has the correct start when all links were cut and it is reported afterwards', () => {
     const toMs = outage.toMs + 20 * minuteMs
     const cut = setting.probes.map(
       ({ id: probe }): Trouble => ({ kind: 'link', probe, direction: 'both', fromMs, toMs }),
@@ -61,7 +61,7 @@ describe('an outage that is played', () => {
     expect([pages.map(({ kind }) => kind), counts.checked]).toEqual([['unconfirmed', 'past'], 1])
   })
 
-  test('while one region failed already, it began where that one had, as far as the votes can tell', () => {
+  test('starts with an earlier regional failure, which the votes cannot distinguish from it', () => {
     const region = { ...outage, regions: ['region-0', 'region-1'], fromMs: fromMs - 2 * minuteMs }
     const later = { ...outage, fromMs: fromMs + 10 * minuteMs }
     const { counts, violations } = play(region, later)
@@ -70,7 +70,7 @@ describe('an outage that is played', () => {
   })
 })
 
-describe('an outage that nobody could confirm at first began, as the store keeps it,', () => {
+describe('the stored start of an initially unconfirmed outage is', () => {
   const openedMs = fromMs + hourMs
   const unknown = { flapping: false, votes: [] }
   test.each<[string, number | null, number | null, number | null]>([
@@ -101,7 +101,7 @@ describe('an outage that nobody could confirm at first began, as the store keeps
   })
 })
 
-describe('the oracle of the start', () => {
+describe('the oracle for outage starts', () => {
   const tested = (
     id: string,
     outcome: Outcome,

@@ -1,7 +1,7 @@
 /**
- * Whether an incident says rightly when its outage began: after the last good test was sent, and before the
- * first failing one was. Judged by when these tests truly began and what truly became of their mails, and by
- * none of the product's rules.
+ * Checks that an incident states its outage's start correctly: after the last passing test was sent, and
+ * before the first failing one. Uses the tests' true start times and outcomes, and none of the product's
+ * rules.
  */
 import { hourMs } from '../../common/durations.ts'
 import { isLost, isReturned, type KnownTest } from './known-tests.ts'
@@ -10,30 +10,26 @@ import type { Notification } from './notifications.ts'
 import { type Span, totalOutages } from './oracle.ts'
 import type { ProbeSetting, Trouble, WorldSetting } from './setting.ts'
 
-/** Why the first failing test of an incident failed, where the outage had not begun and had no part in it. */
+/** Reasons why an incident's first failing test may have failed before the outage and independently of it. */
 export const precedents = ['region', 'brownout', 'chance', 'greylist', 'blocked', 'own_side'] as const
 export type Precedent = (typeof precedents)[number]
 
 export type StartCounts = {
-  /** Starts that were judged, whatever became of them. */
+  /** Starts that were checked, whatever the verdict. */
   checked: number
-  /**
-   * Of these: the first failing test was sent just before, and its mail was on its way as the outage began.
-   */
+  /** The first failing test was sent just before the outage, and its message was still in transit. */
   in_flight: number
-  /** The last good test was sent in an outage so short that its mail was back in time all the same. */
+  /** The last passing test was sent during an outage so short that its reply still arrived in time. */
   survived: number
-  /**
-   * The first failing test was lost for another reason, and was still under discussion as the outage began.
-   */
+  /** The first failing test was lost for another reason, and was being confirmed when the outage began. */
   preceded: Record<Precedent, number>
-  /** No good test before it is known, so that the interval has no beginning. */
+  /** No earlier passing test is known, so the range has no beginning. */
   without_good: number
-  /** The interval could have been shorter, by a good or a failing test that had been told of. */
+  /** A reported passing or failing test could have narrowed the range. */
   wider: { good: number; failing: number }
   /**
-   * A probe that does not know its clock told of one of the two tests, and its time is off by more than a way
-   * may take.
+   * One of the two tests came from a probe that does not know its clock offset, and its time is off by more
+   * than a batch's transit time.
    */
   unknown_clock: number
 }
@@ -83,7 +79,7 @@ const violation = ({ atMs, sinceMs }: Notification, what: string): StartViolatio
   what: `since ${new Date(sinceMs).toISOString()}: ${what}`,
 })
 
-/** What is wrong with the start that this page tells of; nothing where no outage is behind it. */
+/** Returns the errors in the start that this notification states, or none if no outage is behind it. */
 function startFaults(
   history: StartHistory,
   outages: readonly Span[],
@@ -91,7 +87,7 @@ function startFaults(
   counts: StartCounts,
 ): string[] {
   const known = history.tests.filter(({ toldMs }) => toldMs <= notification.atMs)
-  // A server that refuses all regions by policy fails from the first refusal on.
+  // A server that rejects all regions by policy is failing from the first rejection on.
   const fails = (outcome: KnownTest['outcome']) => isLost(outcome) || outcome === 'blocked'
   const failing = known.find(({ startedMs, outcome }) => startedMs === notification.sinceMs && fails(outcome))
   if (failing === undefined) return ['no failing test that is known began then']
@@ -100,8 +96,8 @@ function startFaults(
   if (outage === undefined) return []
   counts.checked += 1
   const goodMs = notification.lastGoodMs
-  // One that was sent after the failing one, or with it, says nothing of the beginning, and must not be kept
-  // as if it did.
+  // A pass sent with or after the failing test says nothing about the start, and must not be stored as its
+  // bound.
   const isIt = ({ startedMs, outcome }: KnownTest) =>
     startedMs === goodMs && startedMs < notification.sinceMs && isReturned(outcome)
   const good = known.find(isIt)
@@ -116,8 +112,8 @@ function startFaults(
 }
 
 /**
- * The outage that the mail met; where it met none, the one in which the test ran, or that began while the
- * page was under discussion.
+ * The outage that affected the message. Failing that, the one during which the test began, or one that began
+ * before the notification was sent.
  */
 function outageBehind(
   outages: readonly Span[],
@@ -134,7 +130,7 @@ function outageBehind(
   )
 }
 
-/** The outage began between the two tests, by true time. */
+/** Checks that the outage began between the two tests, in true time. */
 function orderFaults(
   { setting, losses, troubles }: StartHistory,
   outage: Span,
@@ -172,7 +168,7 @@ function orderFaults(
 const precedentOf = (loss: Loss | undefined): Precedent =>
   loss === undefined ? 'own_side' : loss.why === 'mail' ? 'region' : loss.why
 
-/** The server truly refused senders by policy while the test ran. */
+/** The server really rejected senders by policy while the test ran. */
 const wasBlocked = (
   troubles: readonly Trouble[],
   { outcome, beganMs }: KnownTest,
@@ -183,7 +179,7 @@ const wasBlocked = (
     ({ kind, fromMs, toMs }) => kind === 'blocked' && fromMs <= beganMs + timeoutMs && toMs > beganMs,
   )
 
-/** Something of the probe's own was out of order while the test ran. */
+/** The probe itself had a fault while the test ran. */
 const isIll = (troubles: readonly Trouble[], { probeId, beganMs }: KnownTest, timeoutMs: number): boolean =>
   troubles.some(
     (trouble) =>
@@ -194,7 +190,7 @@ const isIll = (troubles: readonly Trouble[], { probeId, beganMs }: KnownTest, ti
       trouble.toMs > beganMs,
   )
 
-/** The time of a test is right within what the clock of its probe is known to be off by. */
+/** Checks that a test's time is correct within the known error of its probe's clock. */
 function clockFaults({ setting }: StartHistory, test: KnownTest, counts: StartCounts): string[] {
   const probe = setting.probes.find(({ id }) => id === test.probeId)
   const offMs = test.startedMs - test.beganMs
@@ -208,20 +204,14 @@ function clockFaults({ setting }: StartHistory, test: KnownTest, counts: StartCo
     : [`${test.id} is dated ${Math.round(offMs)} ms off, and its clock ${Math.round(bound)} ms`]
 }
 
-/**
- * A clock of which NTP says nothing is taken for right within the way of a batch, and the second in which
- * that was sealed.
- */
+/** Without NTP, a clock is assumed correct within a batch's transit time plus its one-second resolution. */
 const unknownClockMs = 6_000
 
-/**
- * What NTP is wrong by, what the clock drifts until it is asked again, and the milliseconds of a reading;
- * null where NTP does not answer.
- */
+/** The NTP error, plus the drift until the next reading, plus rounding. Null if NTP does not answer. */
 const clockErrorMs = ({ clock: { driftPpm, readingErrorMs } }: ProbeSetting): number | null =>
   readingErrorMs === null ? null : Math.abs(readingErrorMs) + (2 * hourMs * Math.abs(driftPpm)) / 1e6 + 2
 
-/** Other tests that had been told of lay within the interval. */
+/** Counts ranges that other reported tests could have narrowed. */
 function countWidth(
   known: readonly KnownTest[],
   good: KnownTest | undefined,

@@ -1,6 +1,6 @@
 /**
- * Outages that were over before anybody heard of them: played ones are due and told of, and the oracle of
- * them can fail.
+ * Outages that ended before the coordinator received their results: simulated ones must be reported, and the
+ * oracle for them can fail.
  */
 import { describe, expect, test } from 'vitest'
 import { hourMs, minuteMs } from '../../common/durations.ts'
@@ -51,8 +51,8 @@ const counted = (counts: Partial<PastCounts>): PastCounts => ({ ...emptyPastCoun
 const notAsked = (why: Unasked): PastCounts =>
   counted({ unasked: { ...emptyPastCounts().unasked, [why]: 1 } })
 
-describe('an outage that is played', () => {
-  /** What it must be told of, and what was told. */
+describe('a simulated outage', () => {
+  /** Returns what had to be reported, and what was. */
   const play = (mode: 'seed' | 'fast' | 'hedged', ...troubles: Trouble[]) => {
     const world = new World({ ...setting, rules: { ...setting.rules, mode } }, new Random(1n))
     world.fold(startMs - minuteMs)
@@ -76,7 +76,7 @@ describe('an outage that is played', () => {
   }
 
   test.each(['seed', 'fast', 'hedged'] as const)(
-    'while no coordinator was there is told of afterwards (%s)',
+    'while the coordinator was offline is reported afterwards (%s)',
     (mode) => {
       const { told, past, violations } = play(mode, outage, nobodyThere)
       expect([told, past.counts, past.violations, violations]).toEqual([
@@ -88,17 +88,17 @@ describe('an outage that is played', () => {
     },
   )
 
-  test('while all links were cut is told of afterwards', () => {
+  test('while all links were cut is reported afterwards', () => {
     const { told, past, violations } = play('seed', outage, ...allCut)
     expect([told, past.counts, violations]).toEqual([['past'], counted({ due: 1 }), []])
   })
 
-  test('twice in one absence is told of twice', () => {
+  test('that occurs twice while the coordinator is offline is reported twice', () => {
     const { told, past } = play('fast', outage, outageAt(outage.toMs + hourMs / 2, hourMs), nobodyThere)
     expect([told, past.counts]).toEqual([['past', 'past'], counted({ due: 2 })])
   })
 
-  test('is told of where those that met it are heard after a later one was told of', () => {
+  test('is reported even if its results arrive after a later outage was reported', () => {
     const earlier = { ...outageAt(startMs + hourMs - minuteMs, 12 * minuteMs), fault: 'bounced' as const }
     const later = outageAt(earlier.toMs + hourMs / 2, hourMs)
     const [cutFirst, cutLast, cutOther] = allCut
@@ -109,13 +109,13 @@ describe('an outage that is played', () => {
     expect([told, past.counts]).toEqual([['past', 'past'], counted({ due: 2 })])
   })
 
-  test('for a minute only is nothing that a quorum can have seen', () => {
+  test('of only a minute is too short for a quorum, and is not reported', () => {
     const { told, past } = play('seed', outageAt(startMs + hourMs, minuteMs), nobodyThere)
     expect([told, past.counts]).toEqual([[], notAsked('too_little')])
   })
 })
 
-describe('the oracle of outages that were over', () => {
+describe('the oracle for past outages', () => {
   const beganMs = outage.fromMs + minuteMs
   const tested = (
     id: string,

@@ -1,8 +1,8 @@
 /**
- * Whether an outage that was over before anybody heard of it is told of. It is due where as many witnesses as
- * a quorum had each truly lost, in that outage, a mail and what confirms it, while nobody was there to hear,
- * and all of that arrived afterwards. Judged by when the tests truly began and arrived and by what truly
- * became of their mails, and by none of the product's rules.
+ * Checks that an outage that ended before the coordinator received its results is reported. A report is due
+ * if a quorum of independent locations each really lost a message and its confirmation in that outage, and
+ * all those results arrived afterwards. Uses the tests' true times and outcomes, and none of the product's
+ * rules.
  */
 import { minuteMs, secondMs } from '../../common/durations.ts'
 import { isLost, isReturned, type KnownTest } from './known-tests.ts'
@@ -12,11 +12,16 @@ import { independentCount, type OutageAccount, type Span } from './oracle.ts'
 import type { Trouble, WorldSetting } from './setting.ts'
 
 /**
- * Why nothing is asked of an outage here. `seen`: the bound holds for it · `heard_meanwhile`: not all of it
- * came afterwards · `too_little`: no quorum lost what confirms it · `replaced`: by vantages that have lost
- * their places since · `own_side`: by probes that were ill themselves · `other_failures`: mail was lost
- * besides, which shifts the question · `too_many_tests`: the simulator loads 60 of a vantage at most ·
- * `disturbed`: more trouble came before it could be judged · `cut_short`: the history ends before that.
+ * Why an outage need not be reported as a past outage:
+ * - `seen`: the maximum time to alert applies to it.
+ * - `heard_meanwhile`: some results arrived before it was over.
+ * - `too_little`: no quorum lost enough messages to confirm it.
+ * - `replaced`: the locations that saw it have been replaced since.
+ * - `own_side`: the probes that saw it had faults of their own.
+ * - `other_failures`: other messages were lost too, which shifts the confirmation round.
+ * - `too_many_tests`: the simulator loads at most 60 tests per location.
+ * - `disturbed`: another fault came before it could be evaluated.
+ * - `cut_short`: the history ends before that.
  */
 export const unasked = [
   'seen',
@@ -34,7 +39,7 @@ export type Unasked = (typeof unasked)[number]
 export type PastCounts = {
   due: number
   missed: number
-  /** Due, and nobody was woken because the hour had its notices. */
+  /** Due, but not sent because the hourly notification limit was reached. */
   withheld: number
   unasked: Record<Unasked, number>
 }
@@ -46,11 +51,11 @@ export type PastHistory = {
   troubles: readonly Trouble[]
   outages: readonly OutageAccount[]
   pages: readonly Notification[]
-  /** Of outages that are told of in the log alone. */
+  /** Outages that were only logged. */
   withheld: readonly Span[]
   tests: readonly KnownTest[]
   losses: ReadonlyMap<string, Loss>
-  /** Who holds the monitor at the end, and since when. */
+  /** The probes assigned to the monitor at the end, and since when. */
   holders: readonly { probeId: string; assignedMs: number }[]
   endMs: number
 }
@@ -97,10 +102,10 @@ const missing = ({ fromMs, toMs }: Span, { decidedMs, byMs }: Due): string =>
   `an outage of ${Math.round((toMs - fromMs) / 1000)} s that a quorum had lost mail in by ${new Date(decidedMs).toISOString()} ` +
   `was not told of by ${new Date(byMs).toISOString()}`
 
-/** A quorum had what shows it at `decidedMs`, and by `byMs` it must have been told of. */
+/** A quorum had the evidence at `decidedMs`, and the outage must be reported by `byMs`. */
 type Due = { decidedMs: number; arrivedMs: number; byMs: number }
 
-/** The times of pages are those of the probes' clocks, as far as they are known. */
+/** Notification times come from the probes' clocks, corrected as far as their offsets are known. */
 const slackMs = 10 * secondMs
 const overlap = (a: Span, b: Span): boolean => a.fromMs < b.toMs + slackMs && a.toMs > b.fromMs - slackMs
 
@@ -114,11 +119,11 @@ function covers(notification: Notification, outage: Span, { byMs }: Due): boolea
   return overlap({ fromMs: notification.sinceMs, toMs }, outage)
 }
 
-/** Fewer than a judgement reads of a vantage, by what it is asked for meanwhile. */
+/** The number of tests that an evaluation reads per location, less room for jobs requested meanwhile. */
 const testsMax = 58
-/** Whatever has arrived is judged by then. */
+/** Results are evaluated within this time of their arrival. */
 const evaluatedMs = 10 * secondMs
-/** What is told so long after its end is news of the past. */
+/** A result reported this long after its test ended counts as delayed. */
 const lateMs = 70 * secondMs
 
 function dueOf(history: PastHistory, outage: OutageAccount): Due | Unasked {
@@ -153,7 +158,7 @@ function dueOf(history: PastHistory, outage: OutageAccount): Due | Unasked {
   return { decidedMs, arrivedMs, byMs: restMs + 30 * minuteMs + 2 * setting.rules.period_s * 1000 }
 }
 
-/** Its probe had a mail back between that failure and the first of the outage. */
+/** Whether the probe passed a test between that failure and the outage's first failure. */
 const isPassedAgain = (tests: readonly KnownTest[], failure: KnownTest, first: KnownTest): boolean =>
   tests.some(
     ({ probeId, outcome, beganMs, endedMs }) =>
@@ -166,21 +171,21 @@ const isPassedAgain = (tests: readonly KnownTest[], failure: KnownTest, first: K
 const isCut = (trouble: Trouble): boolean =>
   trouble.kind === 'coordinator' || (trouble.kind === 'link' && trouble.direction === 'both')
 
-/** Other than the silence that there had been until then, which may end for one probe after the other. */
+/** Whether the fault is active after `heardMs`, ignoring the disconnection, which may end probe by probe. */
 const disturbs = (trouble: Trouble, heardMs: number): boolean =>
   trouble.toMs > heardMs &&
   trouble.kind !== 'responder_clock' &&
   trouble.kind !== 'responder_state' &&
   !(isCut(trouble) && trouble.fromMs < heardMs)
 
-/** Its probe was not itself while the test ran, just before, or while it could prove its health. */
+/** Whether the fault affected the test's probe just before the test, during it, or during its self-check. */
 const isIllOf = (trouble: Trouble, { probeId, beganMs, endedMs }: KnownTest): boolean =>
   overlap(trouble, { fromMs: beganMs - minuteMs, toMs: endedMs + 2 * minuteMs }) &&
   (trouble.kind === 'references' ||
     trouble.kind === 'blocked' ||
     ('probe' in trouble && trouble.probe === probeId && !isCut(trouble) && trouble.kind !== 'glitch'))
 
-/** It has held its place since before the first trouble. */
+/** Whether the probe has been assigned since before the first fault. */
 const isSeated = ({ holders, troubles }: PastHistory, { probeId: id }: KnownTest): boolean =>
   holders.some(
     ({ probeId, assignedMs }) =>
@@ -188,9 +193,9 @@ const isSeated = ({ holders, troubles }: PastHistory, { probeId: id }: KnownTest
   )
 
 /**
- * The first moment by which as many witnesses as a quorum had lost what shows an outage, by those tests that
- * count; null: there is none. What confirms a failure does so while that is no older than a vote may be. It
- * holds whichever failure opened the question: one that does not count may have.
+ * The first moment at which the counted tests show an outage at a quorum of independent locations, or null. A
+ * confirmation is valid until it is too old to be a vote. The result must hold whichever failure opened the
+ * confirmation round, because an uncounted one may have.
  */
 function shown(
   { setting, tests }: PastHistory,
@@ -228,7 +233,7 @@ function shown(
   return moment === undefined ? null : { first, decidedMs: moment.endedMs }
 }
 
-/** Of each probe the newest, where that is not older than `sinceMs`. */
+/** The newest test of each probe, unless it is older than `sinceMs`. */
 const latestOf = (tests: readonly KnownTest[], sinceMs: number): KnownTest[] =>
   [...Map.groupBy(tests, ({ probeId }) => probeId).values()]
     .map((own) => own.reduce((newest, test) => (test.beganMs > newest.beganMs ? test : newest)))

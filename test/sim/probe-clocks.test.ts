@@ -1,6 +1,6 @@
 /**
- * Worlds made by hand, in which one probe does not know that its clock is wrong: NTP does not answer it. The
- * same where it knows.
+ * Fixed worlds in which one probe does not know that its clock is wrong, because NTP does not answer,
+ * compared with the same worlds in which it knows.
  */
 import { describe, expect, test } from 'vitest'
 import type { MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
@@ -44,7 +44,7 @@ function settingOf(mode: MonitorRules['mode'], behindS: number, knows: boolean):
   }
 }
 
-/** After how many seconds the customer is paged, where the mail fails from then on. */
+/** Seconds until the customer is alerted, if mail fails from `fromS` on. */
 function alertedAfterS(setting: WorldSetting, fault: MailFault, fromS: number): number {
   const world = new World(setting, new Random(1n))
   const fromMs = startMs + fromS * 1000
@@ -59,7 +59,7 @@ const faults: MailFault[] = ['swallowed', 'refused']
 
 describe.each(['seed', 'fast', 'hedged'] as const)('mode %s', (mode) => {
   test.each(faults)(
-    'the clock of eu is 540 s behind: an outage (%s) is told of as if it knew',
+    "eu's clock is 540 s behind: an outage (%s) is reported as if the offset were known",
     { timeout: 60_000 },
     (fault) => {
       const [known, unknown] = [true, false].map((knows) => settingOf(mode, 540, knows)) as [
@@ -69,14 +69,14 @@ describe.each(['seed', 'fast', 'hedged'] as const)('mode %s', (mode) => {
       const apartS = moments.map(
         (fromS) => alertedAfterS(unknown, fault, fromS) - alertedAfterS(known, fault, fromS),
       )
-      // By as much as a batch may be on its way, and the second in which it was sealed.
+      // The tolerance is a batch's transit time plus the one-second resolution of its timestamp.
       expect(apartS.filter((seconds) => !(Math.abs(seconds) <= 2))).toEqual([])
     },
   )
 })
 
-// A batch may be on its way for so long that nobody sees it of the clock either.
-test('the clock of eu is 4.9 s ahead: an outage is told of as if it knew, in mode hedged', {
+// This offset is within a batch's possible transit time, so the coordinator cannot detect it either.
+test("eu's clock is 4.9 s ahead: mode hedged reports an outage as if the offset were known", {
   timeout: 60_000,
 }, () => {
   const [known, unknown] = [true, false].map((knows) => settingOf('hedged', -4.9, knows)) as [

@@ -1,6 +1,6 @@
 /**
- * Simulated probes die at every point between what they write down and what they do, and keep what they
- * promise; the oracle can fail.
+ * Simulated probes crash at every point between recording an action and performing it, and keep their
+ * guarantees. Also shows that the oracle can fail.
  */
 import { describe, expect, test } from 'vitest'
 import { type MonitorOrder, slotOrder } from '../../probe/runner/test-order.ts'
@@ -13,7 +13,7 @@ import { planOf } from './setting.ts'
 import { promptWorld } from './sweep.ts'
 import { addRun, emptyTotals, isError } from './totals.ts'
 
-test('over some seeds a probe dies at every point, and none breaks its word', { timeout: 120_000 }, () => {
+test('over some seeds, probes crash at every point and keep their guarantees', { timeout: 120_000 }, () => {
   const totals = emptyTotals(91_000_000n, 'test')
   const faults: string[] = []
   for (let seed = 91_000_000n; seed < 91_000_024n; seed++) {
@@ -41,7 +41,7 @@ const orderOf = (id: string, slot: number): MonitorOrder => slotOrder(id, assign
 const resultOf = (id: string, outcome: string, cause = 'slot'): SpoolRecord =>
   ({ kind: 'result', id, body: { id, outcome, cause, finished_uptime_ms: 5000 } }) as SpoolRecord
 
-describe('the word of a probe is broken', () => {
+describe("a probe's guarantees are violated", () => {
   const kindsOf = (history: (promises: ProbePromises) => void): string[] => {
     const promises = new ProbePromises(() => 0)
     history(promises)
@@ -51,7 +51,7 @@ describe('the word of a probe is broken', () => {
   const ok = resultOf('t1', 'ok')
   const mailed = (promises: ProbePromises) => promises.mailed('eu', orderOf('t1', 7))
 
-  test('not where a test mails twice, and is told twice in the same words', () => {
+  test('not where a test sends twice and is reported twice with the same content', () => {
     expect(
       kindsOf((promises) => {
         mailed(promises)
@@ -78,7 +78,7 @@ describe('the word of a probe is broken', () => {
     expect(told).toEqual(expected)
   })
 
-  test('where two tests mail one slot', () => {
+  test('where two tests are sent for one slot', () => {
     const twice = kindsOf((promises) => {
       mailed(promises)
       promises.mailed('eu', orderOf('t2', 7))
@@ -87,11 +87,11 @@ describe('the word of a probe is broken', () => {
     expect(new Set(twice)).toEqual(new Set(['slot_twice']))
   })
 
-  test('where nobody is told of a mailed test', () => {
+  test('where a sent test is never reported', () => {
     expect(kindsOf(mailed)).toEqual(['untold'])
   })
 
-  test('where it tells the same test otherwise', () => {
+  test('where one test is reported with different content', () => {
     expect(
       kindsOf((promises) => {
         mailed(promises)
@@ -110,12 +110,12 @@ describe('the word of a probe is broken', () => {
       broken: [],
     },
     { of: 'a lost job', record: resultOf('t1', 'timeout', 'job'), retest: false, broken: [] },
-  ])('where it dies with the result of $of: $broken', ({ record, retest, broken }) => {
+  ])('where it crashes holding the result of $of: $broken', ({ record, retest, broken }) => {
     expect(kindsOf((promises) => promises.died([record], 5000, retest))).toEqual(broken)
   })
 })
 
-describe('the disk of a probe that dies', () => {
+describe('the disk of a crashed probe', () => {
   const state = { startedAt: { wallMs: 0, monotonicMs: 0 } } as Parameters<MemoryDisk['begin']>[0]['state']
   const begunUntil = (deadly: CrashPoint): MemoryDisk => {
     const disk = new MemoryDisk('boot-1')
@@ -133,7 +133,7 @@ describe('the disk of a probe that dies', () => {
     },
   )
 
-  test('holds all of one that was, and gives its slot to nobody else', () => {
+  test('holds all of a committed transaction, and keeps its slot taken', () => {
     const disk = begunUntil('begun')
     expect(disk.underWay().map(({ order }) => order.id)).toEqual(['t1'])
     expect(disk.begin({ order: orderOf('t2', 7), state })).toBe(false)

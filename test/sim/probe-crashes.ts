@@ -1,6 +1,6 @@
 /**
- * Where simulated probes die between what they write down and what they do about it. Every point is met about
- * as often as any other, though a probe comes past some of them far more rarely.
+ * Chooses where simulated probes crash between recording an action and performing it. Crashes are about
+ * equally frequent at every point, although probes pass some points far less often.
  */
 import { secondMs } from '../../common/durations.ts'
 import { type CrashPoint, crashPoints } from './life.ts'
@@ -10,8 +10,8 @@ import type { Trouble } from './setting.ts'
 export type CrashCounts = Record<CrashPoint, number>
 
 /**
- * A test comes past a commit four times, past most others once or twice, past these only where mail was lost,
- * late or asked for.
+ * A test passes `commit` four times and most points once or twice. The heavily weighted points are reached
+ * only for lost, late or requested messages.
  */
 const weights: Partial<Record<CrashPoint, number>> = {
   commit: 0.5,
@@ -24,8 +24,8 @@ const weights: Partial<Record<CrashPoint, number>> = {
   'job taken': 20,
 }
 /**
- * Of each point that is passed; a test passes some twenty. In most worlds few die or none: where probes die
- * all the time, the bound of an outage seldom counts from its start.
+ * The crash probability per point. A test passes about twenty. Most worlds have few crashes or none, because
+ * with constant crashes the maximum time to alert rarely counts from the outage's start.
  */
 const chances = [0, 0, 0, 0, 1 / 5000, 1 / 5000, 1 / 1000, 1 / 250]
 
@@ -34,18 +34,18 @@ export const emptyCrashCounts = (): CrashCounts =>
 
 export class ProbeCrashes {
   readonly counts = emptyCrashCounts()
-  /** Until then they die: nobody dies while the world is made, and each stretch comes to rest. */
+  /** Probes crash only before this time, so that none does during setup and each problem period settles. */
   untilMs = Number.NEGATIVE_INFINITY
   readonly #random: Random
   readonly #chance: number
 
-  /** `random` null where no probe dies at a point. */
+  /** A null `random` disables these crashes. */
   constructor(random: Random | null) {
     this.#random = random ?? new Random(0n)
     this.#chance = random?.pick(chances) ?? 0
   }
 
-  /** A probe passes this point: how it dies here, null where it goes on. */
+  /** Returns the crash that happens at this point, or null if the probe continues. */
   strike(probe: string, point: CrashPoint, nowMs: number): Extract<Trouble, { kind: 'crash' }> | null {
     if (this.#chance === 0 || nowMs >= this.untilMs) return null
     if (!this.#random.chance(this.#chance * (weights[point] ?? 1))) return null

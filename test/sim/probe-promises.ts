@@ -1,8 +1,9 @@
 /**
- * What a probe promises whatever moment it dies in, judged by the mails that left it, by what it told, and by
- * what it left on its disk: a slot is mailed by one test, a test that was mailed is told of, always in the
- * same words, and a lost one is followed by its re-test. Nor may a customer's server be flooded: no probe is
- * asked for test after test.
+ * Checks a probe's guarantees under crashes, from its sent messages, its reports and its disk:
+ * - Each slot is sent by one test only.
+ * - Every sent test is reported, always with the same content.
+ * - A lost test is followed by a re-test.
+ * - No probe gets so many jobs that it floods the customer's server.
  */
 import type { TestOrder } from '../../probe/runner/test-order.ts'
 import type { SpoolRecord } from './journal.ts'
@@ -14,7 +15,7 @@ export type ProbeViolation = {
   what: string
 }
 
-/** Each vantage that begins to fail, or to pass, may ask the others: no more than so many within a minute. */
+/** The most jobs per probe and minute. Each location that starts to fail or pass may trigger the others. */
 const jobsMax = 12
 const minuteMs = 60_000
 
@@ -30,9 +31,9 @@ export class ProbePromises {
     this.#nowMs = nowMs
   }
 
-  /** A mail of this trip leaves the probe. */
+  /** Records that a message of this test leaves the probe. */
   mailed(probeId: string, order: TestOrder): void {
-    // A mail that is put off is tried again, and is one mail.
+    // Retries of a deferred message count as one message.
     const isNew = !this.#mailed.has(order.id)
     this.#mailed.add(order.id)
     if (isNew && order.kind === 'test' && order.cause === 'job') this.#asked(probeId)
@@ -46,7 +47,7 @@ export class ProbePromises {
     }
   }
 
-  /** The coordinator hears this, perhaps again. */
+  /** Records a report to the coordinator, which may be a repeat. */
   told(records: readonly SpoolRecord[]): void {
     for (const { kind, id, body } of records) {
       if (kind !== 'result' && kind !== 'control') continue
@@ -57,7 +58,7 @@ export class ProbePromises {
     }
   }
 
-  /** It dies. What it has just noted of a lost slot must not stand there without the re-test. */
+  /** On a crash, a just-recorded result of a lost scheduled test must have its re-test in the journal. */
   died(spool: readonly SpoolRecord[], uptimeMs: number, hasSequence: boolean): void {
     for (const { kind, id, body } of spool) {
       if (
@@ -72,7 +73,7 @@ export class ProbePromises {
     }
   }
 
-  /** Everything has come to rest. */
+  /** Called once everything has settled. */
   rested(): void {
     for (const id of this.#mailed)
       if (!this.#told.has(id)) this.#broken('untold', `${id} was mailed, and nobody was told`)

@@ -1,7 +1,6 @@
 /**
- * A simulated probe: the timetable, the trips, the re-tests and the control turns of the product, on clocks,
- * a disk and a network of the simulator. A crash forgets everything but the disk, and may come between any
- * two statements of what it writes down and does.
+ * A simulated probe: the production timetable, round trips, re-tests and self-checks, on simulated clocks,
+ * disk and network. A crash loses everything but the disk, and may come between any two writes or actions.
  */
 
 import { followUpTimes } from '../../common/follow-up.ts'
@@ -35,25 +34,25 @@ export type ProbeSurroundings = {
   events: Events
   mail: MailWorld
   references: readonly Reference[]
-  /** Whether it gets out, and whether mail gets in, at this moment. */
+  /** Whether the probe can currently send, and receive, mail. */
   uplinkWorks: (probeId: string) => boolean
   inboxWorks: (probeId: string) => boolean
   inboxLoses: (probeId: string) => boolean
-  /** Whether its process dies here; it has been crashed by then. */
+  /** Whether the process crashes at this point. If so, the crash has already been applied. */
   dies: (probe: SimProbe, point: CrashPoint) => boolean
-  /** How long before a test or its end another monitor takes the turn for a self-check; null: none does. */
+  /** How long before a test's start or end another monitor triggers a self-check, or null for never. */
   selfCheckLeadMs: () => number | null
   onBegin: (id: string) => void
-  /** A mail of its leaves the machine. */
+  /** Called when a message leaves the probe. */
   onMail: (probeId: string, order: TestOrder) => void
-  /** The mail world fails this mail. */
+  /** Called when mail delivery fails this message. */
   onMailFault: (testId: string) => void
-  /** Something new is in the spool. */
+  /** Called when a record is added to the spool. */
   onRecord: (probe: SimProbe) => void
   note: (line: () => string) => void
 }
 
-/** What a process holds in memory, and the disk as it sees it. */
+/** A process's in-memory state, and its view of the disk. */
 type Process = Receiver & {
   life: Life
   timetable: Timetable
@@ -62,7 +61,7 @@ type Process = Receiver & {
 }
 
 const mailWaitsMsMax = 86_400_000
-/** As probe/schedule/scheduler.ts: nobody sleeps longer before looking at the wall clock again. */
+/** As in probe/schedule/scheduler.ts: the longest sleep before the wall clock is read again. */
 const sleepMsMax = 10_000
 
 export class SimProbe {
@@ -99,13 +98,13 @@ export class SimProbe {
     return this.disk.spool
   }
 
-  /** Nothing is under way and nothing waits. */
+  /** No test is running, and no re-test or report is pending. */
   get isIdle(): boolean {
     if (this.#process === null) return false
     return this.disk.tripsUnderWay === 0 && this.#process.sequences.size === 0 && this.spool.length === 0
   }
 
-  /** As probe/schedule/tester.ts: takes up what the disk holds. */
+  /** As in probe/schedule/tester.ts: resumes from the state on disk. */
   start(): void {
     const process = this.#newProcess()
     this.#process = process
@@ -130,8 +129,8 @@ export class SimProbe {
   }
 
   /**
-   * Noted as taken before it is begun: whoever dies in between never runs it (probe/link/jobs.ts). One that
-   * came too late is told of and not run.
+   * A job is recorded as accepted before it starts, so a crash in between means that it never runs
+   * (probe/link/jobs.ts). A job that arrives too late is reported as not run.
    */
   startJob(job: Job, tooLate = false): void {
     const process = this.#process
@@ -141,7 +140,7 @@ export class SimProbe {
     })
   }
 
-  /** The coordinator has acknowledged these. */
+  /** Removes records that the coordinator has acknowledged. */
   settle(records: readonly SpoolRecord[]): void {
     const life = this.#process?.life
     life?.live(() => {
@@ -151,10 +150,7 @@ export class SimProbe {
     })
   }
 
-  /**
-   * Passes over slots that somebody else answers for; returns the start of the last before now, in true time,
-   * by assignment.
-   */
+  /** Skips the due slots, which the caller accounts for as passed. */
   passOver(): void {
     this.#process?.timetable.due(this.#wallMs())
     for (const { plan } of this.assignments) this.#process?.trips.followUps.passed(plan.monitor_id)
@@ -187,7 +183,7 @@ export class SimProbe {
         bootId: this.disk.bootId,
         wallMs: this.#wallMs,
         monotonicMs: () => this.#now().monotonicMs,
-        // The trips set timers only where the disk refuses to write, as it does to whoever is dead.
+        // Running tests set timers only after a failed disk write, which here means that the process crashed.
         setTimer: () => () => {},
       },
       runner: {
@@ -272,7 +268,7 @@ export class SimProbe {
     if (!began) this.#around.note(() => `${this.id} had taken the slot of ${order.id}`)
   }
 
-  /** The test of another monitor asks shortly before, so that ours has to wait for the next turn. */
+  /** Simulates another monitor requesting a self-check shortly before, so that ours must wait its turn. */
   #selfCheckOfOthers(inMs: number, timeoutS: number): void {
     const leadMs = this.#around.selfCheckLeadMs()
     if (leadMs === null || leadMs > inMs) return
@@ -296,7 +292,7 @@ export class SimProbe {
     sequences.testEnded(test, plan, afterCommit)
   }
 
-  /** A dialogue dies with the process that led it; the mail that it handed over goes its way. */
+  /** A crash ends the SMTP dialogue, but a message that was already handed over is still delivered. */
   #send(life: Life, order: TestOrder, begunAt: Instant, budgetMs: number): PromiseLike<SendingOutcome> {
     const { events, mail, uplinkWorks } = this.#around
     this.#around.onMail(this.id, order)
@@ -316,9 +312,7 @@ export class SimProbe {
     return atEvent((done) => events.at(carried.endsMs, () => life.isOver || done(outcome())))
   }
 
-  /**
-   * Mail that cannot be delivered, or of which the probe died, waits outside and is tried again, for a day.
-   */
+  /** If delivery fails or the probe crashes while receiving, the sender retries for a day. */
   #arrive(order: TestOrder, home: Homecoming): void {
     const { events, uplinkWorks, inboxWorks, inboxLoses } = this.#around
     if (inboxLoses(this.id)) return
@@ -332,7 +326,7 @@ export class SimProbe {
     events.after(queueRetryMs, () => this.#arrive(order, home))
   }
 
-  /** One timer for all; a later call makes an earlier one void. */
+  /** Uses a single timer: each call cancels the previous one. */
   #sleep(): void {
     const process = this.#process
     if (process === null) return
@@ -342,7 +336,7 @@ export class SimProbe {
     if (slotAtMs !== null) times.push(this.clock.trueOfWall(slotAtMs))
     const wake = ++this.#wake
     if (times.length === 0) return
-    // A fraction later, so that no rounding finds the time not quite come.
+    // Slightly later, so that rounding cannot wake the probe too early.
     this.#around.events.at(Math.min(...times) + 0.01, () => {
       if (wake === this.#wake && process === this.#process) this.#work()
     })

@@ -1,6 +1,6 @@
 /**
- * All chance in the simulator comes from one 64-bit seed. Streams are drawn by name, so that a new draw in
- * one disturbs no other.
+ * All randomness in the simulator comes from one 64-bit seed. Streams are named, so that a new draw in one
+ * does not affect the others.
  */
 
 const mask = 0xffff_ffff_ffff_ffffn
@@ -21,7 +21,7 @@ function hash(text: string): bigint {
   return value
 }
 
-/** The seed of run number `index` of a set: close seeds make unrelated worlds. */
+/** The seed of run number `index`. Adjacent seeds give unrelated worlds. */
 export const seedAt = (first: bigint, index: number): bigint => (first + BigInt(index)) & mask
 
 /** sfc32 (Doty-Humphrey 2018): fast, with a state of 128 bits. */
@@ -60,10 +60,10 @@ export class Random {
   between = (low: number, high: number): number => low + (high - low) * this.next()
   /** A whole number from `low` to `high`, both included. */
   whole = (low: number, high: number): number => low + Math.floor(this.next() * (high - low + 1))
-  /** As likely between 1 and 10 as between 10 and 100. */
+  /** Log-uniform: as likely between 1 and 10 as between 10 and 100. */
   spread = (low: number, high: number): number => low * (high / low) ** this.next()
   exponential = (mean: number): number => -mean * Math.log(1 - this.next())
-  /** Box and Muller; `sigma` of the logarithm. */
+  /** Uses the Box-Muller transform. `sigma` is the standard deviation of the logarithm. */
   lognormal(median: number, sigma: number): number {
     const normal = Math.sqrt(-2 * Math.log(1 - this.next())) * Math.cos(2 * Math.PI * this.next())
     return median * Math.exp(sigma * normal)

@@ -1,7 +1,4 @@
-/**
- * What a simulated probe makes of a mail that comes in: probe/runner/match-mail.ts, for mail that
- * needs no proof of being genuine.
- */
+/** How a simulated probe handles an incoming message: probe/runner/match-mail.ts without authentication. */
 
 import type { Spool } from '../../probe/link/spool.ts'
 import type { Journal } from '../../probe/runner/journal.ts'

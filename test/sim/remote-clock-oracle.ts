@@ -1,40 +1,40 @@
 /**
- * Whether a reading of the remote clock is right, computed from what truly happened and by none of the
- * product's rules: when each mail was really stamped, how long it really took each way, and how far the clock
- * was really ahead.
+ * Checks an estimate of the remote clock against the ground truth, using none of the product's rules: when
+ * each message was really timestamped, its real delivery and return times, and the clock's real offset.
  *
- * The bound is promised only if nobody set the clock unnoticed during the span of the estimate. So an
- * estimate may be wrong if there is a step between a stamp that counts and now, but by no more than that
- * step, and only if no mail had to show it. Everything else is the product's fault.
+ * The error bound is guaranteed only if no undetected step occurred during the span of the estimate. So an
+ * estimate may be wrong after a step since a timestamp in use, but by no more than that step, and only if no
+ * message had to reveal it. Anything else is a product error.
  */
 import { hourMs } from '../../common/durations.ts'
 import { errorAt, type LegRun, type RemoteClock } from '../../coordinator/core/history/legs.ts'
 import type { Passage, RemoteTruth, Step } from './remote-clock-world.ts'
 
-/** A mail that the estimate could use: what truly happened, and what was reported. */
+/** A message that the estimate could use: what really happened, and what was reported. */
 export type Witness = Passage & { run: LegRun }
 
-/** What the product would say if only these mails had come back. */
+/** The product's estimate if only these messages had returned. */
 export type Reread = (witnesses: readonly Witness[]) => RemoteClock | null
 
 /**
- * `held`: the true offset is within the bound. Otherwise there may be an excuse: `unnoticed_step`: the clock
- * was set since a stamp that counts, and nothing contradicts it · `under_way`: it was set, and a mail that
- * was under way meanwhile was taken for newer than one stamped after it; without such mails the step is
- * noticed · `beyond_drift`: the clock drifts beyond all bounds. `wrong`: there is no excuse, or the product
- * saw a step that was none, or missed one that it had to see.
+ * - `held`: the true offset is within the bound.
+ * - `unnoticed_step`: the clock was stepped since a timestamp in use, and nothing contradicts the estimate.
+ * - `under_way`: a message in transit during a step was taken as newer than one timestamped after it. Without
+ *   such messages the step is detected.
+ * - `beyond_drift`: the clock drifts more than allowed.
+ * - `wrong`: no excuse applies, or the product reported a false step or missed one that it had to detect.
  */
 export type ClockVerdict =
   | { kind: 'held' | 'unnoticed_step' | 'under_way' | 'beyond_drift' }
   | { kind: 'wrong'; what: string }
 
-/** The drift that the promise allows for. */
+/** The drift that the guarantee allows for. */
 const allowedPpm = 50
-/** Times are whole milliseconds, rounded down: a stamp, a start, an arrival. */
+/** Start, timestamp and arrival are each rounded down to whole milliseconds. */
 const roundingMs = 4
 const toleranceMs = 0.01
 
-/** `witnesses`: every mail in the window whose probe knows its own clock. */
+/** `witnesses`: every message in the window whose probe knows its own clock offset. */
 export function evaluateClock(
   remote: RemoteTruth,
   witnesses: readonly Witness[],
@@ -56,7 +56,7 @@ export function evaluateClock(
     }
   }
   const isWithin = offBy(remote, clock, nowMs) <= errorAt(clock, nowMs) + toleranceMs
-  // A clock that drifts so much seems to have steps where it has none.
+  // A clock that drifts this much appears to have steps even without any.
   if (remote.beyond) return { kind: isWithin ? 'held' : 'beyond_drift' }
   const fault = faultOfSteps(remote, witnesses, used, clock)
   if (fault !== null) return wrong(fault)
@@ -78,8 +78,7 @@ const offBy = (remote: RemoteTruth, clock: RemoteClock, atMs: number): number =>
   Math.abs(remote.aheadMs(atMs) - clock.offset_ms)
 
 /**
- * By how much the clock was set between two moments, also backwards in time. If it drifts beyond all bounds,
- * that is included.
+ * The total of the steps between two moments, in either order. Includes the drift if that exceeds the limit.
  */
 function changedMs(remote: RemoteTruth, fromMs: number, toMs: number): number {
   if (remote.beyond) return remote.aheadMs(toMs) - remote.aheadMs(fromMs)
@@ -88,8 +87,8 @@ function changedMs(remote: RemoteTruth, fromMs: number, toMs: number): number {
 }
 
 /**
- * A reported step that was none, or had another size or direction between two mails as they came back; runs
- * left out without a step; runs that count although they contradict each other.
+ * Finds a reported step that did not happen or had another size or direction, runs left out without a step,
+ * and runs in use that contradict each other.
  */
 function faultOfSteps(
   remote: RemoteTruth,
@@ -118,8 +117,8 @@ function faultOfSteps(
 type Pair = readonly [Witness, Witness]
 
 /**
- * Pairs with this step, and no other, between them: a mail that counts, and one that no single offset can
- * reconcile with it.
+ * Pairs of messages with only this step between them: one in use, and one that no single offset can reconcile
+ * with it.
  */
 const pairsThatShow = (
   remote: RemoteTruth,
@@ -134,8 +133,8 @@ const pairsThatShow = (
   )
 
 /**
- * The step is hidden by mails that were under way over it: there is one between the newest run and the older
- * one of each pair, and without all such mails the same rules make no mistake.
+ * Whether messages in transit during the step hide it: one lies between the newest run and the older one of
+ * each pair, and without all such messages the estimate is correct.
  */
 function isExcused(
   remote: RemoteTruth,
@@ -160,8 +159,8 @@ function isExcused(
 }
 
 /**
- * Mails that were stamped before a step, but came back, by the reported times, no earlier than one that was
- * stamped after it.
+ * Messages that were timestamped before a step but, by the reported times, returned no earlier than one
+ * timestamped after it.
  */
 const overtaken = (remote: RemoteTruth, witnesses: readonly Witness[]): Witness[] =>
   witnesses.filter((late) =>
@@ -174,15 +173,15 @@ const overtaken = (remote: RemoteTruth, witnesses: readonly Witness[]): Witness[
 
 const toldReturnMs = ({ run }: Witness): number => run.sent_ms + run.transit_ms
 
-/** Between the two stamps the clock changed by more than the true ways and errors can explain. */
+/** Whether the clock changed more between two timestamps than the real transit times and errors explain. */
 function mustContradict(remote: RemoteTruth, a: Witness, b: Witness): boolean {
   const [older, newer] = a.stampedMs <= b.stampedMs ? [a, b] : [b, a]
   const stepMs = remote.aheadMs(newer.stampedMs) - remote.aheadMs(older.stampedMs)
   const [low, high] = stepMs > 0 ? [older, newer] : [newer, older]
   const waysMs = low.stampedMs - low.sentMs + (high.returnedMs - high.stampedMs)
-  // How wrong the reported start of one way and end of the other are. The reported errors allow for this, and
-  // it may act in either direction: an end is also wrong if the probe's clock was set before the last byte
-  // left.
+  // The error in the reported start of one message and end of the other. The reported error bounds allow for
+  // it, and it may have either sign: an end is also wrong if the probe's clock was stepped before the last
+  // byte left.
   const wrongMs = toldReturnMs(high) - high.returnedMs - (low.run.sent_ms - low.sentMs)
   const spanMs = Math.max(a.returnedMs, b.returnedMs) - Math.min(a.sentMs, b.sentMs)
   const driftsMs = (2 * allowedPpm * spanMs) / 1e6

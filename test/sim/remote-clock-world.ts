@@ -1,25 +1,24 @@
 /**
- * A responder's clock and the mails that it stamps: what truly happened during some hours, and what the
- * probes record of it. The clock drifts, mostly within what is allowed, and is set at random. The probes' own
- * clocks are wrong by no more than they report.
+ * A responder's clock and the messages that it timestamps over some hours: what really happened, and what the
+ * probes record. The clock drifts, mostly within the limit, and is stepped at random. The probes' own clocks
+ * are wrong by no more than they report.
  */
 import { hourMs, minuteMs, secondMs } from '../../common/durations.ts'
 import type { StampedTest } from '../../coordinator/core/history/legs.ts'
 import type { Random } from './random.ts'
 
 /**
- * For the remote clock and those of the probes. Here it is what the world keeps to, not what the product
- * assumes.
+ * The drift limit that the simulated remote and probe clocks observe, independent of the product's constant.
  */
 const allowedPpm = 50
 
-/** One mail in true time, and the probe's account of it. */
+/** One message in true time, and the probe's record of it. */
 export type Passage = { id: string; sentMs: number; stampedMs: number; returnedMs: number; test: StampedTest }
 export type Step = { atMs: number; byMs: number }
 
 /**
- * How far the remote clock is ahead of true time: at first, by its drift in each part of the stretch, and by
- * each step.
+ * How far the remote clock is ahead of true time: the initial offset, plus each segment's drift and each
+ * step.
  */
 export class RemoteTruth {
   readonly steps: readonly Step[]
@@ -36,7 +35,7 @@ export class RemoteTruth {
     this.beyond = drifts.some(({ ppm }) => Math.abs(ppm) > allowedPpm)
   }
 
-  /** Kept, because the same few moments are asked for again and again. */
+  /** Cached, because the same few moments are requested repeatedly. */
   aheadMs(trueMs: number): number {
     const known = this.#known.get(trueMs)
     if (known !== undefined) return known
@@ -72,7 +71,7 @@ function drawRemote(random: Random, fromMs: number, lengthMs: number): RemoteTru
   }))
   const steps = Array.from({ length: random.pick([0, 0, 1, 1, 2, 4]) }, () => ({
     atMs: fromMs + random.between(0, lengthMs),
-    // From steps that no mail could show to steps that every mail shows.
+    // From steps that no message could reveal to steps that every message reveals.
     byMs: sign(random) * random.spread(1, 2 * hourMs),
   }))
   return new RemoteTruth(aheadMs, drifts, steps)
@@ -134,12 +133,12 @@ function drawPassage(random: Random, { id, startedMs, probe, remote, pace }: Sen
 type Times = { id: string; startedMs: number; sentMs: number; returnedMs: number; stamp: number }
 
 /**
- * After this the result is written, with what is known of the clock then. A mail that returns later is
- * recorded with the same.
+ * The result is written after this time, with the clock reading of that moment. A later reply uses the same
+ * reading.
  */
 const timeoutMs = 10 * minuteMs
 
-/** A probe's wall clock, its quartz, and what NTP told it. */
+/** A probe's wall clock, its drift, and its NTP reading. */
 class ProbeClock {
   readonly #startMs: number
   readonly #aheadMs: number
@@ -157,7 +156,7 @@ class ProbeClock {
   }
 
   account(random: Random, { id, startedMs, sentMs, returnedMs, stamp }: Times): StampedTest {
-    // Now and then somebody sets it during the test.
+    // Occasionally the clock is stepped during the test.
     const set = {
       atMs: random.between(startedMs, returnedMs),
       byMs: random.chance(0.02) ? sign(random) * random.spread(1, 10 * secondMs) : 0,
@@ -167,7 +166,7 @@ class ProbeClock {
     const wallMs = (ms: number): number => Math.floor(ms + aheadAt(ms))
     const endedMs = Math.min(returnedMs, sentMs + timeoutMs)
     const ageMs = random.between(0, hourMs)
-    // A reading from before the clock was set is corrected by as much as the clock was set.
+    // A reading taken before a step is corrected by the size of the step.
     const aheadWhenRead = aheadAt(endedMs) - (ageMs * this.#ppm) / 1e6
     const wrongMs = sometimesExtreme(random, -this.#readingErrorMs, this.#readingErrorMs)
     return {
@@ -187,7 +186,7 @@ const sign = (random: Random): number => (random.chance(0.5) ? 1 : -1)
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0)
 const driftWithin = (random: Random): number => sometimesExtreme(random, -allowedPpm, allowedPpm)
 
-/** The ends of a range test a bound hardest. */
+/** The extremes of a range are the hardest test of a bound. */
 function sometimesExtreme(random: Random, low: number, high: number): number {
   return random.chance(0.2) ? random.pick([low, high]) : random.between(low, high)
 }

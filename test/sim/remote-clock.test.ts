@@ -1,5 +1,5 @@
 /**
- * The estimator of the remote clock with fixed seeds, and whether its oracle would notice one that is broken.
+ * Runs the remote clock estimator with fixed seeds, and checks that its oracle detects a broken estimator.
  */
 import { describe, expect, it, test } from 'vitest'
 import { minuteMs } from '../../common/durations.ts'
@@ -34,11 +34,11 @@ function play(seeds: number, options: ClockOptions = {}): ClockCounts & { faults
 }
 
 describe('the remote clock', { timeout: 60_000 }, () => {
-  test('is truly within its bound after every return, and every step that contradicts is noticed', () => {
+  test('is within its bound after every reply, and every contradicting step is detected', () => {
     const { checked, afterUnnoticedStep, stepUnderWay, beyondDrift, faults } = play(60)
     expect(faults).toEqual([])
     expect(checked).toBeGreaterThan(5000)
-    // What is excused happens, and is rare.
+    // The excused cases occur, but rarely.
     expect(afterUnnoticedStep).toBeGreaterThan(20)
     expect(afterUnnoticedStep / checked).toBeLessThan(0.03)
     expect(stepUnderWay).toBeGreaterThan(10)
@@ -54,7 +54,7 @@ const withClock = (change: (clock: RemoteClock) => RemoteClock): typeof readLegs
   }
 }
 
-describe('an estimator that is broken is caught', () => {
+describe('the oracle catches a broken estimator', () => {
   it.each<[string, typeof readLegs]>([
     [
       'whose bound is a tenth too narrow',
@@ -93,7 +93,7 @@ describe('an estimator that is broken is caught', () => {
 
 describe('what the oracle excuses', () => {
   const reread: Reread = (witnesses) => estimateRemoteClock(witnesses.map(({ run }) => run))
-  /** Judges what is told once these are back, and what is told otherwise. */
+  /** The oracle's verdict on the estimate from these messages, with `change` applied to it. */
   const evaluate = (
     remote: RemoteTruth,
     witnesses: readonly Witness[],
@@ -133,7 +133,7 @@ describe('what the oracle excuses', () => {
     }
   }
 
-  it('nothing, where nobody set the clock', () => {
+  it('nothing, if the clock was never stepped', () => {
     const mails = [
       mail(still, 'a', 0, 100, 100),
       mail(still, 'held', 0, 100, 20 * minuteMs),
@@ -144,14 +144,14 @@ describe('what the oracle excuses', () => {
     expect(evaluate(still, mails, { step_ms: 5 })).toBe('wrong')
   })
 
-  it('a step for which the ways leave room, by its size and no more', () => {
+  it('a step that fits within the transit times, but only up to its size', () => {
     const remote = setAtMin([5, 5000])
     const mails = [mail(remote, 'a', 0, 3000, 3000), mail(remote, 'b', 10, 3000, 3000)]
     expect(evaluate(remote, mails)).toBe('unnoticed_step')
     expect(evaluate(remote, mails, { offset_ms: -3000 })).toBe('wrong')
   })
 
-  it('no step for which they leave none', () => {
+  it('no step that exceeds the transit times', () => {
     const remote = setAtMin([5, 6500])
     const mails = [mail(remote, 'a', 0, 3000, 3000), mail(remote, 'b', 10, 3000, 3000)]
     expect(evaluate(remote, mails)).toBe('held')
@@ -159,8 +159,8 @@ describe('what the oracle excuses', () => {
     expect(evaluate(remote, mails, { run_ids: new Set(['a']), offset_ms: 0 })).toBe('wrong')
   })
 
-  // Set back, the dialogue seems shorter and the way longer than they were; the error told is larger by as
-  // much, either way.
+  // After a step back, the dialogue seems shorter and the transit longer. The reported error grows by the
+  // size of the step, in either direction.
   const setDuringDialogue = (from: Witness, byMs: number): Witness => {
     const { run } = from
     return {
@@ -173,7 +173,7 @@ describe('what the oracle excuses', () => {
     ['hides a step where it was set back', -300, 10, 600],
     ['hides none that is larger than its ways, its error and what it was set by', -300, 10, 650],
     ['that was set forward leaves as much less room', 300, 400, 450],
-  ])('a probe whose clock was set before the last byte left: %s', (_, probeSetMs, backMs, stepMs) => {
+  ])('a probe whose clock was stepped before the last byte left: %s', (_, probeSetMs, backMs, stepMs) => {
     const remote = setAtMin([5, stepMs])
     const mails = [
       mail(remote, 'a', 4.9, 10, 10),
@@ -185,12 +185,11 @@ describe('what the oracle excuses', () => {
     expect(told).toBe(room ? 'unnoticed_step' : 'wrong')
   })
 
-  it('a mail that was under way over the step and is back later than one that was stamped after it', () => {
+  it('a message in transit during the step that returns after one timestamped later', () => {
     const remote = setAtMin([5, 60_000])
     const mails = [mail(remote, 'held', 0, 100, 10 * minuteMs), mail(remote, 'quick', 6, 10, 10)]
     expect(evaluate(remote, mails)).toBe('under_way')
-    // It hides that step, which says nothing of an estimate that is wrong by more, nor of what is told
-    // without it.
+    // It hides that step, but excuses neither a larger error nor a wrong estimate without that message.
     expect(evaluate(remote, mails, { offset_ms: -10 * minuteMs })).toBe('wrong')
     const clock = reread(mails)
     expect(clock && evaluateClock(remote, mails, clock, () => clock).kind).toBe('wrong')
@@ -198,7 +197,7 @@ describe('what the oracle excuses', () => {
     expect(evaluate(remote, later)).toBe('held')
   })
 
-  it('no mail that was under way over a step, where it was back before those that show another', () => {
+  it('no message in transit during one step, if it returned before those that reveal another', () => {
     const remote = setAtMin([5, 120_000], [60, 120_000])
     const mails = [
       mail(remote, 'overtaken', 4.99, 100, 1.5 * minuteMs),

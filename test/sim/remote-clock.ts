@@ -1,6 +1,6 @@
 /**
- * Plays the estimator of the remote clock in worlds of its own. After each return it reads all that came
- * before, and the oracle knows the truth.
+ * Runs the remote clock estimator in separate simulations. After each reply it reads all earlier ones, and
+ * the oracle compares the estimate with the truth.
  */
 import { isoTime } from '../../common/durations.ts'
 import { legRunOf, readLegs, windowMs } from '../../coordinator/core/history/legs.ts'
@@ -17,10 +17,10 @@ export type ClockCounts = {
 export type ClockViolation = { kind: 'clock_bound'; atMs: number; what: string }
 export type ClockReport = ClockCounts & { violations: ClockViolation[] }
 
-/** `read` stands in for the product's, so that a broken one can be tried. */
+/** `read` replaces the product's estimator, so that a broken one can be tested. */
 export type ClockOptions = { log?: ((line: string) => void) | undefined; read?: typeof readLegs }
 
-/** Each of up to 30 hours and 50 mails. */
+/** Each has up to 30 hours and 50 messages. */
 const stretchesPerYear = 20
 const counted: Record<Exclude<ClockVerdict['kind'], 'held' | 'wrong'>, keyof ClockCounts> = {
   unnoticed_step: 'afterUnnoticedStep',
@@ -67,7 +67,7 @@ function playStretch(
     const heard = witnesses.filter(
       ({ run }) => run.sent_ms >= nowMs - windowMs && !run.assumed && run.error_ms <= 1000,
     )
-    // If no probe knows its own clock, nothing is promised.
+    // If no probe knows its own clock offset, nothing is guaranteed.
     if (heard.length === 0) continue
     const { clock, assumed } = readAll(witnesses)
     const verdict: ClockVerdict =

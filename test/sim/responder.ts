@@ -1,20 +1,20 @@
 /**
- * The customer's responder: the rules of responder/decide.ts on a clock and a memory of the simulator. Keys,
- * MIME and files are not played: every mail that comes here is genuine.
+ * The customer's responder: the rules of responder/decide.ts with a simulated clock and state. Keys, MIME and
+ * files are not simulated, so every message counts as authentic.
  */
 import { dayMs, hourMs } from '../../common/durations.ts'
 import { type Genuine, type Memory, type Stamping, stampFor } from '../../responder/decide.ts'
 import { isActive, type Trouble, type WorldSetting } from './setting.ts'
 
-/** A test mail, as far as a responder reads it. */
+/** The parts of a test message that a responder reads. */
 export type TestMail = { tid: string; probeId: string; window: { iat: number; exp: number } }
 
-/** As responder/memory.ts without a directory that it can use: every mail is the first. */
+/** Like responder/memory.ts without a usable directory: every message counts as the first copy. */
 const noMemory: Memory = { firstStamp: (_, stampMs) => stampMs, countAnswer: () => 1 }
-/** A probe's certificate is made for 14 days and renewed after 7. */
+/** A probe's certificate is valid for 14 days and renewed after 7. */
 const certifiedS = (7 * dayMs) / 1000
 
-/** What the responder's clock says at a moment: it drifts, may be wrong, and is set by troubles. */
+/** The responder's clock at a given moment. It drifts, may be wrong, and is stepped by faults. */
 export const responderClockMs = (
   setting: WorldSetting,
   troubles: readonly Trouble[],
@@ -30,7 +30,7 @@ export const responderClockMs = (
 }
 
 export class SimResponder {
-  /** When each test's mail came here: true time, one for each delivery. */
+  /** The true time of each delivery, by test id. */
   readonly deliveries = new Map<string, number[]>()
   readonly #setting: WorldSetting
   readonly #troubles: () => readonly Trouble[]
@@ -42,7 +42,7 @@ export class SimResponder {
     this.#troubles = troubles
   }
 
-  /** Null where the probe's budget is spent. */
+  /** Returns null if the probe's budget is spent. */
   answer({ tid, probeId, window }: TestMail, atMs: number): Stamping | null {
     const deliveries = this.deliveries.get(tid)
     if (deliveries === undefined) this.deliveries.set(tid, [atMs])
@@ -54,14 +54,14 @@ export class SimResponder {
     )
   }
 
-  /** What was long ago is asked about no more. */
+  /** Drops the state of old tests, which is never needed again. */
   forget(): void {
     this.deliveries.clear()
     this.#stamps.clear()
     this.#answers.clear()
   }
 
-  /** What it knew is lost wherever its state was out of order since. */
+  /** An entry is lost if a `responder_state` fault has occurred since it was stored. */
   #memoryAt(atMs: number): Memory {
     const lost = this.#troubles().filter(({ kind, fromMs }) => kind === 'responder_state' && fromMs <= atMs)
     if (lost.some(({ toMs }) => atMs < toMs)) return noMemory

@@ -1,5 +1,5 @@
 /**
- * What is known of the tests: an in-memory version of coordinator/store/fleet/ingest.ts and the queries of
+ * The stored test results: an in-memory version of coordinator/store/fleet/ingest.ts and the queries of
  * store/incidents/evidence.ts.
  */
 
@@ -32,33 +32,32 @@ import { wholeSecond } from './signatures.ts'
 type Known = {
   tests: ToldTests
   /**
-   * Mail to other systems has come back or was lost, so what that proves about the tests must be looked at
-   * again.
+   * Messages to other systems have returned or been lost, so the tests' health evidence must be recomputed.
    */
   healthChanged: boolean
   ids: Set<string>
   overdue: { test_id: string; started_at: number; at: number; ingestedMs: number }[]
   trips: (SelfCheck & { id: string })[]
-  /** Mail to other monitors, which are not simulated. One comes back wherever a control trip can. */
+  /** Replies for other monitors, which are not simulated. One arrives whenever a self-check could pass. */
   returns: NewestReturn[]
   /** Failures of other monitors, which are not simulated. */
   failures: OtherFailure[]
   passedMs: number
 }
 
-/** What a batch brought, as far as it matters for another judgement. */
+/** What a batch contained, as far as it can trigger an evaluation. */
 export type News = {
-  /** Something new is known. */
+  /** It has a new result or late reply. */
   told: boolean
-  /** Something new is not simply good. */
+  /** It has a result other than `ok`, or an overdue report. */
   troubled: boolean
-  /** The probe has proved its health. */
+  /** The probe has passed a self-check. */
   proved: boolean
 }
 
 const otherCustomer = 'other.example'
 const poolFreshMs = 45_000
-/** The words of servers are read when an incident opens: those of the newest failing tests are enough. */
+/** Server responses are read when an incident opens, so those of the newest failing tests are enough. */
 const detailsKept = 200
 
 export class Results {
@@ -66,7 +65,7 @@ export class Results {
   readonly #known = new Map<string, Known>()
   readonly #details = new Map<string, TestEvidence>()
   readonly #lateReturns = new Map<string, LateReturnRow>()
-  /** References that answer nobody, as the store keeps them. All others have answered. */
+  /** Reference servers that answer no probe, as the store records them. All others have answered. */
   readonly #dead = new Set<string>()
   #lateSinceMs: number | null = null
   #returnedLate = false
@@ -87,7 +86,7 @@ export class Results {
     }
   }
 
-  /** Healthy slots are skipped: the newest test of each vantage is good. */
+  /** Skips healthy tests: each location's newest test has passed. */
   fold(seats: Seats): void {
     const nowMs = this.#around.events.nowMs
     this.#details.clear()
@@ -158,7 +157,7 @@ export class Results {
     return news
   }
 
-  /** A mail of the probe has come back since then. */
+  /** Whether the probe has passed a test since `sinceMs`. */
   hasPassed = (probeId: string, sinceMs: number): boolean => this.#knownOf(probeId).passedMs >= sinceMs
 
   testsOf = (probeId: string): readonly { fact: TestFact }[] => this.#knownOf(probeId).tests.all
@@ -185,12 +184,12 @@ export class Results {
     }
   }
 
-  /** Called after a judgement. */
+  /** Called after an evaluation. */
   judged(state: MonitorState): void {
     if (state.late === null) this.#lateSinceMs = null
   }
 
-  /** For a store that keeps it with the monitor from then on. */
+  /** Hands the value over to a store that keeps it with the monitor. */
   takeLateSinceMs(): number | null {
     const lateSinceMs = this.#lateSinceMs
     this.#lateSinceMs = null
@@ -309,7 +308,7 @@ export class Results {
     if (outcome === 'ok' || outcome === 'slow') known.passedMs = Math.max(known.passedMs, result.started_at)
     else {
       this.#keepDetail(result)
-      // Mail of other monitors may have come back meanwhile.
+      // Replies for other monitors may have arrived meanwhile.
       const agoMs = 10_000
       if (this.#around.busy && this.#around.sideWorks(probe.id, finished_ms - agoMs))
         noteReturn(known, {
@@ -321,7 +320,7 @@ export class Results {
     }
   }
 
-  /** True if it is new: the mail of a test that was reported earlier is back. */
+  /** Records a late reply to a test that was reported earlier. Returns true if it is new. */
   #addLateReturn({ id: probe_id, region }: SimProbe, test_id: string): boolean {
     const test = this.#knownOf(probe_id).tests.all.find(({ fact }) => fact.id === test_id)?.fact
     const detail = this.#details.get(test_id)
@@ -340,7 +339,7 @@ export class Results {
       for (const old of [...this.#details.keys()].slice(0, detailsKept / 2)) this.#details.delete(old)
   }
 
-  /** True if the trip proves the probe's health. */
+  /** Returns true if the self-check is new and passed. */
   #addControl(probe: SimProbe, test: Extract<SpoolRecord, { kind: 'control' }>['body']): boolean {
     const known = this.#knownOf(probe.id)
     if (known.ids.has(test.id)) return false

@@ -1,7 +1,4 @@
-/**
- * One seed, one run: years of one monitor, its troubles played one after the other and accounted for by the
- * oracle.
- */
+/** One run per seed: years of one monitor, with its faults simulated in turn and checked by the oracle. */
 import { dayMs, hourMs } from '../../common/durations.ts'
 import { drawSetting, drawTroubles, type Weather } from './draw.ts'
 import type { Notification } from './notifications.ts'
@@ -52,27 +49,27 @@ export type RunReport = {
   events: number
   outages: Account['outages']
   pages: { down: number; past: number; unconfirmed: number }
-  /** The estimator of the remote clock, in worlds of its own from the same seed. */
+  /** The remote clock estimator, in separate simulations from the same seed. */
   clock: ClockReport
-  /** When outages began, by the incidents. */
+  /** The outage starts that incidents stated. */
   starts: StartCounts
-  /** Outages that were over before anybody heard of them. */
+  /** Outages that ended before the coordinator received their results. */
   past: PastCounts
-  /** Of probes, between what they wrote down and what they did. */
+  /** Probe crashes between recording an action and performing it. */
   probeCrashes: CrashCounts
   violations: Violation[]
 }
 
 const yearMs = 365.25 * dayMs
-/** Bad stretches a year, each of one trouble or several. */
+/** Problem periods per year, each with one or more faults. */
 const stretchesPerYear = 40
-/** Played before the first trouble of a stretch. */
+/** Simulated time before the first fault of a problem period. */
 const leadMs = 60_000
-/** After the last trouble everything must have come to rest within this time, whatever happened. */
+/** Everything must settle within this time after the last fault. */
 export const restMs = ({ rules }: WorldSetting): number =>
   2 * hourMs + 4 * (rules.period_s + rules.timeout_s + rules.retest_wait_s) * 1000
 
-/** Before the first stretch. The remote clock has worlds of its own and is done with here. */
+/** Called before the first problem period. Also runs the separate remote clock simulations. */
 function beginReport(
   { seed, years, log }: Pick<RunOptions, 'seed' | 'years'> & { log: RunOptions['log'] | undefined },
   random: Random,
@@ -95,7 +92,7 @@ function beginReport(
   }
 }
 
-/** When the first trouble of the next stretch comes. */
+/** When the next problem period's first fault begins. */
 const nextStretchMs = ({ events }: World, pacing: Random): number =>
   Math.ceil(events.nowMs + leadMs + pacing.exponential(yearMs / stretchesPerYear))
 
@@ -110,7 +107,7 @@ export const stampFaultsIn = (
   troubles: readonly Trouble[],
 ): StampViolation[] => stampFaults({ setting, troubles, deliveries: mail.responder.deliveries, returned })
 
-/** Whether the incidents of a stretch say rightly when their outages began. */
+/** Checks that the incidents of a problem period state their outages' starts correctly. */
 function accountForStarts(
   report: RunReport,
   world: World,
@@ -129,7 +126,7 @@ function accountForStarts(
   report.violations.push(...violations)
 }
 
-/** Whether what was over before anybody heard of it was told of in a stretch that is over. */
+/** Checks that the past outages of a finished problem period were reported. */
 function accountForPast(
   report: RunReport,
   world: World,
@@ -144,7 +141,7 @@ function accountForPast(
   report.violations.push(...violations)
 }
 
-/** What the probes have not kept. */
+/** The guarantees that the probes violated. */
 function brokenPromises({ promises }: World, rested: boolean): ProbeViolation[] {
   if (rested) promises.rested()
   return promises.violations

@@ -1,6 +1,6 @@
 /**
- * Who holds the monitor, and who held it: an in-memory version of coordinator/flow/fleet/assign.ts and its
- * tables, with the product's placement.
+ * The monitor's current and former assignments: an in-memory version of coordinator/flow/fleet/assign.ts and
+ * its tables, using the production placement.
  */
 
 import { firstSlotFrom, slotStartMs } from '../../common/timetable.ts'
@@ -19,7 +19,7 @@ export const domainOf = (address: string): string => (address.split('@')[1] ?? '
 export class Seats {
   readonly #around: Surroundings
   #held: Seat[] = []
-  /** Seats that were taken away, until their last period is over. */
+  /** Ended assignments, kept until their last interval is over. */
   #ended: Seat[] = []
   #holdings: (Holding & { probeId: string })[] = []
   #names = 0
@@ -36,14 +36,14 @@ export class Seats {
   of = (probeId: string): Seat | undefined => this.#held.find((seat) => seat.probeId === probeId)
   holdingsOf = (probeId: string): Holding[] => this.#holdings.filter((holding) => holding.probeId === probeId)
 
-  /** The standing orders of a probe: what it holds, and what it must still bring to an end. */
+  /** A probe's assignments: the current ones, and ended ones that it must still finish. */
   assignmentsOf(probeId: string): Assignment[] {
     return [...this.#held, ...this.#ended]
       .filter((seat) => seat.probeId === probeId)
       .map(({ assignment }) => assignment)
   }
 
-  /** Replaces lost holders. The successor starts before the predecessor ends. */
+  /** Replaces offline probes. The successor starts before the predecessor ends. */
   review(): void {
     const { events, probes, rules, plan, epochMs } = this.#around
     const nowMs = events.nowMs
@@ -139,9 +139,7 @@ const slotStart = (assignment: Assignment, slot: number): number => slotStartMs(
 export const slotBefore = (assignment: Assignment, atMs: number): number =>
   slotStart(assignment, firstSlotFrom(rateOf(assignment), atMs + 1) - 1)
 
-/**
- * A probe starts its slots by its own wall clock, which is wrong by `offsetMs`; null: before its first slot.
- */
+/** A probe starts its tests by its own wall clock, which is off by `offsetMs`. Null before its first slot. */
 export function slotStartedMs(assignment: Assignment, nowMs: number, offsetMs: number): number | null {
   const wallMs = nowMs - offsetMs
   return wallMs < slotStart(assignment, assignment.first_slot)

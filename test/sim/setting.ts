@@ -1,6 +1,6 @@
 /**
- * What a simulated world consists of, and what goes wrong in it: plain data, drawn from a seed or written by
- * hand. Times are true, in ms.
+ * A simulated world and its faults as plain data, generated from a seed or fixed in a test. Times are true
+ * time in ms.
  */
 import type { TestPlan } from '../../common/wire/assignment.ts'
 import type { MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
@@ -10,18 +10,18 @@ import type { ClockSetting } from './machine-clock.ts'
 
 export type ProbeSetting = { id: string; domain: FailureDomain; clock: ClockSetting }
 
-/** How long everything takes when all is well, in ms. */
+/** Durations without faults, in ms. */
 export type Pace = {
   dialogue: { median: number; sigma: number }
   leg: { median: number; sigma: number }
   link: { median: number; sigma: number }
-  /** From the mark that a judgement is due until it is made. */
+  /** From when an evaluation is marked as due until it runs. */
   judging: { median: number; sigma: number }
-  /** From the return of a link or a coordinator to an open session. */
+  /** From the recovery of a link or coordinator to an open session. */
   reconnect: { low: number; high: number }
 }
 
-/** What may happen to mail in good times. */
+/** The probabilities of random events outside faults. */
 export type Chances = {
   /** Lost without a trace. */
   lost: number
@@ -29,7 +29,7 @@ export type Chances = {
   late: number
   /** Returned twice. */
   doubled: number
-  /** An attempt to send fails for the moment. */
+  /** An attempt to send fails temporarily. */
   hiccup: number
   /** A batch is committed, but its acknowledgement is lost. */
   unacknowledged: number
@@ -38,9 +38,7 @@ export type Chances = {
 export type WorldSetting = {
   startMs: number
   rules: MonitorRules
-  /**
-   * First those that hold the monitor from the start, in the order of their phases, then those that stand by.
-   */
+  /** The initially assigned probes in phase order, followed by the spare ones. */
   probes: ProbeSetting[]
   /** The clock of the machine on which the responder runs. */
   responder: { driftPpm: number; aheadMs: number }
@@ -52,13 +50,15 @@ export type WorldSetting = {
   greylistMs: number | null
   /** A server that is always slow: each message waits this long there, and for the next poll of an agent. */
   slowness?: { delayMs: number; pollMs: number }
-  /** The probes test many monitors, so one of these soon proves a probe's health without a control trip. */
+  /**
+   * The probes test many other monitors, whose replies soon show a probe to be healthy without a self-check.
+   */
   busy: boolean
   pace: Pace
   chances: Chances
 }
 
-/** What the customer's mail system does wrong; `regions` null: to everybody. */
+/** A fault of the customer's mail system. If `regions` is null, it affects all regions. */
 export type MailFault =
   | 'dropped'
   | 'closed'
@@ -72,42 +72,39 @@ export type MailFault =
   | 'bounced'
   | 'held'
   | 'unstamped'
-  /** The responder answers, but the answer is lost, or waits until the trouble is over. */
+  /** The responder replies, but the reply is lost or held until the fault ends. */
   | 'return_lost'
   | 'return_held'
 
 export type Trouble = { fromMs: number; toMs: number } & (
   | { kind: 'mail'; fault: MailFault; regions: readonly string[] | null }
-  /** The customer's system loses part of the mail, which is neither an outage nor none. */
+  /** The customer's system loses a fraction of the messages, which is not clearly an outage. */
   | { kind: 'brownout'; share: number }
-  /**
-   * The customer's server refuses the addresses of these probes by policy: with a refusal, a deferral or a
-   * bounce.
-   */
+  /** The customer's server blocks these probes' addresses by policy, with a rejection, deferral or bounce. */
   | { kind: 'blocked'; way: 'refused' | 'deferred' | 'bounced'; regions: readonly string[] | null }
   /**
-   * What reaches the server meanwhile is deferred for five to ten minutes. `closes`: it also refuses
-   * connections.
+   * Messages that arrive meanwhile are deferred for five to ten minutes. With `closes`, the server also
+   * refuses connections.
    */
   | { kind: 'restart'; closes: boolean }
   /** Every message takes this much longer. */
   | { kind: 'slow'; byMs: number }
-  /** The next mail of this probe is lost, or late by `lateMs`. */
+  /** This probe's next message is lost, or delayed by `lateMs`. */
   | { kind: 'glitch'; probe: string; lateMs: number | null }
   | { kind: 'greylist_forgotten' }
-  /** At a point between what the probe writes down and what it does, or at any moment. */
+  /** At a crash point between recording an action and performing it, or at any moment. */
   | { kind: 'crash'; probe: string; reboot: boolean; at?: CrashPoint }
-  /** The probe reaches nobody. */
+  /** The probe has no network. */
   | { kind: 'uplink'; probe: string }
   /** The link is cut, or only the direction from the coordinator to the probe. */
   | { kind: 'link'; probe: string; direction: 'both' | 'orders' }
-  /** Mail that should come back to the probe waits outside, or is lost there. */
+  /** Replies to the probe are held or lost before they reach it. */
   | { kind: 'inbox'; probe: string; loses: boolean }
   | { kind: 'clock'; probe: string; byMs: number }
   | { kind: 'references' }
   /** The clock of the responder's machine is set this much ahead or back. */
   | { kind: 'responder_clock'; byMs: number }
-  /** The responder loses its memory, and cannot remember anything new. */
+  /** The responder loses its state and cannot store any. */
   | { kind: 'responder_state' }
   | { kind: 'coordinator' }
 )
@@ -118,7 +115,7 @@ export const isActive = (trouble: Trouble, atMs: number): boolean =>
 export const meets = ({ regions }: { regions: readonly string[] | null }, region: string): boolean =>
   regions === null || regions.includes(region)
 
-/** Trouble of one kind; if it is a probe's, of the same probe. */
+/** Whether two faults have the same kind and, for probe faults, the same probe. */
 export const isSameKind = (a: Trouble, b: Trouble): boolean =>
   a.kind === b.kind && ('probe' in a ? a.probe : '') === ('probe' in b ? b.probe : '')
 

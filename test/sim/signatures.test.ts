@@ -1,4 +1,4 @@
-/** What the simulator retells of dates on signed documents, beside the product's own code that opens them. */
+/** Compares the simulator's model of timestamps on signed documents with the production code. */
 import { describe, expect, test } from 'vitest'
 import { secondMs } from '../../common/durations.ts'
 import { batchAgeMsMax, jobStartMsMax } from '../../common/limits.ts'
@@ -19,7 +19,7 @@ const nowMs = Date.UTC(2026, 0, 1, 12) + 250
 describe('a probe whose clock is', () => {
   const probe = createKeyPair()
 
-  /** As the hub opens what proves a probe, and what it reports. */
+  /** Verifies a document as the hub does for a probe's authentication and reports. */
   const opens = async (sealedAtMs: number): Promise<boolean> => {
     const whose = { issuer: probeId, audience: 'installation' }
     const proof = await seal(
@@ -44,17 +44,17 @@ describe('a probe whose clock is', () => {
     { aheadS: -660.25, heard: true },
     { aheadS: -660.26, heard: false },
     { aheadS: -3600, heard: false },
-  ])('$aheadS s ahead is heard: $heard', async ({ aheadS, heard }) => {
+  ])('$aheadS s ahead is accepted: $heard', async ({ aheadS, heard }) => {
     const sealedAtMs = nowMs + Math.round(aheadS * secondMs)
     expect(isHeard(sealedAtMs, nowMs)).toBe(heard)
     expect(await opens(sealedAtMs)).toBe(heard)
   })
 })
 
-describe('a job, to a probe whose clock says that it was given', () => {
+describe("a job that, by the probe's clock, was issued", () => {
   const home = new Installation()
 
-  /** As the probe takes it, and as it looks at the time by which it had to start. */
+  /** Accepts the job as the probe does, then checks its start deadline. */
   async function taken(agoMs: number): Promise<ReturnType<typeof jobAtProbe>> {
     const runtime = new FakeRuntime()
     const keys = createCoordinatorKeys({

@@ -1,15 +1,15 @@
 /**
- * What its date does to a signed document: retold from common/wire/seal.ts, which no simulated frame passes.
- * Clocks are those of probes; the coordinators' are taken for right.
+ * Models the timestamp checks of common/wire/seal.ts, which simulated frames do not pass through. Only
+ * probes' clocks can be wrong. The coordinators' are assumed correct.
  */
 import { batchAgeMsMax, clockToleranceMs, jobStartMsMax } from '../../common/limits.ts'
 
-/** As a document tells when it was sealed. */
+/** Documents carry their signing time in whole seconds. */
 export const wholeSecond = (atMs: number): number => Math.floor(atMs / 1000) * 1000
 
 /**
- * Whether the coordinator hears a probe that proves itself, or reports, with this date: one from the future,
- * or an old one, is refused.
+ * Whether the coordinator accepts a probe's authentication or report with this timestamp. It rejects those
+ * that are too old or in the future.
  */
 export function isHeard(sealedAtMs: number, nowMs: number): boolean {
   const ageMs = wholeSecond(nowMs) - wholeSecond(sealedAtMs)
@@ -17,8 +17,8 @@ export function isHeard(sealedAtMs: number, nowMs: number): boolean {
 }
 
 /**
- * What a probe makes of a job by its own clock (probe/link/jobs.ts, then probe/schedule/tester.ts); from
- * however far in the future it is run.
+ * How a probe handles a job by its own clock (probe/link/jobs.ts, then probe/schedule/tester.ts). A job dated
+ * in the future is always run.
  */
 export function jobAtProbe(
   job: { givenMs: number; expiresMs: number },

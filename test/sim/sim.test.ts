@@ -1,6 +1,6 @@
 /**
- * The simulator with fixed seeds. Each covers two months of one monitor with many troubles, with and without
- * true outages.
+ * The simulator with fixed seeds. Each covers two months of one monitor with many faults, with and without
+ * real outages.
  */
 import { describe, expect, test } from 'vitest'
 import { Random } from './random.ts'
@@ -11,7 +11,7 @@ const years = 1 / 6
 const batches = [1, 2, 3, 4, 5, 6, 7, 8]
 const seedsPerBatch = 30
 
-/** Runs the seeds of one batch and returns what went wrong, each with its replay. */
+/** Runs the seeds of one batch and returns the violations, each with its replay command. */
 function play(batch: number, outages: boolean): { totals: Totals; faults: string[] } {
   const totals = emptyTotals(BigInt(batch * 1000), 'test')
   const faults: string[] = []
@@ -31,7 +31,7 @@ function play(batch: number, outages: boolean): { totals: Totals; faults: string
 
 describe('240 fixed seeds', { timeout: 120_000 }, () => {
   test.each(batches.filter((batch) => batch % 2 === 0))(
-    'batch %i: outages among other troubles are told of once, in time',
+    'batch %i: outages among other faults are reported once, in time',
     (batch) => {
       const { totals, faults } = play(batch, true)
       expect(faults).toEqual([])
@@ -41,7 +41,7 @@ describe('240 fixed seeds', { timeout: 120_000 }, () => {
   )
 
   test.each(batches.filter((batch) => batch % 2 === 1))(
-    'batch %i: without a true outage nobody is woken',
+    'batch %i: nobody is alerted without a real outage',
     (batch) => {
       const { totals, faults } = play(batch, false)
       expect(faults).toEqual([])
@@ -57,17 +57,17 @@ describe('one seed', () => {
     return lines.join('\n')
   }
 
-  test('is one run: the log is the same to the byte', () => {
+  test('always gives the same log, byte for byte', () => {
     const first = linesOf(42n)
     expect(first.length).toBeGreaterThan(10_000)
     expect(linesOf(42n)).toBe(first)
   })
 
-  test('is not another: the next seed makes another world', () => {
+  test('gives a different world than the next seed', () => {
     expect(linesOf(43n)).not.toBe(linesOf(42n))
   })
 
-  test('all 64 bits of it count', () => {
+  test('uses all of its 64 bits', () => {
     const firsts = Array.from({ length: 64 }, (_, bit) => new Random(1n << BigInt(bit)).next())
     expect(new Set(firsts).size).toBe(64)
   })

@@ -1,6 +1,6 @@
 /**
- * The responder's stamps in simulated worlds: what they must be, whatever its clock and its memory do; and
- * that their oracle can fail.
+ * The responder's timestamps in simulated worlds, under clock and state faults. Also shows that their oracle
+ * can fail.
  */
 import { describe, expect, test } from 'vitest'
 import { hourMs, secondMs } from '../../common/durations.ts'
@@ -26,11 +26,11 @@ const doubling: WorldSetting = { ...calm, chances: { ...calm.chances, doubled: 1
 const fromMs = calm.startMs + hourMs
 const toMs = fromMs + 4 * hourMs
 
-/** Four hours with these troubles, in which every mail comes twice somewhere. */
+/** Simulates four hours with these faults, in which every message is duplicated somewhere. */
 function play(troubles: Trouble[], setting = doubling): World {
   const world = new World(setting, new Random(1n))
   world.fold(fromMs - 60_000)
-  // Something must go wrong for a stretch to be played at all.
+  // A period is simulated only if it has a fault.
   expect(
     world.play([{ kind: 'greylist_forgotten', fromMs: toMs, toMs }, ...troubles], toMs + restMs(setting)),
   ).toBe(true)
@@ -58,7 +58,7 @@ describe('a responder', () => {
     { what: 'that cannot remember', troubles: [{ kind: 'responder_state', fromMs, toMs }], suspect: false },
   ]
 
-  test.each(troubles)('$what answers every mail, and wakes nobody', ({ troubles, suspect }) => {
+  test.each(troubles)('$what replies to every message, and alerts nobody', ({ troubles, suspect }) => {
     const world = play(troubles)
     expect(world.returned.length).toBeGreaterThan(30)
     expect(world.returned.some(({ clockSuspect }) => clockSuspect)).toBe(suspect)
@@ -66,7 +66,7 @@ describe('a responder', () => {
     expect(stampFaultsIn(world, troubles)).toEqual([])
   })
 
-  test('whose first answer was lost says when it got the first copy', () => {
+  test('whose first reply was lost reports when it received the first copy', () => {
     const setting: WorldSetting = {
       ...doubling,
       rules: { ...rules, vantages: 3, quorum: 2, mode: 'fast', period_s: 30 },
@@ -79,7 +79,7 @@ describe('a responder', () => {
     expect(stampFaultsIn(world, troubles)).toEqual([])
   })
 
-  test('gets the copy of a held mail before the mail itself', () => {
+  test('timestamps correctly when the duplicate of a held message arrives first', () => {
     const troubles: Trouble[] = [
       { kind: 'mail', fault: 'held', regions: null, fromMs, toMs: fromMs + hourMs },
     ]
@@ -89,7 +89,7 @@ describe('a responder', () => {
   const mail = { tid: 'a', probeId: 'probe-0', window: { iat: fromMs / 1000, exp: fromMs / 1000 + 87_000 } }
   const stateLost: Trouble = { kind: 'responder_state', fromMs: fromMs + 2000, toMs: fromMs + 3000 }
 
-  test('answers a copy with the stamp of the first, whatever its clock was set to since', () => {
+  test('replies to a duplicate with the first timestamp, even after a clock step', () => {
     const set: Trouble = { kind: 'responder_clock', byMs: -hourMs, fromMs: fromMs + 2000, toMs }
     const responder = new SimResponder(calm, () => [set])
     expect(responder.answer(mail, fromMs)).toEqual({ stampMs: fromMs, clockSuspect: false })
@@ -100,14 +100,14 @@ describe('a responder', () => {
     })
   })
 
-  test('whose memory is lost in between takes the copy for the first', () => {
+  test('that lost its state in between treats the duplicate as the first copy', () => {
     const responder = new SimResponder(calm, () => [stateLost])
     for (const atMs of [fromMs, fromMs + 2500, fromMs + 5000])
       expect(responder.answer(mail, atMs)).toEqual({ stampMs: atMs, clockSuspect: false })
     expect(responder.answer(mail, fromMs + 6000)).toMatchObject({ firstStampMs: fromMs + 5000 })
   })
 
-  test('answers six hundred times in an hour and no more', () => {
+  test('replies at most six hundred times an hour', () => {
     const responder = new SimResponder(calm, () => [])
     const answers = Array.from({ length: 601 }, (_, index) =>
       responder.answer({ ...mail, tid: `test-${index}` }, fromMs + index),
@@ -117,7 +117,7 @@ describe('a responder', () => {
   })
 })
 
-describe('the oracle of stamps', () => {
+describe('the timestamp oracle', () => {
   const right: Returned = {
     testId: 'a',
     startedAtMs: fromMs,
@@ -149,7 +149,7 @@ describe('the oracle of stamps', () => {
   })
 })
 
-test('thirty seeds meet copies that come twice and suspect clocks, and every stamp is right', {
+test('thirty seeds include duplicates and suspect clocks, and every timestamp is correct', {
   timeout: 60_000,
 }, () => {
   const met = { copies: 0, suspect: 0 }

@@ -1,12 +1,12 @@
 /**
- * What stamp a returned mail had to bear, from when its copies truly came to the responder and what its clock
- * said then. It knows none of the responder's code.
+ * Works out the timestamp that a reply must carry, from when the message's copies really reached the
+ * responder and what its clock showed then. Uses none of the responder's code.
  */
 import type { SpoolRecord } from './journal.ts'
 import { responderClockMs } from './responder.ts'
 import type { Trouble, WorldSetting } from './setting.ts'
 
-/** What a probe told of a mail that came back. */
+/** What a probe reported about a reply. */
 export type Returned = {
   testId: string
   startedAtMs: number
@@ -18,21 +18,18 @@ export type Returned = {
 export type StampHistory = {
   setting: WorldSetting
   troubles: readonly Trouble[]
-  /** By test, when its copies came to the responder; true time. */
+  /** When each test's copies reached the responder, in true time. */
   deliveries: ReadonlyMap<string, readonly number[]>
   returned: readonly Returned[]
 }
 
 export type StampViolation = { kind: 'wrong_stamp'; atMs: number; what: string }
 
-/**
- * The token is good from the start of the test until a day after its timeout; a minute either way is no
- * matter.
- */
+/** The token is valid from the test's start until a day after its timeout, with a minute's grace each way. */
 const goodAfterS = 86_400
 const graceMs = 60_000
 
-/** Null where nothing with a stamp came back. */
+/** Returns null if no timestamped reply arrived. */
 export function returnedOf(record: SpoolRecord): Returned | null {
   if (record.kind !== 'result') return null
   const { id, returned_at, outcome, started_at, stamp_at, detail } = record.body
@@ -58,7 +55,7 @@ export function stampFaults({ setting, troubles, deliveries, returned }: StampHi
 }
 
 /**
- * The answer to the copy that came at `atMs`: stamped as the first that the responder can have remembered.
+ * The reply to the copy that arrived at `atMs`, timestamped as the first copy that the responder remembers.
  */
 function answerOf(
   setting: WorldSetting,

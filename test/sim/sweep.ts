@@ -1,9 +1,9 @@
 /**
  * node test/sim/sweep.ts [--step S]
  *
- * Sweeps the start of an outage over one period, for every number of vantages, quorum and mode. Prints the
- * table of docs/internals/measurements.md: the worst measured detection beside the formula, both without the
- * budget of 30 s.
+ * Sweeps the start of an outage over one interval, for every number of locations, quorum and mode. Prints the
+ * table in docs/internals/measurements.md: the worst measured time to alert next to the formula, both without
+ * the 30 s budget.
  */
 
 import { parseArgs } from 'node:util'
@@ -18,7 +18,7 @@ export type Course = Pick<MonitorRules, 'vantages' | 'quorum' | 'mode'> & Partia
 export type Measured = Course & { formulaS: number; worstS: number; meanS: number; starts: number }
 
 const modes: Mode[] = ['seed', 'fast', 'hedged']
-/** One vantage has one course; otherwise there is one for every quorum and mode. */
+/** One configuration for a single location, otherwise one for each quorum and mode. */
 export const courses: Course[] = [1, 2, 3, 4, 8].flatMap((vantages): Course[] => {
   if (vantages === 1) return [{ vantages, quorum: 1, mode: 'seed' }]
   return [2, 3]
@@ -58,10 +58,7 @@ export function promptWorld(rules: MonitorRules): WorldSetting {
   }
 }
 
-/**
- * Seconds to the page from the start of an outage that begins `atS` seconds after a slot of the first
- * vantage.
- */
+/** Seconds to the alert for an outage that begins `atS` seconds after a test of the first location. */
 export function detectionS(rules: MonitorRules, atS: number): number {
   const setting = promptWorld(rules)
   const world = new World(setting, new Random(1n))

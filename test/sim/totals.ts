@@ -1,4 +1,4 @@
-/** The totals of many runs: one object, as the proof needs it. */
+/** The totals of many runs, as one object for the final report. */
 import { crashPoints } from './life.ts'
 import type { OutageAccount } from './oracle.ts'
 import { addStartCounts, emptyStartCounts, type StartCounts } from './outage-start.ts'
@@ -8,64 +8,54 @@ import type { RunReport, Violation } from './run.ts'
 
 export type Totals = {
   monitor_years: number
-  /** Pages while mail worked, to whom it does not concern, or of no incident. */
+  /** Alerts sent while mail worked, to the wrong recipient, or without an incident. */
   false_pages: number
   missed: number
   late: number
   duplicate_pages: number
-  /** The longest detection, counted from where its bound counts. */
+  /** The longest time to alert, counted from the same moment as its maximum. */
   worst_detection_s: number
-  /** The longest detection as a part of its bound. */
+  /** The largest time to alert as a fraction of its maximum. */
   worst_share_of_bound: number
   seeds: { first: string; count: number }
   commit: string
-  /**
-   * Outages that had to be told of, by the moment from which the bound counts; and those that need not be.
-   */
+  /** Outages that had to be reported, by the moment from which the maximum time counts, and optional ones. */
   outages: { start: number; start_fewer_vantages: number; later: number; optional: number }
   /**
-   * Pages where as many witnesses as a quorum had each really lost a mail, by chance and without an outage.
+   * Alerts for which a quorum of independent locations each really lost a message by chance, without an
+   * outage.
    */
   coincidences: number
-  /** The same while the mail system lost a part of the mails. */
+  /** The same during a brownout. */
   brownout_pages: number
   pages: { down: number; past: number; unconfirmed: number }
-  /**
-   * Estimates of the remote clock, and those that are the product's fault: a true offset outside of the
-   * bound, a step not noticed.
-   */
+  /** Remote clock estimates, and the wrong ones: a true offset outside the bound, or an undetected step. */
   clock_bounds_checked: number
   clock_bounds_wrong: number
   /**
-   * True offsets outside of the bound where nothing is promised: a true step in the span of the estimate
-   * contradicts nothing.
+   * True offsets outside the bound that are excused, because a step in the estimate's span contradicts
+   * nothing.
    */
   clock_bounds_after_unnoticed_step: number
-  /**
-   * The same: a mail that was under way while the clock was set was taken for newer than one that was stamped
-   * after it.
-   */
+  /** Also excused: a message in transit during a step was taken as newer than one timestamped after it. */
   clock_bounds_step_under_way: number
-  /** The same: the clock drifts by more than the bound allows for. */
+  /** Also excused: the clock drifts by more than the bound allows for. */
   clock_bounds_beyond_drift: number
-  /** Starts of outages as incidents tell of them, and those that no outage began in. */
+  /** The start ranges that incidents stated, and those in which no outage began. */
   intervals_checked: number
   intervals_wrong: number
-  /** What was met besides, of which nothing is promised, or that is as wide as it need not be. */
+  /** The cases without a guarantee, and ranges that are wider than necessary. */
   intervals: StartCounts
-  /**
-   * Outages that were over before anybody heard of them and had to be told of all the same, and those that
-   * were not.
-   */
+  /** Past outages that had to be reported, and those that were missed. */
   past_outages_due: number
   past_outages_missed: number
-  /** Of these and the others, what was asked, and why nothing was. */
+  /** All past outages: those that were due, and why the others were not. */
   past_outages: PastCounts
-  /** Probes that died between what they wrote down and what they did, by the point. */
+  /** Probe crashes between recording an action and performing it, by crash point. */
   probe_crashes: CrashCounts
   /**
-   * Everything else that must not be: a probe that breaks its word, an all-clear in an outage, too few
-   * witnesses, a state that does not end.
+   * All other violations: a broken probe guarantee, a recovery notification during an outage, too few
+   * independent locations, or a state that never settles.
    */
   other_violations: number
   stretches: number
@@ -103,7 +93,6 @@ export const emptyTotals = (first: bigint, commit: string): Totals => ({
   events: 0,
 })
 
-/** Adds one run to the totals. */
 export function addRun(totals: Totals, report: RunReport): void {
   totals.monitor_years += report.years
   totals.seeds.count += 1
@@ -125,7 +114,7 @@ export function addRun(totals: Totals, report: RunReport): void {
   for (const violation of report.violations) addViolation(totals, violation)
 }
 
-/** Chance is counted, and no fault: mail of a whole quorum was lost. */
+/** Coincidences are counted but are not errors, because a whole quorum really lost messages. */
 export const isError = ({ kind }: Violation): boolean => kind !== 'coincidence' && kind !== 'in_brownout'
 
 function addOutage(totals: Totals, { must, detectionMs }: OutageAccount): void {

@@ -1,6 +1,6 @@
 /**
- * Troubles one at a time, in a world in which nothing else happens: what the product makes of each. And that
- * the seeds meet them all.
+ * How the product handles each fault alone, in an otherwise healthy world. Also checks that the seeds
+ * generate every kind of fault.
  */
 import { describe, expect, test } from 'vitest'
 import { hourMs } from '../../common/durations.ts'
@@ -39,7 +39,7 @@ const setting = promptWorld({ ...rules, vantages: 3, quorum: 2, mode: 'fast' })
 const fromMs = setting.startMs + hourMs
 const toMs = fromMs + 2 * hourMs
 
-/** What becomes of these troubles, two hours long: the pages, and the outcomes that the probes came to. */
+/** Simulates these faults for two hours. Returns the notifications and the probes' outcomes. */
 function play(...what: Spanless<Trouble>[]): Told {
   const outcomes = new Set<Outcome>()
   const lines: string[] = []
@@ -68,9 +68,9 @@ function play(...what: Spanless<Trouble>[]): Told {
 const all = { regions: null }
 const one = { regions: ['region-1'] }
 
-describe('two hours without references, and with', () => {
+describe('two hours without reference servers, and with', () => {
   /**
-   * `down`: the mail server itself has said so, or the answer came back; the others are told as what may be.
+   * The status is `down` if the mail server responded or something came back, and otherwise `unconfirmed`.
    */
   test.each<[MailFault, string]>([
     ['refused', 'down'],
@@ -159,7 +159,7 @@ describe('two hours of', () => {
     expect(told.violations.filter((kind) => kind !== 'in_brownout')).toEqual([])
   })
 
-  test('one address refused by policy and another region that gets nothing: one witness, no page to the customer', () => {
+  test('one location blocked by policy and another losing mail: no quorum, no customer alert', () => {
     const told = play(
       { kind: 'blocked', way: 'refused', regions: ['region-1'] },
       { kind: 'mail', fault: 'swallowed', regions: ['region-2'] },
@@ -168,7 +168,7 @@ describe('two hours of', () => {
     expect(told.violations).toEqual([])
   })
 
-  test('two regions refused by policy at once while the third gets nothing: the customer is told', () => {
+  test('two regions blocked by policy while the third loses mail: the customer is alerted', () => {
     const told = play(
       { kind: 'blocked', way: 'refused', regions: ['region-0', 'region-1'] },
       { kind: 'mail', fault: 'swallowed', ...all },
@@ -177,8 +177,8 @@ describe('two hours of', () => {
   })
 })
 
-test('an address that is let in again a second before a last attempt, beside a region that gets nothing: no page', () => {
-  // Within 40 s a mail is back, which is more than is left.
+test('no alert if a block ends a second before the last attempt while another region loses mail', () => {
+  // A round trip takes 40 s, which is more than the time left.
   const unhurried = { ...setting, pace: { ...setting.pace, leg: { median: 20_000, sigma: 0 } } }
   const blockedUntil = (untilMs: number) => {
     const log: string[] = []
@@ -203,7 +203,7 @@ test.each([
   { budgetMs: 29_500, cutOff: true },
   { budgetMs: 300_000, cutOff: undefined },
 ])(
-  'an attempt that nobody answers in $budgetMs ms is cut off by our own deadline: $cutOff',
+  'an attempt unanswered for $budgetMs ms is cut off by our own deadline: $cutOff',
   ({ budgetMs, cutOff }) => {
     const mail = new MailWorld(
       { ...setting, chances: { ...setting.chances, hiccup: 1 } },
@@ -215,14 +215,11 @@ test.each([
   },
 )
 
-describe('two hours of a clock that is set', () => {
+describe('two hours of a stepped probe clock', () => {
   const clock = (byS: number): Spanless<Trouble> => ({ kind: 'clock', probe: 'probe-1', byMs: byS * 1000 })
   const ofProbe = ({ tests }: Told) =>
     tests.filter(({ probeId, beganMs }) => probeId === 'probe-1' && beganMs >= fromMs)
-  /**
-   * When the probe was cut off and when it was back, in ms after the clock was set and after it was set
-   * right.
-   */
+  /** When the probe disconnected, in ms after the step, and reconnected, in ms after the correction. */
   const absence = ({ log }: Told): Span | null => {
     const atMs = (what: string) =>
       log
@@ -237,7 +234,7 @@ describe('two hours of a clock that is set', () => {
   }
 
   test.each([600, 90, -1200])(
-    '%i s ahead: its probe is away, and what it found arrives afterwards',
+    '%i s ahead: the probe is offline, and its results arrive afterwards',
     (byS) => {
       const told = play(clock(byS))
       const away = absence(told)
@@ -257,21 +254,21 @@ describe('two hours of a clock that is set', () => {
     },
   )
 
-  test.each([50, -540])('%i s ahead: its probe is heard', (byS) => {
+  test.each([50, -540])('%i s ahead: the probe stays connected', (byS) => {
     const told = play(clock(byS))
     expect(absence(told)).toBeNull()
     for (const { toldMs, beganMs } of ofProbe(told)) expect(toldMs - beganMs).toBeLessThan(10_000)
     expect(told).toMatchObject({ pages: [], violations: [] })
   })
 
-  test('and an outage: it is told of by the other two, whom alone the oracle counts', () => {
+  test('with an outage: the other two probes report it, and the oracle counts only them', () => {
     const told = play(clock(600), { kind: 'mail', fault: 'swallowed', ...all })
     expect(told).toMatchObject({ pages: ['down'], violations: [] })
     const watching = told.watches.filter((watch) => watch.fromMs >= fromMs && watch.fromMs < toMs)
     expect(watching.flatMap(({ healthy }) => healthy.map(({ probeId }) => probeId))).not.toContain('probe-1')
   })
 
-  test('and one beside another: the third vantage alone must tell nobody but the operator of an outage', () => {
+  test('at two probes, with an outage: the third location alone alerts only the operator', () => {
     const told = play(
       clock(600),
       { kind: 'clock', probe: 'probe-2', byMs: 600_000 },
@@ -282,7 +279,7 @@ describe('two hours of a clock that is set', () => {
   })
 })
 
-describe('the troubles of a hundred seeds', () => {
+describe('the faults of a hundred seeds', () => {
   const drawn = (outages: boolean): Trouble[] =>
     Array.from({ length: 100 }, (_, seed) => {
       const random = new Random(BigInt(seed))
@@ -327,7 +324,7 @@ describe('the troubles of a hundred seeds', () => {
   }
 
   test.each([true, false])(
-    'are of every kind, and the mail fails in every way; with outages: %s',
+    'include every kind, and every mail failure; with outages: %s',
     (outages) => {
       const troubles = drawn(outages)
       expect(new Set(troubles.map(({ kind }) => kind))).toEqual(new Set(Object.keys(kinds)))
@@ -342,7 +339,7 @@ describe('the troubles of a hundred seeds', () => {
     },
   )
 
-  test('without outages every brownout lets half of the mails through at least', () => {
+  test('without outages, every brownout lets at least half of the messages through', () => {
     const shares = drawn(false).flatMap((trouble) => (trouble.kind === 'brownout' ? [trouble.share] : []))
     expect(shares.length).toBeGreaterThan(20)
     expect(Math.max(...shares)).toBeLessThanOrEqual(0.5)

@@ -1,25 +1,22 @@
 /**
- * Who could see an outage and tell of it, from which moment on: the premises of the bound, as they
- * were true in the world.
+ * Which probes could see and report an outage, and from when: the real preconditions of the maximum time to
+ * alert.
  */
 import { isActive, meets, type Trouble, type WorldSetting } from './setting.ts'
 
-/**
- * From this moment on these could see an outage and tell of it; each with the offset of its slots in the
- * period.
- */
+/** The probes that could see and report an outage from `fromMs` on, each with its phase in the interval. */
 export type Watch = {
   fromMs: number
   coordinating: boolean
   healthy: { probeId: string; startsMs: number }[]
   /**
-   * Those, and who could only not prove it: what they see ends with a word to the customer all the same.
-   * Absent: the same.
+   * The healthy probes plus those that only lack a self-check, whose failures must still lead to a customer
+   * notification. Defaults to `healthy`.
    */
   seeing?: { probeId: string; startsMs: number }[]
 }
 
-/** Adds it where something has changed. */
+/** Adds the entry only if it differs from the last one. */
 export function addWatch(watches: Watch[], watch: Watch): void {
   const last = watches.at(-1)
   const same =
@@ -35,7 +32,7 @@ export const seeingOf = ({
   seeing = healthy,
 }: Pick<Watch, 'healthy' | 'seeing'>): Watch['healthy'] => seeing
 
-/** Something keeps the probe from telling, or from being believed. */
+/** Whether a fault keeps the probe from reporting, or its results from counting. */
 export function isImpaired(
   setting: WorldSetting,
   troubles: readonly Trouble[],
@@ -56,13 +53,13 @@ const regionOf = ({ probes }: WorldSetting, probeId: string): string =>
   probes.find(({ id }) => id === probeId)?.domain.region ?? ''
 
 /**
- * After a jump of its clock a probe is fit again when the slots of its wall clock run evenly, and old times
- * have gone by.
+ * After a clock step, a probe counts as healthy again once its slots run evenly and old timestamps have
+ * passed.
  */
 export const clockAfterMs = (byMs: number, { rules }: WorldSetting): number =>
   Math.abs(byMs) + rules.period_s * 1000
 
-/** Drift moves the starts by less than this; it is no change. */
+/** Drift moves the starts by less than this, which does not count as a change. */
 const sameStartMs = 500
 const sameHealthy = (a: Watch['healthy'], b: Watch['healthy']): boolean =>
   a.length === b.length &&

@@ -1,7 +1,8 @@
 /**
- * One monitor and everything around it: probes, the mail world, the links and a coordinator, driven by
- * troubles in virtual time. Stretches without trouble are skipped, because healthy tests change nothing
- * (`isQuiet`). Only what happens around a trouble is played, test by test.
+ * One monitor with its probes, mail delivery, links and coordinator, driven by faults in virtual time.
+ *
+ * Periods without faults are skipped, because healthy tests change nothing (`isQuiet`). Only the time around
+ * a fault is simulated test by test.
  */
 import { controlTurnMs } from '../../common/limits.ts'
 import { slotStartMs } from '../../common/timetable.ts'
@@ -26,14 +27,14 @@ import { addWatch, clockAfterMs, isImpaired, type Watch } from './watch.ts'
 
 export type WorldOptions = {
   log?: (line: string) => void
-  /** Besides the troubles, probes die at points between what they write down and what they do. */
+  /** In addition to the faults, probes crash between recording an action and performing it. */
   probesDie?: boolean
 }
 
 type HasOptions = { atMs?: number; direction?: 'both' | 'orders'; loses?: true }
 
 const customerId = 'customer-1'
-/** After the start of the world, which is idle until then. */
+/** The offset of the first test from the start of the world, which is idle until then. */
 export const firstSlotMs = 2000
 
 export class World {
@@ -134,7 +135,7 @@ export class World {
     this.#watch()
   }
 
-  /** Nothing is under way, nothing is suspected. */
+  /** No test is running, and no outage is suspected. */
   get isIdle(): boolean {
     return (
       this.coordinator.isUp &&
@@ -166,15 +167,15 @@ export class World {
   }
 
   /**
-   * Plays these troubles until all is quiet again after the last (or `enough` says so), or until `endMs`, and
-   * then returns false.
+   * Simulates these faults until everything has settled after the last one, or `enough` returns true. Returns
+   * false if `endMs` comes first.
    */
   play(troubles: Trouble[], endMs: number, enough: () => boolean = () => false): boolean {
     const isOver = this.#plan(troubles)
     return this.events.run(endMs, () => enough() || isOver())
   }
 
-  /** As `play`, with coordinators whose work goes on in promises. */
+  /** Like `play`, for asynchronous coordinators. */
   playSettling(troubles: Trouble[], endMs: number): Promise<boolean> {
     return this.events.runSettling(endMs, this.#plan(troubles))
   }
@@ -234,7 +235,7 @@ export class World {
     if (batch.records.some(({ kind, body }) => kind === 'result' && body.outcome === 'ok')) this.#watch()
   }
 
-  /** Notes which tests of the probe the coordinator has taken. Refused ones are not among them. */
+  /** Records which of the probe's tests the coordinator has accepted. Rejected ones are left out. */
   #known(probeId: string): void {
     const { tests } = this
     // All tests before a known one are known too.
@@ -279,11 +280,11 @@ export class World {
     this.#note(() => said)
   }
 
-  /** Notes who can see an outage from now on, if that has changed. */
+  /** Records which probes can see an outage from now on, if that has changed. */
   #watch(): void {
     const nowMs = this.events.nowMs
     const { period_s } = this.setting.rules
-    // Without references a probe cannot prove its health, but still sees what it sees.
+    // Without reference servers a probe cannot pass a self-check, but it still sees failures.
     const others = this.#troubles.filter(({ kind }) => kind !== 'references')
     const seeing = this.coordinator.seats.all.flatMap(({ probeId, assignment, assignedMs }) => {
       const probe = this.#probe(probeId)

@@ -12,11 +12,11 @@ describe("the operator's phone", () => {
     },
   )
 
-  test('keeps no coordinator from its start, where it is in the stored form', () => {
+  test('does not prevent start-up if it is in the stored format', () => {
     for (const number of ['+610412345678', '+6141234567', '+9991234567']) expect(phone(number)).toBe(number)
   })
 
-  test('is refused with a word of help where it never was one', () => {
+  test('is refused with a hint if it is not in that format', () => {
     expect(() => phone('0412 345 678')).toThrow(
       'MAILSCOUT_OPERATOR_PHONE must begin with + and the country code',
     )
@@ -49,7 +49,7 @@ describe('reference mail systems', () => {
   })
 })
 
-test('quotes around other settings are no part of them, but for the key and the folder of the data', () => {
+test('quotes around other settings are stripped, except for the key and the data folder', () => {
   const key = `"${'k'.repeat(32)}"`
   const environment = {
     PORT: '"8081"',
@@ -80,14 +80,14 @@ describe('return domains', () => {
     ])
   })
 
-  test('have a dot: nobody owns a whole top-level domain', () => {
+  test('must contain a dot, because nobody owns a whole top-level domain', () => {
     expect(() => domains('example')).toThrow(
       'MAILSCOUT_RETURN_DOMAINS contains "example": expected domains like probe.example',
     )
   })
 })
 
-test('a heartbeat URL that is wrong is refused without being quoted', () => {
+test('an invalid heartbeat URL is refused without being quoted', () => {
   const read = () => readCoordinatorConfig({ MAILSCOUT_HEARTBEAT_URL: 'ftp://localhost/s3cret' })
   expect(read).toThrow(/MAILSCOUT_HEARTBEAT_URL must be an http:\/\/ or https:\/\/ address$/)
 })

@@ -1,11 +1,11 @@
-/** What runs before every npm script. */
+/** Tests the script that runs before every npm script. */
 import { spawnSync } from 'node:child_process'
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 
-test('packages in a linked folder stay, because others may use them too', () => {
+test('packages in a linked folder are kept, because others may use them too', () => {
   const folder = mkdtempSync(join(tmpdir(), 'mailscout-ensure-'))
   try {
     const [root, shared] = [join(folder, 'root'), join(folder, 'shared')]

@@ -1,4 +1,4 @@
-/** The loop over due work: nothing that takes long keeps the rest waiting. */
+/** The loop over due work: a slow item must not hold up the rest. */
 import { afterEach, expect, test } from 'vitest'
 import { silentLogger } from '../../common/log.ts'
 import { startWorker, type Worker } from '../../coordinator/flow/worker.ts'
@@ -7,7 +7,7 @@ import { FakeRuntime } from '../support/fake-runtime.ts'
 let worker: Worker | undefined
 afterEach(() => worker?.stop())
 
-/** Work that takes until it is told to end; `done` names what has been taken. */
+/** Work that runs until the test ends it. `done` lists the items that were taken. */
 function work() {
   const due: string[] = []
   const taken: string[] = []
@@ -22,7 +22,7 @@ function work() {
   return { due, taken, runOne, endSlow: () => slow.resolve() }
 }
 
-test('a piece that takes long keeps its lane and no other work', async () => {
+test('a slow item occupies its own lane and blocks no other work', async () => {
   const runtime = new FakeRuntime()
   const { due, taken, runOne, endSlow } = work()
   due.push('slow')
@@ -45,7 +45,7 @@ test('a piece that takes long keeps its lane and no other work', async () => {
   endSlow()
 })
 
-test('a fault of one piece is a pause, after which the work goes on', async () => {
+test('an error in one item causes a pause, after which the work continues', async () => {
   const runtime = new FakeRuntime()
   const { due, taken, runOne } = work()
   let faults = 1
@@ -65,7 +65,7 @@ test('a fault of one piece is a pause, after which the work goes on', async () =
   expect(taken).toEqual(['piece'])
 })
 
-test('work that is due by the database in half a minute is not asked for all the time where the own clock is a minute ahead', async () => {
+test('work due in 30 s by the database is not polled constantly if our clock is a minute ahead', async () => {
   const runtime = new FakeRuntime()
   const databaseMs = () => runtime.wallMs() - 60_000
   const dueMs = databaseMs() + 30_000

@@ -1,4 +1,7 @@
-/** What a user is told when an installation cannot work. test/system/cases/package.ts installs for real. */
+/**
+ * The errors that a user sees when an installation cannot work. test/system/cases/package.ts installs for
+ * real.
+ */
 import { spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -21,7 +24,7 @@ test.each([
   { npm_config_global: 'true' },
   { npm_config_global: 'true', npm_config_install_links: 'true' },
   { npm_config_location: 'global' },
-])('a global install from Git with %j names the way that works', (env) => {
+])('a global install from Git with %j names the method that works', (env) => {
   const { status, stderr } = prepare('git-cloneAbc', { npm_command: 'install', ...env })
   expect([status, stderr]).toEqual([1, expect.stringMatching(/npm pack git\+.*\n.*npm install -g .*\.tgz/)])
 })

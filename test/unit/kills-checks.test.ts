@@ -1,6 +1,6 @@
 /**
- * The checks of the runs with real processes can fail: a history in which all is well, and what each spoiled
- * thing in it is called.
+ * Shows that the checks of the runs with real processes can fail: a correct history, and the error reported
+ * for each defect added to it.
  */
 
 import { describe, expect, test } from 'vitest'
@@ -63,8 +63,8 @@ const sms = (pageId: string, to: string, text: string, atMs: number): Sms => ({
 })
 
 /**
- * Two coordinators, one of which is killed while the second step falls due; one probe; one outage of which
- * everybody is told.
+ * Two coordinators, one of which is killed as the second step falls due, one probe, and one outage of which
+ * everybody is notified.
  */
 const well: History = {
   endedMs: 300_000,
@@ -127,12 +127,12 @@ const withIncident = (changes: Partial<SeenIncident>) => ({
   hooks: changes.resolvedMs === null ? well.hooks.slice(0, 1) : well.hooks,
 })
 
-test('a history in which all is well has no fault', () => {
+test('a correct history has no errors', () => {
   expect(evaluate(well)).toEqual([])
 })
 
 describe('results', () => {
-  test('one that was acknowledged and is not there is lost', () => {
+  test('an acknowledged result that is not stored is reported as lost', () => {
     const acknowledged = [...well.acknowledged, { id: 'gone', monitorId: 'monitor', atMs: 5 }]
     expect(spoiled({ acknowledged })).toEqual(['an acknowledged result is lost'])
   })
@@ -146,7 +146,7 @@ describe('results', () => {
     expect(spoiled({ results: [...well.results, { ...third, id }] })).toEqual(['a result is there twice'])
   })
 
-  test('a slot without a result is missed, unless its probe was away', () => {
+  test('a scheduled test without a result is missed, unless its probe was offline', () => {
     const results = well.results.filter(({ id }) => id !== 'result 7')
     const acknowledged = well.acknowledged.filter(({ id }) => id !== 'result 7')
     expect(spoiled({ results, acknowledged })).toEqual(['a slot was missed'])
@@ -159,17 +159,17 @@ describe('results', () => {
     expect(spoiled({ results, acknowledged, probes })).toEqual([])
   })
 
-  test('one that was refused', () => {
+  test('a rejected result is reported', () => {
     expect(spoiled({ refused: [{ id: 'x', code: 'RESULT_FOREIGN', detail: '' }] })).toEqual([
       'a record was refused',
     ])
   })
 })
 
-describe('pages', () => {
+describe('notifications', () => {
   const again = (text: string, notificationId = 'first'): Sms => sms(notificationId, phone, text, 124_000)
 
-  test('a second SMS of the same page is marked, or a fault', () => {
+  test('a second SMS for the same notification is an error unless marked as a repeat', () => {
     expect(spoiled({ sms: [...well.sms, again('(repeat) DOWN broken-1 1. Code K7QX')] })).toEqual([])
     expect(spoiled({ sms: [...well.sms, again('DOWN broken-1 1. Code K7QX')] })).toEqual([
       'an unmarked SMS came twice',
@@ -177,7 +177,7 @@ describe('pages', () => {
   })
 
   test.each(['DOWN', 'UNSTABLE'])(
-    'a second round rings once more with the words %s, and the first only once',
+    'a second round may send %s again, but the first round only once',
     (word) => {
       const text = `${word} broken-1 1. Code K7QX`
       const pages = [...well.pages, { ...notification('round', 'down', phone, 124_000), round: 1 }]
@@ -194,7 +194,7 @@ describe('pages', () => {
     },
   )
 
-  test('a page of the same kind, step, round and phone is a double, whatever its id', () => {
+  test('a notification with the same kind, step, round and phone is a duplicate, whatever its id', () => {
     const pages = [...well.pages, { ...notification('other', 'down', phone, 121_000), state: 'cancelled' }]
     expect(spoiled({ pages })).toEqual(['an unmarked SMS came twice'])
   })
@@ -203,7 +203,7 @@ describe('pages', () => {
     ['fails again is taken then', 175_000, 176_000, []],
     ['fails again is late', 140_000, 176_000, ['a due step was late']],
   ])(
-    'a step that falls due while mail is back, and is taken after it %s',
+    'a step that falls due while mail works again, and is taken after mail %s',
     (_when, failsMs, takenMs, faults) => {
       const [opened, first] = incident.events
       const back = { type: 'all_clear_waits', atMs: 124_000, detail: {} }
@@ -215,7 +215,7 @@ describe('pages', () => {
     },
   )
 
-  test('one that nobody hands over is late, and so nobody was told', () => {
+  test('one that never reaches the gateway is late, and leaves the incident unreported', () => {
     const rest = well.sms.filter(({ pageId }) => !['first', 'then'].includes(pageId))
     expect(spoiled({ sms: rest })).toEqual(['a page was late at the gateway', 'an incident was not told of'])
   })
@@ -229,7 +229,7 @@ describe('pages', () => {
       ['a page was late at the gateway'],
     ],
     ['waits no longer than that', 140_000, 210_000, ['a page was late at the gateway']],
-  ])('an all-clear that is written %s', (_when, toldMs, clearMs, faults) => {
+  ])('a recovery notification that is written %s', (_when, toldMs, clearMs, faults) => {
     const moved = well.sms.map((one) => (one.pageId === 'clear' ? { ...one, atMs: clearMs } : one))
     const again = sms('first', phone, '(repeat) DOWN broken-1 1. Code K7QX', toldMs)
     expect(
@@ -237,7 +237,7 @@ describe('pages', () => {
     ).toEqual(faults)
   })
 
-  test('an all-clear that does not come to a phone that rang', () => {
+  test('a missing recovery notification to an alerted phone is reported', () => {
     expect(spoiled({ pages: well.pages.filter(({ id }) => id !== 'clear too') })).toEqual([
       'an all-clear is missing',
     ])
@@ -250,7 +250,7 @@ describe('pages', () => {
       141_000,
       ['a due step was late', 'an incident was not told of'],
     ],
-  ])('an incident that a person takes on %s', (_when, acknowledgedMs, faults) => {
+  ])('an incident that is acknowledged %s', (_when, acknowledgedMs, faults) => {
     const [opened, , , resolved] = incident.events
     const held = {
       type: 'page_held_by_fleet_guard',
@@ -266,14 +266,14 @@ describe('pages', () => {
     expect(spoiled({ ...withIncident({ events }), pages: [], sms: [] })).toEqual(faults)
   })
 
-  test('an incident that opens although no mail was out of order', () => {
+  test('an incident that opens without an outage is reported', () => {
     expect(spoiled({ outages: {} })).toEqual(['a page although the mail worked'])
     expect(spoiled({ outages: { 'broken-1': [{ fromMs: 20_000, toMs: 90_000 }] } })).toContain(
       'a page although the mail worked',
     )
   })
 
-  test('an outage of which nobody hears within the bound', () => {
+  test('an outage with no alert within the maximum time is reported', () => {
     expect(spoiled({ incidents: [], pages: [], sms: [] })).toEqual(['an outage was told of late or never'])
   })
 })
@@ -284,12 +284,12 @@ describe('steps', () => {
       events: incident.events.map((event) => (event.detail.step === 1 ? { ...event, atMs } : event)),
     })
 
-  test('one that is taken 5 s after somebody could is late', () => {
+  test('a step taken 5 s after a coordinator could take it is late', () => {
     expect(spoiled(taken(130_900))).toEqual([])
     expect(spoiled(taken(131_200))).toEqual(['a due step was late'])
   })
 
-  test('the time in which nobody could take it does not count', () => {
+  test('time without a running coordinator does not count', () => {
     const coordinators = {
       a: [{ startedMs: 0, readyMs: 1_000, endedMs: 120_500 }],
       b: well.coordinators.b ?? [],
@@ -298,7 +298,7 @@ describe('steps', () => {
     expect(spoiled({ coordinators, ...taken(133_100) })).toEqual(['a due step was late'])
   })
 
-  test('one that is never taken', () => {
+  test('a step that is never taken is reported', () => {
     const events = incident.events.filter(({ detail }) => detail.step !== 1)
     expect(spoiled(withIncident({ events }))).toEqual(['a due step was late'])
     const acknowledged = { type: 'acknowledged', atMs: 123_000, detail: {} }
@@ -310,7 +310,7 @@ describe('steps', () => {
     ).toEqual([])
   })
 
-  test('a step that the fleet guard holds is due when it lets go', () => {
+  test('a step delayed by the mass-outage hold is due when the hold ends', () => {
     const held = (until: number) => ({
       events: [
         incident.events[0] as IncidentEvent,
@@ -323,7 +323,7 @@ describe('steps', () => {
     expect(unheard(130_000)).toEqual(['a due step was late', 'an incident was not told of'])
   })
 
-  test('an incident that is open when all mail has long worked is stuck', () => {
+  test('an incident that is still open long after mail recovered is stuck', () => {
     const events = incident.events.filter(({ type }) => type !== 'resolved')
     expect(spoiled(withIncident({ resolvedMs: null, events }))).toEqual(['an incident is stuck'])
     expect(spoiled(withIncident({ resolvedMs: null, events, flapping: true }))).toEqual([])
@@ -335,7 +335,7 @@ describe('steps', () => {
   })
 })
 
-test('a service that was hardly ever there', () => {
+test('a service that was hardly ever up is reported', () => {
   const briefly = Object.fromEntries(
     Object.entries(well.coordinators).map(([name, [first]]) => [
       name,
@@ -345,13 +345,13 @@ test('a service that was hardly ever there', () => {
   expect(spoiled({ coordinators: briefly })).toContain('too little was served to judge by')
 })
 
-test('a process that ends by itself', () => {
+test('a process that exits by itself is reported', () => {
   expect(spoiled({ unexpectedEnds: ['coordinator-a ended by itself'] })).toEqual([
     'a process ended by itself',
   ])
 })
 
-test('the plan kills as often as it is told, in bursts with rests between, and is the same for the same seed', () => {
+test('the plan has the requested number of kills, in bursts with pauses, and depends only on the seed', () => {
   const blows = drawBlows(new Random(7n), 1000, 2_300)
   const kills = { a: 1, b: 1, both: 2, probe: 0, database: 0 }
   expect(blows.reduce((sum, { target }) => sum + kills[target], 0)).toBe(1000)

@@ -1,4 +1,4 @@
-/** The list of mutations does not rot: each still finds its text, and the file of its test is still there. */
+/** Keeps the list of mutations current: each must still find its text, and its test file must exist. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
@@ -31,11 +31,11 @@ describe('a mutation', () => {
     caughtBy: { file: '', test: '' },
   }
 
-  test('puts the replacement in as it stands', () => {
+  test('inserts the replacement literally', () => {
     expect(mutated(mutant, 'if (a > b)')).toBe('if ($&)')
   })
 
-  test.each(['if (b > a)', 'a > b || a > b'])('of a text that is not there once is refused: %s', (text) => {
+  test.each(['if (b > a)', 'a > b || a > b'])('is refused unless its text occurs exactly once: %s', (text) => {
     expect(() => mutated(mutant, text)).toThrow('not once')
   })
 })

@@ -4,7 +4,7 @@ import { MachineClock } from '../sim/machine-clock.ts'
 const clockWith = (readingErrorMs: number | null) =>
   new MachineClock({ driftPpm: 0, aheadMs: 200, readingErrorMs }, 0)
 
-it('knows at once that somebody has set it, as the probe does', () => {
+it('detects a clock step at once, as the probe does', () => {
   const clock = clockWith(5)
   clock.jump(60_000, 3_600_000)
   expect(clock.reading(60_001)).toEqual({ offsetMs: -3_600_195, errorMs: 5 })
@@ -12,6 +12,6 @@ it('knows at once that somebody has set it, as the probe does', () => {
   expect(clock.reading(90_001)).toEqual({ offsetMs: -195, errorMs: 5 })
 })
 
-it('knows nothing where NTP does not answer', () => {
+it('has no reading if NTP does not answer', () => {
   expect(clockWith(null).reading(60_000)).toBeNull()
 })

@@ -1,6 +1,6 @@
 /**
- * The house rules of ARCHITECTURE.md, kept by a test: who may import whom, and where clocks, randomness,
- * settings and SQL may stand.
+ * Enforces the rules of ARCHITECTURE.md: which parts may import which, and where clocks, randomness, settings
+ * and SQL may be used.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, normalize } from 'node:path'
@@ -31,7 +31,7 @@ const imports: Import[] = sources.flatMap((file) => {
 
 const importsOf = Map.groupBy(imports, ({ file }) => file)
 
-/** What is delivered beside the parts, and what tries them: no part may need it. */
+/** The entry points and the tests, which no part may import. */
 const beside = ['bin', 'test']
 const isOurs = (target: string) => [...parts, ...beside].some((part) => target.startsWith(`${part}/`))
 const isNpm = (target: string) => !isOurs(target) && !target.startsWith('node:')
@@ -54,7 +54,7 @@ test('the sources are found', () => {
   expect(imports.length).toBeGreaterThan(200)
 })
 
-test('no file imports itself by way of others', () => {
+test('there are no import cycles', () => {
   const circles: string[] = []
   const done = new Set<string>()
   const follow = (file: string, way: readonly string[]): void => {
@@ -75,7 +75,7 @@ test('common imports no part, no part imports another, and none imports tests or
   expect(foreign.map(show)).toEqual([])
 })
 
-/** From the bottom up. The hub stands beside the API: neither may use the other. */
+/** From the bottom up. The hub is on the same layer as the API, and neither may use the other. */
 const layers = [
   ['core'],
   ['channels'],
@@ -106,7 +106,7 @@ test('the dashboard imports only the core and the contract', () => {
   expect(foreign.map(show)).toEqual([])
 })
 
-test('nothing that the dashboard bundles needs a module of Node', () => {
+test('nothing that the dashboard bundles needs a Node module', () => {
   const bundled = new Set(sources.filter((file) => file.startsWith('coordinator/web/')))
   const loadedBy = (file: string) => (importsOf.get(file) ?? []).filter(({ isType }) => !isType)
   for (const file of bundled) for (const { target } of loadedBy(file)) bundled.add(target)
@@ -132,7 +132,7 @@ test('common/mail is pure: it imports nothing but itself, common/errors and node
   ).toEqual([])
 })
 
-test('the core decides without I/O: it imports itself, plain parts of common, a hash, and the numbering plans', () => {
+test('the core has no I/O: it imports itself, pure parts of common, a hash and the numbering plans', () => {
   const allowed = (target: string) =>
     target.startsWith('coordinator/core/') ||
     /^common\/(certificate-warning|domains|durations|follow-up|limits|timetable|errors)\.ts/.test(target) ||
@@ -141,7 +141,7 @@ test('the core decides without I/O: it imports itself, plain parts of common, a 
     ) ||
     target.startsWith('common/monitor-types/') ||
     /^common\/deliverability\/(checks|limits|problems)\.ts/.test(target) ||
-    // Tables and functions of them: it reads no file, clock or network.
+    // Only tables and pure functions: it reads no file, clock or network.
     target.startsWith('libphonenumber-js/') ||
     target === 'node:crypto'
   expect(
@@ -164,7 +164,7 @@ test('the clock and randomness are read in common/runtime only', () => {
   expect(linesWith(drawn, own)).toEqual([])
 })
 
-test('settings are read through config: process.env stands only in the mains', () => {
+test('settings are read through config: process.env appears only in the entry points', () => {
   const mains = (file: string) => /^(coordinator|probe|responder)\/main\.ts$/.test(file)
   expect(linesWith(/\bprocess\.env\b/, mains)).toEqual([])
 })
@@ -178,7 +178,7 @@ test('lines have at most 110 columns, comments and SQL too', () => {
   expect(wide).toEqual([])
 })
 
-test('SQL stands in coordinator/store only', () => {
+test('SQL appears only in coordinator/store', () => {
   const statement = /\bsql(<[^`]*>)?`/
   const allowed = (file: string) => file.startsWith('coordinator/store/')
   expect(linesWith(statement, allowed)).toEqual([])
@@ -192,7 +192,7 @@ test('postgres.js and its workarounds are used only through store/db/connection.
   expect([...new Set(users.map(({ file }) => file))]).toEqual(['coordinator/store/db/connection.ts'])
 })
 
-test('migrations are numbered one after the other, each number once', () => {
+test('migrations are numbered consecutively, without duplicates', () => {
   const names = readdirSync(join(root, 'coordinator/store/migrations')).toSorted()
   expect(names.map((name) => Number(name.slice(0, 4)))).toEqual(names.map((_, index) => index + 1))
 })

@@ -1,4 +1,6 @@
-/** `npm start`: what a killed trial leaves behind neither blocks the next one nor is mistaken for it. */
+/**
+ * `npm start`: the leftovers of a killed demo neither block the next one nor are mistaken for a running one.
+ */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
@@ -13,7 +15,7 @@ beforeEach(() => {
 })
 afterEach(() => rmSync(directory, { recursive: true }))
 
-test('a part of the trial is stopped where the trial has gone', async () => {
+test('a child process of the demo stops when the demo is gone', async () => {
   const leash = join(import.meta.dirname, '../../bin/demo-leash.ts')
   const part = spawn(
     process.execPath,
@@ -28,7 +30,7 @@ test('a part of the trial is stopped where the trial has gone', async () => {
   expect(signal).toBe('SIGTERM')
 })
 
-test('a file left behind names no trial, whoever has the process id now', async () => {
+test('a leftover file is not taken for a running demo, even if its process id was reused', async () => {
   const file = join(directory, 'trial.pid')
   expect(await runningDemo(file)).toBeUndefined()
   for (const text of ['', 'x', '-1', '0', '999999999', String(process.pid)]) {

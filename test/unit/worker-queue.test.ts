@@ -40,7 +40,7 @@ test('owners take turns, however long their queues are', async () => {
   expect(started).toEqual(['a1', 'b1', 'c1', 'a2', 'b2', 'a3'])
 })
 
-test('waiting ends when the caller leaves, after a minute, or at once in a full queue', async () => {
+test('waiting ends when the caller aborts, after a minute, or at once in a full queue', async () => {
   const { runtime, started, refused, ask, end } = setUp(1)
   const leaving = new AbortController()
   await ask(['a1', 'b1'], leaving.signal)

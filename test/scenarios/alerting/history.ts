@@ -1,6 +1,4 @@
-/**
- * A random history for the alerting engine: who there is, and what happens to them. All of it from one seed.
- */
+/** A random history for the alerting engine, generated from one seed: the participants and their events. */
 import { hourMs, minuteMs } from '../../../common/durations.ts'
 import type { Policy } from '../../../coordinator/core/alerting/inputs.ts'
 import type { ChannelKind } from '../../../coordinator/core/alerts/channels.ts'
@@ -8,7 +6,7 @@ import { Random } from '../../sim/random.ts'
 
 export const startMs = Date.UTC(2026, 10, 23)
 const troubleMs = 6 * hourMs
-/** The last hours are calm, so that everything can settle. */
+/** Nothing happens in the last hours, so that everything can settle. */
 export const endMs = startMs + troubleMs + 3 * hourMs
 export const graceMs = 7 * minuteMs
 export const team = 'team'
@@ -22,10 +20,10 @@ export type Monitor = {
   server: string | null
   policies: Record<string, string>
 }
-/** `acknowledged`: by owner. A past outage becomes known at `from`, which equals `to`. */
+/** `acknowledged` is keyed by owner. A past outage becomes known at `from`, which equals `to`. */
 export type Outage = Span & { id: string; monitor: Monitor; acknowledged: Record<string, number> }
 export type Place = { channel: ChannelKind; address: string }
-/** A thing that is edited: its versions, oldest first. */
+/** The versions of an edited value, oldest first. */
 export type Versions<T> = { at: number; value: T }[]
 export type Person = { id: string; owner: string; places: Versions<Place[]> }
 /** `known`: when it was entered. */
@@ -117,7 +115,7 @@ export function drawHistory(seed: number) {
       }),
     ),
   )
-  // Half of the outages come in storms, so that groups form.
+  // Half of the outages come in bursts, so that groups form.
   const storms = some(1, 3, time)
   const outages = monitors.flatMap((monitor) => {
     const begins = some(0, 4, () =>
@@ -146,7 +144,7 @@ export function drawHistory(seed: number) {
     const handovers = [startMs, ...some(1, 5, time).toSorted((a, b) => a - b), endMs + hourMs]
     return handovers.slice(1).flatMap((to, index): Shift[] => {
       const from = handovers[index] ?? startMs
-      // Some gaps stay, and some are filled while they last.
+      // Some gaps remain, and some are filled after they have begun.
       const known = random.pick([
         startMs,
         startMs,

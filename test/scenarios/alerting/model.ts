@@ -1,6 +1,6 @@
 /**
- * What must hold in every history. It knows the history and what arrived where, and uses none of the engine's
- * rules. It reads a message as its recipient does: by its level, and by the monitors that it names.
+ * The invariants of every history. The model knows the history and what was delivered where, and uses none of
+ * the engine's rules. It reads a message as a recipient would: by its level and the monitors it names.
  */
 import { hourMs, minuteMs } from '../../../common/durations.ts'
 import { describeAlert } from '../../../coordinator/core/alerts/message.ts'
@@ -16,7 +16,7 @@ import {
 } from './history.ts'
 import { type Arrival, type Played, sendingMsMax } from './play.ts'
 
-/** The stated times. A message may wait for the one before it, and then takes its own time. */
+/** The documented delays. A message may wait for the previous one, and then takes its own sending time. */
 const atOnceMs = 3 * sendingMsMax
 const updateMs = 5 * minuteMs + atOnceMs
 /** An update, two minutes of attempts, and the spacing of the operator's own messages. */
@@ -64,7 +64,7 @@ export class Model {
     this.#said = Map.groupBy(played.arrivals.map(read), ({ to }) => to.address)
   }
 
-  /** Everybody who is due learns of every unacknowledged outage in time, or the operator learns why not. */
+  /** Every due recipient hears of each unacknowledged outage in time, or the operator learns why not. */
   *untold(): Generator<string> {
     for (const outage of this.#history.outages)
       for (const owner of Object.keys(outage.monitor.policies))
@@ -98,7 +98,7 @@ export class Model {
         }
   }
 
-  /** What a written message said becomes true in time, and none reads as all clear while its group is not. */
+  /** Written messages are corrected in time, and none reads as a recovery while its group is still down. */
   *untrue(): Generator<string> {
     const { monitors, outages } = this.#history
     for (const [address, messages] of this.#said) {
@@ -143,7 +143,7 @@ export class Model {
   *excess(): Generator<string> {
     const { outages, isOneServer } = this.#history
     for (const [address, all] of this.#said) {
-      // A message in doubt arrives several times.
+      // A message whose delivery is uncertain arrives several times.
       const messages = all.filter((one, index) => all.findIndex(({ alert }) => alert === one.alert) === index)
       const owner = messages[0]?.owner ?? ''
       const theirs = outages.filter(({ monitor }) => monitor.customer === owner || owner in monitor.policies)
@@ -181,8 +181,8 @@ export class Model {
   }
 
   /**
-   * Its alert, acknowledgement, reminder and recovery, and the steps that fit into the time until it was
-   * handled.
+   * The outage's alert, acknowledgement, reminder and recovery, plus the escalation steps that fit in before
+   * it was handled.
    */
   #messagesMax({ from, to, acknowledged }: Outage, owner: string): number {
     const rounds =
@@ -205,7 +205,7 @@ export class Model {
     )
   }
 
-  /** At the latest since when the person is due, or with null the last step; Infinity if not at `at`. */
+  /** The latest time from which the person (null: the last step) is due, or Infinity if not due at `at`. */
   #dueSince(outage: Outage, owner: string, person: string | null, at: number): number {
     const policy = this.#policyAt(outage, owner, at)
     if (policy === undefined || (outage.acknowledged[owner] ?? endMs) <= at) return Number.POSITIVE_INFINITY
@@ -262,7 +262,7 @@ export class Model {
   /** Nobody is called for a recovery, so a call counts only for the outage that it was about. */
   #believesDown(address: string, monitor: string, at: number): boolean {
     if (address.includes('webhook')) {
-      // A program keeps a record of each incident.
+      // A webhook receiver tracks each incident separately.
       const events = this.#said.get(address)?.filter((said) => said.at <= at) ?? []
       const latest = new Map(events.map((said) => ['code' in said.alert && said.alert.code, said]))
       return [...latest.values()].some(({ down }) => down.includes(monitor))

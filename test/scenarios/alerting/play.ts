@@ -1,6 +1,6 @@
 /**
- * Plays a history on the engine. Like the coordinator, it only marks subjects when something changes, gives
- * the engine their groups, and sends what it writes. The result is what arrived, which model.ts checks.
+ * Runs a history through the engine. Like the coordinator, it only marks subjects when something changes,
+ * passes their groups to the engine, and sends the resulting messages. model.ts checks what was delivered.
  */
 import { isoTime } from '../../../common/durations.ts'
 import { withTheirGroups } from '../../../coordinator/core/alerting/groups.ts'
@@ -49,7 +49,7 @@ export type Played = {
   arrivals: Arrival[]
   /** When sending to an address went wrong. */
   failures: { at: number; address: string }[]
-  /** What the operator was told of, each as `owner outage`. */
+  /** What was reported to the operator, each as `owner outage`. */
   notices: { at: number; unreached: string[] }[]
 }
 

@@ -1,4 +1,4 @@
-/** Each channel against a stand-in of its provider: what it sends, and what it makes of the responses. */
+/** Each channel against a mock of its provider: what it sends, and how it interprets the responses. */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import type { Destination, OutgoingMessage } from '../../../coordinator/channels/channel.ts'
@@ -84,7 +84,7 @@ describe.each(kinds)('%s', (kind) => {
   })
 })
 
-describe("a server's response stays text", () => {
+describe("a server's response is shown as plain text", () => {
   const cause = '550 <!channel> @everyone <@U1> [click](https://evil.example) *now*\r\nBcc: x'
   const hostile = { ...down, cause }
 

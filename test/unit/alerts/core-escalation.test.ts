@@ -41,7 +41,7 @@ describe('escalation', () => {
     expect(course(policy([0, 300, 300]), 3600)).toEqual(['0.0@60', '0.1@125', '0.2@190'])
   })
 
-  test('a policy that was shortened meanwhile goes on with the next round, or ends', () => {
+  test('a policy that was shortened meanwhile continues with the next round, or ends', () => {
     expect(stepAfter(policy([0]), { step: 3, round: 0 }, openedMs)).toBeNull()
     const next = stepAfter(policy([0], 1), { step: 3, round: 0 }, openedMs)
     expect(next).toEqual({ step: 0, round: 1, due_ms: openedMs + roundGapS * 1000 })

@@ -1,4 +1,4 @@
-/** Shortened names: whoever has several monitors must see at a glance which one it is. */
+/** Shortened names must still let a recipient with several monitors tell them apart at a glance. */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { NotificationFacts } from '../../../coordinator/core/alerts/alert.ts'
@@ -13,7 +13,7 @@ import {
 
 const plain = { size: (text: string) => text.length }
 
-describe('a name in little room', () => {
+describe('a shortened name', () => {
   test.each([
     ['Acme head office Melbourne', 26, 'Acme head office Melbourne'],
     ['Acme head office Melbourne', 24, "Acme head office Melb'ne"],
@@ -81,7 +81,7 @@ describe('two names that differ', () => {
     ['UNCONFIRMED', unconfirmedText],
     ['NOT WATCHED', (told, linkRoom) => notWatchedText({ ...told, others: 12 }, linkRoom)],
     ['UP', (told) => resolvedText({ ...told, resolved_ms: 1 })],
-  ])('stay different in %s, whatever the mail server says, and beside a link', (_, write) => {
+  ])('stay different in %s, with any server response and with a link', (_, write) => {
     for (const linkRoom of [0, 51]) {
       const texts = new Set(
         names.map((monitor_name) => write({ ...facts, monitor_name, flapping: false }, linkRoom)),

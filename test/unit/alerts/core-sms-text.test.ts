@@ -30,7 +30,7 @@ const facts: NotificationFacts & { resolved_ms: number } = {
   flapping: false,
 }
 
-describe('the text of a page', () => {
+describe('the text of an SMS alert', () => {
   test.each([
     [
       downText(facts),
@@ -143,7 +143,7 @@ describe('the text of a page', () => {
   ]
 
   test.each(texts)(
-    '%s keeps within its room for any names and causes, and its facts are never cut, nor by the mark of a repeat or a link',
+    '%s fits for any names and causes, with its facts intact even with a repeat marker or link',
     (_, state, write, time) => {
       fc.assert(
         fc.property(anyFacts, fc.integer({ min: 20, max: 120 }), (drawn, linkSize) => {
@@ -151,7 +151,7 @@ describe('the text of a page', () => {
           const plain = write(drawn, linkSize)
           const marked = markRepeat(markRepeat(plain))
           for (const text of [write(drawn), plain, marked, addLink(plain, link), addLink(marked, link)]) {
-            // One SMS in the GSM alphabet, or three in the other.
+            // One SMS in the GSM alphabet, or three in Unicode.
             expect(septets(plain) === null ? text.length : septets(text)).toBeLessThanOrEqual(
               septets(plain) === null ? 201 : 160,
             )
@@ -166,7 +166,7 @@ describe('the text of a page', () => {
     },
   )
 
-  test('a long name leaves room for what is wrong', () => {
+  test('a long name leaves room for the cause', () => {
     const text = downText({
       ...facts,
       monitor_name: 'x'.repeat(200),
@@ -198,7 +198,7 @@ describe('an SMTP response in an SMS', () => {
       '550 5.7.1 Write to <abuse@customer.test> for help',
     ],
     ['550 <scout@customer.test> (mx.example)', '550 <scout@customer.test> (mx.example)'],
-  ])('loses an address that is only echoed: %s', (response, shown) => {
+  ])('drops an address that is only echoed: %s', (response, shown) => {
     expect(down(response)).toContain(`: mail rejected: ${shown}. Seen by`)
   })
 
@@ -214,7 +214,7 @@ describe('an SMTP response in an SMS', () => {
     ],
     ['554 5.7.1 Service unavailable; blocked using bl.example', '554 5.7.1 blocked using bl.example'],
     ['550 5.7.1 <scout@customer.test>: Recipient address rejected', '550 5.7.1 Recipient address rejected'],
-  ])('loses its preamble before its reason where room is short: %s', (response, shown) => {
+  ])('drops its preamble before its reason when space is short: %s', (response, shown) => {
     expect(down(`${response} (mx.customer.test)`, 51)).toContain(`: mail rejected: ${shown}`)
   })
 })
@@ -229,7 +229,7 @@ describe('a link', () => {
     cause: 'mail accepted, not back in 10 min: 250 2.0.0 Ok: queued as 4F1 (mx.acme.example)',
   }
 
-  test('has its room in the one SMS of an ordinary installation', () => {
+  test('fits into a single SMS in a typical installation', () => {
     const text = downText(ordinary, link.length + 1)
     const linked = `DOWN Acme head office Brisbane 03:12 UTC 24 Nov: mail accepted, not back in 10 min.. (eu, us, ap). Code K7QX ${link}`
     expect(addLink(text, link)).toBe(linked)
@@ -248,18 +248,18 @@ describe('a link', () => {
   })
 })
 
-describe('a text in another writing', () => {
+describe('a text in another script', () => {
   test.each([
     ['Acme – “Zürich”…', 'DOWN Acme - "Zürich"... since 03:12'],
     ['Łódź\u00a0№\u00a02', 'DOWN Lodz No 2 since 03:12'],
-  ])('has likenesses where the GSM alphabet has them: %j', (monitor_name, begins) => {
+  ])('is transliterated where the GSM alphabet has similar characters: %j', (monitor_name, begins) => {
     const text = downText({ ...facts, monitor_name })
     expect(text.startsWith(begins)).toBe(true)
     expect(septets(text)).not.toBeNull()
   })
 
   test.each(['Почта Москва', 'Ταχυδρομείο Αθήνα', '北京办公室邮件', 'דואר חיפה', 'ईमेल दिल्ली', 'Acme 📮'])(
-    'goes out as it is where there are none: %s',
+    'is sent unchanged if there are no similar characters: %s',
     (monitor_name) => {
       const cause = 'mail rejected: 550 5.1.1 no such user – “scout”'
       expect(downText({ ...facts, monitor_name, cause })).toBe(
@@ -290,7 +290,7 @@ describe('the GSM alphabet', () => {
     ['a\u200bb\u00adc', 'abc'],
     ['почта ✉', null],
     ['Mail ✉', null],
-  ])('%j is %j in it', (text, expected) => {
+  ])('%j is converted to %j', (text, expected) => {
     expect(toGsm7(text)).toBe(expected)
   })
 })

@@ -4,7 +4,7 @@ import { septets } from '../../../coordinator/core/sms/gsm7.ts'
 import { testSmsText } from '../../../coordinator/core/sms/test-sms.ts'
 import { markRepeat } from '../../../coordinator/core/sms/text.ts'
 
-test('the texts are one SMS, also with long names and marked as a repeat', () => {
+test('test texts fit into one SMS, even with long names and a repeat marker', () => {
   expect(septets(testSmsText)).toBeLessThanOrEqual(160)
   const text = smsExceededText({
     name: 'Č'.repeat(120),

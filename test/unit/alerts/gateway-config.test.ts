@@ -21,7 +21,7 @@ const errorsOf = (value: unknown): string => {
 }
 
 describe('MAILSCOUT_SMS_GATEWAYS', () => {
-  test('keeps the order, and names a gateway after its kind where it has no name', () => {
+  test('keeps the order, and names an unnamed gateway after its kind', () => {
     const gateways = parseGateways(JSON.stringify([{ ...good, name: 'kannel' }, { kind: 'console' }]))
     expect(gateways.map(({ name, kind }) => [name, kind])).toEqual([
       ['kannel', 'http'],
@@ -32,7 +32,7 @@ describe('MAILSCOUT_SMS_GATEWAYS', () => {
     ).toEqual(['kannel', 'console'])
   })
 
-  test('takes what was pasted with blanks and capitals', () => {
+  test('accepts pasted values with spaces and capitals', () => {
     const [gateway] = parseGateways(
       '[{"kind":" Twilio","account":" AC1 ","secret":"s3cret\\n","sender":" +1 500 555 0006 "}]',
     )
@@ -45,7 +45,7 @@ describe('MAILSCOUT_SMS_GATEWAYS', () => {
     })
   })
 
-  test('is the console where nothing is set', () => {
+  test('defaults to the console', () => {
     expect(defaultGateways).toEqual([{ kind: 'console', name: 'console' }])
   })
 
@@ -125,12 +125,12 @@ describe('MAILSCOUT_SMS_GATEWAYS', () => {
       '.provider_id is not',
     ],
   ]
-  test.each(faults)('%s is refused with its place', (_, value, ...text) => {
+  test.each(faults)('%s is refused, with the position of the error', (_, value, ...text) => {
     const told = errorsOf(value)
     for (const word of text) expect(told).toContain(word)
   })
 
-  test('all faults are told at once, and no value with a password is', () => {
+  test('reports all errors at once, and quotes no value with a password', () => {
     const told = errorsOf([
       { kind: 'http', url: 'http://host/?password=hunter2', metod: 1 },
       {
@@ -145,7 +145,7 @@ describe('MAILSCOUT_SMS_GATEWAYS', () => {
     expect(errorsOf('[{"password": hunter2}]')).not.toContain('hunter2')
   })
 
-  test('fits the settings reader, which names the variable', () => {
+  test('works with the settings reader, which names the variable', () => {
     const reader = new SettingsReader({ MAILSCOUT_SMS_GATEWAYS: '[{"kind":"pigeon"}]' })
     expect(reader.parsed('MAILSCOUT_SMS_GATEWAYS', defaultGateways, parseGateways)).toBe(defaultGateways)
     expect(() => reader.finish()).toThrow(

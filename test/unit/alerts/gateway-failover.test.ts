@@ -40,7 +40,7 @@ const table: [Behaviour[], string[], object][] = [
 ]
 
 describe('sending through several gateways', () => {
-  test.each(table)('%j: asked %j', async (behaviours, expectedAsked, expected) => {
+  test.each(table)('%j: tries %j', async (behaviours, expectedAsked, expected) => {
     const asked: string[] = []
     const gateways = behaviours.map((behaviour, index) => gatewayThat(behaviour, 'ab'[index] ?? '', asked))
     const delivery = await sendThrough(gateways, sms, { runtime: new FakeRuntime() })
@@ -49,7 +49,7 @@ describe('sending through several gateways', () => {
     expect(delivery.attempts.map(({ gateway }) => gateway)).toEqual(expectedAsked)
   })
 
-  test('an attempt has its words and its time', async () => {
+  test('an attempt records its error text and duration', async () => {
     const runtime = new FakeRuntime()
     const slow: Gateway = {
       name: 'slow',
@@ -63,14 +63,14 @@ describe('sending through several gateways', () => {
     expect(attempts).toEqual([{ gateway: 'slow', outcome: 'unavailable', durationMs: 1500, error: 'later' }])
   })
 
-  test('a repeat asks the doubtful gateway last', () => {
+  test('a repeat tries the gateway with the uncertain outcome last', () => {
     const gateways = ['a', 'b', 'c'].map((name) => gatewayThat('accepts', name, []))
     expect(unknownLast(gateways, 'a').map(({ name }) => name)).toEqual(['b', 'c', 'a'])
   })
 })
 
 describe('the console gateway', () => {
-  /** The consoles of this list, and what they print. */
+  /** The console gateways of this list, and what they print. */
   const consolesIn = (settings: object[]) => {
     const printed: string[] = []
     const surroundings = { runtime: new FakeRuntime(), write: (text: string) => void printed.push(text) }
@@ -85,7 +85,7 @@ describe('the console gateway', () => {
     return printed.join('')
   }
 
-  test('beside a gateway that rings phones takes nothing, and prints each message once', async () => {
+  test('next to a real gateway, accepts nothing but prints each message once', async () => {
     const twilio = { kind: 'twilio', account: 'AC1', secret: 's' }
     const { printed, consoles } = consolesIn([twilio, { kind: 'console' }])
     for (const reference of ['page-1', 'page-1', 'page-2', 'page-1']) {
@@ -98,7 +98,7 @@ describe('the console gateway', () => {
     expect(printed.map((text) => /reference (\S+)/.exec(text)?.[1])).toEqual(['page-1', 'page-2'])
   })
 
-  test('prints a frame that a person can read', async () => {
+  test('prints a human-readable frame', async () => {
     const text =
       'MAIL DOWN demo.example since 12:00 UTC. No mail came back to eu, us (lost). Code K7QX. http://localhost:8080/'
     expect(await print(text)).toBe(`

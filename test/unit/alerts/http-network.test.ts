@@ -8,7 +8,7 @@ import { readCoordinatorConfig } from '../../../coordinator/config.ts'
 
 const allowing = (text: string) => readCoordinatorConfig({ MAILSCOUT_ALLOW_TARGETS: text }).network
 
-test('a public address is open on any port but those of mail', () => {
+test('a public address is allowed on any port except mail ports', () => {
   for (const port of [80, 443, 2586]) expect(addressError('93.184.216.34', port, directNetwork)).toBeNull()
   expect(addressError('2606:4700::1111', 443, directNetwork)).toBeNull()
   expect(addressError('93.184.216.34', 25, directNetwork)).toContain('port 25 is a mail port')
@@ -24,11 +24,11 @@ test.for([
   'fd00::1',
   '::ffff:10.0.0.1',
   '64:ff9b::a00:1',
-])('%s is closed, and the message names the setting', (address) => {
+])('%s is blocked, and the message names the setting', (address) => {
   expect(addressError(address, 443, directNetwork)).toMatch(/not a public address.*MAILSCOUT_ALLOW_TARGETS/)
 })
 
-test('MAILSCOUT_ALLOW_TARGETS opens its networks, but never a metadata service', () => {
+test('MAILSCOUT_ALLOW_TARGETS allows its networks, but never a metadata service', () => {
   const network = allowing('10.1.0.0/16, 169.254.0.0/16')
   expect(addressError('10.1.2.3', 8065, network)).toBeNull()
   expect(addressError('10.2.2.3', 443, network)).not.toBeNull()
@@ -36,7 +36,7 @@ test('MAILSCOUT_ALLOW_TARGETS opens its networks, but never a metadata service',
   expect(() => allowing('lab')).toThrow('MAILSCOUT_ALLOW_TARGETS must be networks')
 })
 
-test('a private host shows in the URL in any spelling', () => {
+test('a private host in a URL is recognised in any notation', () => {
   for (const host of ['localhost', 'a.LOCALHOST.', '2130706433', '0x7f.1', '[::ffff:127.0.0.1]']) {
     expect(literalHostError(`http://${host}/`, directNetwork), host).not.toBeNull()
     expect(literalHostError(`http://${host}/`, allowing('127.0.0.0/8')), host).toBeNull()

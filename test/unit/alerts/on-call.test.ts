@@ -27,7 +27,7 @@ const starts = (schedule: OnCallSchedule, from: string, days: number) =>
     ({ contact_id, start_ms }) => `${isoTime(start_ms).slice(5, 16)} ${contact_id}`,
   )
 
-test('a handover in the hour that is skipped moves once, and is back the day after', () => {
+test('a handover in the hour skipped by DST moves once, and is back to normal the next day', () => {
   expect(starts(berlin, '2027-03-25T00:00Z', 5)).toEqual([
     '03-26T01:30 ann',
     '03-27T01:30 bob',
@@ -36,7 +36,7 @@ test('a handover in the hour that is skipped moves once, and is back the day aft
   ])
 })
 
-test('a handover in the hour that comes twice is made once, at the first', () => {
+test('a handover in the hour repeated by DST happens once, at the first occurrence', () => {
   expect(starts(berlin, '2027-10-30T00:30Z', 3)).toEqual([
     '10-30T00:30 cy',
     '10-31T00:30 ann',
@@ -80,7 +80,7 @@ const nights: OnCallSchedule = {
   ],
 }
 
-test('hours run over midnight, and the later override wins, also outside them', () => {
+test('on-call hours may span midnight, and the later override wins, even outside those hours', () => {
   expect(starts(nights, '2027-01-04T00:00Z', 14)).toEqual([
     '01-08T12:00 dee',
     '01-08T13:00 eve',
@@ -94,7 +94,7 @@ test('hours run over midnight, and the later override wins, also outside them', 
   ])
 })
 
-test('now and next skip handovers to the same person', () => {
+test('the current and next shifts skip handovers to the same person', () => {
   const nowMs = Date.parse('2027-03-26T12:00Z')
   expect(nowAndNext({ ...berlin, contact_ids: ['ann', 'ann', 'bob'] }, nowMs)).toMatchObject({
     now: { contact_id: 'ann', until_ms: Date.parse('2027-03-28T01:30Z') },
@@ -107,7 +107,7 @@ test('now and next skip handovers to the same person', () => {
   expect(nowAndNext(berlin, nowMs - dayMs)).toMatchObject({ now: null, next: { contact_id: 'ann' } })
 })
 
-test('readiness tells a gap that another step covers from one that nothing does', () => {
+test('readiness distinguishes a gap that another step covers from an uncovered one', () => {
   const schedules = new Map([
     ['nights', nights],
     ['always', { ...nights, hours: null }],
@@ -123,7 +123,7 @@ test('readiness tells a gap that another step covers from one that nothing does'
   ])
 })
 
-test('a calendar program reads the feed back, whatever the names', () => {
+test('a calendar program can parse the feed, with any names', () => {
   const contact_name = `Müller; Zoë, \\ ${'👩‍🚒'.repeat(30)}`
   const shifts = shiftsIn(berlin, spanOf('2027-03-26T01:30Z', 2)).map((shift) => ({ ...shift, contact_name }))
   const text = calendarOf({ id: 'id', name: 'A, B' }, shifts, 0)

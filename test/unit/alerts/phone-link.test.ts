@@ -1,4 +1,4 @@
-/** Where a link leads, and what a text leaves free for it. */
+/** Where the link in an SMS points, and how much room the text leaves for it. */
 import { expect, test } from 'vitest'
 import { linkRoom, urlForPhones } from '../../../coordinator/flow/alerts/phone-link.ts'
 
@@ -9,13 +9,13 @@ test.each([
   ['http://127.0.0.1:8080', 'http', false],
   ['http://[::1]:8080', 'http', false],
   ['http://localhost:8080', 'console', true],
-])('%s is an address for the SMS of a gateway of the kind %s: %s', (publicUrl, kind, isOne) => {
+])('%s is usable as an SMS link with a gateway of kind %s: %s', (publicUrl, kind, isOne) => {
   expect(urlForPhones({ publicUrl, settings: { gateways: [{ kind: 'console' }, { kind }] } })).toBe(
     isOne ? publicUrl : null,
   )
 })
 
-test('a text leaves room for the link, where there is one', () => {
+test('a text leaves room for the link, if there is one', () => {
   const settings = { gateways: [] }
   expect(linkRoom({ publicUrl: 'https://scout.example', settings })).toBe(
     ' https://scout.example/a/0123456789abc'.length,

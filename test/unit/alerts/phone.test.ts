@@ -8,7 +8,7 @@ import {
   readPhone,
 } from '../../../coordinator/core/sms/phone-numbers.ts'
 
-describe('a number becomes one form, however it is written', () => {
+describe('a number is normalised, however it is written', () => {
   test.each([
     ['as it is stored', '+61412345678'],
     ['with blanks', ' +61 412 345 678 '],
@@ -53,7 +53,7 @@ describe('a number becomes one form, however it is written', () => {
     expect(readPhone(typed, country)).toBe(stored)
   })
 
-  test('in every country, from within and from abroad', () => {
+  test('in every country, dialled domestically and from abroad', () => {
     for (const country of countries) {
       const number = getExampleNumber(country, examples)
       if (number === undefined) throw new Error(`${country} has no mobile number`)
@@ -71,14 +71,14 @@ describe('a number becomes one form, however it is written', () => {
     }
   })
 
-  test('a 0 that belongs to the number stays, in brackets too', () => {
+  test('a 0 that belongs to the number is kept, even in brackets', () => {
     expect(readPhone('+39 (0)6 12345678')).toBe('+390612345678')
     expect(readPhone('+39 (0)312 345 6789')).toBe('+393123456789')
     expect(readPhone('+225 0123456789')).toBe('+2250123456789')
   })
 })
 
-describe('what no phone has is refused, and the message helps', () => {
+describe('an impossible number is refused with a helpful message', () => {
   test.each<[string, string, Country | null, string]>([
     [
       'the 0 of callers within the country',
@@ -128,7 +128,7 @@ describe('what no phone has is refused, and the message helps', () => {
   })
 })
 
-describe('a stored number is judged as it is', () => {
+describe('a stored number is classified as it is', () => {
   test.each([
     ['+61412345678', 'good', null],
     ['+12025550123', 'good', null],
@@ -144,7 +144,7 @@ describe('a stored number is judged as it is', () => {
     })
   })
 
-  test('what may work is taken all the same', () => {
+  test('a doubtful number is still accepted', () => {
     for (const number of ['+61293744000', '+61912345678']) expect(readPhone(number)).toBe(number)
   })
 })

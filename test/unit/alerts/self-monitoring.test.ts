@@ -1,4 +1,4 @@
-/** What the operator and a heartbeat service hear of a coordinator's own trouble. */
+/** What the operator and a heartbeat service receive when the coordinator itself has a problem. */
 
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -19,7 +19,7 @@ import { startWatchdog } from '../../../coordinator/self-monitoring/watchdog.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 import { testSettings } from '../../support/settings.ts'
 
-/** Notes every text that it is given, and then fails with `fault`, if that is set. */
+/** Records every text, and then fails with `fault` if that is set. */
 function fakeGateway(name = 'first') {
   const gateway = {
     name,
@@ -50,7 +50,7 @@ function machine(gateways: Gateway[]) {
   }
   type Kind = Exclude<Problem['kind'], 'stalled'>
   const problem = (kind: Kind): Problem => ({ kind, since_ms: runtime.monotonicMs() })
-  /** A new process. */
+  /** Simulates a new process. */
   const start = () => {
     let present: Problem | null = null
     const watchdog = startWatchdog(options, () => present)
@@ -69,7 +69,7 @@ const down = (cause: string) => `MAILSCOUT DOWN mon1 since 12:00 UTC 23 Nov: ${c
 const keywords = (texts: string[]) => texts.map((text) => /^.*?(DOWN|UP)/.exec(text)?.[0])
 
 describe('alerts about the coordinator itself', () => {
-  test('one after 60 s without a usable database, and one on recovery', async () => {
+  test('are sent once after 60 s without a usable database, and once on recovery', async () => {
     const gateway = fakeGateway()
     const process = machine([gateway]).start()
     await process.spend(59, 'disk_full')
@@ -82,7 +82,7 @@ describe('alerts about the coordinator itself', () => {
     ])
   })
 
-  test('none for short outages, and one for a database that works only for moments', async () => {
+  test('are not sent for short outages, but once for a database that works only briefly', async () => {
     const gateway = fakeGateway()
     const process = machine([gateway]).start()
     const alternate = async (healthyS: number) => {
@@ -97,7 +97,7 @@ describe('alerts about the coordinator itself', () => {
     expect(keywords(gateway.given)).toEqual(['MAILSCOUT DOWN'])
   })
 
-  test('an alert that no gateway took is retried until one does', async () => {
+  test('an alert that no gateway accepted is retried until one does', async () => {
     const gateway = fakeGateway()
     const process = machine([gateway]).start()
     gateway.fault = 'GATEWAY_UNAVAILABLE'
@@ -124,7 +124,7 @@ describe('alerts about the coordinator itself', () => {
     expect(keywords(gateway.given)).toEqual(['MAILSCOUT DOWN', '(repeat) MAILSCOUT DOWN', 'MAILSCOUT UP'])
   })
 
-  test('a process that ends with its embedded database alerts at once, and its successors do not again', async () => {
+  test('a process that exits with its embedded database alerts at once, and restarts do not repeat it', async () => {
     const gateway = fakeGateway()
     const { start, runtime } = machine([gateway])
     await start().die('database_stopped')
@@ -135,7 +135,7 @@ describe('alerts about the coordinator itself', () => {
     expect(gateway.given.slice(1)).toEqual([expect.stringMatching(/^MAILSCOUT UP .* after 2 min/)])
   })
 
-  test('starts that keep failing alert once, after a minute', async () => {
+  test('repeated start-up failures alert once, after a minute', async () => {
     const gateway = fakeGateway()
     const { start, runtime } = machine([gateway])
     const sent: number[] = []
@@ -158,7 +158,7 @@ describe('alerts about the coordinator itself', () => {
     expect(gateway.given).toEqual([])
   })
 
-  test('a stalled worker counts from its last progress', () => {
+  test("a worker's stall is timed from its last progress", () => {
     const progress = { evaluation: 1_000, SMS: 29_000 }
     expect(stalledWorker(progress, 30_000)).toBeNull()
     expect(stalledWorker(progress, 31_000)).toEqual({
@@ -223,7 +223,7 @@ describe('the heartbeat', () => {
     ['GATEWAY_UNAVAILABLE', 'GATEWAY_OUTCOME_UNKNOWN', false],
     ['GATEWAY_UNAVAILABLE', null, true],
     ['GATEWAY_REFUSED', 'GATEWAY_REFUSED', true],
-  ] as const)('after gateways have answered %s and %s, it goes on: %s', async (one, other, goesOn) => {
+  ] as const)('after gateways have answered %s and %s, it continues: %s', async (one, other, goesOn) => {
     const fakes = [one, other].map((fault, index) => Object.assign(fakeGateway(`no-${index}`), { fault }))
     const runtime = new FakeRuntime()
     const reach = new GatewayReach(runtime)

@@ -34,7 +34,7 @@ test.each<[string, ChannelKind, EarlierTest[], number]>([
   expect(testLimitError(channel, earlier)).toEqual({ what, again_ms: nowMs + hours * hourMs })
 })
 
-test('of two limits, the one that lasts longer is named', () => {
+test('if two limits apply, the longer-lasting one is named', () => {
   const earlier = [...times(10, sent('voice', 1, elsewhere)), ...times(3, sent('voice', 5))]
   expect(testLimitError('voice', earlier)).toEqual({ what: '10 test calls', again_ms: nowMs + 23 * hourMs })
 })

@@ -31,14 +31,14 @@ test.each(['1h30', '1 h 30', '90 min', '1 h 30 min', '1h29m60s', '89m60s'])('%j 
   expect(duration.read(text)).toBe(5400)
 })
 
-test('a last number without a unit has the next smaller one', () =>
+test('a trailing number without a unit gets the next smaller unit', () =>
   expect(['2m05', '1d12', '1d 2h 30'].map(duration.read)).toEqual([125, 129_600, 95_400]))
 
-test.each(['', '1h90', '1.5h30', '30s5', '1 30h', '1h 30 30', '2 days'])('%j is no interval', (text) =>
+test.each(['', '1h90', '1.5h30', '30s5', '1 30h', '1h 30 30', '2 days'])('%j is not an interval', (text) =>
   expect(monitor({ period_s: text })).toContain('period_s must be a whole number from 1 to 86400'),
 )
 
-test('every duration in a request body takes a unit', () => {
+test('every duration in a request body accepts a unit', () => {
   const integers = (outer: Node, path: string): [string, Node][] => {
     const node = withoutNull(outer)
     if (node.type === 'integer') return [[path, node]]

@@ -1,4 +1,4 @@
-/** The API reference explains itself: operations, fields and examples. */
+/** The API reference documents every operation and field, with examples. */
 import Fastify from 'fastify'
 import type { TSchema } from 'typebox'
 import { Value } from 'typebox/value'
@@ -56,7 +56,7 @@ const contentsOf = ({ requestBody, responses }: Operation) =>
 
 type Field = { path: string; node: Node }
 
-/** Every member at any depth. */
+/** Every field at any depth. */
 function fieldsOf(node: Node, path: string): Field[] {
   const inner = [...(node.anyOf ?? []), ...(node.items === undefined ? [] : [node.items])]
   const members = Object.entries(node.properties ?? {}).map(([name, member]) => ({
@@ -70,7 +70,7 @@ function fieldsOf(node: Node, path: string): Field[] {
   ]
 }
 
-/** What the page shows as an example: the schema's own, else one put together from its members. */
+/** The example that the page shows: the schema's own, or else one assembled from its fields. */
 function exampleOf(node: Node): unknown {
   if (node.examples !== undefined) return node.examples[0]
   if (node.default !== undefined) return node.default
@@ -81,7 +81,7 @@ function exampleOf(node: Node): unknown {
   return node.enum?.length === 1 ? node.enum[0] : undefined
 }
 
-/** The places in an example for which nobody has written a value. */
+/** The paths in an example that have no explicit value. */
 function gapsIn(value: unknown, path: string): string[] {
   if (value === undefined) return [path]
   if (typeof value !== 'object' || value === null) return []
@@ -102,7 +102,7 @@ test.each(operations)('$name says what it does, and what each field means', ({ o
   expect(fields.filter(({ node }) => !node.description).map(({ path }) => path)).toEqual([])
 })
 
-test.each(operations)('$name has examples that are written by hand and valid', ({ operation }) => {
+test.each(operations)('$name has explicit, valid examples', ({ operation }) => {
   for (const { schema, where } of contentsOf(operation)) {
     const example = exampleOf(schema)
     expect(gapsIn(example, where)).toEqual([])

@@ -13,7 +13,7 @@ async function referenceAt(publicUrl: string) {
 const app = await referenceAt('https://host.example/scout')
 const bases = ['https://host.example/scout', 'http://127.0.0.1:8080']
 
-test.each(['/docs', '/docs/'])('%s loads its files from where the page came from', async (path) => {
+test.each(['/docs', '/docs/'])('%s loads its files relative to the page', async (path) => {
   const links = [...(await app.inject(path)).body.matchAll(/(?:href|src)="([^"]+)"/g)]
   expect(links.length).toBeGreaterThan(3)
   for (const base of bases)

@@ -1,6 +1,4 @@
-/**
- * No schema of the API refuses anything by a pattern or a keyword: each fault is a sentence with an example.
- */
+/** API validation errors never cite a schema pattern or keyword: each is a sentence with an example. */
 import Fastify from 'fastify'
 import type { TSchema } from 'typebox'
 import { describe, expect, test } from 'vitest'
@@ -26,7 +24,7 @@ registerResources(app, {} as ApiContext)
 
 type Place = { path: string[]; node: Node }
 
-/** Every value that a request may hold, the whole first. */
+/** Every value that a request may contain, starting with the root. */
 function places(node: Node, path: string[] = []): Place[] {
   const inner = withoutNull(node)
   const members = Object.entries(inner.properties ?? {}).flatMap(([name, member]) =>
@@ -67,7 +65,7 @@ test('the routes are found', () => {
   expect(parts.flatMap(({ schema }) => places(nodeOf(schema))).length).toBeGreaterThan(150)
 })
 
-describe('each fault says what is expected', () => {
+describe('each validation error says what is expected', () => {
   test.each(parts)('$name', (part) => {
     const example = exampleOf(nodeOf(part.schema))
     expect(errorsOf(part, example), `the example ${JSON.stringify(example)}`).toEqual([])
@@ -84,7 +82,7 @@ describe('each fault says what is expected', () => {
   })
 })
 
-test('a request full of faults is answered at once, with the first of them', () => {
+test('a request with very many errors is answered at once, with the first ones', () => {
   const part = parts.find(({ name }) => name === 'PATCH /monitors/:id body')
   const target = { address: '@'.repeat(120_000), host: ';'.repeat(120_000) }
   const many = Object.fromEntries(Array.from({ length: 5000 }, (_, at) => [`x${at}`, at]))

@@ -36,7 +36,7 @@ it.each([
   expect(readCertificate(peer, refused(code, day))?.problem).toBe(problem)
 })
 
-it('a good certificate has no problem, and is named by its first host where it has no common name', () => {
+it('a valid certificate has no problem, and without a common name is named by its first host', () => {
   expect(readCertificate({ ...peer, subject: {} as never }, undefined)).toEqual({
     subject: 'mx.acme.example',
     issuer: 'R11',
@@ -45,7 +45,7 @@ it('a good certificate has no problem, and is named by its first host where it h
   })
 })
 
-it('what a server writes there fits into a result', () => {
+it('any certificate text from a server fits into a result', () => {
   const wild = { CN: [`\u202e${'x'.repeat(500)}`, 'y'] } as never
   const odd = { ...peer, subject: wild, issuer: wild, valid_to: 'Dec 31 23:59:59 9999 GMT' }
   const certificate = readCertificate({ ...odd, valid_from: 'Jan  1 00:00:00 1950 GMT' }, undefined)

@@ -3,11 +3,11 @@ import { decodeJson } from '../../../common/encoding.ts'
 
 const text = '{"name":"Zürich €"}'
 const utf16be = Buffer.from(text, 'utf16le').swap16()
-/** Windows has the euro at 80, where ISO-8859-1 has nothing. */
+/** Windows-1252 has the euro sign at 0x80, where ISO-8859-1 has no printable character. */
 const windows = Buffer.from(text.replace('€', '\u0080'), 'latin1')
 const mark = (bytes: Buffer, ...first: number[]) => Buffer.concat([Buffer.from(first), bytes])
 
-describe('JSON is read in the encoding that it has', () => {
+describe('JSON is read in its actual encoding', () => {
   test.each<[string, Buffer, string?]>([
     ['UTF-8', Buffer.from(text)],
     ['UTF-8 with a mark', mark(Buffer.from(text), 0xef, 0xbb, 0xbf)],

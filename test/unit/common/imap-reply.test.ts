@@ -7,7 +7,7 @@ const said = Buffer.from(
     'a1 OK done\r\n',
 )
 
-test('a reply is the same wherever the network cuts it, and a mail in it is never taken for a status', () => {
+test('a reply parses the same however it is split, and message content is never read as a status', () => {
   for (let at = 0; at < said.length; at++) {
     const parser = new ImapParser(true)
     const replies = [said.subarray(0, at), said.subarray(at)].flatMap((chunk) => parser.push(chunk))
@@ -25,7 +25,7 @@ test('a thousand lines at once are one reply', () => {
 })
 
 test.each(['* OK more\r\n', 'no line end', '* 1 FETCH {99999999}\r\n'])(
-  '%j without end is a fault',
+  'an endless %j is an error',
   (text) => {
     const parser = new ImapParser(false)
     parser.push(Buffer.from(text.repeat(100_000)))

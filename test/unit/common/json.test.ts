@@ -25,7 +25,7 @@ test.each([
   ['{}}', 'line 1, column 3: remove what follows the end'],
 ])('%j is refused at %s', (text, fault) => expect(jsonError(text)).toContain(fault))
 
-test('it agrees with JSON.parse on every change of one character', () => {
+test('the parser agrees with JSON.parse on every single-character change', () => {
   const sample = '{"a": [1, -0.5e+3, true, null, {}, [], "\\u00e9\\n"], "b": {"c": "[,"}}'
   const isJson = (text: string) => {
     try {

@@ -1,4 +1,4 @@
-/** The log of a process whose reader has gone: the lines are lost, the process is not. */
+/** When a log's reader has gone, the lines are lost but the process does not crash. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
@@ -7,8 +7,8 @@ import { expect, test } from 'vitest'
 const root = join(import.meta.dirname, '../../..')
 
 /**
- * Logs two lines when its standard input ends, the second while the first is being written, and ends as the
- * mains do.
+ * Logs two lines when standard input ends, the second while the first is being written, then exits as the
+ * entry points do.
  */
 const program = (level: 'info' | 'fatal') => `
   import { createLogger } from './common/log.ts'
@@ -20,7 +20,7 @@ const program = (level: 'info' | 'fatal') => `
   }).resume()`
 
 test.each(['info', 'fatal'] as const)(
-  'a process ends after last lines of level %s that nobody reads',
+  'a process exits even if nobody reads its last lines of level %s',
   async (level) => {
     const child = spawn(process.execPath, ['--input-type=module-typescript', '-e', program(level)], {
       cwd: root,

@@ -1,6 +1,6 @@
 /**
- * Reports and returns as they come out of broken programs. Whatever is done to them, they are read without a
- * fault and in little time, and a mail that only quotes ours never passes for its return.
+ * Reports and replies as broken programs produce them. Any damaged message is parsed quickly and without
+ * throwing, and a message that only quotes ours never counts as its reply.
  */
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
@@ -48,7 +48,7 @@ const returned = buildReturnedMail({
 
 type Change = (mail: string) => string
 
-/** Changes the body alone: who wrote the mail can still be seen. */
+/** Changes only the body, so the sender can still be identified. */
 const inBody =
   (place: number, change: (before: string, after: string) => string): Change =>
   (mail) => {
@@ -90,7 +90,7 @@ const change = fc.oneof(
 const changes = fc.array(change, { maxLength: 5 })
 const changed = (mail: string, by: readonly Change[]) => by.reduce((text, next) => next(text), mail)
 
-test('a damaged report is no return, and not our own mail come back', () => {
+test('a damaged report is neither a reply nor an echo', () => {
   fc.assert(
     fc.property(fc.constantFrom(...reports), changes, (report, by) => {
       expect(['returned', 'echo']).not.toContain(read(changed(report, by)).kind)
@@ -99,7 +99,7 @@ test('a damaged report is no return, and not our own mail come back', () => {
   )
 })
 
-test('a damaged return is of this very test, or none', () => {
+test('a damaged reply matches its own test or none', () => {
   fc.assert(
     fc.property(changes, (by) => {
       const inbound = read(changed(returned, by))
@@ -109,7 +109,7 @@ test('a damaged return is of this very test, or none', () => {
   )
 })
 
-test('a mail of the greatest size costs little, whatever it repeats', () => {
+test('a maximum-size message is parsed quickly, whatever it repeats', () => {
   const text = [
     ...['\r\n', ' ', '\t', '>', '--', '--r', '=', '*', ':', ';', '<', '(', '"', '@', 'a@b.example', '550 '],
     ...['5.1.1', 'Content-Type: text/html', 'Action: failed', 'Received: a', 'message-id: a', '&lt;', '<p'],

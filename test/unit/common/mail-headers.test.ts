@@ -40,7 +40,7 @@ describe('a header', () => {
     expect(() => header(name, 'x')).toThrow(expect.objectContaining({ code: 'HEADER_UNSAFE' }))
   })
 
-  test('is folded to lines of at most 76 and reads back as it was', () => {
+  test('is folded to lines of at most 76 characters and reads back unchanged', () => {
     const value = 'the quick brown fox jumps over the lazy dog '.repeat(12).trim()
     const folded = header('Subject', value)
     for (const line of folded.trimEnd().split('\r\n')) expect(line.length).toBeLessThanOrEqual(76)
@@ -48,7 +48,7 @@ describe('a header', () => {
     expect(readHeaders(folded)).toEqual([{ name: 'subject', value }])
   })
 
-  test('in another script becomes encoded words of at most 75 that never part a character', () => {
+  test('in another script becomes encoded words of at most 75 that never split a character', () => {
     const value = '測試郵件，請勿回覆 😀 '.repeat(10).trim()
     const text = header('Subject', value).slice('Subject: '.length).trim().split('\r\n ')
     for (const word of text) expect(word).toMatch(/^=\?utf-8\?B\?.{1,60}\?=$/)
@@ -58,7 +58,7 @@ describe('a header', () => {
     expect(decoded.join('')).toBe(value)
   })
 
-  test('of a token is folded where it has no blanks', () => {
+  test('with a token is folded although it has no spaces', () => {
     const text = 'abc.def~'.repeat(150)
     const folded = tokenHeader('X-Mailscout-Token', text)
     for (const line of folded.trimEnd().split('\r\n')) expect(line.length).toBeLessThanOrEqual(91)
@@ -112,7 +112,7 @@ test.each<[string, boolean]>([
   ['scout@[192.0.2.1]\r\nBcc: x@y.example', false],
   ['sc out@[192.0.2.1]', false],
   ['scout@[mail.example]', false],
-])('%j takes mail: %s', (value, valid) => {
+])('%j is a valid recipient: %s', (value, valid) => {
   expect(isRecipient(value)).toBe(valid)
 })
 
@@ -120,6 +120,6 @@ test('a date is written in UTC', () => {
   expect(mailDate(Date.UTC(2026, 10, 3, 5, 3, 8, 123))).toBe('Tue, 03 Nov 2026 05:03:08 +0000')
 })
 
-test('the words of others are kept plain and short', () => {
+test('external text is sanitised and truncated', () => {
   expect(plainText(' a\r\nBcc: b\u2028c\0 d  e ', 9)).toBe('a Bcc: b')
 })

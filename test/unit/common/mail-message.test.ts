@@ -23,8 +23,8 @@ import {
 const token = makeToken()
 const mail = makeTestMail(token)
 
-describe('the test mail', () => {
-  test('is 7-bit, below 8 KiB, in lines of at most 76 but for its headers, and names no address on the web', () => {
+describe('the test message', () => {
+  test('is 7-bit, under 8 KiB, has body lines of at most 76 characters, and contains no web address', () => {
     expect(mail).toMatch(/^[\x20-\x7e\r\n]*$/)
     expect(mail.replace(/\r\n/g, '')).not.toMatch(/[\r\n]/)
     expect(mail.length).toBeLessThan(8192)
@@ -33,7 +33,7 @@ describe('the test mail', () => {
     expect(mail).not.toMatch(/https?:|www\./)
   })
 
-  test('says what it is in headers that robots understand', () => {
+  test('identifies itself in headers that auto-responders understand', () => {
     const message = readMessage(mail)
     expect(headerValue(message, 'auto-submitted')).toBe('auto-generated')
     expect(headerValue(message, 'subject')).toBe('Mailscout test 0123456789ab')
@@ -41,7 +41,7 @@ describe('the test mail', () => {
       expect(headerValue(message, absent)).toBeUndefined()
   })
 
-  test('refuses an address that injects', () => {
+  test('refuses an address with an injection', () => {
     expect(() => makeTestMail(token, 'a@b.example\r\nBcc: c@d.example')).toThrow(
       expect.objectContaining({ code: 'ADDRESS_INVALID' }),
     )
@@ -60,14 +60,14 @@ describe('the token is found', () => {
     expect(genuine).toEqual([token])
   })
 
-  test('also behind 200 KiB of somebody else, but not behind 256', () => {
+  test('after 200 KiB of other text, but not after 256', () => {
     const { head, body } = split(withoutTokenHeader(mail))
     const filler = (kib: number) => `${'x'.repeat(1022)}\r\n`.repeat(kib)
     expect(findTokens(readMessage(Buffer.from(`${head}\r\n\r\n${filler(200)}${body}`)))).toEqual([token])
     expect(findTokens(readMessage(Buffer.from(`${head}\r\n\r\n${filler(256)}${body}`)))).toEqual([])
   })
 
-  test('only whole: neither without its end mark nor with foreign characters', () => {
+  test('only if intact: not without its end marker, nor with foreign characters', () => {
     const noHeader = withoutTokenHeader(mail)
     expect(findTokens(readMessage(noHeader.replace(/-----END.*/, '')))).toEqual([])
     expect(findTokens(readMessage(noHeader.replace('~', '$(touch x)')))).toEqual([])
@@ -80,7 +80,7 @@ describe('the token is found', () => {
   })
 })
 
-describe('a hostile mail costs little', () => {
+describe('a hostile message is parsed quickly', () => {
   const begin = '-----BEGIN MAILSCOUT TOKEN-----'
   const end = '-----END MAILSCOUT TOKEN-----'
   test.each<[string, string]>([
@@ -118,7 +118,7 @@ describe('a hostile mail costs little', () => {
     expect((process.cpuUsage().user - begunAt) / 1000).toBeLessThan(500)
   })
 
-  test('any bytes are read without a fault', () => {
+  test('any bytes are parsed without throwing', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 2000 }), (bytes) => {
         const message = readMessage(bytes)
@@ -157,7 +157,7 @@ describe('the loop guard', () => {
     ],
     ['25 hops', 'Received: x\r\n'.repeat(25).trim(), {}, undefined],
     ['26 hops', 'Received: x\r\n'.repeat(26).trim(), {}, 'too_many_hops'],
-  ])('meets %s', (_, header, envelope, reason) => {
+  ])('handles %s', (_, header, envelope, reason) => {
     expect(answerable(withHeader(header), envelope)).toEqual(
       reason === undefined ? { answer: true } : { answer: false, reason },
     )

@@ -1,6 +1,6 @@
 /**
- * Reports as mail systems write them, one for each kind, about a test mail of ours: what is read of each. A
- * kind that is misread gets a line here first.
+ * How each kind of report that mail systems send about our test messages is parsed. If a kind is misread, add
+ * a case here first.
  */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
@@ -459,13 +459,13 @@ const forms: Form[] = [
   ],
 ]
 
-describe('a report is known and tied to its test', () => {
+describe('a report is recognised and matched to its test', () => {
   test.each(forms)('%s', (_, raw, expected) => {
     expect(read(raw)).toMatchObject({ kind: 'bounce', tid, ...expected })
   })
 })
 
-describe('no report', () => {
+describe('not a report', () => {
   const cases: [string, string, string][] = [
     [
       'a receipt',
@@ -510,7 +510,7 @@ describe('no report', () => {
   })
 })
 
-describe('a genuine return stays one', () => {
+describe('an authentic reply still counts as a reply', () => {
   const returned = buildReturnedMail({
     verified: verifyToken(makeToken(), [root.x]),
     originalSubject: 'Mailscout test 0123456789ab',
@@ -555,7 +555,7 @@ describe('a genuine return stays one', () => {
   })
 })
 
-test('whatever is put together of reports and of our mail is read without a fault, and never a return', () => {
+test('any mix of reports and our message is parsed without throwing, and is never a reply', () => {
   const pieces = forms.flatMap(([, raw]) => raw.split(/(?<=\r\n\r\n)/))
   fc.assert(
     fc.property(fc.array(fc.oneof(fc.constantFrom(...pieces), fc.string()), { maxLength: 12 }), (parts) => {
@@ -565,7 +565,7 @@ test('whatever is put together of reports and of our mail is read without a faul
   )
 })
 
-describe('a hostile report costs little', () => {
+describe('a hostile report is parsed quickly', () => {
   const cases: [string, string][] = [
     ['addresses without an end', 'a'.repeat(250_000)],
     ['at signs only', 'a@'.repeat(120_000)],

@@ -45,10 +45,10 @@ function makeReturned(changes: Partial<ReturnedMail> = {}): string {
 const returned = makeReturned()
 const read = (mail: string) => readReturnedMail(Buffer.from(mail, 'latin1'), trusted)
 
-describe('the returned mail', () => {
+describe('the reply', () => {
   const message = readMessage(returned)
 
-  test('answers the test mail and only the return address', () => {
+  test('refers to the test message and goes only to the return address', () => {
     expect(headerValue(message, 'to')).toBe(returnAddress)
     expect(headerValue(message, 'from')).toBe(target)
     expect(headerValue(message, 'subject')).toBe('Mailscout test 0123456789ab @2026-11-23T15:33:48.123Z')
@@ -57,13 +57,13 @@ describe('the returned mail', () => {
     expect(headerValue(message, 'message-id')).toBe(`<${answerId}@customer.example>`)
   })
 
-  test('asks no robot for an answer', () => {
+  test('suppresses automatic responses', () => {
     expect(headerValue(message, 'auto-submitted')).toBe('auto-replied')
     expect(headerValue(message, 'x-auto-response-suppress')).toBe('All')
     expect(headerValue(message, 'x-mailscout-hop')).toBe('1')
   })
 
-  test('is 7-bit with CRLF, whatever came in', () => {
+  test('is 7-bit with CRLF, for any input', () => {
     const hostile = makeReturned({
       originalSubject: 'a\r\nBcc: victim@x.example\0 –\u2028 test',
       receivedLines: ['from \r\nEvil: 1\r\n\r\nhello -----BEGIN MAILSCOUT STAMP----- v=1', 'x'.repeat(5000)],
@@ -75,7 +75,7 @@ describe('the returned mail', () => {
     expect(hostile.match(/BEGIN MAILSCOUT STAMP-----/g)).toHaveLength(1)
   })
 
-  test('keeps at most 16 KiB of the way', () => {
+  test('quotes at most 16 KiB of Received headers', () => {
     const many = makeReturned({
       receivedLines: Array.from({ length: 500 }, () => 'from a.example by b.example with ESMTP; '.repeat(10)),
     })
@@ -83,14 +83,14 @@ describe('the returned mail', () => {
     for (const line of split(many).body.split('\r\n')) expect(line.length).toBeLessThanOrEqual(78)
   })
 
-  test('refuses to come from what is no address', () => {
+  test('refuses an invalid From address', () => {
     expect(() => makeReturned({ from: 'a@b.example\r\nX: y' })).toThrow(
       expect.objectContaining({ code: 'ADDRESS_INVALID' }),
     )
   })
 })
 
-describe('a return is known', () => {
+describe('a reply is recognised', () => {
   test.each(Object.entries(relayed).filter(([how]) => !how.includes('attachment')))('%s', (_, relay) => {
     const inbound = read(relay(returned))
     expect(inbound).toMatchObject({
@@ -102,11 +102,11 @@ describe('a return is known', () => {
     expect(inbound.kind === 'returned' && inbound.token.tid).toBe(tid)
   })
 
-  test('with every header of ours dropped', () => {
+  test('with all our headers removed', () => {
     expect(read(withoutOwnHeaders(returned))).toMatchObject({ kind: 'returned', stampMs: nowMs })
   })
 
-  test('as repeated, with the first stamp, and with a suspected clock', () => {
+  test('as a repeat, with the first timestamp and the suspect-clock flag', () => {
     const repeated = makeReturned({ firstStampMs: nowMs - 60_000, clockSuspect: true })
     expect(read(repeated)).toMatchObject({
       kind: 'returned',
@@ -118,7 +118,7 @@ describe('a return is known', () => {
   })
 })
 
-describe('a return is not proved', () => {
+describe('a reply is not authenticated', () => {
   test('by the token of another probe, even of the same root', () => {
     expect(readReturnedMail(returned, { ...trusted, probeX: makeKeys().x })).toMatchObject({
       kind: 'auto_reply',
@@ -129,20 +129,20 @@ describe('a return is not proved', () => {
     expect(readReturnedMail(returned, { ...trusted, rootKeysX: [makeKeys().x] }).kind).not.toBe('returned')
   })
 
-  test('by a stamp without token', () => {
+  test('by a timestamp without a token', () => {
     const stampOnly = returned
       .replace(/X-Mailscout-Token:.*\r\n([ \t].*\r\n)*/, '')
       .replace(/-----BEGIN MAILSCOUT TOKEN[\s\S]*TOKEN-----/, '')
     expect(read(stampOnly).kind).toBe('auto_reply')
   })
 
-  test('by a stamp for another test', () => {
+  test('by a timestamp for another test', () => {
     const other = returned.replaceAll(`tid=${tid}`, `tid=${tid.replace('ab', 'ac')}`)
     expect(read(other).kind).toBe('auto_reply')
   })
 
   test.each(['at=2026-11-23T15:33:48.123Z;', 'v=1;', 'responder=0.1.0'])(
-    'by a stamp without its %s',
+    'by a timestamp without its %s',
     (pair) => {
       expect(read(returned.replaceAll(pair, '')).kind).toBe('auto_reply')
     },
@@ -153,13 +153,13 @@ describe('a return is not proved', () => {
     expect(read(hinting)).toEqual({ kind: 'foreign' })
   })
 
-  test('by an absence note that quotes the test mail', () => {
+  test('by an out-of-office reply that quotes the test message', () => {
     const body = split(testMail).body.replace(/^/gm, '> ')
     const note = `From: ${target}\r\nSubject: I am away\r\nAuto-Submitted: auto-replied\r\n\r\n${body}`
     expect(read(note)).toMatchObject({ kind: 'auto_reply', tid })
   })
 
-  test('by a person who replies to the test mail and quotes it', () => {
+  test("by a person's reply that quotes the test message", () => {
     const body = split(testMail).body.replace(/^/gm, '> ')
     const reply = `From: ${target}\r\nIn-Reply-To: <${tid}@eu.probe.example>\r\n\r\nWhat is this?\r\n${body}`
     expect(read(reply)).toMatchObject({ kind: 'auto_reply', tid })
@@ -167,7 +167,7 @@ describe('a return is not proved', () => {
 })
 
 describe('an echo', () => {
-  test.each(Object.entries(relayed))('is our own mail come back without a stamp: %s', (_, relay) => {
+  test.each(Object.entries(relayed))('is our own message returned without a timestamp: %s', (_, relay) => {
     expect(read(relay(testMail))).toMatchObject({ kind: 'echo', token: { tid } })
   })
 })
@@ -223,7 +223,7 @@ describe('a report', () => {
     expect(read(makeReport({ envid: envelopeId(tid) }))).toMatchObject({ kind: 'bounce', tid, ...details })
   })
 
-  test('with our headers is a bounce of that test, and no echo', () => {
+  test('with our headers is a bounce of that test, not an echo', () => {
     expect(read(makeReport({ quote: split(testMail).head }))).toMatchObject({
       kind: 'bounce',
       tid,
@@ -232,11 +232,11 @@ describe('a report', () => {
     expect(read(makeReport({ quote: testMail }))).toMatchObject({ kind: 'bounce', tid })
   })
 
-  test('that quotes a returned mail, stamp and all, is no return', () => {
+  test('that quotes a reply, including its timestamp, is not a reply', () => {
     expect(read(makeReport({ quote: returned }))).toMatchObject({ kind: 'bounce', tid })
   })
 
-  test('without proof belongs to no test', () => {
+  test('without evidence of its origin belongs to no test', () => {
     const inbound = read(makeReport({ envid: 'somebody-else' }))
     expect(inbound.kind).toBe('bounce')
     expect(inbound).not.toHaveProperty('tid')
@@ -259,11 +259,11 @@ describe('a report', () => {
     expect(parseDsn(readMessage(makeReport({ action: 'exploded' })))).toBeUndefined()
   })
 
-  test('that is broken still is a bounce and no echo', () => {
+  test('that is malformed is still a bounce, not an echo', () => {
     expect(read(makeReport({ action: 'exploded', quote: testMail }))).toMatchObject({ kind: 'bounce', tid })
   })
 
-  test('from qmail is read as it writes it', () => {
+  test("in qmail's format is parsed", () => {
     const qmail = `From: MAILER-DAEMON@mx.customer.example\r\nSubject: failure notice\r\n\r\nHi. This is the qmail-send program at mx.customer.example.\r\nI'm afraid I wasn't able to deliver your message.\r\n\r\n<${target}>:\r\nSorry, no mailbox here by that name. (#5.1.1)\r\n\r\n--- Below this line is a copy of the message.\r\n\r\n${testMail}`
     expect(read(qmail)).toMatchObject({
       kind: 'bounce',
@@ -274,7 +274,7 @@ describe('a report', () => {
   })
 })
 
-test('any mail is read without a fault, and only genuine ones are returns', () => {
+test('any message is parsed without throwing, and only authentic ones are replies', () => {
   const pieces = [
     returned,
     testMail,
@@ -298,7 +298,7 @@ test('any mail is read without a fault, and only genuine ones are returns', () =
   )
 })
 
-test('one changed octet never makes a return of another test', () => {
+test('one changed octet never produces a reply to another test', () => {
   fc.assert(
     fc.property(fc.nat(returned.length - 1), fc.integer({ min: 0, max: 255 }), (at, octet) => {
       const inbound = read(`${returned.slice(0, at)}${String.fromCharCode(octet)}${returned.slice(at + 1)}`)
@@ -308,6 +308,6 @@ test('one changed octet never makes a return of another test', () => {
   )
 })
 
-test('header values of the same name come in the order of the mail', () => {
+test('values of a repeated header keep their order', () => {
   expect(headerValues(readMessage('a: 1\nb: 2\nA: 3\n\n'), 'A')).toEqual(['1', '3'])
 })

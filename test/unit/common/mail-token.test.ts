@@ -55,7 +55,7 @@ describe('jws', () => {
   const good = sign({ typ: 'a+jws', kid }, { n: 1 }, root.privateKey)
   const [h = '', p = '', s = ''] = good.split('.')
 
-  test('what was signed is read back', () => {
+  test('a signed document is read back', () => {
     expect(verify(good, expected)).toEqual({ kid, payload: { n: 1 } })
     expect(JSON.parse(Buffer.from(h, 'base64url').toString())).toEqual(header)
   })
@@ -101,13 +101,13 @@ describe('jws', () => {
     expect(codeOf(() => verify(text, expected))).toBe(code)
   })
 
-  test('a secret made of the public key opens nothing (HS256 confusion)', () => {
+  test('a signature that uses the public key as its secret is refused (HS256 confusion)', () => {
     const input = `${b64({ ...header, alg: 'HS256' })}.${p}`
     const mac = createHmac('sha256', root.x).update(input).digest('base64url')
     expect(codeOf(() => verify(`${input}.${mac}`, expected))).toBe('DOCUMENT_MALFORMED')
   })
 
-  test('no single changed character of a document gets through', () => {
+  test('a document with any single character changed is refused', () => {
     for (let at = 0; at < good.length; at++) {
       const changed = `${good.slice(0, at)}${good[at] === 'A' ? 'B' : 'A'}${good.slice(at + 1)}`
       expect(
@@ -117,7 +117,7 @@ describe('jws', () => {
     }
   })
 
-  test('a second spelling of the same signature is refused', () => {
+  test('an alternative encoding of the same signature is refused', () => {
     // 86 characters hold 516 bits for 512: the last character has four spare bits.
     const alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_'
     const twin = `${good.slice(0, -1)}${alphabet[alphabet.indexOf(good.slice(-1)) + 1]}`
@@ -127,7 +127,7 @@ describe('jws', () => {
 })
 
 describe('certificate and token', () => {
-  test('what a probe minted is read back with its certificate', () => {
+  test('a token that a probe minted is read back with its certificate', () => {
     const text = makeToken()
     const verified = verifyToken(text, [stranger.x, root.x])
     expect(verified.token).toEqual(claimsOf())
@@ -135,7 +135,7 @@ describe('certificate and token', () => {
     expect(verified.text).toBe(text)
   })
 
-  test('two copies of the longest token leave the mail below 8 KiB', () => {
+  test('two copies of the longest token keep the message under 8 KiB', () => {
     const ret = `${'r'.repeat(64)}@${'a'.repeat(63)}.${'b'.repeat(63)}.${'c'.repeat(57)}.ex`
     const text = makeToken({ ret, mon: 'm'.repeat(64), mid: `<${'i'.repeat(120)}@${'d'.repeat(120)}>` })
     expect(text.length).toBeLessThan(3072)
@@ -160,14 +160,14 @@ describe('certificate and token', () => {
     expect(codeOf(() => verifyToken(makeToken(changes), [root.x]))).toBe(code)
   })
 
-  test('without its root key nothing verifies, even what was genuine a moment ago', () => {
+  test('without its root key nothing verifies, even a token that just did', () => {
     const text = makeToken()
     expect(verifyToken(text, [root.x]).token).toEqual(verifyToken(text, [root.x]).token)
     for (const trusted of [[], [stranger.x]])
       expect(codeOf(() => verifyToken(text, trusted))).toBe('ISSUER_UNKNOWN')
   })
 
-  test('certificate and token do not pass for each other', () => {
+  test('a certificate is not accepted as a token, nor the reverse', () => {
     const [certificate = '', token = ''] = makeToken().split('~')
     expect(codeOf(() => verifyToken(`${token}~${certificate}`, [root.x]))).toBe('DOCUMENT_TYPE_WRONG')
     expect(codeOf(() => verifyToken(`${certificate}~${certificate}`, [root.x]))).toBe('DOCUMENT_TYPE_WRONG')
@@ -176,7 +176,7 @@ describe('certificate and token', () => {
     expect(codeOf(() => verifyToken(`${certificate}~${token}~${token}`, [root.x]))).toBe('DOCUMENT_MALFORMED')
   })
 
-  test('a token of one certificate does not go with another', () => {
+  test('a token is not accepted with another certificate', () => {
     const [certificate = ''] = makeToken({ probeKey: stranger }).split('~')
     const [, token = ''] = makeToken().split('~')
     expect(codeOf(() => verifyToken(`${certificate}~${token}`, [root.x]))).toBe('ISSUER_UNKNOWN')
@@ -202,7 +202,7 @@ describe('certificate and token', () => {
     expect(codeOf(() => verifyToken(text, [root.x]))).toBe(code)
   })
 
-  test('what could not be read is not minted', () => {
+  test('a token that could not be read back is not minted', () => {
     const certificate = { sub: probeId, x: probe.x, ret: 'no address', nbf: nowS, exp: nowS + 1 }
     expect(codeOf(() => mintCertificate(certificate, root.privateKey))).toBe('CERTIFICATE_INVALID')
     const claims = { ...claimsOf(), tid: 'x' }
@@ -216,7 +216,7 @@ describe('certificate and token', () => {
     ['a customer clock 30 s behind', -30_000, 'timely'],
     ['a customer clock an hour behind', -3_600_000, 'not_yet_valid'],
     ['two days later', 2 * 86_400_000, 'expired'],
-  ])('time is judged apart: %s', (_, shiftMs, expected) => {
+  ])('the validity period is checked separately: %s', (_, shiftMs, expected) => {
     expect(timeliness(verifyToken(makeToken(), [root.x]), nowMs + shiftMs)).toBe(expected)
   })
 })
@@ -235,7 +235,7 @@ test.each<[string, readonly string[], boolean]>([
   expect(returnDomainPinned(address, domains)).toBe(pinned)
 })
 
-test('the recipient is hashed without regard to case', () => {
+test('the recipient is hashed case-insensitively', () => {
   expect(recipientHash('Scout@Customer.Example')).toBe(recipientHash('scout@customer.example'))
 })
 

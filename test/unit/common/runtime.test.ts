@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
 
-test('a timer does not call back before its time', async () => {
+test('a timer never fires early', async () => {
   for (let delayMs = 0; delayMs < 8; delayMs += 0.3) {
     const setAtMs = systemRuntime.monotonicMs()
     await new Promise<void>((resolve) => systemRuntime.setTimer(delayMs, resolve))

@@ -1,4 +1,6 @@
-/** Sealed documents are read by other versions and, as pages, named by the hash of their bytes. */
+/**
+ * Sealed documents are read by other versions, and assignment chunks are named by the hash of their bytes.
+ */
 import { type JWTPayload, SignJWT } from 'jose'
 import { expect, test } from 'vitest'
 import { createKeyPair } from '../../../common/wire/keys.ts'
@@ -12,7 +14,7 @@ const signed = () =>
     .setIssuer('probe')
     .setAudience('coordinator')
 
-test('a document has the bytes that jose gives it', async () => {
+test('a document is byte-identical to the one that jose produces', async () => {
   const parties = { key, issuer: 'probe', audience: 'coordinator' }
   expect(await seal('probe_proof', body, parties)).toBe(await signed().sign(key.privateKey))
   const whole = { ...parties, issuedAtMs: 1_795_000_000_999, expiresAtMs: 1_795_000_060_000, id: 'one' }

@@ -16,13 +16,13 @@ test.each([
   ['the same letters in other names', key, box, ['acmes', 'ecret-1']],
   ['a byte more', key, Buffer.concat([box, Buffer.from('x')]), ['acme', 'secret-1']],
   ['a cut end', key, box.subarray(0, 20), ['acme', 'secret-1']],
-])('and not with %s', (_, otherKey, otherBox, names) => {
+])('a box does not open with %s', (_, otherKey, otherBox, names) => {
   expect(() => decrypt(otherKey, otherBox, names)).toThrow(
     expect.objectContaining({ code: 'SECRET_UNREADABLE' }),
   )
 })
 
-test('two ends agree on a key that a third does not have', () => {
+test('two parties agree on a key that a third does not have', () => {
   const [one, other, third] = [createBoxKeyPair(), createBoxKeyPair(), createBoxKeyPair()]
   expect(agreedKey(one, other.x)).toEqual(agreedKey(other, one.x))
   expect(agreedKey(third, one.x)).not.toEqual(agreedKey(other, one.x))

@@ -1,4 +1,4 @@
-/** A misspelt setting is reported at the start, with the setting that was probably meant. */
+/** A misspelt setting is reported at start-up, with the setting that was probably meant. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
@@ -7,7 +7,7 @@ import { readResponderConfig } from '../../../responder/config.ts'
 
 const root = join(import.meta.dirname, '../../..')
 
-describe('variables that nobody reads', () => {
+describe('unknown variables', () => {
   it.each([
     ['MAILSCOUT_SMS_GATEWAY', 'MAILSCOUT_SMS_GATEWAYS'],
     ['mailscout_sms_gateways', 'MAILSCOUT_SMS_GATEWAYS'],
@@ -17,11 +17,11 @@ describe('variables that nobody reads', () => {
     ['MAILSCOUT_PUBLIC_URL', 'PUBLIC_URL'],
     ['MAILSCOUT_PORT', 'PORT'],
     ['MAILSCOUT_COLOUR_OF_THE_SKY', null],
-  ])('%s was probably meant for %s', (name, meant) => {
+  ])('%s is probably a misspelling of %s', (name, meant) => {
     expect(unreadSettings({ [name]: 'x' })).toEqual([{ name, meant }])
   })
 
-  it('are no settings of another part, none of the system, and none that a service manager makes', () => {
+  it("exclude other parts' settings, system variables and those that a service manager sets", () => {
     const environment = {
       MAILSCOUT_INBOX: 'smtp://0.0.0.0:25',
       MAILSCOUT_KEY: 'msk_…',
@@ -35,14 +35,14 @@ describe('variables that nobody reads', () => {
     expect(unreadSettings(environment)).toEqual([])
   })
 
-  it('are told of without their value, which may be a secret', () => {
+  it('are reported without their value, which may be a secret', () => {
     const [setting] = unreadSettings({ MAILSCOUT_OPERATOR_KEYS: 'hunter2' })
     expect(setting && unreadText(setting)).toBe(
       'MAILSCOUT_OPERATOR_KEYS is set but not recognized: did you mean MAILSCOUT_OPERATOR_KEY?',
     )
   })
 
-  it('are named where the responder finds no configuration', () => {
+  it('are named when the responder finds no configuration', () => {
     const read = () => readResponderConfig({ MAILSCOUT_RESPONDER_CONF: '/tmp/responder.json' })
     expect(read).toThrow(/\/etc\/mailscout\/responder\.json.*did you mean MAILSCOUT_RESPONDER_CONFIG/)
   })

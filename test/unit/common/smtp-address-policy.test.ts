@@ -13,7 +13,7 @@ describe('which addresses may be connected to', () => {
     '64:ff9b::808:808',
     '2002:808:808::1',
     '::ffff:8.8.8.8',
-  ])('%s may', (address) => {
+  ])('%s is allowed', (address) => {
     expect(checkTarget(address, 25, none)).toEqual({ allowed: true })
   })
 
@@ -73,14 +73,14 @@ describe('which addresses may be connected to', () => {
     '2130706433',
     '127.1',
     '[::1]',
-  ])('%j may not', (address) => {
+  ])('%j is not allowed', (address) => {
     expect(checkTarget(address, 25, none)).toMatchObject({
       allowed: false,
       reason: expect.stringMatching(/./),
     })
   })
 
-  it('says why', () => {
+  it('a refusal gives its reason', () => {
     expect(checkTarget('10.0.0.1', 25, none)).toEqual({
       allowed: false,
       reason: '10.0.0.1 is a private network, not a public mail server',
@@ -114,12 +114,12 @@ describe('private networks that are allowed', () => {
     }
   })
 
-  it('open no others', () => {
+  it('allow no other networks', () => {
     for (const address of ['10.2.0.1', '192.168.7.8', '::ffff:10.2.0.1'])
       expect(check(address, 25, policy)).toBe(false)
   })
 
-  it('never open a metadata service', () => {
+  it('never allow a metadata service', () => {
     const all = createAddressPolicy(['0.0.0.0/0', '::/0'])
     for (const address of [
       '169.254.169.254',
@@ -135,7 +135,7 @@ describe('private networks that are allowed', () => {
     }
   })
 
-  it('are not reached through machines of others', () => {
+  it('are not reachable through NAT64 or 6to4 addresses', () => {
     const onlyTen = createAddressPolicy(['10.0.0.0/8'])
     expect(check('64:ff9b::a00:1', 25, onlyTen)).toBe(false)
     expect(check('2002:a00:1::1', 25, onlyTen)).toBe(false)
@@ -150,7 +150,7 @@ describe('private networks that are allowed', () => {
     '10.0.0.0/8/9',
     '10.0.0.0/',
     '',
-  ])('%j is no network', (network) => {
+  ])('%j is not a network', (network) => {
     expect(() => createAddressPolicy([network])).toThrow(/must be networks like/)
   })
 })

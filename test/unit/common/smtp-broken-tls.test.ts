@@ -3,7 +3,7 @@ import { hourMs } from '../../../common/durations.ts'
 import { BrokenTls } from '../../../common/smtp/broken-tls.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 
-test('a server that failed at TLS is known by address and port, for four hours', () => {
+test('a server whose TLS failed is remembered by address and port for four hours', () => {
   const runtime = new FakeRuntime()
   const broken = new BrokenTls(runtime)
   broken.add('192.0.2.1', 25)
@@ -20,7 +20,7 @@ test('a server that may have repaired its TLS is forgotten at once', () => {
   expect(broken.has('192.0.2.1', 25)).toBe(false)
 })
 
-test('of more than a thousand servers the one that failed longest ago is forgotten', () => {
+test('beyond a thousand servers, the oldest failure is forgotten', () => {
   const broken = new BrokenTls(new FakeRuntime())
   for (let port = 1; port <= 1000; port++) broken.add('192.0.2.1', port)
   broken.add('192.0.2.1', 1)

@@ -16,12 +16,12 @@ const dsn = { envid: 'test=1+2', notify: ['FAILURE', 'DELAY'] } as const
 const size = { bytes: 321, eightBit: false }
 
 describe('the envelope', () => {
-  it('asks for nothing that is not offered', () => {
+  it('uses no extension that is not offered', () => {
     expect(mailCommand(envelope, size, offered(), dsn)).toBe('MAIL FROM:<rt@probe.example>')
     expect(rcptCommand(envelope, offered(), dsn)).toBe('RCPT TO:<scout@customer.example>')
   })
 
-  it('declares the size and asks for notifications where they are offered', () => {
+  it('declares the size and requests DSNs if the server offers them', () => {
     const all = offered('SIZE 0', 'DSN', '8BITMIME')
     expect(mailCommand(envelope, size, all, dsn)).toBe(
       'MAIL FROM:<rt@probe.example> SIZE=321 RET=HDRS ENVID=test+3D1+2B2',
@@ -32,13 +32,13 @@ describe('the envelope', () => {
     )
   })
 
-  it('asks for no notification to the null sender', () => {
+  it('requests no DSN for the null sender', () => {
     const answer = { from: '', to: 'rt@probe.example' }
     expect(mailCommand(answer, size, offered('DSN'), dsn)).toBe('MAIL FROM:<>')
     expect(rcptCommand(answer, offered('DSN'), dsn)).toBe('RCPT TO:<rt@probe.example>')
   })
 
-  it('marks an address outside ASCII', () => {
+  it('marks a non-ASCII address', () => {
     expect(
       mailCommand({ from: 'jörg@x.example', to: 'a@b.example' }, size, offered('SMTPUTF8'), undefined),
     ).toBe('MAIL FROM:<jörg@x.example> SMTPUTF8')
@@ -61,20 +61,20 @@ describe('the envelope', () => {
     )
   })
 
-  it('has a null sender and no null recipient', () => {
+  it('allows a null sender but no null recipient', () => {
     expect(checkAddress('', 'envelope.from')).toBe('')
     expect(() => checkAddress('', 'envelope.to')).toThrow()
   })
 
-  it.each(['mx.example\r\nMAIL', 'a b', '', '[::1', 'a]'])('refuses to call itself %j', (name) => {
+  it.each(['mx.example\r\nMAIL', 'a b', '', '[::1', 'a]'])('refuses the EHLO name %j', (name) => {
     expect(() => checkHeloName(name)).toThrow(expect.objectContaining({ field: 'heloName' }))
   })
 
-  it.each(['eu.probe.example', '[192.0.2.1]', '[IPv6:2001:db8::1]'])('may call itself %s', (name) => {
+  it.each(['eu.probe.example', '[192.0.2.1]', '[IPv6:2001:db8::1]'])('accepts the EHLO name %s', (name) => {
     expect(checkHeloName(name)).toBe(name)
   })
 
-  it('writes xtext as RFC 3461 wants it', () => {
+  it('encodes xtext as RFC 3461 requires', () => {
     expect(xtext('a+b=c d~é')).toBe('a+2Bb+3Dc+20d~+C3+A9')
   })
 })
@@ -106,12 +106,12 @@ describe('the body', () => {
     )
   })
 
-  it('notices eight-bit bytes', () => {
+  it('detects eight-bit bytes', () => {
     expect(encodeBody(Buffer.from('ü\r\n')).eightBit).toBe(true)
     expect(encodeBody(Buffer.from('u\r\n')).eightBit).toBe(false)
   })
 
-  it('ends exactly once, and says the same when unstuffed', () => {
+  it('has exactly one terminator, and is unchanged after unstuffing', () => {
     const line = fc.string({ unit: fc.constantFrom('.', 'a', ' '), maxLength: 5 })
     fc.assert(
       fc.property(fc.array(line, { maxLength: 8 }), (lines) => {

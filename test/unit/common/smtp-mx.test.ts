@@ -8,7 +8,7 @@ import {
 } from '../../../common/smtp/mx.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 
-/** A zone: what is not in it does not exist; a text is an error code. */
+/** A DNS zone. Names that are not in it do not exist, and a string value is an error code. */
 type Zone = Record<
   string,
   { mx?: [number, string][] | string; a?: string[] | string; aaaa?: string[] | string }
@@ -32,7 +32,7 @@ const look = (domain: string, zone: Zone, runtime = new FakeRuntime()) =>
   resolveMailHosts(domain, zoneResolver(zone), runtime)
 
 describe('the mail servers of a domain', () => {
-  it('come by priority, IPv4 before IPv6, without the dot of the root', async () => {
+  it('are sorted by priority, IPv4 before IPv6, without the trailing dot', async () => {
     const zone: Zone = {
       'customer.example': {
         mx: [
@@ -56,7 +56,7 @@ describe('the mail servers of a domain', () => {
     ])
   })
 
-  it('of equal priority come in an order that changes', async () => {
+  it('of equal priority are shuffled', async () => {
     const names = ['a', 'b', 'c', 'd', 'e']
     const zone: Zone = { 'x.example': { mx: names.map((name) => [10, name]) } }
     for (const name of names) zone[name] = { a: ['192.0.2.1'] }
@@ -67,7 +67,7 @@ describe('the mail servers of a domain', () => {
     expect(orders.size).toBeGreaterThan(5)
   })
 
-  it('are the domain itself where it has no MX', async () => {
+  it('are the domain itself if it has no MX', async () => {
     expect(await look('x.example', { 'x.example': { a: ['192.0.2.9'] } })).toEqual([
       { host: 'x.example', priority: 0, addresses: [{ address: '192.0.2.9', family: 4 }] },
     ])
@@ -86,7 +86,7 @@ describe('the mail servers of a domain', () => {
     expect(hosts.flatMap(({ addresses }) => addresses)).toHaveLength(mailAddressesMax)
   })
 
-  it('are those that could be found, when another could not', async () => {
+  it('are those that resolve, if another does not', async () => {
     const zone: Zone = {
       'x.example': {
         mx: [
@@ -164,11 +164,11 @@ describe('the mail servers of a domain', () => {
   it.each([
     ['[192.0.2.7]', '192.0.2.7', 4],
     ['[IPv6:2001:db8::7]', '2001:db8::7', 6],
-  ])('%s is an address by itself', async (domain, address, family) => {
+  ])('%s is an address literal', async (domain, address, family) => {
     expect(await look(domain, {})).toEqual([{ host: address, priority: 0, addresses: [{ address, family }] }])
   })
 
-  it('are asked for by the ASCII form of the name', async () => {
+  it('are looked up by the ASCII form of the name', async () => {
     expect((await look('bücher.example', { 'xn--bcher-kva.example': { a: ['192.0.2.1'] } }))[0]?.host).toBe(
       'xn--bcher-kva.example',
     )
@@ -182,7 +182,7 @@ describe('the mail servers of a domain', () => {
   )
 })
 
-describe('a host that was named', () => {
+describe('an explicit host', () => {
   it('is looked up without MX, or is an address', async () => {
     const resolver = zoneResolver({ 'relay.example': { mx: [[1, 'other']], a: ['192.0.2.1'] } })
     expect((await resolveHost('relay.example', resolver)).addresses).toEqual([
@@ -193,7 +193,7 @@ describe('a host that was named', () => {
     await expect(resolveHost('gone.example', resolver)).rejects.toMatchObject({ code: 'MAIL_HOST_NOT_FOUND' })
   })
 
-  it("is looked up in the machine's own way where DNS does not know it, or there is none", async () => {
+  it('falls back to the system resolver if DNS does not know it or is unavailable', async () => {
     const lookup = async () => ['192.0.2.5']
     expect((await resolveHost('relay', { ...zoneResolver({}), lookup })).addresses).toEqual([
       { address: '192.0.2.5', family: 4 },
@@ -208,14 +208,14 @@ describe('a host that was named', () => {
     await expect(resolveHost('relay', nowhere)).rejects.toMatchObject({ code: 'MAIL_HOST_NOT_FOUND' })
   })
 
-  it('is not looked up so where DNS is silent: that blocks, and a dead zone would hold up the tests of others', async () => {
+  it('has no fallback on a DNS timeout, because the blocking look-up would delay other tests', async () => {
     const silent = () => Promise.reject(Object.assign(new Error('x'), { code: 'ETIMEOUT' }))
     const lookup = () => Promise.reject(new Error('asked all the same'))
     const resolver = { ...zoneResolver({}), resolve4: silent, resolve6: silent, lookup }
     await expect(resolveHost('relay', resolver)).rejects.toMatchObject({ code: 'DNS_UNAVAILABLE' })
   })
 
-  it('has the addresses of one family only where that is asked for, and no fault of the other', async () => {
+  it('resolves only the requested address family, and ignores errors of the other', async () => {
     const both = zoneResolver({ 'relay.example': { a: ['192.0.2.1'], aaaa: ['2001:db8::1'] } })
     expect((await resolveHost('relay.example', both, 6)).addresses).toEqual([
       { address: '2001:db8::1', family: 6 },

@@ -62,11 +62,11 @@ describe('reading replies', () => {
     expect(parse(text)).toMatchObject({ replies: [], fault: expect.stringMatching(message) })
   })
 
-  it('gives out what came before the fault and nothing after it', () => {
+  it('returns the replies before an error and none after it', () => {
     expect(parse('250 ok\r\nnonsense\r\n250 later\r\n').replies).toEqual([{ code: 250, lines: ['ok'] }])
   })
 
-  it('reads the same however the bytes are cut', () => {
+  it('parses the same however the bytes are split', () => {
     const line = fc.oneof(
       fc
         .tuple(
@@ -108,8 +108,8 @@ describe('reading replies', () => {
   })
 })
 
-describe("the server's words", () => {
-  it('are bounded and plain', () => {
+describe('server responses', () => {
+  it('are truncated and sanitised', () => {
     const text = smtpResponse({ code: 550, enhanced: '5.7.1', lines: ['5.7.1 no', 'x'.repeat(5000)] })
     expect(text).toMatchObject({ code: 550, enhanced: '5.7.1' })
     expect(text.text).toHaveLength(1000)
@@ -149,7 +149,7 @@ describe('EHLO', () => {
     expect(parseCapabilities({ code: 250, lines })).toMatchObject(expected)
   })
 
-  it('has no size limit where SIZE is not offered', () => {
+  it('has no size limit if SIZE is not offered', () => {
     expect(parseCapabilities({ code: 250, lines: ['mx'] })).not.toHaveProperty('sizeMax')
   })
 })

@@ -1,4 +1,4 @@
-/** What people type and copy, and what becomes of it. */
+/** How typed and pasted input is normalised. */
 import { describe, expect, test } from 'vitest'
 import { mailboxError, oneLine, readMailbox, readServer, unquoted } from '../../../common/typed.ts'
 
@@ -27,7 +27,7 @@ test.each([
   expect(unquoted(typed)).toBe(value)
 })
 
-test('long runs of blanks and marks take no time', () => {
+test('long runs of spaces and punctuation are handled quickly', () => {
   const startedMs = performance.now()
   for (const run of [' ', '\u200b', ' \u200b', '\t']) oneLine(`a${run.repeat(200_000)}b`)
   expect(performance.now() - startedMs).toBeLessThan(2000)
@@ -51,12 +51,12 @@ describe('a mail address', () => {
     expect(readMailbox(typed)).toBe('scout@acme.example')
   })
 
-  test('of a domain in its own script is that of its ASCII form', () => {
+  test('with an international domain is converted to ASCII', () => {
     expect(readMailbox('scout@Zürich.example')).toBe('scout@xn--zrich-kva.example')
     expect(readMailbox('scout@xn--zrich-kva.example')).toBe('scout@xn--zrich-kva.example')
   })
 
-  test('keeps its capitals before the @, and what is none stays what it is', () => {
+  test('keeps its capitals before the @, and invalid input is left unchanged', () => {
     expect(readMailbox('Scout.O@Acme.example')).toBe('Scout.O@acme.example')
     for (const text of ['scout', 'a b@x.example', 'scout@127.0.0.1']) expect(readMailbox(text)).toBe(text)
   })

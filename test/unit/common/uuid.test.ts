@@ -6,7 +6,7 @@ const runtimeOf = (bytes: () => Uint8Array) => {
   return { clock, runtime: { wallMs: () => clock.ms, randomBytes: bytes } }
 }
 
-test('ids that are made within one millisecond sort in their order, whatever is drawn', () => {
+test('ids created within one millisecond sort in creation order, for any random bytes', () => {
   let drawn = 255
   const { clock, runtime } = runtimeOf(() => new Uint8Array(16).fill(drawn--))
   const ids = Array.from({ length: 200 }, (_, index) => {
@@ -18,7 +18,7 @@ test('ids that are made within one millisecond sort in their order, whatever is 
     expect(id).toMatch(/^[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/)
 })
 
-test('two that make ids at the same moment do not wait for each other: what is drawn keeps them apart', () => {
+test('two generators at the same moment produce different ids through their random bytes', () => {
   const [one, other] = [
     runtimeOf(() => new Uint8Array(16).fill(1)),
     runtimeOf(() => new Uint8Array(16).fill(2)),

@@ -82,7 +82,7 @@ test.each([
   [`customer,domain\n${'A,a.example\n'.repeat(1001)}`, 'more than 1000 rows'],
 ])('a table that cannot be read is refused: %#', (file, why) => expect(() => rowsOf(file)).toThrow(why))
 
-test('an import leaves places free on each probe, and avoids those without port 25', () => {
+test('an import leaves spare capacity on each probe, and avoids those without port 25', () => {
   const probe = (id: string, running: number, port_25_blocked = false) => ({ id, running, port_25_blocked })
   expect(freePlaces([probe('a', 5), probe('b', 3), probe('c', 0, true)])).toEqual(['b', 'b', 'a', 'b'])
   expect(freePlaces([probe('c', 4, true)])).toEqual(['c', 'c'])

@@ -20,7 +20,7 @@ async function install(name: string, programs: Record<string, string>): Promise<
   return folder
 }
 
-test('a PostgreSQL of this machine is used if it is whole and of the version that the data need', async () => {
+test('a local PostgreSQL is used if it is complete and has the version that the data need', async () => {
   const [of18, of15] = ['postgres (PostgreSQL) 18.6', 'postgres (PostgreSQL) 15.14 (Debian 15.14-0+deb12u1)']
   const older = await install('older', { postgres: of15, initdb: '' })
   const alone = await install('alone', { postgres: of18 })

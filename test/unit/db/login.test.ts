@@ -1,4 +1,4 @@
-/** Servers that are not what the URL takes them for. */
+/** Servers that are not what the connection URL expects. */
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'

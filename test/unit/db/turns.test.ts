@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { type Scope, Turns } from '../../../coordinator/store/db/turns.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 
-/** A queue with one letter for each item: its customer. `searchMs`: what skipping a backlog costs. */
+/** A queue with one letter per item, naming its customer. `searchMs` is the cost of skipping a backlog. */
 function queueOf(letters: string, searchMs = 0) {
   const runtime = new FakeRuntime()
   const turns = new Turns(2, runtime)
@@ -35,7 +35,7 @@ test.each([
   expect(await queueOf(queued).take(served.length)).toBe(served)
 })
 
-test('after a slow search, turns last ten times as long as it took', async () => {
+test('after a slow search, turns last ten times as long as the search', async () => {
   const { runtime, take } = queueOf('aaaaaaaabbbb', 100)
   expect(await take(9)).toBe('aabbaaaaa')
   runtime.advance(1000)

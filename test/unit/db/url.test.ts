@@ -50,7 +50,7 @@ test.each([
   expect(configured(`postgres://u@db/m?${query}`).tls).toMatchObject({ attempts, verify })
 })
 
-test('parameters for other clients are dropped, and the rest is for the server', () => {
+test('parameters for other clients are dropped, and the rest are passed to the server', () => {
   const query = 'pgbouncer=true&supa=base-pooler.x&schema=public&gssencmode=disable&keepalives=1&work_mem=8MB'
   expect(configured(`postgres://u@db/m?${query}`).settings).toEqual({ work_mem: '8MB' })
 })
@@ -80,7 +80,7 @@ test.each([
   ['postgres://u:secret@db/m?gssencmode=require', 'gssencmode: use sslmode=verify-full'],
   ['postgres://u:secret@db/m?require_auth=scram-sha-256', 'require_auth: use channel_binding=require'],
   ['postgres://u:secret@db/m?sslcrl=crl.pem', 'sslcrl but no sslrootcert'],
-])('%s is refused without its password', (url, text) => {
+])('%s is refused without quoting its password', (url, text) => {
   expect(() => configured(url)).toThrow(new RegExp(`DATABASE_URL .*${text}`))
   expect(() => configured(url)).not.toThrow('secret')
 })

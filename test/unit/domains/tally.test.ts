@@ -56,6 +56,6 @@ test.each([
   expect(after(regions, story)).toBe(status)
 })
 
-test('what is optional may be switched off', () => {
+test('an optional record may be removed', () => {
   expect(after('eu us', 'eu:good eu:absent us:absent', 'mta_sts')).toBe('advice')
 })

@@ -67,7 +67,7 @@ const ofSlot = (slot: number, changes: Partial<TestResult> = {}): TestResult => 
 }
 const job = { cause: 'job', slot: null, slot_at: null, generation: null } as const
 
-describe('a result is taken', () => {
+describe('a result is accepted', () => {
   test.each<[string, TestResult]>([
     ['of the first slot held', ofSlot(10)],
     ['of the last slot held', ofSlot(70)],
@@ -129,7 +129,7 @@ describe('a result is refused', () => {
   })
 })
 
-describe('mail over one route', () => {
+describe('a test of one route', () => {
   const given = {
     customer_id: 'customer',
     monitor_id: uuidOf(1),
@@ -140,7 +140,7 @@ describe('mail over one route', () => {
   const routeCheck = new Map<string, GivenJob>([[uuidOf(77), { ...given, id: uuidOf(77), cause: 'routes' }]])
   const recent = { started_at: nowMs - 2000, finished_at: nowMs - 1000 }
 
-  test('is no result, whatever its probe makes of it: a survey has none', () => {
+  test('is refused if reported as an ordinary result, because a route check has none', () => {
     const result = ofSlot(20, { ...job, job_id: uuidOf(77) })
     expect(admit(result, [holding], routeCheck, nowMs)).toMatchObject({ code: 'RESULT_FOREIGN' })
   })
@@ -165,7 +165,7 @@ describe('mail over one route', () => {
     )
   })
 
-  test('is refused of a job that asked for a vote', () => {
+  test('is refused for a confirmation job', () => {
     const confirmation = new Map<string, GivenJob>([
       [uuidOf(77), { ...given, id: uuidOf(77), cause: 'confirm' }],
     ])

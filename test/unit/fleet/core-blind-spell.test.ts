@@ -1,6 +1,6 @@
 /**
- * When many monitors cannot be judged at once, the first few are reported one by one and the others together,
- * at most once an hour.
+ * When many monitors cannot be evaluated at once, the first few are reported one by one and the others
+ * together, at most once an hour.
  */
 import { describe, expect, test } from 'vitest'
 import {
@@ -17,12 +17,12 @@ const begun = (): MonitoringOutage => {
   return spell
 }
 
-describe('monitors that cannot be judged', () => {
-  test.each([1, 4])('are told of one by one up to the fourth: %i', (unevaluated) => {
+describe('monitors that cannot be evaluated', () => {
+  test.each([1, 4])('are reported one by one up to the fourth: %i', (unevaluated) => {
     expect(reportUnevaluated(null, unevaluated, incident, 0)).toEqual({ spell: null, telling: 'alone' })
   })
 
-  test('are told of as one from the fifth on, whose code the page bears', () => {
+  test("are reported together from the fifth on, under the fifth one's incident code", () => {
     const spell = {
       customer_id: 'customer',
       incident_id: 'fifth',
@@ -34,7 +34,7 @@ describe('monitors that cannot be judged', () => {
     expect(reportUnevaluated(null, 5, incident, 0)).toEqual({ spell, telling: 'together' })
   })
 
-  test('that join are not told of for an hour, and then once more for all, as the same spell', () => {
+  test('that join later are reported together after an hour, as the same monitoring outage', () => {
     const later = { ...incident, id: 'later', code: 'WXYZ' }
     expect(reportUnevaluated(begun(), 500, later, 60 * min - 1)).toEqual({ spell: begun(), telling: 'not' })
     const again = reportUnevaluated(begun(), 501, later, 60 * min)
@@ -42,7 +42,7 @@ describe('monitors that cannot be judged', () => {
     expect(reportUnevaluated(again.spell, 502, later, 61 * min).telling).toBe('not')
   })
 
-  test('are a spell until no more than four are left', () => {
+  test('remain a monitoring outage until at most four are left', () => {
     expect([5, 4, 0].map(isMonitoringOutageOver)).toEqual([false, true, true])
   })
 })

@@ -1,6 +1,6 @@
 /**
- * When many mail systems fail at once: pages wait for three minutes at most, the operator is told once, and
- * it ends by itself.
+ * When many mail systems fail at once, alerts wait at most three minutes, the operator is notified once, and
+ * the hold ends by itself.
  */
 import { describe, expect, test } from 'vitest'
 import {
@@ -13,7 +13,7 @@ const min = 60_000
 const none: MassOutageHold = { since_ms: null, seen_ms: null }
 const mass: Fleet = { failing: 10, watched: 40 }
 
-describe('a mass failure', () => {
+describe('a mass outage', () => {
   test.each<[string, Fleet, boolean]>([
     ['four of ten: too few to be one', { failing: 4, watched: 10 }, false],
     ['five of fifty: a tenth', { failing: 5, watched: 50 }, true],
@@ -25,7 +25,7 @@ describe('a mass failure', () => {
     expect(reviewMassOutageHold(none, fleet, 0).begins).toBe(expected)
   })
 
-  test('holds a page until three minutes after it began, whenever the page is due, and tells the operator once', () => {
+  test('holds any alert until three minutes after it began, and notifies the operator once', () => {
     const first = reviewMassOutageHold(none, mass, 0)
     expect(first).toEqual({ guard: { since_ms: 0, seen_ms: 0 }, holdUntilMs: 3 * min, begins: true })
     const second = reviewMassOutageHold(first.guard, mass, 2 * min)
@@ -36,7 +36,7 @@ describe('a mass failure', () => {
     })
   })
 
-  test('that goes on holds no further page, however long it goes on', () => {
+  test('that continues holds no further alerts, however long it lasts', () => {
     let guard = reviewMassOutageHold(none, mass, 0).guard
     for (let at = 3 * min; at < 600 * min; at += min) {
       const next = reviewMassOutageHold(guard, mass, at)
@@ -45,7 +45,7 @@ describe('a mass failure', () => {
     }
   })
 
-  test('is another one only after half an hour without', () => {
+  test('counts as a new one only after half an hour without one', () => {
     const { guard } = reviewMassOutageHold(none, mass, 0)
     expect(reviewMassOutageHold(guard, mass, 30 * min).begins).toBe(false)
     expect(reviewMassOutageHold(guard, mass, 30 * min + 1)).toMatchObject({
@@ -55,7 +55,7 @@ describe('a mass failure', () => {
     expect(reviewMassOutageHold(guard, { failing: 1, watched: 40 }, 31 * min).guard).toEqual(none)
   })
 
-  test('holds also the pages of the few that come after its wave, in its three minutes', () => {
+  test('also holds the alerts of a few later failures within its three minutes', () => {
     const { guard } = reviewMassOutageHold(none, mass, 0)
     expect(reviewMassOutageHold(guard, { failing: 1, watched: 40 }, min).holdUntilMs).toBe(3 * min)
   })

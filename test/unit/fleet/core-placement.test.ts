@@ -35,8 +35,8 @@ const distinctRegions = (chosen: readonly Candidate[]) =>
 const byId = (all: readonly Candidate[], holders: readonly Holder[]) =>
   holders.flatMap(({ probe_id }) => all.filter((candidate) => candidate.probe_id === probe_id))
 
-describe('choosing vantages', () => {
-  test('takes as many distinct regions as there are, and only then a second one of the same', () => {
+describe('choosing locations', () => {
+  test('uses every distinct region before a second probe from the same one', () => {
     fc.assert(
       fc.property(monitorId, probes, fc.integer({ min: 1, max: 5 }), (id, all, count) => {
         const chosen = chooseLocations(id, all, count)
@@ -60,7 +60,7 @@ describe('choosing vantages', () => {
     for (const { probe_id } of all) expect(chosen.filter((id) => id === probe_id).length).toBeGreaterThan(60)
   })
 
-  test('phases are spread evenly over the period', () => {
+  test('phases are spread evenly over the interval', () => {
     expect([0, 1, 2].map((index) => phaseMs(1200, index, 3))).toEqual([0, 400_000, 800_000])
   })
 })
@@ -69,7 +69,7 @@ describe('filling positions', () => {
   const fill = (id: string, count: number, holders: Holder[], all: ReturnType<typeof candidate>[]) =>
     fillPositions(id, count, holders, all)
 
-  test('asked again, it changes nothing: nobody is moved for nothing', () => {
+  test('is idempotent, so no probe is moved needlessly', () => {
     fc.assert(
       fc.property(monitorId, probes, fc.integer({ min: 1, max: 5 }), (id, all, count) => {
         const first = fill(id, count, [], all)
@@ -80,7 +80,7 @@ describe('filling positions', () => {
     )
   })
 
-  test('every position once, every probe once, never more than there are', () => {
+  test('uses each position and each probe at most once, and no more than exist', () => {
     fc.assert(
       fc.property(monitorId, probes, probes, fc.integer({ min: 1, max: 5 }), (id, before, after, count) => {
         const filled = fill(id, count, fill(id, count, [], before), after)
@@ -93,7 +93,7 @@ describe('filling positions', () => {
     )
   })
 
-  test('healthy holders in distinct regions keep their places whatever else changes', () => {
+  test('healthy probes in distinct regions keep their positions whatever else changes', () => {
     fc.assert(
       fc.property(
         monitorId,
@@ -123,7 +123,7 @@ describe('filling positions', () => {
     )
   })
 
-  test('a lost holder gives its place to a healthy newcomer, and keeps it where there is none', () => {
+  test('an offline probe is replaced by a healthy one, and keeps its position if there is none', () => {
     const held = [
       { probe_id: 'a', position: 0 },
       { probe_id: 'b', position: 1 },
@@ -137,7 +137,7 @@ describe('filling positions', () => {
     ])
   })
 
-  test('a newcomer from another region takes the place of one that shares its region with another holder', () => {
+  test('a probe from a new region replaces one that shares its region with another', () => {
     const held = [
       { probe_id: 'a', position: 0 },
       { probe_id: 'b', position: 1 },

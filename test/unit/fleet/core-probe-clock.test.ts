@@ -7,12 +7,12 @@ const estimate = (sealedAgoMs: number) =>
 it.each([
   ['is behind', 200_400, 199_900],
   ['is ahead', -58_600, -59_100],
-])('a clock that %s shows in the batches that it has sealed', (_, sealedAgoMs, lacksMs) => {
+])('a clock that %s is detected from the timestamps of its batches', (_, sealedAgoMs, lacksMs) => {
   expect(estimate(sealedAgoMs)).toBe(lacksMs)
 })
 
 it.each([-4000, 0, 80, 999, 1500, 5400])(
-  'a clock that seems to lack no more than the way may take is right (%i ms)',
+  "an offset within a batch's possible transit time is ignored (%i ms)",
   (sealedAgoMs) => {
     expect(estimate(sealedAgoMs)).toBeNull()
   },

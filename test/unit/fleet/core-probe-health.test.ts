@@ -10,7 +10,7 @@ import {
 } from '../../../coordinator/core/fleet/probe-health.ts'
 import { type SelfCheckCase, selfCheckCases } from '../../support/control-trip-cases.ts'
 
-/** Mutants refer to these tests by their whole names. */
+/** Mutants refer to these tests by their full names. */
 const named = selfCheckCases.map((known): [string, SelfCheckCase] => [known.what, known])
 const upMs = 7_000_000
 const own = (outcome: OwnTest['outcome'], seconds: number): OwnTest => ({
@@ -47,12 +47,12 @@ const customer = { domain: 'customer.example', system: 'customer.example' }
 const besideOf = (ran: OwnTest, known: Parameters<typeof tripsOf>[0], returns: NewestReturn[] = []) =>
   healthBeside(ran, { trips: tripsOf(known), returns, failures: [] }, customer)
 
-describe('the control trips beside a test', () => {
+describe('the self-checks around a test', () => {
   test.each(named)('%s', (_, { doubted, proved, outcome = 'timeout', ...known }) => {
     expect(besideOf(own(outcome, 600), known)).toEqual({ doubted, proved, proved_since: false })
   })
 
-  test('that are sent after a failure that was said at once say nothing against it', () => {
+  test('cast no doubt on an immediate failure if they are sent after it', () => {
     expect(besideOf(own('dns', 16), { trips: [{ to: 'a', atS: 17, lost: 'unreachable' }] }).doubted).toBe(
       false,
     )
@@ -62,7 +62,7 @@ describe('the control trips beside a test', () => {
   })
 
   test.each(['another boot', null])(
-    'of another boot are not beside it, and a test of %j has none',
+    'from another boot do not count, and a test with boot id %j has none',
     (boot_id) => {
       const trips: Parameters<typeof tripsOf>[0] = {
         trips: [
@@ -81,7 +81,7 @@ describe('the control trips beside a test', () => {
     },
   )
 
-  test.each(['ok', 'slow'] as const)('are not looked for where the mail came back (%s)', (outcome) => {
+  test.each(['ok', 'slow'] as const)('are not needed if the message came back (%s)', (outcome) => {
     const trips: Parameters<typeof tripsOf>[0] = {
       trips: [
         { to: 'a', atS: 10, lost: true },
@@ -92,7 +92,7 @@ describe('the control trips beside a test', () => {
   })
 })
 
-describe('mail that has come back since', () => {
+describe('a reply that has arrived since', () => {
   const returned = (atS: number, changes: Partial<NewestReturn> = {}): NewestReturn => ({
     ...{
       domain: 'other.example',
@@ -121,7 +121,7 @@ describe('mail that has come back since', () => {
   })
 })
 
-describe('how much it takes to believe a failing test depends on what it saw', () => {
+describe('the evidence that a failing test needs depends on its outcome', () => {
   const trip = (outcome: Outcome, changes: Partial<SelfCheck> = {}): SelfCheck => ({
     ...{ reference: 'echo@a.example', domain: 'a.example', boot_id: 'boot', started_uptime_ms: upMs + 1000 },
     ...{ outcome, beside: [], reached: null, dead: false, ...changes },
@@ -150,12 +150,12 @@ describe('how much it takes to believe a failing test depends on what it saw', (
     ['a bounce', own('bounced', 5)],
     ['a mail without a stamp', own('echo', 600)],
     ['a dialogue that broke off after EHLO', at('rcpt')],
-  ])('%s counts by itself, with every reference dead', (_, ran) => {
+  ])('%s counts by itself, even if every reference server is down', (_, ran) => {
     expect(isBelieved(ran, [])).toBe(true)
     expect(isBelieved(ran, [trip('timeout', { dead: true })])).toBe(true)
   })
 
-  test('mail to a reference that is given by its address, and was lost on its way back, says nothing of a lookup', () => {
+  test('a lost self-check to a reference server given by address is no evidence about DNS', () => {
     const byAddress = trip('timeout', { reference: 'echo@b.example', domain: 'b.example', reached: ['ehlo'] })
     const byName = trip('ok', { started_uptime_ms: upMs + 30_000, reached: ['lookup', 'ehlo'] })
     expect(isBelieved(own('dns', 60), [byAddress, byName])).toBe(true)
@@ -169,11 +169,11 @@ describe('how much it takes to believe a failing test depends on what it saw', (
     ['another refused, and one took the mail', [trip('refused'), trip('timeout')], [], true],
     ['another did not answer at all: that is another trouble', [trip('unreachable')], [], true],
     ['a reference that nobody had an answer from said no', [trip('refused', { dead: true })], [], true],
-  ])('a refusal, where %s', (_, trips, failures, believed) => {
+  ])('a rejection, where %s', (_, trips, failures, believed) => {
     expect(isBelieved(own('refused', 1), trips, failures)).toBe(believed)
   })
 
-  test('the refusals of one provider, whatever domains it serves, do not speak against each other', () => {
+  test('rejections by one provider for several domains cast no doubt on each other', () => {
     expect(
       isBelieved(own('refused', 1), [], [failure('refused', 'provider.example')], 'provider.example'),
     ).toBe(true)
@@ -205,8 +205,7 @@ describe('how much it takes to believe a failing test depends on what it saw', (
     ],
     ['a mail that did not come back', own('timeout', 600), ['lookup', 'ehlo', 'verified_tls'], false],
   ])('%s', (_, ran, reached, believed) => {
-    // The mail was taken and never answered: such a reference shows that the way there works, but not the way
-    // back.
+    // The message was accepted but never answered, which shows that sending works but not receiving.
     expect(isBelieved(ran, [trip('timeout', { reached })])).toBe(believed)
   })
 
@@ -215,7 +214,7 @@ describe('how much it takes to believe a failing test depends on what it saw', (
     ['sent it back without a stamp', { outcome: 'echo', beside: [] }, true],
     ['lost one while other mail came back', { outcome: 'timeout', beside: ['other.example'] }, false],
     ['lost one, and nobody knows whose fault it was', { outcome: 'timeout', beside: [] }, null],
-  ])('a reference that %s', (_, told, answers) => {
+  ])('a reference server that %s', (_, told, answers) => {
     expect(referenceAnswers(told)).toBe(answers)
   })
 })

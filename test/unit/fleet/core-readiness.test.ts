@@ -23,7 +23,7 @@ const statuses = (facts: ReadinessFacts) =>
   )
 
 describe('the readiness list', () => {
-  it('is green where all is there', () => {
+  it('is green if nothing is missing', () => {
     expect(statuses(readyFacts)).toEqual({})
     expect(evaluateReadiness(readyFacts).status).toBe('ok')
   })
@@ -43,7 +43,7 @@ describe('the readiness list', () => {
       expect([status, consequence, steps.length]).not.toEqual([status, null, 0])
   })
 
-  it('is green in a trial, where somebody watches the terminal, and not where nobody need be there', () => {
+  it('with console-only alerts is green in the demo, where the terminal is watched, but not otherwise', () => {
     const { gateways, operator_tests, public_url } = bareFacts
     const printing = { ...readyFacts, gateways, operator_tests, public_url }
     expect(statuses({ ...printing, trial: true })).toEqual({})
@@ -242,11 +242,11 @@ describe('the readiness list', () => {
       'warning',
       'Over the daily SMS limit: Acme (51 in 24 h, limit 50).',
     ],
-  ])('tells of %s', (_what, changes, id, status, finding) => {
+  ])('reports %s', (_what, changes, id, status, finding) => {
     expect(itemOf({ ...readyFacts, ...changes }, id)).toMatchObject({ status, finding })
   })
 
-  it('has commands with the real address, the ids that are known and the names of the settings', () => {
+  it('has commands with the real address, the known ids and the setting names', () => {
     const codeOf = (facts: ReadinessFacts, id: string) =>
       itemOf(facts, id).steps.map(({ code }) => code ?? '')
     const facts = {
@@ -268,7 +268,7 @@ describe('the readiness list', () => {
   })
 })
 
-it('the examples of gateways are settings that the coordinator takes', async () => {
+it('the gateway examples are settings that the coordinator accepts', async () => {
   const { parseGateways } = await import('../../../coordinator/channels/sms/gateways/config.ts')
   const examples = itemOf(bareFacts, 'sms_gateways').steps.flatMap(
     ({ code }) => /='(.*)'$/.exec(code ?? '')?.[1] ?? [],

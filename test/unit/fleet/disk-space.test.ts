@@ -7,7 +7,7 @@ import { bareFacts } from '../../support/readiness-samples.ts'
 const gb = 1e9
 const mondayMs = Date.UTC(2026, 10, 23)
 
-/** Results have taken 1 GB a day for `ageDays`, and this week is `weekMs` old. */
+/** Results have used 1 GB a day for `ageDays`, and the current week is `weekMs` old. */
 function evaluate(freeGb: number, ageDays: number, changes: Partial<DiskUse> = {}, weekMs = 2 * dayMs) {
   const now_ms = mondayMs + weekMs
   const began_ms = now_ms - ageDays * dayMs
@@ -50,6 +50,6 @@ test('the warning says what to do', () => {
   ])
 })
 
-test('an external database has no such item', () => {
+test('an external database has no disk space item', () => {
   expect(diskSpace(bareFacts)).toBeNull()
 })

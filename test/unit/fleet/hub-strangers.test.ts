@@ -1,6 +1,6 @@
 /**
- * The probe link's port is open to everybody: what strangers send, or do not answer, must not stop the
- * coordinator.
+ * The probe link's port is public, so nothing that an unauthenticated client sends or fails to answer may
+ * stop the coordinator.
  */
 
 import { once } from 'node:events'
@@ -26,7 +26,7 @@ beforeEach(async () => {
   server = createServer()
   server.listen(0, '127.0.0.1')
   await once(server, 'listening')
-  // No stranger gets as far as the database.
+  // No unauthenticated client reaches the database.
   const database = { listen: async () => async () => {} }
   hub = await startHub(
     {
@@ -65,7 +65,7 @@ test.each(['//', '/x', 'http://', '/probes', '/%', '*'])(
   },
 )
 
-test('an upgrade of /probe is taken, with a query too', async () => {
+test('an upgrade of /probe is accepted, even with a query', async () => {
   for (const path of ['/probe', '/probe?x=1']) {
     const socket = await upgrade(path)
     const [first] = await once(socket, 'data')
@@ -74,7 +74,7 @@ test('an upgrade of /probe is taken, with a query too', async () => {
   }
 })
 
-test('a stranger who resets the connection does no harm', async () => {
+test('a client that resets the connection does no harm', async () => {
   for (let i = 0; i < 20; i++) {
     const socket = await upgrade('/x')
     if (i % 2) await once(socket, 'readable')
@@ -84,7 +84,7 @@ test('a stranger who resets the connection does no harm', async () => {
   expect(faults).toEqual([])
 })
 
-test('a stranger who is refused is heard no more, so that nobody fills the log', async () => {
+test("a rejected client's further frames are ignored, so it cannot fill the log", async () => {
   const socket = await upgrade('/probe')
   await once(socket, 'data')
   // Text frames, masked with zeros: 100 times `{}`.
@@ -96,7 +96,7 @@ test('a stranger who is refused is heard no more, so that nobody fills the log',
   socket.destroy()
 })
 
-test('who does not answer the goodbye is cut off, so that the coordinator can stop', async () => {
+test('a client that ignores the close frame is disconnected, so the coordinator can stop', async () => {
   const socket = await upgrade('/probe')
   await once(socket, 'data')
   socket.pause()

@@ -42,12 +42,12 @@ describe('the mail account', () => {
     })
   })
 
-  test('gives way to the environment as a whole', () => {
+  test('is overridden as a whole by the environment', () => {
     const given = { MAILSCOUT_INBOX: 'smtp://0.0.0.0:25', MAILSCOUT_RETURN_ADDRESS: 'rt@probe.example' }
     expect(configWith(given)).toMatchObject({ inbox: { kind: 'smtp' }, relay: undefined })
   })
 
-  test('takes its encryption from the port, and refuses a mix-up', () => {
+  test('derives its encryption from the port, and refuses a mismatch', () => {
     const smtp = { ...typed.smtp, port: 465 }
     expect(readMailAccount({ ...typed, smtp }, null).smtp.tls).toBe('implicit')
     expect(() => readMailAccount({ ...typed, smtp: { ...smtp, tls: 'starttls' } }, null)).toThrow('smtp.tls')
@@ -93,7 +93,7 @@ describe('readiness with one probe', () => {
   })
 })
 
-test('a line of the terminal log is one line, whatever a server said', () => {
+test('a terminal log entry is one line, for any server response', () => {
   const entry = { time: '2026-11-23T03:26:14.123Z', level: 'warn', part: 'probe', msg: '535\r\nno' }
   expect(plainLine({ ...entry, err: { message: 'closed' } })).toBe(
     '2026-11-23T03:26:14Z warn  probe: 535 no: closed\n',

@@ -12,7 +12,7 @@ test.each([
   ['the same server under another name does not', '192.0.2.25', '192.0.2.25', false],
   ['another server does', '192.0.2.25', '192.0.2.26', true],
   ['another name without an address does', null, null, true],
-])('a failure of the same port at %s speak against the probe', (_, address, otherAddress, isSuspect) => {
+])('a failure of the same port at %s count against the probe', (_, address, otherAddress, isSuspect) => {
   const health = healthOf(
     failed,
     {

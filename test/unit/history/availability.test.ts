@@ -1,5 +1,5 @@
 /**
- * Availability as an interval: outages between tests, and time that is left out and reported as such. Times
+ * Availability as a range: outages begin and end between tests, and excluded time is reported as such. Times
  * are minutes of one day.
  */
 import { describe, expect, test } from 'vitest'
@@ -194,7 +194,7 @@ describe('availability', () => {
     expect(figures(incidents, given)).toMatchObject(expected)
   })
 
-  test('of what could not be judged, the time in which every test failed is told apart', () => {
+  test('within the time that could not be evaluated, the time when every test failed is separate', () => {
     const silent = incident({ kind: 'unconfirmed', good: null, since: 200, resolved: 300 })
     const failing = incident({ kind: 'unconfirmed', good: null, since: 500, resolved: 600, failing: true })
     const failingStill = incident({ kind: 'unconfirmed', good: null, since: 900, failing: true })
@@ -206,7 +206,7 @@ describe('availability', () => {
     })
   })
 
-  test('of nothing observed is no number', () => {
+  test('has no value if nothing was observed', () => {
     const found = availability(period, null, [], [])
     expect(found).toMatchObject({
       min: null,
@@ -217,7 +217,7 @@ describe('availability', () => {
     })
   })
 
-  test('the stretches left out and the observed time make up the period', () => {
+  test('the excluded and the observed time add up to the period', () => {
     const all = [outage, incident({ kind: 'unconfirmed', good: null, since: 500, resolved: 600 })]
     const found = availability(period, 50 * minute, all, [span(20, 60), span(590, 610)])
     expect(found.observed_ms + found.pending_ms + found.maintenance_ms + found.unconfirmed_ms).toBe(

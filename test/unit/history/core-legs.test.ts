@@ -1,6 +1,4 @@
-/**
- * Random worlds in which the truth is known. What the estimator guarantees must hold in every one of them.
- */
+/** Random worlds with a known ground truth. The estimator's guarantees must hold in all of them. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
@@ -15,15 +13,15 @@ import {
 const dayStartMs = Date.UTC(2026, 10, 23)
 const hourMs = 3_600_000
 
-/** What truly happened to one mail, in true time apart from the clocks' errors. */
+/** What really happened to one message, in true time without the clocks' errors. */
 type Passage = {
-  /** Since the passage before. */
+  /** The time since the previous message. */
   waitMs: number
   /** From the start of the test to the last byte. */
   dialogueMs: number
   outMs: number
   returnMs: number
-  /** The probe reports a bound for its clock's error. This is how much of it is true, −1 to 1. */
+  /** The real error of the probe's clock as a fraction of the bound that it reports, from −1 to 1. */
   fault: number
 }
 type World = {
@@ -34,7 +32,7 @@ type World = {
   passages: Passage[]
 }
 
-/** What probe and responder record of it: whole milliseconds, by clocks that are wrong. */
+/** What probe and responder record of the message: whole milliseconds, by inaccurate clocks. */
 function corroborated(
   world: World,
   stepAt = Number.POSITIVE_INFINITY,
@@ -83,8 +81,8 @@ const world: fc.Arbitrary<World> = fc.record({
 
 const lastReturnMs = (runs: readonly LegRun[]) => Math.max(...runs.map((run) => run.sent_ms + run.transit_ms))
 
-describe('in any world whose clocks nobody sets', () => {
-  it('the true offset lies within the bound, no step is seen, and every true leg lies in its interval', () => {
+describe('in any world without clock steps', () => {
+  it('the true offset is within the bound, no step is reported, and every leg is within its range', () => {
     fc.assert(
       fc.property(world, (given) => {
         const { tests, aheadAt } = corroborated(given)
@@ -92,8 +90,7 @@ describe('in any world whose clocks nobody sets', () => {
         const { clock, legs } = readLegs(runs, lastReturnMs(runs))
         if (clock === null) return false
         const held = Math.abs(aheadAt(clock.at_ms) - clock.offset_ms) <= clock.error_ms + 1e-6
-        // The start of a test and its last byte are reported in whole milliseconds, so the way is no more
-        // exact.
+        // A test's start and last byte are reported in whole milliseconds, which limits a leg's precision.
         const legsHeld = given.passages.every(({ outMs, returnMs }, index) => {
           const found = legs.get(String(index))
           const within = (value: number, { min, max }: { min: number; max: number }) =>
@@ -109,10 +106,10 @@ describe('in any world whose clocks nobody sets', () => {
   })
 })
 
-describe('a clock that somebody sets', () => {
-  it('is found out by the second test after it at the latest, and nothing older counts', () => {
-    // Each mail is back before the next leaves. Of a mail that is under way meanwhile, nobody can say when it
-    // was stamped.
+describe('a clock step', () => {
+  it('is detected by the second test after it at the latest, and older tests stop counting', () => {
+    // Each message returns before the next leaves. For one in transit during the step, it is unknowable when
+    // it was timestamped.
     const quick = fc.record({
       waitMs: ms(10_000, 1_200_000),
       dialogueMs: ms(0, 500),
@@ -149,8 +146,8 @@ describe('a clock that somebody sets', () => {
 })
 
 /**
- * Stamped `outMs` after it was sent, by a clock that is `aheadMs` ahead. The probe's own clock is right to
- * within 10 ms.
+ * Timestamped `outMs` after it was sent, by a clock that is `aheadMs` ahead. The probe's own clock is
+ * accurate to 10 ms.
  */
 function run(
   id: string,
@@ -173,15 +170,15 @@ function run(
 }
 const nowMs = dayStartMs + 60 * 60_000
 
-describe('what is told of a remote clock', () => {
-  it('takes the quickest way out of one run and the quickest way back of another', () => {
+describe('the estimate of a remote clock', () => {
+  it('combines the fastest delivery of one run with the fastest return of another', () => {
     const { clock } = readLegs([run('a', 10, 500, 9000), run('b', 11, 8000, 700)], nowMs)
     // (500 + 700 + 1 + 2 × 10) / 2, and the drift of 69 s and 9 s.
     expect(clock?.error_ms).toBeCloseTo(610.5 + (3.435 + 0.435) / 2, 3)
     expect(clock?.offset_ms).toBeCloseTo(-100, -1)
   })
 
-  it('tells a held mail its leg, and of the quickest nothing that its round trip does not tell', () => {
+  it('gives the legs of a held message, but none for the fastest, where they would add nothing', () => {
     const { state, legs } = readLegs([run('quick', 10, 600, 700), run('held', 20, 120_000, 800)], nowMs)
     expect(state).toBe('known')
     expect([...legs.keys()]).toEqual(['held'])
@@ -190,14 +187,14 @@ describe('what is told of a remote clock', () => {
     expect(legs.get('held')?.return_ms.max).toBeLessThan(1600)
   })
 
-  it('cannot tell the legs of mails that are all alike', () => {
+  it('gives no legs if all messages take the same time', () => {
     expect(readLegs([run('a', 10, 600, 700), run('b', 20, 610, 700)], nowMs)).toMatchObject({
       state: 'unknown',
       legs: new Map(),
     })
   })
 
-  it('knows nothing without a stamp, and forgets after a day', () => {
+  it('is unknown without a timestamp, and expires after a day', () => {
     expect(readLegs([], nowMs)).toMatchObject({ state: 'unknown', clock: null, notice: null })
     expect(readLegs([run('old', 0, 600, 700)], dayStartMs + 25 * hourMs)).toMatchObject({
       state: 'unknown',
@@ -205,7 +202,7 @@ describe('what is told of a remote clock', () => {
     })
   })
 
-  it('keeps silent where the own clocks may be off by more than a second', () => {
+  it("is not given if the probes' clocks may be off by more than a second", () => {
     const lax = { error_ms: 1500 }
     expect(readLegs([run('a', 10, 600, 700, 94_000, lax)], nowMs)).toMatchObject({
       state: 'suppressed',
@@ -214,7 +211,7 @@ describe('what is told of a remote clock', () => {
     })
   })
 
-  it('does not let a probe that checks no clock spoil what the others know', () => {
+  it('is not degraded by a probe that does not check its clock', () => {
     const unsure = run('unsure', 30, 600, 700, 50_000, { assumed: true })
     const reading = readLegs([run('sure', 10, 600, 700), unsure], nowMs)
     expect(reading.assumed).toBe(false)
@@ -237,7 +234,7 @@ describe('what is told of a remote clock', () => {
     expect(readLegs([run('a', 10, 600, 600, aheadMs, { assumed })], nowMs).notice).toBe(notice)
   })
 
-  it('widens its bound with age, by the drift of an ordinary quartz', () => {
+  it('widens its bound with age, by the drift of an ordinary quartz clock', () => {
     const { clock } = readLegs([run('a', 10, 600, 600)], nowMs)
     expect(clock).not.toBeNull()
     if (clock !== null) expect(errorAt(clock, clock.at_ms + hourMs) - clock.error_ms).toBeCloseTo(180, 6)
@@ -245,7 +242,7 @@ describe('what is told of a remote clock', () => {
 })
 
 describe('a step of the remote clock', () => {
-  it('cannot be told from a quicker or slower way where it fits between the bounds: then the bound rests on its premise', () => {
+  it('is undetectable if it fits within the transit times, so the bound assumes no step', () => {
     const slow = (id: string, atMin: number, aheadMs: number) =>
       run(id, atMin, 3000, 3000, aheadMs, { error_ms: 2 })
     const { clock } = readLegs([slow('before', 10, 0), slow('after', 11, 5000)], nowMs)
@@ -254,7 +251,7 @@ describe('a step of the remote clock', () => {
     expect(clock?.error_ms).toBeLessThan(510)
   })
 
-  it('is not forgotten as the runs that showed it grow old', () => {
+  it('is not forgotten as the runs that revealed it age', () => {
     const runs = [
       run('before', 0, 100, 100),
       run('after', 1, 100, 100, 2000),
@@ -265,7 +262,7 @@ describe('a step of the remote clock', () => {
     expect(clock?.step_ms).toBeGreaterThan(1700)
   })
 
-  it('lies anywhere between the two runs that contradict each other, so that none between them counts', () => {
+  it('may lie anywhere between the two contradicting runs, so no run between them counts', () => {
     const clear = run('clear', 10, 100, 100)
     const vague = run('vague', 20, 6000, 6000)
     const set = run('set', 30, 100, 100, 5000)

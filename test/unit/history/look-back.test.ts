@@ -20,7 +20,7 @@ test.each([true, false])('no percentile exceeds the slowest test (recorded: %s)'
   )
 })
 
-test('a percentile of histograms is within 4.5 % of that of the times', () => {
+test('a percentile from histograms is within 4.5 % of the exact one', () => {
   fc.assert(
     fc.property(
       fc.array(fc.integer({ min: 100, max: 600_000 }), { minLength: 1, size: 'large' }),
@@ -35,7 +35,7 @@ test('a percentile of histograms is within 4.5 % of that of the times', () => {
   )
 })
 
-test('a test without a vote has not failed, and one that failed has no time', () => {
+test('a test that does not count is not a failure, and a failed one has no round-trip time', () => {
   expect(
     figuresOf([{ histogram: { blocked: 1, not_run: 1, 'echo 80': 1 }, slowest_ms: null }]),
   ).toMatchObject({
@@ -45,7 +45,7 @@ test('a test without a vote has not failed, and one that failed has no time', ()
   })
 })
 
-test('each gap has one reason, and the wait for the next test is none', () => {
+test('each gap has one reason, and the wait for the next test is not a gap', () => {
   const span = (from: number, to: number) => ({ start_ms: from * 1000, end_ms: to * 1000 })
   const times = {
     last_good_ms: null,
@@ -77,7 +77,7 @@ test('each gap has one reason, and the wait for the next test is none', () => {
   ])
 })
 
-test('spans without holes hold the moments that are in a span and in no hole', () => {
+test('subtracting holes from spans leaves the moments that are in a span and in no hole', () => {
   const moment = fc.integer({ min: 0, max: 30 })
   const spans = fc.array(fc.record({ start_ms: moment, end_ms: moment })).map(merged)
   const holds = (some: Span[], ms: number) => some.some((span) => span.start_ms <= ms && ms < span.end_ms)

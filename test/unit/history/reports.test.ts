@@ -18,7 +18,7 @@ test.each([
   expect([isoTime(start_ms).slice(0, 16), (end_ms - start_ms) / hourMs]).toEqual([start, hours])
 })
 
-test('periods that follow each other read each moment once, and only from what is stored', () => {
+test('consecutive periods read each moment once, and only from stored data', () => {
   const nowMs = Date.parse('2026-12-26T09:10:00Z')
   const ago = fc.oneof(fc.nat(4 * 96), fc.nat(120 * 96)).map((quarters) => nowMs - (quarters * hourMs) / 4)
   fc.assert(
@@ -45,7 +45,7 @@ test('periods that follow each other read each moment once, and only from what i
   )
 })
 
-test('a millisecond of downtime among a thousand monitors is neither 100 % nor no time', () => {
+test('a millisecond of downtime among a thousand monitors rounds to neither 100 % nor zero time', () => {
   const up = availability({ start_ms: 0, end_ms: 31 * dayMs }, 0, [], [])
   const all = uptimeOfAll([{ ...up, down_max_ms: 1 }, ...Array(999).fill(up)], 100)
   expect([uptimeText(all.uptime), all.target_met, lengthText(all.down_s)]).toEqual([
@@ -101,7 +101,7 @@ test.each([
   expect([planned.month, isoTime(planned.due_ms).slice(0, 16)]).toEqual([month, next])
 })
 
-test('a message that cannot be sent is given up after a week, and one in doubt at once', () => {
+test('a message that cannot be sent is abandoned after a week, and an uncertain one at once', () => {
   expect([6, 7].map((days) => stateAfter('unavailable', days * dayMs))).toEqual(['pending', 'failed'])
   expect(stateAfter('unknown', 0)).toBe('unknown')
 })

@@ -1,4 +1,7 @@
-/** Between notifications and streams: who is told what, how often, and what happens if there is too much. */
+/**
+ * From database notifications to event streams: who receives what, how often, and what happens under
+ * overload.
+ */
 import { beforeEach, expect, test } from 'vitest'
 import { silentLogger } from '../../../common/log.ts'
 import {
@@ -65,7 +68,7 @@ function join(whose: string | null) {
 const notice = (kind: LiveEvent['kind'], customer_id: string | null, id: string) =>
   tell(JSON.stringify({ kind, customer_id, id }))
 
-test('a burst about one thing is read once and told once', async () => {
+test('a burst of notifications about one resource is read once and sent once', async () => {
   const { stream } = join('a')
   for (let i = 0; i < 50; i++) notice('monitor', 'a', 'm1')
   await runtime.advanceAsync(100)
@@ -73,7 +76,7 @@ test('a burst about one thing is read once and told once', async () => {
   expect(stream.sent).toEqual(['monitor {"id":"m1"}'])
 })
 
-test('ten streams of one audience cost one read, and others are not told', async () => {
+test('ten streams of one audience cost one read, and other audiences receive nothing', async () => {
   const own = Array.from({ length: 10 }, () => join('a').stream)
   const other = join('b').stream
   const operator = join(null).stream
@@ -86,7 +89,7 @@ test('ten streams of one audience cost one read, and others are not told', async
   expect(operator.sent).toEqual(['incident {"id":"i1"}', 'probe {"id":"p1"}'])
 })
 
-test('too many results are left out; too much of anything else ends the streams', async () => {
+test('excess results are dropped; an excess of anything else ends the streams', async () => {
   const { stream } = join(null)
   for (let i = 0; i < 600; i++) notice('result', 'a', `r${i}`)
   await runtime.advanceAsync(100)
@@ -96,7 +99,7 @@ test('too many results are left out; too much of anything else ends the streams'
   expect(stream.ended).toBe(true)
 })
 
-test('what could not be read, or may have been missed, ends the streams', async () => {
+test('a failed read or a possibly missed notification ends the streams', async () => {
   const first = join('a').stream
   failing = true
   notice('monitor', 'a', 'm1')
@@ -107,7 +110,7 @@ test('what could not be read, or may have been missed, ends the streams', async 
   expect(second.ended).toBe(true)
 })
 
-test('nobody is told after leaving, and nothing is read for nobody', async () => {
+test('a closed stream receives nothing, and nothing is read without listeners', async () => {
   const { stream, leave } = join('a')
   leave?.()
   notice('monitor', 'a', 'm1')
@@ -117,7 +120,7 @@ test('nobody is told after leaving, and nothing is read for nobody', async () =>
   expect(runtime.timerCount).toBe(0)
 })
 
-test('what a newer coordinator says, or nobody means, is passed over', async () => {
+test('notifications from a newer coordinator, and malformed ones, are ignored', async () => {
   const { stream } = join(null)
   for (const payload of ['', '{', '{"kind":"weather","id":"x"}', '{"kind":"monitor"}', '[]', 'null'])
     tell(payload)
@@ -125,7 +128,7 @@ test('what a newer coordinator says, or nobody means, is passed over', async () 
   expect(stream).toMatchObject({ sent: [], ended: false })
 })
 
-test('there is an end to how many streams one coordinator carries, and none after it stops', async () => {
+test('a coordinator limits its number of streams, and opens none after it stops', async () => {
   const streams = Array.from({ length: 500 }, () => join('a'))
   expect(streams.every(({ leave }) => leave !== undefined)).toBe(true)
   expect(join('a').leave).toBeUndefined()
@@ -135,7 +138,7 @@ test('there is an end to how many streams one coordinator carries, and none afte
   expect(join('a').leave).toBeUndefined()
 })
 
-test('a customer with all streams gives way to others, and the operator has streams of its own', () => {
+test('a customer that holds all streams yields to others, and the operator has reserved ones', () => {
   const many = Array.from({ length: 500 }, () => join('a').stream)
   expect(join(null).leave).toBeDefined()
   expect(many.filter(({ ended }) => ended)).toHaveLength(0)

@@ -1,10 +1,10 @@
-/** Which notices stand after tests that were refused by policy. */
+/** Which warnings are open after tests that were rejected by policy. */
 import { describe, expect, test } from 'vitest'
 import type { Outcome } from '../../../common/wire/results.ts'
 import { blockedNotification, findBlocked } from '../../../coordinator/core/evaluation/blocked.ts'
 import type { Evidence, LocationEvidence } from '../../../coordinator/core/evaluation/evidence.ts'
 
-/** Newest first; each was sent at the second of its place, counted from the oldest. */
+/** Newest first. The tests were sent one second apart, counting from the oldest. */
 const locationOf = (outcomes: Outcome[], planned = true): Evidence =>
   ({
     vantages: [
@@ -24,7 +24,7 @@ const locationOf = (outcomes: Outcome[], planned = true): Evidence =>
 
 const status = { eu: { since_ms: 7, test_id: 'older' } }
 
-describe('a vantage', () => {
+describe('a location', () => {
   test.each<[string, Record<string, { since_ms: number; test_id: string }>, Evidence, object, string[]]>([
     [
       'that is refused is blocked',
@@ -66,7 +66,7 @@ describe('a vantage', () => {
   })
 })
 
-test('a notice does without what is not known', () => {
+test('a warning omits unknown details', () => {
   expect(blockedNotification({ region: 'eu', sender: null, server: null, words: null })).toBe(
     'the mail server rejects our probe in eu by policy. These tests count only if all locations are rejected: allowlist our probe and the IP address in the SMTP response',
   )

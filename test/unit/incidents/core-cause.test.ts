@@ -3,7 +3,7 @@ import type { Outcome } from '../../../common/wire/results.ts'
 import { leadingFailures, withoutDoubt } from '../../../coordinator/core/alerts/cause.ts'
 import type { VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
 
-describe('the cause that people are told', () => {
+describe('the reported cause', () => {
   const vote = (of: VoteView['vote'], outcome: Outcome | null): VoteView => ({
     probe_id: 'p',
     region: 'eu',
@@ -40,6 +40,6 @@ test.each([
   'our probe fails widely: ',
   'our probe perhaps greylisted: ',
   '',
-])('a cause that this or an earlier version stored loses its doubt: %j', (doubt) => {
+])('the uncertainty prefix is stripped from a cause stored by this or an earlier version: %j', (doubt) => {
   expect(withoutDoubt(`${doubt}mail rejected: 550 no`)).toBe('mail rejected: 550 no')
 })

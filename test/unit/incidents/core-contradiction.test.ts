@@ -1,4 +1,4 @@
-/** What speaks against a probe: mail that fails for it alone. */
+/** Evidence against a probe: mail that fails only for that probe. */
 import { describe, expect, test } from 'vitest'
 import {
   isContradicted,
@@ -45,7 +45,7 @@ describe('mail that fails for one probe', () => {
     expect(isContradicted(failure(known))).toBe(contradicted)
   })
 
-  test('counts once a mail domain, for each probe by itself', () => {
+  test('counts once per mail domain, separately for each probe', () => {
     const failures = [
       failure(),
       failure({ started_ms: 900 }),
@@ -61,7 +61,7 @@ describe('mail that fails for one probe', () => {
   })
 })
 
-describe('the mail system that a test has met', () => {
+describe('the mail system that a test reached', () => {
   test.each<[string, string | undefined, string]>([
     [
       'is that of the provider, whichever domain it serves',

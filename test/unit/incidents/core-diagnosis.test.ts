@@ -1,4 +1,4 @@
-/** Where a mail died: the evidence, the place, and the table that people read. */
+/** Diagnosing where a message failed: the evidence, the failure stage, and the table in the docs. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
@@ -25,7 +25,7 @@ const accepted: ResultDetail = {
 const span = (min: number, max: number) => ({ min, max })
 const late = { rtt_ms: 840_000, legs: null }
 
-/** The result, the place it points to, and what the incident says. */
+/** The result, the failure stage that it indicates, and what the incident says. */
 const cases: [string, EvidenceKind, Place | null, Partial<TestEvidence>, string][] = [
   [
     'lost behind a relay',
@@ -324,21 +324,22 @@ const voteOf = (test: TestEvidence, changes: Partial<VoteView> = {}): VoteView =
   ...changes,
 })
 
-describe('where did it die', () => {
+describe('the failure stage', () => {
   it.each(cases)('%s: %s, %s', (_, evidence, place, given) => {
     expect(diagnose(testOf(given))).toMatchObject({ evidence, place })
   })
 
-  it('gives the words of the server that knows most', () => {
+  it('quotes the most informative server response', () => {
     expect(diagnose(testOf({ detail: { ...accepted, dsn_words: '452 full' } }))?.words).toBe('452 full')
     expect(diagnose(testOf({ detail: accepted }))?.words).toBe('250 2.0.0 Ok: queued as 4F1')
     expect(diagnose(testOf({ outcome: 'dns' }))?.words).toBeNull()
-    // The mail came back: what the first server said when it took the mail says nothing about the trouble.
+    // The reply arrived, so the first server's response on accepting the message says nothing about the
+    // problem.
     expect(diagnose(testOf({ detail: accepted, late }))?.words).toBeNull()
     expect(diagnose(testOf({ outcome: 'echo', detail: accepted }))?.words).toBeNull()
   })
 
-  it('has a place for every outcome but the good ones, and a case for every rule and place', () => {
+  it('exists for every failing outcome, and every rule and stage has a test case', () => {
     for (const outcome of outcomes) {
       const good = outcome === 'ok' || outcome === 'slow'
       expect(diagnose(testOf({ outcome })) === null, outcome).toBe(good)
@@ -349,7 +350,7 @@ describe('where did it die', () => {
     expect(new Set(rules.map(({ place }) => place))).toEqual(new Set([...places, null]))
   })
 
-  it('stands in docs/internals/evaluation-rules.md as it stands in the code', () => {
+  it('table in docs/internals/evaluation-rules.md matches the code', () => {
     const notification = readFileSync(
       join(import.meta.dirname, '../../../docs/internals/evaluation-rules.md'),
       'utf8',
@@ -374,7 +375,7 @@ describe('the cause of an incident', () => {
     })
   })
 
-  it('of refusals by policy is the server, where they count', () => {
+  it('is the server, if policy rejections count', () => {
     const test = testOf({
       outcome: 'blocked',
       detail: { server_words: '554 5.7.1 blocked', mx: 'mx.example' },
@@ -386,7 +387,7 @@ describe('the cause of an incident', () => {
     })
   })
 
-  it('is told by the vantage whose evidence says most', () => {
+  it('comes from the location with the most informative evidence', () => {
     const lost = testOf({ detail: accepted })
     const delayed = testOf({ detail: { ...accepted, dsn_words: '452 full' } })
     const evidence = new Map([
@@ -405,7 +406,7 @@ describe('the cause of an incident', () => {
     ['fails_widely', 'probe may be faulty: '],
     ['never_passed_greylisting', 'probe may be greylisted: '],
   ] as const)(
-    'lies on our side, and says so, where the word of no probe counts, whatever it saw: %s',
+    "is stated to be on our side if no probe's result counts, whatever it saw: %s",
     (reason, ours) => {
       for (const [, , place, given, seen] of cases) {
         const test = testOf(given)
@@ -419,7 +420,7 @@ describe('the cause of an incident', () => {
     },
   )
 
-  it('lies on our side where the proof of the probe has not come as the question is given up', () => {
+  it('is on our side if the probe has no self-check when the confirmation round times out', () => {
     const test = testOf({ outcome: 'unreachable', detail: { stage: 'connect', mx: 'mx.example' } })
     const votes = [voteOf(test, { vote: 'missing', reason: 'awaiting_proof' })]
     expect(describeCause(votes, new Map([['t1', test]]), 600)).toEqual({
@@ -429,7 +430,7 @@ describe('the cause of an incident', () => {
     })
   })
 
-  it('is unknown where there is no result, and plain where its test is not there any more', () => {
+  it('is unknown without a result, and generic if its test is no longer stored', () => {
     expect(describeCause([], new Map(), 600)).toEqual({
       outcome: 'no_data',
       place: null,
@@ -447,7 +448,7 @@ describe('the cause of an incident', () => {
   })
 })
 
-describe('the SMS of a cause', () => {
+describe('the cause in an SMS', () => {
   const hosts = [
     'mx.example',
     'contoso-com.mail.protection.outlook.com',
@@ -490,7 +491,7 @@ describe('the SMS of a cause', () => {
   })
 
   it.each(texts)(
-    '%s has at least %i characters of what the server said, whatever else is long',
+    '%s has at least %i characters of the server response, however long the rest is',
     (word, least, write, changes) => {
       for (const { given, words, name } of spoken) {
         for (const { mx, ...facts } of settings) {
@@ -506,7 +507,7 @@ describe('the SMS of a cause', () => {
     },
   )
 
-  it('of the longest words names the server no more, and of short ones does', () => {
+  it('omits the server name with the longest response, and includes it with a short one', () => {
     const facts = {
       monitor_name: 'Acme',
       code: 'K7QX',

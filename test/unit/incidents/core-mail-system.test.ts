@@ -44,7 +44,7 @@ describe('an SMS about a monitor of a mail system', () => {
   const among = (...others: Member[]) =>
     systemFacts('Acme mail', { ...failing('smtp'), name: facts.monitor_name }, [failing('smtp'), ...others])
 
-  test('names the mail system, what fails of it, and how the others stand', () => {
+  test('names the mail system, the failing monitor, and the status of the others', () => {
     const others = [failing('imap'), member('pop3'), member('roundtrip', { decision: 'suspected' })]
     expect(downText({ ...facts, system: among(...others) })).toBe(
       'DOWN Acme mail since 03:12 UTC 24 Nov: SMTP: no connection to mx.acme.example; IMAP down; round trip ' +
@@ -52,7 +52,7 @@ describe('an SMS about a monitor of a mail system', () => {
     )
   })
 
-  test('calls nothing well that has not passed a test since the outage began', () => {
+  test('calls no monitor healthy that has not passed a test since the outage began', () => {
     const system = among(member('imap', { passed_ms: nowMs - 11 * minuteMs }), member('pop3'))
     expect(downText({ ...facts, system })).toContain('; IMAP unknown; POP3 up')
   })
@@ -65,7 +65,7 @@ describe('an SMS about a monitor of a mail system', () => {
     expect(downText({ ...facts, system })).toContain(`; IMAP ${status}`)
   })
 
-  test('says nothing of what has never been well', () => {
+  test('omits monitors that have never passed', () => {
     const text = downText({ ...facts, system: among(member('imap', { decision: 'pending' })) })
     expect(text).toContain(': SMTP: no connection to mx.acme.example. Seen by')
   })
@@ -77,13 +77,13 @@ describe('an SMS about a monitor of a mail system', () => {
     )
   })
 
-  test('does not say the name of the service twice', () => {
+  test('does not repeat the name of the service', () => {
     expect(downText({ ...facts, system: among(), cause: 'SMTP rejected: 554 no' })).toContain(
       ': SMTP: rejected: 554 no.',
     )
   })
 
-  test('gives the all-clear for the mail system only if all of it is well', () => {
+  test('reports the mail system as recovered only if all its monitors are healthy', () => {
     const untested = member('imap', { passed_ms: null })
     const system = systemFacts('Acme mail', member('smtp'), [member('smtp'), untested])
     expect(resolvedText({ ...facts, system })).toBe(

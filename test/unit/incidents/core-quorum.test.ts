@@ -1,4 +1,4 @@
-/** Votes and witnesses. Each row says why. */
+/** Votes and independent locations. Each row gives its reason. */
 import { describe, expect, test } from 'vitest'
 import {
   type FailureDomain,
@@ -22,7 +22,7 @@ const place = (
   return_domain,
 })
 
-describe('witnesses', () => {
+describe('independent locations', () => {
   test.each<[string, FailureDomain[], number]>([
     ['nobody', [], 0],
     ['distinct regions, no ASN known', [place('eu'), place('us'), place('ap')], 3],
@@ -60,7 +60,7 @@ const ballots = (votes: string): Ballot[] =>
     })),
   )
 
-describe('the decision', () => {
+describe('the status', () => {
   test.each<[votes: string, quorum: number, Quorum, why: string]>([
     ['f', 1, 'down', 'one vantage decides where the contract has one'],
     ['_', 1, 'open', 'and its vote is waited for'],

@@ -1,6 +1,4 @@
-/**
- * An answer settles nothing that was sent after the passes it rests on. Times are seconds from one moment.
- */
+/** Passing tests never settle a failure that was sent after them. Times are seconds from a fixed moment. */
 import { describe, expect, test } from 'vitest'
 import type { Outcome } from '../../../common/wire/results.ts'
 import { newIncident } from '../../../coordinator/core/evaluation/confirmation.ts'
@@ -66,7 +64,7 @@ const up: MonitorState = {
   reason: 'all_well',
 }
 
-test('the all-clear settles no failure that was sent after the passes', () => {
+test('a recovery settles no failure that was sent after its passing tests', () => {
   const incident = { ...newIncident('down', at(-2000), at(0)), asked_ms: at(90) }
   const down: MonitorState = { ...up, decision: 'down', reason: 'quorum_fails', incident }
   const told = [
@@ -79,7 +77,7 @@ test('the all-clear settles no failure that was sent after the passes', () => {
   expect(state.suspicion?.since_ms).toBe(at(200))
 })
 
-test('the first return settles no failure that was sent after it', () => {
+test('the first pass settles no failure that was sent after it', () => {
   const told = [location('eu', [sent(200, 201, 'refused')]), location('us', [sent(100, 230, 'slow')])]
   const { state } = evaluate(
     initialMonitorState(at(-9999)),
@@ -90,7 +88,7 @@ test('the first return settles no failure that was sent after it', () => {
   expect(state).toMatchObject({ watched: true, suspicion: { since_ms: at(200) } })
 })
 
-test('the first return settles the failures before it, also of a vantage that is heard later', () => {
+test('the first pass settles earlier failures, even from a location that reports later', () => {
   const passes = location('us', [sent(100, 104, 'ok')])
   const { state } = evaluate(
     initialMonitorState(at(-9999)),
@@ -107,10 +105,10 @@ test('the first return settles the failures before it, also of a vantage that is
   expect(later).toMatchObject({ watched: true, suspicion: null })
 })
 
-describe('a test that was asked for', () => {
+describe('a requested test', () => {
   /**
-   * All three vantages are needed; two fail, each on its own, and the third passes. Each answers at once when
-   * asked. Returns how often each is asked.
+   * The quorum is all three locations. Two fail independently, and the third passes. Each answers a request
+   * at once. Returns the number of requests per location.
    */
   const askedWithin = (seconds: number, us: Outcome, apBefore: TestFact[]) => {
     const tests: Record<string, TestFact[]> = {
@@ -127,8 +125,7 @@ describe('a test that was asked for', () => {
       for (const effect of evaluation.effects) {
         if (effect.kind !== 'ask') continue
         asked[effect.probe_id] = (asked[effect.probe_id] ?? 0) + 1
-        // The clock of the one that passes is a little behind, so its mail seems older than the others'
-        // answers.
+        // The passing probe's clock is slightly behind, so its test seems older than the others' results.
         const answer =
           effect.probe_id === 'us' ? sent(second, second + 1, us) : sent(second + 0.2, second + 1, 'refused')
         tests[effect.probe_id]?.unshift({ ...answer, cause: 'job' })
@@ -137,19 +134,19 @@ describe('a test that was asked for', () => {
     return { asked, decision: state.decision }
   }
 
-  test('asks nothing in turn where its vantage failed before: two that fail beside one that passes would ask for ever', () => {
+  test('triggers no more requests if its location already failed, which would loop forever', () => {
     const failing = [sent(-280, -279, 'refused'), sent(-9000, -8999, 'ok')]
     expect(askedWithin(60, 'ok', failing)).toEqual({ asked: { us: 1, ap: 1 }, decision: 'partial' })
   })
 
-  test('asks the others once where its vantage passed before', () => {
+  test('triggers one request to the others if its location passed before', () => {
     expect(askedWithin(60, 'ok', [sent(-280, -279, 'ok')])).toEqual({
       asked: { us: 2, ap: 1, eu: 1 },
       decision: 'partial',
     })
   })
 
-  test('is news where a person has ended what was known', () => {
+  test('counts as a new failure after a person has closed the earlier ones', () => {
     const failing = [sent(0, 1, 'refused', { cause: 'job' }), sent(-300, -299, 'refused')]
     const { state } = evaluate(
       { ...up, settled_all_ms: at(-10) },
@@ -160,7 +157,7 @@ describe('a test that was asked for', () => {
     expect(state.suspicion?.since_ms).toBe(at(0))
   })
 
-  test('counts in an outage that is over, although its vantage failed before', () => {
+  test('counts in a past outage, although its location failed before', () => {
     const asked = sent(0, 600, 'timeout', { cause: 'job' })
     const eu = location('eu', [
       sent(3000, 3004, 'ok'),

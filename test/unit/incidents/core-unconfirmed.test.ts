@@ -1,4 +1,4 @@
-/** When the customer hears of an outage that nobody can confirm, and how. */
+/** When and how the customer is notified of an unconfirmed outage. */
 import { describe, expect, test } from 'vitest'
 import { isSeenByQuorum } from '../../../coordinator/core/evaluation/corroboration.ts'
 import type { Location, VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
@@ -10,7 +10,7 @@ const seen: Unconfirmed = {
   ...{ opened_ms: 0, witnessed_ms: 0, unjudged_systems: 1, operator_hears: true, put_off_ms: null },
 }
 
-describe('the customer is told', () => {
+describe('the customer is notified', () => {
   test.each<[string, Partial<Unconfirmed>, 'escalation' | 'not_watched', number]>([
     ['as of any outage, when the operator has had his ten minutes', {}, 'escalation', 10],
     ['at once where the operator hears nothing', { operator_hears: false }, 'escalation', 0],
@@ -34,26 +34,26 @@ describe('the customer is told', () => {
   })
 })
 
-describe('what a quorum saw', () => {
+describe('an outage is corroborated', () => {
   const cast = (region: string, vote: VoteView['vote'], reason: VoteView['reason']): CastVote => ({
     ...{ probe_id: region, region, vote, reason, outcome: 'timeout', test_id: null, test: null },
     vantage: { domain: { region, asn: null, return_domain: `${region}.example` } } as Location,
   })
   const unproven = (region: string) => cast(region, 'abstain', 'probe_unproven')
 
-  test('proven or not, unless somebody saw it pass', () => {
+  test('by a quorum with or without self-checks, unless a location passed', () => {
     expect(isSeenByQuorum([unproven('eu'), cast('us', 'fail', 'failed')], 2)).toBe(true)
     expect(isSeenByQuorum([unproven('eu'), unproven('us'), cast('ap', 'pass', 'returned')], 2)).toBe(false)
   })
 
   test.each(['sender_blocked', 'not_run', 'never_passed_greylisting', 'fails_widely'] as const)(
-    'never by who abstains as %s',
+    'never by a location that abstains as %s',
     (reason) => {
       expect(isSeenByQuorum([unproven('eu'), cast('us', 'abstain', reason)], 2)).toBe(false)
     },
   )
 
-  test('by witnesses, and not by two probes in one region', () => {
+  test('by independent locations, not by two probes in one region', () => {
     const twin = { ...unproven('eu'), probe_id: 'eu-2' }
     expect(isSeenByQuorum([unproven('eu'), twin], 2)).toBe(false)
   })

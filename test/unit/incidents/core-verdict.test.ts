@@ -1,4 +1,4 @@
-/** From the fact that a probe reports to the coordinator's verdict. */
+/** How a probe's result becomes the coordinator's verdict. */
 import { describe, expect, test } from 'vitest'
 import { dayMs } from '../../../common/durations.ts'
 import { type Outcome, outcomes } from '../../../common/wire/results.ts'
@@ -46,12 +46,12 @@ describe('a verdict', () => {
     ['auth', 'fail failed'],
     ['blocked', 'abstain sender_blocked'],
     ['not_run', 'abstain not_run'],
-  ])('%s of a probe that has proved its health: %s', (outcome, expected) => {
+  ])('%s at a probe known to be healthy: %s', (outcome, expected) => {
     const { verdict, reason } = verdictOf(ended(outcome), proven, soon)
     expect(`${verdict} ${reason}`).toBe(expected)
   })
 
-  test('every outcome has one', () => {
+  test('exists for every outcome', () => {
     for (const outcome of outcomes) expect(verdictOf(ended(outcome), proven, soon).reason).not.toBe('')
   })
 
@@ -91,14 +91,14 @@ describe('a verdict', () => {
     expect(`${verdict} ${reason}`).toBe(expected)
   })
 
-  test('a deferral of who has never passed is a first greylisting', () => {
+  test('a deferral of a probe that has never passed is initial greylisting', () => {
     expect(verdictOf(ended('deferred'), { ...proven, passed_ms: null }, soon)).toEqual({
       verdict: 'abstain',
       reason: 'never_passed_greylisting',
     })
   })
 
-  test('a login is greylisted nowhere', () => {
+  test('a login is never treated as greylisted', () => {
     const test = { ...ended('deferred'), stage: 'auth' }
     expect(verdictOf(test, { ...proven, passed_ms: null }, soon).verdict).toBe('fail')
   })
@@ -106,7 +106,7 @@ describe('a verdict', () => {
   test.each([
     ['30 days before it was sent counts', startedMs - 30 * dayMs, 'fail'],
     ['a millisecond earlier is forgotten', startedMs - 30 * dayMs - 1, 'abstain'],
-  ])('of the last pass before a deferral: %s', (_, passed_ms, verdict) => {
+  ])('the last pass before a deferral: %s', (_, passed_ms, verdict) => {
     expect(verdictOf(ended('deferred'), { ...proven, passed_ms }, soon).verdict).toBe(verdict)
   })
 
@@ -136,7 +136,7 @@ describe('a probe fails widely', () => {
 
 const weighed = (test: TestFact) => ({ ...test, ...verdictOf(test, proven, soon) })
 
-describe('a standing verdict', () => {
+describe("a location's latest verdict", () => {
   const monitor = { period_s: 1200, timeout_s: 600 }
   const staleMs = startedMs + 600_000 + (1200 + 600 + 60) * 1000
 
@@ -146,14 +146,14 @@ describe('a standing verdict', () => {
       reason: 'no_test_yet',
     })
   })
-  test('becomes no_data after period, timeout and a minute', () => {
+  test('becomes no_data after the interval, the timeout and a minute', () => {
     expect(latestVerdict(weighed(ended('ok')), monitor, staleMs).verdict).toBe('pass')
     expect(latestVerdict(weighed(ended('ok')), monitor, staleMs + 1)).toEqual({
       verdict: 'no_data',
       reason: 'stale',
     })
   })
-  test('shows a failure that waits for its proof as one', () => {
+  test('shows a failure that still awaits its self-check as a failure', () => {
     expect(latestVerdict(weighed({ ...ended('timeout'), proved_since: false }), monitor, soon).verdict).toBe(
       'fail',
     )

@@ -1,4 +1,4 @@
-/** The pure parts of the API: what a monitor may be, cursors, how often one may ask. */
+/** The pure parts of the API: monitor validation, cursors and rate limits. */
 import { describe, expect, test } from 'vitest'
 import type { MonitorTarget, TargetOf } from '../../../common/wire/assignment.ts'
 import { presetServiceLevels } from '../../../coordinator/api/access/presets.ts'
@@ -23,7 +23,7 @@ import { goesElsewhere } from '../../../coordinator/manage/monitors/target-ident
 const request = { name: 'M', kind: 'roundtrip', target: { address: 'scout@x.example' } } as const
 
 describe('defaults', () => {
-  test.each(presetServiceLevels)('a monitor with nothing but a target is right under $name', (level) => {
+  test.each(presetServiceLevels)('a monitor with only a target is valid under $name', (level) => {
     const monitor = completeMonitor(request, level)
     expect(contradictions(monitor)).toEqual([])
     expect(beyondLevel(monitor, level)).toEqual([])
@@ -36,7 +36,7 @@ describe('defaults', () => {
     })
   })
 
-  test('what is said stands, and the rest follows it', () => {
+  test('explicit settings are kept, and the other defaults adapt to them', () => {
     const level = {
       name: 'x',
       vantages: 5,
@@ -78,7 +78,7 @@ describe('defaults', () => {
     ])
   })
 
-  test('a level grants its own mode and the lighter ones', () => {
+  test('a service level grants its own mode and the lighter ones', () => {
     expect(modesGranted({ mode: 'seed' })).toEqual(['seed'])
     expect(modesGranted({ mode: 'fast' })).toEqual(['seed', 'fast'])
     expect(modesGranted({ mode: 'hedged' })).toEqual(['seed', 'fast', 'hedged'])
@@ -157,7 +157,7 @@ describe('another spelling of a target', () => {
   })
 })
 
-describe('a monitor of a mailbox', () => {
+describe('a mailbox monitor', () => {
   const auth = { user: 'scout', secret: '0192f0c1-0000-7000-8000-000000000000' }
   const monitorOf = (mailbox?: object): MonitorSettings => {
     const target = { address: 'scout@x.example', ...(mailbox && { mailbox }) } as MonitorTarget
@@ -165,7 +165,7 @@ describe('a monitor of a mailbox', () => {
   }
   const imap = { protocol: 'imap', host: 'imap.x.example', auth }
 
-  test('has the times of a round trip, and the port and TLS of its protocol', () => {
+  test('has the timing of a round trip, and the port and TLS mode of its protocol', () => {
     const monitor = monitorOf(imap)
     expect(contradictions(monitor)).toEqual([])
     expect(monitor).toMatchObject({ period_s: 1200, timeout_s: 600, slow_s: 120 })
@@ -184,7 +184,7 @@ describe('a monitor of a mailbox', () => {
     ])
   })
 
-  test('begins anew with another mailbox, and gets new orders only for a change', () => {
+  test('starts over with another mailbox, and gets new assignments only on a change', () => {
     const monitor = monitorOf(imap)
     const other = monitorOf({ ...imap, host: 'other.x.example' })
     expect(goesElsewhere(monitor.target, other.target)).toBe(true)
@@ -204,7 +204,7 @@ function never(): never {
 describe('cursors', () => {
   const id = '0192f0c1-0000-7000-8000-000000000000'
 
-  test('come back as they were', () => {
+  test('decode to what was encoded', () => {
     expect(readIdCursor(writeIdCursor(id))).toBe(id)
     const place = { started_at: 1_795_000_000_000, id }
     expect(readResultCursor(writeResultCursor(place))).toEqual(place)
@@ -215,7 +215,7 @@ describe('cursors', () => {
     'x',
     writeResultCursor({ started_at: 1, id }),
     Buffer.from(`i ${id} x`).toString('base64url'),
-  ])('one of another list, or made up, is refused: %s', (cursor) => {
+  ])('a made-up cursor, or one of another list, is refused: %s', (cursor) => {
     expect(() => readIdCursor(cursor)).toThrow(
       expect.objectContaining({ code: 'REQUEST_INVALID', field: 'cursor' }),
     )
@@ -225,13 +225,13 @@ describe('cursors', () => {
     writeIdCursor(id),
     Buffer.from(`r -1 ${id}`).toString('base64url'),
     Buffer.from(`r 1e9 ${id}`).toString('base64url'),
-  ])('a place that is none is refused: %s', (cursor) => {
+  ])('an invalid position is refused: %s', (cursor) => {
     expect(() => readResultCursor(cursor)).toThrow(expect.objectContaining({ code: 'REQUEST_INVALID' }))
   })
 })
 
 describe('token buckets', () => {
-  test('a burst passes, then so many a second, and each name has its own', () => {
+  test('allow a burst, then a fixed rate, separately for each name', () => {
     const buckets = new TokenBuckets({ burst: 2, perSecond: 0.5 })
     expect([buckets.take('a', 0), buckets.take('a', 0)]).toEqual([{ taken: true }, { taken: true }])
     expect(buckets.take('a', 0)).toEqual({ taken: false, retryAfterS: 2 })
@@ -241,7 +241,7 @@ describe('token buckets', () => {
     expect(buckets.take('a', 2_000)).toMatchObject({ taken: false })
   })
 
-  test('an idle name gathers no more than the burst', () => {
+  test('an idle name accumulates no more than the burst', () => {
     const buckets = new TokenBuckets({ burst: 2, perSecond: 1 })
     buckets.take('a', 0)
     expect(Array.from({ length: 3 }, () => buckets.take('a', 1e9).taken)).toEqual([true, true, false])
@@ -254,7 +254,7 @@ test.each([
   ['a lost connection', { code: 'CONNECTION_CLOSED' }, 503, 'DATABASE_UNAVAILABLE'],
   ['a broken constraint', { code: '23514' }, 500, 'INTERNAL'],
   ['nothing at all', undefined, 500, 'INTERNAL'],
-])('%s becomes a problem that says whether to ask again', (_, thrown, status, code) => {
+])('%s becomes a problem that says whether to retry', (_, thrown, status, code) => {
   const error = thrown === undefined ? undefined : Object.assign(new Error('relation "monitors"'), thrown)
   const problem = problemOf(error, 'request-7')
   expect(problem).toMatchObject({ status, code })

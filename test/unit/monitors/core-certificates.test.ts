@@ -31,7 +31,7 @@ it.each([
   [90, 21],
   [47, 11.75],
   [6, 1.5],
-])('of a certificate for %d days the last %d are a notice', (days, noticeDays) => {
+])('a certificate valid for %d days has a warning for the last %d', (days, noticeDays) => {
   const certificate = lasting(days, 0)
   expect((certificate.valid_until - noticeFromMs(certificate)) / dayMs).toBe(noticeDays)
 })
@@ -45,7 +45,7 @@ it.each([
   [0.2, 'highest', 'expires on 21 Dec 2026, in less than a day'],
   [0, 'highest', 'expired on 21 Dec 2026'],
   [-40, 'highest', 'expired on 11 Nov 2026'],
-])('with %d days left a notice is of %s urgency: %s', (leftDays, urgency, end) => {
+])('with %d days left, a warning has %s urgency: %s', (leftDays, urgency, end) => {
   const [seen] = certificatesOf([met('mail.acme.example', '192.0.2.1', leftDays)])
   if (seen === undefined) throw new Error('nothing was seen')
   expect(urgencyOf(seen, nowMs)).toBe(urgency)
@@ -65,7 +65,7 @@ it.each<[string, number, Partial<Meeting>, string, boolean]>([
   expect(seen && needsNotice({ ...seen, issuer }, nowMs)).toBe(isTold)
 })
 
-it('each machine behind a name counts with what it showed last, and alike ones count once', () => {
+it('each machine behind a name counts with its latest certificate, and identical ones count once', () => {
   const old = { started_ms: nowMs - dayMs, region: 'us' }
   const seen = certificatesOf([
     met('mail.acme.example', '192.0.2.1', 5, old),

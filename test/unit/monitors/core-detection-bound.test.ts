@@ -1,4 +1,7 @@
-/** The bound in minutes, without the budget of 30 s, and what remains of it while some vantages are away. */
+/**
+ * The maximum time to alert in minutes, without the 30 s budget, and how it changes while locations are
+ * offline.
+ */
 
 import { describe, expect, test } from 'vitest'
 import type { Mode } from '../../../coordinator/core/evaluation/evidence.ts'
@@ -19,7 +22,7 @@ import { sampleTimes } from '../../support/sample-settings.ts'
 const worst = (vantages: number, quorum: number, mode: Mode) =>
   detectionBoundS({ ...sampleTimes, vantages, quorum, mode }) - detectionBudgetS
 
-describe('the detection bound', () => {
+describe('the maximum time to alert', () => {
   test.each([
     // n, seed, fast, hedged
     [1, 40.5, 40.5, 40.5],
@@ -27,19 +30,19 @@ describe('the detection bound', () => {
     [3, 27.2, 23.3, 18.7],
     [4, 25.5, 20.0, 17.0],
     [8, 23.0, 15.0, 14.5],
-  ])('with %i vantages is %d min (seed), %d (fast), %d (hedged)', (locations, seed, fast, hedged) => {
+  ])('with %i locations is %d min (seed), %d (fast), %d (hedged)', (locations, seed, fast, hedged) => {
     const minutes = (mode: Mode) =>
       Math.round((worst(locations, Math.min(2, locations), mode) / 60) * 10) / 10
     expect([minutes('seed'), minutes('fast'), minutes('hedged')]).toEqual([seed, fast, hedged])
   })
 
-  test('one vantage is below 41 min to the SMS', () => {
+  test('with one location is under 41 min to the SMS', () => {
     expect(detectionBoundS({ ...sampleTimes, vantages: 1, quorum: 1, mode: 'seed' })).toBeLessThanOrEqual(
       41 * 60,
     )
   })
 
-  test('with a short timeout, what a hard failure must last is the longer wait', () => {
+  test('with a short timeout, the alert delay after a rejection dominates', () => {
     const short = {
       ...sampleTimes,
       period_s: 300,
@@ -53,7 +56,7 @@ describe('the detection bound', () => {
     expect(detectionBoundS({ ...short, hard_confirm_s: 0 }) - detectionBudgetS).toBe(100 + 60 + 20)
   })
 
-  test('a larger quorum waits for later slots, but never longer than a test that was asked for takes', () => {
+  test('a larger quorum waits for later scheduled tests, but never longer than a requested test takes', () => {
     expect(worst(3, 3, 'fast')).toBe(400 + 600 + 600)
     expect(worst(4, 3, 'fast')).toBe(300 + 600 + 600)
     expect(worst(8, 3, 'fast')).toBe(150 + 600 + 300)
@@ -68,7 +71,7 @@ const ownDomain = (index: number): FailureDomain => ({
   asn: 64501 + index,
   return_domain: `${index}.probe.example`,
 })
-/** A healthy vantage at its planned phase. */
+/** A healthy location at its planned phase. */
 const locationOf = (
   timing: Timing,
   index: number,
@@ -83,14 +86,14 @@ const locationOf = (
 const allOf = (timing: Timing, changes: (index: number) => Partial<CurrentLocation> = () => ({})) =>
   Array.from({ length: timing.vantages }, (_, index) => locationOf(timing, index, changes(index)))
 
-describe('the detection bound while some vantages are away', () => {
+describe('the maximum time to alert while some locations are offline', () => {
   const three = (mode: Mode): Timing => ({ ...sampleTimes, vantages: 3, quorum: 2, mode })
 
   test.each([
     ['seed', 1660, 2060],
     ['fast', 1430, 2030],
     ['hedged', 1150, 1550],
-  ] as const)('one of three is lost, %s: %i s become %i s', (mode, contract, now) => {
+  ] as const)('one of three is offline, %s: %i s becomes %i s', (mode, contract, now) => {
     const timing = three(mode)
     const status = allOf(timing, (index) => ({ lost: index === 1 }))
     expect(detectionBoundS(timing)).toBe(contract)
@@ -99,35 +102,35 @@ describe('the detection bound while some vantages are away', () => {
   })
 
   test.each(['abstain', 'no_data'] as const)(
-    'a vantage whose last word is %s is as good as lost',
+    'a location whose latest result is %s counts as offline',
     (verdict) => {
       const status = allOf(three('seed'), (index) => (index === 2 ? { verdict } : {}))
       expect(boundS(three('seed'), watchersNow(status))).toBe(2060)
     },
   )
 
-  test.each(['slow', 'fail'] as const)('a vantage whose last word is %s watches', (verdict) => {
+  test.each(['slow', 'fail'] as const)('a location whose latest result is %s counts as healthy', (verdict) => {
     const status = allOf(three('seed'), (index) => (index === 2 ? { verdict } : {}))
     expect(boundS(three('seed'), watchersNow(status))).toBe(1660)
   })
 
-  test('there is none while those that watch are too few, or share their fate', () => {
+  test('is undefined while the healthy locations are too few or not independent', () => {
     const timing = three('seed')
     expect(boundS(timing, [])).toBeNull()
     expect(boundS(timing, watchersNow(allOf(timing, (index) => ({ lost: index > 0 }))))).toBeNull()
     expect(boundS(timing, watchersNow(allOf(timing, () => ({ domain: ownDomain(0) }))))).toBeNull()
   })
 
-  test('fewer probes than vantages leave a gap where the others would be', () => {
+  test('fewer probes than locations leave a gap where the others would be', () => {
     expect(boundS(three('seed'), watchersNow(allOf(three('seed')).slice(0, 2)))).toBe(2060)
   })
 
-  test('a probe whose clock is behind starts late, and leaves a gap as much larger', () => {
+  test('a probe whose clock is behind starts late, and widens the gap by that much', () => {
     const status = allOf(three('seed'), (index) => (index === 1 ? { start_ms: 460_000 } : {}))
     expect(boundS(three('seed'), watchersNow(status))).toBe(1720)
   })
 
-  test('it is never shorter than the contract says', () => {
+  test('is never shorter than the nominal time', () => {
     for (const subset of subsetsOf(8, 8))
       for (const mode of modes)
         for (const quorum of [2, 3]) {
@@ -146,7 +149,7 @@ function subsetsOf(count: number, max: number): number[][] {
   return all.filter(({ length }) => length >= 1 && length <= max)
 }
 
-describe('the oracle of the simulator, which knows none of this, allows as much', () => {
+describe("the simulator's independent oracle allows the same time", () => {
   const courses = modes.flatMap((mode) => [1, 2, 3].map((quorum) => ({ mode, quorum })))
   const timings = [
     { why: 'the sampleTimes', timing: sampleTimes },
@@ -164,7 +167,7 @@ describe('the oracle of the simulator, which knows none of this, allows as much'
   )
 
   test.each(cases)(
-    '$mode, quorum $quorum, $why, $where: up to 4 of 8 vantages',
+    '$mode, quorum $quorum, $why, $where: up to 4 of 8 locations',
     ({ mode, quorum, timing, domainOf }) => {
       const rules = { ...timing, vantages: 8, quorum, mode, open_period_s: 300 }
       const setting = promptWorld(rules)

@@ -74,7 +74,7 @@ test.each<[string, States, Partial<FleetProbe>, number[], string, string[]]>([
   expect(proposed(states, probe)).toEqual({ ticked, roundTrip, advice })
 })
 
-test('a discovery goes to a free probe, preferably with port 25, and only so many in an hour', () => {
+test('a discovery goes to a free probe, preferably with port 25, and has an hourly limit', () => {
   const idle = { running: 0, last_hour: 0 }
   const full = { id: 'full', running: 8, port_25_blocked: false }
   const blocked = { id: 'blocked', running: 0, port_25_blocked: true }
@@ -96,7 +96,7 @@ test.each([
 )
 
 test.each(['xn--', 'xn--acme-', 'xn--a', 'xn--99999999999999999999a', 'xn--bcher-kv', '2001:db8::1'])(
-  '%s is no international name, and stays',
+  '%s is not an international name, and is unchanged',
   (name) => expect(inUnicode(name)).toBe(name),
 )
 
@@ -104,7 +104,7 @@ test.each([
   ['outlook.office365.com', 'oauth_required', 0, 'unavailable'],
   ['imap.gmail.com', 'app_password', 2, 'untested'],
   ['exchange.acme.example', undefined, 2, 'untested'],
-])('a password is asked for %s only if one can work', (host, code, logins, mailbox) => {
+])('a password is requested for %s only if one can work', (host, code, logins, mailbox) => {
   const imap: DiscoveredService = {
     role: 'imap',
     host,

@@ -1,4 +1,4 @@
-/** A time is promised only while somebody would be told within it. */
+/** A maximum time to alert is stated only while somebody would be notified within it. */
 
 import { describe, expect, it } from 'vitest'
 import { gatewayStatus, smsWay, type TestOfWay } from '../../../coordinator/core/sms/way.ts'
@@ -40,7 +40,7 @@ const backing: Backing = {
 }
 const boundS = 600 + 600 + 630 + 30
 
-describe('the promise of a monitor', () => {
+describe("a monitor's maximum time to alert", () => {
   it.each<[string, Parameters<typeof timeToAlert>, number | null, string[]]>([
     ['all is there', [monitor, both, atOnce, backing], boundS, []],
     ['a person watches the terminal', [monitor, both, atOnce, { ...backing, sms: 'terminal' }], boundS, []],
@@ -113,7 +113,7 @@ describe('the promise of a monitor', () => {
   })
 })
 
-describe('a probe can prove its health', () => {
+describe('a probe can check itself', () => {
   const other = 'scout@other.example'
   it.each([
     ['by the newest mail', [trip(reference)], backing, true],
@@ -149,7 +149,7 @@ describe('a probe can prove its health', () => {
   })
 })
 
-describe('the way of an SMS', () => {
+describe('the delivery path of an SMS', () => {
   const kannel = { name: 'kannel', kind: 'http' }
   const print = { name: 'console', kind: 'console' }
   const tested = (outcome: string, arrived: boolean | null = null, gateway = 'kannel'): TestOfWay => ({
@@ -174,11 +174,11 @@ describe('the way of an SMS', () => {
     expect(smsWay({ gateways, trial: false }, tests, stuck)).toBe(way)
   })
 
-  it('ends at the terminal in a trial', () => {
+  it('ends at the terminal in the demo', () => {
     expect(smsWay({ gateways: [print], trial: true }, [], null)).toBe('terminal')
   })
 
-  it('is known of each gateway by the newest test in which it had a say', () => {
+  it('is known for each gateway from the newest test that used it', () => {
     const tests = [tested('accepted', true, 'b'), tested('unavailable')]
     expect(gatewayStatus('b', tests)).toEqual({ standing: 'proven', at_ms: 1 })
     expect(gatewayStatus('kannel', tests)).toMatchObject({

@@ -1,4 +1,4 @@
-/** What the tests of a route say about it, and the wording of its notice. */
+/** A route's status from its tests, and the wording of its warning. */
 import { describe, expect, test } from 'vitest'
 import { dayMs, hourMs, minuteMs } from '../../../common/durations.ts'
 import type { Outcome } from '../../../common/wire/results.ts'
@@ -11,7 +11,9 @@ import {
 
 const nowMs = Date.UTC(2026, 10, 24, 12, 3)
 
-/** Newest first. The newest was sent `agoMs` ago, and each older one an hour earlier, by another survey. */
+/**
+ * Newest first. The newest was sent `agoMs` ago, and each older one an hour earlier, by another route check.
+ */
 function factsOf(outcomes: readonly Outcome[], agoMs = 0): [RouteFact, ...RouteFact[]] {
   const facts = outcomes.map((outcome, n) => ({
     id: `test-${n}`,
@@ -57,16 +59,16 @@ describe('a route', () => {
     expect(record.tested_ms).toBe(nowMs)
   })
 
-  test('that defers whom it has taken within 30 days fails', () => {
+  test('fails if it defers a probe that it accepted within 30 days', () => {
     const passed = (agoMs: number) => () => nowMs - agoMs
     expect(statusOf(recordOf(factsOf(['deferred', 'deferred']), passed(29 * dayMs)), nowMs)).toBe('failing')
     expect(statusOf(recordOf(factsOf(['deferred', 'deferred']), passed(31 * dayMs)), nowMs)).toBe('unknown')
-    // A greylisting of one probe is no failure, whatever the other has seen.
+    // Greylisting of one probe is not a failure, whatever the other has seen.
     const onlyEu = (probe: string) => (probe === 'eu' ? nowMs - dayMs : null)
     expect(statusOf(recordOf(factsOf(['deferred', 'deferred']), onlyEu), nowMs)).toBe('unknown')
   })
 
-  test('does not fail twice by one survey', () => {
+  test('does not count two failures from one route check', () => {
     const [first, ...rest] = factsOf(['refused', 'refused'])
     const record = recordOf([first, ...rest.map((fact) => ({ ...fact, job_id: first.job_id }))], never)
     expect(statusOf(record, nowMs)).toBe('unknown')
@@ -75,12 +77,12 @@ describe('a route', () => {
   test.each<[agoMs: number, standing: string]>([
     [6 * hourMs, 'failing'],
     [6 * hourMs + minuteMs, 'unknown'],
-  ])('is unknown once nothing has been heard of it for six hours: %i ms', (agoMs, status) => {
+  ])('is unknown after six hours without a result: %i ms', (agoMs, status) => {
     expect(statusOf(recordOf(factsOf(['refused', 'refused'], agoMs), never), nowMs)).toBe(status)
   })
 })
 
-describe('the notice of a failing route', () => {
+describe('the warning about a failing route', () => {
   const seen = { mx: 'mx2.example.com', family: 'ipv6', since_ms: nowMs, region: 'eu' } as const
   test.each<[Outcome, string | null, boolean, string]>([
     [
@@ -101,7 +103,7 @@ describe('the notice of a failing route', () => {
       true,
       'mx2.example.com over IPv6 has accepted mail without a reply since 12:03 UTC 24 Nov, last tried from eu: 250 2.0.0 queued; mail still arrives by other routes',
     ],
-  ])('says what is seen: %s', (outcome, words, arrives, text) => {
+  ])('says what was observed: %s', (outcome, words, arrives, text) => {
     expect(routeNotice({ ...seen, outcome, words }, arrives)).toBe(text)
   })
 })

@@ -1,4 +1,4 @@
-/** When the routes of a target are surveyed, and by whom. */
+/** When a target's route check runs, and at which probe. */
 import { describe, expect, test } from 'vitest'
 import { hourMs, minuteMs } from '../../../common/durations.ts'
 import {
@@ -19,7 +19,7 @@ const well: RouteCheckCase = {
 const lost = (...ids: string[]) =>
   well.vantages.map(({ probe_id }) => ({ probe_id, lost: ids.includes(probe_id) }))
 
-describe('a survey', () => {
+describe('a route check', () => {
   test.each<[string, Partial<RouteCheckCase>, string | null, string]>([
     ['is made by one vantage', {}, 'ap', 'due'],
     ['by the next one', { last_probe_id: 'ap' }, 'eu', 'due'],
@@ -41,13 +41,13 @@ describe('a survey', () => {
     expect(planRouteCheck({ ...well, ...changes }, nowMs)).toEqual({ probe_id, reason })
   })
 
-  test('of each monitor has its own minute of the hour, spread over it', () => {
+  test("runs at each monitor's own minute, spread over the hour", () => {
     const monitors = Array.from({ length: 600 }, (_, n) => `monitor-${n}`)
     const minutes = monitors.map((id) => {
       const first = nextRouteCheckMs(id, nowMs)
       expect(first).toBeGreaterThan(nowMs)
       expect(first).toBeLessThanOrEqual(nowMs + hourMs)
-      // However late it was ordered.
+      // This holds however late the check was requested.
       expect(nextRouteCheckMs(id, first + 7 * minuteMs)).toBe(first + hourMs)
       expect(nextRouteCheckMs(id, first)).toBe(first + hourMs)
       return Math.floor((first % hourMs) / (10 * minuteMs))

@@ -1,6 +1,6 @@
 /**
- * Maintenance windows across clock changes, and the three questions about them: is it now, when is the next,
- * and how much was there.
+ * Maintenance windows across clock changes: whether one is active, when the next begins, and how long they
+ * lasted.
  */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
@@ -51,7 +51,7 @@ const shownSpan = (window: MaintenanceWindow, from: string) => {
   return span === null ? null : `${isoTime(span.start_ms).slice(0, 16)} ${isoTime(span.end_ms).slice(0, 16)}`
 }
 
-describe('a weekly window keeps its local time where the clocks change', () => {
+describe('a weekly window keeps its local time across clock changes', () => {
   test.each([
     ['Berlin in winter', 'Europe/Berlin', '02:30', '2026-03-21', '2026-03-22T01:30 2026-03-22T02:30'],
     [
@@ -117,7 +117,7 @@ describe('a weekly window keeps its local time where the clocks change', () => {
     expect(shownSpan(sundays(zone, startTime), `${from}T12:00:00Z`)).toBe(span)
   })
 
-  test('its length is in real hours: from 22:00 for 8 h it ends an hour later, or earlier, by the clock', () => {
+  test('its length is in real hours: 8 h from 22:00 ends an hour later or earlier in local time', () => {
     const nights = weekly({
       days: ['sat'],
       start_time: '22:00',
@@ -128,7 +128,7 @@ describe('a weekly window keeps its local time where the clocks change', () => {
     expect(shownSpan(nights, '2026-10-24T12:00:00Z')).toBe('2026-10-24T20:00 2026-10-25T04:00') // 05:00 in Berlin
   })
 
-  test('its days are those of the zone', () => {
+  test('its weekdays are those of its time zone', () => {
     const monday = weekly({
       days: ['mon'],
       start_time: '01:00',
@@ -167,7 +167,7 @@ describe('maintenance', () => {
     ).toBe(3.5 * hourMs)
   })
 
-  test('does not reach back before the window was made, nor beyond the moment in which it was deleted', () => {
+  test('does not apply before the window was created, nor after it was deleted', () => {
     const announcedLate = {
       ...night,
       valid_from_ms: ms('2026-11-23T02:30:00Z'),
@@ -187,7 +187,7 @@ describe('maintenance', () => {
     expect(overlapMs([nights], ms('2026-11-01T00:00:00Z'), ms('2026-12-01T00:00:00Z'))).toBe(2 * hourMs)
   })
 
-  test('that never ends says so, and when to look again', () => {
+  test('that never ends says so, and when to check again', () => {
     const always = weekly({ days: [...weekdays], start_time: '00:00', duration_s: 86_400, time_zone: 'UTC' })
     const nowMs = ms('2026-11-23T12:00:00Z')
     expect(maintenanceAt([always], nowMs)).toMatchObject({ ends_ms: nowMs + lookAheadMs, endless: true })
@@ -234,7 +234,7 @@ describe('maintenance', () => {
   })
 })
 
-describe('whatever the windows', () => {
+describe('for any windows', () => {
   const zone = fc.constantFrom(
     'UTC',
     'Australia/Sydney',
@@ -282,7 +282,7 @@ describe('whatever the windows', () => {
     )
   })
 
-  test('the overlaps of two neighbouring stretches add up', () => {
+  test('the overlaps with two adjacent periods add up', () => {
     fc.assert(
       fc.property(windows, fc.tuple(instant, instant, instant), (all, times) => {
         const [from = 0, middle = 0, to = 0] = times.toSorted((a, b) => a - b)
@@ -292,7 +292,7 @@ describe('whatever the windows', () => {
     )
   })
 
-  test('a local time that exists is shown by the clocks at its instant', () => {
+  test('an existing local time converts to an instant and back', () => {
     fc.assert(
       fc.property(
         zone,
@@ -307,7 +307,7 @@ describe('whatever the windows', () => {
             minute: '2-digit',
           })
           const wanted = isoTime(dayStart + minutes * 60_000).slice(11, 16)
-          // In the hour that is skipped, the clocks show one hour more.
+          // In the skipped hour, the clocks show one hour later.
           const skipped = isoTime(dayStart + minutes * 60_000 + hourMs).slice(11, 16)
           expect([wanted, skipped]).toContain(shown)
         },

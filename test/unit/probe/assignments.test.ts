@@ -15,7 +15,7 @@ const stranger = new Installation()
 const one = [assignmentOf({ id: uuidOf(101) })]
 const two = [assignmentOf({ id: uuidOf(102) })]
 
-/** A probe's orders over a database that survives as long as `store` does. */
+/** A probe's assignments, on a database that lives as long as `store`. */
 async function openBook(options: { store?: Store; runtime?: FakeRuntime; admit?: boolean } = {}) {
   const runtime = options.runtime ?? new FakeRuntime()
   const store = options.store ?? openStore(':memory:')
@@ -66,8 +66,8 @@ async function openBook(options: { store?: Store; runtime?: FakeRuntime; admit?:
   }
 }
 
-describe('standing orders', () => {
-  it('are followed once the last page has come, and acknowledged then', async () => {
+describe('assignments', () => {
+  it('are applied and acknowledged once the last chunk has arrived', async () => {
     const { book, sign, ids } = await openBook()
     const { manifest, pages } = await sign(1, [one, two])
     const [first, second] = pages
@@ -87,7 +87,7 @@ describe('standing orders', () => {
     expect(ids()).toEqual([uuidOf(101), uuidOf(102)])
   })
 
-  it('need only the pages that changed', async () => {
+  it('need only the chunks that changed', async () => {
     const { book, sign, receive, ids } = await openBook()
     await receive(1, [one])
     const { manifest, pages } = await sign(2, [one, two])
@@ -98,7 +98,7 @@ describe('standing orders', () => {
     expect(ids()).toEqual([uuidOf(101)])
   })
 
-  it('tell whoever listens about every change', async () => {
+  it('notify listeners of every change', async () => {
     const { book, receive } = await openBook()
     let changes = 0
     const stop = book.onChange(() => {
@@ -118,7 +118,7 @@ describe('standing orders', () => {
     expect(ids()).toEqual([])
   })
 
-  it('are refused when forged, foreign, or signed by a key that no certificate vouches for, and the old ones stay', async () => {
+  it('are refused if forged, foreign or signed by an uncertified key, and the old ones are kept', async () => {
     const { book, receive, ids, runtime } = await openBook()
     await receive(1, [one])
     const nowMs = runtime.wallMs()
@@ -140,7 +140,7 @@ describe('standing orders', () => {
     expect(ids()).toEqual([uuidOf(101)])
   })
 
-  it('never go back to an older version, nor to an earlier end of the same', async () => {
+  it('never revert to an older version, nor to an earlier expiry of the same one', async () => {
     const { receive, ids } = await openBook()
     await receive(5, [one])
     await expect(receive(4, [two])).rejects.toMatchObject({ code: 'DOCUMENT_OUTDATED' })
@@ -150,7 +150,7 @@ describe('standing orders', () => {
     expect(ids()).toEqual([uuidOf(101)])
   })
 
-  it('hold longer after a renewal of the same version', async () => {
+  it('stay valid longer after a renewal of the same version', async () => {
     const { book, receive, runtime } = await openBook()
     await receive(5, [one])
     runtime.advance(hourMs)
@@ -158,14 +158,14 @@ describe('standing orders', () => {
     expect(book.current().validUntilMs).toBe(runtime.wallMs() + 72 * hourMs)
   })
 
-  it('answer a manifest that they have already', async () => {
+  it('acknowledge a manifest that is already applied', async () => {
     const { book, sign } = await openBook()
     const { manifest } = await sign(1, [])
     expect(await book.acceptManifest(manifest)).toEqual({ v: 1, type: 'applied', manifest_version: 1 })
     expect(await book.acceptManifest(manifest)).toEqual({ v: 1, type: 'applied', manifest_version: 1 })
   })
 
-  it('refuse a page of the wrong hash, of the wrong signer, or that nobody asked for, and wait for the right one', async () => {
+  it('refuse a chunk that is unrequested or has the wrong hash or signer, and await the right one', async () => {
     const { book, sign, ids, runtime } = await openBook()
     const { manifest, pages } = await sign(1, [one])
     const [chunk] = pages
@@ -191,7 +191,7 @@ describe('standing orders', () => {
     expect(ids()).toEqual([uuidOf(101)])
   })
 
-  it('end by themselves, with a word in the log, and come back with a renewal', async () => {
+  it('expire with a log entry, and resume after a renewal', async () => {
     const { book, receive, runtime, ids, lines } = await openBook()
     await receive(1, [one])
     let changes = 0
@@ -207,8 +207,8 @@ describe('standing orders', () => {
   })
 })
 
-describe('standing orders after a restart', () => {
-  it('are followed without any coordinator', async () => {
+describe('assignments after a restart', () => {
+  it('are applied without a coordinator', async () => {
     const { store, receive, runtime } = await openBook()
     await receive(3, [one, two])
     runtime.advance(71 * hourMs)
@@ -219,7 +219,7 @@ describe('standing orders after a restart', () => {
     expect(again.ids()).toEqual([])
   })
 
-  it('are followed although the certificate of their signer has ended since', async () => {
+  it("are applied although their signer's certificate has since expired", async () => {
     const runtime = new FakeRuntime()
     const store = openStore(':memory:')
     const keys = createCoordinatorKeys({
@@ -239,14 +239,14 @@ describe('standing orders after a restart', () => {
     await expect(again.receive(2, [two])).rejects.toMatchObject({ code: 'ISSUER_UNKNOWN' })
   })
 
-  it('still refuse what is older', async () => {
+  it('still refuse older versions', async () => {
     const { store, receive, runtime } = await openBook()
     await receive(5, [one])
     const again = await openBook({ store, runtime })
     await expect(again.receive(4, [two])).rejects.toMatchObject({ code: 'DOCUMENT_OUTDATED' })
   })
 
-  it('go on with the pages that had come before', async () => {
+  it('keep the chunks that had already arrived', async () => {
     const { store, book, sign, runtime } = await openBook()
     const { manifest, pages } = await sign(1, [one, two])
     await book.acceptManifest(manifest)
@@ -258,7 +258,7 @@ describe('standing orders after a restart', () => {
     })
   })
 
-  it('are not followed when somebody has changed them on disk, and are asked for again', async () => {
+  it('are ignored and requested again if they were changed on disk', async () => {
     const { store, receive, sign, runtime } = await openBook()
     await receive(1, [one])
     store.database.exec("UPDATE order_pages SET jws = replace(jws, 'a', 'b')")

@@ -50,7 +50,7 @@ async function sample(mail: Omit<Reply['mail'], 'receivedAtWallMs'>, dns: DnsTab
   return checkSample(await sampleOf(reply, { policy, returnAddress }, tableDns({ ...healthy, ...dns })))
 }
 
-/** The results that are not good, as `CHECK STATUS CODE`. */
+/** The problem results, as `CHECK STATUS CODE`. */
 const errorsOf = ({ results }: MessageSample): string[] =>
   results
     .filter(({ status }) => status !== 'good')

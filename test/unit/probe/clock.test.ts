@@ -13,15 +13,15 @@ const sentWallMs = Date.UTC(2026, 10, 23, 12)
 const times = { sentWallMs, tookMs: 40 }
 
 describe('an NTP answer', () => {
-  it('tells offset, delay and error', () => {
-    // The server's clock is 94 s ahead; the way there took 25 ms, its work 10 ms, the way back 5 ms.
+  it('gives offset, delay and error', () => {
+    // The server's clock is 94 s ahead. The request took 25 ms, processing 10 ms, and the response 5 ms.
     const sample = readNtpAnswer(ntpAnswer(request, sentWallMs + 94_025, sentWallMs + 94_035), request, times)
     expect(sample?.offsetMs).toBeCloseTo(94_010, 0)
     expect(sample?.delayMs).toBeCloseTo(30, 0)
     expect(sample?.rootErrorMs).toBeCloseTo(10, 0)
   })
 
-  it('is read across the end of the era in 2036', () => {
+  it('is read across the era rollover in 2036', () => {
     const in2040 = Date.UTC(2040, 0, 1)
     const sample = readNtpAnswer(ntpAnswer(request, in2040 + 20, in2040 + 20), request, {
       sentWallMs: in2040,
@@ -42,7 +42,7 @@ describe('an NTP answer', () => {
     ['is a kiss of death', kissOfDeath(request, 'RATE')],
     ['claims more work than the whole exchange took', ntpAnswer(request, sentWallMs, sentWallMs + 500)],
     ['was sent before it was received', ntpAnswer(request, sentWallMs + 10, sentWallMs)],
-  ])('counts for nothing when it %s', (_, packet) => {
+  ])('is ignored when it %s', (_, packet) => {
     expect(readNtpAnswer(packet, request, times)).toBeUndefined()
   })
 })
@@ -58,21 +58,21 @@ describe("a kiss-o'-death", () => {
     ['answers another question', kissOfDeath(ntpRequest(Buffer.from('87654321')), 'DENY')],
     ['is an answer with a time', ntpAnswer(request, sentWallMs, sentWallMs)],
     ['is too short', kissOfDeath(request, 'DENY').subarray(0, 47)],
-  ])('counts for nothing when it %s', (_, packet) => {
+  ])('is ignored when it %s', (_, packet) => {
     expect(readKiss(packet, request)).toBeUndefined()
   })
 })
 
-describe('the check of the clock', () => {
+describe('the clock check', () => {
   /** A busy machine may do something else between reading the two clocks. */
   const interruptionMs = 500
-  /** Waits for no answer. */
+  /** Times out without waiting for an answer. */
   const impatient = {
     ...systemRuntime,
     setTimer: (_: number, callback: () => void) => systemRuntime.setTimer(20, callback),
   }
 
-  it('asks the servers and gives an offset with its bound', async () => {
+  it('queries the servers and gives an offset with its error bound', async () => {
     const clock = createClock({
       runtime: systemRuntime,
       servers: [(await ntpServer({ aheadMs: 5000 })).address],
@@ -87,7 +87,7 @@ describe('the check of the clock', () => {
     expect(reading?.errorMs).toBeLessThan(1000)
   })
 
-  it('knows that somebody has set the wall clock since', async () => {
+  it('accounts for a later step of the wall clock', async () => {
     let setByMs = 0
     const runtime = { ...systemRuntime, wallMs: () => systemRuntime.wallMs() + setByMs }
     const clock = createClock({
@@ -101,14 +101,14 @@ describe('the check of the clock', () => {
     expect(Math.abs(reading?.offsetMs ?? 5000)).toBeLessThanOrEqual((reading?.errorMs ?? 0) + interruptionMs)
   })
 
-  it('leaves the offset unknown when nobody answers', async () => {
+  it('leaves the offset unknown when no server answers', async () => {
     const { address } = await ntpServer({ says: 'silence' })
     const clock = createClock({ runtime: impatient, servers: [address], logger: silentLogger })
     await clock.check()
     expect(clock.reading()).toBeNull()
   })
 
-  it('asks nobody where no server is configured', async () => {
+  it('sends no query if no server is configured', async () => {
     const runtime = new FakeRuntime()
     const clock = createClock({ runtime, servers: [], logger: silentLogger })
     clock.start()
@@ -120,7 +120,7 @@ describe('the check of the clock', () => {
 
   const runtime = new FakeRuntime()
 
-  /** Checks the clock every hour for 100 hours: in which was the server asked? */
+  /** Checks the clock hourly for 100 hours, and returns the hours in which the server was queried. */
   async function hoursAsked(server: Awaited<ReturnType<typeof ntpServer>>, check: () => Promise<void>) {
     const startMs = runtime.monotonicMs()
     for (let hour = 0; hour < 100; hour++) {
@@ -130,7 +130,7 @@ describe('the check of the clock', () => {
     return server.askedMs.map((ms) => (ms - startMs) / hourMs)
   }
 
-  it.each(['DENY', 'RSTR'])('never asks a server again that says %s, and says so once', async (kiss) => {
+  it.each(['DENY', 'RSTR'])('stops querying a server that answers %s, and logs that once', async (kiss) => {
     const { logger, lines } = recordingLogger()
     const server = await ntpServer({ runtime, says: kiss })
     const clock = createClock({ runtime, servers: [server.address], logger })
@@ -140,11 +140,11 @@ describe('the check of the clock', () => {
     ])
   })
 
-  it('asks a server that says RATE more rarely each time, and never more often again', async () => {
+  it('backs off further each time a server answers RATE, and never speeds up again', async () => {
     const server = await ntpServer({ runtime, says: 'RATE' })
     const clock = createClock({ runtime, servers: [server.address], logger: silentLogger })
     expect(await hoursAsked(server, clock.check)).toEqual([0, 4, 20, 84])
-    // From then on it answers, and is still asked no more often than every 256 hours.
+    // From then on it answers, but is still queried at most every 256 hours.
     server.says = undefined
     server.askedMs.length = 0
     for (let round = 0; round < 10; round++) await hoursAsked(server, clock.check)
@@ -152,7 +152,7 @@ describe('the check of the clock', () => {
     expect(gapsMs).toEqual([256 * hourMs, 256 * hourMs])
   })
 
-  it('goes on with the others when one server refuses', async () => {
+  it('continues with the others when one server refuses', async () => {
     const [refusing, willing] = [await ntpServer({ runtime, says: 'DENY' }), await ntpServer({ runtime })]
     const servers = [refusing.address, willing.address]
     const clock = createClock({ runtime, servers, logger: silentLogger })
@@ -165,7 +165,7 @@ describe('the check of the clock', () => {
     ['an hour after an answer', 60, undefined],
     ['an hour after a refusal: sooner is of no use', 60, 'DENY'],
     ['five minutes after silence', 5, 'silence'],
-  ])('comes again %s', async (_, minutes, says) => {
+  ])('is repeated %s', async (_, minutes, says) => {
     const server = await ntpServer({ says })
     const waited = Promise.withResolvers<number>()
     const answering = says === 'silence' ? impatient : systemRuntime

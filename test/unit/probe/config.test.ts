@@ -46,7 +46,7 @@ describe("the probe's configuration", () => {
     )
   })
 
-  it("takes the mailbox's user name as the return address, if it is an address", () => {
+  it("uses the mailbox's user name as the return address, if it is an address", () => {
     const config = read({ ...withoutMail, MAILSCOUT_INBOX: 'imaps://ann@mail.example:pw@imap.mail.example' })
     expect(config.returnAddress).toBe('ann@mail.example')
   })
@@ -74,7 +74,7 @@ describe("the probe's configuration", () => {
     expect(fault).not.toContain('hunter2')
   })
 
-  it('reports every fault at once', () => {
+  it('reports all errors at once', () => {
     const fault = errorOf({
       MAILSCOUT_INBOX: 'http://x',
       MAILSCOUT_DNS: 'dns.example',
@@ -106,7 +106,7 @@ describe("the probe's configuration", () => {
     expect(read({ MAILSCOUT_INBOX: text }).inbox).toMatchObject(expected)
   })
 
-  it('names no password and no token in a fault', () => {
+  it('quotes no password or token in an error', () => {
     const fault = errorOf({
       ...sound,
       MAILSCOUT_INBOX: 'pop3://u:hunter2@host',
@@ -116,12 +116,12 @@ describe("the probe's configuration", () => {
     expect(fault).not.toContain('mse1.secret')
   })
 
-  it('takes an enrolment token of the right form', () => {
+  it('accepts a well-formed enrolment token', () => {
     const { enrolmentToken } = new Installation()
     expect(read({ MAILSCOUT_ENROLMENT_TOKEN: enrolmentToken }).enrolmentToken).toBe(enrolmentToken)
   })
 
-  it('takes servers with and without a port, and no clock check at all', () => {
+  it('accepts time servers with or without a port, or no clock check at all', () => {
     expect(read({ MAILSCOUT_DNS: '10.0.0.1 10.0.0.2:5353,fd00::1,[fd00::2]:5353' }).dnsServers).toEqual([
       '10.0.0.1',
       '10.0.0.2:5353',
@@ -135,7 +135,7 @@ describe("the probe's configuration", () => {
     ])
   })
 
-  it('takes networks and single addresses as allowed targets, and nothing half right', () => {
+  it('accepts networks and single addresses as allowed targets, but nothing partly valid', () => {
     expect(read({ MAILSCOUT_ALLOW_TARGETS: '10.1.0.0/16,127.0.0.1,fd00::/8' }).allowTargets).toEqual([
       '10.1.0.0/16',
       '127.0.0.1',
@@ -158,7 +158,7 @@ describe("the probe's configuration", () => {
     ['MAILSCOUT_INBOX', "'imaps://u:p@mail.example./INBOX'", { inbox: { host: 'mail.example' } }],
     ['MAILSCOUT_NTP', 'Time.example.', { ntpServers: [{ host: 'time.example', port: 123 }] }],
     ['MAILSCOUT_NTP', 'OFF', { ntpServers: [] }],
-  ])('takes %s as people write it: %s', (name, text, expected) => {
+  ])('accepts %s as people write it: %s', (name, text, expected) => {
     expect(read({ [name]: text })).toMatchObject(expected)
   })
 
@@ -168,7 +168,7 @@ describe("the probe's configuration", () => {
     )
   })
 
-  it('serves its state only where a port is given', () => {
+  it('serves its state only if a port is given', () => {
     expect(read({ PORT: '9100', HOST: '127.0.0.1' }).status).toEqual({ host: '127.0.0.1', port: 9100 })
   })
 })

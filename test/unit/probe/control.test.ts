@@ -11,7 +11,7 @@ const turns = (...references: { address: string }[]) => {
   return control
 }
 
-/** Starts the trips that may start, named after their references, and returns those names. */
+/** Starts the self-checks that are due, named after their reference servers, and returns those names. */
 const start = (control: ControlTurns, nowMs: number): string[] => {
   const turn = control.next(nowMs)
   const hosts = turn?.references.map(({ address }) => address.slice(3, 4)) ?? []
@@ -19,7 +19,7 @@ const start = (control: ControlTurns, nowMs: number): string[] => {
   return hosts
 }
 
-describe('control trips', () => {
+describe('self-checks', () => {
   test('serve every test that was started before them', () => {
     const control = turns(a, b)
     control.request(1000, 600_000)
@@ -28,7 +28,7 @@ describe('control trips', () => {
     expect(start(control, 9000)).toEqual([])
   })
 
-  test('go to two references at the same time, and to all of them in turn', () => {
+  test('go to two reference servers at a time, and to all of them in turn', () => {
     const control = turns(a, b, c)
     const visited = [1000, 9000, 17_000].map((nowMs) => {
       control.request(nowMs, 600_000)
@@ -37,7 +37,7 @@ describe('control trips', () => {
     expect(visited).toEqual(['ab', 'ca', 'bc'])
   })
 
-  test('trouble nobody more than once in 7 s, and do not forget the wish meanwhile', () => {
+  test('start at most once in 7 s, and keep a request pending meanwhile', () => {
     const control = turns(a)
     control.request(1000, 600_000)
     start(control, 1000)
@@ -47,7 +47,7 @@ describe('control trips', () => {
     expect(start(control, 8000)).toEqual(['a'])
   })
 
-  test('go to the next references where neither of two returned, once round', () => {
+  test('move on to the next reference servers if neither replied, for one full cycle', () => {
     const control = turns(a, b, c)
     control.request(1000, 600_000)
     start(control, 1000)
@@ -60,7 +60,7 @@ describe('control trips', () => {
     expect(start(control, 121_000)).toEqual([])
   })
 
-  test('have done their service where one of two returned', () => {
+  test('are complete once one of the two has replied', () => {
     const control = turns(a, b)
     control.request(1000, 600_000)
     start(control, 1000)
@@ -70,7 +70,7 @@ describe('control trips', () => {
     expect(start(control, 61_000)).toEqual([])
   })
 
-  test('take a minute at most, and half the time of the test that asks, so that those sent with it end before it', () => {
+  test("time out after at most a minute and half the requesting test's timeout, so they end first", () => {
     const control = turns(a)
     control.request(1000, 600_000)
     expect(control.next(1000)?.timeoutMs).toBe(60_000)
@@ -79,7 +79,7 @@ describe('control trips', () => {
     expect(short.next(1000)?.timeoutMs).toBe(10_000)
   })
 
-  test('go out at once and then every two minutes, answered or not, where the probe has nothing to test', () => {
+  test('run at once and then every two minutes, answered or not, if the probe has nothing to test', () => {
     const control = new ControlTurns()
     control.setReferences([a], { idle: true })
     expect(start(control, 5000)).toEqual(['a'])
@@ -92,14 +92,14 @@ describe('control trips', () => {
     expect([control.nextWakeAt(), start(control, 600_000)]).toEqual([null, []])
   })
 
-  test('start nothing without references', () => {
+  test('do not run without reference servers', () => {
     const control = turns()
     control.request(1000, 600_000)
     expect(start(control, 1000)).toEqual([])
     expect(control.nextWakeAt()).toBeNull()
   })
 
-  test('in an outage that goes on and on ask one reference for less than a responder answers in an hour', () => {
+  test("in a long outage stay below a single reference server's hourly reply limit", () => {
     const answersPerHourMax = 600
     const control = turns(a)
     let tests = 0

@@ -19,7 +19,7 @@ describe('the deliverability thread', () => {
     return { runtime, thread, logged, run: (domain: string) => thread.run('message', { domain } as Reply) }
   }
 
-  it('starts on first need, survives a failed task, and ends when it is idle', async () => {
+  it('starts on demand, survives a failed task, and ends when idle', async () => {
     const { runtime, thread, run } = host()
     expect(thread.starts).toBe(0)
     expect(await Promise.all([run('error'), run('fine')])).toEqual([undefined, 'done'])
@@ -48,7 +48,7 @@ describe('the deliverability thread', () => {
     expect(await next).toBe('done')
   })
 
-  it('gives up its tasks at a stop, and leaves no timer', async () => {
+  it('abandons its tasks when stopped, and leaves no timer', async () => {
     const { runtime, thread, run } = host()
     const hanging = run('hang')
     await runtime.advanceAsync(0)
@@ -70,7 +70,7 @@ describe('the queue of checks', () => {
     expect(new Set(await Promise.all(ofHog.slice(13)))).toEqual(new Set([undefined]))
   })
 
-  it('gives a free place to the customer with the fewest running', async () => {
+  it('gives free capacity to the customer with the fewest running checks', async () => {
     const queue = new FairQueue(limits)
     const started: string[] = []
     const first = Promise.withResolvers<string>()
@@ -89,7 +89,7 @@ describe('the queue of checks', () => {
 describe('sampling', () => {
   const reply = { monitorId: 'm1', customerId: 'acme', domain: 'acme.example', sender: 'first' }
 
-  it('takes the next reply of each monitor of the customer and domain that were asked about', () => {
+  it('samples the next reply of each monitor of the requested customer and domain', () => {
     const sampling = new Sampling()
     const takes = (changes = {}) => sampling.takes({ ...reply, ...changes }, 0)
     expect(takes()).toBe(false)
@@ -99,7 +99,7 @@ describe('sampling', () => {
     expect(takes({ monitorId: 'm4', domain: 'other.example' })).toBe(false)
   })
 
-  it('takes four changes of the sender an hour, a requested reply anyway, and a lasting change later', () => {
+  it('samples four sender changes an hour, a requested reply always, and a lasting change later', () => {
     const sampling = new Sampling()
     const takes = (sender: string, atMs = 0) => sampling.takes({ ...reply, sender }, atMs)
     expect([...'aabcdef'].map((sender) => takes(sender))).toEqual([

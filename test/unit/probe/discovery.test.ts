@@ -95,7 +95,7 @@ test('a provider replaces the guesses, a filtering service does not', async () =
   expect((await discoverIn({ mx: ['mx.notgoogle.com', 'smtp.google.com'] })).provider).toBeUndefined()
 })
 
-test('a domain cannot have any number of ports tried', async () => {
+test('a domain cannot make the probe try an unlimited number of ports', async () => {
   const _imaps = Array.from({ length: 50 }, (_, at) => ({ name: 'scan.example', port: 1000 + at }))
   const { tried } = await discoverIn({ srv: { _imaps } })
   expect(tried.filter((one) => one.startsWith('scan.'))).toHaveLength(4)
@@ -118,7 +118,7 @@ test.each([
 test.each([
   [{ location: autoconfigUrl }, 'redirects too often'],
   [autoconfig.slice(0, 200), 'not well-formed'],
-])('an unusable autoconfig is a note', async (page, note) => {
+])('an unusable autoconfig results in a note', async (page, note) => {
   expect((await discoverIn({ web: { [autoconfigUrl]: page } })).notes).toEqual([
     expect.stringContaining(note),
   ])

@@ -82,7 +82,7 @@ describe('the hops of a reply', () => {
     `from a-rather-long-name-that-makes-the-line-fold.example by ${by} with ESMTP; ` +
     `Mon, 23 Nov 2026 12:00:${String(second).padStart(2, '0')} +0000`
 
-  it('go from the quoted trace over its own headers to our inbox, with their delays', () => {
+  it('run from the quoted trace through its own headers to our inbox, with their delays', () => {
     const directory = temporaryDirectory()
     onTestFinished(directory.remove)
     const reply = buildReturnedMail({
@@ -119,14 +119,14 @@ describe('the hops of a reply', () => {
     ])
   })
 
-  it('are read without backtracking, since that happens between round trips', () => {
+  it('are parsed without backtracking, because parsing runs between round trips', () => {
     const raw = Buffer.from(`Received: from a (${'['.repeat(1900)}) by b\r\n`.repeat(25))
     const before = process.cpuUsage()
     expect(hopsOf({ raw, receivedAtWallMs: 0 })).toHaveLength(25)
     expect(process.cpuUsage(before).user / 1000).toBeLessThan(1000)
   })
 
-  it('fit on the wire, whatever the headers hold', () => {
+  it('fit the wire format, whatever the headers contain', () => {
     const piece = fc.constantFrom(
       ' from ',
       ' by ',

@@ -31,18 +31,18 @@ describe('connecting to the return mailbox', () => {
     expect(new Set(pauses).size).toBeGreaterThan(10)
   })
 
-  it('waits minutes after a refused login, or the provider locks the account', () => {
+  it('waits minutes after a rejected login, so that the provider does not lock the account', () => {
     const refused = Object.assign(new Error('Command failed'), { authenticationFailed: true })
     expect(backoffMs(1, refused, new FakeRuntime())).toBeGreaterThanOrEqual(150_000)
   })
 
-  it('comes back soon to a server that could not check the password', () => {
+  it('retries soon if the server could not check the password', () => {
     const parts = { authenticationFailed: true, serverResponseCode: 'UNAVAILABLE', responseText: 'Later' }
     const fault = Object.assign(new Error('Command failed'), parts)
     expect(backoffMs(1, fault, new FakeRuntime())).toBeLessThanOrEqual(1000)
   })
 
-  it('says what the server said, bounded and without control characters', () => {
+  it("quotes the server's response, truncated and without control characters", () => {
     const fault = Object.assign(new Error('Command failed'), {
       responseText: `no\r\n\u001b[31mred${'x'.repeat(999)}`,
     })

@@ -7,12 +7,12 @@ describe('the cursor of a return mailbox', () => {
     cursor.opened(1n)
     expect(cursor.pick([9, 3, 3, 5])).toEqual([3, 5, 9])
     for (const uid of [3, 5, 9]) cursor.passed(uid)
-    // `10:*` names the last mail even where its UID is lower.
+    // `10:*` matches the last message even if its UID is lower.
     expect(cursor.pick([9])).toEqual([])
     expect(cursor.lastUid).toBe(9)
   })
 
-  it('purges nothing but what was recorded', () => {
+  it('purges only recorded messages', () => {
     const cursor = new ImapCursor()
     cursor.opened(1n)
     cursor.passed(1)
@@ -23,7 +23,7 @@ describe('the cursor of a return mailbox', () => {
     expect(cursor.purgeable()).toEqual([])
   })
 
-  it('forgets everything when the mailbox is made anew, so that no foreign mail is purged', () => {
+  it('resets when the mailbox is recreated, so that no unrelated message is purged', () => {
     const cursor = new ImapCursor()
     expect(cursor.opened(1n)).toBe(false)
     cursor.recorded(7)
@@ -36,7 +36,7 @@ describe('the cursor of a return mailbox', () => {
     expect(cursor.lastUid).toBe(0)
   })
 
-  it('tries what failed again, and not for ever', () => {
+  it('retries a failed message a limited number of times', () => {
     const cursor = new ImapCursor()
     cursor.opened(1n)
     for (let tries = 1; tries < triesMax; tries += 1) {
@@ -47,7 +47,7 @@ describe('the cursor of a return mailbox', () => {
     expect(cursor.pick([4, 6])).toEqual([6])
   })
 
-  it('takes on no more than a batch at once', () => {
+  it('takes at most one batch at a time', () => {
     const cursor = new ImapCursor()
     cursor.opened(1n)
     expect(cursor.pick(Array.from({ length: 500 }, (_, index) => index + 1))).toHaveLength(batchMax)

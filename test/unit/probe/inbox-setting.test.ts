@@ -1,4 +1,4 @@
-/** What MAILSCOUT_INBOX may say beside the address. */
+/** The options that MAILSCOUT_INBOX accepts besides the address. */
 import { describe, expect, it } from 'vitest'
 import { errorMessage } from '../../../common/errors.ts'
 import { parseInbox } from '../../../probe/inbox/setting.ts'
@@ -25,7 +25,7 @@ describe('a return mailbox', () => {
   it.each([
     ['junk=Spam%20here', 'Spam here'],
     ['junk=off', false],
-  ])('may name its folder for junk: %s', (option, junk) => {
+  ])('may name its spam folder: %s', (option, junk) => {
     expect(parseInbox(`imaps://u:p@mail.example/INBOX?${option}`)).toMatchObject({ password: 'p', junk })
   })
 
@@ -60,14 +60,14 @@ describe('a return mailbox', () => {
       'imaps://u@mail.example?token_url=https://id.mail.example/token&client_id=app&client_secret=s&scope=imap',
       { tokenUrl: 'https://id.mail.example/token', id: 'app', secret: 's', scope: 'imap' },
     ],
-  ])('takes access tokens %s', (_, text, oauth) => {
+  ])('accepts access tokens %s', (_, text, oauth) => {
     const inbox = parseInbox(text)
     expect(inbox).toMatchObject({ kind: 'imap', secure: true, oauth })
     expect(inbox).not.toHaveProperty('password')
   })
 })
 
-describe('an inbox that cannot be meant', () => {
+describe('an invalid inbox', () => {
   it.each([
     ['smtp://0.0.0.0?key=/hunter2', /key= without certificate=/],
     ['smtp://0.0.0.0?cert=/hunter2', /may have these options, each with a value: certificate=, key=$/],
@@ -84,7 +84,7 @@ describe('an inbox that cannot be meant', () => {
       /an https:\/\/ address, without user and password/,
     ],
     [`${exchange}?client_secret=hunter2%`, /invalid percent-encoding/],
-  ])('is refused by what it lacks, and its secrets are not repeated: %s', (text, why) => {
+  ])('is refused with the reason, without quoting its secrets: %s', (text, why) => {
     const fault = (() => {
       try {
         return JSON.stringify(parseInbox(text))

@@ -15,7 +15,7 @@ function following() {
   return { runtime, state, told, jobs }
 }
 
-test('each change of a test is told once, and nothing of one that is over', async () => {
+test('each change of a test is reported once, and nothing after it has ended', async () => {
   const { runtime, state, told, jobs } = following()
   jobs.follow('a', 'trip')
   jobs.follow('b', 'over')
@@ -26,14 +26,14 @@ test('each change of a test is told once, and nothing of one that is over', asyn
   expect(told).toEqual(['a sending', 'a deferred', 'a sent'])
 })
 
-test('of thousands only the newest are followed', async () => {
+test('among thousands of tests, only the newest are tracked', async () => {
   const { runtime, told, jobs } = following()
   for (let n = 0; n < 2000; n++) jobs.follow(String(n), 'trip')
   await runtime.advance(5000)
   expect([told.length, told.at(-1)]).toEqual([20, '1999 sending'])
 })
 
-test("one customer's thousands do not push out another's test", async () => {
+test("one customer's thousands of tests do not evict another's test", async () => {
   const { runtime, told, jobs } = following()
   jobs.follow('watched', 'trip', 'modest')
   for (let n = 0; n < 2000; n++) jobs.follow(String(n), 'trip', 'greedy')

@@ -29,7 +29,7 @@ async function openJobs() {
 }
 
 describe('jobs', () => {
-  it('are taken once, with the instant before which they must start', async () => {
+  it('are accepted once, with their start deadline', async () => {
     const { jobs, runtime } = await openJobs()
     const nowMs = runtime.wallMs()
     const jws = await home.job(job, probeId, nowMs)
@@ -37,7 +37,7 @@ describe('jobs', () => {
     await expect(jobs.accept(jws)).rejects.toMatchObject({ code: 'DOCUMENT_REPLAYED' })
   })
 
-  it('are not taken again after a restart, nor under another signature', async () => {
+  it('are not accepted again after a restart, nor under another signature', async () => {
     const { jobs, runtime, open } = await openJobs()
     const jws = await home.job(job, probeId, runtime.wallMs())
     await jobs.accept(jws)
@@ -46,14 +46,14 @@ describe('jobs', () => {
     await expect(jobs.accept(signedAgain)).rejects.toMatchObject({ code: 'DOCUMENT_REPLAYED' })
   })
 
-  it('are taken by a probe whose clock is behind, to which they seem to come from the future', async () => {
+  it('are accepted by a probe whose clock is behind, although they seem to be from the future', async () => {
     const { jobs, runtime } = await openJobs()
     await expect(
       jobs.accept(await home.job(job, probeId, runtime.wallMs() + 9 * minuteMs)),
     ).resolves.toMatchObject({ job })
   })
 
-  it('are refused when expired, foreign, forged or without an end', async () => {
+  it('are refused when expired, foreign, forged or without an expiry', async () => {
     const { jobs, runtime } = await openJobs()
     const nowMs = runtime.wallMs()
     const expired = { issuedAtMs: nowMs - 3 * minuteMs, expiresAtMs: nowMs - 90 * secondMs }
@@ -84,7 +84,7 @@ describe('jobs', () => {
     expect(await jobs.accept(await home.job(job, probeId, nowMs))).toMatchObject({ job })
   })
 
-  it('are remembered for ten minutes beyond their end and forgotten then', async () => {
+  it('are remembered until ten minutes after they expire', async () => {
     const { jobs, runtime, store } = await openJobs()
     const remembered = () => store.database.prepare('SELECT count(*) AS n FROM jobs_seen').get()?.n
     await jobs.accept(await home.job(job, probeId, runtime.wallMs()))

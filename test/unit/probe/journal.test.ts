@@ -24,7 +24,7 @@ function journalAt(path = ':memory:', bootId = 'boot-1') {
 }
 
 describe('the journal of a probe', () => {
-  it('takes a slot once, also after its test has ended', () => {
+  it('accepts a slot once, even after its test has ended', () => {
     const journal = journalAt()
     expect(journal.begin(test(1, 7))).toBe(true)
     expect(journal.begin(test(2, 7))).toBe(false)
@@ -33,13 +33,13 @@ describe('the journal of a probe', () => {
     expect(journal.begin(test(4, 8))).toBe(true)
   })
 
-  it('takes one instant of a monitor once, whichever generation claims it', () => {
+  it('accepts one start time per monitor once, whichever generation claims it', () => {
     const journal = journalAt()
     expect(journal.begin(test(1, 7))).toBe(true)
     expect(journal.begin(test(2, 7, { id: uuidOf(200), generation: 2 }))).toBe(false)
   })
 
-  it('gives back what was under way, as it was last saved, to the next process', () => {
+  it('gives running tests to the next process, as last saved', () => {
     const directory = mkdtempSync(join(tmpdir(), 'mailscout-journal-'))
     onTestFinished(() => rmSync(directory, { recursive: true }))
     const path = join(directory, 'probe.sqlite')
@@ -53,7 +53,7 @@ describe('the journal of a probe', () => {
     expect(journalAt(path, 'boot-2').underWay()).toEqual([{ order: saved.order, state, bootId: 'boot-1' }])
   })
 
-  it('knows a past test for a day, and whether it came back', () => {
+  it('remembers a past test for a day, and whether its reply arrived', () => {
     const journal = journalAt()
     journal.begin(test(1, 1))
     expect(journal.past(uuidOf(1))).toBeUndefined()
@@ -66,14 +66,14 @@ describe('the journal of a probe', () => {
     expect(journal.past(uuidOf(1))).toBeUndefined()
   })
 
-  it('never forgets a test under way, however old', () => {
+  it('never forgets a running test, however old', () => {
     const journal = journalAt()
     journal.begin(test(1, 1))
     journal.prune(startedAt.wallMs + 30 * dayMs)
     expect(journal.underWay()).toHaveLength(1)
   })
 
-  it('keeps one sequence for a monitor', () => {
+  it('keeps one re-test sequence per monitor', () => {
     const journal = journalAt()
     const sequence: Sequence = {
       monitorId: uuidOf(1),

@@ -21,7 +21,7 @@ function machine(files: Record<string, string>) {
   const servers = machineTimeServers(logger, root)
   return {
     servers,
-    /** With its port where that is not 123. */
+    /** Includes the port unless it is 123. */
     names: () => servers().map(({ host, port }) => (port === 123 ? host : `${host}:${port}`)),
     told: () => lines.map(({ msg }) => msg),
     write,
@@ -94,7 +94,7 @@ it.each<[string, Record<string, string>, string[]]>([
   expect(machine(files).names()).toEqual(expected)
 })
 
-it('what has changed is seen, and told once', () => {
+it('a configuration change is detected, and logged once', () => {
   const { names, told, write, remove } = machine({})
   names()
   names()
@@ -107,7 +107,7 @@ it('what has changed is seen, and told once', () => {
   expect(told()).toEqual([none, expect.stringMatching(/this machine's time servers: a\.example$/), none])
 })
 
-it('the clock is checked by them', async () => {
+it("the clock check uses the machine's time servers", async () => {
   const { address } = await ntpServer({ aheadMs: 60_000 })
   const { servers } = machine({ 'etc/chrony.conf': `server ${address.host} port ${address.port}\n` })
   const clock = createClock({ runtime: systemRuntime, servers, logger: recordingLogger().logger })

@@ -15,7 +15,7 @@ import { Installation } from '../../support/installation.ts'
 import { assignmentOf, testPlan, uuidOf } from '../../support/plans.ts'
 import { enrolledIdentity, noPassword, temporaryDirectory } from '../../support/probe-parts.ts'
 
-/** What the customer's mail system does with a mail, and after how long it comes back. */
+/** What the customer's mail system does with a message, and how long the reply takes. */
 type Fate = { returnedAfterMs: number } | 'lost' | 'refused' | 'deferred' | 'bounced' | 'hangs'
 
 const checks = {
@@ -29,8 +29,8 @@ const checks = {
 const installation = new Installation()
 
 /**
- * A probe on a clock of its own. `fate` decides about the mail to the customer, the reference always answers
- * within 1 s.
+ * A probe with its own clock. `fate` decides what happens to messages to the customer. The reference server
+ * always replies within 1 s.
  */
 function probe(assignments: Assignment[], options: { references?: Reference[]; testsMax?: number } = {}) {
   const runtime = new FakeRuntime({ wallMs: Date.UTC(2026, 10, 23) - 1000 })
@@ -55,7 +55,7 @@ function probe(assignments: Assignment[], options: { references?: Reference[]; t
     lastId: '',
     orders,
     broken: false,
-    /** For each commit of the tester, how many mails had been sent before it. */
+    /** For each commit of the tester, the number of messages sent before it. */
     commits: [] as number[],
     failsCommit: false,
   }
@@ -142,7 +142,7 @@ function probe(assignments: Assignment[], options: { references?: Reference[]; t
       await runtime.advanceAsync(offForMs)
       await stopped
       machinery = create()
-      // A mail may arrive before the start has resumed the trip that it belongs to.
+      // A reply may arrive before start-up has resumed its test.
       for (const order of earlyReturns) void returnMail(order)
       machinery.start()
     },
@@ -150,7 +150,7 @@ function probe(assignments: Assignment[], options: { references?: Reference[]; t
       world.orders = { ...world.orders, assignments: changed }
       for (const callback of listeners) callback()
     },
-    /** What the coordinator would be told, each record in the shape of the wire. */
+    /** What would be reported to the coordinator, each record in wire format. */
     told: () =>
       spool.next({ afterSeq: 0, rowsMax: 1000, bytesMax: 1e9 }).map(({ kind, json }) => {
         const body = JSON.parse(json)
@@ -180,8 +180,8 @@ const ordered = (changes: Parameters<typeof assignmentOf>[1] = {}) =>
   assignmentOf({ id: uuidOf(61) }, { ...plan, ...changes })
 const reference = { address: 'rt@reference.example' }
 
-describe('the machinery of a probe', () => {
-  it('runs every slot and tells of each round trip once', async () => {
+describe("a probe's tester", () => {
+  it('runs every scheduled test and reports each round trip once', async () => {
     const { runtime, outcomes, told } = probe([ordered()])
     await runtime.advanceAsync(minutes(41))
     expect(outcomes()).toHaveLength(3)
@@ -224,7 +224,7 @@ describe('the machinery of a probe', () => {
     ])
   })
 
-  it('confirms a refusal 3 min after the first test, not at once', async () => {
+  it('confirms a rejection 3 min after the first test, not at once', async () => {
     const { runtime, world } = probe([ordered()])
     world.fate = 'refused'
     await runtime.advanceAsync(minutes(4))
@@ -238,7 +238,7 @@ describe('the machinery of a probe', () => {
     expect(secondsOf(second?.[0]) - secondsOf(first?.[0])).toBe(180)
   })
 
-  it('tells that a mail is overdue and proves its own health at the start, at the slow mark, before the deadline and at the end', async () => {
+  it('reports an overdue message, and self-checks at the start, slow mark, near the deadline and end', async () => {
     const { runtime, world, told } = probe([ordered()], { references: [reference] })
     world.fate = 'lost'
     await runtime.advanceAsync(minutes(10) + 6000)
@@ -251,7 +251,7 @@ describe('the machinery of a probe', () => {
     ])
   })
 
-  it('passes on replies to its tests, but no bounce or control trip, and keeps the hops of a slow one', async () => {
+  it("passes on replies to its tests but no bounce or self-check, and keeps a slow one's hops", async () => {
     const { runtime, world, told } = probe([ordered()], { references: [reference] })
     for (const fate of [{ returnedAfterMs: 1000 }, { returnedAfterMs: minutes(3) }, 'bounced'] as const) {
       world.fate = fate
@@ -263,7 +263,7 @@ describe('the machinery of a probe', () => {
     expect([ok.detail.hops, slow.detail.hops]).toMatchObject([undefined, [{ by: 'mx.customer.example' }]])
   })
 
-  it('proves its health at once when a mail is refused', async () => {
+  it('runs a self-check at once when a message is rejected', async () => {
     const { runtime, world, told } = probe([ordered()], { references: [reference] })
     world.fate = 'refused'
     await runtime.advanceAsync(10_000)
@@ -272,7 +272,7 @@ describe('the machinery of a probe', () => {
     expect(control.started_at).toBeGreaterThanOrEqual(result.started_at)
   })
 
-  it('lets one control trip serve many tests that fail together', async () => {
+  it('uses one self-check for many tests that fail together', async () => {
     const many = Array.from({ length: 50 }, (_, n) =>
       assignmentOf({ id: uuidOf(100 + n) }, { ...plan, monitor_id: uuidOf(200 + n) }),
     )
@@ -283,7 +283,7 @@ describe('the machinery of a probe', () => {
     expect(told().filter(({ kind }) => kind === 'control').length).toBeLessThanOrEqual(2)
   })
 
-  it('starts a slot although an earlier test of the monitor is still out', async () => {
+  it('starts a scheduled test although an earlier test of the monitor is still running', async () => {
     const { runtime, world, outcomes, machinery } = probe([ordered({ period_s: 60 })])
     world.fate = 'lost'
     await runtime.advanceAsync(minutes(5) + 10_000)
@@ -292,7 +292,7 @@ describe('the machinery of a probe', () => {
     expect(machinery().health().tests_running).toBe(6)
   })
 
-  it('says at once when it is bounced', async () => {
+  it('reports a bounce at once', async () => {
     const { runtime, world, told } = probe([ordered()])
     world.fate = 'bounced'
     await runtime.advanceAsync(10_000)
@@ -302,7 +302,7 @@ describe('the machinery of a probe', () => {
     })
   })
 
-  it('tries a deferred mail again and passes', async () => {
+  it('retries a deferred message and passes', async () => {
     const { runtime, world, told } = probe([ordered()])
     world.fate = 'deferred'
     await runtime.advanceAsync(20_000)
@@ -313,7 +313,7 @@ describe('the machinery of a probe', () => {
     expect(result.stages[0]).toEqual({ name: 'wait', ms: 30_000 })
   })
 
-  it('notes a late return once and ignores what comes twice', async () => {
+  it('records a late reply once and ignores duplicates', async () => {
     const { runtime, world, told, returnMail, machinery } = probe([ordered()])
     world.fate = 'lost'
     await runtime.advanceAsync(minutes(10) + 10_000)
@@ -327,7 +327,7 @@ describe('the machinery of a probe', () => {
     expect(told().filter(({ id }) => id === result.id)).toHaveLength(1)
   })
 
-  it('does not take mail that is not its own', async () => {
+  it('does not accept messages that are not its own', async () => {
     const { runtime, machinery } = probe([])
     const at = { wallMs: runtime.wallMs(), monotonicMs: runtime.monotonicMs() }
     expect(await machinery().receive(inInbox('Subject: buy this\r\n\r\nnow\r\n', at))).toBe('not_ours')
@@ -338,7 +338,7 @@ describe('the machinery of a probe', () => {
     assignmentOf({ id: uuidOf(100 + n) }, { ...plan, monitor_id: uuidOf(n) }),
   )
 
-  it('writes slots that are due together down in one commit, before the first mail is sent', async () => {
+  it('records tests that are due together in one commit, before the first message is sent', async () => {
     const { runtime, world } = probe(three)
     world.fate = 'hangs'
     await runtime.advanceAsync(2000)
@@ -346,7 +346,7 @@ describe('the machinery of a probe', () => {
     expect(world.commits).toEqual([0])
   })
 
-  it('sends none of them if that commit fails, and runs their next slots', async () => {
+  it('sends none of them if that commit fails, and runs their next scheduled tests', async () => {
     const { runtime, world, outcomes, machinery } = probe(three)
     world.failsCommit = true
     await runtime.advanceAsync(2000)
@@ -356,7 +356,7 @@ describe('the machinery of a probe', () => {
     expect(outcomes()).toEqual(three.map(() => '20:01 slot 1 ok'))
   })
 
-  it('refuses a returned mail while it cannot be written down, and takes it later', async () => {
+  it('refuses a reply while it cannot be recorded, and accepts it later', async () => {
     const { runtime, world, told, returnMail } = probe([ordered()])
     world.fate = 'lost'
     await runtime.advanceAsync(10_000)
@@ -380,7 +380,7 @@ describe('the machinery of a probe', () => {
     expect(outcomes()).toEqual([expect.stringMatching(/slot 1 timeout$/)])
   })
 
-  it('goes on after a restart: the mail that is out is still awaited, and no slot runs twice', async () => {
+  it('resumes after a restart: the pending reply is still awaited, and no slot runs twice', async () => {
     const { runtime, world, outcomes, restart } = probe([ordered()])
     world.fate = { returnedAfterMs: 20_000 }
     await runtime.advanceAsync(10_000)
@@ -390,7 +390,7 @@ describe('the machinery of a probe', () => {
     expect(outcomes()).toEqual([expect.stringMatching(/slot 1 ok$/)])
   })
 
-  it('takes a mail that is there before the start has taken up its test', async () => {
+  it('accepts a reply that arrives before start-up has resumed its test', async () => {
     const { runtime, world, outcomes, restart, machinery } = probe([ordered()])
     world.fate = 'lost'
     await runtime.advanceAsync(10_000)
@@ -400,7 +400,7 @@ describe('the machinery of a probe', () => {
     expect(machinery().counts().mails).toEqual({ returned: 1 })
   })
 
-  it('begins nothing more once it has been stopped', async () => {
+  it('starts nothing after it has been stopped', async () => {
     const { runtime, world, machinery } = probe([])
     await machinery().stop()
     machinery().startJob({ id: uuidOf(9), cause: 'confirm', plan: testPlan(plan) })
@@ -408,7 +408,7 @@ describe('the machinery of a probe', () => {
     expect(world.sends).toEqual([])
   })
 
-  it('keeps a pending re-test over a restart', async () => {
+  it('keeps a pending re-test across a restart', async () => {
     const { runtime, world, restart } = probe([ordered()])
     world.fate = 'lost'
     await runtime.advanceAsync(minutes(10) + 10_000)
@@ -417,7 +417,7 @@ describe('the machinery of a probe', () => {
     expect(world.sends.map((line) => line.split(' ')[1])).toEqual(['slot', 'retest'])
   })
 
-  it('says that a test has not run when a stop cut its dialogue off', async () => {
+  it('reports a test as not run if a stop interrupted its SMTP dialogue', async () => {
     const { runtime, world, outcomes, restart } = probe([ordered()])
     world.fate = 'hangs'
     await runtime.advanceAsync(5000)
@@ -425,7 +425,7 @@ describe('the machinery of a probe', () => {
     expect(outcomes()).toEqual([expect.stringMatching(/slot 1 not_run$/)])
   })
 
-  it('says that the mail of an earlier boot proves nothing', async () => {
+  it('reports a test from an earlier boot as not run', async () => {
     const { runtime, world, outcomes, restart } = probe([ordered()])
     world.fate = 'lost'
     await runtime.advanceAsync(10_000)
@@ -434,7 +434,7 @@ describe('the machinery of a probe', () => {
     expect(outcomes()).toEqual([expect.stringMatching(/slot 1 not_run$/)])
   })
 
-  it('runs a job at once and lets no re-test follow', async () => {
+  it('runs a job at once, without a re-test', async () => {
     const { runtime, world, machinery, told } = probe([])
     world.fate = 'refused'
     machinery().startJob({ id: uuidOf(9), cause: 'confirm', plan: testPlan(plan) }, runtime.wallMs() + 1000)
@@ -450,7 +450,7 @@ describe('the machinery of a probe', () => {
     expect(told()).toMatchObject([{ outcome: 'not_run', job_id: uuidOf(9), detail: { attempts: 0 } }])
   })
 
-  it('reports what is beyond its bound as not run', async () => {
+  it('reports tests beyond its concurrency limit as not run', async () => {
     const two = [1, 2].map((n) => assignmentOf({ id: uuidOf(100 + n) }, { ...plan, monitor_id: uuidOf(n) }))
     const { runtime, world, outcomes } = probe(two, { testsMax: 1 })
     world.fate = 'lost'
@@ -459,7 +459,7 @@ describe('the machinery of a probe', () => {
     expect(outcomes()).toEqual([expect.stringMatching(/slot 1 not_run$/)])
   })
 
-  it('leaves places to others where one monitor has very many tests under way', async () => {
+  it('leaves capacity for others if one monitor has very many running tests', async () => {
     const [loud, quiet] = [uuidOf(1), uuidOf(2)]
     const often = assignmentOf({ id: uuidOf(101) }, { ...plan, monitor_id: loud, period_s: 2 })
     const seldom = assignmentOf({ id: uuidOf(102), phase_ms: 400_000 }, { ...plan, monitor_id: quiet })
@@ -471,7 +471,7 @@ describe('the machinery of a probe', () => {
     expect(new Set(notRun.map(({ monitor_id }) => monitor_id))).toEqual(new Set([loud]))
   })
 
-  it("gives a customer its share of the places, though another's long tests have taken them all", async () => {
+  it("gives a customer its share of the capacity, even if another's long tests use all of it", async () => {
     const slow = { period_s: 60, timeout_s: 6 * 3600, slow_s: 3600 }
     const [greedy, modest] = [uuidOf(901), uuidOf(902)]
     const of = (customer_id: string, n: number, phase_ms: number) =>
@@ -487,7 +487,7 @@ describe('the machinery of a probe', () => {
     expect(notRun(7)).toBe(1)
   })
 
-  it('shares the places among monitors where the coordinator names no customers', async () => {
+  it('shares the capacity among monitors if the coordinator names no customers', async () => {
     const often = assignmentOf({ id: uuidOf(101) }, { ...plan, monitor_id: uuidOf(1), period_s: 2 })
     const { runtime, world, told, machinery } = probe([often], { testsMax: 4 })
     world.fate = 'lost'
@@ -502,7 +502,7 @@ describe('the machinery of a probe', () => {
     expect(told().filter(({ job_id }) => job_id === uuidOf(9))).toMatchObject([{ outcome: 'ok' }])
   })
 
-  it('drops the sequence of a monitor that is taken away', async () => {
+  it('drops the re-test sequence of a monitor that is unassigned', async () => {
     const { runtime, world, newAssignments, machinery } = probe([ordered()])
     world.fate = 'lost'
     await runtime.advanceAsync(minutes(10) + 10_000)

@@ -19,8 +19,8 @@ function probe() {
   return { identity, trusted, read: (raw: string) => readArrival(inInbox(raw, at), trusted) }
 }
 
-describe('a mail in the inbox', () => {
-  it('is the return of a test when it bears our token and a stamp', () => {
+describe('a message in the inbox', () => {
+  it('is the reply to a test when it has our token and a timestamp', () => {
     const { identity, read } = probe()
     expect(read(stampedAnswer(tokenFor(identity, testId, nowMs), nowMs - 500))).toEqual({
       tid: testId,
@@ -31,7 +31,7 @@ describe('a mail in the inbox', () => {
     })
   })
 
-  it('is a return all the same when it was filed as junk, and says so', () => {
+  it('is still a reply when it is in the spam folder, and is marked so', () => {
     const { identity, trusted } = probe()
     const answer = inInbox(stampedAnswer(tokenFor(identity, testId, nowMs), nowMs), at)
     expect(readArrival({ ...answer, via: 'imap', filedAsJunk: true }, trusted)).toMatchObject({
@@ -39,7 +39,7 @@ describe('a mail in the inbox', () => {
     })
   })
 
-  it('is nothing when another key of the same installation, or another root, made its token', () => {
+  it('is ignored when its token is from another key of this installation, or another root', () => {
     const { identity, trusted } = probe()
     const answer = inInbox(stampedAnswer(tokenFor(identity, testId, nowMs), nowMs), at)
     expect(readArrival(answer, { ...trusted, probeX: createKeyPair().x })).toMatchObject({ tid: undefined })
@@ -54,14 +54,14 @@ describe('a mail in the inbox', () => {
     })
   })
 
-  it('speaks about us when the bounce names a blocklist', () => {
+  it('means that we are blocked when the bounce names a blocklist', () => {
     const arrival = probe().read(
       bounceOf(testId, 'smtp; 554 5.7.1 Client host [192.0.2.1] blocked using zen.spamhaus.org'),
     )
     expect(arrival).toMatchObject({ event: { kind: 'bounce', blocked: true } })
   })
 
-  it('is evidence only when it reports a delay', () => {
+  it('is only supporting evidence when it reports a delay', () => {
     const arrival = probe().read(
       bounceOf(testId).replace('Action: failed', 'Action: delayed').replace('5.1.1', '4.4.1'),
     )
@@ -77,7 +77,7 @@ describe('a mail in the inbox', () => {
     })
   })
 
-  it('says nothing of a stamp that no calendar knows', () => {
+  it('has no timestamp if the one that it carries is out of range', () => {
     const { identity, read } = probe()
     const answer = stampedAnswer(tokenFor(identity, testId, nowMs), Date.UTC(2300, 0, 1))
     expect(read(answer)).toMatchObject({ event: { back: { stampAtMs: null } } })

@@ -10,7 +10,7 @@ function setUp() {
   return { runtime, retried, start }
 }
 
-test('port 25 seems blocked once two servers are silent, also after a restart, until one answers', () => {
+test('port 25 counts as blocked after two silent servers, across restarts, until one answers', () => {
   const { runtime, retried, start } = setUp()
   const first = start()
   first.note('192.0.2.1', 'timed_out')
@@ -27,7 +27,7 @@ test('port 25 seems blocked once two servers are silent, also after a restart, u
   expect([second.state(), retried.length]).toEqual(['open', 2])
 })
 
-test('an outage of every monitored server is not taken for a blocked port on its first day', () => {
+test('an outage of all monitored servers is not mistaken for a blocked port on its first day', () => {
   const { runtime, start } = setUp()
   const port = start()
   const outage = () => ['192.0.2.1', '192.0.2.2'].map((address) => port.note(address, 'timed_out'))

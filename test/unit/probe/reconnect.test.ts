@@ -3,12 +3,12 @@ import type { ErrorCode } from '../../../common/errors.ts'
 import { type Attempts, afterEnd, firstAttempt, planAttempt } from '../../../probe/link/reconnect.ts'
 
 const minute = 60_000
-/** A probe must return soon after its coordinator does: until then its votes are missing. */
+/** A probe must reconnect soon after its coordinator is back, because its votes are missing until then. */
 const longest = 10_000
 const lost = (openForMs = 0) => ({ code: 'LINK_LOST' as ErrorCode, openForMs })
 const refused = { code: 'PROBE_UNKNOWN' as ErrorCode, openForMs: 0 }
 
-/** Ends one after another at the same instant; `random` 1 gives the longest pause. */
+/** Ends the sessions one after another at the same instant. `random` 1 gives the longest pause. */
 function planAfter(addresses: number, ends: { code: ErrorCode; openForMs: number }[], nowMs = 0) {
   let attempts: Attempts = firstAttempt(addresses)
   for (const end of ends) attempts = afterEnd(planAttempt(attempts, nowMs, 1).attempts, end, nowMs)
@@ -16,7 +16,7 @@ function planAfter(addresses: number, ends: { code: ErrorCode; openForMs: number
   return { next: planned.next, delayMs }
 }
 
-describe('dialling again', () => {
+describe('reconnecting', () => {
   it('starts at once with the first address', () => {
     expect(planAfter(2, [])).toEqual({ next: 0, delayMs: 0 })
   })
@@ -44,18 +44,18 @@ describe('dialling again', () => {
     expect(planAfter(2, [lost(), lost(), lost(), lost()])).toEqual({ next: 0, delayMs: 2000 })
   })
 
-  it('counts from the start again after a session that lasted', () => {
+  it('resets the back-off after a long session', () => {
     expect(planAfter(1, [...Array(10).fill(lost()), lost(10_000)])).toEqual({ next: 0, delayMs: 1000 })
     expect(planAfter(1, [...Array(10).fill(lost()), lost(9000)])).toEqual({ next: 0, delayMs: longest })
   })
 
-  it('leaves a coordinator that refused us alone for ten minutes, and goes to the others meanwhile', () => {
+  it('avoids a coordinator that rejected us for ten minutes, and tries the others meanwhile', () => {
     expect(planAfter(1, [refused])).toEqual({ next: 0, delayMs: 10 * minute })
     expect(planAfter(2, [refused])).toEqual({ next: 1, delayMs: 500 })
     expect(planAfter(2, [refused, lost()])).toMatchObject({ next: 1 })
   })
 
-  it('gives way for a minute to another process with its identity', () => {
+  it('yields for a minute to another process with its identity', () => {
     expect(planAfter(2, [{ code: 'SESSION_SUPERSEDED', openForMs: 5 * minute }])).toEqual({
       next: 1,
       delayMs: minute,

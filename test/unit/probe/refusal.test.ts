@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { isAboutUs } from '../../../probe/runner/refusal.ts'
 
-describe('a refusal', () => {
+describe('a rejection', () => {
   it.each<[status: string | undefined, words: string]>([
     ['5.7.1', 'Service unavailable; Client host [192.0.2.1] blocked using zen.spamhaus.org'],
     ['5.7.1', '[192.0.2.1] is listed in our DNSBL'],
@@ -80,7 +80,7 @@ describe('a refusal', () => {
     ['5.4.6', 'Too many hops (25): from mx.customer.example'],
     ['4.3.1', 'Insufficient system storage (in reply to MAIL FROM command)'],
     ['5.7.133', 'Authentication required for this group'],
-    // A filter that is out of order.
+    // A broken filter.
     ['4.7.1', 'Virus scanner unavailable, try again later'],
     ['4.5.0', 'Error in processing, id=1234-01, virus_scan FAILED: ALL VIRUS SCANNERS FAILED'],
     [undefined, 'Temporary local problem: malware acl condition: clamd: unable to connect to socket'],
@@ -90,7 +90,7 @@ describe('a refusal', () => {
     ['4.3.5', '<mx.probe.example[192.0.2.1]>: Client host rejected: Server configuration error'],
     ['4.3.0', '<rt@eu.probe.example>: Sender address rejected: Temporary lookup failure'],
     ['4.3.5', 'Helo command rejected: Server configuration problem'],
-    // A blocklist look-up that is.
+    // A broken blocklist look-up.
     ['5.7.1', 'Client host [192.0.2.1] blocked using zen.spamhaus.org; Error: open resolver'],
     ['5.7.1', 'Listed in sbl.spamhaus.org (127.255.255.254)'],
     ['4.7.1', 'RBL lookup error, please retry'],
@@ -101,7 +101,7 @@ describe('a refusal', () => {
     ['5.7.57', 'Client was not authenticated to send anonymous mail during MAIL FROM'],
     [undefined, 'SMTP AUTH is required for message submission'],
     ['5.7.1', 'Please authenticate first'],
-    // Names and addresses say nothing.
+    // Words inside host names and addresses are ignored.
     ['4.3.2', 'spamfilter.customer.example Service not available, closing channel'],
     [undefined, 'barracuda.customer.example is shutting down'],
     [undefined, 'block-storage.customer.example: disk error'],

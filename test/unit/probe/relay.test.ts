@@ -11,7 +11,7 @@ const at = (seconds: number): Instant => ({
 })
 const detail = { relay: 'relay.example' }
 
-/** A relayed test with its slow mark at 120 s, its last control at 540 s and its timeout at 600 s. */
+/** A relayed test with its slow mark at 120 s, its last self-check at 540 s and its timeout at 600 s. */
 function play(...events: [seconds: number, event: TestEvent][]): RoundTrip {
   const course = {
     timeoutMs: 600_000,
@@ -123,7 +123,7 @@ describe('a relayed failure', () => {
     if (ending !== null) expect(ending.detail.relay).toBe('relay.example')
   })
 
-  test('ends even if no control message is ever sent', () => {
+  test('ends even if no self-check message is ever sent', () => {
     const wakeS = (nextWakeAt(play([5, unknownUser])) ?? 0) / 1000
     expect(wakeS).toBeLessThan(80)
     expect(play([5, unknownUser], [wakeS, timer]).ending?.outcome).toBe('not_run')
@@ -144,7 +144,7 @@ test.each([
   expect(isQuotaBounce({ dsn_words })).toBe(expected)
 })
 
-test('routine tests leave a third of the allowance for confirming, and it comes back within the hour', () => {
+test('routine tests leave a third of the allowance for confirmations, and it refills within the hour', () => {
   const allowance = new Allowance(60)
   const granted = (isRoutine: boolean, nowMs: number) =>
     Array.from({ length: 100 }).filter(() => allowance.take('acme', { isRoutine }, nowMs)).length

@@ -71,7 +71,7 @@ function openReporter() {
   }
   const acknowledge = (batch: Sent, refused: { id: string; code: string; detail: string }[] = []): void =>
     reporter.acknowledged({ v: 1, type: 'ack', batch_id: batch.id, refused })
-  /** An open session whose first batch, which only tells our health, has been acknowledged. */
+  /** An open session whose first batch, which only reports our health, has been acknowledged. */
   const greet = async (): Promise<void> => {
     reporter.opened(undefined)
     acknowledge(await sent())
@@ -81,7 +81,7 @@ function openReporter() {
 const resultIds = ({ body }: Sent) => body.results.map(({ id }) => id)
 
 describe('reporting', () => {
-  it('tells its health when a session opens, and every 30 s when there is nothing else to tell', async () => {
+  it('reports its health when a session opens, and every 30 s if there is nothing else to report', async () => {
     const { reporter, runtime, sent, acknowledge, frames } = openReporter()
     reporter.opened(undefined)
     const first = await sent()
@@ -100,7 +100,7 @@ describe('reporting', () => {
     expect((await sent()).body.results).toEqual([])
   })
 
-  it('gathers routine results for a second, and takes them along with news', async () => {
+  it('collects routine results for a second, and sends them along with urgent ones', async () => {
     const { greet, put, tell, reporter, runtime, sent, acknowledge } = openReporter()
     await greet()
     for (const n of [1, 2]) {
@@ -117,7 +117,7 @@ describe('reporting', () => {
     expect((await sent()).body.results).toHaveLength(2)
   })
 
-  it('sends what happens together in one batch, 20 ms after the first', async () => {
+  it('sends simultaneous records in one batch, 20 ms after the first', async () => {
     const { greet, put, reporter, runtime, sent, spool } = openReporter()
     await greet()
     put(resultOf(1))
@@ -144,9 +144,9 @@ describe('reporting', () => {
   }
   it.each<[string | undefined, Partial<TestResult>]>([
     ['0.2.0', ofVersion02],
-    // It would refuse the whole batch for a member that it does not know.
+    // It would reject the whole batch because of an unknown field.
     [undefined, { detail: { via: 'imap' } }],
-  ])('tells a coordinator of version %s what it knows: %j', async (version, known) => {
+  ])('sends a coordinator of version %s only the fields that it knows: %j', async (version, known) => {
     const { reporter, runtime, sent, put } = openReporter()
     put(resultOf(1, ofVersion02))
     reporter.opened(version)
@@ -167,7 +167,7 @@ describe('reporting', () => {
   })
 
   it.each<[Capabilities]>([[['deliverability']], [['abilities']]])(
-    'reports hops and how it sends only to a coordinator that knows them: %j',
+    'reports hops and its sending setup only to a coordinator that supports them: %j',
     async (capabilities) => {
       const { reporter, runtime, sent, put } = openReporter()
       const knows = capabilities.includes('deliverability')
@@ -218,7 +218,7 @@ describe('reporting', () => {
     expect(restarts).toHaveLength(1)
   })
 
-  it('has at most two batches under way', async () => {
+  it('has at most two batches in flight', async () => {
     const { greet, tell, sent, acknowledge, frames, runtime } = openReporter()
     await greet()
     tell(resultOf(1))
@@ -245,7 +245,7 @@ describe('reporting', () => {
     expect(second.bytes).toBeLessThan(900_000)
   })
 
-  it('never sends again what the coordinator refused, and logs why', async () => {
+  it('never resends what the coordinator rejected, and logs why', async () => {
     const { greet, tell, sent, acknowledge, spool, lines, reporter } = openReporter()
     await greet()
     tell(resultOf(1), resultOf(2))
@@ -255,7 +255,7 @@ describe('reporting', () => {
     expect(reporter.counts()).toMatchObject({ acknowledged: 1, refused: 1 })
   })
 
-  it('loses a record out of shape alone, not the batch around it', async () => {
+  it('drops only a malformed record, not its whole batch', async () => {
     const { greet, tell, sent, lines } = openReporter()
     await greet()
     tell(resultOf(1), resultOf(2, { detail: { reason: 'x'.repeat(1001) } }), resultOf(3))
@@ -263,7 +263,7 @@ describe('reporting', () => {
     expect(lines.filter(({ code }) => code === 'RESULT_MALFORMED')).toHaveLength(1)
   })
 
-  it('is drained when everything is acknowledged, or when there is nobody to tell', async () => {
+  it('is drained when everything is acknowledged, or when there is no session', async () => {
     const { greet, tell, sent, acknowledge, reporter } = openReporter()
     await greet()
     tell(resultOf(1))

@@ -27,7 +27,7 @@ function ended(
   return { id: uuidOf(id), monitorId: plan.monitor_id, cause, attempt, startedAt: instant(from), ending }
 }
 
-/** A slot's test from 0:00 to 10:00 was lost, and its re-test runs from 10:30 on. */
+/** A scheduled test from 0:00 to 10:00 was lost, and its re-test runs from 10:30 on. */
 const lost = () => afterTest(undefined, ended(1, 'slot', 1, [0, 600], 'timeout'), plan)
 function lostTwice(): Sequence {
   const first = lost()
@@ -47,7 +47,7 @@ describe('the re-test', () => {
     expect(dueAt(lost())).toBe(630)
   })
 
-  it('comes 3 min after the start of a test that was refused, and no sooner than 30 s after its end', () => {
+  it('comes 3 min after the start of a rejected test, and at least 30 s after its end', () => {
     expect(dueAt(afterTest(undefined, ended(1, 'slot', 1, [0, 2], 'refused'), plan))).toBe(180)
     expect(dueAt(afterTest(undefined, ended(1, 'slot', 1, [0, 170], 'bounced'), plan))).toBe(200)
   })
@@ -60,23 +60,23 @@ describe('the re-test', () => {
     expect(afterTest(undefined, ended(1, 'job', 1, [0, 600], 'timeout'), plan)).toBeUndefined()
   })
 
-  it('is not doubled by another slot that fails meanwhile', () => {
+  it('is not duplicated when another scheduled test fails meanwhile', () => {
     expect(afterTest(lost(), ended(3, 'slot', 1, [300, 900], 'timeout'), plan)).toEqual(lost())
   })
 
-  it('ends the matter when it passes', () => {
+  it('ends the sequence when it passes', () => {
     expect(afterTest(lost(), ended(2, 'retest', 2, [630, 640], 'ok'), plan)).toBeUndefined()
   })
 
-  it('is made again in the faster rhythm when the probe could not make it', () => {
+  it('is repeated at the incident interval if the probe could not run it', () => {
     const again = afterTest(lost(), ended(2, 'retest', 2, [630, 640], 'not_run'), plan)
     expect(again).toMatchObject({ cause: 'retest', attempt: 2 })
     expect(dueAt(again)).toBe(940)
   })
 })
 
-describe('the faster rhythm after a lost re-test', () => {
-  it('starts a test every 5 min from the start of the re-test, whatever becomes of those under way', () => {
+describe('faster testing after a lost re-test', () => {
+  it('starts a test every 5 min from the start of the re-test, regardless of running ones', () => {
     const sequence = lostTwice()
     expect(sequence).toMatchObject({ cause: 'open', attempt: 3, firstTestId: uuidOf(1) })
     expect(dueAt(sequence)).toBe(1230)
@@ -95,18 +95,18 @@ describe('the faster rhythm after a lost re-test', () => {
     expect(afterTest(lostTwice(), ended(9, cause, 1, [1300, 1310], 'slow'), plan)).toBeUndefined()
   })
 
-  it('does not end by a test that was sent before the first failure', () => {
+  it('is not ended by a test that was sent before the first failure', () => {
     const since = { ...lostTwice(), firstStartedAt: instant(900) }
     expect(afterTest(since, ended(9, 'slot', 1, [850, 1310], 'slow'), plan)).toEqual(since)
   })
 
-  it('ends by a pass also where the wall clock was set back by hours since the first failure', () => {
+  it('ends on a pass even if the wall clock was set back by hours since the first failure', () => {
     const setBack = ({ wallMs, monotonicMs }: Instant) => ({ wallMs: wallMs - 10 * 3_600_000, monotonicMs })
     const pass = ended(9, 'open', 3, [1300, 1304], 'ok')
     expect(afterTest(lostTwice(), { ...pass, startedAt: setBack(pass.startedAt) }, plan)).toBeUndefined()
   })
 
-  it('ends by a pass under another boot, whatever the clocks say', () => {
+  it('ends on a pass after a reboot, whatever the clocks say', () => {
     const rebooted = resumed(lostTwice(), false, { wallMs: 0, monotonicMs: 50 })
     expect(afterTest(rebooted, ended(9, 'slot', 1, [-5000, -4990], 'ok'), plan)).toBeUndefined()
   })
@@ -116,8 +116,8 @@ describe('the faster rhythm after a lost re-test', () => {
   })
 })
 
-describe('a sequence over a restart', () => {
-  it('keeps its instant within one boot and follows the wall clock over another', () => {
+describe('a re-test sequence across a restart', () => {
+  it('keeps its due time within one boot, and follows the wall clock after a reboot', () => {
     const sequence = lost()
     if (sequence === undefined) throw new Error('a lost test starts a sequence')
     expect(resumed(sequence, true, instant(610))).toEqual(sequence)
@@ -129,14 +129,14 @@ describe('a sequence over a restart', () => {
     ['the re-test', lost, 30],
     ['the next of the faster rhythm', () => afterBegin(lostTwice(), plan, instant(1230)), 300],
   ])(
-    'puts %s off for no longer than before, where the machine has booted hours behind',
+    'delays %s no longer than before if the machine boots with its clock hours behind',
     (_, sequence, waitS) => {
       const booted = { wallMs: 640_000 - 3 * 3_600_000, monotonicMs: 10_000 }
       expect(resumed(sequence() as Sequence, false, booted).due?.monotonicMs).toBe(10_000 + waitS * 1000)
     },
   )
 
-  it('is dropped when more than a period has gone by', () => {
+  it('is dropped when more than an interval has passed', () => {
     const sequence = lostTwice()
     expect(isStale(sequence, plan, instant(1230 + 1199))).toBe(false)
     expect(isStale(sequence, plan, instant(1230 + 1201))).toBe(true)

@@ -34,7 +34,7 @@ const failure = (outcome: Failure['outcome'], permanent = false): Failure => ({
   detail: {},
 })
 
-/** An event at so many seconds; `attempt` is filled in with the attempt under way. */
+/** An event at the given second. `attempt` is filled in with the current attempt. */
 type Moment = [
   seconds: number,
   event:
@@ -51,8 +51,8 @@ type Moment = [
 ]
 
 /**
- * Plays a test from its start to its end, with every timer it asks for, and tells what happened as lines of
- * `m:ss what`.
+ * Runs a test from start to end, firing every timer that it sets, and returns the events as `m:ss what`
+ * lines.
  */
 function story(moments: Moment[], changes: Partial<Course> = {}): string[] {
   const lines: string[] = []
@@ -169,7 +169,7 @@ describe('a test with a follow-up', () => {
     expect(ending(moments)).toEqual(expected)
   })
 
-  it('through a relay, counts only if a control message has arrived', () => {
+  it('through a relay, counts only if a self-check message has arrived', () => {
     expect(ending([[1, 'accepted']], { relayed: true })).toEqual(['1:30 follow-up', '4:08 not_run'])
   })
 })
@@ -455,7 +455,7 @@ describe('one round trip', () => {
     expect(story(moments, changes)).toEqual(expected)
   })
 
-  it('is deferred at the deadline when the last word was a 4xx', () => {
+  it('is deferred at the deadline when the last response was a 4xx', () => {
     const lines = story([
       [1, failure('unreachable')],
       [31, failure('deferred')],
@@ -464,7 +464,7 @@ describe('one round trip', () => {
   })
 
   it.each([599.9, 600])(
-    'is deferred where our own deadline cuts off the last attempt, whose end comes at %d s',
+    'is deferred if our own deadline cuts off the last attempt, which ends at %d s',
     (endS) => {
       const lines = story([
         [1, failure('deferred')],
@@ -483,14 +483,14 @@ describe('one round trip', () => {
     { kind: 'test', word: 'blocked', takenS: 570, outcome: 'blocked' },
     { kind: 'test', word: 'deferred', takenS: 570, outcome: 'deferred' },
     { kind: 'test', word: 'unreachable', takenS: 570, outcome: 'unreachable' },
-    // The last attempt may be over only at the deadline.
+    // The last attempt may not end until the deadline.
     { kind: 'test', word: 'blocked', takenS: 600, outcome: 'blocked' },
     { kind: 'test', word: 'blocked', takenS: 480.1, outcome: 'blocked' },
     { kind: 'test', word: 'blocked', takenS: 479.9, outcome: 'timeout' },
     { kind: 'route', word: 'blocked', takenS: 570, outcome: 'blocked' },
     { kind: 'control', word: 'deferred', takenS: 570, outcome: 'timeout' },
   ])(
-    'a $kind that was $word is $outcome where it is taken after $takenS s and not back',
+    'a $kind that was $word is $outcome if accepted after $takenS s without a reply',
     ({ kind, word, takenS, outcome }) => {
       const putOff = [1, 31, 91, 211, 331, 451].map((atS): Moment => [atS, failure(word)])
       const lines = story([...putOff, [takenS, 'accepted']], { kind })
@@ -498,16 +498,16 @@ describe('one round trip', () => {
     },
   )
 
-  it('passes where a mail that was taken so late is back all the same', () => {
+  it('passes if a message that was accepted so late still gets its reply', () => {
     const late: Moment[] = [1, 31, 91, 211, 331, 451].map((atS) => [atS, failure('blocked')])
     expect(story([...late, [571, 'accepted'], [580, 'returned']]).at(-1)).toBe('9:40 slow')
   })
 
-  it('is unreachable where the only attempt went on until our own deadline', () => {
+  it('is unreachable if the only attempt lasted until our own deadline', () => {
     expect(story([[599.9, { ...failure('unreachable'), cutOff: true }]]).at(-2)).toBe('10:00 unreachable')
   })
 
-  it('has not run when nobody was there at the deadline', () => {
+  it('counts as not run if the probe was not running at the deadline', () => {
     const { state } = step(
       begin(course, instant(0)).state,
       { kind: 'sent', attempt: 1, sent: sentAt(1) },
@@ -518,7 +518,7 @@ describe('one round trip', () => {
     })
   })
 
-  it('counts a mail that arrived in time although this process read it too late', () => {
+  it('counts a reply that arrived in time although this process read it too late', () => {
     const { state } = step(
       begin(course, instant(0)).state,
       { kind: 'sent', attempt: 1, sent: sentAt(1) },
@@ -530,7 +530,7 @@ describe('one round trip', () => {
     expect(tooLate.state.ending?.outcome).toBe('timeout')
   })
 
-  it('ignores the end of an attempt that is not the one under way', () => {
+  it('ignores the end of an attempt other than the current one', () => {
     const { state } = step(
       begin(course, instant(0)).state,
       { kind: 'failed', attempt: 1, failure: failure('deferred') },
@@ -539,7 +539,7 @@ describe('one round trip', () => {
     expect(step(state, { kind: 'sent', attempt: 7, sent: sentAt(2) }, instant(2)).state.phase).toBe('waiting')
   })
 
-  it('survives a round through JSON, as the journal keeps it', () => {
+  it('survives JSON serialisation, as the journal stores it', () => {
     const { state } = begin(course, instant(0))
     expect(JSON.parse(JSON.stringify(state))).toEqual(state)
   })
@@ -552,7 +552,7 @@ describe('one round trip', () => {
     expect(retryOffsetsMs(67_444)).toEqual([3372, 10_117, 23_605, 37_094, 50_583, 64_072])
   })
 
-  it('gives exactly one result, at the deadline at the latest, whatever happens in what order', () => {
+  it('gives exactly one result, by the deadline, for any events in any order', () => {
     const outcomeOf = fc.constantFrom<Failure['outcome']>(
       'refused',
       'deferred',

@@ -1,4 +1,4 @@
-/** What a probe knows of passwords, and when it asks for them. */
+/** Which passwords a probe keeps, and when it requests them. */
 import { decodeJwt } from 'jose'
 import { describe, expect, it } from 'vitest'
 import { minuteMs, secondMs } from '../../../common/durations.ts'
@@ -74,7 +74,7 @@ async function connected(...named: string[]) {
 }
 
 describe('a password', () => {
-  it('is waited for, but not for ever', async () => {
+  it('is awaited with a timeout', async () => {
     const { runtime, secrets, nextRequest, answer } = await connected(one)
     const late = expect(secrets.passwordOf(one, secondMs)).rejects.toMatchObject({
       code: 'NOT_READY',
@@ -87,7 +87,7 @@ describe('a password', () => {
     expect(await waiting).toBe('hunter2')
   })
 
-  it('that is refused is asked for again after five minutes, not at each test', async () => {
+  it('that is refused is requested again after five minutes, not at each test', async () => {
     const { runtime, secrets, requests, nextRequest, answer } = await connected(one, other)
     await answer(await nextRequest(), { [one]: undefined, [other]: undefined })
     await expect(secrets.passwordOf(one, secondMs)).rejects.toThrow('It has been deleted.')
@@ -100,7 +100,7 @@ describe('a password', () => {
     expect(await waiting).toBe('hunter2')
   })
 
-  it('is forgotten once no order names it; that of a job stays for its re-tests', async () => {
+  it("is forgotten once no assignment names it; a job's is kept for its re-tests", async () => {
     const { runtime, secrets, order, nextRequest, answer } = await connected(one)
     await answer(await nextRequest(), { [one]: 'hunter2' })
     secrets.jobTaken({ plan: planWith(other) })
@@ -113,14 +113,14 @@ describe('a password', () => {
     expect(await secrets.passwordOf(other, secondMs)).toBe('hunter3')
   })
 
-  it('in a box for another probe is not taken', async () => {
+  it('that is encrypted for another probe is not accepted', async () => {
     const { nextRequest, answer } = await connected(one)
     await expect(
       answer(await nextRequest(), { [one]: 'hunter2' }, { inBoxesFor: uuidOf(1) }),
     ).rejects.toMatchObject({ code: 'SECRET_UNREADABLE' })
   })
 
-  it('is asked for with others, as many as a frame holds', async () => {
+  it('is requested together with others, as many as fit into a frame', async () => {
     const many = Array.from({ length: secretsPerFrameMax + 1 }, (_, n) => uuidOf(1000 + n))
     const { nextRequest } = await connected(...many)
     expect((await nextRequest()).secrets).toHaveLength(secretsPerFrameMax)

@@ -5,7 +5,7 @@ import { selfSigned } from '../../../probe/inbox/self-signed.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 
 it.each(['eu.probe.example', 'x.example', `${'long.'.repeat(40)}probe.example`])(
-  'a self-signed certificate for %s names it, is its own issuer and fits its key',
+  'a self-signed certificate for %s names it, is its own issuer and matches its key',
   (name) => {
     const runtime = new FakeRuntime()
     const { key, cert } = selfSigned(name, runtime)

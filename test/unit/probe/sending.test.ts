@@ -49,7 +49,7 @@ async function start(settings: Record<string, string> = {}, table: DnsTable = {}
 }
 
 describe('DKIM for test messages', () => {
-  it('has one private key, and a selector that follows from it', async () => {
+  it('has one private key, and a selector derived from it', async () => {
     const { name, value } = await start()
     expect(name).toMatch(/^mailscout-[0-9a-f]{8}\._domainkey\.eu\.probe\.example$/)
     expect(statSync(join(directory.path, 'keys/dkim.pem')).mode & 0o777).toBe(0o600)
@@ -93,7 +93,7 @@ describe('DKIM for test messages', () => {
     expect(readFileSync(join(other.path, 'keys/dkim.pem'), 'utf8')).toBe('damaged')
   })
 
-  it('notices when nodemailer silently does not sign', async () => {
+  it('detects when nodemailer silently does not sign', async () => {
     const { privateKey } = generateKeyPairSync('ed25519')
     const key = { privateKey, domain: 'eu.probe.example', selector: 's', record: { name: '', value: '' } }
     await expect(createSigner(key)).rejects.toThrow()

@@ -35,7 +35,7 @@ describe('the session', () => {
     genuine = await challenge()
   })
 
-  it('opens after both sides have proved themselves', async () => {
+  it('opens after both sides have authenticated', async () => {
     const hello = greet(self, nonce, '1.0', 'boot')
     expect(hello.send).toEqual({
       v: 1,
@@ -138,11 +138,11 @@ describe('the session', () => {
       { phase: 'open' },
       { v: 1, type: 'welcome', server_time: nowMs, certificate: 'x'.repeat(30) },
     ],
-  ] as [string, SessionState, CoordinatorFrame][])('does not take %s', async (_, state, frame) => {
+  ] as [string, SessionState, CoordinatorFrame][])('does not accept %s', async (_, state, frame) => {
     await expect(step(state, frame, self, nowMs)).rejects.toMatchObject({ code: 'FRAME_UNEXPECTED' })
   })
 
-  it('delivers orders only once it is open', async () => {
+  it('delivers assignments only once it is open', async () => {
     const job: CoordinatorFrame = { v: 1, type: 'job', job: 'x'.repeat(30) }
     expect(await step({ phase: 'open' }, job, self, nowMs)).toEqual({
       state: { phase: 'open' },

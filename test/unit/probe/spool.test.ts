@@ -25,7 +25,7 @@ const names = (records: { kind: string; id: string }[]) =>
   records.map(({ kind, id }) => `${kind} ${Number.parseInt(id.slice(-12), 16)}`)
 
 describe('the spool', () => {
-  it('gives records back in the order in which they came, until they are settled', () => {
+  it('returns records in insertion order until they are settled', () => {
     const { spool } = spoolOf()
     for (const record of [overdue(1), result(1), result(2)]) spool.put(record)
     const records = spool.next(everything)
@@ -43,14 +43,14 @@ describe('the spool', () => {
     expect(names(spool.next(everything))).toEqual(['result 1', 'result 7', 'result 8', 'result 9'])
   })
 
-  it('keeps a record once, however often it is put', () => {
+  it('stores a record once, however often it is added', () => {
     const { spool } = spoolOf()
     spool.put(result(1))
     spool.put(result(1))
     expect(spool.depth()).toBe(1)
   })
 
-  it('goes on behind what has been sent, and never gives the same number to another record', () => {
+  it('continues after the records already sent, and never reuses a sequence number', () => {
     const { spool } = spoolOf()
     spool.put(result(1))
     const [first] = spool.next(everything)
@@ -66,7 +66,7 @@ describe('the spool', () => {
     expect(spool.next({ ...everything, bytesMax: 1 })).toHaveLength(1)
   })
 
-  it('loses overdues before results, and older before newer, when there is no room, and says so', () => {
+  it('when full, drops overdue reports before results and older before newer, and reports that', () => {
     const { spool, lines } = spoolOf({ rowsMax: 3 })
     for (const record of [result(1), overdue(2), overdue(3), result(4), result(5)]) spool.put(record)
     expect(names(spool.next(everything))).toEqual(['result 1', 'result 4', 'result 5'])
@@ -82,7 +82,7 @@ describe('the spool', () => {
     expect(names(spool.next(everything))).toEqual(['result 2', 'result 3'])
   })
 
-  it('forgets what a transaction put that failed, and still knows its size', () => {
+  it('discards the records of a failed transaction, and keeps its size correct', () => {
     const { store, spool } = spoolOf()
     spool.put(result(1))
     const failing = () =>
@@ -95,7 +95,7 @@ describe('the spool', () => {
     expect(names(spool.next(everything))).toEqual(['result 1'])
   })
 
-  it('has everything again after a restart', () => {
+  it('keeps everything across a restart', () => {
     const directory = temporaryDirectory()
     const path = `${directory.path}/probe.sqlite`
     const before = openStore(path)
@@ -109,7 +109,7 @@ describe('the spool', () => {
 })
 
 describe('the store', () => {
-  it('refuses a file of a newer version and one that is no database, and says what to do', () => {
+  it('refuses a file of a newer version or one that is not a database, and says what to do', () => {
     const directory = temporaryDirectory()
     const newer = openStore(`${directory.path}/newer.sqlite`)
     newer.database.exec('PRAGMA user_version = 99')
@@ -127,7 +127,7 @@ describe('the store', () => {
     directory.remove()
   })
 
-  it('takes up a table from before tests of routes, with what waits in it and its size', () => {
+  it('migrates a table from before route tests, keeping its pending records and size', () => {
     const store = openStore(':memory:')
     store.database.exec(`
       CREATE TABLE spool (seq INTEGER PRIMARY KEY AUTOINCREMENT,

@@ -1,4 +1,4 @@
-/** What follows a transaction runs once it is durable, in its order, or not at all. */
+/** A transaction's after-commit actions run in order once it is durable, or not at all. */
 import { expect, test } from 'vitest'
 import { openStore } from '../../../probe/store.ts'
 
@@ -11,7 +11,7 @@ function storeWithNotes() {
   return { store, write, durable }
 }
 
-test('actions run after the commit, those of inner transactions in their turn', () => {
+test('actions run after the commit, in order, including those of inner transactions', () => {
   const { store, write, durable } = storeWithNotes()
   const seen: unknown[] = []
   const value = store.transaction((afterCommit) => {
@@ -61,7 +61,7 @@ test('an action may begin a transaction of its own', () => {
   expect(durable()).toBe(2)
 })
 
-test('only a transaction that need not last through a power failure does not wait for the disk', () => {
+test('only a transaction that need not survive a power failure skips the disk sync', () => {
   const { database, transaction } = openStore(':memory:')
   const level = () => database.prepare('PRAGMA synchronous').get()?.synchronous
   const [normal, full] = [1, 2]

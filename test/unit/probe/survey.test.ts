@@ -1,4 +1,4 @@
-/** Which routes of a target a survey takes. */
+/** Which routes of a target a route check tests. */
 import { describe, expect, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
 import type { MailResolver } from '../../../common/smtp/mx.ts'
@@ -36,7 +36,7 @@ const two: Zone = {
   a: { 'mx1.customer.example': ['192.0.2.1', '192.0.2.2'], 'mx2.customer.example': ['192.0.2.3'] },
 }
 
-describe('a survey takes', () => {
+describe('a route check tests', () => {
   test.each<[string, Zone, Partial<TargetOf<'roundtrip'>>, string[]]>([
     ['every mail server, best first', two, {}, ['mx1.customer.example ipv4', 'mx2.customer.example ipv4']],
     [
@@ -72,7 +72,7 @@ describe('a survey takes', () => {
     expect(await routesOf(zone, target)).toEqual(routes)
   })
 
-  test('ten at most, the best ones', async () => {
+  test('at most the ten best routes', async () => {
     const names = Array.from({ length: 8 }, (_, n) => `mx${n}.customer.example`)
     const addresses = (address: string) => Object.fromEntries(names.map((name) => [name, [address]]))
     const mx = names.map((name, n): [string, number] => [name, n])
@@ -81,7 +81,7 @@ describe('a survey takes', () => {
   })
 })
 
-test('a probe without an address family says so, and only of that', async () => {
+test('a probe that lacks an address family reports it, for that family only', async () => {
   const zone = { ...two, aaaa: { 'mx2.customer.example': ['2001:db8::3'] } }
   expect(await routesOf(zone, {}, (address) => !address.includes(':'))).toEqual([
     'mx1.customer.example ipv4',
@@ -90,7 +90,7 @@ test('a probe without an address family says so, and only of that', async () => 
   ])
 })
 
-test('the kernel says whether there is a way, without sending', async () => {
+test('the kernel is asked whether a network route exists, without sending', async () => {
   const zone = {
     mx: two.mx ?? [],
     a: { 'mx1.customer.example': ['127.0.0.1'], 'mx2.customer.example': ['127.0.0.2'] },
@@ -100,7 +100,7 @@ test('the kernel says whether there is a way, without sending', async () => {
     undefined,
     undefined,
   ])
-  // There is no way to a link-local address unless its interface is named.
+  // There is no route to a link-local address unless its interface is named.
   const nowhere = createRouteCheck({
     runtime: systemRuntime,
     resolver: resolverOf({ ...zone, aaaa: { 'mx2.customer.example': ['fe80::1'] } }),

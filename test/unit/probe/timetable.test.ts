@@ -7,7 +7,7 @@ import { assignmentOf, uuidOf } from '../../support/plans.ts'
 const epochMs = Date.UTC(2026, 10, 23)
 const minutes = (n: number) => epochMs + n * 60_000
 
-/** Runs a timetable to `untilMs`, always waking exactly when it asks, and tells what started. */
+/** Runs a timetable until `untilMs`, waking exactly when it asks, and returns what started. */
 function started(timetable: Timetable, untilMs: number): { id: string; slot: number; atMs: number }[] {
   const starts: { id: string; slot: number; atMs: number }[] = []
   for (let wake = timetable.nextWakeAt(); wake !== null && wake <= untilMs; wake = timetable.nextWakeAt()) {
@@ -33,7 +33,7 @@ describe('the timetable of a probe', () => {
     }
   })
 
-  it('starts mails together every 2 s, or every twentieth of a short period, and services at their time', () => {
+  it('groups round trips every 2 s, or 1/20 of a short interval, and starts service checks on time', () => {
     const startsMs = (plan: Parameters<typeof assignmentOf>[1]) =>
       Array.from({ length: 200 }, (_, n) => {
         const assignment = assignmentOf({ phase_ms: n * 37 }, plan)
@@ -56,26 +56,26 @@ describe('the timetable of a probe', () => {
     expect(tooLate.due(minutes(0) + 34_000)).toEqual([])
     expect([tooLate.missed, tooLate.late]).toEqual([1, 0])
 
-    // A delay that the detection bound has room for is not late.
+    // A delay that the maximum time to alert allows for does not count as late.
     const inBudget = timetableOf([assignment], minutes(-1))
     expect(inBudget.due(minutes(0) + startDelayMs(assignment, 0) + 5000).map(({ slot }) => slot)).toEqual([0])
     expect([inBudget.missed, inBudget.late]).toEqual([0, 0])
   })
 
-  it('goes by a clock that was set back from then on, and does not wait for it to come to where it was', () => {
+  it('follows a clock that was set back, without waiting for it to reach its old time', () => {
     const assignment = assignmentOf()
     const timetable = timetableOf([assignment], minutes(-1))
     expect(timetable.due(minutes(1500) + 3000).map(({ slot }) => slot)).toEqual([75])
     expect(timetable.nextWakeAt()).toBeGreaterThan(minutes(1519))
-    // When it wakes next, the clock is right again: the slot of that moment has not run.
+    // At the next wake-up the clock is correct again, and that moment's slot has not run yet.
     expect(timetable.due(minutes(20) + 3000).map(({ slot }) => slot)).toEqual([1])
     expect(timetable.due(minutes(40) + 3000).map(({ slot }) => slot)).toEqual([2])
-    // A correction smaller than the delay that a slot may have changes nothing.
+    // A correction smaller than a slot's allowed delay changes nothing.
     expect(timetable.due(minutes(40) - 20_000)).toEqual([])
     expect(timetable.due(minutes(40) + 4000)).toEqual([])
   })
 
-  it('hands out a limited number at a time, so that each is as late as it is when it starts', () => {
+  it('hands out a limited number at a time, so that lateness is measured at the real start', () => {
     const assignments = Array.from({ length: 130 }, (_, n) =>
       assignmentOf({ id: uuidOf(n) }, { monitor_id: uuidOf(n) }),
     )
@@ -88,7 +88,7 @@ describe('the timetable of a probe', () => {
     expect([timetable.missed, timetable.late]).toEqual([30, 50])
   })
 
-  it('after a sleep of a day counts what it missed and goes on with the next slot', () => {
+  it('after sleeping for a day, counts the missed slots and continues with the next', () => {
     const timetable = timetableOf([assignmentOf()], minutes(-1))
     expect(timetable.due(minutes(24 * 60 + 5))).toEqual([])
     expect(timetable.missed).toBe(73)
@@ -118,14 +118,14 @@ describe('the timetable of a probe', () => {
     )
   })
 
-  it('falls back to an older generation that still holds when a later one has ended: a gap is worse', () => {
+  it('falls back to a still valid older generation when a later one has ended, to avoid a gap', () => {
     const older = assignmentOf({ id: uuidOf(1), generation: 1 })
     const ended = assignmentOf({ id: uuidOf(2), generation: 2, first_slot: 1, last_slot: 2 })
     const starts = started(timetableOf([older, ended], minutes(0)), minutes(85))
     expect(starts.map(({ id }) => id)).toEqual([uuidOf(1), uuidOf(2), uuidOf(2), uuidOf(1), uuidOf(1)])
   })
 
-  it('starts nothing twice when the same orders arrive again, or with an end added', () => {
+  it('starts nothing twice when the same assignments arrive again, or with an end added', () => {
     const timetable = timetableOf([assignmentOf()], minutes(0))
     expect(timetable.due(minutes(0) + 3000).map(({ slot }) => slot)).toEqual([0])
     timetable.replace([assignmentOf({ last_slot: 1 })], minutes(0) + 4000)
@@ -158,7 +158,7 @@ describe('the timetable of a probe', () => {
     )
   })
 
-  it('leaves a slot that has started to whom had it', () => {
+  it('does not give a slot that has already started to the successor', () => {
     const before = assignmentOf()
     const timetable = timetableOf([before], minutes(0))
     const nowMs = minutes(80) + startDelayMs(before, 4)
@@ -168,7 +168,7 @@ describe('the timetable of a probe', () => {
     expect(started(timetable, minutes(101)).map(({ slot }) => slot)).toEqual([5])
   })
 
-  it('hands out no slot twice, whatever comes in what order', () => {
+  it('hands out no slot twice, for any events in any order', () => {
     const change = fc.record({
       afterMs: fc.integer({ min: 0, max: 40 * 60_000 }),
       last: fc.option(fc.nat(8), { nil: null }),

@@ -1,4 +1,4 @@
-/** The times in a trip's result: setting the wall clock meanwhile does not change what came when. */
+/** The times in a test's result: a wall clock step during the test does not change them. */
 import { describe, expect, test } from 'vitest'
 import { begin, step } from '../../../probe/runner/round-trip.ts'
 import type { Course, Instant, RoundTrip } from '../../../probe/runner/round-trip-state.ts'
@@ -8,7 +8,7 @@ import { testPlan, uuidOf } from '../../support/plans.ts'
 
 const course: Course = { timeoutMs: 600_000, slowMs: 120_000, acceptEcho: false, kind: 'test' }
 const startMs = 1_795_000_000_000
-/** `aheadS`: by how much the wall clock has been set since the start. */
+/** `aheadS`: how far the wall clock has been stepped since the start. */
 const at = (seconds: number, aheadS = 0): Instant => ({
   wallMs: startMs + (seconds + aheadS) * 1000,
   monotonicMs: 5_000_000 + seconds * 1000,
@@ -37,9 +37,9 @@ const returned = (state: RoundTrip, now: Instant): RoundTrip =>
 const lost = (state: RoundTrip, now: Instant): RoundTrip => step(state, { kind: 'timer' }, now).state
 const known = { offsetMs: 5, errorMs: 2 }
 
-describe('where the wall clock is set while a test runs', () => {
+describe('if the wall clock is stepped while a test runs', () => {
   test.each([-584, -3600, 900])(
-    'by %i s, it lasts as long as it lasted, by the clock as it was at the start',
+    'by %i s, the test keeps its real duration, on the clock as it was at the start',
     (aheadS) => {
       const result = resultOf(
         order,
@@ -58,12 +58,13 @@ describe('where the wall clock is set while a test runs', () => {
         started_uptime_ms: 5_000_000,
         finished_uptime_ms: 5_600_000,
       })
-      // The offset known at the end is converted to that of the clock at the start, which gives the times.
+      // The result's times use the clock as it was at the start, so the offset known at the end is converted
+      // to it.
       expect(result.clock_offset_ms).toBe(0)
     },
   )
 
-  test('its returned mail and control trips too', () => {
+  test('the same applies to its reply and to self-checks', () => {
     const state = returned(sent(at(1)), at(4, -60))
     expect(resultOf(order, state, null, 'boot')).toMatchObject({
       returned_at: startMs + 4000,
@@ -87,7 +88,7 @@ describe('where the wall clock is set while a test runs', () => {
   })
 })
 
-test('a service that answers has the time from the start to its answer', () => {
+test('a service check reports the time from the start to the answer', () => {
   const sent = { startedAt: at(0.5), at: at(2), stages: [{ name: 'connect', ms: 900 }], detail: {} }
   const { state } = step(
     begin({ ...course, kind: 'check' }, at(0)).state,
@@ -100,7 +101,7 @@ test('a service that answers has the time from the start to its answer', () => {
   })
 })
 
-test('a clock that nobody set is told as it is known, whatever the clocks round', () => {
+test('the offset of an unstepped clock is reported unchanged, despite rounding', () => {
   const state = returned(sent(at(1)), { wallMs: startMs + 4000, monotonicMs: 5_004_000.7 })
   expect(resultOf(order, state, known, 'boot')).toMatchObject({
     clock_offset_ms: 5,
@@ -108,7 +109,7 @@ test('a clock that nobody set is told as it is known, whatever the clocks round'
   })
 })
 
-test('over a new boot nothing is known of how the clocks went on: not run, and never over before it began', () => {
+test('after a reboot the elapsed time is unknown: not run, and never ending before its start', () => {
   const state = step(
     sent(at(1)),
     { kind: 'resume', sameBoot: false },

@@ -17,7 +17,7 @@ test.each(['mailcow', 'mailu', 'docker-mailserver'] as const)('the agent reads t
   ])
 })
 
-test('on Windows the folder is closed before it gets the secret, and a task starts the agent', () => {
+test('on Windows the folder is locked down before it gets the secret, and a task starts the agent', () => {
   const { install, steps } = responderGuide('microsoft365', { ...input, platform: 'windows' })
   expect(install).toBeNull()
   expect(steps.join('\n')).toMatch(/icacls C:\\ProgramData\\Mailscout .*agent\.json.*schtasks .* agent"/s)

@@ -22,7 +22,7 @@ function load(bytes: string | Buffer, mode = 0o600) {
 describe('agent.json', () => {
   const text = JSON.stringify({ mailboxes: [mailbox] })
 
-  test('is read as people type and save it, but a password stays as it is', () => {
+  test('is read as people type and save it, but a password is left unchanged', () => {
     const typed = {
       address: ' Scout <Scout@ACME.example>',
       imap: { host: 'imaps://Mail.acme.example./', port: '993' },
@@ -70,7 +70,7 @@ describe('agent.json', () => {
     ])
   })
 
-  test('is refused with an address twice, or if others can read it', () => {
+  test('is refused with a duplicate address, or if others can read it', () => {
     expect(() => readAccounts({ mailboxes: [mailbox, mailbox] })).toThrow('an address twice')
     expect(() => load(text, 0o640)).toThrow('chmod 600')
   })
@@ -81,7 +81,7 @@ describe('agent.json', () => {
       Buffer.from('{"password": "hunter2ü"}', 'latin1'),
       /is not UTF-8 \(see line 1, column 22\): save it as UTF-8$/,
     ],
-  ])('is not quoted where it cannot be read', (bytes, text) => expect(() => load(bytes)).toThrow(text))
+  ])('is not quoted if it cannot be parsed', (bytes, text) => expect(() => load(bytes)).toThrow(text))
 })
 
 const data = (...lines: string[]) =>
@@ -94,7 +94,7 @@ test.each([
   [['LIST () "." INBOX.spam'], 'INBOX.spam'],
   [['LIST (\\Junk) NIL {8}\r\n"M&APw-"'], '"M&APw-"'],
   [['LIST (\\Noselect) "/" Junk', 'LIST () "/" Projects/Junk'], undefined],
-])('of %j the folder for junk is %s', (lines, junk) => expect(foldersIn(data(...lines)).junk).toBe(junk))
+])('among %j the spam folder is %s', (lines, junk) => expect(foldersIn(data(...lines)).junk).toBe(junk))
 
 test.each([
   ['SEARCH', []],

@@ -38,7 +38,7 @@ describe('responder.json', () => {
     expect(parse(changes).submission).toEqual(submission)
   })
 
-  test('takes names and addresses as people write them', () => {
+  test('accepts names and addresses as people write them', () => {
     const typed = {
       ...{
         return_domains: [' Probe.example. '],
@@ -62,7 +62,7 @@ describe('responder.json', () => {
     ['above it', { envelope_from: 'bounces@acme.example', addresses: ['scout@mail.acme.example'] }],
     ['below it', { envelope_from: 'scout@bounces.acme.example' }],
     ['in the domain of "from"', { envelope_from: 'bounces@acme.test', from: 'scout@acme.test' }],
-  ])('takes an envelope sender %s', (_, changes) => {
+  ])('accepts an envelope sender %s', (_, changes) => {
     const { envelopeFrom } = parse({ addresses: ['scout@acme.example'], ...changes })
     expect(envelopeFrom).toBe(changes.envelope_from)
   })
@@ -141,14 +141,14 @@ describe('responder.json', () => {
       ['half of a file in UTF-16', Buffer.from(typed, 'utf16le').subarray(0, 9), /is not UTF-16LE .*save it/],
       ['another format', Buffer.from('root_keys: []'), /responder\.json is not JSON: /],
       ['nothing', Buffer.alloc(0), /responder\.json is not JSON: /],
-    ])('%s is refused in clear words', (_, bytes, words) => {
+    ])('%s is refused with a clear message', (_, bytes, words) => {
       expect(() => load(bytes)).toThrow(
         expect.objectContaining({ code: 'CONFIG_INVALID', message: expect.stringMatching(words) }),
       )
     })
   })
 
-  test('tells every fault at once', () => {
+  test('reports all errors at once', () => {
     expect(() => parse({ root_keys: [], from: 'x', dns: 'y' })).toThrow(
       /3 error\(s\):\n {2}root_keys.*\n {2}from.*\n {2}dns/,
     )
@@ -159,7 +159,7 @@ describe('responder.json', () => {
   })
 })
 
-describe('the delivery is known from', () => {
+describe('the delivery details are read from', () => {
   test.each<[string, Record<string, string>, object]>([
     [
       'Postfix',

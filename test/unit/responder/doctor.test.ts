@@ -1,4 +1,4 @@
-/** The doctor on mail hosts that are tables of files, with a responder that says what the table says. */
+/** The doctor on simulated mail hosts, each a table of files with a scripted responder. */
 import { describe, expect, test } from 'vitest'
 import { findingLines } from '../../../common/doctor/finding.ts'
 import {
@@ -125,7 +125,7 @@ describe('the user and the command are those of', () => {
   })
 })
 
-describe('a fault is told with its remedy', () => {
+describe('a problem is reported with its remedy', () => {
   const at = '/home/scout/.forward'
   const failing = (stderr: string, status = 127): { ended: Ended } => ({
     ended: { status, stdout: '', stderr },
@@ -227,7 +227,7 @@ describe('nothing is run', () => {
   })
 })
 
-test('under Exim a line with a shell of its own is in order', () => {
+test('under Exim a line with its own shell is fine', () => {
   const text = `"|/bin/sh -c '/usr/local/bin/mailscout-responder || exit 75'"`
   const host = examineHost({ ...exim, '/home/scout/.forward': { text, uid: 1001 } })
   expect(host.text).not.toContain('FAULT')
@@ -236,12 +236,12 @@ test('under Exim a line with a shell of its own is in order', () => {
   ])
 })
 
-test('a device in the place of a file is not read', () => {
+test('a device in place of a file is not read', () => {
   expect(readPlainFile('/dev/zero')).toBeUndefined()
   expect(readPlainFile(import.meta.filename)).toContain('in the place of a file')
 })
 
-test('SELinux is told of where it is enforcing', () => {
+test('SELinux is reported if it is enforcing', () => {
   expect(examineHost({ ...postfix, '/sys/fs/selinux/enforce': '1' }).text).toMatch(
     /note {3}SELinux.*\n.*ausearch/,
   )
@@ -257,6 +257,6 @@ test.each([
       '2>>/tmp/mailscout-responder.log',
   ],
   ['/usr/bin/node --jitless /opt/r.cjs', '/usr/bin/node --jitless /opt/r.cjs doctor --here'],
-])('%s looks at itself as %s', (command, expected) => {
+])('%s checks itself with %s', (command, expected) => {
   expect(asSelfCheck(command)).toBe(expected)
 })

@@ -40,7 +40,7 @@ const answerTo = (question: Question): string => {
   return decision.action === 'answer' ? decision.mail : ''
 }
 
-test('a genuine mail passes every check, and the way of its answer is told', () => {
+test('an authentic message passes every check, and the route of its reply is shown', () => {
   const { answered, findings } = explain(ask(makeTestMail()))
   expect(answered).toBe(true)
   expect(findings.map(findingLines).join('')).toBe(
@@ -60,7 +60,7 @@ note   The reply would go to ${returnAddress}, from the envelope sender <bounces
 test.each<[string, Partial<Question>, RegExp]>([
   ['delivered again', { memory: { ...fresh, firstStamp: () => nowMs - 1 } }, /already had a reply/],
   ['saved last year', { receivedAtMs: nowMs + 365 * 86_400_000 }, /clock.*2027-11-23T15:33:48.*has expired/],
-])('a genuine mail %s is answered all the same, with a remark', (_, changes, text) => {
+])('an authentic message %s is still answered, with a remark', (_, changes, text) => {
   const { answered, findings } = explain(ask(makeTestMail(), changes))
   expect(answered).toBe(true)
   expect(findings.filter(({ kind }) => kind === 'note').map(({ found }) => found)).toContainEqual(
@@ -68,7 +68,7 @@ test.each<[string, Partial<Question>, RegExp]>([
   )
 })
 
-describe('the check that ends the decision says what it found and what to do', () => {
+describe('the deciding check says what it found and what to do', () => {
   const hops = 'Received: from a.example\r\n'.repeat(26)
   const open = { ...config, addresses: [], envelopeFrom: undefined }
   test.each<[string, string, Partial<Question>, number, RegExp, RegExp]>([
@@ -155,7 +155,7 @@ describe('the check that ends the decision says what it found and what to do', (
   })
 })
 
-test('what a mail says cannot steer the terminal', () => {
+test("a message's content cannot control the terminal", () => {
   const { findings } = explain(ask('\r\n\r\n', from('a\x1b[2J@b.example')))
   expect(findings.map(findingLines).join('')).toMatch(/^[\x20-\x7e→\n]*$/)
   expect(findingLines({ kind: 'ok', found: 'a\x1b[2J\x9bb\r' })).toBe('ok     a [2J b \n')

@@ -17,7 +17,7 @@ afterEach(() => rmSync(directory, { recursive: true, force: true }))
 const dayMs = 86_400_000
 const other = tid.replace('ab', 'ac')
 
-test('the first stamp of a test stands for three days, also for other processes', () => {
+test("a test's first timestamp is kept for three days, and is visible to other processes", () => {
   expect(createDiskMemory(directory).firstStamp(tid, nowMs)).toBe(nowMs)
   expect(createDiskMemory(directory).firstStamp(tid, nowMs + 60_000)).toBe(nowMs)
   expect(createDiskMemory(directory).firstStamp(tid, nowMs + 3 * dayMs)).toBe(nowMs)
@@ -39,7 +39,7 @@ test('a clock that was years ahead leaves nothing behind', () => {
   expect(readdirSync(join(directory, 'seen'))).toEqual(['2026-11-23'])
 })
 
-test('answers are counted by budget and hour, also by other processes', () => {
+test('replies are counted per budget and hour, across processes', () => {
   const memory = createDiskMemory(directory)
   for (let n = 1; n <= 601; n++) expect(memory.countAnswer(probeId, nowMs)).toBe(n)
   expect(createDiskMemory(directory).countAnswer(probeId, nowMs)).toBe(602)
@@ -49,7 +49,7 @@ test('answers are counted by budget and hour, also by other processes', () => {
   expect(readdirSync(join(directory, 'budget'))).toEqual(['2026-11-23T18'])
 })
 
-test('whoever only reads it learns the same, and leaves no trace', () => {
+test('read-only access sees the same state, and writes nothing', () => {
   const reading = createReadingMemory(directory)
   expect([reading.firstStamp(tid, nowMs), reading.countAnswer(probeId, nowMs)]).toEqual([nowMs, 1])
   expect(readdirSync(directory)).toEqual([])
@@ -63,7 +63,7 @@ test('whoever only reads it learns the same, and leaves no trace', () => {
   expect(createReadingMemory(undefined).countAnswer(probeId, nowMs)).toBe(1)
 })
 
-test('the file of a budget that is spent grows no more', () => {
+test('the file of a spent budget stops growing', () => {
   const file = join(directory, 'budget', '2026-11-23T15', probeId)
   createDiskMemory(directory).countAnswer(probeId, nowMs)
   writeFileSync(file, '.'.repeat(probeAnswersPerHourMax + 1))
@@ -78,7 +78,7 @@ test('tests share files, so that many of them do not use up the inodes of the di
   expect(readdirSync(join(directory, 'seen', '2026-11-23'))).toEqual(['9ab'])
 })
 
-test('a file that is full takes no more, and every further mail is the first', () => {
+test('a full file accepts no more entries, and every further message counts as the first copy', () => {
   const memory = createDiskMemory(directory)
   memory.firstStamp(tid, nowMs)
   const file = join(directory, 'seen', '2026-11-23', '9ab')
@@ -104,20 +104,20 @@ test.each<[string, () => string | undefined]>([
   expect(memory.countAnswer(probeId, nowMs)).toBe(1)
 })
 
-test('a stamp that cannot be read is taken as none', () => {
+test('an unreadable timestamp is treated as missing', () => {
   const memory = createDiskMemory(directory)
   memory.firstStamp(tid, nowMs)
   writeFileSync(join(directory, 'seen', '2026-11-23', tid.slice(-3)), `garbage\n${tid} 17`)
   expect(memory.firstStamp(tid, nowMs + 1)).toBe(nowMs + 1)
 })
 
-test('the first directory that can be written is taken', () => {
+test('the first writable directory is used', () => {
   writeFileSync(join(directory, 'file'), '')
   expect(openStateDir([join(directory, 'file'), join(directory, 'a', 'b')])).toBe(join(directory, 'a', 'b'))
   expect(openStateDir([join(directory, 'file', 'x')])).toBeUndefined()
 })
 
-test('the journal keeps its size and costs no answer', () => {
+test('the journal stays within its size, and never prevents a reply', () => {
   const journal = createFileJournal(directory, () => nowMs)
   writeFileSync(join(directory, 'responder.log'), 'x'.repeat(1024 * 1024 + 1))
   journal({ msg: 'answered' })

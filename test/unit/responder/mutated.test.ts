@@ -1,4 +1,4 @@
-/** `MUTATED_MAILS=1000000` makes the long run of it. */
+/** Set `MUTATED_MAILS=1000000` for a long run. */
 import { expect, test } from 'vitest'
 import { findTokens, headerValues, readMessage } from '../../../common/mail/message.ts'
 import { parseResponderConfig } from '../../../responder/config.ts'
@@ -22,7 +22,7 @@ async function* asInput(mail: string) {
   yield Buffer.from(mail, 'latin1')
 }
 
-test('a mutated mail ends in 0, and is answered only for its genuine token', { timeout: count * 20 }, async ({
+test('a mutated message exits with 0, and is answered only for its authentic token', { timeout: count * 20 }, async ({
   annotate,
 }) => {
   const ends: Record<string, number> = {}

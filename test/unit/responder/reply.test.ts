@@ -69,7 +69,7 @@ const answerOf = (decision: Decision) => {
   return decision
 }
 
-describe('a genuine test mail is answered', () => {
+describe('an authentic test message is answered', () => {
   test.each(Object.entries(relayed).filter(([how]) => !how.includes('attachment')))('%s', (_, relay) => {
     const decision = answerOf(ask(relay(testMail)))
     expect(decision).toMatchObject({ to: returnAddress, from: '', tid, repeated: false, clockSuspect: false })
@@ -94,7 +94,7 @@ describe('a genuine test mail is answered', () => {
     expect(headerValue(readMessage(decision.mail), 'from')).toBe('responder@customer.example')
   })
 
-  test('by an envelope sender, where one is configured', () => {
+  test('with an envelope sender, if one is configured', () => {
     const envelopeFrom = 'bounces@customer.example'
     expect(answerOf(ask(testMail, { config: { ...config, envelopeFrom } })).from).toBe(envelopeFrom)
   })
@@ -102,11 +102,11 @@ describe('a genuine test mail is answered', () => {
   test.each<[string, number]>([
     ['a year ahead', 365 * 86_400_000],
     ['at the beginning of time', -nowMs],
-  ])('by a machine whose clock stands %s, and stamped as suspect', (_, shiftMs) => {
+  ])('by a machine whose clock is %s, and marked as suspect', (_, shiftMs) => {
     expect(answerOf(ask(testMail, { receivedAtMs: nowMs + shiftMs })).clockSuspect).toBe(true)
   })
 
-  test('again when it is delivered again, with the first stamp', () => {
+  test('again when it is redelivered, with the first timestamp', () => {
     const memory = new MapMemory()
     answerOf(ask(testMail, { memory }))
     const again = answerOf(ask(testMail, { memory, receivedAtMs: nowMs + 60_000 }))
@@ -115,7 +115,7 @@ describe('a genuine test mail is answered', () => {
     expect(inbound).toMatchObject({ kind: 'returned', stampMs: nowMs + 60_000, firstStampMs: nowMs })
   })
 
-  test('wherever its headers would lead, only to the return address in its token', () => {
+  test('only to the return address in its token, whatever its headers say', () => {
     const misleading = `Reply-To: victim@x.example\r\nReturn-Path: <victim@x.example>\r\n${testMail.replace(/^From:.*$/m, 'From: victim@x.example')}`
     const decision = answerOf(ask(misleading))
     expect(decision.to).toBe(returnAddress)
@@ -123,14 +123,14 @@ describe('a genuine test mail is answered', () => {
   })
 })
 
-describe('the answer is never answered', () => {
+describe('a reply is never answered', () => {
   test.each(Object.entries(relayed))('%s', (_, relay) => {
     expect(ask(relay(answerOf(ask(testMail)).mail), { delivery: { recipients: [target] } }).action).toBe(
       'ignore',
     )
   })
 
-  test('with every mark in its headers dropped', () => {
+  test('with all marker headers removed', () => {
     const bare = withoutOwnHeaders(answerOf(ask(testMail)).mail).replace(/^Auto-Submitted:.*\r\n/m, '')
     expect(ask(`Delivered-To: ${target}\r\n${bare}`)).toMatchObject({
       action: 'ignore',
@@ -139,17 +139,17 @@ describe('the answer is never answered', () => {
   })
 })
 
-describe('what is not genuine gets no answer', () => {
+describe('an inauthentic message gets no reply', () => {
   test.each(refusedTokens)('a token %s', (_, changes, reason) => {
     expect(ask(makeTestMail(makeToken(changes)))).toMatchObject({ action: 'ignore', reason })
   })
 
-  test('a mail without token', () => {
+  test('a message without a token', () => {
     expect(ask('Subject: hello\r\n\r\nhello\r\n')).toEqual({ action: 'ignore', reason: 'no_token' })
     expect(ask('')).toEqual({ action: 'ignore', reason: 'no_token' })
   })
 
-  test('a test mail for another address than those configured', () => {
+  test('a test message for an address that is not configured', () => {
     const other = { ...config, addresses: ['other@customer.example'] }
     expect(ask(testMail, { config: other })).toMatchObject({ reason: 'other_recipient' })
     expect(
@@ -157,14 +157,14 @@ describe('what is not genuine gets no answer', () => {
     ).toBe('answer')
   })
 
-  test('a mail of the null sender', () => {
+  test('a message from the null sender', () => {
     expect(ask(testMail, { delivery: { sender: '<>', recipients: [target] } })).toEqual({
       action: 'ignore',
       reason: 'null_sender',
     })
   })
 
-  test.each(ownSenders)('a mail of the envelope sender of answers, as %s', (sender) => {
+  test.each(ownSenders)('a message from the envelope sender of replies, as %s', (sender) => {
     const own = { ...config, envelopeFrom: 'bounces@customer.example' }
     const refused = { action: 'ignore', reason: 'own_answer' }
     expect(ask(testMail, { config: own, delivery: { sender, recipients: [target] } })).toEqual(refused)
@@ -172,7 +172,7 @@ describe('what is not genuine gets no answer', () => {
     expect(ask(piped, { config: own, delivery: { recipients: [target] } })).toEqual(refused)
   })
 
-  test('the 601st mail of a probe to one address within the hour', () => {
+  test("a probe's 601st message to one address within the hour", () => {
     const memory = new MapMemory()
     for (let n = 1; n <= answersPerHourMax; n++) expect(ask(testMail, { memory }).action).toBe('answer')
     expect(ask(testMail, { memory })).toMatchObject({ action: 'ignore', reason: 'over_budget' })
@@ -180,7 +180,7 @@ describe('what is not genuine gets no answer', () => {
 })
 
 describe('the budget of a probe', () => {
-  /** How many of these mails are answered within the hour; the n-th goes to the address `rcptOf(n)`. */
+  /** How many of these messages are answered within the hour. The n-th goes to `rcptOf(n)`. */
   const answered = (mails: number, rcptOf: (n: number) => string, memory = new MapMemory()): number => {
     const times = { iat: nowMs / 1000, exp: nowMs / 1000 + 86_400 }
     const genuine = (n: number) => ({
@@ -196,13 +196,13 @@ describe('the budget of a probe', () => {
     expect(answered(12_000, (n) => `address-${n % 1000}`)).toBe(12_000)
   })
 
-  test('that one address has spent leaves the others theirs', () => {
+  test('is separate for each address', () => {
     const memory = new MapMemory()
     expect(answered(1000, () => 'loud', memory)).toBe(answersPerHourMax)
     expect(answered(12, () => 'quiet', memory)).toBe(12)
   })
 
-  test('bounds a stolen one at a domain that takes mail for any address, and what is remembered of it', () => {
+  test('limits the replies to, and the state for, a stolen probe at a catch-all domain', () => {
     const memory = new MapMemory()
     expect(answered(probeAnswersPerHourMax + 1000, (n) => `address-${n}`, memory)).toBe(
       probeAnswersPerHourMax,
@@ -211,8 +211,8 @@ describe('the budget of a probe', () => {
   })
 })
 
-describe('whatever is done to a mail', () => {
-  test('without a valid signature there is no answer and no fault', () => {
+describe('for any change to a message', () => {
+  test('without a valid signature there is no reply and no error', () => {
     const { head, body } = split(testMail)
     const token = makeToken()
     const piece = fc.oneof(
@@ -256,7 +256,7 @@ describe('whatever is done to a mail', () => {
     )
   })
 
-  test('the answer is a mail of the same headers, to the same address', () => {
+  test('the reply has the same headers and the same recipient', () => {
     const expected = readMessage(answerOf(ask(testMail)).mail).headers.map(({ name }) => name)
     fc.assert(
       fc.property(

@@ -15,7 +15,7 @@ const codes = (step: Step) =>
     .map((line) => line.slice(0, 3))
 
 describe('an SMTP session', () => {
-  test('takes a mail as RFC 5321 has it', () => {
+  test('accepts a message as RFC 5321 specifies', () => {
     const session = make()
     expect(session.greeting()).toMatch(/^220 mx\.customer\.example ESMTP/)
     expect(hello(session).reply).toBe(
@@ -37,7 +37,7 @@ describe('an SMTP session', () => {
     expect(feed(session, 'QUIT\r\n')).toEqual({ reply: '221 2.0.0 Bye\r\n', close: true })
   })
 
-  test('reads the same whatever pieces the bytes come in', () => {
+  test('parses the same however the bytes are split', () => {
     const dialogue = `EHLO x\r\n${envelope}a: b\r\n\r\n..c\r\n.d\r\n.\r\n`
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 1, max: dialogue.length - 1 }), { maxLength: 8 }), (cuts) => {
@@ -51,7 +51,7 @@ describe('an SMTP session', () => {
     )
   })
 
-  test('takes up what was pipelined behind a mail only after the verdict on it', () => {
+  test('handles commands pipelined after a message only after the verdict on it', () => {
     const session = make()
     hello(session)
     const step = feed(session, `${envelope}one\r\n.\r\n${envelope}two\r\n.\r\nQUIT\r\n`)
@@ -66,7 +66,7 @@ describe('an SMTP session', () => {
     })
   })
 
-  test('takes an empty mail', () => {
+  test('accepts an empty message', () => {
     const session = make()
     hello(session)
     expect(feed(session, `${envelope}.\r\n`).mail?.raw.toString()).toBe('')
@@ -121,7 +121,7 @@ describe('an SMTP session', () => {
     }
   })
 
-  test('knows the postmaster always and others as it is told', () => {
+  test('always accepts the postmaster, and other recipients as configured', () => {
     const session = make({ accepts: (recipient) => recipient === 'scout@customer.example' })
     const step = feed(
       session,
@@ -130,7 +130,7 @@ describe('an SMTP session', () => {
     expect(codes(step).slice(2)).toEqual(['250', '550', '250'])
   })
 
-  test('ends after 21 errors and takes at most 100 recipients', () => {
+  test('ends after 21 errors and accepts at most 100 recipients', () => {
     expect(feed(make(), 'X\r\n'.repeat(30))).toMatchObject({
       reply: expect.stringMatching(/421 4\.7\.0 Too many errors\r\n$/),
       close: true,
@@ -139,7 +139,7 @@ describe('an SMTP session', () => {
     expect(codes(step).at(-1)).toBe('452')
   })
 
-  test('keeps the first 256 KiB of a mail and refuses one beyond 10 MiB', () => {
+  test('keeps the first 256 KiB of a message and rejects one over 10 MiB', () => {
     const session = make()
     feed(session, `EHLO x\r\n${envelope}`)
     const chunk = Buffer.alloc(1024 * 1024, 'x')
@@ -165,7 +165,7 @@ describe('an SMTP session', () => {
   })
 })
 
-test('the hello of the client tells whether it wants an answer for each recipient, as LMTP does', () => {
+test("the client's greeting decides whether each recipient gets a response, as in LMTP", () => {
   const session = make()
   for (const [hello, verdicts] of [
     ['LHLO', ['250', '250']],

@@ -23,11 +23,11 @@ test.each<[string, Partial<TripParts['config']>, RegExp]>([
   ['that does not come in', {}, /did not reach this responder/],
   ['without an address', { addresses: [] }, /no test address/],
   ['by routes', { submission: { kind: 'routes', routes: new Map() } }, /only lead to the probes/],
-])('a mail %s is told of', async (_, changes, text) => {
+])('a message %s is reported', async (_, changes, text) => {
   expect((await makeTrip(parts({ config: { ...config, ...changes } }))).found).toMatch(text)
 })
 
-test('no responder answers the mail, even if the way gives it a sender', async () => {
+test('no responder answers the message, even if it gains a sender in transit', async () => {
   let mail = ''
   await makeTrip(
     parts({

@@ -1,4 +1,4 @@
-/** What the responder makes of Windows: paths, command lines of IMail, and offsets of local times. */
+/** The responder on Windows: paths, IMail command lines, and local time offsets. */
 import { expect, test } from 'vitest'
 import { defaultStateDir, responderConfigPath } from '../../../responder/config.ts'
 import { readUtcOffset } from '../../../responder/files/arrival.ts'
@@ -15,11 +15,11 @@ test.each<[string[], object]>([
   [['', '', file], { file }],
   [['\\\\nas\\spool\\a1.tmp'], { file: '\\\\nas\\spool\\a1.tmp' }],
   [['127.0.0.1', 'a1.tmp'], { server: '127.0.0.1', file: 'a1.tmp' }],
-])('IMail says %j', (text, read) => {
+])('IMail passes %j', (text, read) => {
   expect(readImailArguments(text)).toEqual({ server: undefined, from: undefined, ...read })
 })
 
-test('configuration and state lie where programs on Windows keep theirs', () => {
+test('configuration and state are in the standard Windows folders', () => {
   const environment = { ProgramData: 'D:\\Data' }
   expect(responderConfigPath(environment, 'win32')).toBe('D:\\Data\\Mailscout\\responder.json')
   expect(responderConfigPath({}, 'linux')).toBe('/etc/mailscout/responder.json')

@@ -1,4 +1,4 @@
-/** The cache of rendered status pages, with reads that the test ends when it likes. */
+/** The cache of rendered status pages, with reads that the test completes on demand. */
 import { expect, test } from 'vitest'
 import {
   Copies,
@@ -34,7 +34,7 @@ test('pages are read one at a time, each once for all its visitors', async () =>
   expect(reads).toHaveLength(2)
 })
 
-test('while a read hangs, the copy is served without waiting, first as it is and then as stale', async () => {
+test('while a read hangs, the cached copy is served at once, first unchanged and then as stale', async () => {
   const { runtime, reads, copies, finish } = setUp()
   void copies.get('a', 'acme')
   await finish('A')
@@ -48,7 +48,7 @@ test('while a read hangs, the copy is served without waiting, first as it is and
   expect(reads).toHaveLength(2)
 })
 
-test('what was read before a change is never served', async () => {
+test('a copy read before a change is never served', async () => {
   const { runtime, copies, finish } = setUp()
   const visitor = copies.get('a', 'acme')
   await runtime.advanceAsync(0)
@@ -58,7 +58,7 @@ test('what was read before a change is never served', async () => {
   expect(await visitor).toBe('current')
 })
 
-test('the copy that was read longest ago makes room', async () => {
+test('the copy that was read longest ago is evicted', async () => {
   const { copies, finish } = setUp()
   for (const id of ['a', 'b', 'c']) {
     void copies.get(id, 'acme')

@@ -67,7 +67,7 @@ test.each<[string, Seen, Seen, 'cleared' | null]>([
   ['a route that has left the DNS', failing, {}, 'cleared'],
   ['a route not checked during an outage', failing, { mail_arrives: false }, null],
   ['a route without a recent check', failing, { routes: [route({ spoke_ms: startMs - dayMs })] }, null],
-])('only evidence of its end clears a finding: %s', (_, first, second, close_reason) => {
+])('only evidence of its end clears a warning: %s', (_, first, second, close_reason) => {
   expect(
     after([
       [0, first],
@@ -76,7 +76,7 @@ test.each<[string, Seen, Seen, 'cleared' | null]>([
   ).toMatchObject([{ close_reason }])
 })
 
-test('a finding that no test can check is closed after a week', () => {
+test('a warning that no test can check is closed after a week', () => {
   const unobserved = after([
     [0, expiring],
     [hourMs, {}],
@@ -87,7 +87,7 @@ test('a finding that no test can check is closed after a week', () => {
   expect(after([[7 * dayMs + hourMs, {}]], unobserved)).toMatchObject([{ close_reason: 'unobserved' }])
 })
 
-test('one certificate on two servers is one finding, with a notice for each', () => {
+test('one certificate on two servers is one warning, with a remark for each server', () => {
   const evidence = at(0, { certificates: [certificate({ host: 'mx2.example' }), certificate()] })
   const warnings = after([[0, evidence]])
   expect(warnings.map((warning) => textOf(warning, evidence))).toEqual([
@@ -96,7 +96,7 @@ test('one certificate on two servers is one finding, with a notice for each', ()
   expect(warnings.flatMap((warning) => noticesOf(warning, evidence))).toHaveLength(2)
 })
 
-test('a certificate opens its finding and raises the urgency on time, without new results', () => {
+test('a certificate opens its warning and raises the urgency on time, without new results', () => {
   const seen = { certificates: [certificate({ valid_until: startMs + 22 * dayMs })] }
   const changes: [number, string | undefined][] = []
   let warnings: Warning[] = []
@@ -113,7 +113,7 @@ test('a certificate opens its finding and raises the urgency on time, without ne
   ])
 })
 
-test('a condition that comes and goes makes two findings, and stays muted until it stays away', () => {
+test('a flapping condition opens two warnings, and stays muted until it is gone for good', () => {
   const muted = after([[0, mailbox('warn')]]).map((one) => ({ ...one, muted_ms: startMs, muted_by: 'Ann' }))
   const turns = Array.from({ length: 47 }, (_, index): [number, Seen] => [
     (index + 1) * hourMs,

@@ -24,13 +24,13 @@ import {
 const monitor = sampleMonitor()
 
 describe('series', () => {
-  it('stand in an order that does not move, and keep vantages of the past', () => {
+  it('have a stable order, and include former locations', () => {
     const past = sampleResult({ probe_id: 'p9', region: 'ap' })
     expect(
       seriesOf(monitor, [past], [sampleProbe({ id: 'p9', name: 'ap-1' })]).map(({ label }) => label),
     ).toEqual(['ap', 'eu', 'us'])
   })
-  it('name the probe where two share a region', () => {
+  it('name the probe if two share a region', () => {
     const shared = sampleMonitor({
       verdicts: monitor.verdicts.map((verdict) => ({ ...verdict, region: 'eu' })),
     })
@@ -47,7 +47,7 @@ describe('chart data', () => {
     sampleResult({ id: '4', sent_at: at(50), probe_id: 'gone' }),
   ]
 
-  it('breaks the line of a vantage at its failures and leaves out the tests of others', () => {
+  it("breaks a location's line at its failures and leaves out other locations' tests", () => {
     const data = chartData(results, series, nightMs - 3_600_000, false)
     expect(data.columns).toEqual([
       [900, null, null],
@@ -58,7 +58,7 @@ describe('chart data', () => {
       '3 tests from 2 locations in the last hour, 1 failed.',
     )
   })
-  it('breaks it from the last time to the next, also where others were tested in between', () => {
+  it("breaks the line between the adjacent passes, even with other locations' tests in between", () => {
     const stretch = [
       sampleResult({ id: '1', sent_at: at(300), probe_id: 'p1', rtt_ms: 10 }),
       sampleResult({ id: '2', sent_at: at(290), probe_id: 'p2', rtt_ms: 20 }),
@@ -75,12 +75,12 @@ describe('chart data', () => {
   })
   it('begins with the window', () =>
     expect(chartData(results, series, nightMs - 150_000, false).points).toHaveLength(1))
-  it('takes an unstamped return as a failure, except where a plain forward is enough', () => {
+  it('treats a return without a timestamp as a failure, unless a plain forward is enough', () => {
     expect(pointKind('echo', false)).toBe('failed')
     expect(pointKind('echo', true)).toBe('time')
     expect(pointKind('blocked', true)).toBe('void')
   })
-  it('opens with a window of some twenty tests', () => {
+  it('opens with a window of about twenty tests', () => {
     expect([5, 60, 300, 1200, 86_400].map(windowFor)).toEqual([900, 3600, 21_600, 21_600, 86_400])
   })
   it('shades incidents as far as they reach into the window', () => {
@@ -115,7 +115,7 @@ describe('the scale', () => {
 })
 
 describe('ticks', () => {
-  it('of round trips are steps of a clock, as many as fit', () => {
+  it('for round trips are round durations, as many as fit', () => {
     expect(roundTripTicks(400, 750_000, 8, 'log')).toEqual([
       500, 1000, 5000, 10_000, 30_000, 60_000, 300_000, 600_000,
     ])
@@ -123,18 +123,18 @@ describe('ticks', () => {
     expect(roundTripTicks(0, 50_000, 6, 'linear')).toEqual([0, 10_000, 20_000, 30_000, 40_000, 50_000])
     expect(roundTripTicks(5, 5, 6, 'linear')).toEqual([])
   })
-  it('of time are round in UTC, with the day where it begins', () => {
+  it('for time are round in UTC, and show the date where a day begins', () => {
     const ticks = timeTicks(nightMs / 1000 - 21_600, nightMs / 1000, 7)
     expect(timeLabels(ticks, nightMs)).toEqual(['22:00', '23:00', '23 Nov', '01:00', '02:00', '03:00'])
   })
 })
 
-describe('the little line', () => {
+describe('the sparkline', () => {
   const size = { width: 104, height: 40, countMax: 11 }
   const passing = (count: number) =>
     Array.from({ length: count }, (_, index) => sampleResult({ id: `${index}`, rtt_ms: 1000 }))
 
-  it('stands at the right and does not stretch a short history', () => {
+  it('is right-aligned and does not stretch a short history', () => {
     expect(sparkline(passing(3), size)).toMatchObject({
       line: 'M82 21.5L92 21.5L102 21.5',
       last: { x: 102, y: 21.5 },
@@ -145,7 +145,7 @@ describe('the little line', () => {
     const results = [...passing(2), lost({ id: 'x' }), sampleResult({ id: 'y' })]
     expect(sparkline(results, size)).toMatchObject({ line: 'M72 21.5L82 21.5M102 21.5', failures: [92] })
   })
-  it('draws each vantage by itself', () => {
+  it('draws each location separately', () => {
     const results = [
       sampleResult({ id: '1' }),
       sampleResult({ id: '2', probe_id: 'p2' }),
@@ -154,15 +154,15 @@ describe('the little line', () => {
     ]
     expect(sparkline(results, size).line).toBe('M72 21.5L92 21.5M82 21.5L102 21.5')
   })
-  it('is empty without tests, and has no end after a failure', () => {
+  it('is empty without tests, and has no end point after a failure', () => {
     expect(sparkline([], size)).toEqual({ line: '', last: null, failures: [], count: 0 })
     expect(sparkline([lost()], size).last).toBeNull()
   })
-  it('leaves out tests that count for nothing', () =>
+  it('leaves out tests that do not count', () =>
     expect(sparkline([sampleResult({ outcome: 'blocked', rtt_ms: null })], size).count).toBe(0))
 })
 
-it('draws no line across a time in which nothing was tested', () => {
+it('draws no line across a period without tests', () => {
   const results = [480, 420, 0].map((s) => sampleResult({ id: `r${s}`, started_at: at(s), sent_at: at(s) }))
   const series = seriesOf(undefined, results, [])
   const data = chartData(results, series, 0, false, [{ from: at(350), to: at(0) }])

@@ -1,4 +1,4 @@
-/** The dashboard's words and checks for channels and SMS gateways. */
+/** The dashboard's text and validation for channels and SMS gateways. */
 import { expect, test } from 'vitest'
 import type { TestMessage } from '../../../coordinator/web/api/resources.ts'
 import { jsonObject } from '../../../coordinator/web/forms/typed.ts'

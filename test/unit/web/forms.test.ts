@@ -1,4 +1,4 @@
-/** What forms make of what people type, and times in the viewer's zone. */
+/** How forms parse user input, and times in the viewer's zone. */
 import fc from 'fast-check'
 import { afterEach, expect, test, vi } from 'vitest'
 import { nodeOf } from '../../../coordinator/contract/expectation.ts'
@@ -41,13 +41,13 @@ test.each([
   ['How long it lasts, in seconds', 'How long it lasts'],
 ])('the description %j has labels in a form', (description, hint) => expect(hintOf(description)).toBe(hint))
 
-test('a length is written as it is read', () =>
+test('a duration is formatted so that it parses back', () =>
   fc.assert(fc.property(fc.nat(1e7), (s) => duration.read(duration.write(s)) === s)))
 
-test('a number may have its thousands marked', () =>
+test('a number may have thousands separators', () =>
   expect(['5,000', '5.000', ' 5 000', '5.5'].map(count.read)).toEqual([5000, 5000, 5000, '5.5']))
 
-test('a change holds what was touched, and only what may be null can be emptied', () => {
+test('a change contains only the edited fields, and only nullable ones can be emptied', () => {
   const before = settable(schema, sampleMonitor({ escalation_policy_id: 'p' })) as Record<string, unknown>
   const changed = changes(before, { ...before, name: undefined, escalation_policy_id: undefined, quorum: 3 })
   expect(changed).toEqual({ name: null, escalation_policy_id: null, quorum: 3 })
@@ -55,7 +55,7 @@ test('a change holds what was touched, and only what may be null can be emptied'
   expect(withValue({ host: 'a', auth: { user: 'b' } }, 'auth.user', undefined)).toEqual({ host: 'a' })
 })
 
-test('the wait for the first mail has its reason', () => {
+test('the wait for the first reply is explained', () => {
   const underWay = ['us', 'eu'].map((region) => ({ region, so_far: 'sent' as const, detail: {} }))
   expect(whyStillWaiting(sampleMonitor(), [], underWay).join()).toMatch(
     /^From eu, us: The server accepted the message/,
@@ -63,7 +63,7 @@ test('the wait for the first mail has its reason', () => {
   expect(whyStillWaiting(sampleMonitor({ verdicts: [] }), [], []).join()).toMatch(/^No probe/)
 })
 
-test('customers stand together, but no healthy monitor above an outage', () => {
+test('monitors are grouped by customer, but no healthy monitor is above an outage', () => {
   const monitors = (
     [
       ['a', 'up'],
@@ -95,14 +95,14 @@ afterEach(() => {
 test.each([
   ['Asia/Kolkata', '08:42\u00a0UTC+5:30'],
   ['America/New_York', '22 Nov 22:12\u00a0UTC−5'],
-])('in %s a time reads %s, and is typed so', (zone, shown) => {
+])('in %s a time is shown and entered as %s', (zone, shown) => {
   liveIn(zone)
   const time = '2026-11-23T03:12:00.000Z'
   expect(moment(time, Date.parse('2026-11-23T12:00Z'))).toBe(shown)
   expect(dateAndTime.read(dateAndTime.write(time as never))).toBe(time)
 })
 
-test('days begin at midnight on both sides of a change of the clocks', () => {
+test('days begin at midnight on both sides of a clock change', () => {
   liveIn('Europe/Berlin')
   const gap = { reason: 'down', from: '2026-10-24T22:00Z', to: '2026-10-25T23:10Z' } as const
   const to = '2026-10-27T23:30Z'

@@ -1,4 +1,4 @@
-/** What the dashboard says of services, which are asked whether they are well, and of mails. */
+/** The dashboard's wording for service checks and for round trips. */
 import { describe, expect, it, test } from 'vitest'
 import type { Monitor } from '../../../coordinator/web/api/resources.ts'
 import { monitorFacts } from '../../../coordinator/web/text/configuration.ts'
@@ -13,7 +13,7 @@ import { at, nightMs, sampleIncident, sampleMonitor } from '../../support/web-sa
 
 const decisions = ['up', 'slow', 'suspected', 'partial', 'down', 'unconfirmed', 'pending'] as const
 const verdicts = ['pass', 'slow', 'fail', 'abstain', 'no_data'] as const
-/** Those that the check of a service can have. */
+/** The outcomes that a service check can have. */
 const outcomes = [
   'ok',
   'slow',
@@ -28,7 +28,7 @@ const outcomes = [
 const reasons = ['no_return_yet', 'first_return', 'all_well', 'mail_is_slow', 'flapping', 'recovered']
 
 describe.each(['smtp', 'imap', 'pop3'] as const)('of %s', (kind) => {
-  test('nothing is said that is true of a mail only', () => {
+  test('no text applies only to round trips', () => {
     const recovery = { since: at(300), closes_at: at(-1500) }
     const said = [
       ...[...decisions, 'recovering' as const].map((status) => statusMark(status, kind)),
@@ -53,12 +53,12 @@ describe.each(['smtp', 'imap', 'pop3'] as const)('of %s', (kind) => {
   })
 })
 
-it('says the same things of mails as of mails', () => {
+it('keeps the mail wording for round trips', () => {
   expect(statusMark('up', 'roundtrip').meaning).toBe('Replies arrive on time.')
   expect(statusReason('recovered', 'roundtrip')).toBe('Mail is working again')
 })
 
-it('ends the way to a service at its server', () => {
+it('ends the stages of a service check at its server', () => {
   expect(stations('refused', 'imap').map(({ name }) => name)).toEqual(['DNS', 'connection', 'server'])
   expect(stations('refused')).toHaveLength(6)
   const delivery = stations('accepted_then_lost', 'mailbox')
@@ -78,7 +78,7 @@ it.each<[Monitor['kind'], Monitor['target'], string]>([
   expect(targetName({ kind, target })).toBe(name)
 })
 
-it('describes how a service is asked, what it may hold, and its certificate', () => {
+it('describes how a service is checked, its message limits, and its certificate', () => {
   const certificate = { host: 'mail.acme.example', port: 993, subject: 'mail.acme.example', issuer: 'R11' }
   const facts = monitorFacts(
     sampleMonitor({
@@ -108,7 +108,7 @@ it('describes how a service is asked, what it may hold, and its certificate', ()
   expect(said.join('\n')).not.toMatch(/forward|bounce|reply/)
 })
 
-it('says in which mailbox a mail must arrive, and nothing of a responder', () => {
+it('names the mailbox in which a message must arrive, and mentions no responder', () => {
   const mailbox = { protocol: 'imap', host: 'imap.acme.example', port: 993, tls: 'implicit' } as const
   const target = { address: 'scout@acme.example', mailbox: { ...mailbox, auth: { user: 'scout' } } }
   const facts = monitorFacts(sampleMonitor({ kind: 'mailbox', target }), 0)

@@ -1,4 +1,4 @@
-/** What the dashboard says of legs, and of the place where a mail died. */
+/** The dashboard's wording for delivery and return times, and for the failure stage. */
 import { describe, expect, it } from 'vitest'
 import { places } from '../../../coordinator/core/alerts/diagnosis.ts'
 import type { LegsReading, Place } from '../../../coordinator/web/api/resources.ts'
@@ -20,7 +20,7 @@ const reading = (given: Partial<LegsReading>): LegsReading => ({
   ...given,
 })
 
-describe('legs', () => {
+describe('delivery and return times', () => {
   it.each<[Partial<LegsReading>, string | null]>([
     [{ offset_ms: 94_012 }, '94 s ahead, ± 600 ms'],
     [{ offset_ms: -1250 }, '1.3 s behind, ± 600 ms'],
@@ -42,16 +42,16 @@ describe('legs', () => {
     expect(intervalText({ min, max })).toBe(text)
   })
 
-  it('says why there is nothing to see', () => {
+  it('says why there is nothing to show', () => {
     expect(legsExplanation(reading({ state: 'suppressed' }))).toMatch(/clocks are off/)
     expect(legsExplanation(reading({ state: 'unknown', runs: 0 }))).toMatch(/No timestamped replies/)
     expect(legsExplanation(reading({ state: 'unknown' }))).toMatch(/not known yet/)
   })
 })
 
-describe('where a mail died', () => {
+describe('the failure stage', () => {
   const way = (place: Place) => stations(place).map(({ name, mark }) => `${name} ${mark.word}`)
-  it('is one station, or two between which nobody can tell', () => {
+  it('is one stage, or two that cannot be distinguished', () => {
     expect(way('tls').slice(0, 3)).toEqual(['DNS passed', 'TLS failed here', 'server not reached'])
     expect(way('accepted_then_lost').slice(2)).toEqual([
       'server passed',
@@ -63,12 +63,12 @@ describe('where a mail died', () => {
     expect(way('our_side')).toEqual([])
   })
 
-  it('has words for every place, and of a newer coordinator shows the code', () => {
+  it('has a text for every stage, and shows the code of one from a newer coordinator', () => {
     for (const place of places) expect(placeMeaning(place)).not.toBe('')
     expect(placeBeside(lost({ place: 'lost_in_space' as Place }))).toBe('Lost in space')
   })
 
-  it('stands beside an outcome that does not say it already', () => {
+  it('is shown next to an outcome that does not already imply it', () => {
     expect(placeBeside(lost())).toBe('accepted, but no reply')
     expect(placeBeside(lost({ outcome: 'refused', place: 'refused' }))).toBeNull()
     expect(placeBeside(lost({ outcome: 'bounced', place: 'refused' }))).toBe('rejected')

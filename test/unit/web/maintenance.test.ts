@@ -1,4 +1,4 @@
-/** Maintenance and availability in the words of the dashboard. */
+/** The dashboard's wording for maintenance and availability. */
 import { describe, expect, it } from 'vitest'
 import type {
   Availability,
@@ -71,7 +71,7 @@ describe('a monitor in maintenance', () => {
     expect(plain([text, rest, tone].filter((part) => part !== null).join(' | '))).toBe(words)
   })
 
-  it('has a badge until it ends, also where nobody has told yet that it is over', () => {
+  it('has a badge until it ends, even if the end has not been reported yet', () => {
     const maintained = sampleMonitor({ maintenance: until('04:00:00') })
     expect(maintenanceMark(maintained, nightMs)).toMatchObject({ tone: 'idle', shape: 'pause' })
     expect(plain(maintenanceMark(maintained, nightMs)?.word)).toBe('Maintenance until 04:00 UTC')
@@ -79,21 +79,21 @@ describe('a monitor in maintenance', () => {
     expect(maintenanceMark(sampleMonitor(), nightMs)).toBeNull()
   })
 
-  it('has no invented end where none can be seen', () => {
+  it('shows no end time if none is known', () => {
     const maintained = sampleMonitor({ maintenance: { id: 'w1', ends_at: null } })
     expect(maintenanceMark(maintained, nightMs)?.word).toBe('Maintenance with no end time')
     expect(sentenceOf([maintained]).text).toBe('Head office mail is in maintenance with no end time')
     expect(boundSentence(maintained)).toBe('No alerts: the maintenance window has no end time.')
   })
 
-  it('is left out of the title of the tab, and stands below what must be looked at', () => {
+  it('is left out of the tab title, and is sorted below monitors that need attention', () => {
     const [down, up] = monitors(['down', true], ['slow', false])
     if (down === undefined || up === undefined) throw new Error('two monitors')
     expect(tabTitle(countsOf([down, up], [], nightMs), true)).toBe('Mailscout')
     expect(monitorsInOrder([down, up]).map(({ id }) => id)).toEqual([up.id, down.id])
   })
 
-  it('has the reason for its silence in the incident', () => {
+  it('has its suppressed alert explained in the incident', () => {
     const { title, text } = eventText({
       type: 'page_suppressed_by_maintenance',
       detail: { window_id: 'w1', until: '2026-11-23T04:00:00Z' },
@@ -150,7 +150,7 @@ describe('a window', () => {
       { starts_at: '2026-11-28T23:00:00Z', ends_at: '2026-11-29T01:30:00Z' },
       'next 28 Nov 23:00 UTC to 29 Nov 01:30 UTC',
     ],
-  ])('%# comes: %s', (next, text) => expect(plain(nextText(window({ next }), nightMs))).toBe(text))
+  ])('%# occurs: %s', (next, text) => expect(plain(nextText(window({ next }), nightMs))).toBe(text))
 })
 
 describe('availability', () => {
@@ -233,7 +233,7 @@ describe('availability', () => {
     expect(plain([doubt, text, leftOut].filter((part) => part !== null).join('; '))).toBe(words)
   })
 
-  it('tells between which tests an outage began and ended', () => {
+  it('says between which tests an outage began and ended', () => {
     const outage = {
       earliest_start_at: at(120),
       latest_start_at: at(60),

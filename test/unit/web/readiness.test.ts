@@ -1,4 +1,4 @@
-/** The words around the readiness list and the test SMS. */
+/** The wording of the readiness list and the test SMS. */
 import { expect, it } from 'vitest'
 import { evaluateReadiness } from '../../../coordinator/core/readiness/readiness.ts'
 import type { SmsTest } from '../../../coordinator/web/api/resources.ts'
@@ -23,7 +23,7 @@ const sms = (changes: Partial<SmsTest> = {}): SmsTest => ({
   ...changes,
 })
 
-it('the headline says at once whether an outage reaches a phone', () => {
+it('the headline says whether an alert would reach a phone', () => {
   const headline = (facts: typeof readyFacts) => readinessHeadline(evaluateReadiness(facts))
   expect(headline(readyFacts)).toBe('Ready to send alerts')
   expect(headline({ ...readyFacts, public_url: 'http://localhost:8080' })).toBe('Ready, with 1 warning')
@@ -49,11 +49,11 @@ it.each<[string, Partial<SmsTest>, string]>([
     { state: 'unknown', attempts: [] },
     'The SMS to +61412345678 may or may not have been sent, and will not be retried.',
   ],
-])('a test SMS that was %s is told in words', (_what, changes, text) => {
+])('a test SMS that was %s has a description', (_what, changes, text) => {
   expect(testText(sms(changes)).text).toBe(text)
 })
 
-it('only what may have left is asked about, until somebody has said', () => {
+it('receipt is asked about only for an SMS that may have been sent, until somebody answers', () => {
   expect(
     [sms(), sms({ state: 'unknown' }), sms({ state: 'not_accepted' }), sms({ arrived: false })].map(
       awaitsAnswer,
@@ -61,7 +61,7 @@ it('only what may have left is asked about, until somebody has said', () => {
   ).toEqual([true, true, false, false])
 })
 
-it('a phone is as good as the newest test of which somebody has said', () => {
+it("a phone's status comes from the newest test whose receipt was answered", () => {
   const word = (tests: SmsTest[]) => phoneMark(tests, sampleNowMs).word
   expect(word([])).toBe('never tested')
   expect(word([sms()])).toBe('test SMS sent, receipt not confirmed')

@@ -38,7 +38,7 @@ test('any password reaches the probe as it was typed', () => {
   })
 })
 
-test('an own inbox, and none', () => {
+test('the command can give the probe its own inbox, or none', () => {
   expect(
     configOf('inbox', { domain: ' EU.probe.example. ', networks: '10.0.0.0/8, fd00::/8' }),
   ).toMatchObject({
@@ -54,7 +54,7 @@ test.each<[ReturnWay, Partial<Typed>]>([
   ['none', { networks: 'office' }],
   ['relay', { address: "o'brien@p.example" }],
   ['relay', { smtp: 'ann:secret@smtp.p.example' }],
-])('%s with %o gives a fault and no command', (way, typed) => {
+])('%s with %o gives an error and no command', (way, typed) => {
   const { command, faults } = start(way, typed)
   expect([command, Object.keys(faults)]).toEqual([undefined, Object.keys(typed)])
 })

@@ -73,13 +73,13 @@ const play = (...actions: Action[]): State => actions.reduce(reduce, initialStat
 const events = (...list: StreamEvent[]): Action => ({ type: 'events', events: list, nowMs: nightMs })
 const loaded = (given: Told = {}): Action => ({ type: 'loaded', picture: picture(given) })
 
-describe('the picture', () => {
+describe('the dashboard state', () => {
   it('takes a changed monitor from the stream', () => {
     const state = play(loaded(), events({ kind: 'monitor', resource: sampleMonitor({ decision: 'down' }) }))
     expect(state.monitors.get('m1')?.decision).toBe('down')
   })
 
-  it('is not set back by a load that began before an event', () => {
+  it('is not reverted by a load that began before an event', () => {
     const state = play(
       { type: 'load_started' },
       events({ kind: 'monitor', resource: sampleMonitor({ decision: 'down' }) }),
@@ -104,7 +104,7 @@ describe('the picture', () => {
       ['a load', loaded({ monitors })],
       ['a read', { type: 'monitors_loaded', monitors }],
       ['a page of the list', { type: 'list_continued', page: { monitors, next: null } }],
-    ])('%s that was under way does not bring the monitor back', (_, late) => {
+    ])('%s that was in flight does not bring the monitor back', (_, late) => {
       expect(listedMonitors(play(loaded({ monitors }), { type: 'deleted', id }, late))).toEqual([other])
     })
   })
@@ -118,7 +118,7 @@ describe('the picture', () => {
     expect(state.incidents.has('old')).toBe(true)
   })
 
-  it('gathers nothing for a load that has failed', () => {
+  it('buffers no events for a load that has failed', () => {
     const state = play(
       { type: 'load_started' },
       { type: 'load_failed' },
@@ -138,7 +138,7 @@ describe('the picture', () => {
     expect(shown.results.get('m1')).toHaveLength(1)
   })
 
-  it('freshens a verdict by a mail that came back, and leaves a failure to the coordinator', () => {
+  it('updates a verdict from a reply, and leaves failures to the coordinator', () => {
     const fresh = play(
       loaded(),
       events({ kind: 'result', resource: sampleResult({ outcome: 'slow', rtt_ms: 130_000 }) }),
@@ -154,7 +154,7 @@ describe('the picture', () => {
     expect(older.monitors.get('m1')?.verdicts[0]).toMatchObject({ at: at(60), rtt_ms: 900 })
   })
 
-  it('lets the oldest pages go', () => {
+  it('drops the oldest notifications', () => {
     const many = Array.from({ length: pagesMax + 5 }, (_, index) =>
       sampleNotification({ id: `s${index}`, due_at: at(1000 - index) }),
     )
@@ -163,7 +163,7 @@ describe('the picture', () => {
     expect(state.pages.has('s0')).toBe(false)
   })
 
-  it('tells a screen reader of an incident that opens, and not of those that were open before', () => {
+  it('announces a new incident to screen readers, but not those that were already open', () => {
     const open = sampleIncident()
     expect(play(loaded({ incidents: [open] })).announcement).toEqual({ serial: 0, text: '' })
     const state = play(loaded(), events({ kind: 'incident', resource: open }))
@@ -171,7 +171,7 @@ describe('the picture', () => {
     expect(reduce(state, events({ kind: 'incident', resource: open })).announcement.serial).toBe(1)
   })
 
-  it('lets go of an incident that ended while the connection was lost, and says so', () => {
+  it('drops an incident that ended while the connection was lost, and announces that', () => {
     const state = play(loaded({ incidents: [sampleIncident()] }), loaded())
     expect(state.incidents.size).toBe(0)
     expect(state.announcement.text).toBe('Incident K7QX, Head office mail is resolved.')
@@ -184,7 +184,7 @@ describe('the picture', () => {
     expect(state.moreOpen).toBe(true)
   })
 
-  it('hears of an incident that opened while the connection was lost', () => {
+  it('picks up an incident that opened while the connection was lost', () => {
     const state = play(
       loaded(),
       { type: 'lost', retryAtMs: nightMs, sentence: '' },
@@ -193,7 +193,7 @@ describe('the picture', () => {
     expect(state.announcement.serial).toBe(1)
   })
 
-  it('remembers since when it is not live', () => {
+  it('records when it stopped being live', () => {
     const state = play(
       { type: 'live', nowMs: nightMs },
       { type: 'lost', retryAtMs: nightMs + 1000, sentence: 'away' },
@@ -208,24 +208,24 @@ describe('the picture', () => {
   })
 })
 
-describe('of very many monitors', () => {
+describe('with very many monitors', () => {
   const up = (id: string, name = id) => sampleMonitor({ id, name })
   const heard = (monitor: Monitor) => events({ kind: 'monitor', resource: monitor })
   const names = (state: State) => listedMonitors(state).map(({ name }) => name)
   const first = loaded({ monitors: [up('b'), up('c')], next: 'more' })
 
-  it('those that are well and were not asked for stay out, and trouble comes in at once', () => {
+  it('healthy ones that were not requested are left out, and failing ones are added at once', () => {
     expect(names(play(first, heard(up('a'))))).toEqual(['b', 'c'])
     const troubled = play(first, heard({ ...up('z'), decision: 'suspected' }))
     expect(names(troubled)).toEqual(['z', 'b', 'c'])
     expect(names(reduce(troubled, heard(up('z'))))).toEqual(['b', 'c'])
   })
 
-  it('a new one is listed where the list is whole', () => {
+  it('a new one is listed if the list is complete', () => {
     expect(names(play(loaded({ monitors: [up('b')] }), heard(up('a'))))).toEqual(['a', 'b'])
   })
 
-  it('one that a view has asked for is no part of the list, until the list comes to it', () => {
+  it('one that a view requested is not listed until the list reaches it', () => {
     const asked = play(first, { type: 'monitors_loaded', monitors: [up('x')] })
     expect(asked.monitors.has('x')).toBe(true)
     expect(names(asked)).toEqual(['b', 'c'])
@@ -240,11 +240,11 @@ describe('of very many monitors', () => {
     ['one that is suspected', { ...up('b'), decision: 'suspected' }, true],
     ['a new one', { ...up('q'), decision: 'pending' }, true],
     ['one whose maintenance has begun', { ...up('b'), maintenance: { id: 'w1', ends_at: null } }, true],
-  ])('%s: are they counted anew?', (_, resource, expected) => {
+  ])('%s: are they recounted?', (_, resource, expected) => {
     expect(changesCounts(play(first), { kind: 'monitor', resource })).toBe(expected)
   })
 
-  it('sees by the counts that what is shown is out of date', () => {
+  it('detects from the counts that the list is out of date', () => {
     const down = { ...up('d'), decision: 'down' as const }
     const counted = (state: State, monitors: Monitor[]) => ({
       ...state,
@@ -261,7 +261,7 @@ describe('of very many monitors', () => {
 })
 
 describe('results', () => {
-  it('are merged by id, in the order of time, within their limit', () => {
+  it('are merged by id, in time order, within their limit', () => {
     const merged = mergeResults(
       [sampleResult({ id: 'b', sent_at: at(5) })],
       [sampleResult({ id: 'a', sent_at: at(50) }), lost({ id: 'b', sent_at: at(5) })],
@@ -274,8 +274,8 @@ describe('results', () => {
   })
 })
 
-describe('orders', () => {
-  it('put what is worst on top', () => {
+describe('sort orders', () => {
+  it('put the worst first', () => {
     const monitors = [
       sampleMonitor({ id: '1', decision: 'up' }),
       sampleMonitor({ id: '2', decision: 'down' }),
@@ -287,7 +287,7 @@ describe('orders', () => {
     ).toEqual(['p2', 'p1'])
   })
 
-  it('keep the monitors of one mail system together, where the worst of them stands', () => {
+  it('keep the monitors of one mail system together, at the position of the worst one', () => {
     const monitors = [
       sampleMonitor({ id: 'imap', mail_system_id: 'acme' }),
       sampleMonitor({ id: 'other', mail_system_id: null }),
@@ -300,7 +300,7 @@ describe('orders', () => {
       ['old'],
     ])
   })
-  it('put what is newest on top', () => {
+  it('put the newest first', () => {
     const state = play(
       loaded({
         incidents: [
@@ -333,7 +333,7 @@ describe('orders', () => {
 })
 
 describe('a live connection', () => {
-  it('is lost when the coordinator answers no more, though its stream is open', async () => {
+  it('is lost when the coordinator stops answering, although its stream is open', async () => {
     const runtime = new FakeRuntime()
     const told: string[] = []
     const away = new Error('the database does not answer')
@@ -362,8 +362,8 @@ describe('a live connection', () => {
   })
 })
 
-describe('what is done calmly', () => {
-  it('is done at once, and a burst after that once more', () => {
+describe('a throttled action', () => {
+  it('runs at once, and once more after a burst', () => {
     const runtime = new FakeRuntime()
     const done: number[] = []
     const ask = throttle(runtime, 2000, () => done.push(runtime.monotonicMs()))
@@ -378,7 +378,7 @@ describe('what is done calmly', () => {
   })
 })
 
-describe('of loads that overlap', () => {
+describe('with overlapping loads', () => {
   function twoLoads() {
     const answers = [Promise.withResolvers<string>(), Promise.withResolvers<string>()] as const
     const waiting = [...answers]
@@ -412,7 +412,7 @@ describe('of loads that overlap', () => {
 })
 
 describe('the event stream', () => {
-  it('is read however it is cut', () => {
+  it('parses the same however it is split', () => {
     const text =
       ': ping\n\nevent: monitor\r\ndata: {"id":\r\ndata: "m1"}\r\n\r\ndata: plain\n\nevent: empty\n\n'
     for (let size = 1; size <= text.length; size += 1) {
@@ -426,14 +426,14 @@ describe('the event stream', () => {
       ])
     }
   })
-  it('refuses a message without end', () =>
+  it('refuses an endless message', () =>
     expect(() => createStreamParser()('x'.repeat(2 ** 20 + 1))).toThrow(RangeError))
-  it.each(['{', '{"no":"id"}', 'null', '7'])('skips what is no resource: %s', (data) => {
+  it.each(['{', '{"no":"id"}', 'null', '7'])('skips data that is not a resource: %s', (data) => {
     expect(readStreamMessage({ event: 'monitor', data })).toEqual([])
   })
   it('skips events that it does not know', () =>
     expect(readStreamMessage({ event: 'weather', data: '{"id":"1"}' })).toEqual([]))
-  it('waits longer after each failure, to half a minute and a bit', () => {
+  it('waits longer after each failure, up to just over half a minute', () => {
     expect([1, 2, 3, 4, 5, 6, 40].map((failures) => retryDelayMs(failures, 0))).toEqual([
       1000, 2000, 4000, 8000, 16_000, 30_000, 30_000,
     ])
@@ -447,7 +447,7 @@ describe("the coordinator's clock", () => {
     ['Mon, 23 Nov 2026 03:26:14 GMT', nightMs - 60_000, 60_500],
     [null, nightMs, undefined],
     ['yesterday', nightMs, undefined],
-  ])('by Date %s on a device at %s is ahead by %s', (date, deviceMs, offsetMs) => {
+  ])('with Date %s on a device at %s is ahead by %s', (date, deviceMs, offsetMs) => {
     expect(serverClockOffsetMs(date, deviceMs, deviceMs)).toBe(offsetMs)
   })
 })

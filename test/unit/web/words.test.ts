@@ -1,4 +1,4 @@
-/** What the dashboard says. */
+/** The dashboard's wording. */
 import { describe, expect, it } from 'vitest'
 import { measured } from '../../../coordinator/core/text/numbers.ts'
 import { asSentence, problemSentence, readProblem } from '../../../coordinator/web/api/problem.ts'
@@ -68,17 +68,17 @@ describe('times', () => {
     [47 * 3600, '47 h ago'],
     [49 * 3600, '2 d ago'],
     [-90, 'in 1 min'],
-  ])('tells the age of what was %s s ago as %s', (secondsAgo, text) =>
+  ])('writes an age of %s s as %s', (secondsAgo, text) =>
     expect(ago(at(secondsAgo), nightMs)).toBe(text),
   )
 
-  it('says never where there is no time', () => expect(ago(null, nightMs)).toBe('never'))
-  it('names the day only when it is another one', () => {
+  it('says never if there is no time', () => expect(ago(null, nightMs)).toBe('never'))
+  it('names the day only if it is not today', () => {
     expect(plain(moment(at(60), nightMs))).toBe('03:25 UTC')
     expect(plain(moment(at(86_400), nightMs, true))).toBe('22 Nov 03:26:14 UTC')
     expect(plain(moment(at(365 * 86_400), nightMs))).toBe('23 Nov 2025 03:26 UTC')
   })
-  it('leaves seconds out once they stop to matter', () => {
+  it('leaves out seconds once they no longer matter', () => {
     expect(howLong(95_000)).toBe('1 min 35 s')
     expect(howLong(14 * 60_000 + 40_000)).toBe('14 min')
   })
@@ -91,14 +91,14 @@ describe('times', () => {
   ])('writes a clock offset of %s ms as %s', (ms, text) => expect(clockOffset(ms)).toBe(text))
 })
 
-describe('the sentence on top', () => {
+describe('the headline', () => {
   const say = (decisions: Decision[], incidents = [sampleIncident({ monitor_id: 'm0' })]) => {
     const monitors = decisions.map((decision, index) => sampleMonitor({ id: `m${index}`, decision }))
     const { text, rest, tone } = statusSentence(countsOf(monitors, incidents, nightMs), nightMs)
     return plain([text, rest, tone].filter((part) => part !== null).join(' | '))
   }
 
-  it('does not say down of what comes and goes, unless another is down', () => {
+  it('does not say down for a flapping monitor, unless another is down', () => {
     const onAndOff = sampleIncident({ monitor_id: 'm0', flapping: true })
     expect(say(['down', 'up'], [onAndOff])).toBe(
       '1 monitor has been flapping since 03:12 UTC (14 min) | The other is up | bad',
@@ -108,7 +108,7 @@ describe('the sentence on top', () => {
     )
   })
 
-  it('does not say down of mail that is back while its all-clear waits', () => {
+  it('does not say down for a recovered monitor whose recovery notification is pending', () => {
     const recovery = { since: at(300), closes_at: at(-1500) }
     const monitors = [sampleMonitor({ decision: 'down', recovery }), sampleMonitor({ id: 'm2' })]
     const incident = sampleIncident({ flapping: true })
@@ -162,7 +162,7 @@ describe('the sentence on top', () => {
     )
   })
 
-  it('speaks of all monitors, whichever are loaded', () => {
+  it('covers all monitors, not only the loaded ones', () => {
     const up = { standing: 'up' as const, monitors: 9999, since: null, flapping: 0 }
     const down = { standing: 'down' as const, monitors: 1, since: at(5 * 86_400), flapping: 0 }
     const text = ({ text, rest }: ReturnType<typeof statusSentence>) => plain(`${text} | ${rest}`)
@@ -174,7 +174,7 @@ describe('the sentence on top', () => {
     )
   })
 
-  it('says why some cannot be judged, and whether every test fails there', () => {
+  it('says why some cannot be evaluated, and whether all their tests fail', () => {
     const unconfirmed = (id: string, every_test_failed: boolean) =>
       sampleIncident({ id, kind: 'unconfirmed', every_test_failed })
     expect(whyUnconfirmed([unconfirmed('1', false)])).toBe('too few healthy probes')
@@ -186,7 +186,7 @@ describe('the sentence on top', () => {
     expect(failingSentence(sampleIncident())).toBeNull()
   })
 
-  it('tells when nobody watches', () => {
+  it('says when no probe is connected', () => {
     expect(probeSentence([])?.text).toBe('no probes yet')
     expect(probeSentence([sampleProbe({ state: 'lost' })])).toEqual({
       tone: 'bad',
@@ -198,7 +198,7 @@ describe('the sentence on top', () => {
     expect(probeSentence(null)).toBeNull()
   })
 
-  it('puts the state first in the title of the tab', () => {
+  it('puts the status first in the tab title', () => {
     const title = (decision: Decision, isLive = true) =>
       tabTitle(countsOf([sampleMonitor({ decision })], [], nightMs), isLive)
     expect(title('down')).toBe('✕ 1 down · Mailscout')
@@ -209,19 +209,19 @@ describe('the sentence on top', () => {
   })
 })
 
-describe('incidents in words', () => {
+describe('the text of an incident', () => {
   it('spans from the first failing test to the end or to now', () => {
     expect(plain(incidentSpan(sampleIncident(), nightMs))).toBe('Down since 03:12 UTC (14 min)')
     expect(plain(incidentSpan(sampleIncident({ resolved_at: at(14) }), nightMs))).toBe(
       'Down from 03:12 UTC to 03:26 UTC (14 min)',
     )
   })
-  it('ends a span when mail returned, not when it was told of', () => {
+  it('ends a span when mail recovered, not when that was reported', () => {
     const bounds = { earliest_start_at: null, latest_start_at: at(854), earliest_end_at: at(314) }
     const over = sampleIncident({ resolved_at: at(14), outage: { ...bounds, latest_end_at: at(254) } })
     expect(plain(incidentSpan(over, nightMs))).toBe('Down from 03:12 UTC to 03:22 UTC (10 min)')
   })
-  it('says of an unstable monitor that it comes and goes', () => {
+  it('describes an unstable monitor as flapping', () => {
     expect(plain(incidentSpan(sampleIncident({ flapping: true }), nightMs))).toBe(
       'Flapping since 03:12 UTC (14 min)',
     )
@@ -239,7 +239,7 @@ describe('incidents in words', () => {
     ])
     expect(incidentNews(undefined, { ...open, resolved_at: at(5) })).toEqual([])
   })
-  it('tells its events, with the votes as verdicts', () => {
+  it('describes its events, with the votes as verdicts', () => {
     const votes = [
       { probe_id: 'p1', region: 'eu', vote: 'missing', reason: 'no_test_yet', outcome: null, test_id: null },
     ]
@@ -269,7 +269,7 @@ describe('incidents in words', () => {
       'Alerting Robin, the operator',
     )
   })
-  it('shows an event that it does not know with its facts', () => {
+  it('shows an unknown event with its details', () => {
     expect(eventText({ type: 'fleet_held', detail: { wait_s: 30, probes: ['a', 'b'] } })).toEqual({
       title: 'Fleet held',
       text: 'wait 30 s · probes a, b',
@@ -279,7 +279,7 @@ describe('incidents in words', () => {
   })
 })
 
-describe('pages', () => {
+describe('notifications', () => {
   it.each([
     ['down', 'Down'],
     ['past', 'Past outage'],
@@ -288,7 +288,7 @@ describe('pages', () => {
   ])('of the kind %s are called %s', (kind, word) => expect(notificationWord({ kind })).toBe(word))
 })
 
-describe('words that a newer coordinator brings', () => {
+describe('unknown values from a newer coordinator', () => {
   it('are shown as they are', () => {
     expect(evaluatedStatusMark('asleep' as Decision).word).toBe('Asleep')
     expect(verdictMark('half_pass' as never).word).toBe('Half pass')
@@ -299,7 +299,7 @@ describe('words that a newer coordinator brings', () => {
 })
 
 describe('a monitor and its parts', () => {
-  it('says its configuration as its owner would', () => {
+  it("describes its configuration in its owner's terms", () => {
     const facts = new Map(
       monitorFacts(sampleMonitor(), 0).map(({ term, value, note }) => [term, [value, note]]),
     )
@@ -312,7 +312,7 @@ describe('a monitor and its parts', () => {
       monitorFacts(sampleMonitor({ vantages: 1, quorum: 1 }), 0).find(({ term }) => term === 'Down')?.value,
     ).toBe('when the re-test also fails')
   })
-  it('says within what time an outage is told of, and that it takes longer while not all vantages are well', () => {
+  it('states the maximum time to alert, and that it is longer while a location is unhealthy', () => {
     expect(boundSentence(sampleMonitor())).toBe(
       'Maximum time to alert: 27 min 40 s from the start of an outage.',
     )
@@ -324,7 +324,7 @@ describe('a monitor and its parts', () => {
       'because some locations are unhealthy. With all locations healthy, it is',
     )
   })
-  it('promises no time while too few vantages are well to agree, before the first return, and in maintenance', () => {
+  it('states no time without a healthy quorum, before the first reply, or in maintenance', () => {
     const tooFew: Partial<Monitor> = { detection_bound_now_s: null, detection_bound_lacks: ['vantages'] }
     expect(boundSentence(sampleMonitor(tooFew))).toBe(
       'There is no maximum time to alert right now: fewer than the required 2 independent locations are ' +
@@ -347,7 +347,7 @@ describe('a monitor and its parts', () => {
       'Maximum time to alert: 27 min 40 s from the end of maintenance.',
     )
   })
-  it('promises no SMS that nobody would get', () => {
+  it('announces no SMS that nobody would get', () => {
     expect(boundSentence(sampleMonitor({ escalation_policy_id: null }))).toBe(
       'No alerts: no escalation policy. With one, the maximum time to alert is 27 min 40 s.',
     )
@@ -361,12 +361,12 @@ describe('a monitor and its parts', () => {
     ],
     [['contact', 'return'], 'No alerts: no contact in its escalation policy has a working destination.'],
     [['gateway_answer'], 'No alerts: SMS sending is currently failing.'],
-  ] as const)('promises no time where nobody would be told: %s', (lacks, sentence) => {
+  ] as const)('states no time if nobody would be notified: %s', (lacks, sentence) => {
     const monitor = sampleMonitor({ detection_bound_now_s: null, detection_bound_lacks: [...lacks] })
     expect(boundSentence(monitor)).toBe(sentence)
   })
 
-  it('warns of a monitor for which nobody can be paged', () => {
+  it('warns of a monitor for which nobody can be alerted', () => {
     expect(noAlertsMark(sampleMonitor())).toBeNull()
     expect(noAlertsMark(sampleMonitor({ escalation_policy_id: null }))?.word).toBe(
       'No alerts: no escalation policy',
@@ -375,14 +375,14 @@ describe('a monitor and its parts', () => {
     expect(noAlertsMark(unreachable)?.word).toBe('No alerts: no working destination in the escalation policy')
   })
 
-  it('promises no time where the probes could not prove their health', () => {
+  it('states no time if the probes cannot check themselves', () => {
     const monitor = sampleMonitor({ detection_bound_now_s: null, detection_bound_lacks: ['proof'] })
     expect(boundSentence(monitor)).toContain(
       'There is no maximum time to alert right now: too few probes pass their self-check, because no ' +
         'reference server replies to them.',
     )
   })
-  it('explains a result by the words of the server, and a late return', () => {
+  it('explains a result by the server response, and a late reply', () => {
     expect(explanation(lost({ detail: { server_words: '550 no such user', mx: 'mx1.example.com' } }))).toBe(
       '550 no such user (mx1.example.com)',
     )
@@ -391,7 +391,7 @@ describe('a monitor and its parts', () => {
     )
     expect(explanation(lost())).toBeNull()
   })
-  it('says what a service lacks beside what its server says', () => {
+  it("gives the reason for a service's failure next to its server response", () => {
     const said = { server_words: 'NO Authentication failed.', mx: 'mail.example.com' }
     const quoted = 'The server answers "NO Authentication failed.".'
     expect(explanation(lost({ outcome: 'auth', detail: { ...said, reason: quoted } }))).toBe(
@@ -449,10 +449,10 @@ describe('a monitor and its parts', () => {
     [{ state: 'lost', clock_offset_ms: 600_000 }, 'warn', '10 min behind'],
     [{ state: 'lost', clock_offset_ms: -3000 }, 'warn', '3.0 s ahead'],
     [{ state: 'connected', clock_offset_ms: -61_000 }, 'warn', '1 min 1 s ahead'],
-  ] as const)('says of a probe with the clock %j: %s, %s', (given, tone, text) =>
+  ] as const)('describes a probe with the clock %j: %s, %s', (given, tone, text) =>
     expect(clockText(sampleProbe(given))).toEqual({ tone, text }),
   )
-  it('reads facts of any shape', () => {
+  it('displays details of any shape', () => {
     expect(plainFacts({ gateway: 'kannel', rtt_ms: 3, ok: false, none: null, deep: { a: 1 } })).toEqual([
       'gateway kannel',
       'rtt 3 ms',
@@ -497,7 +497,7 @@ describe('problems', () => {
   )
 })
 
-describe('addresses', () => {
+describe('dashboard URLs', () => {
   it.each([
     ['', { collection: '' }],
     ['#/', { collection: '' }],
@@ -507,7 +507,7 @@ describe('addresses', () => {
     ['#/?search=a%26b+c', { collection: '', params: { search: 'a&b c' } }],
     ['#/monitors/%E0%A4%A', { collection: 'monitors', id: '%E0%A4%A' }],
   ])('reads %s', (hash, route) => expect(parseRoute(hash)).toMatchObject(route))
-  it('finds its way back', () =>
+  it('parses a link that it generated', () =>
     expect(parseRoute(monitorHref('a/b'))).toMatchObject({ collection: 'monitors', id: 'a/b' }))
   it('takes a key from the fragment only', () => {
     expect(keyFromHash('#key=ms_abc%2B1')).toBe('ms_abc+1')
@@ -516,7 +516,7 @@ describe('addresses', () => {
   })
 })
 
-describe('the routes to a target in words', () => {
+describe('the text for the routes to a target', () => {
   const route = {
     mx: 'mx2.example.com',
     family: 'ipv6' as const,
