@@ -1,6 +1,6 @@
 /**
- * Reads settings from the environment: every variable is declared once, parsed once, and all faults are
- * reported together. There is no default for a secret.
+ * Reads settings from the environment. Every variable is declared and parsed once, and all errors are
+ * reported together. Secrets have no default.
  */
 import { isIP } from 'node:net'
 import { errorMessage, MailscoutError } from './errors.ts'
@@ -16,17 +16,17 @@ export class SettingsReader {
     this.#environment = environment
   }
 
-  /** The text without surrounding blanks and quotes; undefined if nothing is left. */
+  /** The value without surrounding whitespace and quotes; undefined if nothing is left. */
   text(name: string): string | undefined {
     return unquoted(this.verbatim(name) ?? '') || undefined
   }
 
-  /** As `text`, but keeps quotes: they may belong to a secret or to the name of a folder. */
+  /** Like `text`, but keeps quotes, which may be part of a secret or a folder name. */
   verbatim(name: string): string | undefined {
     return this.#environment[name]?.trim() || undefined
   }
 
-  /** A setting that must be there; `meaning` completes the sentence "NAME is missing: …". */
+  /** `meaning` completes the error message "NAME is missing: …". */
   required(name: string, meaning: string): string {
     const value = this.text(name)
     if (value === undefined) this.fault(name, `is missing: ${meaning}`)
@@ -66,7 +66,7 @@ export class SettingsReader {
     this.#errors.push(`${name} ${problem}`)
   }
 
-  /** Throws CONFIG_INVALID with every fault found, one a line. Call it last. */
+  /** Throws CONFIG_INVALID with all errors, one per line. Call it last. */
   finish(): void {
     if (this.#errors.length > 0) {
       throw new MailscoutError(
@@ -96,7 +96,7 @@ export function parseHostPort(text: string, portDefault?: number): { host: strin
   throw new Error(`must be HOST:PORT, like mx.acme.example:25, not ${JSON.stringify(text)}`)
 }
 
-/** `ADDRESS` or `ADDRESS:PORT` as node:dns takes them; empty means the system's. */
+/** `ADDRESS` or `ADDRESS:PORT`, as node:dns expects them. Empty means the system's resolvers. */
 export const readDnsServers = (settings: SettingsReader): string[] =>
   settings.parsed('MAILSCOUT_DNS', [], (text) => (text.match(/[^\s,]+/g) ?? []).map(parseDnsServer))
 

@@ -1,3 +1,3 @@
-/** Whether `domain` is one of these or below one, as `eu.probe.example` is below `probe.example`. */
+/** Whether `domain` is one of `domains` or a subdomain of one. */
 export const isWithin = (domain: string, domains: readonly string[]): boolean =>
   domains.some((pinned) => domain === pinned.toLowerCase() || domain.endsWith(`.${pinned.toLowerCase()}`))

@@ -5,7 +5,7 @@ export const minuteMs = 60 * secondMs
 export const hourMs = 60 * minuteMs
 export const dayMs = 24 * hourMs
 
-/** `90_500` → `1 min 30 s`; the two largest units, rounded down, `0 s` for nothing. */
+/** `90_500` → `1 min 30 s`: the two largest units, rounded down. Less than a second gives `0 s`. */
 export function formatDuration(durationMs: number): string {
   const totalSeconds = Math.max(0, Math.floor(durationMs / secondMs))
   const units: [number, string][] = [
@@ -23,7 +23,7 @@ export function formatDuration(durationMs: number): string {
     .join(' ')
 }
 
-/** `12 Jan 2027`, by UTC. */
+/** `12 Jan 2027`, in UTC. */
 export const calendarDay = (wallMs: number): string =>
   new Date(wallMs).toUTCString().slice(5, 16).replace(/^0/, '')
 

@@ -1,6 +1,4 @@
-/**
- * Decodes JSON as programs save it: in UTF-8, in UTF-16 from Windows, or in the encoding that is declared.
- */
+/** Decodes JSON files and bodies: UTF-8, UTF-16 from Windows, or a declared encoding. */
 
 import { errorMessage } from './errors.ts'
 import { positionAfter } from './json.ts'
@@ -21,14 +19,14 @@ export function decodeJson(bytes: Uint8Array, declared?: string): string {
   throw new Error(`is not ${encoding.toUpperCase()} (see ${positionAfter(before)}): save it as UTF-8`)
 }
 
-/** The encodings to try, the likeliest first. */
+/** The encodings to try, most likely first. */
 function encodingsOf([first, second]: Uint8Array, declared: string | undefined): string[] {
   if (first === 0xff && second === 0xfe) return ['utf-16le']
   if (first === 0xfe && second === 0xff) return ['utf-16be']
   // JSON begins with an ASCII character.
   if (declared === undefined) return [first === 0 ? 'utf-16be' : second === 0 ? 'utf-16le' : 'utf-8']
   const encoding = encodingNamed(declared)
-  // Many clients declare ISO-8859-1 out of habit. What reads as UTF-8 is almost certainly UTF-8.
+  // Many clients declare ISO-8859-1 out of habit. Bytes that are valid UTF-8 almost certainly are UTF-8.
   return encoding === 'windows-1252' ? ['utf-8', encoding] : [encoding]
 }
 

@@ -1,6 +1,6 @@
 /**
- * Every fault that crosses a border has a code from this closed list. Callers switch on the code; people read
- * the message, which says what to do. `temporary` means that the same call may succeed later.
+ * Every error that crosses a component boundary has a code from this list. Callers switch on the code, and
+ * the message tells people what to do. The value is `temporary`: the same call may succeed later.
  */
 export const errorCodes = {
   // Signed documents and certificates
@@ -42,7 +42,7 @@ export const errorCodes = {
   SERVICE_LEVEL_EXCEEDED: false,
   RATE_LIMITED: true,
   NOT_READY: true,
-  /** The work reached its time or memory limit, and was ended. */
+  /** The work reached its time or memory limit, and was terminated. */
   RESOURCE_LIMIT: false,
   INTERNAL: true,
   // Mail
@@ -51,7 +51,7 @@ export const errorCodes = {
   ADDRESS_INVALID: false,
   TARGET_FORBIDDEN: false,
   SUBMISSION_FAILED: true,
-  // Sending mail: the dialogue, and finding the server
+  // Sending mail: the SMTP session, and finding the server
   SMTP_CONNECTION_FAILED: true,
   SMTP_TLS_FAILED: true,
   SMTP_REFUSED_FOR_NOW: true,
@@ -61,20 +61,22 @@ export const errorCodes = {
   MAIL_HOST_NOT_FOUND: false,
   MAIL_NOT_ACCEPTED: false,
   DNS_UNAVAILABLE: true,
-  // Running
+  // Operation
   CONFIG_INVALID: false,
   KEY_UNREADABLE: false,
-  /** A stored password was encrypted with a key that is not here. */
+  /** A stored password was encrypted with a key that is not available. */
   SECRET_UNREADABLE: false,
-  /** The provider gives no access token for a monitor's OAuth settings. */
+  /** The provider refused to issue an access token for a monitor's OAuth settings. */
   OAUTH_REJECTED: false,
   IDENTITY_UNREADABLE: false,
   STORE_UNREADABLE: false,
   GATEWAY_REFUSED: false,
   GATEWAY_UNAVAILABLE: true,
-  /** The gateway has the message but cannot send it yet. It may still go out, so a retry could double it. */
+  /**
+   * The gateway has the message but cannot send it yet. It may still go out, so a retry could duplicate it.
+   */
   GATEWAY_QUEUED: false,
-  /** The request was sent but no answer came. A retry could double the message. */
+  /** The request was sent but got no response. A retry could duplicate the message. */
   GATEWAY_OUTCOME_UNKNOWN: false,
   DATABASE_UNAVAILABLE: true,
   DATABASE_ROLES_MISSING: false,
@@ -89,7 +91,7 @@ export class MailscoutError extends Error {
   override readonly name = 'MailscoutError'
   readonly code: ErrorCode
   readonly temporary: boolean
-  /** The field at fault, as a path in the input (`target.address`), where there is one. */
+  /** The offending field, if any, as a path in the input (`target.address`). */
   readonly field: string | undefined
 
   constructor(code: ErrorCode, message: string, options: { field?: string; cause?: unknown } = {}) {

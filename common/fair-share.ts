@@ -1,6 +1,6 @@
 /**
- * Who holds the places of a pool that customers share. Anybody may fill the pool. Once it is full, a newcomer
- * takes a place from whoever holds the most, so every customer can always get an equal share.
+ * Tracks the slots of a pool that customers share. Any customer may fill the pool. Once it is full, a new
+ * item displaces one from the customer with the most, so every customer can always get an equal share.
  */
 export class FairShare<Item> {
   readonly #held = new Map<string, Set<Item>>()
@@ -25,8 +25,8 @@ export class FairShare<Item> {
   }
 
   /**
-   * What must give way to one more item of this customer: the newest item of the largest holder, so that its
-   * older ones can finish. Undefined if that would only swap their positions.
+   * The item to evict for one more item of this customer: the largest holder's newest, so that its older ones
+   * can finish. Undefined if that would only swap the two customers' counts.
    */
   displacedBy(customer: string): Item | undefined {
     let largest = new Set<Item>()

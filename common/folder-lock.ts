@@ -1,6 +1,6 @@
 /**
- * A lock that the kernel holds, so it works across containers and ends with its process, however that ends.
- * Node has no `flock`, but SQLite takes such a lock for an exclusive transaction.
+ * A kernel file lock, which works across containers and is released however the process exits. Node has no
+ * `flock`, but SQLite takes such a lock for an exclusive transaction.
  */
 import { DatabaseSync } from 'node:sqlite'
 
@@ -9,8 +9,8 @@ const sqliteBusy = 5
 const held = new Set<DatabaseSync>()
 
 /**
- * Returns how to release the lock, or null if it is taken. The process must not open the file in any other
- * way, because closing it releases the lock too.
+ * Returns a function that releases the lock, or null if the lock is taken. The process must not open the file
+ * in any other way, because closing it releases the lock too.
  */
 export function tryLock(path: string): (() => void) | null {
   const file = new DatabaseSync(path)

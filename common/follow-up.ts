@@ -1,17 +1,19 @@
-/** The times of follow-up tests. Probes act on them, and the coordinator states the time to alert by them. */
+/** The timing of follow-up tests. Probes follow it, and the coordinator derives the time to alert from it. */
 
-/** For a monitor whose replies normally take up to half of this. */
+/** Applies to monitors whose replies normally take at most half this long. */
 export const overdueSMin = 30
 
 /** Counted from the start of the first message, except for `waitS`. */
 export type FollowUpTimes = {
-  /** The other locations are asked. */
+  /** When the other locations are asked to confirm. */
   overdueS: number
-  /** The same location sends again: so much later that one restart of a minute cannot catch both. */
+  /**
+   * When the same location sends again: late enough that a one-minute restart cannot affect both messages.
+   */
   sendS: number
   /** How long the follow-up must have gone unanswered. */
   waitS: number
-  /** The first message times out, if the follow-up is unanswered too. */
+  /** When the first message times out, if the follow-up is unanswered too. */
   timeoutS: number
 }
 
@@ -25,7 +27,7 @@ export const timesFor = (overdueS: number): FollowUpTimes => ({
 /** `overdue_s`: learned from the monitor's history; absent or null if its follow-up tests are off. */
 export type Timed = { overdue_s?: number | null; slow_s: number; timeout_s: number }
 
-/** Null: they are off, or the monitor is too slow for them to fit into its timeout. */
+/** Null if follow-up tests are off, or the monitor is too slow for them to fit into its timeout. */
 export function followUpTimes({ overdue_s, slow_s, timeout_s }: Timed): FollowUpTimes | null {
   if (overdue_s === undefined || overdue_s === null) return null
   // A reply that is merely slow by the monitor's own threshold must still have a minute to spare.

@@ -1,9 +1,9 @@
 /**
- * JSON that people write. The messages of `JSON.parse` differ between engines, often lack a position, and
- * quote text that may be a password, so a mistake is located here.
+ * Parses JSON that people write, and locates syntax errors. The messages of `JSON.parse` differ between
+ * engines, often lack a position, and quote text that may be a password.
  */
 
-/** `line 3, column 14`, as an editor counts, of what follows this text. */
+/** The position right after `before`, as an editor shows it: `line 3, column 14`. */
 export function positionAfter(before: string): string {
   const lines = before.split(/\r\n|\r|\n/)
   return `line ${lines.length}, column ${[...(lines.at(-1) ?? '')].length + 1}`
@@ -18,7 +18,7 @@ export function parseJson(text: string): unknown {
   }
 }
 
-/** Where and why the text stops being JSON; undefined if it is JSON. It quotes no letter or digit. */
+/** The position and cause of the first syntax error, if any. The message quotes no letter or digit. */
 export function jsonError(text: string): string | undefined {
   const mistake = firstMistake(text)
   return mistake && `${positionAfter(text.slice(0, mistake.at))}: ${mistake.why}`
@@ -104,7 +104,7 @@ function unexpected(next: string, expected: Expected, closer: string | undefined
   return expected === 'name' ? 'expected a name in double quotes' : 'expected a colon'
 }
 
-/** The number or boolean that a string stands for, where one of that `type` of JSON Schema is wanted. */
+/** Coerces a string to a number or boolean if the JSON Schema `type` calls for one. */
 export function unstringed(value: unknown, type: string | undefined): unknown {
   if (typeof value !== 'string') return value
   const text = value.trim().toLowerCase()

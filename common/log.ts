@@ -1,9 +1,9 @@
-/** Structured logs, one JSON object a line. The redaction is a second guard: no secret should get here. */
+/** Structured logs, one JSON object per line. Redaction is only a safety net: no secret should be logged. */
 import { type DestinationStream, type Logger, type LoggerOptions, pino } from 'pino'
 
 export type { Logger } from 'pino'
 
-// If the reader of the log is gone, lines are lost but the process goes on.
+// If the log's reader has exited, lines are lost but the process keeps running.
 process.stdout.on('error', () => {})
 
 /** Decides whether a line is written. */
@@ -13,8 +13,8 @@ export function createLogger(
   part: string,
   level: string,
   filter?: LogFilter,
-  // Not pino's own writer: once nobody reads, it tries for ever to write its last lines, and the process
-  // never ends.
+  // Not pino's own writer, which retries its last lines forever once nobody reads, so that the process never
+  // exits.
   destination: DestinationStream = process.stdout,
 ): Logger {
   return pino(

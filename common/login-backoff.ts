@@ -1,7 +1,7 @@
 /**
- * When a password that a server has rejected may be tried again. A server's own trouble can look like a wrong
- * password, so there is one early retry. After that attempts are rare: accounts lock, and a server that bans
- * our address for guessing would reject the test messages too.
+ * Decides when a rejected password may be tried again. A server problem can look like a wrong password, so
+ * there is one early retry. Later attempts are rare, because accounts get locked, and a server that bans our
+ * address for guessing would reject the test messages too.
  */
 import { minuteMs } from './durations.ts'
 
@@ -12,8 +12,8 @@ export const loginRetryMs = 30 * minuteMs
 export type LoginBackoff = { confirmAtMs: number; nextAtMs: number }
 
 /**
- * The back-off after a failed login that began at `startedMs`. `confirmAtMs` applies if it is the first. An
- * attempt that somebody forced before that time does not use up the early retry.
+ * The backoff after a failed login that began at `startedMs`. `confirmAtMs` applies only to the first
+ * failure. A manually triggered attempt before that time does not use up the early retry.
  */
 export function afterFailedLogin(
   before: LoginBackoff | undefined,

@@ -1,4 +1,4 @@
-/** Where Microsoft 365 and Google give out access tokens for mailboxes, and what to ask them for. */
+/** The token endpoints and scopes for mailboxes at Microsoft 365 and Google. */
 
 export const microsoft = {
   /** `tenant`: the directory's ID, or one of its domains. */
@@ -30,7 +30,7 @@ export function oauthPreset(
   return google.hosts.test(host) ? { tokenUrl: google.tokenUrl } : {}
 }
 
-/** The tenant in a URL that `microsoft.tokenUrl` has made. */
+/** Extracts the tenant from a URL built by `microsoft.tokenUrl`. */
 export function tenantOf(tokenUrl: string): string | undefined {
   const tenant = /^https:\/\/login\.microsoftonline\.com\/([\w.-]+)\/oauth2\/v2\.0\/token$/.exec(tokenUrl)
   return tenant?.[1]

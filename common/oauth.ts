@@ -1,5 +1,5 @@
 /**
- * Access tokens for mailboxes that take no password, such as those of Exchange Online and Gmail: by client
+ * Gets access tokens for mailboxes that accept no password, such as Exchange Online and Gmail: by client
  * credentials (RFC 6749 §4.4), by a refresh token (§6), or by a signed assertion (RFC 7523).
  */
 import { type KeyObject, sign } from 'node:crypto'
@@ -13,29 +13,27 @@ export type OAuthClient = {
   id: string
   /** Applications on a user's device have none. */
   secret?: string
-  /** Without one, the client asks in its own name. */
+  /** Without one, the client credentials grant is used. */
   refreshToken?: string
   scope?: string
   /** A service account signs with its key, and acts for this user. */
   delegation?: { key: KeyObject; user: string }
 }
 
-/** Holds the latest refresh token, where the provider replaces it. */
+/** Stores the latest refresh token, for providers that rotate it. */
 export type RefreshToken = { read(): string; write(latest: string): void; forget(): void }
 
-/** `renewAtMs`: on the monotonic clock, some time before the token ends. */
+/** `renewAtMs` is on the monotonic clock, some time before the token expires. */
 export type AccessToken = { text: string; renewAtMs: number }
 
 export type AccessTokens = {
-  /**
-   * The latest token, or a new one when that nears its end: providers throttle whoever asks at each login.
-   */
+  /** The cached token, or a new one shortly before it expires. Providers throttle a request per login. */
   current(): Promise<AccessToken>
-  /** The mailbox has refused the latest one. */
+  /** Call when the mailbox has rejected the current token. */
   forget(): void
 }
 
-/** Must not follow a redirect, which would take the secrets elsewhere. */
+/** Must not follow a redirect, which would send the secrets elsewhere. */
 export type PostForm = (
   url: string,
   form: Record<string, string>,
@@ -120,7 +118,7 @@ async function request(tokenUrl: string, form: Record<string, string>, post: Pos
   })
   const body = fieldsOf(text)
   if (status !== 200 || typeof body.access_token !== 'string') throw refusal(host, status, body)
-  // Some providers send the number as a text.
+  // Some providers send the number as a string.
   const lifetimeMs = Number(body.expires_in) * secondMs
   return {
     accessToken: body.access_token,
@@ -147,7 +145,7 @@ function fieldsOf(json: string): Partial<Record<string, unknown>> {
   }
 }
 
-/** What administrators meet most, by the codes of Microsoft and the words of Google. */
+/** Explanations of the most common errors, matched by Microsoft's codes and Google's messages. */
 const meanings: readonly (readonly [RegExp, string])[] = [
   [/\bAADSTS7000222\b/, 'the client secret has expired'],
   [/\bAADSTS7000215\b/, "the client secret is wrong; use the secret's value, not its ID"],
@@ -159,7 +157,7 @@ const meanings: readonly (readonly [RegExp, string])[] = [
   ],
 ]
 
-/** RFC 6749 §5.2. Microsoft explains itself on the first line, and adds lines for its own support. */
+/** RFC 6749 §5.2. Microsoft puts the reason on the first line, and adds lines for its own support staff. */
 function refusal(
   host: string,
   status: number,
@@ -169,7 +167,7 @@ function refusal(
   const meaning = meanings.find(([pattern]) => pattern.test(text))?.[1]
   const said = printable(text) || `HTTP ${status}`
   const message = `no access token from ${host}: ${meaning === undefined ? said : `${meaning} (${said})`}`
-  // As imapflow marks a refused login: it is no use to try again soon.
+  // imapflow's flag for a rejected login, which means that retrying soon is pointless.
   return Object.assign(new Error(message), {
     code: error,
     authenticationFailed: status === 400 || status === 401,

@@ -6,13 +6,13 @@ import { randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 
 export type Runtime = {
-  /** UTC wall clock, milliseconds since the epoch. For display, signatures and slots; it may jump. */
+  /** UTC wall clock, milliseconds since the epoch. For display, signatures and schedules; it may jump. */
   wallMs(): number
   /**
    * Milliseconds since this machine booted. Never jumps. Processes may compare it under the same `bootId`.
    */
   monotonicMs(): number
-  /** Names the boot that `monotonicMs` counts from. */
+  /** Identifies the boot that `monotonicMs` counts from. */
   readonly bootId: string
   randomBytes(length: number): Uint8Array
   /** Calls back once after `delayMs`, never before; the returned function cancels. */
@@ -31,7 +31,7 @@ export const instantNow = (runtime: Pick<Runtime, 'wallMs' | 'monotonicMs'>): In
 export const randomFraction = (runtime: Pick<Runtime, 'randomBytes'>): number =>
   Buffer.from(runtime.randomBytes(4)).readUInt32BE() / 2 ** 32
 
-/** setTimeout takes at most 2^31-1 ms and fires at once beyond it. */
+/** setTimeout accepts at most 2^31-1 ms, and fires immediately for more. */
 const timerDelayMsMax = 2 ** 31 - 1
 
 export const systemRuntime: Runtime = {
@@ -40,7 +40,7 @@ export const systemRuntime: Runtime = {
   bootId: readBootId(),
   randomBytes: (length) => randomBytes(length),
   setTimer(delayMs, callback) {
-    // Node counts from the last whole millisecond, and nothing would be due yet.
+    // Add 1 ms, because Node counts from the last whole millisecond and could fire before anything is due.
     const wholeMs = Math.ceil(Math.max(0, delayMs)) + 1
     const timer = setTimeout(callback, Math.min(wholeMs, timerDelayMsMax))
     return () => clearTimeout(timer)
@@ -93,6 +93,6 @@ export function uuidv7(runtime: Source): string {
   bytes.writeUInt16BE(0x7000 | count, 6)
   bytes[8] = 0x80 | ((bytes[8] ?? 0) & 0x3f)
   const hex = bytes.toString('hex')
-  // Joined, it is one piece of memory instead of nine.
+  // `join` creates one flat string instead of a rope of nine pieces.
   return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join('-')
 }

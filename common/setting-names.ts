@@ -78,7 +78,7 @@ export function unreadSettings(environment: Readonly<Record<string, string | und
 export const unreadText = ({ name, meant }: UnreadSetting): string =>
   `${name} is set but not recognized${meant === null ? '' : `: did you mean ${meant}?`}`
 
-/** The typing error may be in the prefix itself. */
+/** The typo may be in the prefix itself. */
 const looksLikeOurs = (name: string): boolean =>
   name.toUpperCase().startsWith(prefix) ||
   prefixedSettings.some((known) => editDistance(name.toUpperCase(), known) <= slipsMax)
@@ -93,14 +93,14 @@ function meantBy(name: string): string | null {
     }))
     .sort((a, b) => a.slips - b.slips)
   if (nearest !== undefined && nearest.slips <= Math.max(slipsMax, given.length / 3)) return nearest.setting
-  // A shortened name, such as the last word alone of the operator's phone.
+  // A shortened name, such as only the last word of the setting for the operator's phone.
   return (
     prefixedSettings.find((setting) => given.split('_').every((word) => bare(setting).includes(word))) ?? null
   )
 }
 
 /**
- * The Levenshtein distance. Written here because the responder also uses this file and may have no packages.
+ * The Levenshtein distance. Implemented here, because the responder uses this file and has no npm packages.
  */
 function editDistance(a: string, b: string): number {
   let row = Array.from({ length: b.length + 1 }, (_, index) => index)

@@ -8,7 +8,7 @@ export const isStorable = (text: string): boolean => text.isWellFormed() && !tex
 /** Replaces both by U+FFFD, so the length stays the same. */
 export const storableText = (text: string): string => text.toWellFormed().replaceAll('\0', '\ufffd')
 
-/** The JSON value itself if all its texts are storable; otherwise a copy in which they are. */
+/** Returns the JSON value itself if all its strings are storable, and otherwise a sanitized copy. */
 export function storable<T>(value: T): T {
   if (!hasUnstorableText(value)) return value
   const json = JSON.stringify(value, (_, inner) => (typeof inner === 'string' ? storableText(inner) : inner))

@@ -1,6 +1,6 @@
 /**
- * Slots: the fixed timetable, which coordinator and probe compute alike. Slot k of an assignment starts at
- * `epoch + k * period + phase`, even if an earlier test is slow or still running.
+ * The fixed test schedule, which coordinator and probe compute in the same way. Slot k of an assignment
+ * starts at `epoch + k * period + phase`, even if an earlier test is slow or still running.
  */
 
 export type Rate = {

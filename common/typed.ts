@@ -1,18 +1,18 @@
 /**
- * Cleans up what a person typed or copied, for settings and requests alike. Stray blanks, capitals and quotes
- * make no difference. Input that is already right stays as it is.
+ * Normalizes what a person typed or pasted, in settings and requests. Stray whitespace, capitals and quotes
+ * make no difference. Input that is already correct is unchanged.
  */
 import { isIP } from 'node:net'
 import { domainToASCII } from 'node:url'
 
-/** Blanks and invisible marks, which come with text copied from a chat, an address book or a table. */
+/** Whitespace and invisible characters, which come with text pasted from a chat, address book or table. */
 const unseen = '\\s\\u00ad\\u200b-\\u200f\\u202a-\\u202e\\u2060-\\u2069\\ufeff'
 /** The lookbehind starts a match only where a run begins; otherwise a long run would take quadratic time. */
 const unseenAround = new RegExp(`^[${unseen}]+|(?<![${unseen}])[${unseen}]+$`, 'g')
-/** A tab, a line end or several blanks inside the text. A single blank of any kind is left as it is. */
+/** A tab, a line break or several spaces inside the text. A single space of any kind is kept. */
 const slips = /\s*[\t-\r\u0085\u2028\u2029]\s*|\s{2,}/g
 
-/** Words on one line, each letter in its composed form (NFC). */
+/** Trims the text, joins it into one line, and normalizes it to NFC. */
 export const oneLine = (text: string): string =>
   text.normalize('NFC').replace(unseenAround, '').replace(slips, ' ')
 
@@ -20,10 +20,10 @@ export const oneLine = (text: string): string =>
 export const unquoted = (text: string): string =>
   /^(["'])((?:(?!\1).)*)\1$/s.exec(text.trim())?.[2]?.trim() ?? text.trim()
 
-/** Japanese and Chinese keyboards type wider forms of the same letters and signs. */
+/** NFKC, because Japanese and Chinese keyboards type full-width forms of letters and symbols. */
 const plain = (text: string): string => unquoted(oneLine(text.normalize('NFKC')))
 
-/** Makes `scout@acme.example` of `Scout <scout@Acme.example>` or `mailto:scout@acme.example.` */
+/** Turns `Scout <scout@Acme.example>` or `mailto:scout@acme.example.` into `scout@acme.example`. */
 export function readMailbox(text: string): string {
   const copied = plain(text).replace(/(?<![\s;,.])[\s;,.]+$/, '')
   const address = (/<([^<>]*)>$/.exec(copied)?.[1] ?? copied)
@@ -39,7 +39,7 @@ export function readMailbox(text: string): string {
 /** RFC 1035 §2.3.4. Punycode takes quadratic time, so longer text is not converted. */
 const domainLengthMax = 255
 
-/** Of `zürich.example`: xn--zrich-kva.example, which is how DNS and mail servers know it. */
+/** Converts `zürich.example` to xn--zrich-kva.example, the form that DNS and mail servers use. */
 const inAscii = (domain: string): string =>
   domain.length <= domainLengthMax && foreignLetter.test(domain) && !/[\s\p{Cc}]/u.test(domain)
     ? domainToASCII(domain) || domain
@@ -59,7 +59,7 @@ export function mailboxError(address: string): string {
   return `has "${letter}" before the @, which not every mail server accepts: use an ASCII address, ${example}`
 }
 
-/** Why `scout@192.0.2.1` reaches nobody; undefined where a domain or brackets follow the @. */
+/** The error for an address like `scout@192.0.2.1`. Undefined if a domain or brackets follow the @. */
 export function bareAddressError(address: string): string | undefined {
   const [local = '', domain = ''] = address.split('@')
   const version = isIP(domain)

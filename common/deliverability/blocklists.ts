@@ -1,7 +1,7 @@
-/** Blocklists as people name them, in the settings or to `mailscout check`. */
+/** Parses the blocklists that users enter in the settings or pass to `mailscout check`. */
 import type { Blocklist } from '../wire/deliverability.ts'
 
-/** `secret`: an access key, which goes in front of the zone. */
+/** `secret` is an access key, which is prepended to the zone. */
 export type BlocklistSetting = { zone: string; secret?: string }
 
 const isUnder = (zone: string, parents: readonly string[]): boolean =>
@@ -13,7 +13,7 @@ export const blocklistOf = ({ zone, secret }: BlocklistSetting): Blocklist => ({
   codes: isUnder(zone, ['spamhaus.org', 'spamhaus.net']) ? 'spamhaus' : 'standard',
 })
 
-/** Spamhaus hands out its zones with the key in front, and customers get to see a zone's name. */
+/** Splits off the key that Spamhaus prepends to its zones, because customers can see a zone's name. */
 export function withKeyApart(setting: BlocklistSetting): BlocklistSetting {
   const typed = setting.zone.toLowerCase().replace(/\.$/, '')
   const [, secret, zone] = /^(.+)\.([^.]+\.dq\.spamhaus\.net)$/.exec(typed) ?? []
@@ -32,7 +32,7 @@ const unfit: readonly [zones: string[], reason: string][] = [
   ],
 ]
 
-/** Completes "The zone …"; undefined if it can be used. */
+/** Completes the error message "The zone …". Undefined if the zone is usable. */
 export function zoneError(zone: string): string | undefined {
   if (!/^([a-z0-9_-]{1,63}\.)+[a-z][a-z0-9-]*$/.test(zone)) return 'must be a DNS zone, like zen.spamhaus.org'
   return unfit.find(([zones]) => isUnder(zone, zones))?.[1]

@@ -1,6 +1,6 @@
 /** The deliverability checks, by the names that the probe, the API and `mailscout check` share. */
 
-/** Of what is published. `subject` is empty, except where a comment names it. */
+/** Checks of a domain's published records. `subject` is empty unless a comment describes it. */
 export const domainChecks = [
   'dnssec',
   'mx',
@@ -14,15 +14,15 @@ export const domainChecks = [
   'blocklist',
 ] as const
 
-/** Of a returned message. `subject` is empty. */
+/** Checks of a returned message. `subject` is empty. */
 export const messageChecks = ['message_spf', 'message_dkim', 'message_dmarc', 'reverse_dns', 'tls'] as const
 
 export const checkNames = [...domainChecks, ...messageChecks] as const
 export type CheckName = (typeof checkNames)[number]
 
 /**
- * `absent`: not set up. Only the coordinator knows whether it once was. `unknown`: could not tell, which
- * never counts for or against anything.
+ * `absent`: not set up (only the coordinator knows whether it once was). `unknown`: could not be determined,
+ * and counts as neither good nor bad.
  */
 export const checkStatuses = ['good', 'bad', 'absent', 'unknown'] as const
 export type CheckStatus = (typeof checkStatuses)[number]

@@ -1,4 +1,4 @@
-/** Records and policies are a stranger's input. With these bounds a report always fits into a frame. */
+/** Records and policies are untrusted input. With these limits a report always fits into a frame. */
 export const domainCheckLimits = {
   /** For all checks of one domain. What is unfinished by then is reported as `unknown`. */
   ms: 40_000,
@@ -8,7 +8,7 @@ export const domainCheckLimits = {
   results: 100,
   records: 30,
   values: 20,
-  /** Longer values are cut, and end in a hash of the whole. */
+  /** Longer values are truncated, and end in a hash of the full value. */
   valueChars: 1000,
   detailChars: 600,
 }

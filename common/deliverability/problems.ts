@@ -103,7 +103,7 @@ export const problems = {
     'Gmail and others ignore signatures with SHA-1 or with a key of fewer than 1024 bits.',
     'Sign with rsa-sha256 and a key of 2048 bits.',
   ),
-  // After a rotation the old key may go at any time. Only a message shows that a key is still needed.
+  // After a rotation the old key may be removed at any time. Only a message shows that a key is still needed.
   dkim_key_unusable: problem(
     'advice',
     'Messages that are still signed with this selector fail DKIM.',
@@ -219,6 +219,6 @@ export const problems = {
 
 export type ProblemCode = keyof typeof problems
 
-/** Undefined for a code of a newer version too. */
+/** Undefined for unknown codes, such as those of a newer version. */
 export const problemOf = (code: string | undefined): Problem | undefined =>
   code !== undefined && Object.hasOwn(problems, code) ? problems[code as ProblemCode] : undefined

@@ -1,7 +1,7 @@
-/** Whether a domain lets an address send its mail (RFC 7208), for the SPF record of a probe. */
+/** Checks whether a domain's SPF record allows a probe's IP address to send its mail (RFC 7208). */
 import type { Resolver } from 'node:dns/promises'
 
-/** `unknown`: it depends on the local part of the sender. Null: DNS gave no answer. */
+/** `unknown`: the result depends on the sender's local part. Null: the DNS lookup failed. */
 export type SpfVerdict = 'pass' | 'fail' | 'none' | 'invalid' | 'unknown' | null
 
 /** A person is waiting for the answer. */
@@ -12,7 +12,7 @@ export async function checkSenderSpf(
   ip: string,
   dns: Pick<Resolver, 'resolve'>,
 ): Promise<SpfVerdict> {
-  // Loaded only now, because it takes about 30 MiB.
+  // Loaded lazily, because it takes about 30 MiB.
   const { spf } = await import('mailauth/lib/spf/index.js')
   let usesLocalPart = false
   const resolver = async (name: string, type: string) => {

@@ -1,38 +1,38 @@
-/** What TLS agreed on, and what the server's certificate says, in words for people. */
+/** A readable description of the negotiated TLS parameters and the server's certificate. */
 import type { PeerCertificate, TLSSocket } from 'node:tls'
 import { calendarDay } from '../durations.ts'
 import { timeMsMax } from '../limits.ts'
 import { printable } from '../printable.ts'
 
-/** Times in milliseconds, like those of results, which carry it as it is. */
+/** Times are in milliseconds, because results include this type unchanged. */
 export type Certificate = {
-  /** The name it is for; the first, if there are several. */
+  /** The name that it was issued for; the first, if there are several. */
   subject: string
   issuer: string
   valid_from: number
   valid_until: number
-  /** Why clients refuse it, as the end of a sentence: `expired on 3 Mar 2026`. Absent: they take it. */
+  /** Why clients reject it, as the end of a sentence: `expired on 3 Mar 2026`. Absent if they accept it. */
   problem?: string
 }
 
 export type TlsReport = {
-  /** `TLSv1.3` and the like. */
+  /** For example `TLSv1.3`. */
   protocol: string
   cipher: string
-  /** Whether chain and name are good, even if that was not required. */
+  /** Whether the chain and name are valid, even if verification was not required. */
   authorized: boolean
-  /** Absent for the few servers that show none. */
+  /** Absent for the few servers that present none. */
   certificate?: Certificate
 }
 
-/** What a certificate may say that clients refuse, with the code that Node gives for it. */
+/** A failed verification. `code` is Node's error code for it. */
 export type Refused = { code: string; host: string; nowMs: number }
 
 const nameMax = 200
 
 /**
- * `host`: whom we wanted to reach. `shown`: the certificate, where Node has read it already to compare the
- * name; reading it again takes 0.1 ms.
+ * `host` is the name that we connected to. Pass `shown` if Node has already parsed the certificate to check
+ * the name, because parsing it again takes 0.1 ms.
  */
 export function reportTls(
   socket: TLSSocket,
@@ -42,7 +42,7 @@ export function reportTls(
 ): TlsReport {
   const { authorized } = socket
   const peer: Partial<PeerCertificate> = shown ?? socket.getPeerCertificate(false)
-  // A code, whatever the types of Node say.
+  // This is an error code, although Node's types say otherwise.
   const code = String(socket.authorizationError ?? '')
   const certificate = readCertificate(peer, authorized ? undefined : { code, host, nowMs })
   return {
@@ -53,7 +53,7 @@ export function reportTls(
   }
 }
 
-/** Undefined if there is none, or none with times that can be read. */
+/** Undefined if there is no certificate, or its validity dates cannot be parsed. */
 export function readCertificate(
   peer: Partial<PeerCertificate>,
   refused: Refused | undefined,
@@ -61,7 +61,7 @@ export function readCertificate(
   const [valid_from, valid_until] = [timeOf(peer.valid_from), timeOf(peer.valid_to)]
   if (valid_from === undefined || valid_until === undefined) return undefined
   const certificate = {
-    // Many have no common name any more.
+    // Many certificates have no common name.
     subject: nameOf(peer.subject?.CN ?? hostNames(peer)[0] ?? peer.subject?.O),
     issuer: nameOf(peer.issuer?.CN ?? peer.issuer?.O),
     valid_from,
@@ -105,15 +105,15 @@ function problemOf(
   }
 }
 
-/** As in `DNS:mx.example, DNS:"a b", IP Address:192.0.2.1`. */
+/** Parses a list such as `DNS:mx.example, DNS:"a b", IP Address:192.0.2.1`. */
 const hostNames = ({ subjectaltname = '' }: Partial<PeerCertificate>): string[] =>
   [...subjectaltname.matchAll(/\bDNS:([^\s,"]+)/g)].map(([, name = '']) => name)
 
-/** Cut off, because a server may write anything there. */
+/** Truncated, because a server may put anything there. */
 const nameOf = (name: string | string[] | undefined): string =>
   printable([name ?? ''].flat().join(', ')).slice(0, nameMax)
 
-/** Within what a result can carry: one from before 1970 or without an end is in use here and there. */
+/** Clamped to the range of a result, because some certificates start before 1970 or never expire. */
 function timeOf(text: string | undefined): number | undefined {
   const timeMs = Date.parse(text ?? '')
   return Number.isNaN(timeMs) ? undefined : Math.min(timeMsMax, Math.max(0, timeMs))

@@ -1,6 +1,6 @@
 /**
- * The socket of a dialogue: opens, upgrades to TLS, writes, and hands out complete replies. Every wait ends
- * with the channel, so that nothing can hang once `end` is called.
+ * The socket of a protocol session: connects, upgrades to TLS, writes, and returns complete replies. Ending
+ * the channel rejects every pending wait, so that nothing can hang after `end`.
  */
 import type { X509Certificate } from 'node:crypto'
 import { isIP, connect as netConnect, type Socket } from 'node:net'
@@ -18,16 +18,16 @@ import { reportTls, type TlsReport } from './certificate.ts'
 import { DialogueError } from './failure.ts'
 import { tlsProblem } from './tls-problem.ts'
 
-/** What a channel must know of the protocol that is spoken over it. */
+/** What a channel needs to know about its protocol. */
 export type Protocol<Reply> = {
   createParser: () => ReplyParser<Reply>
-  /** The line that ends a session. */
+  /** The command that ends a session. */
   goodbye: string
 }
 export type ReplyParser<Reply> = {
   /** The replies completed by `chunk`. */
   push(chunk: Uint8Array): Reply[]
-  /** Set once the server has said something that is no reply. */
+  /** Set once the server has sent something that is not a valid reply. */
   readonly fault: Error | undefined
   /** True while a reply has begun and not ended. */
   readonly inReply: boolean
@@ -43,7 +43,7 @@ export type UpgradeOptions = {
   host: string
   verify: boolean
   context: SecureContext
-  /** The context accepts old TLS, so a failure must not advise that. */
+  /** The context already accepts legacy TLS, so an error must not suggest enabling it. */
   isLegacy: boolean
   ticketMs: number
 }
@@ -53,7 +53,7 @@ const queuedRepliesMax = 16
 const chainLengthMax = 10
 const goodbyeMs = 1000
 const sessionEnded = new DialogueError('connection', 'The session has ended.')
-/** How long a greeting that has begun is waited for in the background. */
+/** How long to wait in the background for the rest of a partial greeting. */
 const lingerMs = 60_000
 
 export class Channel<Reply> {
@@ -84,8 +84,8 @@ export class Channel<Reply> {
   }
 
   /**
-   * As `end`, but a greeting that has begun is heard out in the background, and answered with a goodbye.
-   * postscreen counts both hanging up and speaking early against a client, and lets one that waited pass.
+   * Like `end`, but reads the rest of a partial greeting in the background and then quits properly.
+   * postscreen penalizes both disconnecting and speaking early, and admits a client that waited.
    */
   giveUp(error: DialogueError): void {
     const socket = this.#socket
@@ -110,7 +110,7 @@ export class Channel<Reply> {
     return this.#error === undefined
   }
 
-  /** The server has said anything in full. */
+  /** The server has sent at least one complete reply. */
   get hasReplied(): boolean {
     return this.#hasReplied
   }
@@ -120,7 +120,7 @@ export class Channel<Reply> {
     return this.isOpen && !this.#hasReplied && this.#parser.inReply
   }
 
-  /** Connects to an address, never to a name: after the caller's check nothing may resolve the name again. */
+  /** Connects to an IP address, never a name, so that nothing is resolved again after the caller's check. */
   async open(options: OpenOptions): Promise<void> {
     if (isIP(options.address) === 0)
       throw new DialogueError('connection', `${options.address} is not an IP address.`)
@@ -149,7 +149,7 @@ export class Channel<Reply> {
     return this.#socket?.localAddress
   }
 
-  /** What TLS agreed on, also where its certificate was refused. */
+  /** The negotiated TLS details, even if the certificate was rejected. */
   get tls(): TlsReport | undefined {
     return this.#tls
   }
@@ -163,9 +163,9 @@ export class Channel<Reply> {
     return chain
   }
 
-  /** Upgrades the connection to TLS. All replies must have been taken by then. */
+  /** Upgrades the connection to TLS. All replies must have been read by then. */
   async upgrade(options: UpgradeOptions): Promise<void> {
-    // Plain text behind the answer to STARTTLS was injected, to pass for an answer under TLS (CVE-2011-0411).
+    // Plain text after the STARTTLS response is an injection that poses as a TLS response (CVE-2011-0411).
     if (this.#replies.length > 0 || this.#parser.inReply) {
       throw new DialogueError('protocol', 'The server or a proxy sent plain text before the TLS handshake.')
     }
@@ -180,7 +180,7 @@ export class Channel<Reply> {
       socket: raw,
       host: options.host,
       ...(isIP(options.host) === 0 ? { servername: options.host } : {}),
-      // Refused below. Otherwise the certificate would be gone with the socket, and nobody could tell of it.
+      // Verified below instead. Otherwise the certificate would be lost with the socket, and not be reported.
       rejectUnauthorized: false,
       checkServerIdentity(host, certificate) {
         shown = certificate
@@ -199,13 +199,13 @@ export class Channel<Reply> {
     this.#tls = reportTls(secure, options.host, this.#runtime.wallMs(), shown)
     if (options.verify && !this.#tls.authorized) {
       const problem = this.#tls.certificate?.problem ?? 'cannot be read'
-      // The connection stays, to say goodbye: fail2ban counts clients that hang up.
+      // Keep the connection open to quit properly, because fail2ban counts clients that just disconnect.
       throw new DialogueError('tls', `The certificate of the server ${problem}.`)
     }
     if (secure.getProtocol() === 'TLSv1.3') await this.#ticketOr(ticket, options.ticketMs)
   }
 
-  /** A reply that came without being asked for, if there is one. */
+  /** An unsolicited reply, if there is one. */
   get unasked(): Reply | undefined {
     return this.#replies[0]
   }
@@ -220,12 +220,12 @@ export class Channel<Reply> {
     })
   }
 
-  /** Writes. A failure shows in the reply that does not come. */
+  /** A failed write surfaces when the reply is awaited. */
   write(data: string | Buffer): void {
     this.#socket?.write(data)
   }
 
-  /** Says goodbye in the background. The socket is gone after a second, and keeps no process alive. */
+  /** Quits in the background. The socket is closed within a second, and does not keep the process alive. */
   quit(error?: DialogueError): void {
     const socket = this.#socket
     if (socket === undefined || this.#error !== undefined) return
@@ -245,7 +245,7 @@ export class Channel<Reply> {
     socket.unref()
     const cancel = this.#runtime.setTimer(goodbyeMs, () => socket.destroy())
     socket.once('close', cancel)
-    // Not closed before the answer: Postfix takes TLS's closing message right behind QUIT for a lost
+    // Wait for the response before closing: Postfix treats a TLS close_notify right after QUIT as a lost
     // connection.
     socket.once('data', () => socket.end())
     socket.write(`${this.#protocol.goodbye}\r\n`)
@@ -299,7 +299,9 @@ export class Channel<Reply> {
     })
   }
 
-  /** A promise that fails when the channel ends. `start` may return a clean-up, which runs in either case. */
+  /**
+   * A promise that rejects when the channel ends. `start` may return a cleanup function, which always runs.
+   */
   #until<T>(start: (resolve: (value: T) => void) => (() => void) | undefined): Promise<T> {
     return new Promise<T>((resolve, reject) => {
       if (this.#error !== undefined) return reject(this.#error)

@@ -1,13 +1,13 @@
 /**
- * The forms in which credentials travel, and how to take them out of what a server says. Some servers repeat
- * what they were sent, whole or cut, and their words are shown to people and kept.
+ * Encodes credentials, and redacts them from server responses. Some servers echo what they were sent, in full
+ * or truncated, and responses are stored and displayed.
  */
 
 const mark = '…'
-/** A shorter piece of a password could be any word. */
+/** A shorter prefix of a password could match any word. */
 const pieceCharsMin = 5
 
-/** `isToken`: the password is an access token of OAuth. */
+/** `isToken`: `password` is an OAuth access token. */
 export type Credentials = { user: string; password: string; isToken?: boolean }
 export type Endpoint = { host: string; port: number }
 
@@ -46,13 +46,13 @@ export function redactor(login: Credentials | undefined, server?: Endpoint): (te
   return (text) => secrets.reduce(without, text)
 }
 
-/** As a quoted string of IMAP holds it. */
+/** Escapes text for an IMAP quoted string. */
 export const quoted = (text: string): string => text.replace(/[\\"]/g, '\\$&')
 
-/** Keeps every position: the lower case of İ would be two characters. */
+/** Preserves string offsets: the lower case of İ would be two characters. */
 const lowerCase = (text: string): string => text.replaceAll('İ', 'i').toLowerCase()
 
-/** The text without the secret, and without any beginning of it. */
+/** Redacts the secret, and any prefix of it with at least `pieceCharsMin` characters. */
 function without(text: string, secret: string): string {
   const lower = lowerCase(text)
   const beginning = secret.slice(0, pieceCharsMin)

@@ -1,15 +1,15 @@
-/** How a dialogue with a server fails: at which stage, of which kind, with which words of the server. */
+/** Describes a failed session with a server: its stage, its category and the server's response. */
 import { type ErrorCode, MailscoutError } from '../errors.ts'
 import type { TlsReport } from './certificate.ts'
 import { type Credentials, redactor } from './credentials.ts'
 
-/** What a server said, as evidence: bounded, and plain data. Only SMTP has codes. */
+/** A server response as plain data of bounded size. Only SMTP has codes. */
 export type ServerResponse = { code?: number; enhanced?: string; text: string }
 
-/** Kept apart, so that no log or result can carry them along with the words. */
+/** The unredacted texts are kept separately, so that they cannot end up in a log or result. */
 const originals = new WeakMap<ServerResponse, string>()
 
-/** The words with `text` in the place of their own, which may contain credentials. */
+/** A copy of the response with `text` in place of the original, which may contain credentials. */
 export function redacted<W extends ServerResponse>(response: W, text: string): W {
   const shown = { ...response, text }
   originals.set(shown, response.text)
@@ -17,29 +17,34 @@ export function redacted<W extends ServerResponse>(response: W, text: string): W
 }
 
 /**
- * What the server really said where `error` is its refusal, and otherwise ''. For decisions only, which must
- * not depend on what the password resembles.
+ * The unredacted response if `error` is a rejection by the server, and otherwise ''. Use it only for
+ * decisions, which must not depend on what the password happens to resemble.
  */
 export function responseIn(error: unknown): string {
   const reply = error instanceof DialogueError || error instanceof DialogueFailure ? error.reply : undefined
   return reply === undefined ? '' : (originals.get(reply) ?? reply.text)
 }
 
-/** As a person reads it: `550 5.1.1 No such user`. */
+/** For display: `550 5.1.1 No such user`. */
 export const formatResponse = ({ code, text }: ServerResponse): string =>
   (code === undefined ? text : `${code} ${text}`).trimEnd()
 
-/** How far an attempt got, whatever its end: the server answered as a mail server, or TLS was good. */
+/**
+ * How far an attempt got, whatever its outcome: the server responded as a mail server, or TLS was verified.
+ */
 export type Reached = 'ehlo' | 'verified_tls'
 
 /** How long a stage took, in milliseconds of the monotonic clock. */
 export type StageTime = { name: string; ms: number }
 
 /**
- * `connection`: the network or a closed connection · `tls`: no (trustworthy) TLS · `temporary`: refused for
- * now, as by a 4xx reply · `permanent`: refused, as by a 5xx reply · `protocol`: the server did not speak its
- * protocol · `deadline`: the time given for the attempt was over · `unsupported`: the server accepts none of
- * our login methods, so it has not checked the password.
+ * - `connection`: a network error or a closed connection
+ * - `tls`: TLS failed or is not trusted
+ * - `temporary`: deferred, as by a 4xx reply
+ * - `permanent`: rejected, as by a 5xx reply
+ * - `protocol`: the server violated its protocol
+ * - `deadline`: the attempt timed out
+ * - `unsupported`: the server accepts none of our login methods, so it has not checked the password
  */
 export type FailureCategory =
   | 'connection'
@@ -60,7 +65,7 @@ const codes: Record<FailureCategory, ErrorCode> = {
   unsupported: 'SMTP_REFUSED',
 }
 
-/** Why a dialogue cannot go on. Whoever leads it adds the stage. */
+/** An error that ends a session. `Talk` adds the stage and turns it into a `DialogueFailure`. */
 export class DialogueError extends Error {
   readonly category: FailureCategory
   readonly reply: ServerResponse | undefined
@@ -77,8 +82,8 @@ export class DialogueError extends Error {
 }
 
 /**
- * `offered`: what the server announces about logins, in its own words. `refusal`: its answer to the last
- * method that was tried, if any was.
+ * `offered` lists the login capabilities that the server announces, verbatim. `refusal` is its response to
+ * the last method that was tried, if any.
  */
 export function noLoginMethod(
   offered: readonly string[],
@@ -95,7 +100,7 @@ export function noLoginMethod(
   return new DialogueError('unsupported', message, reply && { reply })
 }
 
-/** One try at one address, as a person reads it in a list of what was tried. */
+/** One attempt at one address, for display. */
 export type Attempt = { host: string; address: string; port: number; outcome: string }
 
 export const neverConnected = ({ outcome }: Attempt): boolean => /^(connect|not tried):/.test(outcome)
@@ -113,13 +118,13 @@ type Details = {
 export class DialogueFailure extends MailscoutError {
   readonly stage: string
   readonly category: FailureCategory
-  /** The server's words, where it spoke. */
+  /** The server's response, if there was one. */
   readonly reply: ServerResponse | undefined
   /** Every stage that was begun; the last one is the one that failed, timed up to the failure. */
   readonly stages: readonly StageTime[]
-  /** The final dot was written and no answer came: the server may have accepted the mail. */
+  /** The final dot was sent but got no response, so the server may have accepted the message. */
   readonly acceptedUnknown: boolean
-  /** What was tried, in order, where several addresses were. */
+  /** The attempts in order, if several addresses were tried. */
   readonly attempts: readonly Attempt[]
   readonly reached: readonly Reached[]
   readonly tls: TlsReport | undefined

@@ -1,15 +1,15 @@
 /**
- * Whether a server that wants a login says no only for now. Taken for a refused password, its own trouble
- * would keep us from asking again, long after it is well.
+ * Detects temporary login failures. Mistaking a server problem for a wrong password would keep us from
+ * logging in again long after the server has recovered.
  */
 import { anyOf } from '../patterns.ts'
 
-/** Of IMAP (RFC 9051 §7.1) and POP3 (RFC 2449 §8.1, RFC 3206 §4). */
+/** Response codes of IMAP (RFC 9051 §7.1) and POP3 (RFC 2449 §8.1, RFC 3206 §4). */
 const codes = /\[(UNAVAILABLE|INUSE|LIMIT|SERVERBUG|CONTACTADMIN|SYS\/TEMP|IN-USE|LOGIN-DELAY)\]/i
-/** Those that say that it is about who logs in, and not about the server. */
+/** Codes that point to the account rather than the server. */
 const otherCodes = /\[(AUTH|AUTHENTICATIONFAILED|AUTHORIZATIONFAILED|EXPIRED|SYS\/PERM)\]/i
 
-/** Many send no code, or one that stands for any failure: Courier, Exchange, UW IMAP, Qpopper, Cyrus SASL. */
+/** Many servers send no code, or a generic one: Courier, Exchange, UW IMAP, Qpopper, Cyrus SASL. */
 const troubles = anyOf(
   '\\b(temporary|internal|server|system) (\\w+ )?(error|failure|problem)\\b',
   '\\b(server|service|system) (is )?(\\w+ )?(unavailable|busy)\\b',
@@ -17,7 +17,7 @@ const troubles = anyOf(
   '\\b(mail ?drop|mail ?box) (is )?(already )?(locked|in use|busy)\\b|\\block busy\\b',
   '\\b(too many|maximum number of) (\\w+ )?connections\\b',
 )
-/** An account that is locked after too many logins must not see another. */
+/** An account that was locked after too many logins must not get another attempt. */
 const blame = anyOf('\\b(accounts?|attempts|passwords?|credentials)\\b')
 
 export const isForNow = (reply: string): boolean =>

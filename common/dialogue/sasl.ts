@@ -16,8 +16,8 @@ export type Mechanism = 'PLAIN' | 'LOGIN' | 'CRAM-MD5' | 'XOAUTH2' | 'OAUTHBEARE
 export const namesSharedMailbox = ({ user }: Credentials): boolean => /[\\/]/.test(user)
 
 /**
- * Those of the offered mechanisms that fit the login, the best first. CRAM-MD5 is last because servers offer
- * it even where they store passwords in a form that it cannot work with.
+ * The offered mechanisms that fit the login, best first. CRAM-MD5 is last, because servers offer it even if
+ * they store passwords in a form that it cannot use.
  */
 export function mechanismsFor(login: Credentials, offered: readonly string[]): Mechanism[] {
   const ours: Mechanism[] = login.isToken
@@ -30,7 +30,7 @@ export function mechanismsFor(login: Credentials, offered: readonly string[]): M
   return login.isToken && shared.length === 0 ? ['XOAUTH2'] : shared
 }
 
-/** More challenges than any of the mechanisms has, with the report of an error. */
+/** More challenges than any mechanism needs, including one that reports an error. */
 const challengesMax = 4
 
 /** The client's side of one login. Challenges and responses are in base64. */
@@ -44,14 +44,14 @@ export class SaslExchange {
     this.#responses = responsesOf(mechanism, login, server)
   }
 
-  /** Until then, a refusal is about the mechanism and says nothing about the credentials. */
+  /** Until this is true, a rejection concerns the mechanism and says nothing about the credentials. */
   get hasResponded(): boolean {
     return this.#turn > 0
   }
 
   /**
-   * What follows the command's name. Only PLAIN gets its response here, if that has at most `charsMax`.
-   * Tokens are longer than servers allow a command to be (RFC 4954 §4, RFC 5034 §4).
+   * The command's arguments. Only PLAIN sends an initial response, if it fits in `charsMax`. Tokens exceed
+   * the command length that servers allow (RFC 4954 §4, RFC 5034 §4).
    */
   start(charsMax: number): string {
     const response = this.#mechanism === 'PLAIN' ? this.#responses[0]?.('') : undefined
@@ -68,7 +68,7 @@ export class SaslExchange {
   }
 }
 
-/** A server that refuses a token explains itself in a challenge, and waits for a dummy response. */
+/** A server that rejects a token sends the reason as a challenge, and waits for a dummy response. */
 function responsesOf(
   mechanism: Mechanism,
   login: Credentials,
@@ -99,8 +99,8 @@ export const isUnsupported = (error: unknown): error is DialogueError =>
   error instanceof DialogueError && error.category === 'unsupported'
 
 /**
- * Logs in by the first method that the server supports. Credentials that it has checked and rejected are not
- * tried another way, which would count as a second failure.
+ * Logs in with the first method that the server supports. Rejected credentials are not retried with another
+ * method, which would count as a second failed login.
  */
 export async function logInByFirst<Method>(
   methods: readonly Method[],
@@ -120,12 +120,12 @@ export async function logInByFirst<Method>(
   throw none(last)
 }
 
-/** The same refusal, known to be about the login method. Any other error stays as it is. */
+/** Reclassifies a permanent rejection as an unsupported login method. Other errors are returned unchanged. */
 export const asUnsupported = (error: unknown): unknown =>
   error instanceof DialogueError && error.category === 'permanent' && error.reply !== undefined
     ? new DialogueError('unsupported', error.message, { reply: error.reply })
     : error
 
-/** Whether the words of a refusal blame the login method, and not the credentials. */
+/** Whether a rejection's text points to the login method rather than the credentials. */
 export const blamesMethod = (response: string): boolean =>
   /\b(unsupported|unknown|invalid) (\w+ )?mechanism\b|\b(plain|clear) ?text\b/i.test(response)

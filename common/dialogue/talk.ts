@@ -1,6 +1,6 @@
 /**
- * One attempt at one server address, stage by stage, under one deadline. The protocol that leads the dialogue
- * says what is a stage; here each is timed, cut off when its time is over, and named where it fails.
+ * One attempt at one server address, stage by stage, under one deadline. The protocol client defines the
+ * stages. This class times them, enforces their timeouts, and records which one failed.
  */
 import type { SecureContext } from 'node:tls'
 import { errorMessage, isMailscoutError } from '../errors.ts'
@@ -16,27 +16,26 @@ export type TalkOptions = TlsChoices & {
   port: number
   /** The server's name, for SNI and its certificate. */
   host: string
-  /** Takes the place of `ca` and `legacy_tls`. Make it once for many dialogues. */
+  /** Overrides `ca` and `legacy_tls`. Create it once and reuse it. */
   tlsContext?: SecureContext | undefined
   /** How long the whole attempt may take, in milliseconds from the call. */
   deadlineMs: number
   /** How long connecting alone may take; default 30 s (as Postfix), at most the deadline. */
   connectMs?: number | undefined
   /**
-   * How long connecting, greeting and TLS may take together, where another server is to have its turn;
-   * default: the deadline alone counts.
+   * The timeout for connecting, greeting and TLS together, which leaves time to try another server. By
+   * default only the deadline applies.
    */
   openingMs?: number | undefined
-  /** How long the TLS handshake alone may take, where plain text is to have its turn. */
+  /** The timeout for the TLS handshake alone, which leaves time to fall back to plain text. */
   handshakeMs?: number | undefined
   /** The local IP address to connect from. */
   localAddress?: string | undefined
-  /** Gives the attempt up early, as the deadline would. */
+  /** Aborts the attempt early, as the deadline would. */
   signal?: AbortSignal | undefined
   runtime: Runtime
 }
 
-/** How the dialogue went. */
 export type TalkReport = {
   stages: readonly StageTime[]
   reached: readonly Reached[]
@@ -45,13 +44,13 @@ export type TalkReport = {
 
 const connectMsDefault = 30_000
 /**
- * A server that has begun its greeting is alive, and gets this long even where others wait for their turn.
+ * A server that has begun its greeting is alive, so it gets this long even if other servers remain to try.
  */
 const slowGreetingMsMax = 60_000
-/** After its certificate was rejected, a server gets this long to greet, so that we can say goodbye. */
+/** After its certificate was rejected, a server gets this long to greet, so that we can quit properly. */
 const partingMsMax = 1000
 /**
- * A session ticket comes within a round trip after the handshake. A server without tickets costs this much.
+ * A session ticket arrives within a round trip of the handshake. A server without tickets costs this much.
  */
 const ticketMs = (connectTookMs: number): number => Math.min(2 * connectTookMs + 25, 500)
 
@@ -62,7 +61,7 @@ export class Talk<Reply> {
   #stage = 'connect'
   /** The server has answered in its protocol. */
   greeted = false
-  /** What was asked for may have been done, although its answer is missing. */
+  /** The server may have carried out the request, although its response is missing. */
   acceptedUnknown = false
 
   constructor(protocol: Protocol<Reply>, options: TalkOptions) {
@@ -84,9 +83,8 @@ export class Talk<Reply> {
   }
 
   /**
-   * Leads the dialogue to its end; the connection is closed in the background.
-   * @throws DialogueFailure for all that happens on the wire, and MailscoutError for a fault of the caller's
-   * own.
+   * Runs the session to its end, and closes the connection in the background.
+   * @throws DialogueFailure for any network or protocol failure, and MailscoutError for a caller error.
    */
   async run<T>(lead: () => Promise<T>): Promise<T> {
     const result = await this.step(this.#options.deadlineMs, lead)
@@ -94,7 +92,7 @@ export class Talk<Reply> {
     return result
   }
 
-  /** As `run`, for a part of a longer session: the connection stays open unless `lead` fails. */
+  /** Like `run`, for part of a longer session: the connection stays open unless `dialogue` fails. */
   async step<T>(deadlineMs: number, lead: () => Promise<T>): Promise<T> {
     const { runtime, signal } = this.#options
     const cancelDeadline = runtime.setTimer(deadlineMs, () => this.#timeOut(deadlineMs))
@@ -102,14 +100,14 @@ export class Talk<Reply> {
     const abort = () => this.channel.giveUp(aborted())
     signal?.addEventListener('abort', abort, { once: true })
     if (signal?.aborted) {
-      // Between two steps no reply is outstanding, so there can be a goodbye.
+      // Between two steps no reply is outstanding, so we can quit properly.
       this.channel.quit(aborted())
       abort()
     }
     try {
       return await lead()
     } catch (error) {
-      // Says goodbye also after a refusal, as protocols ask. A channel that has ended ignores this.
+      // Quit properly after a rejection too, as the protocols require. An ended channel ignores this.
       this.channel.quit()
       throw this.#failure(error)
     } finally {
@@ -125,7 +123,7 @@ export class Talk<Reply> {
     )
   }
 
-  /** Puts TLS on the connection. `verify`: only with a good certificate. */
+  /** Upgrades the connection to TLS. With `verify`, the certificate must be valid. */
   async secure(verify: boolean): Promise<void> {
     const { channel } = this
     const { host, tlsContext, legacy_tls: isLegacy = false, handshakeMs } = this.#options
@@ -141,7 +139,7 @@ export class Talk<Reply> {
     }
   }
 
-  /** All that comes before the server is ready for what we want of it. */
+  /** Runs the connect, greeting and TLS stages under `openingMs`. */
   async opening<T>(work: () => Promise<T>): Promise<T> {
     const { runtime, openingMs } = this.#options
     if (openingMs === undefined) return await work()
@@ -168,7 +166,9 @@ export class Talk<Reply> {
     }
   }
 
-  /** Ends the attempt where `work` takes longer than this; undefined: the deadline alone counts. */
+  /**
+   * Ends the attempt if `work` takes longer than `limitMs`. If that is undefined, only the deadline applies.
+   */
   async within<T>(limitMs: number | undefined, work: () => Promise<T>): Promise<T> {
     if (limitMs === undefined) return await work()
     const cancel = this.#options.runtime.setTimer(limitMs, () => this.#notReady(limitMs))

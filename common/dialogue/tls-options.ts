@@ -1,29 +1,29 @@
-/** What a private CA and `legacy_tls` mean for TLS, for our own clients and for the libraries alike. */
+/** Builds the TLS options for a private CA and `legacy_tls`, for both our own clients and libraries. */
 import { constants } from 'node:crypto'
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls'
 
 export type TlsChoices = {
-  /** Authorities to trust besides the public ones (PEM). */
+  /** CAs to trust in addition to the public ones (PEM). */
   ca?: string | undefined
   /** Also accept TLS 1.0 and 1.1, short keys and SHA-1. */
   legacy_tls?: boolean | undefined
 }
 
 /**
- * A key is sent for the first alone, so that must be one that every server takes. Otherwise the server asks
- * again, and Dovecot then chooses P-384: a round trip more, and four times the CPU time.
+ * A key share is sent only for the first group, so every server must support it. Otherwise the server asks
+ * for a retry, and Dovecot then chooses P-384: an extra round trip, and four times the CPU time.
  */
 const keyExchanges = 'X25519:X25519MLKEM768:P-256:P-384:P-521'
 
 const legacy: SecureContextOptions = {
   minVersion: 'TLSv1',
   ciphers: 'DEFAULT:@SECLEVEL=0',
-  // Servers from before RFC 5746.
+  // For servers that predate RFC 5746.
   secureOptions: constants.SSL_OP_LEGACY_SERVER_CONNECT,
 }
 
 const contextsMax = 256
-/** In the order of their last use. */
+/** An LRU cache. */
 const contexts = new Map<string, SecureContext>()
 
 /** For `tls.connect`, and for libraries that pass their options on to it. */
@@ -31,7 +31,7 @@ export const tlsOptionsOf = (choices: TlsChoices): { secureContext: SecureContex
   secureContext: tlsContextOf(choices),
 })
 
-/** Shared, because making one takes about a millisecond. */
+/** Cached, because creating a context takes about a millisecond. */
 export function tlsContextOf(choices: TlsChoices): SecureContext {
   const key = `${choices.legacy_tls ? 'legacy' : ''} ${choices.ca ?? ''}`
   const context = contexts.get(key) ?? createContext(choices)
@@ -43,7 +43,7 @@ export function tlsContextOf(choices: TlsChoices): SecureContext {
 }
 
 function createContext({ ca, legacy_tls }: TlsChoices): SecureContext {
-  // People also give an intermediate certificate, or that of the server itself.
+  // Users may also supply an intermediate certificate, or the server's own.
   const context = withKeyExchanges({ ...(legacy_tls && legacy), allowPartialTrustChain: ca !== undefined })
   // The option `ca` replaces the public roots, and parsing them again would block the probe for each
   // customer. This adds to a copy of the store that belongs to this context alone.
@@ -55,7 +55,7 @@ function withKeyExchanges(options: SecureContextOptions): SecureContext {
   try {
     return createSecureContext({ ...options, ecdhCurve: keyExchanges })
   } catch {
-    // A responder may run on a Node that does not know all of them.
+    // A responder may run on a Node version that does not support all of these groups.
     return createSecureContext(options)
   }
 }

@@ -1,7 +1,7 @@
 /** Says in plain words why a TLS handshake failed. Pure. */
 import { printable } from '../printable.ts'
 
-/** By OpenSSL's reason. `legacy_tls` helps with each of these. */
+/** Matched against OpenSSL's reason. `legacy_tls` helps with each of these. */
 const outdated: readonly [RegExp, string][] = [
   [
     /unsupported protocol|alert protocol version|version too low/,
@@ -20,8 +20,8 @@ const outdated: readonly [RegExp, string][] = [
 export const notTls = 'the server did not answer in TLS'
 
 /**
- * The end of a sentence, without a full stop; undefined if the error is not a known one of TLS.
- * `option`: what the user calls `legacy_tls` in this place.
+ * Returns the end of a sentence, without a full stop, or undefined if this is not a known TLS error. `option`
+ * is the name under which the user sets `legacy_tls`.
  */
 export function explainTls(error: unknown, isLegacy = false, option = 'legacy_tls'): string | undefined {
   if (!(error instanceof Error)) return undefined
@@ -36,7 +36,7 @@ export function explainTls(error: unknown, isLegacy = false, option = 'legacy_tl
 
 export function tlsProblem(error: Error, isLegacy: boolean): string {
   const code = codeOf(error)
-  // The message of OpenSSL has a thread and a source file around its reason.
+  // OpenSSL's message surrounds the reason with a thread id and a source file.
   const response = 'library' in error && 'reason' in error ? error.reason : error.message
   const raw = printable(`${code === '' ? '' : `${code}: `}${response}`)
   return explainTls(error, isLegacy) ?? raw.trim().replace(/\.$/, '').slice(0, 300)

@@ -20,7 +20,7 @@ import {
 export type AskOptions = {
   /** The CD bit: answer even if DNSSEC validation fails. */
   checkingDisabled?: boolean
-  /** Ask the resolver again, whatever our cache holds. */
+  /** Bypass our cache. */
   fresh?: boolean
 }
 
@@ -31,13 +31,13 @@ export type DnsClient = {
 
 export type DnsClientOptions = {
   runtime: Runtime
-  /** `ADDRESS`, `ADDRESS:PORT` or `[ADDRESS]:PORT`. Empty means the system's. */
+  /** `ADDRESS`, `ADDRESS:PORT` or `[ADDRESS]:PORT`. Empty means the system's resolvers. */
   servers: readonly string[]
   /** Ends every look-up as `aborted`. */
   signal: AbortSignal
   /** Further look-ups fail as `budget`. Answers from the cache are free. */
   lookupsMax: number
-  /** For each try. */
+  /** Per attempt. */
   timeoutMs?: number
 }
 

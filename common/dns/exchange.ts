@@ -1,4 +1,4 @@
-/** One question to one resolver: over UDP, and over TCP if the response was truncated (RFC 7766 §5). */
+/** One query to one resolver: over UDP, and over TCP if the response was truncated (RFC 7766 §5). */
 import { createSocket } from 'node:dgram'
 import { connect, isIP } from 'node:net'
 import packet, { type DecodedPacket } from 'dns-packet'
@@ -10,7 +10,7 @@ export type ExchangeOptions = { runtime: Runtime; timeoutMs: number; signal: Abo
 
 type Server = { host: string; port: number }
 type Outcome = DecodedPacket | DnsFailure | 'truncated'
-/** Undefined: the message is no response to our query. */
+/** Returns undefined if the message is not a response to our query. */
 type Reader = (message: Buffer) => Outcome | undefined
 /** Returns a function that closes the socket. */
 type Transport = (server: Server, query: Buffer, read: Reader, end: (outcome: Outcome) => void) => () => void
@@ -58,7 +58,7 @@ function readResponse(message: Buffer, id: number, { name, type }: Question): Ou
   if (message.length < headerBytes || message.readUInt16BE(0) !== id) return undefined
   const flags = message.readUInt16BE(2)
   if ((flags & responseBit) === 0) return undefined
-  // Before decoding, because a truncated message may end in the middle of a record.
+  // Checked before decoding, because a truncated message may end in the middle of a record.
   if ((flags & packet.TRUNCATED_RESPONSE) !== 0) return 'truncated'
   try {
     const response = packet.decode(message)
@@ -88,7 +88,7 @@ function within(
   })
 }
 
-/** A socket per query has a random port, and being connected it hears nobody else (RFC 5452 §9). */
+/** A socket per query gets a random port, and connecting it filters out other senders (RFC 5452 §9). */
 const overUdp: Transport = ({ host, port }, query, read, end) => {
   const socket = createSocket(isIP(host) === 6 ? 'udp6' : 'udp4')
   socket.on('error', () => end('unreachable'))

@@ -5,7 +5,7 @@ export type Mx = { exchange: string; priority: number }
 /** RFC 6698 §2.1. `data` is hexadecimal, in lower case. */
 export type Tlsa = { usage: number; selector: number; matchingType: number; data: string }
 
-/** Names are in lower case without the final dot, so the root is empty. The strings of a TXT are joined. */
+/** Names are in lower case without the final dot, so the root is empty. A TXT record's strings are joined. */
 export type RecordData = {
   A: string
   AAAA: string
@@ -19,7 +19,7 @@ export type RecordData = {
 }
 export type RecordType = keyof RecordData
 
-/** `budget` and `aborted` are limits of our own. */
+/** `budget` and `aborted` come from our own limits. */
 export type DnsFailure =
   | 'servfail'
   | 'refused'
@@ -35,9 +35,9 @@ export type DefiniteAnswer<T> = {
   records: T[]
   /** The AD bit: the resolver says that it has validated the answer. */
   secure: boolean
-  /** Where the aliases end; the name itself if it is none. */
+  /** The end of the CNAME chain, or the name itself if it is not an alias. */
   canonicalName: string
-  /** The resolver that answered. Absent for a name that cannot exist, which is not asked. */
+  /** The resolver that answered. Absent for an invalid name, which is not queried. */
   server?: string
 }
 export type FailedAnswer = { status: 'failed'; reason: DnsFailure }

@@ -1,4 +1,4 @@
-/** What the doctors of probe and coordinator both look at. They change nothing. */
+/** The read-only checks that the probe's and the coordinator's `doctor` commands share. */
 import { once } from 'node:events'
 import { accessSync, constants, statfsSync } from 'node:fs'
 import { WebSocket } from 'ws'
@@ -12,7 +12,7 @@ export const answerMsMax = 10_000
 const freeBytesMin = 1e9
 const clockErrorMsMax = 2000
 
-/** What `look` throws is the fault that `advice` is about. */
+/** If `check` throws, its error is reported together with `advice`. */
 export async function examine(what: string, advice: string, look: () => Promise<string>): Promise<Finding> {
   try {
     return passed(`${what}: ${await look()}`)
@@ -21,7 +21,7 @@ export async function examine(what: string, advice: string, look: () => Promise<
   }
 }
 
-/** Prints them, and returns the exit status. */
+/** Returns the exit status. */
 export function printFindings(findings: readonly Finding[], write: (text: string) => void): number {
   write(findings.map(findingLines).join(''))
   return findings.some(({ kind }) => kind === 'fault') ? 1 : 0
@@ -44,12 +44,14 @@ export function evaluateClock(behindMs: number, by: string): Finding {
   )
 }
 
-/** Asks the coordinator at this address of the probe link. Returns its time, good to half a second. */
+/**
+ * Checks that the coordinator is reachable at this probe link URL. Returns its time, within half a second.
+ */
 export async function reachCoordinator(link: string, proxies: Proxies): Promise<number> {
   const signal = AbortSignal.timeout(answerMsMax)
   const url = new URL('readyz', link.replace(/^ws/, 'http'))
   const answer = await sendRequest({ url, method: 'GET', headers: {} }, { proxies, signal })
-  // A proxy may pass nothing but the link.
+  // Only 5xx fails, because a proxy may forward nothing but the probe link.
   if (answer.status >= 500) throw new Error(`/readyz answers ${answer.status}`)
   const socket = new WebSocket(link, webSocketProxy(new URL(link), proxies, answerMsMax))
   socket.on('error', () => {})

@@ -1,4 +1,4 @@
-/** What `explain` and `doctor` have found, as lines for a terminal. */
+/** The results of `explain` and `doctor`, formatted for a terminal. */
 
 export type Finding = {
   kind: 'ok' | 'fault' | 'note'
@@ -22,5 +22,5 @@ export const findingLines = ({ kind, found, advice }: Finding): string =>
 
 const shown = (text: string): string => printable(text.replace(/\n\s*/g, '\n         '))
 
-/** Words of others may hold control characters, and a terminal would obey them. Line ends stay. */
+/** Strips control characters from untrusted text, because a terminal would interpret them. Keeps newlines. */
 export const printable = (text: string): string => text.replace(/[^\P{Cc}\n]+/gu, ' ')

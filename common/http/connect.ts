@@ -7,7 +7,7 @@ import { hostOf, type Proxies, type ProxyServer, portOf, proxyFor, usesTls } fro
 import { localAddresses } from './resolve.ts'
 
 export type ConnectOptions = {
-  /** Connect only to these, and let nobody resolve the name again, not even the proxy. */
+  /** Connect only to these addresses. The name is not resolved again, not even by the proxy. */
   addresses?: readonly string[] | undefined
   /** Has no effect once the connection is made. */
   signal: AbortSignal
@@ -26,7 +26,7 @@ export class ProxyError extends Error {
   }
 }
 
-/** Also sees a name that the hosts file gives to this machine. */
+/** Like `proxyFor`, but also detects names that the hosts file maps to this machine. */
 export const chooseProxy = (url: URL, proxies: Proxies, addresses?: readonly string[]) =>
   proxyFor(url, proxies, addresses) && proxyFor(url, proxies, addresses ?? localAddresses(hostOf(url)))
 
@@ -87,7 +87,7 @@ const lookupOf =
   }
 
 async function established(socket: Socket, event: string, signal: AbortSignal): Promise<Socket> {
-  // An error while the socket changes hands must not end the process. The next user sees it closed.
+  // An error while the socket is handed over must not crash the process. The next user finds it closed.
   socket.on('error', () => {})
   try {
     await once(socket, event, { signal })

@@ -4,7 +4,7 @@ import type { Environment } from '../config.ts'
 import { parseNetwork } from '../smtp/address-policy.ts'
 import { unquoted } from '../typed.ts'
 
-/** `origin` has no credentials, so messages may name it. */
+/** `origin` has no credentials, so error messages may include it. */
 export type ProxyServer = { readonly origin: string; readonly headers: Readonly<Record<string, string>> }
 
 type Exception = { matches: (host: string) => boolean; port?: number }
@@ -13,18 +13,18 @@ export type Proxies = {
   readonly http?: ProxyServer | undefined
   readonly https?: ProxyServer | undefined
   readonly exceptions: readonly Exception[]
-  /** For the log. Other programs share these variables, so a value we cannot use must not stop the start. */
+  /** For the log. Other programs share these variables, so an unusable value must not prevent startup. */
   readonly warnings: readonly string[]
 }
 
 export const noProxies: Proxies = { exceptions: [], warnings: [] }
 
-/** A proxy would take these for itself. */
+/** Never proxied, because a proxy would connect to its own loopback. */
 const loopback = ['localhost', '127.0.0.0/8', '0.0.0.0', '::1', '::', '::ffff:127.0.0.0/104'].map(
   parseException,
 )
 
-/** What `readProxies` reads. Unlike its result, this can be passed to another thread. */
+/** The variables that `readProxies` reads. Unlike its result, they can be passed to another thread. */
 export const proxyVariablesOf = (environment: Environment): Environment =>
   Object.fromEntries(Object.entries(environment).filter(([name]) => /^(https?|no)_proxy$/i.test(name)))
 
@@ -43,7 +43,7 @@ export function readProxies(environment: Environment): Proxies {
   return { http: server('HTTP_PROXY'), https: server('HTTPS_PROXY'), exceptions, warnings }
 }
 
-/** `addresses`: those of the URL's host, if they are known. Undefined means a direct connection. */
+/** `addresses` are those of the URL's host, if known. Returns undefined for a direct connection. */
 export function proxyFor(
   url: URL,
   proxies: Proxies,

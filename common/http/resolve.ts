@@ -1,6 +1,6 @@
 /**
- * Resolves host names that others have chosen. `dns.lookup` blocks one of libuv's four threads until the name
- * server answers, and cannot be cancelled, so a few names that hang would delay every other lookup.
+ * Resolves user-supplied host names. `dns.lookup` blocks one of libuv's four threads until the name server
+ * answers, and cannot be cancelled, so a few names that hang would delay every other lookup.
  */
 import { Resolver } from 'node:dns/promises'
 import { readFileSync } from 'node:fs'
@@ -16,7 +16,7 @@ export function localAddresses(host: string): string[] {
   return isLocalhost(host) ? ['127.0.0.1', '::1'] : addressesInHostsFile(readHostsFile(), host)
 }
 
-/** At least one address, IPv4 first. `nameServers`: by default those of the system. */
+/** Returns at least one address, IPv4 first. `nameServers` defaults to the system's. */
 export async function resolveHost(
   host: string,
   { signal, nameServers }: { signal: AbortSignal; nameServers?: readonly string[] | undefined },
@@ -24,7 +24,7 @@ export async function resolveHost(
   const local = localAddresses(host)
   if (local.length > 0) return local
   signal.throwIfAborted()
-  // A resolver of its own, because `cancel` ends all of a resolver's queries.
+  // A separate resolver, because `cancel` ends all of a resolver's queries.
   const resolver = new Resolver(resolverOptions)
   if (nameServers !== undefined) resolver.setServers(nameServers)
   const cancel = () => resolver.cancel()

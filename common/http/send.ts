@@ -1,8 +1,8 @@
 /**
- * One HTTP request on a connection of its own. Redirects are not followed.
+ * One HTTP request on its own connection. Redirects are not followed.
  *
- * It uses `node:http` because `fetch` does not tell whether a request may have reached the other side. No
- * connection is reused: one that the server has just closed would leave that open.
+ * This uses `node:http`, because `fetch` does not reveal whether a request may have reached the server.
+ * Connections are not reused, because one that the server has just closed would leave the same doubt.
  */
 import { request as httpRequest, type IncomingHttpHeaders, type IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
@@ -15,16 +15,16 @@ export type HttpResponse = { status: number; headers: IncomingHttpHeaders; body:
 
 type SendOptions = ConnectOptions & {
   proxies: Proxies
-  /** A longer body is cut off. */
+  /** A longer response body is truncated. */
   bodyBytesMax?: number
-  /** Called when the first byte may leave. A failure before that means that nothing was sent. */
+  /** Called just before the first byte is sent. A failure before that means that nothing was sent. */
   onSending?: () => void
 }
 
-/** `forwarder`: the socket ends at this proxy, which makes the request for us. */
+/** With `forwarder`, the socket is connected to that proxy, which makes the request for us. */
 type Connection = { socket: Socket; forwarder?: ProxyServer }
 
-/** How proxies say that they open no tunnel to this port. Squid allows only 443 by default. */
+/** The statuses with which proxies refuse a tunnel to a port. Squid allows only 443 by default. */
 const tunnelForbidden: readonly unknown[] = [403, 405, 501]
 
 export async function sendRequest(request: HttpRequest, options: SendOptions): Promise<HttpResponse> {
@@ -38,14 +38,16 @@ export async function sendRequest(request: HttpRequest, options: SendOptions): P
   }
 }
 
-/** Plain HTTP also prefers a tunnel: only there can a server that is down be told from a lost answer. */
+/**
+ * Plain HTTP also prefers a tunnel, the only way to distinguish a server that is down from a lost response.
+ */
 async function open(url: URL, options: SendOptions): Promise<Connection> {
   const proxy = chooseProxy(url, options.proxies, options.addresses)
   try {
     return { socket: await connect(url, proxy, options) }
   } catch (error) {
     const isForbidden = error instanceof ProxyError && tunnelForbidden.includes(error.status)
-    // A forwarding proxy resolves the name itself, so it cannot be held to the given addresses.
+    // A forwarding proxy resolves the name itself, so it cannot be restricted to the given addresses.
     if (proxy === undefined || !isForbidden || usesTls(url) || options.addresses !== undefined) throw error
     return { socket: await connectToProxy(proxy, options.signal), forwarder: proxy }
   }
@@ -67,7 +69,7 @@ function converse(
       createConnection: () => socket,
       signal,
     })
-    // With a status line there is an answer, and later errors only cut its body short.
+    // A status line counts as a response, and later errors only truncate its body.
     sending.on('response', (response) => resolve(readResponse(response, bodyBytesMax)))
     sending.on('error', (error) => reject(signal.aborted ? signal.reason : error))
     sending.on('close', () => reject(new Error('the connection was closed without a response')))
@@ -76,7 +78,7 @@ function converse(
   })
 }
 
-/** Never rejects, because a status with half a body is still an answer. */
+/** Never rejects, because a status with a partial body is still a response. */
 function readResponse(response: IncomingMessage, bytesMax: number): Promise<HttpResponse> {
   return new Promise((resolve) => {
     const chunks: Buffer[] = []

@@ -1,7 +1,7 @@
-/** Folder names as people type them and as IMAP servers write them. Pure. */
+/** Converts between folder names as users type them and as IMAP servers encode them. Pure. */
 import type { ImapData } from './reply.ts'
 
-/** `name`: as the server writes it. */
+/** `name` is in the server's encoding. */
 export type ListedFolder = { name: string; marks: string; delimiter: string }
 
 /** Modified UTF-7 (RFC 3501 §5.1.3): `Prüfung` is `Pr&APw-fung`, and `R&D` is `R&-D`. */
@@ -38,7 +38,7 @@ export const listedFolders = (data: readonly ImapData[]): ListedFolder[] =>
     }
   })
 
-/** What the user's own folders begin with, such as `INBOX.`, from the response to NAMESPACE (RFC 2342). */
+/** The prefix of the user's own folders, such as `INBOX.`, from the response to NAMESPACE (RFC 2342). */
 export function personalPrefix(data: readonly ImapData[]): string {
   const line = data.find(({ text }) => namespaceLine.test(text))
   const [, written = '', between = ''] = namespaceLine.exec(line?.text ?? '') ?? []
@@ -48,8 +48,8 @@ export function personalPrefix(data: readonly ImapData[]): string {
 }
 
 /**
- * The server's name of the folder that somebody typed as a mail client shows it: perhaps without the prefix,
- * with `/` between the levels, or in another case. A name that was typed in the server's encoding fits too.
+ * Finds the server's name for a folder that was typed as a mail client shows it: perhaps without the prefix,
+ * with `/` between levels, or in a different case. A name in the server's encoding matches too.
  */
 export function findFolder(
   typed: string,

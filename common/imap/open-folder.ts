@@ -1,13 +1,13 @@
-/** Opens a folder by the name that a person knows it by. */
+/** Opens a folder by the name that the user typed. */
 import { encodeFolder, findFolder, listedFolders, personalPrefix } from './folders.ts'
 import { textIn } from './reply.ts'
 import { type ImapSession, isRefused } from './session.ts'
 
 export type OpenFolder = {
-  /** As the server writes it. */
+  /** In the server's encoding. */
   name: string
   messages: number
-  /** A UID names a message only as long as this stays the same. */
+  /** UIDVALIDITY: UIDs are valid only as long as this stays the same. */
   validity: string | undefined
   /** Messages that arrive from now on have at least this UID. */
   uidNext: number | undefined
@@ -15,7 +15,7 @@ export type OpenFolder = {
 
 type Command = 'EXAMINE' | 'SELECT'
 
-/** One command where the name fits as it is. Only after a refusal is the server asked what it needs. */
+/** Tries the name as typed first. Only after a rejection does it send ID and look the folder up. */
 export async function openFolder(session: ImapSession, how: Command, typed: string): Promise<OpenFolder> {
   const isInbox = typed.toUpperCase() === 'INBOX'
   // Only IMAP4rev2 has names in UTF-8.
@@ -38,7 +38,7 @@ export async function openFolder(session: ImapSession, how: Command, typed: stri
   }
 }
 
-/** `name`: as the server writes it. */
+/** `name` must be in the server's encoding. */
 export async function openNamed(session: ImapSession, how: Command, name: string): Promise<OpenFolder> {
   const data = await session.command(how, name)
   const uidNext = textIn(data, /\[UIDNEXT (\d+)\]/i)

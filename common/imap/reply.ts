@@ -1,15 +1,15 @@
-/** Reads what an IMAP server says (RFC 9051 §7). Pure: bytes in, whole replies out. */
+/** Parses IMAP server responses (RFC 9051 §7). Pure: bytes in, complete replies out. */
 import type { ReplyParser } from '../dialogue/channel.ts'
 import { printable } from '../printable.ts'
 
-/** An untagged line. In the text, `{3}` stands where a literal of three bytes did. */
+/** An untagged line. In `text`, `{3}` marks the position of a three-byte literal. */
 export type ImapData = { text: string; literals: Buffer[] }
-/** `last`: the greeting, the status of a command, a request to go on, or BYE. */
+/** `last` is the greeting, a command's status, a continuation request, or BYE. */
 export type ImapReply = { data: ImapData[]; last: string }
 
-/** More than a mail of ours, or the list of ten thousand folders. */
+/** More than one of our messages, or a list of ten thousand folders. */
 const replyBytesMax = 1024 * 1024
-/** Of a longer literal the rest is dropped: some servers send a whole message when asked for its start. */
+/** Longer literals are truncated, because some servers send a whole message when asked for its start. */
 const literalBytesMax = 512 * 1024
 const droppedBytesMax = 64 * 1024 * 1024
 const lineFeed = 0x0a
@@ -24,7 +24,7 @@ export class ImapParser implements ReplyParser<ImapReply> {
   #bytesToDrop = 0
   readonly #onData: ((line: ImapData) => void) | undefined
 
-  /** `onData` is told of each untagged line at once, before its reply is complete. */
+  /** `onData` is called for each untagged line immediately, before its reply is complete. */
   constructor(awaitsGreeting: boolean, onData?: (line: ImapData) => void) {
     this.#awaitsGreeting = awaitsGreeting
     this.#onData = onData
@@ -59,7 +59,7 @@ export class ImapParser implements ReplyParser<ImapReply> {
     return replies
   }
 
-  /** With the literals that interrupt it; undefined until it is whole. */
+  /** The next line, including its literals. Undefined until it is complete. */
   #takeLine(): ImapData | undefined {
     const line = this.#line
     do {
@@ -74,9 +74,9 @@ export class ImapParser implements ReplyParser<ImapReply> {
       const end = this.#rest.indexOf(lineFeed)
       if (end < 0) return undefined
       const text = printable(this.#take(end + 1).toString()).trimEnd()
-      // Some servers pad their responses with NUL bytes, which are blanks by now.
+      // Some servers pad their responses with NUL bytes, which `printable` has turned into spaces.
       line.text += line.text === '' ? text.trimStart() : text
-      // The words of a status are free text, and may end in anything.
+      // A status response has free text, which may happen to end like a literal.
       const size = /^\S+ (OK|NO|BAD|BYE)\b/i.test(line.text) ? undefined : /\{(\d+)\}$/.exec(text)?.[1]
       if (size !== undefined) {
         this.#literalBytes = Math.min(Number(size), literalBytesMax)
@@ -94,10 +94,10 @@ export class ImapParser implements ReplyParser<ImapReply> {
   }
 }
 
-/** The first group of the pattern, in the first line that it fits. */
+/** The pattern's first group, from the first line that matches. */
 export const textIn = (data: readonly ImapData[], pattern: RegExp): string | undefined =>
   data.map(({ text }) => pattern.exec(text)?.[1]).find((found) => found !== undefined)
 
-/** When the server received the mail that was fetched; NaN if it does not say. */
+/** When the server received the fetched message; NaN if it does not say. */
 export const internalDateMs = (data: readonly ImapData[]): number =>
   Date.parse(textIn(data, /INTERNALDATE "\s?([^"]+)"/i)?.replace(/-(\w+)-/, ' $1 ') ?? '')

@@ -1,14 +1,14 @@
-/** The forms of IMAP's SEARCH. Pure. */
+/** Formats and parses IMAP SEARCH. Pure. */
 import { type ImapData, textIn } from './reply.ts'
 
 /** `23-Nov-2026` */
 export const searchDate = (wallMs: number): string =>
   new Date(wallMs).toUTCString().split(' ').slice(1, 4).join('-')
 
-/** Older ones have their turn when these are gone. */
+/** Older messages are handled once these are gone. */
 const uidsMax = 10_000
 
-/** Of `SEARCH 4 5 6 9`, or of IMAP4rev2's `ESEARCH … ALL 4:6,9`; the newest first. */
+/** Parses `SEARCH 4 5 6 9` or IMAP4rev2's `ESEARCH … ALL 4:6,9`. Newest first. */
 export function uidsIn(data: readonly ImapData[]): number[] {
   const set = textIn(data, /^\* (?:SEARCH|ESEARCH\b.*\bALL) ([\d:, ]+)/i) ?? ''
   const ranges = Array.from(set.matchAll(/(\d+)(?::(\d+))?/g), ([, one, other = one]) => ({

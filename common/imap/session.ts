@@ -27,18 +27,18 @@ const initialResponseCharsMax = 950
 
 export class ImapSession {
   readonly talk: Talk<ImapReply>
-  /** Told of each untagged response as it arrives. */
+  /** Called for each untagged response as it arrives. */
   onData: ((line: ImapData) => void) | undefined
   readonly #server: Endpoint
   readonly #clean: (text: string) => string
   #capabilities: ReadonlySet<string> = new Set()
-  /** A login changes what is offered, and not every server says so unasked. */
+  /** A login changes the capabilities, and not every server announces the new ones. */
   #knowsCapabilities = false
   #greeting = ''
   #hasIdentified = false
   #tag = 0
 
-  /** `login` is taken out of the server's words wherever they are reported. */
+  /** `login` is redacted from all server responses that are reported. */
   constructor(options: TalkOptions, login: Credentials | undefined) {
     this.#server = options
     this.#clean = redactor(login, options)
@@ -56,7 +56,7 @@ export class ImapSession {
     return this.offers(extension) || this.offers('IMAP4REV2')
   }
 
-  /** Up to the point where the server takes a login. Returns its greeting. */
+  /** Connects up to the point where the server accepts a login. Returns its greeting. */
   async open(tls: 'implicit' | 'starttls' | 'none', verify: boolean): Promise<string> {
     const { talk } = this
     await talk.connect()
@@ -72,13 +72,13 @@ export class ImapSession {
     if (!this.#knowsCapabilities) await this.askCapabilities()
     if (tls === 'starttls') {
       await talk.during('starttls', async () => {
-        // Nor is there a STARTTLS after PREAUTH, with which a proxy could keep the session in plain text.
+        // PREAUTH rules out STARTTLS too, so a proxy could use it to keep the session in plain text.
         if (!this.offers('STARTTLS') || this.#isPreauthenticated())
           throw new DialogueError('tls', 'The server does not offer STARTTLS, which is required here.')
         await this.command('STARTTLS')
       })
       await talk.secure(verify)
-      // What was offered in plain text no longer counts (RFC 9051 §6.2.1).
+      // Discard the capabilities that were announced in plain text (RFC 9051 §6.2.1).
       this.#capabilities = new Set()
       await this.askCapabilities()
     }
@@ -86,7 +86,7 @@ export class ImapSession {
   }
 
   async logIn(login: Credentials): Promise<void> {
-    // Dovecot never asks for it, and most checks go to one.
+    // Dovecot never requires ID, and most checks go to Dovecot servers.
     const mayWantId = !/\bDovecot\b/.test(this.#greeting)
     const isAnswered = mayWantId && (await this.#sendId())
     if (!this.#isPreauthenticated()) {
@@ -98,13 +98,13 @@ export class ImapSession {
         (last) => noLoginMethod(offered, login, last),
       )
     }
-    // Some servers take it only after the login.
+    // Some servers accept ID only after the login.
     if (mayWantId && !isAnswered) await this.identify()
   }
 
   /**
-   * Names the client after the login (RFC 2971), without which NetEase opens no folder. False if that has
-   * been done before, or is not offered.
+   * Sends ID after the login (RFC 2971), without which NetEase opens no folder. False if that was already
+   * done, or the server does not offer it.
    */
   async identify(): Promise<boolean> {
     if (this.#hasIdentified || !this.offers('ID')) return false
@@ -118,7 +118,7 @@ export class ImapSession {
     this.#knowsCapabilities = true
   }
 
-  /** Asks only if the server has not named them since the login. */
+  /** Sends CAPABILITY only if the server has not announced its capabilities since the login. */
   async learnCapabilities(): Promise<void> {
     if (this.#knowsCapabilities) return
     await this.optional('CAPABILITY')
@@ -126,8 +126,8 @@ export class ImapSession {
   }
 
   /**
-   * The untagged responses to the command, and last its status. `strings` are appended as arguments, as
-   * literals where they are not ASCII (RFC 3501 §4.3).
+   * Returns the command's untagged responses, followed by its status. `strings` are appended as arguments, as
+   * literals if they are not ASCII (RFC 3501 §4.3).
    */
   async command(start: string, ...strings: string[]): Promise<ImapData[]> {
     const lines: string[] = []
@@ -143,7 +143,7 @@ export class ImapSession {
     return await this.#exchange(lines.shift() ?? '', () => lines.shift() ?? '')
   }
 
-  /** A command that we can do without: nothing if the server refuses it. */
+  /** Like `command`, but returns an empty list if the server rejects it. */
   async optional(start: string, ...strings: string[]): Promise<ImapData[]> {
     try {
       return await this.command(start, ...strings)
@@ -162,14 +162,14 @@ export class ImapSession {
     return /^PREAUTH\b/i.test(this.#greeting)
   }
 
-  /** Whether the server has named itself in return. */
+  /** Returns whether the server identified itself in return. */
   async #sendId(): Promise<boolean> {
     if (!this.offers('ID')) return false
     const data = await this.optional('ID ("name" "Mailscout" "vendor" "Mailscout")')
     return textIn(data, /^\* ID (\(.+)/i) !== undefined
   }
 
-  /** `command`: LOGIN itself, which every server has unless it says otherwise. */
+  /** `command` means the LOGIN command, which every server supports unless it announces LOGINDISABLED. */
   #methodsFor(login: Credentials): (Mechanism | 'command')[] {
     const offered = [...this.#capabilities].flatMap((name) => /^AUTH=(.+)/.exec(name)?.[1] ?? [])
     const mechanisms = mechanismsFor(login, offered)
@@ -195,7 +195,7 @@ export class ImapSession {
     })
   }
 
-  /** Waits for the status of the command. `goOn` gives the line that the server asks for in between. */
+  /** Sends a command and waits for its status. `onContinue` supplies the line for a continuation request. */
   async #exchange(line: string, goOn: (prompt: string) => string | Promise<string>): Promise<ImapData[]> {
     const { channel } = this.talk
     this.#tag += 1
@@ -204,7 +204,7 @@ export class ImapSession {
     for (;;) {
       const { data, last } = await channel.reply()
       if (last.startsWith('+')) channel.write(`${await goOn(last.slice(1).trim())}\r\n`)
-      // A server that leaves has not refused the login.
+      // A server that closes the session has not rejected the login.
       else if (last.startsWith('* '))
         throw this.#error('The server ended the session:', last.slice(2), 'temporary')
       else if (last.startsWith(tag)) {
@@ -214,7 +214,7 @@ export class ImapSession {
         this.#noteCapabilities(textIn(data, /^(?:\* |\S+ OK \[)CAPABILITY ([^\]]*)/i))
         return data
       }
-      // Exchange says this without a tag, and nothing after it.
+      // Exchange sends this without a tag, and nothing after it.
       else if (/^Server Unavailable\b/i.test(last))
         throw this.#error('The server responded', last, 'temporary')
     }
@@ -239,11 +239,13 @@ export class ImapSession {
   }
 }
 
-/** The server has said NO or BAD to a command, and the session goes on. */
+/** The server responded NO or BAD to a command, and the session continues. */
 export const isRefused = (error: unknown): error is DialogueError =>
   error instanceof DialogueError && /^(NO|BAD)\b/i.test(responseIn(error)) && error.category === 'permanent'
 
-/** Exchange announces no LOGINDISABLED and answers BAD, which is about the command, not the password. */
+/**
+ * Exchange does not announce LOGINDISABLED but responds BAD, which concerns the command, not the password.
+ */
 function isAboutMethod(error: unknown): boolean {
   const response = responseIn(error)
   return (

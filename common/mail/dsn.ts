@@ -1,4 +1,4 @@
-/** Delivery status notifications: a strict reading of RFC 3464 inside RFC 6522, and of qmail's QSBMF. */
+/** Parses delivery status notifications strictly: RFC 3464 inside RFC 6522, and qmail's QSBMF. */
 import { anyOf } from '../patterns.ts'
 import { plainText } from './headers.ts'
 import { contentType, type Header, headerValue, type Message, readHeaders } from './message.ts'
@@ -11,7 +11,7 @@ export type DsnRecipient = {
   action: string
   /** RFC 3463: `5.1.1`. */
   status?: string
-  /** What the refusing server said, without the type. */
+  /** The rejecting server's response, without the type prefix. */
   diagnostic?: string
   remoteMta?: string
 }
@@ -21,7 +21,7 @@ const recipientsMax = 20
 const textMax = 1000
 const actions = new Set(['failed', 'delayed', 'delivered', 'relayed', 'expanded'])
 
-/** Undefined where the mail has no part with the fields of a report about a delivery. */
+/** Undefined if the message has no delivery-status part. */
 export function parseDsn(message: Message, parts: readonly Part[] = readParts(message)): Dsn | undefined {
   return parts
     .filter(({ type }) => /^message\/(global-)?delivery-status$/.test(type))
@@ -29,7 +29,7 @@ export function parseDsn(message: Message, parts: readonly Part[] = readParts(me
     .find((report) => report !== undefined)
 }
 
-/** The same fields within a text, as Sendmail's older relatives and Amazon WorkMail write them. */
+/** Parses the same fields from a text part, where older Sendmail derivatives and Amazon WorkMail put them. */
 export function parseDsnInText(parts: readonly Part[]): Dsn | undefined {
   const texts = parts
     .filter(({ type }) => /^(text|multipart)\//.test(type))
@@ -38,7 +38,7 @@ export function parseDsnInText(parts: readonly Part[]): Dsn | undefined {
   return report === undefined ? undefined : readReport(report)
 }
 
-/** A report by its outer marks, where it has no fields: who sent it, or what it says of itself at the top. */
+/** Recognizes a bounce without DSN fields by its sender, headers or opening text. */
 export function looksLikeBounce(message: Message): boolean {
   const senders = ['from', 'sender', 'return-path'].map((name) =>
     (headerValue(message, name) ?? '').slice(0, 500),

@@ -1,4 +1,4 @@
-/** Every header value that we write passes through here, so that no foreign text can add a header. */
+/** Every header value that we write passes through here, which prevents header injection. */
 import { MailscoutError } from '../errors.ts'
 
 /** RFC 5322 §2.1.1: a line should keep to 78 characters and must keep to 998. */
@@ -9,7 +9,7 @@ const encodedWordBytesMax = 45
 const addressCharsMax = 254
 const localPartCharsMax = 64
 
-// `!`, `%`, `|` and the backtick are atext by RFC 5322, but old mail systems route or execute by them.
+// `!`, `%`, `|` and the backtick are atext in RFC 5322, but old mail systems use them to route or execute.
 const localPartPattern =
   /^[A-Za-z0-9_#$&'*+/=?^{}~][A-Za-z0-9_#$&'*+/=?^{}~-]*(\.[A-Za-z0-9_#$&'*+/=?^{}~-]+)*$/
 const domainLabelPattern = /^[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?$/
@@ -25,7 +25,7 @@ export function header(name: string, value: string): string {
   return fold(name, words)
 }
 
-/** A header with our signed text, which has no spaces: it is cut into pieces that readers rejoin. */
+/** A header for our signed text, which has no spaces, so it is folded into pieces that readers rejoin. */
 export function tokenHeader(name: string, text: string): string {
   if (hasControl(text) || !isAscii(text)) throw unsafe(name, 'is not a signed text')
   return fold(name, chunks(text, 72))
@@ -51,7 +51,9 @@ export function isMailAddress(value: unknown): value is string {
   )
 }
 
-/** The same, or a mailbox at an IP address in brackets (RFC 5321 §4.1.3), which takes mail but sends none. */
+/**
+ * Also allows an IP address in brackets (RFC 5321 §4.1.3), which is valid for a recipient but not a sender.
+ */
 export const isRecipient = (value: unknown): value is string =>
   isMailAddress(value) ||
   (typeof value === 'string' &&
@@ -75,7 +77,7 @@ export const domainOf = (address: string): string => address.slice(address.lastI
 /** RFC 5322 §3.3, always in UTC. */
 export const mailDate = (wallMs: number): string => new Date(wallMs).toUTCString().replace('GMT', '+0000')
 
-/** Printable ASCII with single blanks, at most `charsMax`: for words of others that are only shown. */
+/** Reduces untrusted text for display to printable ASCII with single spaces, at most `charsMax` long. */
 export function plainText(value: string, charsMax: number): string {
   const printable = value.replace(/[^\x20-\x7e]+/g, ' ').replace(/ +/g, ' ')
   return printable.trim().slice(0, charsMax).trim()
@@ -118,5 +120,5 @@ const unsafe = (name: string, why: string): MailscoutError =>
     field: name.slice(0, 64),
   })
 
-/** A whole top-level domain would let answers go to anybody in it. */
+/** A whole top-level domain would allow replies to anybody in it. */
 export const isPinnableDomain = (value: unknown): boolean => isDomain(value) && value.includes('.')

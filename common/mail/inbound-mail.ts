@@ -1,9 +1,9 @@
 /**
- * Tells what has come to the return address: bytes → message → our token? → report? → stamp? → one of six
- * kinds.
+ * Classifies a message that arrived at the return address, by checking for our token, then for a delivery
+ * report, then for the responder's timestamp.
  *
- * A round trip is proved by a verified token and a stamp in a mail that is no bounce. Subject, References and
- * Message-ID prove nothing.
+ * A round trip counts only with a verified token and a timestamp in a message that is not a bounce. Subject,
+ * References and Message-ID prove nothing.
  */
 import { durationMsMax } from '../limits.ts'
 import type { DsnRecipient } from './dsn.ts'
@@ -16,10 +16,10 @@ export type InboundMail =
   | {
       kind: 'returned'
       token: TokenClaims
-      /** When the responder received this copy. Compute with `firstStampMs` instead if it is there. */
+      /** When the responder received this copy. Prefer `firstStampMs` for calculations if it is set. */
       stampMs: number
       firstStampMs?: number
-      /** How long it lay in a mailbox until the agent read it, by the clocks of those two. */
+      /** How long it waited in a mailbox until the agent read it, by the mailbox's and the agent's clocks. */
       mailboxWaitMs?: number
       clockSuspect: boolean
       responderVersion: string
@@ -32,7 +32,7 @@ export type InboundMail =
   | { kind: 'auto_reply'; tid?: string }
   | { kind: 'foreign' }
 
-/** Never throws. `probeX` is this probe's public key: a token of another probe proves nothing here. */
+/** Never throws. `probeX` is this probe's public key, and tokens of other probes are ignored. */
 export function readReturnedMail(
   raw: Uint8Array | string,
   trusted: { rootKeysX: readonly string[]; probeX: string },
@@ -52,7 +52,7 @@ export function readReturnedMail(
       readMs === undefined ? {} : { mailboxWaitMs: Math.min(Math.max(0, readMs - atMs), durationMsMax) }
     return { kind: 'returned', token, stampMs: atMs, ...first, ...wait, clockSuspect, responderVersion }
   }
-  // An absence note that quotes our mail is not its return.
+  // An out-of-office reply that quotes our message is not an echo.
   return isReply(message) || answersTo(message, token.mid)
     ? { kind: 'auto_reply', tid: token.tid }
     : { kind: 'echo', token }
@@ -73,7 +73,7 @@ function verifiedOrUndefined(candidate: string, rootKeysX: readonly string[]): V
   try {
     return verifyToken(candidate, rootKeysX)
   } catch {
-    // Whatever does not verify is not a token; the mail may hold another one.
+    // Ignore a candidate that does not verify, because the message may contain another.
     return undefined
   }
 }

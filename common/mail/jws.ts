@@ -1,6 +1,6 @@
 /**
- * Compact JWS (RFC 7515), narrowed to what a mail needs: Ed25519 only, one key chosen by `kid`, nothing
- * negotiable. `jose` cannot be used here, because the responder has no npm dependency.
+ * Compact JWS (RFC 7515), reduced to what messages need: Ed25519 only, one key chosen by `kid`, nothing
+ * negotiable. `jose` cannot be used here, because the responder has no npm dependencies.
  */
 import {
   createHash,
@@ -17,7 +17,7 @@ const headerNames = new Set(['alg', 'typ', 'kid'])
 
 export type JwsHeader = { typ: string; kid: string }
 
-/** Finds the key for a `kid`; undefined refuses it. A document never brings its own key (RFC 8725 §3.5). */
+/** Finds the key for a `kid`; undefined rejects it. A document never supplies its own key (RFC 8725 §3.5). */
 export type KeyLookup = (kid: string) => KeyObject | undefined
 
 export function sign(header: JwsHeader, payload: object, privateKey: KeyObject): string {
@@ -65,7 +65,7 @@ export function thumbprint(x: string): string {
   return createHash('sha256').update(`{"crv":"Ed25519","kty":"OKP","x":"${x}"}`).digest('base64url')
 }
 
-/** Caches the few keys in use. Emptied when full, because strangers' certificates bring keys too. */
+/** Caches the few keys in use. Emptied when full, because untrusted certificates add keys too. */
 const keysByX = new Map<string, KeyObject>()
 const keysKeptMax = 1000
 
@@ -104,7 +104,7 @@ export function isPublicKeyX(value: unknown): value is string {
 function readHeader(part: string): { typ: string; kid: string } {
   const header = decodeJson(part)
   const unknown = Object.keys(header).filter((name) => !headerNames.has(name))
-  // `jwk`, `jku`, `x5c`, `crit` and others let a sender choose how to be checked: none is accepted.
+  // Reject `jwk`, `jku`, `x5c`, `crit` and others, which let a sender choose how it is verified.
   if (unknown.length > 0) throw malformed('its header may contain only alg, typ and kid')
   const { alg, typ, kid } = header
   if (alg !== 'Ed25519' && alg !== 'EdDSA') throw malformed('its algorithm must be Ed25519')
@@ -115,7 +115,7 @@ function readHeader(part: string): { typ: string; kid: string } {
 
 const encodeJson = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url')
 
-/** Strict, because Node's decoder skips foreign characters: one document could be spelt in many ways. */
+/** Strict, because Node's decoder skips invalid characters, which would give one document many encodings. */
 function decodeBase64url(part: string): Buffer {
   const bytes = Buffer.from(part, 'base64url')
   if (bytes.length === 0 || bytes.toString('base64url') !== part)

@@ -1,26 +1,26 @@
 /**
- * raw bytes → headers, unfolded → texts → candidate tokens.
+ * Parses a message: raw bytes → unfolded headers → decoded texts → candidate tokens.
  *
- * A bounded reading that builds no MIME tree: deep and wide trees have killed many parsers, and all that we
- * look for is a signed text between two markers. Characters are octets (latin1), because everything that we
- * look for is ASCII.
+ * The parser is bounded and builds no MIME tree, because deep or wide trees have crashed many parsers, and we
+ * only look for a signed text between two markers. Bytes are read as latin1, because everything we look for
+ * is ASCII.
  */
 import { chunks } from './headers.ts'
 
 export type Header = { name: string; value: string }
-/** `headers` in their order, names in lower case; `body` as it came, before any decoding. */
+/** `headers` are in their original order, with lower-case names. `body` is not decoded. */
 export type Message = { headers: readonly Header[]; body: string }
 
-/** Our mails have 8 KiB; what comes after this is somebody's attachment. */
+/** Our messages are under 8 KiB, so anything beyond this limit is somebody else's attachment. */
 export const messageBytesMax = 256 * 1024
-/** Longer than any genuine `certificate~token`, and two copies still leave the test mail below 8 KiB. */
+/** Longer than any genuine `certificate~token`, yet two copies keep the test message below 8 KiB. */
 export const tokenCharsMax = 3072
 const headerCharsMax = 64 * 1024
 const headerLinesMax = 500
 const partsMax = 20
 const partHeaderLinesMax = 50
 const blockCharsMax = 2 * tokenCharsMax
-/** A genuine mail holds two copies, a forwarded one perhaps four. Each costs two signature checks. */
+/** A genuine message has two copies, a forwarded one perhaps four. Each costs two signature checks. */
 const candidatesMax = 16
 
 export const tokenHeaderName = 'X-Mailscout-Token'
@@ -38,7 +38,7 @@ export function readMessage(raw: Uint8Array | string): Message {
   return { headers: readHeaders(head), body: rest }
 }
 
-/** All values of a header, in the order of the mail (the newest trace line first). */
+/** All values of a header, in message order (the newest trace line first). */
 export function headerValues(message: Pick<Message, 'headers'>, name: string): string[] {
   const wanted = name.toLowerCase()
   return message.headers.filter((header) => header.name === wanted).map((header) => header.value)
@@ -47,7 +47,7 @@ export function headerValues(message: Pick<Message, 'headers'>, name: string): s
 export const headerValue = (message: Pick<Message, 'headers'>, name: string): string | undefined =>
   headerValues(message, name)[0]
 
-/** The media type and the parameters of a Content-Type, both in lower case but for the parameters' values. */
+/** Parses Content-Type. The media type and the parameter names are in lower case. */
 export function contentType(message: Pick<Message, 'headers'>): {
   type: string
   parameters: ReadonlyMap<string, string>
@@ -60,7 +60,7 @@ export function contentType(message: Pick<Message, 'headers'>): {
   return { type: (/^[^\s;]*/.exec(value.trim())?.[0] ?? '').toLowerCase(), parameters }
 }
 
-/** Unfolded headers within the bounds; lines that are no header are skipped. */
+/** Unfolds headers, up to the size limits. Lines that are not headers are skipped. */
 export function readHeaders(head: string): Header[] {
   const headers: Header[] = []
   for (const line of head.slice(0, headerCharsMax).split(/\r?\n/, headerLinesMax)) {
@@ -76,15 +76,15 @@ export function readHeaders(head: string): Header[] {
 }
 
 /**
- * The texts of a mail that can hold our marks: the decoded body, and the decoded text of every encoded part.
- * Parts that are not encoded can be read in the body itself, however deep they lie.
+ * The texts that may contain our markers: the decoded body, and the decoded text of every encoded part.
+ * Unencoded parts can be read in the body itself, however deeply they are nested.
  */
 export function texts(message: Message): string[] {
   const body = decode(message.body, headerValue(message, 'content-transfer-encoding'))
   return [body, ...encodedParts(body)]
 }
 
-/** The texts between the BEGIN and END lines of this label, without quote marks and blanks. */
+/** The texts between the BEGIN and END lines of this label, without quoting prefixes and whitespace. */
 export function blocks(text: string, label: string): string[] {
   const begin = `-----BEGIN MAILSCOUT ${label}-----`
   const end = `-----END MAILSCOUT ${label}-----`
@@ -101,7 +101,9 @@ export function blocks(text: string, label: string): string[] {
   return found
 }
 
-/** The values of one of our headers, above the mail or quoted in a text by a relay or a bounce. */
+/**
+ * The values of one of our headers, in the message's own header or quoted in a text by a relay or a bounce.
+ */
 export function ownHeaderValues(message: Message, bodyTexts: readonly string[], name: string): string[] {
   const quoted = new RegExp(`^[> \\t]*${name}:(.*(?:\\r?\\n[> \\t]*[ \\t].*)*)`, 'gim')
   const inTexts = bodyTexts.flatMap((text) =>
@@ -110,9 +112,7 @@ export function ownHeaderValues(message: Message, bodyTexts: readonly string[], 
   return [...headerValues(message, name), ...inTexts].map(joinLines)
 }
 
-/**
- * At most 16 texts that look like a token, those in headers first. The caller takes the first that verifies.
- */
+/** Up to 16 texts that look like a token, those in headers first. The caller uses the first that verifies. */
 export function findTokens(message: Message, bodyTexts: readonly string[] = texts(message)): string[] {
   const inHeaders = ownHeaderValues(message, bodyTexts, tokenHeaderName)
   const inBlocks = bodyTexts.flatMap((text) => blocks(text, 'TOKEN'))
@@ -122,7 +122,7 @@ export function findTokens(message: Message, bodyTexts: readonly string[] = text
   return [...new Set(candidates)].slice(0, candidatesMax)
 }
 
-/** Lines between the markers of this label. */
+/** Wraps the lines in the BEGIN and END markers of this label. */
 export function block(label: string, lines: readonly string[]): string[] {
   return [`-----BEGIN MAILSCOUT ${label}-----`, ...lines, `-----END MAILSCOUT ${label}-----`]
 }
@@ -131,8 +131,8 @@ export const tokenBlock = (token: string): string[] => block('TOKEN', chunks(tok
 
 function joinLines(text: string): string {
   const lines = text.slice(0, blockCharsMax).split(/\r?\n|\r/)
-  // Gateways that turn text into HTML end each line with a tag.
-  // A trailing `=` is a soft break of quoted-printable that was not declared: no line of ours ends with one.
+  // Gateways that convert text to HTML end each line with a tag. A trailing `=` is a soft break of undeclared
+  // quoted-printable, because none of our lines ends with one.
   return lines
     .map((line) =>
       line
@@ -164,8 +164,8 @@ export function decode(text: string, encoding: string | undefined): string {
 }
 
 /**
- * The decoded texts of encoded parts at any depth, found in one pass over the lines. A part begins at a line
- * with `--` that has headers below it, and ends where such a line comes again.
+ * The decoded texts of encoded parts at any depth, found in one pass over the lines. A part begins at a `--`
+ * line that is followed by headers, and ends at the next known delimiter.
  */
 function encodedParts(body: string): string[] {
   const lines = body.split(/\r?\n/)
@@ -187,7 +187,7 @@ function encodedParts(body: string): string[] {
   return found
 }
 
-/** The index of the blank line below a part's headers; undefined if these lines are no headers. */
+/** The index of the blank line after a part's headers; undefined if these lines are not headers. */
 function partHeadEnd(lines: readonly string[], start: number): number | undefined {
   for (let at = start; at < start + partHeaderLinesMax && at < lines.length; at++) {
     const line = lines[at] ?? ''

@@ -1,7 +1,7 @@
 /**
- * The parts of a mail, as far as a report needs them: what its sender wrote, the fields for programs, and the
- * mail that it quotes. Bounded in number and depth; nothing below an attached mail is opened, except a
- * report.
+ * Splits a message into the parts that a delivery report needs: the sender's text, the machine-readable
+ * fields, and the quoted message. Their number and depth are limited, and an attached message is opened only
+ * if it is a report.
  */
 import { contentType, decode, headerValue, type Message, readHeaders } from './message.ts'
 
@@ -27,8 +27,8 @@ export function readParts(message: Message, depth = 0): Part[] {
 }
 
 /**
- * Octets as the characters that they stand for. Reports often name a wrong charset or none, so whatever is
- * UTF-8 is read as that. ISO-2022-JP shows by its escape sequences, which are ASCII.
+ * Decodes bytes to text. Reports often declare a wrong charset or none, so valid UTF-8 is read as UTF-8.
+ * ISO-2022-JP is recognized by its escape sequences, which are ASCII.
  */
 function inCharset(octets: string, declared = 'windows-1252'): string {
   const isJapanese = octets.includes('\x1b$')
@@ -39,7 +39,7 @@ function inCharset(octets: string, declared = 'windows-1252'): string {
     try {
       return new TextDecoder(charset, { fatal }).decode(bytes)
     } catch {
-      // It is in another charset, or nobody knows this one.
+      // The bytes are in another charset, or this one is unknown.
     }
   }
   return octets
@@ -50,14 +50,14 @@ function readAttached(text: string): Message {
   return fromLines(lines)
 }
 
-/** Whether a part holds a mail that somebody else wrote. */
+/** Whether a part contains a quoted or attached message. */
 export const isQuotation = ({ type }: Part): boolean =>
   /^(message\/(rfc822|global|partial)|text\/rfc822-headers|message\/global-headers)$/.test(type)
 
-/** What the sender of the mail wrote: its texts up to where they begin to quote a mail with its headers. */
+/** The sender's own text, up to where it begins to quote a message with its headers. */
 export function ownText(parts: readonly Part[]): string {
   const written = parts.filter((part) => !isQuotation(part))
-  // A multipart whose boundary is nowhere to be found is read as it stands.
+  // A multipart whose boundary never appears is read as plain text.
   const plain = written.filter(({ type }) => /^(text\b(?!\/html)|multipart\/)/.test(type))
   const texts = plain.some(({ text }) => text.trim() !== '')
     ? plain.map(({ text }) => text)
@@ -66,7 +66,7 @@ export function ownText(parts: readonly Part[]): string {
   return own.filter((text) => text.trim() !== '').join(partEnd)
 }
 
-/** A rule, so that nobody reads on from the report into the footer of a gateway. */
+/** A separator line, so that the search for a reason does not run on into a gateway's footer. */
 const partEnd = '\n\n----\n\n'
 
 const anyHeader = /^[>|\t ]*[a-z][\w-]*( date)?:/i
@@ -74,8 +74,8 @@ const traceHeader = /^[>|\t ]*(return-path|received|mime-version|x-mailscout-tok
 const idHeader = /^[>|\t ]*message-id:/i
 
 /**
- * Where a mail begins that the text quotes: its headers betray it. Some reports also list a few of them above
- * their own words; then no signed text of ours follows.
+ * Where a quoted message begins, recognized by its headers. Some reports also list a few headers above their
+ * own text, so a Message-ID counts only if our signed text follows it.
  */
 function quotationStart(text: string): number {
   let headStart = 0
@@ -93,7 +93,7 @@ function quotationStart(text: string): number {
   return text.length
 }
 
-/** Some mail systems call plain text HTML. */
+/** Some mail systems label plain text as HTML. */
 const hasTags = /<(html|body|br|p|div|td|pre)\b/i
 
 function withoutTags(html: string): string {

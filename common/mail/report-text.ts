@@ -1,8 +1,7 @@
 /**
- * What a report says in words, where it has no fields for programs or these say too little. Mail systems word
- * their reports in many ways; `cues` lists what stands before the reason, a line a way. To teach it another
- * report, add the words that introduce the reason there, with a sample in
- * test/unit/common/mail-reports.test.ts.
+ * Extracts the reason from a report's text, if its machine-readable fields are missing or insufficient. Mail
+ * systems word their reports in many ways, and `cues` lists the phrases that precede the reason. To support
+ * another report, add its phrase there, with a sample in test/unit/common/mail-reports.test.ts.
  */
 import { anyOf } from '../patterns.ts'
 
@@ -10,11 +9,11 @@ const wordsMax = 500
 const textMax = 16_000
 const addressesMax = 20
 
-/** `550 5.1.1 <a@b.example>... User unknown`, also within quotes, brackets or behind a mark. */
+/** Matches `550 5.1.1 <a@b.example>... User unknown`, also within quotes or brackets or after punctuation. */
 const reply = new RegExp(
   [
     /(?:^|[\s'"[(:;#>*-])/,
-    /(?!\d{3}-\d{3,4}\b(?!\.\d))/, // no telephone number
+    /(?!\d{3}-\d{3,4}\b(?!\.\d))/, // not a telephone number
     /([45]\d\d(?:[ -]+#?[45]\.\d{1,3}\.\d{1,3}|[ -]+(?=[<"'\w[(])|:)[^\n]*)/,
   ]
     .map(({ source }) => source)
@@ -35,14 +34,14 @@ const cues: readonly RegExp[] = [
 
 const address = /["<]?[\w.+=/-]{1,64}@[\w.-]{1,255}[">]?/.source
 /**
- * What follows an address in its line, or stands below it, is the reason for this recipient. Below a rule
- * something else begins: our mail, or a footer.
+ * The text after an address, on its line or below, is the reason for that recipient. A separator line starts
+ * something else: our message, or a footer.
  */
 const recipient = new RegExp(`(?:^|\\n)[ \\t*>]*${address}[ \\t]*[:;,([]*`, 'gi')
 const leadingAddress = new RegExp(`^${address}[\\s:,]*`)
 const anyAddress = new RegExp(`${address}[.:;,([ \\t]*`, 'g')
 
-/** What says that delivery failed, where nothing more exact is said. */
+/** Generic words for a failed delivery, used when nothing more specific is found. */
 const failing = anyOf(
   'undeliver|(could|can) ?not|not (be |been |able to be )?deliver',
   'unable|unknown|reject|fail|exceed|not (found|exist)|\\bfull\\b',
@@ -87,10 +86,10 @@ const besideAddress = (text: string, pattern: RegExp): string[] =>
 const failingParagraph = (text: string): string | undefined =>
   text.split(/\n[ \t]*(?:\n|[-=*_]{4,})/).find((paragraph) => failing.test(paragraph))
 
-/** More than an address or a rule. */
+/** True if the text has more than an address or a separator line. */
 const saysSomething = (text: string): boolean => /\p{L}{3}/u.test(text.replace(new RegExp(address, 'g'), ''))
 
-/** From there to the next blank line or rule. */
+/** From `start` to the next blank line or separator line. */
 function paragraphAt(text: string, start: number): string | undefined {
   const rest = text.slice(start, start + 4 * wordsMax).replace(/^[\s=*-]+/, '')
   const end = /\n[ \t]*(\n|[-=*_]{4,})/.exec(rest)?.index ?? rest.length
@@ -98,7 +97,7 @@ function paragraphAt(text: string, start: number): string | undefined {
   return words === '' ? undefined : words
 }
 
-/** In any script, on one line, without the end of a bracket that began before. */
+/** Cleans up text in any script: one line, without leading punctuation or an unmatched closing bracket. */
 export const readable = (text: string, charsMax: number): string =>
   text
     .replace(/[\p{C}\p{Z}\s]+/gu, ' ')
@@ -107,11 +106,11 @@ export const readable = (text: string, charsMax: number): string =>
     .slice(0, charsMax)
     .trim()
 
-/** No part of an IP address. */
+/** Finds an enhanced status code that is not part of an IP address. */
 export const findStatus = (text: string): string | undefined =>
   /(?:^|[\s#(:;'"[])([45]\.\d{1,3}\.\d{1,3})(?!\.\d)(?=[\s).,;:\]'"]|$)/m.exec(text)?.[1]
 
-/** The server goes on trying. */
+/** Whether the text says that the server is still retrying. */
 export function isDelay(text: string): boolean {
   const flat = text.slice(0, textMax).replace(/\s+/g, ' ')
   return goesOn.test(flat) && !givenUp.test(flat)

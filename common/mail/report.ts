@@ -1,7 +1,7 @@
 /**
- * Is a mail a report about one of ours, and what does it say?
- *
- *   receipt? → fields for programs (dsn.ts) → else its looks → words from the text (report-text.ts)
+ * Detects whether a message is a report about one of ours, and extracts its content. It checks for a receipt,
+ * then for DSN fields (dsn.ts), and then applies heuristics. Missing details come from the text
+ * (report-text.ts).
  */
 import { type DsnRecipient, looksLikeBounce, parseDsn, parseDsnInText } from './dsn.ts'
 import { isAutoReplied } from './loop-guard.ts'
@@ -19,13 +19,13 @@ import { findStatus, findWords, isDelay, saysFailure } from './report-text.ts'
 import { stampHeaderName } from './stamp.ts'
 import { type TokenClaims, testOfEnvelopeId } from './token.ts'
 
-/** `auto_reply`: it arrived, or somebody is away; that says nothing of a return. */
+/** `auto_reply` is a receipt or an out-of-office reply, which says nothing about the round trip. */
 export type Report = { kind: 'bounce' | 'delayed' | 'auto_reply'; tid?: string } & Partial<DsnRecipient>
 
-/** A report that is passed on, and passed on again. */
+/** Allows for a report that was forwarded twice. */
 const depthMax = 2
 
-/** What was found of ours anywhere in the mail. */
+/** Our token and the responder's timestamp, if found anywhere in the message. */
 type Ours = { token: TokenClaims | undefined; hasStamp: boolean }
 
 export function readReport(message: Message, ours: Ours, depth = 0): Report | undefined {
@@ -39,7 +39,7 @@ export function readReport(message: Message, ours: Ours, depth = 0): Report | un
   if (dsn === undefined) {
     const kind = kindByLooks(message, text, ours)
     if (kind !== undefined) return { kind, ...proved, ...(kind === 'auto_reply' ? {} : completed({}, text)) }
-    // Without a word of its own it only passes on what is attached, which may be a report itself.
+    // A message without its own text only forwards its attachment, which may itself be a report.
     const attached = text.trim() === '' ? parts.find(({ type }) => type === 'message/rfc822') : undefined
     return attached === undefined || depth === depthMax
       ? undefined
@@ -48,15 +48,15 @@ export function readReport(message: Message, ours: Ours, depth = 0): Report | un
   const recipient =
     dsn.recipients.find(({ action }) => action === 'failed') ??
     dsn.recipients.find(({ action }) => action === 'delayed')
-  // `delivered`, `relayed` and `expanded` say nothing about a return.
+  // `delivered`, `relayed` and `expanded` say nothing about the round trip.
   if (recipient === undefined) return { kind: 'auto_reply', ...proved }
   const { action, ...words } = recipient
   return { kind: action === 'failed' ? 'bounce' : 'delayed', ...proved, ...completed(words, text) }
 }
 
 /**
- * From a reader, or from somebody who complains: both had the mail. Not where a mailbox refused it in this
- * form, as Dovecot does by Sieve or for a full one.
+ * A read receipt or an abuse report, both of which mean that the message arrived. Excludes rejections in this
+ * format, which Dovecot sends for a Sieve rule or a full mailbox.
  */
 function isReceipt(message: Message, parts: readonly Part[]): boolean {
   const reportType = contentType(message).parameters.get('report-type') ?? ''
@@ -66,9 +66,10 @@ function isReceipt(message: Message, parts: readonly Part[]): boolean {
 }
 
 /**
- * Without fields the sender tells, and where our mail stands. What carries a stamp itself is the answer of a
- * responder, whoever it comes from; what carries our token itself is our own mail, unless words above it
- * speak of a failure. A mail that only quotes ours or has it attached, with words of its own, reports on it.
+ * Classifies a message without DSN fields by its sender and by where our message appears in it. One with its
+ * own responder timestamp is a responder's reply, whatever the sender. One with our token in its own text is
+ * our own message, unless the text above it reports a failure. One that only quotes or attaches ours, and has
+ * its own text, is a report.
  */
 function kindByLooks(message: Message, text: string, { token, hasStamp }: Ours): Report['kind'] | undefined {
   const hasHeader = (name: string) => headerValue(message, name) !== undefined
@@ -84,11 +85,11 @@ function kindByLooks(message: Message, text: string, { token, hasStamp }: Ours):
   if (isReply(message) || answersTo(message, token.mid))
     return saysFailure(`${subject}\n${text}`) ? failure : undefined
   if (text.trim() !== '') return failure
-  // A complaint, say. Our subject is that of a plain forward.
+  // For example a complaint. Our own subject indicates a plain forward.
   return subject === '' || subject.includes('Mailscout test') ? undefined : 'auto_reply'
 }
 
-/** With words from the text where the fields have none, or no more than an exit status. */
+/** Fills in details from the text if the fields have no diagnostic, or only an exit status. */
 function completed(fields: Partial<DsnRecipient>, text: string): Partial<DsnRecipient> {
   const told = fields.diagnostic
   const diagnostic = told !== undefined && /\p{L}{3}/u.test(told) ? told : (findWords(text) ?? told)

@@ -1,6 +1,4 @@
-/**
- * The mail that the responder returns, written from scratch: it takes over only plain words of the test mail.
- */
+/** Builds the responder's reply from scratch. Only sanitized text is copied from the test message. */
 import { MailscoutError } from '../errors.ts'
 import { domainOf, header, isRecipient, mailDate, plainText, tokenHeader } from './headers.ts'
 import { hopHeaderName } from './loop-guard.ts'
@@ -10,19 +8,19 @@ import type { VerifiedToken } from './token.ts'
 
 export type ReturnedMail = {
   verified: VerifiedToken
-  /** As it stood in the test mail, or empty. */
+  /** The test message's subject, or empty. */
   originalSubject: string
-  /** The Received values of the test mail, the newest first. */
+  /** The test message's Received headers, newest first. */
   receivedLines: readonly string[]
   /** When the responder received this copy; UTC by its own clock, milliseconds since the epoch. */
   stampMs: number
-  /** When it received the first copy, if this delivery is a repetition. */
+  /** When it received the first copy, if this delivery is a duplicate. */
   firstStampMs?: number
   /** When a mailbox agent read it. */
   readMs?: number | undefined
   clockSuspect: boolean
   responderVersion: string
-  /** The target address, or what the configuration says instead. */
+  /** The target address, unless the configuration overrides it. */
   from: string
   messageId: string
   dateMs: number
@@ -32,7 +30,7 @@ const subjectCharsMax = 160
 const traceCharsMax = 16 * 1024
 const traceLineChars = 74
 
-/** The whole mail with CRLF line ends. Throws ADDRESS_INVALID or HEADER_UNSAFE. */
+/** The whole message with CRLF line endings. Throws ADDRESS_INVALID or HEADER_UNSAFE. */
 export function buildReturnedMail(mail: ReturnedMail): string {
   const { token, text } = mail.verified
   if (!isRecipient(mail.from)) {
@@ -66,7 +64,7 @@ export function buildReturnedMail(mail: ReturnedMail): string {
   return `${headers.join('')}\r\n${bodyLines(mail, stamp).join('\r\n')}\r\n`
 }
 
-/** A Message-ID of its own, because mail systems drop a second mail with an id that they have seen. */
+/** A new Message-ID, because mail systems drop a message whose id they have already seen. */
 export const returnMessageId = (id: string, from: string): string => `<${id}@${domainOf(from)}>`
 
 function stampOf(mail: ReturnedMail): Stamp {
@@ -94,7 +92,9 @@ function bodyLines(mail: ReturnedMail, stamp: Stamp): string[] {
   ]
 }
 
-/** Quoted with `> `, in whole hops within 16 KiB, and with no row of hyphens that looks like a marker. */
+/**
+ * Quotes whole hops with `> `, up to 16 KiB. Runs of hyphens are shortened so that none looks like a marker.
+ */
 function traceLines(receivedLines: readonly string[]): string[] {
   const lines: string[] = []
   let chars = 0
@@ -108,7 +108,7 @@ function traceLines(receivedLines: readonly string[]): string[] {
   return lines
 }
 
-/** Folds at blanks, like a header. Very long words are cut; only a hostile server sends them. */
+/** Folds at spaces, like a header. Very long words are split; only a hostile server sends them. */
 function wrap(text: string): string[] {
   const lines: string[] = []
   let line = ''

@@ -1,6 +1,6 @@
 /**
- * The responder's stamp as text: `v=1; tid=…; at=…; first=…; clock=suspect; responder=0.1.0`. It stands in a
- * header and again in the body, because some gateways drop headers that they do not know.
+ * The responder's timestamp as text: `v=1; tid=…; at=…; first=…; clock=suspect; responder=0.1.0`. It appears
+ * in a header and again in the body, because some gateways drop unknown headers.
  */
 import { blocks, type Message, ownHeaderValues } from './message.ts'
 
@@ -8,9 +8,13 @@ export type Stamp = {
   tid: string
   /** When the responder received this copy; UTC by its own clock, milliseconds since 1970. */
   atMs: number
-  /** Only in a repeated answer: when the responder received the first copy. Compute with this one. */
+  /**
+   * Only in a reply to a duplicate: when the responder received the first copy. Prefer it for calculations.
+   */
   firstMs?: number
-  /** Only of a mailbox agent: when it read the mail, by its own clock. `atMs` is by the mail server's. */
+  /**
+   * Only from a mailbox agent: when it read the message, by its own clock. `atMs` is by the mail server's.
+   */
   readMs?: number
   /** The token's times and the responder's clock do not agree. */
   clockSuspect: boolean
@@ -20,7 +24,7 @@ export type Stamp = {
 export const stampHeaderName = 'X-Mailscout-Stamp'
 const timePattern = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/
 
-/** The pairs of a stamp, one a line in the body, joined by blanks in the header. */
+/** The key-value pairs, written one per line in the body and joined by spaces in the header. */
 export function stampPairs(stamp: Stamp): string[] {
   return [
     'v=1;',
@@ -33,7 +37,7 @@ export function stampPairs(stamp: Stamp): string[] {
   ]
 }
 
-/** The first well-formed stamp for this very test, wherever it stands in the mail. */
+/** The first well-formed timestamp for this test, anywhere in the message. */
 export function findStamp(message: Message, bodyTexts: readonly string[], tid: string): Stamp | undefined {
   const candidates = [
     ...ownHeaderValues(message, bodyTexts, stampHeaderName),
@@ -42,7 +46,7 @@ export function findStamp(message: Message, bodyTexts: readonly string[], tid: s
   return candidates.map(parseStamp).find((stamp) => stamp?.tid === tid)
 }
 
-/** Expects `text` without blanks, as it is after any folding and wrapping. */
+/** Expects `text` without whitespace, which undoes any folding and wrapping. */
 function parseStamp(text: string): Stamp | undefined {
   if (text.length > 500) return undefined
   const pairs = new Map(

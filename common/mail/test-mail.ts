@@ -1,4 +1,4 @@
-/** The mail that a probe sends: 7-bit, below 8 KiB, without a URL, and plain about what it is. */
+/** Builds the test message that a probe sends: 7-bit, below 8 KiB, without a URL, and self-explanatory. */
 import { MailscoutError } from '../errors.ts'
 import { header, isMailAddress, isRecipient, mailDate, plainText, tokenHeader } from './headers.ts'
 import { tokenBlock, tokenHeaderName } from './message.ts'
@@ -14,15 +14,15 @@ export type TestMail = {
   messageId: string
   /** UTC, milliseconds since the epoch. */
   dateMs: number
-  /** The test id; its tail stands in the Subject. */
+  /** The test id. Its last characters appear in the Subject. */
   tid: string
   subject?: string
   monitorName?: string
-  /** Nobody answers it: we look for it in its mailbox, and delete it there. */
+  /** No reply is expected: we look for the message in its mailbox, and delete it there. */
   inMailbox?: boolean
 }
 
-/** The whole mail with CRLF line ends, not dot-stuffed. Throws ADDRESS_INVALID or HEADER_UNSAFE. */
+/** The whole message with CRLF line endings, not dot-stuffed. Throws ADDRESS_INVALID or HEADER_UNSAFE. */
 export function buildTestMail(mail: TestMail): string {
   const field = !isMailAddress(mail.from) ? 'from' : !isRecipient(mail.to) ? 'to' : undefined
   if (field !== undefined)

@@ -1,7 +1,7 @@
 /**
- * The chain of trust that travels in a test mail: root key → probe certificate → token, as
- * `certificate~token`. Verifying it says who made it and for whom. Its times are checked separately, because
- * the reader's clock is one of the things we measure.
+ * The chain of trust in a test message: root key → probe certificate → token, written as `certificate~token`.
+ * Verification proves who created it and for whom. Its times are checked separately, because the reader's
+ * clock is one of the things we measure.
  */
 import { createHash, type KeyObject } from 'node:crypto'
 import { isWithin } from '../domains.ts'
@@ -14,12 +14,12 @@ import { tokenCharsMax } from './message.ts'
 const certificateType = 'mailscout-probe-cert+jws'
 const tokenType = 'rtmail+jws'
 
-/** The root's word that this key may ask for answers to this one address. Times in seconds since 1970. */
+/** The root certifies that this key may request replies to this one address. Times in seconds since 1970. */
 export type CertificateClaims = { v: 1; sub: string; x: string; ret: string; nbf: number; exp: number }
 
 /**
  * `tid` test id (UUID), `mon` monitor, `prb` probe (UUID), `rcpt` recipientHash of the target address, `ret`
- * return address, `mid` Message-ID of the test mail, `att` attempt from 1. Times in seconds since 1970.
+ * return address, `mid` Message-ID of the test message, `att` attempt from 1. Times in seconds since 1970.
  */
 export type TokenClaims = {
   v: 1
@@ -41,7 +41,7 @@ export function mintCertificate(claims: Omit<CertificateClaims, 'v'>, rootKey: K
   return sign({ typ: certificateType, kid: thumbprint(publicXOf(rootKey)) }, checked, rootKey)
 }
 
-/** Returns `certificate~token`. The claims are checked as a reader would. */
+/** Returns `certificate~token`. The claims are validated as they would be on receipt. */
 export function mintToken(options: {
   certificate: string
   claims: Omit<TokenClaims, 'v'>
@@ -52,9 +52,7 @@ export function mintToken(options: {
   return `${options.certificate}~${sign({ typ: tokenType, kid }, checked, options.probeKey)}`
 }
 
-/**
- * Certificates that a root key has truly signed. Every mail of a probe brings the same one, for a week.
- */
+/** A cache of verified certificates. All messages from a probe carry the same one for a week. */
 const genuine = new Map<string, { claims: CertificateClaims; rootX: string }>()
 const genuineKeptMax = 100
 
@@ -73,7 +71,9 @@ export function verifyCertificate(text: string, rootKeysX: readonly string[]): C
   return claims
 }
 
-/** Checks both signatures and shapes, and that the certificate grants what the token asks. No times. */
+/**
+ * Checks both signatures and formats, and that the certificate covers the token's claims. Checks no times.
+ */
 export function verifyToken(text: string, rootKeysX: readonly string[]): VerifiedToken {
   const parts = text.split('~')
   const [certificateText, tokenText] = parts
@@ -109,7 +109,7 @@ export type TimedToken = {
 export type Timeliness = 'timely' | 'not_yet_valid' | 'expired'
 
 /**
- * What the reader's clock says of certificate and token. It is never a reason not to answer a genuine mail.
+ * Checks the validity periods against the reader's clock. A genuine message gets a reply whatever the result.
  */
 export function timeliness({ certificate, token }: TimedToken, nowMs: number): Timeliness {
   if (nowMs < Math.max(certificate.nbf, token.iat) * 1000 - clockToleranceMs) return 'not_yet_valid'
@@ -124,14 +124,14 @@ export const recipientHash = (address: string): string =>
 export const returnDomainPinned = (ret: string, domains: readonly string[]): boolean =>
   isMailAddress(ret) && isWithin(domainOf(ret), domains)
 
-/** The Message-ID of a test mail, in the domain that sends it. */
+/** The Message-ID of a test message, in the sender's domain. */
 export const testMessageId = (tid: string, returnAddress: string): string =>
   `<${tid}@${domainOf(returnAddress)}>`
 
-/** What a person reads in the Subject. The tail, because a UUIDv7 begins with the time. */
+/** The id shown in the Subject. Uses the end, because a UUIDv7 begins with the time. */
 export const shortTestId = (tid: string): string => tid.slice(-12)
 
-/** The ENVID of a test mail (RFC 3461 §4.4), which a delivery status notification gives back. */
+/** The ENVID of a test message (RFC 3461 §4.4), which a delivery status notification echoes. */
 export const envelopeId = (tid: string): string => `mailscout-${tid}`
 
 /** The test that an `Original-Envelope-Id` names, if it is one of ours. */

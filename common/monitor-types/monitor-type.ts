@@ -6,9 +6,9 @@
 export type TlsMode = 'implicit' | 'starttls' | 'none' | 'opportunistic' | 'required' | 'never'
 
 export type MonitorType = {
-  /** In the dashboard's list of types. */
+  /** Shown in the dashboard's list of types. */
   title: string
-  /** In the API's description. Types with the same summary share one sentence. */
+  /** Shown in the API's description. Types with the same summary share one sentence. */
   summary: string
   /** Whether a test sends a message. If not, it is a service check, with its code in probe/checks. */
   sendsMail: boolean
@@ -23,7 +23,7 @@ export type MonitorType = {
   /** The URL schemes of `mailscout check`, with their TLS modes. */
   schemes: Record<string, TlsMode>
   form: {
-    /** The other fields are under "Advanced settings". */
+    /** The fields shown first. The others are under "Advanced settings". */
     first: readonly string[]
     addressHint?: string
     initial?: object
@@ -38,7 +38,7 @@ export const mailTest = {
   schemes: {},
 } as const
 
-/** People wait for a service, and give up after seconds. */
+/** Services are used interactively, so people give up after seconds. */
 export const serviceCheck = {
   summary: 'connects to the service and checks its responses',
   sendsMail: false,

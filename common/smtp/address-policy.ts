@@ -1,6 +1,6 @@
 /**
- * Which IP addresses we may connect to for a customer. Others choose the target: without this check it could
- * be the machine we run on, one of its neighbours, or a cloud's metadata service. Each address is checked
+ * Which IP addresses we may connect to for a customer. Customers choose the target, so without this check it
+ * could be our own machine, a neighbor on its network, or a cloud metadata service. Each address is checked
  * right before it is used.
  */
 import { BlockList, isIP } from 'node:net'
@@ -18,7 +18,7 @@ export type TargetVerdict = { allowed: true } | { allowed: false; reason: string
 /** Mail ports: SMTP, submission, IMAP and POP3, each plain and over TLS. */
 export const mailPorts: ReadonlySet<number> = new Set([25, 465, 587, 993, 995, 143, 110])
 
-/** Services that hand out credentials of the machine beside them. Closed, whatever else is allowed. */
+/** Cloud metadata services, which hand out the machine's credentials. Always blocked. */
 const metadata = networks([
   '169.254.169.254/32', // AWS, Azure, Google, OpenStack and others
   '169.254.170.2/32', // AWS task roles
@@ -30,7 +30,7 @@ const metadata = networks([
   'fd20:ce::254/128', // Google
 ])
 
-/** Special-purpose addresses (IANA registries, RFC 6890): nobody's mail server stands there. */
+/** Special-purpose addresses (IANA registries, RFC 6890), which no public mail server has. */
 const closed: [network: string, name: string][] = [
   ['0.0.0.0/8', '"this network"'],
   ['10.0.0.0/8', 'a private network'],
@@ -57,7 +57,7 @@ const closed: [network: string, name: string][] = [
 ]
 const closedLists = closed.map(([network, name]) => ({ list: networks([network]), name }))
 
-/** Open in IPv6: global unicast, and NAT64, which stands for the IPv4 address inside it. */
+/** Allowed in IPv6: global unicast, and NAT64, which is also checked as its embedded IPv4 address. */
 const open6 = networks(['2000::/3', '64:ff9b::/96'])
 const mapped = networks(['::ffff:0:0/96'])
 const nat64 = networks(['64:ff9b::/96'])
@@ -79,13 +79,13 @@ export function parseAllowedTargets(text: string): string[] {
   return [...allowed]
 }
 
-/** `allowed`: by the policy. `forbidden`: no policy opens it. `name` completes "ADDRESS is …". */
+/** `allowed`: by the policy. `forbidden`: no policy can allow it. `name` completes "ADDRESS is …". */
 export type AddressClass =
   | { kind: 'public' }
   | { kind: 'allowed' }
   | { kind: 'private' | 'forbidden'; name: string }
 
-/** What an address is, whatever the protocol. The rules for mail and for HTTP both build on it. */
+/** Classifies an address regardless of protocol. The rules for mail and for HTTP both build on it. */
 export function classifyAddress(address: string, policy: AddressPolicy): AddressClass {
   const version = isIP(address)
   if (version === 0) return { kind: 'forbidden', name: 'not an IP address' }
@@ -101,9 +101,7 @@ export function classifyAddress(address: string, policy: AddressPolicy): Address
   return name === undefined ? { kind: 'public' } : { kind: 'private', name }
 }
 
-/**
- * Whether we may connect to a mail server at this address and port; the reason is a sentence for a person.
- */
+/** Whether we may connect to a mail server at this address and port. `reason` is for display. */
 export function checkTarget(address: string, port: number, policy: AddressPolicy): TargetVerdict {
   if (isIP(address) === 0) return refused(`${JSON.stringify(address)} is not an IP address`)
   if (!Number.isInteger(port) || port < 1 || port > 65_535) return refused(`${port} is not a port`)

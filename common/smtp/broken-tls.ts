@@ -1,17 +1,17 @@
 /**
- * Servers that offer STARTTLS and then fail at it. Where TLS is only wished for, they get plain text from the
- * start for some hours, instead of a failing handshake before every mail.
+ * Remembers servers that offer STARTTLS and then fail the handshake. If TLS is opportunistic, they get plain
+ * text from the start for some hours, instead of a failing handshake before every message.
  */
 import { hourMs } from '../durations.ts'
 import type { Runtime } from '../runtime.ts'
 
 const rememberMs = 4 * hourMs
-/** With more than these the oldest is forgotten, which costs it one more handshake. */
+/** Beyond this the oldest entry is evicted, which costs that server one more failed handshake. */
 const serversMax = 1000
 
 export class BrokenTls {
   readonly #clock: Pick<Runtime, 'monotonicMs'>
-  /** Until when each server is remembered, by address and port; the latest entry last. */
+  /** When each entry expires, by address and port, in insertion order. */
   readonly #untilMs = new Map<string, number>()
 
   constructor(clock: Pick<Runtime, 'monotonicMs'>) {

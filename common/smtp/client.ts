@@ -1,4 +1,4 @@
-/** Hands one mail to one server address (RFC 5321), and reports each stage with its time. */
+/** Delivers one message to one server address (RFC 5321), and reports the time of each stage. */
 import { DialogueError } from '../dialogue/failure.ts'
 import type { TalkReport } from '../dialogue/talk.ts'
 import { checkAddress, type DsnRequest, type Envelope, encodeBody } from './commands.ts'
@@ -26,32 +26,32 @@ export const smtpStages = [
 
 export type SendOptions = SessionOptions & {
   envelope: Envelope
-  /** More recipients than `envelope.to`. The message is sent if the server accepts any one of them all. */
+  /** Recipients in addition to `envelope.to`. The message is sent if the server accepts any recipient. */
   alsoTo?: readonly string[] | undefined
-  /** Asked for if the server offers DSN. */
+  /** Requested if the server offers DSN. */
   dsn?: DsnRequest | undefined
-  /** The whole mail, every line ended by CRLF. */
+  /** The whole message, with CRLF after every line. */
   message: Uint8Array
 }
 
 export type SendResult = TalkReport & {
   startedAtWallMs: number
   startedAtMonotonicMs: number
-  /** When the mail was handed to the network, in one write: its last byte cannot have left earlier. */
+  /** When the message was written to the socket, in one write. Its last byte cannot have left earlier. */
   sentAtWallMs: number
   endOfDataMonotonicMs: number
   greeting: SmtpResponse
   capabilities: Capabilities
-  /** The server's words of acceptance. */
+  /** The response with which the server accepted the message. */
   reply: SmtpResponse
-  /** The recipients that did not get it. */
+  /** The recipients that the server rejected. */
   rejected: string[]
 }
 
 /**
- * Sends one mail through one address. Resolves when the server has accepted it.
- * @throws DialogueFailure for everything that happens on the wire, MailscoutError (ADDRESS_INVALID,
- * MAIL_MALFORMED, CONFIG_INVALID) before.
+ * Sends one message to one server address. Resolves when the server has accepted it.
+ * @throws DialogueFailure for any network or protocol failure, and MailscoutError (ADDRESS_INVALID,
+ * MAIL_MALFORMED, CONFIG_INVALID) before connecting.
  */
 export async function sendMail(options: SendOptions): Promise<SendResult> {
   const { runtime, envelope, dsn, alsoTo = [] } = options

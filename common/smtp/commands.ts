@@ -1,4 +1,4 @@
-/** What a client writes: the lines of the envelope and the body, checked. Pure. */
+/** Builds and validates a client's envelope commands and message body. Pure. */
 import { MailscoutError } from '../errors.ts'
 import type { Capabilities } from './reply.ts'
 
@@ -8,7 +8,7 @@ export type Envelope = {
   to: string
 }
 
-/** Delivery status notifications (RFC 3461); asked for only where the server offers DSN. */
+/** Delivery status notifications (RFC 3461), requested only if the server offers DSN. */
 export type DsnRequest = { envid: string; notify: readonly ('FAILURE' | 'DELAY' | 'SUCCESS' | 'NEVER')[] }
 
 const carriageReturn = 0x0d
@@ -17,7 +17,7 @@ const dot = 0x2e
 /** RFC 5321 §4.5.3.1.3: a path has 256 octets with its brackets. */
 const addressBytesMax = 254
 
-/** Refuses a stray CR or LF, which would begin a second command (SMTP smuggling, CVE-2023-51764). */
+/** Rejects a stray CR or LF, which would begin a second command (SMTP smuggling, CVE-2023-51764). */
 export function checkAddress(address: string, field: 'envelope.from' | 'envelope.to'): string {
   if (field === 'envelope.from' && address === '') return address
   if (Buffer.byteLength(address) > addressBytesMax || !/^[^\s<>\p{Cc}]+@[^\s<>@\p{Cc}]+$/u.test(address)) {
@@ -79,7 +79,7 @@ export function rcptCommand(envelope: Envelope, offered: Capabilities, dsn: DsnR
 /** Addresses outside ASCII can only go to a server that offers SMTPUTF8. */
 export const needsUtf8 = (envelope: Envelope): boolean => !isAscii(envelope.from) || !isAscii(envelope.to)
 
-/** A mail with the null sender has nobody to notify. */
+/** A message with the null sender has nobody to notify. */
 const wantsDsn = (
   envelope: Envelope,
   offered: Capabilities,
@@ -95,8 +95,8 @@ export type Body = {
 }
 
 /**
- * The message as DATA wants it (RFC 5321 §4.5.2). A CR or LF alone is refused: servers disagree about what it
- * means, and that disagreement is how mails are smuggled. A missing last line end is added.
+ * Encodes the message for DATA (RFC 5321 §4.5.2). A bare CR or LF is rejected, because servers interpret it
+ * differently, which enables SMTP smuggling. A missing final CRLF is added.
  */
 export function encodeBody(message: Uint8Array): Body {
   const ended = message.length === 0 || message.at(-1) === lineFeed

@@ -31,19 +31,19 @@ import {
 } from './reply.ts'
 
 /**
- * `opportunistic`: STARTTLS where it is offered, the certificate reported but not required to be good, as
- * between mail servers · `required`: STARTTLS with a good certificate or nothing · `implicit`: TLS from the
- * first byte, with a good certificate · `never`: plain text.
+ * - `opportunistic`: STARTTLS if offered; as between mail servers, the certificate is reported but need not
+ *   be valid
+ * - `required`: STARTTLS with a valid certificate
+ * - `implicit`: TLS from the first byte, with a valid certificate
+ * - `never`: plain text
  */
 export type TlsMode = 'opportunistic' | 'required' | 'implicit' | 'never'
 
 export type SessionOptions = TalkOptions & {
-  /**
-   * The name that we give in EHLO. Undefined: our own address, as RFC 5321 §4.1.4 asks of a nameless client.
-   */
+  /** The name for EHLO. If undefined, our own IP address is used, as RFC 5321 §4.1.4 specifies. */
   heloName: string | undefined
   tls: TlsMode
-  /** False: any certificate will do, and a password may travel in plain text. */
+  /** If false, any certificate is accepted, and a password may be sent in plain text. */
   verify?: boolean | undefined
   /** Sent only over verified TLS, or to this machine itself. */
   auth?: Credentials | undefined
@@ -71,7 +71,7 @@ export class SmtpDialogue {
     this.talk = new Talk({ createParser: () => new SmtpReplyParser(clean), goodbye: 'QUIT' }, options)
   }
 
-  /** Up to the point where the server is ready for an envelope, and knows us if we have credentials. */
+  /** Connects, and logs in if there are credentials, up to the point where the server is ready for MAIL. */
   async open(): Promise<{ greeting: SmtpResponse; capabilities: Capabilities }> {
     const opened = await this.talk.opening(() => this.#greet())
     await this.#authenticate(opened.capabilities)
@@ -90,7 +90,7 @@ export class SmtpDialogue {
       const ready = await talk.during('starttls', () => this.#startTls(capabilities))
       if (ready) {
         await talk.secure(verify)
-        // What was offered in plain text no longer counts (RFC 3207 §4.2).
+        // Discard the capabilities that were announced in plain text (RFC 3207 §4.2).
         capabilities = await talk.during('ehlo2', () => this.#hello())
       }
     }
@@ -115,8 +115,8 @@ export class SmtpDialogue {
   }
 
   /**
-   * Sends the body. `sent` is called right before: a busy event loop learns late that a write has ended, and
-   * the mail would seem to arrive before it left.
+   * Sends the body. `sent` is called right before the write, because a busy event loop reports its completion
+   * late, and the message would seem to arrive before it left.
    */
   async transmit(body: Body, sent: () => void): Promise<SmtpResponse> {
     const { talk } = this
@@ -124,8 +124,7 @@ export class SmtpDialogue {
     return await talk.during('accept', async () => {
       sent()
       talk.acceptedUnknown = true
-      // One write for body and final dot: Nagle's algorithm and a delayed acknowledgement make two cost
-      // 40 ms.
+      // Send body and final dot in one write: with Nagle's algorithm and delayed ACKs, two cost 40 ms.
       talk.channel.write(body.wire)
       const reply = await talk.channel.reply()
       talk.acceptedUnknown = false
@@ -133,11 +132,11 @@ export class SmtpDialogue {
     })
   }
 
-  /** Writes one command and waits for its whole reply, of whatever kind. */
+  /** Writes one command and waits for its complete reply, whatever the code. */
   async #ask(line: string): Promise<SmtpReply> {
     const { channel } = this.talk
-    // An unrequested reply would be taken for the answer to this command, and every later one would be off by
-    // one. Only a server that shuts down may speak at any time (RFC 5321 §3.8).
+    // An unsolicited reply would be mistaken for the response to this command, and every later one would be
+    // off by one. Only a server that is shutting down may send one (RFC 5321 §3.8).
     const { unasked } = channel
     if (unasked !== undefined && unasked.code !== 421) {
       throw new DialogueError('protocol', 'The server responded before it was asked.', {
@@ -148,7 +147,7 @@ export class SmtpDialogue {
     return await channel.reply()
   }
 
-  /** The next reply, which must be of the given class: 2 means done, 3 means go on. */
+  /** The next reply, which must be of the given class: 2 for success, 3 to continue. */
   async #answer(replyClass: 2 | 3, line?: string): Promise<SmtpReply> {
     const reply = line === undefined ? await this.talk.channel.reply() : await this.#ask(line)
     return this.#mustBe(replyClass, reply)
@@ -165,7 +164,7 @@ export class SmtpDialogue {
     return `The server responded ${JSON.stringify(formatResponse(response))} at stage ${this.talk.stage}.`
   }
 
-  /** EHLO, and HELO for a server that does not know it (RFC 5321 §3.2). */
+  /** Sends EHLO, and falls back to HELO (RFC 5321 §3.2). */
   async #hello(): Promise<Capabilities> {
     const name = this.#options.heloName ?? addressLiteral(this.talk.channel.localAddress)
     const reply = await this.#ask(`EHLO ${name}`)
@@ -174,7 +173,7 @@ export class SmtpDialogue {
     return parseCapabilities({ ...helo, lines: helo.lines.slice(0, 1) })
   }
 
-  /** Whether TLS may begin. If it is optional, a refusal does no harm. */
+  /** Returns whether the TLS handshake may begin. A rejection is not an error if TLS is optional. */
   async #startTls(offered: Capabilities): Promise<boolean> {
     const mustHave = this.#options.tls === 'required'
     if (!offered.starttls)
@@ -210,7 +209,7 @@ export class SmtpDialogue {
     }
   }
 
-  /** Decisions are made on the reply itself. Only what is reported loses the credentials. */
+  /** Redacts the credentials for reporting. Decisions use the original reply. */
   #response(reply: SmtpReply): SmtpResponse {
     const lines = reply.lines.map((line) => this.#clean(line))
     return redacted(smtpResponse(reply), smtpResponse({ ...reply, lines }).text)
@@ -230,7 +229,7 @@ function checkCredentials({ auth, tls, verify, address }: SessionOptions): void 
   )
 }
 
-/** The category of an unwelcome reply. The class of its code decides (RFC 5321 §4.2.1). */
+/** Categorizes an unexpected reply by the class of its code (RFC 5321 §4.2.1). */
 function categoryOf({ code }: SmtpResponse): FailureCategory {
   if (code >= 500) return 'permanent'
   return code >= 400 ? 'temporary' : 'protocol'

@@ -1,6 +1,4 @@
-/**
- * Which servers take mail for a domain, in the order in which a mail server would try them (RFC 5321 §5.1).
- */
+/** Finds a domain's mail servers, in the order in which a sender should try them (RFC 5321 §5.1). */
 import type { SrvRecord } from 'node:dns'
 import { lookup, Resolver } from 'node:dns/promises'
 import { isIP } from 'node:net'
@@ -8,14 +6,13 @@ import { domainToASCII } from 'node:url'
 import { errorMessage, isMailscoutError, MailscoutError } from '../errors.ts'
 import type { Runtime } from '../runtime.ts'
 
-/** Where mail servers take mail for their domains. */
 export const smtpPort = 25
 
 export type AddressFamily = 4 | 6
 export type MailAddress = { address: string; family: AddressFamily }
 export type MailHost = { host: string; priority: number; addresses: MailAddress[] }
 
-/** What we need of a resolver. One of `node:dns/promises` fits, and a test may supply tables. */
+/** The subset of a `node:dns/promises` resolver that we need, so that tests can supply their own. */
 export type MailResolver = {
   resolveMx(domain: string): Promise<{ exchange: string; priority: number }[]>
   resolve4(host: string): Promise<string[]>
@@ -43,8 +40,8 @@ export function createResolver(servers?: readonly string[], timeoutMs = 3000): M
   const own = servers !== undefined && servers.length > 0
   let resolver = create()
   if (own) resolver.setServers(servers)
-  // A resolver reads the system's settings once. Where it gets no answer they may have changed since, as
-  // after a move to another network.
+  // A resolver reads the system's settings only once. Recreate it after a failure, because they may have
+  // changed, for example after a move to another network.
   const asking = async <T>(ask: (resolver: Resolver) => Promise<T>): Promise<T> => {
     const asked = resolver
     try {
@@ -65,11 +62,11 @@ export function createResolver(servers?: readonly string[], timeoutMs = 3000): M
   }
 }
 
-/** DNS said that there is none. */
+/** True if the error is a definite negative answer from DNS. */
 export const isAnswer = (error: unknown): boolean => ['ENOTFOUND', 'ENODATA'].includes(String(codeOf(error)))
 
 /**
- * The hosts that take mail for `domain`, best first, each with its addresses; never empty.
+ * The mail hosts of `domain`, best first, each with its addresses. Never empty.
  * @throws MailscoutError MAIL_NOT_ACCEPTED (null MX), MAIL_HOST_NOT_FOUND (permanent) or DNS_UNAVAILABLE
  * (temporary).
  */
@@ -82,7 +79,7 @@ export async function resolveMailHosts(
   if (literal !== undefined) return [{ host: literal, priority: 0, addresses: [withFamily(literal)] }]
   const name = checkDomain(domain)
   const exchanges = await mailExchanges(name, resolver)
-  // No MX at all: the domain's own address takes its mail (RFC 5321 §5.1, "implicit MX").
+  // Without an MX, the domain's own address receives its mail (RFC 5321 §5.1, "implicit MX").
   const chosen =
     exchanges.length === 0
       ? [{ exchange: name, priority: 0 }]
@@ -96,8 +93,8 @@ export async function resolveMailHosts(
     })),
   )
   if (found.length > 0) return found
-  // The failure is final only if none of the names exists: one that could not be looked up may still take the
-  // mail.
+  // The failure is permanent only if none of the names exists. A host whose lookup failed may still accept
+  // the message.
   const errors = errorsIn(answers)
   throw (
     errors.find((error) => isMailscoutError(error, 'DNS_UNAVAILABLE')) ??
@@ -109,7 +106,7 @@ export async function resolveMailHosts(
 }
 
 /**
- * A host that was named directly, without asking for its MX. An IP address stands for itself.
+ * Resolves a host name or IP address directly, without an MX lookup.
  * @param family Only addresses of this family, as if the host had no others.
  * @throws MailscoutError MAIL_HOST_NOT_FOUND or DNS_UNAVAILABLE.
  */
@@ -127,7 +124,7 @@ export async function resolveHost(
   return { host, priority: 0, addresses: ofFamily(found, family, name).slice(0, mailAddressesMax) }
 }
 
-/** Finds no addresses of the other family, so that a fault there cannot hide those of this one. */
+/** Skips lookups for the other family, so that an error there cannot hide this family's result. */
 const restricted = (resolver: MailResolver, family: AddressFamily): MailResolver => ({
   ...resolver,
   ...(family === 4 ? { resolve6: async () => [] } : { resolve4: async () => [] }),
@@ -141,9 +138,9 @@ function ofFamily(addresses: MailAddress[], family: AddressFamily | undefined, n
 }
 
 /**
- * Asks the hosts file if DNS does not know the name, or if there is no DNS. If DNS is merely silent it asks
- * nobody else: the system does few look-ups at once, and one customer's dead zone would hold up everybody's
- * tests.
+ * Falls back to the hosts file if DNS does not know the name, or if there is no DNS server. There is no
+ * fallback after a timeout: the system runs few lookups at once, so one customer's dead zone would delay
+ * everybody's tests.
  */
 async function lookUp(name: string, resolver: MailResolver, error: unknown): Promise<MailAddress[]> {
   const noDns = error instanceof Error && codeOf(error.cause) === 'ECONNREFUSED'
@@ -172,7 +169,7 @@ function checkDomain(domain: string): string {
   )
 }
 
-/** DNS allows any byte in a name. Those that get into TLS and logs are held to a few characters. */
+/** DNS allows any byte in a name. Names that reach TLS and logs are restricted to safe characters. */
 export const isHostName = (name: string): boolean =>
   name.length <= 253 && /^[a-z0-9_-]{1,63}(?:\.[a-z0-9_-]{1,63})*$/.test(name)
 
@@ -205,7 +202,7 @@ export async function mailExchanges(
   return valid
 }
 
-/** By priority. Equal ones come in random order, which is how a domain's owner spreads the load. */
+/** Sorts by priority. Equal priorities are shuffled, which is how a domain's owner spreads the load. */
 function inOrder<T extends { priority: number }>(
   records: readonly T[],
   random: Pick<Runtime, 'randomBytes'>,
@@ -220,7 +217,7 @@ async function addressesOf(host: string, resolver: MailResolver): Promise<MailAd
   // RFC 6761 §6.3
   if (host === 'localhost' || host.endsWith('.localhost')) return ['127.0.0.1', '::1'].map(withFamily)
   const answers = await Promise.allSettled([resolver.resolve4(host), resolver.resolve6(host)])
-  // An answer for one family is worth more than a failure for the other.
+  // Addresses of one family are used even if the lookup for the other failed.
   const addresses = answers.flatMap(foundIn).filter((address) => isIP(address) !== 0)
   if (addresses.length > 0) return addresses.map(withFamily)
   const errors = errorsIn(answers).map((reason) => dnsError(host, 'address', reason))
@@ -229,7 +226,7 @@ async function addressesOf(host: string, resolver: MailResolver): Promise<MailAd
 
 const withFamily = (address: string): MailAddress => ({ address, family: isIP(address) === 6 ? 6 : 4 })
 
-/** The hosts that have addresses, up to the limit on addresses in all. */
+/** The hosts that have addresses, up to the limit on the total number of addresses. */
 function withinBounds(hosts: readonly MailHost[]): MailHost[] {
   let left = mailAddressesMax
   return hosts.flatMap((host) => {
@@ -242,7 +239,7 @@ function withinBounds(hosts: readonly MailHost[]): MailHost[] {
 const codeOf = (error: unknown): unknown =>
   error instanceof Error && 'code' in error ? error.code : undefined
 
-/** Only a clear "there is none" is permanent. Anything else may have another answer in a minute. */
+/** Only a definite negative answer is permanent. Any other error may clear up within a minute. */
 function dnsError(name: string, what: string, error: unknown): MailscoutError {
   const code = codeOf(error)
   if (error === undefined || code === 'ENOTFOUND' || code === 'ENODATA') {

@@ -15,10 +15,10 @@ export type SmtpReply = {
 /** What is kept of a reply as evidence. */
 export type SmtpResponse = { code: number; enhanced?: string; text: string }
 
-/** RFC 5321 §4.5.3.1.5 allows 512 octets a line. Some servers explain themselves at length. */
+/** RFC 5321 §4.5.3.1.5 allows 512 octets per line, but some servers send longer explanations. */
 export const replyLineBytesMax = 2 * 1024
 export const replyBytesMax = 64 * 1024
-/** More than any server offers; only stops a reply made to be large. */
+/** More than any real server offers. It only guards against a deliberately large reply. */
 const keywordsMax = 100
 
 const lineFeed = 0x0a
@@ -32,12 +32,12 @@ export class SmtpReplyParser {
   #error: MailscoutError | undefined
   readonly #clean: (text: string) => string
 
-  /** `clean` takes what nobody may see out of the words that a fault quotes. Replies stay as they are. */
+  /** `clean` redacts secrets from the text that an error quotes. Replies are not changed. */
   constructor(clean: (text: string) => string = (text) => text) {
     this.#clean = clean
   }
 
-  /** Set once the server has said something that is no reply; nothing is read after that. */
+  /** Set once the server has sent something that is not a valid reply. Nothing is parsed after that. */
   get fault(): MailscoutError | undefined {
     return this.#error
   }
@@ -119,7 +119,7 @@ export function smtpResponse(reply: SmtpReply): SmtpResponse {
 }
 
 export type Capabilities = {
-  /** The name that the server calls itself. */
+  /** The name that the server announces. */
   name: string
   starttls: boolean
   dsn: boolean

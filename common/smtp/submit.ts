@@ -1,4 +1,4 @@
-/** Hands a mail over as a mail server would: finds the servers, and tries them in turn. */
+/** Delivers a message as a mail server would: finds the servers, and tries them in turn. */
 import { hostname } from 'node:os'
 import { MailscoutError } from '../errors.ts'
 import { domainOf } from '../mail/headers.ts'
@@ -24,9 +24,9 @@ export type SubmitOptions = DeliveryOptions & { host: string; resolver?: MailRes
 export type Delivered = Tried<SendResult>
 
 /**
- * Through a named host, such as a relay. Its addresses, or those of `family` only, are tried in turn.
- * @throws DialogueFailure, or MailscoutError (MAIL_HOST_NOT_FOUND, DNS_UNAVAILABLE, TARGET_FORBIDDEN) if
- * nobody could be asked.
+ * Sends through a named host, such as a relay. Its addresses, or those of `family` only, are tried in turn.
+ * @throws DialogueFailure, or MailscoutError (MAIL_HOST_NOT_FOUND, DNS_UNAVAILABLE, TARGET_FORBIDDEN) if no
+ * server could be tried.
  */
 export async function submitMail(
   options: SubmitOptions & { family?: AddressFamily | undefined },
@@ -42,7 +42,7 @@ export function machineName(): string | undefined {
 }
 
 /**
- * To the mail servers of the recipient's domain, on port 25 unless another is given.
+ * Sends to the mail servers of the recipient's domain, on port 25 unless another is given.
  * @throws DialogueFailure, or MailscoutError (MAIL_NOT_ACCEPTED, MAIL_HOST_NOT_FOUND, DNS_UNAVAILABLE,
  * TARGET_FORBIDDEN).
  */
@@ -79,7 +79,7 @@ export async function atHosts<T>(
   )
 }
 
-/** The value of `looking`, unless the deadline comes first. */
+/** The value of `pending`, unless the deadline comes first. */
 function within<T>(
   {
     runtime,

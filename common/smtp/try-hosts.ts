@@ -14,40 +14,41 @@ export type HostsOptions = {
   tls: TlsMode
   /** For all addresses together. */
   deadlineMs: number
-  /** Asked about each address right before it is used; absent if the operator named the host. */
+  /** Checks each address right before it is used. Absent if the operator configured the host. */
   admit?: ((address: string, port: number) => TargetVerdict) | undefined
-  /** Remembers between mails which servers fail at TLS; read only where TLS is opportunistic. */
+  /** Remembers across messages which servers fail at TLS. Used only if TLS is opportunistic. */
   brokenTls?: BrokenTls | undefined
-  /** Told of each connection to port 25 that came about or timed out. */
+  /** Called for each connection to port 25 that succeeded or timed out. */
   notePort25?: NotePort25 | undefined
 }
 
 export type NotePort25 = (address: string, what: 'answered' | 'timed_out') => void
 
-/** One address to try. `tls` is `never` where plain text takes the place of broken TLS. */
+/** One address to try. `tls` is `never` when falling back to plain text after broken TLS. */
 export type Route = { host: string; address: string; tls: TlsMode }
-/** What each attempt is given: its address, and its share of the time. */
+/** The parameters of one attempt: its address and its share of the time. */
 export type Turn = Route & Pick<TalkOptions, 'deadlineMs' | 'connectMs' | 'openingMs' | 'handshakeMs'>
 
-/** What the successful attempt gave, and where. */
+/** The result of the successful attempt, and the server that it reached. */
 export type Tried<T> = T & {
   host: string
   address: string
   port: number
-  /** Every try in order, the successful one last. */
+  /** All attempts in order, the successful one last. */
   attempts: readonly Attempt[]
 }
 
 const connectMsMax = 30_000
-/** Some servers let strangers wait for up to 30 s before they greet. */
+/** Some servers make unknown clients wait up to 30 s for the greeting. */
 const openingMsMax = 60_000
 const handshakeMsMax = 30_000
 const shareMsMin = 1000
 
 /**
- * The result of the first attempt that succeeds. Stops early at an answer that the others would only repeat.
- * @throws DialogueFailure, the most telling of all attempts; MailscoutError TARGET_FORBIDDEN if we may
- * connect to no address.
+ * Returns the result of the first successful attempt. Stops early at a response that other servers would only
+ * repeat.
+ * @throws DialogueFailure, the most informative of all attempts; MailscoutError TARGET_FORBIDDEN if no
+ * address is allowed.
  */
 export async function tryHosts<T>(
   hosts: readonly MailHost[],
@@ -89,7 +90,7 @@ export async function tryHosts<T>(
         else options.brokenTls?.add(address, port)
         if (!route.isSecondTry)
           routes.unshift({ ...route, tls: inPlainText ? 'opportunistic' : 'never', isSecondTry: true })
-        // How TLS fails says more than that the server demands it.
+        // The TLS failure is more informative than the server's demand for TLS, so do not record the latter.
         if (inPlainText) continue
       }
       if (mostRelevant === undefined || weight(error) > weight(mostRelevant)) mostRelevant = error
@@ -105,8 +106,8 @@ export async function tryHosts<T>(
 }
 
 /**
- * A server that takes no packets, or takes connections and stays silent, must not use up the time of those
- * after it, nor a hanging handshake that of plain text.
+ * Splits the remaining time. A server that drops packets or never greets must leave time for the next ones,
+ * and a hanging handshake must leave time for the plain text fallback.
  */
 function timesFor(tls: TlsMode, leftMs: number, others: number): Omit<Turn, keyof Route> {
   const shareMs = Math.max(shareMsMin, leftMs / (others + 1))
@@ -118,7 +119,7 @@ function timesFor(tls: TlsMode, leftMs: number, others: number): Omit<Turn, keyo
   }
 }
 
-/** Not an attempt that we cut short: one that waited less than a second shows nothing. */
+/** Excludes attempts that we cut short, because a wait of less than a second proves nothing. */
 const timedOut = ({ cause, stages }: DialogueFailure): boolean =>
   [undefined, 'ETIMEDOUT'].includes((cause as NodeJS.ErrnoException | undefined)?.code) &&
   (stages.at(-1)?.ms ?? 0) >= shareMsMin * 0.9
@@ -127,19 +128,19 @@ const firstTls = (address: string, { tls, port, brokenTls }: HostsOptions): TlsM
   tls === 'opportunistic' && brokenTls?.has(address, port) ? 'never' : tls
 
 /**
- * Whether the same server may take the mail the other way. Between mail servers broken TLS does not stop a
- * mail (RFC 7435), and one that was known for it may have repaired its TLS since, and insist on it.
+ * Whether to retry the same server with TLS switched on or off. Broken TLS does not stop delivery between
+ * mail servers (RFC 7435), and a server known for broken TLS may since have fixed it and now require it.
  */
 const isAboutTls = ({ tls }: Route, { stage, category, reply }: DialogueFailure): boolean =>
   tls === 'never'
     ? reply !== undefined && /\b(start)?tls\b|\bencrypt/i.test(reply.text)
     : category === 'tls' || (category === 'connection' && afterTlsStages.includes(stage))
-/** Some servers hang up at STARTTLS, or finish the handshake and hang up at the first word after it. */
+/** Some servers disconnect at STARTTLS, or at the first command after the handshake. */
 const afterTlsStages: readonly string[] = ['starttls', 'ehlo2']
 
 /**
- * Until here a refusal is about that server, and not about the mail or the mailbox: like Postfix, we go on to
- * the next.
+ * A rejection in these stages concerns the server, not the message or the mailbox. Like Postfix, we try the
+ * next server.
  */
 const openingStages: ReadonlySet<string> = new Set([
   'connect',
@@ -151,11 +152,11 @@ const openingStages: ReadonlySet<string> = new Set([
   'ehlo2',
 ])
 
-/** Refused for good, perhaps accepted, or out of time: no other server may be asked. */
+/** Permanently rejected, possibly accepted, or out of time: no other server may be tried. */
 const isFinal = ({ acceptedUnknown, category, stage }: DialogueFailure): boolean =>
   acceptedUnknown || category === 'deadline' || (category === 'permanent' && !openingStages.has(stage))
 
-/** The failure that says most about the mail system is reported; among equals the first. */
+/** Ranks failures by how much they say about the mail system. The first with the highest rank is reported. */
 function weight(failure: DialogueFailure): number {
   const order: readonly FailureCategory[] = [
     'connection',

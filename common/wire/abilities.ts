@@ -23,7 +23,7 @@ type Part = {
   submission?: Part
 }
 
-/** Whether the target has a member that probes before 0.3 do not know. */
+/** Whether the target has a field that probes before 0.3 do not know. */
 export function needsVersion03(target: TestPlan['target'] | Part): boolean {
   const { ca, legacy_tls, auth, mailbox, submission } = target as Part
   if ([ca, legacy_tls, auth?.oauth, submission].some((member) => member !== undefined)) return true
@@ -35,7 +35,7 @@ type Plan = Pick<TestPlan, 'kind' | 'target'>
 
 /**
  * `unlikely`: the test needs port 25, which seems to be blocked. `abilities` is null for a probe that reports
- * none, as no probe before 0.3 does.
+ * none, which is the case before 0.3.
  */
 export function canRun(abilities: KnownAbilities | null, { kind, target }: Plan): 'yes' | 'unlikely' | 'no' {
   if (abilities === null) return needsVersion03(target) ? 'no' : 'yes'
@@ -45,8 +45,8 @@ export function canRun(abilities: KnownAbilities | null, { kind, target }: Plan)
 }
 
 /**
- * The probes that can run the test. A blocked port is only a guess, so probes that seem to have one are still
- * used where there is no other: a wrong guess must not leave a monitor unwatched.
+ * The probes that can run the test. A blocked port is only a guess, so such probes are still used if there
+ * are no others: a wrong guess must not leave a monitor untested.
  */
 export function ableToRun<T extends { abilities?: KnownAbilities | null }>(
   probes: readonly T[],

@@ -1,11 +1,9 @@
-/**
- * A probe's request for the access token of a login by OAuth, and the answer. Capability `connect_options`.
- */
+/** A probe's request for an OAuth login's access token, and the response. Capability `connect_options`. */
 import { type Static, Type } from 'typebox'
 import { accessTokenCharsMax } from '../limits.ts'
 import { Base64Url, DurationMs, PublicKeyX, strict, Uuid } from './schema.ts'
 
-/** `x`: whom to encrypt it to, as for passwords. */
+/** `x` is the public key to encrypt the token to, as for passwords. */
 export const TokenRequest = strict({ x: PublicKeyX, secret: Uuid })
 
 export const TokenAnswer = Type.Union([
@@ -19,9 +17,9 @@ export const TokenAnswer = Type.Union([
   }),
   strict({
     secret: Uuid,
-    /** For people. */
+    /** Human-readable. */
     reason: Type.String({ maxLength: 500 }),
-    /** The monitor's OAuth settings are at fault, and waiting will not help. */
+    /** The monitor's OAuth settings are wrong, so retrying will not help. */
     rejected: Type.Boolean(),
     renew_in_ms: DurationMs,
   }),

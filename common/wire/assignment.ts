@@ -1,4 +1,6 @@
-/** What a probe is told to test: standing assignments, one-off jobs, and where its control trips go. */
+/**
+ * What a probe is asked to test: assignments, one-off jobs, and the reference servers for its self-checks.
+ */
 
 import { type Static, type TObject, type TSchema, Type } from 'typebox'
 import { caCharsMax } from '../limits.ts'
@@ -14,13 +16,13 @@ export const OAuthGrant = strict({
 })
 export type OAuthGrant = Static<typeof OAuthGrant>
 
-/** Whom to log in as. The password travels by itself, and is named by its secret. */
+/** A login. The password is sent separately, and `secret` is its id. */
 export const Login = strict({
   user: Type.String({ minLength: 1, maxLength: 320 }),
   secret: Uuid,
   /**
-   * The probe then gets access tokens in the place of a password. This says where the coordinator fetches
-   * them, and holds no secret. Capability `connect_options`.
+   * If set, the probe gets access tokens instead of a password. This says where the coordinator fetches them,
+   * and contains no secret. Capability `connect_options`.
    */
   oauth: Type.Optional(OAuthGrant),
 })
@@ -40,7 +42,7 @@ const tlsFields = {
    * must be trusted, except on port 25 without `tls: required`, where mail servers do not check it either.
    */
   verify_tls: Type.Boolean(),
-  /** Authorities to trust besides the public ones (PEM). */
+  /** CAs to trust in addition to the public ones (PEM). */
   ca: Type.String({ minLength: 1, maxLength: caCharsMax }),
   /** Also accept TLS 1.0 and 1.1, and short keys. */
   legacy_tls: Type.Boolean(),
@@ -131,14 +133,16 @@ export const TestPlan = Type.Unsafe<TestPlan>(
 
 export const withoutFollowUps = ({ overdue_s: _, ...plan }: TestPlan): TestPlan => plan
 
-/** What of a target takes a login: the mailbox that is read, or the service itself. */
+/** The part of a target that takes a login: the mailbox that is read, or the service itself. */
 export type Access = Partial<
   Pick<TargetOf<'smtp'>, 'host' | 'port' | 'tls' | 'verify_tls' | 'ca' | 'legacy_tls' | 'auth'>
 >
 export const accessOf = (target: MonitorTarget): Access =>
   ('mailbox' in target ? target.mailbox : target) as Access
 
-/** The secrets of a test's login: a password, or what the coordinator gets access tokens with. */
+/**
+ * The ids of a test's secrets: a password, or the credentials with which the coordinator gets access tokens.
+ */
 export function secretsOf({ target }: { target: MonitorTarget }): string[] {
   const { auth } = accessOf(target)
   return auth === undefined ? [] : [auth.secret]
@@ -147,7 +151,7 @@ export function secretsOf({ target }: { target: MonitorTarget }): string[] {
 export const usesOAuth = ({ target }: { target: MonitorTarget }): boolean =>
   accessOf(target).auth?.oauth !== undefined
 
-/** The schema has seen to it that the target is of the same kind. */
+/** The schema guarantees that the target is of the same kind. */
 export const isOfKind = <K extends Kind, P extends { kind: Kind; target: MonitorTarget }>(
   plan: P,
   kind: K,
@@ -156,7 +160,7 @@ export const isOfKind = <K extends Kind, P extends { kind: Kind; target: Monitor
 /** The probe shares its capacity fairly among customers. Capability `fair_share`. */
 const customer_id = Type.Optional(Uuid)
 
-/** The standing order that gives a monitor to a probe. */
+/** Assigns a monitor's scheduled tests to a probe. */
 export const Assignment = strict({
   id: Uuid,
   generation: Type.Integer({ minimum: 1 }),
@@ -170,22 +174,24 @@ export const Assignment = strict({
 })
 export type Assignment = Static<typeof Assignment>
 
-/** `routes`: a survey, with one mail over each route to the target. Its tests never vote. */
+/** `routes` is a route check, which sends one message over each route to the target. Its tests never vote. */
 export const JobCause = literals('confirm', 'open', 'test_now', 'routes')
 export type JobCause = Static<typeof JobCause>
 
-/** A one-off order. It must start before the document's `exp`. */
+/** A one-off test. It must start before the document's `exp`. */
 export const Job = strict({
   id: Uuid,
   cause: JobCause,
   plan: TestPlan,
   customer_id,
-  /** Another location has logged in since this one failed: end the back-off. Capability `login_backoff`. */
+  /**
+   * Ends the backoff, as another location has logged in since this one failed. Capability `login_backoff`.
+   */
   retry_login: Type.Optional(Type.Literal(true)),
 })
 export type Job = Static<typeof Job>
 
-/** Where a control trip goes. */
+/** A reference server for self-checks. */
 export const Reference = strict({
   address: MailAddress,
   host: Type.Optional(HostName),

@@ -10,7 +10,7 @@ const Address = Type.String({ minLength: 2, maxLength: 45, pattern: '^[0-9a-f.:]
 
 export const CheckResult = strict({
   check: literals(...checkNames),
-  /** Tells results of one check apart: see `checkNames`. */
+  /** Distinguishes the results of one check: see `checkNames`. */
   subject: Text(320),
   status: literals(...checkStatuses),
   /** A key of `problems`. Not an enumeration, so that a newer probe may know more of them. */
@@ -46,8 +46,9 @@ export const Blocklist = strict({
 export type Blocklist = Static<typeof Blocklist>
 
 /**
- * With a customer, the probe checks the domain and also authenticates the next returned message of each of
- * that customer's monitors in it. Without, the addresses are a probe's, and only the blocklists are asked.
+ * With a `customer_id`, the probe checks the domain, and also authenticates the next reply to each of that
+ * customer's monitors in it. Without one, the addresses belong to a probe, and only the blocklists are
+ * queried.
  */
 export const DomainCheckRequest = strict({
   domain_id: Uuid,
@@ -69,15 +70,15 @@ export const DomainCheckReport = strict({
 })
 export type DomainCheckReport = Static<typeof DomainCheckReport>
 
-/** What the authentication of one returned message showed. */
+/** The authentication results of one returned message. */
 export const MessageSample = strict({
   monitor_id: Uuid,
   test_id: Uuid,
-  /** Of the monitor's address when the test started, in lower case. */
+  /** The domain of the monitor's address when the test started, in lower case. */
   domain: HostName,
   /** By the probe's clock. */
   received_at: TimeMs,
-  /** `headers`: the connection is known only from what the return mailbox's provider wrote. */
+  /** `headers`: the connection is known only from headers added by the return mailbox's provider. */
   source: literals('connection', 'headers'),
   /** Null where the provider's headers do not say. */
   sender: nullable(SendingAddress),

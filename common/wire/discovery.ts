@@ -21,7 +21,7 @@ const DiscoveredService = strict({
   port: Port,
   tls: literals('implicit', 'starttls', 'opportunistic', 'none'),
   sources: Type.Array(literals(...discoverySources), { maxItems: discoverySources.length }),
-  /** `private`: the probe's address policy refused it. `untrusted`: only its certificate was refused. */
+  /** `private`: blocked by the probe's address policy. `untrusted`: only the certificate was rejected. */
   state: literals('ok', 'untrusted', 'timeout', 'refused', 'private', 'failed'),
   ms: DurationMs,
   reason: Type.Optional(Sentence),
@@ -35,7 +35,7 @@ export const DiscoveryReport = strict({
   provider: Type.Optional(Type.String({ maxLength: 100 })),
   mx_problem: Type.Optional(Sentence),
   services: Type.Array(DiscoveredService, { maxItems: discoveredMax }),
-  /** Addresses that the probe's address policy refused, and that an operator could allow. */
+  /** Addresses that the probe's address policy blocked, and that an operator could allow. */
   private_addresses: Type.Array(Type.String({ maxLength: 64 }), { maxItems: discoveredMax }),
   notes: Type.Array(Sentence, { maxItems: discoveredMax }),
 })

@@ -1,5 +1,5 @@
 /**
- * Every signed document of the probe link, each with a `typ` of its own, so that none can pass for another.
+ * The signed documents of the probe link. Each has its own `typ`, so that none can be mistaken for another.
  */
 
 import { type Static, Type } from 'typebox'
@@ -11,11 +11,11 @@ import { DiscoveryReport, DiscoveryRequest } from './discovery.ts'
 import { BootId, Health, LateReturn, Overdue, RouteTest, SelfCheck, TestResult } from './results.ts'
 import { Base64Url, MailAddress, Nonce, PublicKeyX, strict, Thumbprint, TimeMs, Uuid } from './schema.ts'
 
-/** One page of a probe's assignments. The same content gives the same bytes, so its hash is its name. */
+/** One chunk of a probe's assignments. The same content gives the same bytes, so its hash identifies it. */
 export const Chunk = strict({ assignments: Type.Array(Assignment, { maxItems: assignmentsPerChunkMax }) })
 export type Chunk = Static<typeof Chunk>
 
-/** The whole of a probe's standing orders: the pages by hash, and until when they hold. */
+/** All of a probe's assignments: the hashes of their chunks, and until when they apply. */
 export const Manifest = strict({
   version: Type.Integer({ minimum: 1 }),
   valid_until: TimeMs,
@@ -24,7 +24,7 @@ export const Manifest = strict({
 })
 export type Manifest = Static<typeof Manifest>
 
-/** The root key's word that a key speaks for a coordinator of this installation. */
+/** The root key certifies that `x` belongs to a coordinator of this installation. */
 export const CoordinatorCertificate = strict({ x: PublicKeyX })
 
 /** Proof, by the coordinator's key, that it saw the probe's nonce. */
@@ -33,7 +33,7 @@ export const CoordinatorProof = strict({ nonce: Nonce })
 /** Proof, by the probe's key, that it saw the coordinator's nonce. */
 export const ProbeProof = strict({ nonce: Nonce })
 
-/** A new probe's request, signed with the key that it has made, to prove that it holds it. */
+/** A new probe's request, signed with its newly generated key to prove possession. */
 export const Enrolment = strict({
   token: Type.String({ maxLength: 200 }),
   x: PublicKeyX,
@@ -48,22 +48,22 @@ export const ResultBatch = strict({
   overdues: Type.Array(Overdue, { maxItems: resultsPerBatchMax }),
   lates: Type.Array(LateReturn, { maxItems: resultsPerBatchMax }),
   controls: Type.Array(SelfCheck, { maxItems: resultsPerBatchMax }),
-  /** Left out if there are none: a coordinator that orders no surveys does not know this member. */
+  /** Omitted if empty, because a coordinator that requests no route checks does not know this field. */
   routes: Type.Optional(Type.Array(RouteTest, { maxItems: resultsPerBatchMax })),
 })
 export type ResultBatch = Static<typeof ResultBatch>
 
-/** Asks for passwords that orders or jobs name. `x`: whom to encrypt them to, a key of this process alone. */
+/** Requests passwords that assignments or jobs refer to. They are encrypted to `x`, a per-process key. */
 export const SecretsRequest = strict({
   x: PublicKeyX,
   secrets: Type.Array(Uuid, { minItems: 1, maxItems: secretsPerFrameMax }),
 })
 
-/** Passwords, each in a box (secret-box.ts) for the key that asked; `x` is the other half of its key. */
+/** Passwords, each encrypted (secret-box.ts) for the requesting key. `x` is the sender's public key. */
 export const Secrets = strict({
   x: PublicKeyX,
   boxes: Type.Array(strict({ secret: Uuid, box: Base64Url }), { maxItems: secretsPerFrameMax }),
-  /** Those that this probe does not get, and why, for people. */
+  /** The secrets that this probe is denied, each with a human-readable reason. */
   refused: Type.Array(strict({ secret: Uuid, detail: Type.String({ maxLength: 200 }) }), {
     maxItems: secretsPerFrameMax,
   }),

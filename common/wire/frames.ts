@@ -54,7 +54,7 @@ const Code = Type.String({ maxLength: 60 })
 const Detail = Type.String({ maxLength: 1000 })
 const errorFrame = frame('error', { code: Code, detail: Detail })
 
-/** Just a text here. Probe certificates also travel in mails: see common/mail/token.ts. */
+/** Opaque text here. Probe certificates also travel in messages: see common/mail/token.ts. */
 const ProbeCertificate = CompactJws
 
 export const probeFrames = {
@@ -71,7 +71,7 @@ export const probeFrames = {
   applied: frame('applied', { manifest_version: Type.Integer({ minimum: 1 }) }),
   batch: frame('batch', { id: Uuid, batch: CompactJws }),
   job_taken: frame('job_taken', { job_id: Uuid }),
-  /** This and the next only to coordinators that know them (knows.ts). */
+  /** This frame and the next are sent only to coordinators that know them (knows.ts). */
   job_progress: frame('job_progress', { job_id: Uuid, progress: Progress }),
   want_secrets: frame('want_secrets', { request: CompactJws }),
   /** Capability `connect_options`. */
@@ -92,14 +92,14 @@ export const coordinatorFrames = {
     return_address: MailAddress,
     certificate: ProbeCertificate,
   }),
-  /** `capabilities` only for probes that know the member (knows.ts). */
+  /** `capabilities` is sent only to probes that know the field (knows.ts). */
   challenge: frame('challenge', {
     nonce: Nonce,
     coordinator_certificate: CompactJws,
     proof: CompactJws,
     capabilities: Type.Optional(CapabilityNames),
   }),
-  /** `version` only for probes that know it (knows.ts): older ones refuse unknown members. */
+  /** `version` is sent only to probes that know it (knows.ts), because older ones reject unknown fields. */
   welcome: frame('welcome', {
     server_time: TimeMs,
     certificate: ProbeCertificate,
@@ -107,7 +107,7 @@ export const coordinatorFrames = {
   }),
   manifest: frame('manifest', { manifest: CompactJws }),
   page: frame('page', { hash: Thumbprint, page: CompactJws }),
-  /** Everything in the batch is durable except what is refused, which must not be sent again. */
+  /** The whole batch is stored durably, except for the `refused` records, which must not be resent. */
   ack: frame('ack', {
     batch_id: Uuid,
     refused: Type.Array(strict({ id: Uuid, code: Code, detail: Detail }), { maxItems: 1000 }),
@@ -136,7 +136,7 @@ export const readCoordinatorFrame = reader<typeof coordinatorFrames>(coordinator
 
 export const writeFrame = (value: ProbeFrame | CoordinatorFrame): string => JSON.stringify(storable(value))
 
-/** Parses one frame. An unknown type is answered with a coded error; the session goes on. */
+/** Parses one frame. An unknown type gets a coded error, and the session continues. */
 function reader<T extends FrameTable>(table: T): (text: string) => FrameOf<T> {
   const checks = new Map(
     Object.entries(table).map(([type, schema]) => [type, checker(schema, 'FRAME_MALFORMED')]),

@@ -1,4 +1,4 @@
-/** Ed25519 keys in files of mode 0600, made at the first start. */
+/** Ed25519 keys in files of mode 0600, generated at the first start. */
 import {
   createHash,
   createPrivateKey,
@@ -27,7 +27,7 @@ export type KeyPair = {
   publicKey: KeyObject
   /** The raw public key, base64url. */
   x: string
-  /** RFC 7638 thumbprint, the key's name. */
+  /** The key's id: its RFC 7638 thumbprint. */
   kid: string
 }
 
@@ -41,7 +41,7 @@ export function keyPairFrom(privateKey: KeyObject): KeyPair {
 
 export const createKeyPair = (): KeyPair => keyPairFrom(generateKeyPairSync('ed25519').privateKey)
 
-/** Reads the key at `path`, or makes it. A key file that others may read is refused rather than trusted. */
+/** Reads the key at `path`, or generates it. A key file that other users can read is rejected. */
 export function loadOrCreateKeyPair(path: string): KeyPair {
   if (!existsSync(path)) {
     const pair = createKeyPair()
@@ -62,7 +62,7 @@ export function loadOrCreateKeyPair(path: string): KeyPair {
   }
 }
 
-/** Throws KEY_UNREADABLE where others may read the file. */
+/** Throws KEY_UNREADABLE if other users can read the file. */
 export function refuseOpenFile(path: string): void {
   if (process.platform === 'win32' || (statSync(path).mode & 0o077) === 0) return
   throw new MailscoutError(
@@ -71,7 +71,7 @@ export function refuseOpenFile(path: string): void {
   )
 }
 
-/** Writes a secret so that it is whole or absent, and never readable by others in between. */
+/** Writes a secret atomically. The file is never readable by other users. */
 export function writePrivateFile(path: string, content: string): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
   const draft = `${path}.new`
@@ -86,8 +86,8 @@ export function writePrivateFile(path: string, content: string): void {
   renameSync(draft, path)
 }
 
-/** Names a signed document in a manifest, and a secret in the database. */
+/** Identifies a signed document in a manifest, and a secret in the database. */
 export const sha256 = (text: string): string => createHash('sha256').update(text).digest('base64url')
 
-/** The installation's name, as issuer and as the coordinator's audience. It follows from the root key. */
+/** The installation's name, derived from the root key. Used as issuer and as the coordinator's audience. */
 export const installationName = (rootKid: string): string => `mailscout:${rootKid}`

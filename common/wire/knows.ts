@@ -1,6 +1,6 @@
 /**
- * What the other side understands, by its version. Documents are read strictly: a probe refuses a whole page
- * of orders for one plan that it does not know.
+ * What the other side supports, by its version. Documents are validated strictly: a probe rejects a whole
+ * chunk of assignments if it does not understand one plan.
  */
 
 import { isAddressLiteral } from '../mail/headers.ts'
@@ -14,12 +14,12 @@ const isFrom = (version: string | undefined, [major, minor]: readonly [number, n
 }
 
 /**
- * Those are `reached` of results, `filed_as_junk`, `certificate` and `mailbox_wait_ms` of their detail,
- * `version` of the welcome, and the frame `job_progress`.
+ * The additions of 0.2: `reached` in results; `filed_as_junk`, `certificate` and `mailbox_wait_ms` in their
+ * detail; `version` in the welcome; and the frame `job_progress`.
  */
 export const knowsMembersOf02 = (version: string | undefined): boolean => isFrom(version, [0, 2])
 
-/** Whether a coordinator of this version gives out passwords: it knows the frame `want_secrets`. */
+/** Whether a coordinator of this version supports the frame `want_secrets`, and so provides passwords. */
 export const knowsSecrets = (version: string | undefined): boolean => isFrom(version, [0, 2])
 
 /** Whether a probe of this version accepts `capabilities` in the challenge. Later additions use those. */

@@ -1,10 +1,10 @@
 /**
- * How a probe says that a customer has used up its relayed messages. Released probes say it only in these
- * words, so the coordinator reads the words.
+ * How a probe reports that a customer has used up its relayed messages. Released probes report it only with
+ * this text, so the coordinator parses it.
  */
 import type { ResultDetail } from './results.ts'
 
-/** Also that of a probe that does not report its own. */
+/** Also assumed for a probe that does not report its own cap. */
 export const relayPerHourDefault = 60
 
 export const relayCapReason = (perHour: number): string =>

@@ -1,4 +1,4 @@
-/** What a probe reports of its tests and of itself. */
+/** What a probe reports about its tests and about itself. */
 import { type Static, Type } from 'typebox'
 import { responseCharsMax } from '../limits.ts'
 import { Hops } from './hops.ts'
@@ -45,12 +45,14 @@ const failures: ReadonlySet<Outcome> = new Set([
   'auth',
   'over_limit',
 ])
-/** Whether the outcome speaks against the customer's mail. `blocked` and `not_run` speak about us. */
+/**
+ * Whether the outcome is a failure of the customer's mail. `blocked` and `not_run` are problems on our side.
+ */
 export const isFailure = (outcome: Outcome): boolean => failures.has(outcome)
 
 /**
- * Why the test ran: its slot, the probe's own re-test, the faster rhythm after a lost re-test, a job, or an
- * overdue message. A follow-up names the same assignment or job as that message.
+ * Why the test ran: the schedule, the probe's own re-test, the shorter interval after a failed re-test, a
+ * job, or an overdue message. A follow-up refers to the same assignment or job as that message.
  */
 export const TestCause = literals('slot', 'retest', 'open', 'job', 'follow_up')
 export type TestCause = Static<typeof TestCause>
@@ -60,7 +62,7 @@ export type Stage = Static<typeof Stage>
 
 const Text = Type.String({ maxLength: responseCharsMax })
 
-/** What a mailbox holds more of than the monitor allows. */
+/** A mailbox value that exceeds the monitor's limit. */
 export const LimitExcess = strict({
   what: literals('messages', 'oldest_s', 'quota_percent'),
   value: Type.Number({ minimum: 0, maximum: 1e12 }),
@@ -71,83 +73,83 @@ export type LimitExcess = Static<typeof LimitExcess>
 
 const CertificateName = Type.String({ maxLength: 200 })
 
-/** What the server showed under TLS. */
+/** The certificate that the server presented. */
 export const Certificate = strict({
   subject: CertificateName,
   issuer: CertificateName,
   valid_from: TimeMs,
   valid_until: TimeMs,
-  /** Why clients refuse it, as the end of a sentence; left out: they take it. */
+  /** Why clients reject it, as the end of a sentence. Omitted if they accept it. */
   problem: Type.Optional(Text),
 })
 export type Certificate = Static<typeof Certificate>
 
 export const ResultDetail = strict({
-  /** What the mail server said, in its own words. */
+  /** The mail server's response, verbatim. */
   server_words: Type.Optional(Text),
-  /** The stage of the dialogue that failed. */
+  /** The stage that failed. */
   stage: Type.Optional(Type.String({ maxLength: 20 })),
-  /** The mail server spoken to, name and address. */
+  /** The name and address of the mail server that was contacted. */
   mx: Type.Optional(Type.String({ maxLength: 255 })),
   address: Type.Optional(Type.String({ maxLength: 64 })),
-  /** Of the mailbox, where a test that sends a mail and looks for it was decided there. */
+  /** The mailbox's port, if a mailbox check's outcome was decided there. */
   port: Type.Optional(Port),
   attempts: Type.Optional(Type.Integer({ minimum: 0 })),
   /** A bounce's status and diagnostic. */
   dsn_status: Type.Optional(Type.String({ maxLength: 20 })),
   dsn_words: Type.Optional(Text),
-  /** Why the outcome is what it is, for people. */
+  /** A human-readable explanation of the outcome. */
   reason: Type.Optional(Text),
   clock_suspect: Type.Optional(Type.Boolean()),
   /** When the responder received the first copy, if the delivery was repeated. */
   first_stamp_at: Type.Optional(TimeMs),
-  /** The most that `clock_offset_ms` may be wrong by. */
+  /** The maximum error of `clock_offset_ms`. */
   clock_error_ms: Type.Optional(Type.Number({ minimum: 0, maximum: 1e12 })),
   via: Type.Optional(literals('smtp', 'imap')),
-  /** It came back, but into the folder for junk. Left out for a coordinator that does not know it. */
+  /** The reply arrived in the spam folder. Omitted for a coordinator that does not know the field. */
   filed_as_junk: Type.Optional(Type.Boolean()),
-  /** Until a mailbox agent read the mail. Left out for a coordinator that does not know it. */
+  /** How long until a mailbox agent read the message. Omitted for a coordinator that does not know it. */
   mailbox_wait_ms: Type.Optional(DurationMs),
   responder_version: Type.Optional(Type.String({ maxLength: 40 })),
   findings: Type.Optional(Type.Array(LimitExcess, { maxItems: 3 })),
-  /** Left out for a coordinator that does not know it. */
+  /** Omitted for a coordinator that does not know the field. */
   certificate: Type.Optional(Certificate),
   /**
-   * Of a `not_run`: the server answered, but no login was tried or allowed. `backoff`: after a failed login.
-   * `delay`: the server limits how often one may log in (RFC 2449 §6.5). Capability `login_backoff`.
+   * For `not_run`: the server responded, but no login was tried or allowed. `backoff`: after a failed login.
+   * `delay`: the server limits how often a user may log in (RFC 2449 §6.5). Capability `login_backoff`.
    */
   login_skipped: Type.Optional(literals('backoff', 'delay')),
-  /** The least time between two logins, as the server announces it. Capability `login_backoff`. */
+  /** The minimum time between logins that the server announces. Capability `login_backoff`. */
   login_delay_s: Type.Optional(Type.Integer({ minimum: 1, maximum: 86_400 })),
-  /** The relay that took the test message. `server_words` are then its words. Capability `abilities`. */
+  /** The relay that got the test message. `server_words` is then its response. Capability `abilities`. */
   relay: Type.Optional(HostName),
-  /** Of a mailbox test in both directions: the one that failed or was slow. Capability `abilities`. */
+  /** For a mailbox check in both directions: the one that failed or was slow. Capability `abilities`. */
   direction: Type.Optional(literals('incoming', 'outgoing', 'both')),
-  /** Of a slow test, and of one that a person asked for. Capability `deliverability`. */
+  /** Only for slow tests and tests that a user requested. Capability `deliverability`. */
   hops: Type.Optional(Hops),
-  /** It failed after this time, because its follow-up went unanswered too. Capability `follow_ups`. */
+  /** The test failed after this time, as its follow-up went unanswered too. Capability `follow_ups`. */
   short_timeout_s: Type.Optional(Type.Integer({ minimum: 1, maximum: 7 * 86_400 })),
 })
 export type ResultDetail = Static<typeof ResultDetail>
 
-/** How far a test is. An outcome is that of its last attempt. */
+/** The progress of a running test. An outcome in `so_far` is that of its latest attempt. */
 export const Progress = strict({ so_far: literals('sending', 'sent', ...outcomes), detail: ResultDetail })
 export type Progress = Static<typeof Progress>
 
 /**
- * What a mail proved of its probe's own connection, however the test ended: DNS found a mail server's name,
- * the dialogue got past EHLO, or TLS came about with a good certificate.
+ * What a test proved about its probe's own connectivity, whatever the outcome: a DNS lookup found a mail
+ * server, the session got past EHLO, or TLS succeeded with a valid certificate.
  */
 export const Reach = literals('lookup', 'ehlo', 'verified_tls')
 export type Reach = Static<typeof Reach>
-/** Left out for a coordinator that does not know it. */
+/** Omitted for a coordinator that does not know the field. */
 const reached = Type.Optional(Type.Array(Reach, { maxItems: 3 }))
 
-/** Milliseconds since the machine of the probe booted, by a clock that nobody can set. */
+/** Milliseconds since the probe's machine booted, by the monotonic clock. */
 const UptimeMs = Type.Number({ minimum: 0, maximum: 1e12 })
 export const BootId = Type.String({ minLength: 1, maxLength: 64, pattern: '^[\\w.:-]+$' })
 
-/** The probe's account of one test. Times are by the probe's wall clock; `rtt_ms` is monotonic. */
+/** The probe's result for one test. Times are by the probe's wall clock; `rtt_ms` is monotonic. */
 export const TestResult = strict({
   id: Uuid,
   monitor_id: Uuid,
@@ -155,12 +157,12 @@ export const TestResult = strict({
   cause: TestCause,
   job_id: nullable(Uuid),
   attempt: Type.Integer({ minimum: 1, maximum: 1_000_000 }),
-  /** Of a re-test: the failing first test. */
+  /** For a re-test: the first test, which failed. */
   first_test_id: nullable(Uuid),
   slot: nullable(Type.Integer({ minimum: 0 })),
   slot_at: nullable(TimeMs),
   started_at: TimeMs,
-  /** When the last byte of the mail had left. */
+  /** When the last byte of the message was sent. */
   sent_at: nullable(TimeMs),
   returned_at: nullable(TimeMs),
   finished_at: TimeMs,
@@ -170,8 +172,8 @@ export const TestResult = strict({
   stamp_at: nullable(TimeMs),
   clock_offset_ms: nullable(Type.Number({ minimum: -1e12, maximum: 1e12 })),
   /**
-   * The boot in which the test ended, and its times by that boot's clock. Only these show what else the probe
-   * did at the same time.
+   * The boot in which the test ended, and its times by that boot's monotonic clock. Only these show reliably
+   * what else the probe did at the same time.
    */
   boot_id: BootId,
   started_uptime_ms: UptimeMs,
@@ -181,15 +183,15 @@ export const TestResult = strict({
 })
 export type TestResult = Static<typeof TestResult>
 
-/** One way to a target: a mail server, spoken to over one address family. */
+/** One route to a target: a mail server and an address family. */
 export const MailRoute = strict({ mx: HostName, family: literals('ipv4', 'ipv6') })
 export type MailRoute = Static<typeof MailRoute>
 
-/** A mail sent over one route alone, without fallback. It is no `TestResult`, so that it can never vote. */
+/** A test over a single route, without fallback. It is not a `TestResult`, so that it can never vote. */
 export const RouteTest = strict({
   id: Uuid,
   monitor_id: Uuid,
-  /** The survey: the tests of all routes of one job. */
+  /** The route check's job, which the tests of all its routes share. */
   job_id: Uuid,
   route: MailRoute,
   started_at: TimeMs,
@@ -202,13 +204,11 @@ export const RouteTest = strict({
 })
 export type RouteTest = Static<typeof RouteTest>
 
-/** A mail that had not returned by the slow mark. */
+/** A message whose reply had not arrived by the latency threshold. */
 export const Overdue = strict({ test_id: Uuid, monitor_id: Uuid, started_at: TimeMs, at: TimeMs })
 export type Overdue = Static<typeof Overdue>
 
-/**
- * A mail that returned after its test had ended. It is a record of its own, and the result stays as it was.
- */
+/** A reply that arrived after its test had ended. It is a separate record, and the result is unchanged. */
 export const LateReturn = strict({
   test_id: Uuid,
   monitor_id: Uuid,
@@ -218,7 +218,7 @@ export const LateReturn = strict({
 })
 export type LateReturn = Static<typeof LateReturn>
 
-/** A round trip to a reference mail system: the probe's proof of its own health. */
+/** A round trip to a reference server, which shows that the probe itself is healthy. */
 export const SelfCheck = strict({
   id: Uuid,
   reference: MailAddress,
@@ -233,7 +233,7 @@ export const SelfCheck = strict({
 })
 export type SelfCheck = Static<typeof SelfCheck>
 
-/** What a probe can do. abilities.ts says which tests follow from it. */
+/** What a probe can do. abilities.ts derives which tests it can run. */
 export const Abilities = strict({
   /** It has a return address and an inbox. */
   return_mail: Type.Boolean(),
@@ -241,7 +241,7 @@ export const Abilities = strict({
   relay: nullable(HostName),
   /** What went wrong at the last use of the relay. */
   relay_problem: nullable(Type.String({ maxLength: 300 })),
-  /** Whether it gets out on port 25. */
+  /** Whether it can make outgoing connections on port 25. */
   port_25: literals('open', 'blocked', 'unknown'),
 })
 export type Abilities = Static<typeof Abilities>
@@ -269,7 +269,7 @@ export const Health = strict({
   abilities: Type.Optional(Abilities),
   /** Capability `deliverability`. */
   sending: Type.Optional(Sending),
-  /** How many messages it relays for one customer. Capability `relay_cap`. */
+  /** How many messages an hour it relays for one customer. Capability `relay_cap`. */
   relay_per_hour: Type.Optional(Type.Integer({ minimum: 1, maximum: 1_000_000 })),
 })
 export type Health = Static<typeof Health>

@@ -23,7 +23,7 @@ export const MailAddress = Type.String({
   maxLength: 254,
   pattern: "^[!#-'*+\\-/-9=?A-Z^-~.]+@[A-Za-z0-9.-]+$",
 })
-/** Where test mail goes: also `user@[192.0.2.1]` and `user@[IPv6:2001:db8::1]`. */
+/** A test message's recipient. Also allows `user@[192.0.2.1]` and `user@[IPv6:2001:db8::1]`. */
 export const Recipient = Type.String({
   ...MailAddress,
   pattern: "^[!#-'*+\\-/-9=?A-Z^-~.]+@([A-Za-z0-9.-]+|\\[[A-Za-z0-9.:]+\\])$",
@@ -33,11 +33,11 @@ export const Port = Type.Integer({ minimum: 1, maximum: 65_535 })
 export const nullable = <T extends TSchema>(schema: T) => Type.Union([schema, Type.Null()])
 export const literals = <T extends string>(...values: T[]) => Type.Unsafe<T>(Type.Enum(values))
 
-/** An object that refuses members it does not know. */
+/** An object that rejects unknown fields. */
 export const strict = <T extends Record<string, TSchema>>(properties: T) =>
   Type.Object(properties, { additionalProperties: false })
 
-/** Compiles a schema into a check, which returns the typed value or throws `code` with the first fault. */
+/** Compiles a schema into a check, which returns the typed value or throws `code` with the first error. */
 export function checker<T extends TSchema>(schema: T, code: ErrorCode): (value: unknown) => Static<T> {
   const validator = Compile(schema)
   return (value) => {

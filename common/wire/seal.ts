@@ -1,6 +1,6 @@
 /**
- * Signs documents and opens them again: JWT claims in a compact JWS (RFC 7515, RFC 7519), signed with Ed25519
- * (RFC 9864). The claims cover type, issuer, audience and age. `kid` selects among the keys that the caller
+ * Signs and verifies documents: JWT claims in a compact JWS (RFC 7515, RFC 7519), signed with Ed25519 (RFC
+ * 9864). The claims cover type, issuer, audience and age. `kid` selects among the keys that the caller
  * trusts; a document can choose neither its algorithm nor its key (RFC 8725).
  */
 import type { KeyObject } from 'node:crypto'
@@ -19,7 +19,7 @@ export type SealOptions = {
   key: SigningKey
   issuer: string
   audience: string
-  /** Left out where the same content must give the same bytes (pages). */
+  /** Omitted if the same content must give the same bytes (chunks). */
   issuedAtMs?: number
   expiresAtMs?: number
   id?: string
@@ -31,7 +31,7 @@ export type OpenOptions = {
   issuer: string
   audience: string
   nowMs: number
-  /** Refuse documents issued longer ago. */
+  /** Rejects documents that were issued longer ago. */
   maxAgeMs?: number
 }
 
@@ -123,7 +123,7 @@ async function verified(typ: string, jws: string, options: OpenOptions): Promise
   }
 }
 
-/** How far in the future a genuine document was dated, if it was refused for that; otherwise null. */
+/** How far in the future a genuine document was dated, if it was rejected for that; otherwise null. */
 export function datedAheadMs(error: unknown, nowMs: number): number | null {
   if (error instanceof MailscoutError) return datedAheadMs(error.cause, nowMs)
   if (!(error instanceof joseErrors.JWTClaimValidationFailed) || error.claim !== 'iat') return null

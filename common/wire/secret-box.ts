@@ -1,6 +1,7 @@
 /**
- * Passwords in boxes: AES-256-GCM, with the names of what is in a box as additional data, so that no box can
- * stand for another. A box that travels has a key of its own: X25519 with an ephemeral key, then HKDF.
+ * Encrypts passwords into boxes with AES-256-GCM. The names of the content are the associated data, so that
+ * no box can be substituted for another. A box that is sent to a probe has its own key: X25519 with an
+ * ephemeral key, then HKDF.
  */
 import {
   createCipheriv,
@@ -18,7 +19,7 @@ const cipher = 'aes-256-gcm'
 const nonceBytes = 12
 const tagBytes = 16
 
-/** Nonce, tag and ciphertext in one. */
+/** Returns nonce, tag and ciphertext, concatenated. */
 export function encrypt(
   key: Uint8Array,
   text: string,
@@ -31,7 +32,7 @@ export function encrypt(
   return Buffer.concat([nonce, sealing.getAuthTag(), sealed])
 }
 
-/** @throws MailscoutError SECRET_UNREADABLE: another key, other names, or damage. */
+/** @throws MailscoutError SECRET_UNREADABLE for a wrong key, wrong names or corrupt data. */
 export function decrypt(key: Uint8Array, box: Uint8Array, names: readonly string[]): string {
   try {
     const [nonce, tag] = [box.subarray(0, nonceBytes), box.subarray(nonceBytes, nonceBytes + tagBytes)]
@@ -49,7 +50,7 @@ export function decrypt(key: Uint8Array, box: Uint8Array, names: readonly string
 
 const additional = (names: readonly string[]): Buffer => Buffer.from(JSON.stringify(names))
 
-/** A key pair for boxes that travel. `x` is the raw public key, base64url. */
+/** A key pair for boxes that are sent to probes. `x` is the raw public key, base64url. */
 export type BoxKeyPair = { privateKey: KeyObject; x: string }
 
 export function createBoxKeyPair(): BoxKeyPair {
@@ -58,9 +59,9 @@ export function createBoxKeyPair(): BoxKeyPair {
 }
 
 /**
- * The key that both ends work out, each from its own pair and the public key of the other.
+ * The shared key that each end derives from its own pair and the other's public key.
  *
- * @throws MailscoutError DOCUMENT_MALFORMED for what is no such public key.
+ * @throws MailscoutError DOCUMENT_MALFORMED if `theirX` is not an X25519 public key.
  */
 export function agreedKey(ours: BoxKeyPair, theirX: string): Uint8Array {
   try {

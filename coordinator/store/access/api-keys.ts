@@ -42,7 +42,7 @@ export async function renameApiKey(sql: Sql, id: string, name: string | null): P
   await sql`update api_keys set name = ${name} where id = ${id}`
 }
 
-/** Revoking twice keeps the first time. */
+/** Revoking a key again keeps the original `revoked_at`. */
 export async function revokeApiKey(sql: Sql, whose: Whose, id: string): Promise<ApiKeyRow | undefined> {
   const [row] = await sql<ApiKeyRow[]>`
     update api_keys set revoked_at = coalesce(revoked_at, now())
@@ -60,7 +60,7 @@ export type StoredKey = {
   use_is_old: boolean
 }
 
-/** The keys with these ids that are in force. `use_is_old`: the last recorded use is over a minute ago. */
+/** The unrevoked keys with these ids. `use_is_old`: the last recorded use is over a minute ago. */
 export async function findKeysInForce(sql: Sql, ids: string[]): Promise<StoredKey[]> {
   return sql<StoredKey[]>`
     select id, customer_id, scope, name, secret_hash,

@@ -1,4 +1,4 @@
-/** Who changed what, written with the change itself; the program may add rows and never change them. */
+/** The append-only audit log. Each entry is written in the same transaction as its change. */
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 
@@ -20,7 +20,7 @@ export async function insertAudit(sql: Sql, row: Omit<AuditRow, 'at'>): Promise<
       ${sql.json(row.detail as never)})`
 }
 
-/** Where the things that the log speaks of have their names. */
+/** The column that holds the display name, for each table that entries refer to. */
 const names = {
   monitors: 'name',
   customers: 'name',

@@ -9,7 +9,7 @@ export async function readBranding(sql: Sql): Promise<Branding> {
   return row ?? { name: null, logo: null }
 }
 
-/** What is left out stays as it is. */
+/** Omitted fields are unchanged. */
 export async function saveBranding(sql: Sql, change: Partial<Branding>): Promise<void> {
   if (Object.keys(change).length === 0) return
   await sql`insert into branding ${sql(change)} on conflict (id) do update set ${sql(change)}`

@@ -22,7 +22,7 @@ export async function saveCustomerAction(sql: Sql, action: CustomerAction): Prom
       until_at = excluded.until_at, requested_at = excluded.requested_at, last_monitor_id = null`
 }
 
-/** Locks this customer's action, or with null the free one that has waited longest. */
+/** Locks this customer's action or, given null, the unlocked action that has waited longest. */
 export async function claimCustomerAction(
   sql: Sql,
   customerId: string | null,
@@ -33,7 +33,9 @@ export async function claimCustomerAction(
   return action
 }
 
-/** The `monitors m` that the saved action has yet to change. A monitor with a pause of its own keeps it. */
+/**
+ * The `monitors m` that the saved action has yet to change. Individually paused monitors keep their pause.
+ */
 function remaining(sql: Sql, { customer_id, action }: CustomerAction) {
   const saved = sql`from customer_actions where customer_id = ${customer_id}`
   const applies = {

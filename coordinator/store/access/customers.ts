@@ -6,7 +6,7 @@ import type { MonitorKey } from '../monitors/pauses.ts'
 
 type Settings = {
   name: string
-  /** Where its phone numbers are dialled without a country code. */
+  /** The default country for phone numbers without a country code. */
   country: Country | null
   time_zone: string
   report_recipients: string[]
@@ -18,7 +18,7 @@ export type CustomerRow = Settings & {
   service_level: string
   created_at: number
   monitors: number
-  /** How many of them were paused together. */
+  /** The monitors that were paused by pausing the customer. */
   monitors_paused: number
 }
 
@@ -66,7 +66,7 @@ export async function updateCustomer(
   change: Partial<Settings> & { service_level_id?: string },
 ): Promise<CustomerRow | undefined> {
   if (Object.keys(change).length === 0) return findCustomer(sql, null, id)
-  // Whoever is added later must not get the reports of the months in between.
+  // Recipients who are added later must not get the reports for the months in between.
   const stopped = change.report_recipients?.length === 0 && { report_due_at: null }
   const [row] = await sql<CustomerRow[]>`
     update customers set ${sql({ ...change, ...stopped })}
@@ -75,18 +75,18 @@ export async function updateCustomer(
   return row
 }
 
-/** Keeps it from being deleted until the transaction ends; false if there is none. */
+/** Locks the customer against deletion until the transaction ends. False if it does not exist. */
 export async function keepCustomer(sql: Sql, id: string): Promise<boolean> {
   const rows = await sql`select from customers where id = ${id} and deleted_at is null for key share`
   return rows.length > 0
 }
 
-/** Nothing is added to it until the transaction ends. */
+/** Blocks inserts for this customer until the transaction ends. */
 export async function lockCustomer(sql: Sql, id: string): Promise<void> {
   await sql`select from customers where id = ${id} for update`
 }
 
-/** Ends its contract and revokes its keys. Its monitors and `deleteSetup` follow. */
+/** Marks the customer deleted and revokes its keys. Deleting its monitors and `deleteSetup` come later. */
 export async function deleteCustomer(sql: Sql, id: string): Promise<void> {
   await sql`update api_keys set revoked_at = now() where customer_id = ${id} and revoked_at is null`
   await sql`
@@ -119,7 +119,7 @@ export async function countMonitors(sql: Sql, id: string): Promise<number> {
   return row?.monitors ?? 0
 }
 
-/** Deleted ones count too. */
+/** Includes deleted customers. */
 export async function hasCustomers(sql: Sql): Promise<boolean> {
   return (await sql`select from customers where id <> ${teamId} limit 1`).length > 0
 }

@@ -1,13 +1,13 @@
 /**
- * Answers to POST by Idempotency-Key, kept for 24 h. The key is claimed in the transaction that does the
- * work. A second request with the same key waits at the unique index until the first has ended, and then
- * finds its answer. A crash leaves nothing behind.
+ * Responses to POST requests by Idempotency-Key, kept for 24 h. The key is claimed in the transaction that
+ * does the work. A second request with the same key blocks on the unique index until the first has ended, and
+ * then finds its response. A crash leaves nothing behind.
  */
 import type { Sql } from '../db/connection.ts'
 
 export type Claim =
   | { kind: 'first' }
-  /** The answer that the first request got. */
+  /** The response to the first request. */
   | { kind: 'repeated'; response: unknown }
   /** The key was used for another request. */
   | { kind: 'other_request' }
@@ -41,7 +41,7 @@ export async function keepAnswer(
     where api_key_id = ${claim.api_key_id} and key = ${claim.key}`
 }
 
-/** Deletes the answers that are older than 24 h, and returns how many. */
+/** Returns the number of deleted rows. */
 export async function purgeIdempotencyKeys(sql: Sql): Promise<number> {
   return (await sql`delete from idempotency_keys where created_at < now() - interval '24 hours'`).count
 }

@@ -1,4 +1,4 @@
-/** The keys that stand for people of the identity provider: at most one in force for each. */
+/** API keys that represent single sign-on users. Each user has at most one active key. */
 import type { KeyScope } from '../../core/access/roles.ts'
 import { teamId } from '../../core/access/team.ts'
 import type { Sql } from '../db/connection.ts'
@@ -27,7 +27,7 @@ export async function revokeOtherRoles(sql: Sql, key: PersonKey): Promise<string
   return rows.map(({ id }) => id)
 }
 
-/** Returns the id of the key in force, which may be an earlier one. */
+/** Returns the id of the active key, which may have existed already. */
 export async function putPersonKey(sql: Sql, key: PersonKey): Promise<string> {
   const rows = await sql<{ id: string }[]>`
     insert into api_keys ${sql({ ...key })}

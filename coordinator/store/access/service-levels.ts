@@ -1,4 +1,3 @@
-/** Service levels: what contracts grant. */
 import { oneLine } from '../../../common/typed.ts'
 import type { Mode } from '../../core/evaluation/evaluate.ts'
 import type { Sql } from '../db/connection.ts'
@@ -40,8 +39,8 @@ export async function findServiceLevel(sql: Sql, id: string): Promise<ServiceLev
 }
 
 /**
- * Finds a level by name, ignoring case and extra spaces unless another level has exactly that name. The
- * shared lock keeps the level as it is while a contract for it is written.
+ * Finds a level by name. An exact match wins; otherwise case and extra spaces are ignored. The shared lock
+ * keeps the level unchanged while it is assigned to a customer.
  */
 export async function findServiceLevelByName(sql: Sql, name: string): Promise<ServiceLevelRow | undefined> {
   const names = (await sql<{ name: string }[]>`select name from service_levels order by id`).map(
@@ -55,7 +54,7 @@ export async function findServiceLevelByName(sql: Sql, name: string): Promise<Se
   return row
 }
 
-/** The level of the customer's contract; undefined if there is no such customer. */
+/** Undefined if there is no such customer. */
 export async function findLevelOfCustomer(
   sql: Sql,
   customerId: string,
@@ -88,7 +87,7 @@ export async function addMissingServiceLevels(
   return rows.map((row) => row.name)
 }
 
-/** Locks the level until the transaction ends, so that no contract for it is written meanwhile. */
+/** Locks the level until the transaction ends, so that it cannot be assigned to a customer meanwhile. */
 export async function lockServiceLevel(sql: Sql, id: string): Promise<ServiceLevelRow | undefined> {
   const [row] = await sql<
     ServiceLevelRow[]

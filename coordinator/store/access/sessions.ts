@@ -1,7 +1,7 @@
-/** The sessions of browsers. As with keys, only a hash of the token is stored. */
+/** Browser sessions. As with API keys, only a hash of the token is stored. */
 import type { Sql } from '../db/connection.ts'
 
-/** Beyond this the oldest end. */
+/** Beyond this, the oldest sessions are deleted. */
 const sessionsPerKeyMax = 100
 
 export async function insertSession(
@@ -20,7 +20,7 @@ export async function insertSession(
       order by created_at desc offset ${sessionsPerKeyMax})`
 }
 
-/** Undefined once it has ended. */
+/** Undefined if the session has expired or was deleted. */
 export async function findSession(sql: Sql, tokenHash: string) {
   const [session] = await sql<{ api_key_id: string; key_hash: string }[]>`
     select api_key_id, key_hash from sessions where token_hash = ${tokenHash} and expires_at > now()`

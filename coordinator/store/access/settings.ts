@@ -1,4 +1,4 @@
-/** What the operator sets up in the dashboard, as encrypted documents. coordinator/settings opens them. */
+/** The operator's dashboard settings, stored as encrypted documents. coordinator/settings decrypts them. */
 import type { Sql } from '../db/connection.ts'
 
 export type SettingRow = { name: string; key_id: string; box: Uint8Array }
@@ -6,7 +6,7 @@ export type SettingRow = { name: string; key_id: string; box: Uint8Array }
 export const readSettingRows = (sql: Sql): Promise<SettingRow[]> =>
   sql<SettingRow[]>`select name, key_id, box from settings order by name`
 
-/** Until the transaction ends. Not a row lock, because there may be no row yet. */
+/** Held until the transaction ends. Not a row lock, because there may be no row yet. */
 export async function lockSettings(sql: Sql): Promise<void> {
   await sql`select pg_advisory_xact_lock(hashtext('settings'))`
 }

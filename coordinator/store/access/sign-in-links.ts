@@ -2,7 +2,7 @@
 import { signInKeyId } from '../../core/operations/built-in.ts'
 import type { Sql } from '../db/connection.ts'
 
-/** A key that was revoked gets a new secret, so that nothing from before works again. */
+/** A revoked key gets a new secret, so that its old sessions stay invalid. */
 export async function putSignInKey(sql: Sql, name: string, secretHash: string): Promise<void> {
   await sql`
     insert into api_keys as k (id, customer_id, scope, secret_hash, name)
@@ -21,7 +21,7 @@ export async function insertSignInLink(sql: Sql, tokenHash: string, lastsS: numb
     values (${tokenHash}, now() + ${lastsS} * interval '1 second')`
 }
 
-/** Uses the link up. False if it is unknown, used or expired. */
+/** Consumes the link. False if it is unknown, used or expired. */
 export async function takeSignInLink(sql: Sql, tokenHash: string): Promise<boolean> {
   const { count } = await sql`
     delete from sign_in_links where token_hash = ${tokenHash} and expires_at > now()`

@@ -1,11 +1,11 @@
-/** The operator's team as an owner of rows, and the monitors that its policies serve. */
+/** The operator's team, which owns rows like a customer does, and the monitors that use its policies. */
 import { teamId, teamName } from '../../core/access/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, only, type Whose } from '../db/listing.ts'
 
 /**
- * Foreign keys need a row in `customers`. It is marked as deleted, so that no list shows it, and nothing that
- * only a customer can have is ever added to it.
+ * Creates the team's row in `customers`, which foreign keys need. It is marked as deleted, so that no list
+ * shows it and nothing that only a customer can have is ever added to it.
  */
 export async function keepTeam(sql: Sql): Promise<void> {
   await sql`
@@ -38,7 +38,7 @@ export async function setTeamPolicy(sql: Sql, monitorId: string, policyId: strin
   await sql`update monitors set team_policy_id = ${policyId} where id = ${monitorId}`
 }
 
-/** The names of the service levels and monitors that name this policy of the team. */
+/** The names of the service levels and monitors that use this team policy. */
 export async function usersOfTeamPolicy(sql: Sql, id: string): Promise<string[]> {
   const rows = await sql<{ name: string }[]>`
     (select 'the service level ' || name as name from service_levels where team_policy_id = ${id} order by 1)

@@ -1,4 +1,4 @@
-/** Claiming due notifications, of all channels. */
+/** Claims due notifications for all channels. */
 import type { NotificationKind } from '../../core/alerts/alert.ts'
 import { accountChannels, type Saturated } from '../../core/alerts/capacity.ts'
 import { type Due, earliestDue } from '../db/clock.ts'
@@ -14,14 +14,14 @@ export type Claim = {
 }
 
 /**
- * A page that a vanished coordinator was sending may have reached its provider: it is claimed as well, with
- * one more doubt. So is one that carries our own claim but is not `inHand`: the database went away before the
- * claim reached us, or before the outcome reached the database.
+ * Also claims notifications that a dead coordinator was sending, and increments `doubts` because they may
+ * have reached the provider. The same applies to our own claims that are not in `inHand`: the database
+ * connection was lost before we received the claim or stored the outcome.
  */
 export function claimDueNotifications(sql: Sql, claim: Claim, turns?: Turns): Promise<ClaimedNotification[]> {
   const { coordinatorId, leaseMs, inHand, saturated } = claim
   // Materialized, because the planner may run a plain subquery once per row. Each run would skip the rows
-  // that are locked already, and so claim more pages than the caller learns of.
+  // that are already locked, and so claim more notifications than are returned.
   const find = (inTurn: Part) => sql<ClaimedNotification[]>`
     with due as materialized (
       select id, due_at, channel, address from pages
@@ -34,7 +34,7 @@ export function claimDueNotifications(sql: Sql, claim: Claim, turns?: Turns): Pr
             select 1 from coordinators c
             where c.id = claimed_by and c.seen_at > now() - interval '5 seconds'))
       order by due_at, id limit ${saturated.room} for no key update skip locked),
-    -- Each account and destination that is not saturated has room for one more.
+    -- One per account or destination: if it is not saturated, it has room for at least one more.
     chosen as (
       select distinct on (place) id as due_id from (
         select *, case when channel = any(${accountChannels}::text[]) then channel else address end as place
@@ -47,11 +47,11 @@ export function claimDueNotifications(sql: Sql, claim: Claim, turns?: Turns): Pr
       contact_method_id, channel, address, facts, text, attempts, doubts, queued_by, receipts, listed[1:1],
       created_at as created_ms,
       (extract(epoch from now() - created_at) * 1000)::float8 as age_ms`
-  // Every search starts at the head, so that a page that was committed late keeps its place.
+  // Always search from the head of the queue, so that a notification committed late keeps its position.
   return claimInTurn(sql, turns, { table: 'pages', column: 'due_at', dueMsOf: () => 0 }, find)
 }
 
-/** By kind, because the times and ids of two transactions need not be in the order of their commits. */
+/** Sent in this order, after all other kinds. Timestamps and ids need not follow the commit order. */
 const laterKinds: NotificationKind[] = [
   'acknowledged',
   'reminder',
@@ -63,10 +63,10 @@ const laterKinds: NotificationKind[] = [
 const placeOf = (sql: Sql, table: string) =>
   sql`(coalesce(array_position(${laterKinds}::text[], ${sql(table)}.kind), 0), ${sql(table)}.id)`
 
-/** Stands for the operator's null, so that the backlog of a busy destination is skipped by a hash lookup. */
+/** Replaces the operator's null customer id, so that a hash lookup can skip a busy destination's backlog. */
 const operatorId = '00000000-0000-0000-0000-000000000000'
 
-/** There is room for it, its destination has not asked us to wait, and nothing must reach that one first. */
+/** True if there is capacity, the destination is not on hold, and no earlier notification must go first. */
 function isFree(sql: Sql, { channels, customers, destinations, allCustomers }: Saturated): Part {
   const owner = sql`case recipient when 'operator' then ${operatorId}::uuid else customer_id end`
   const waitsFor = (subject: Part) => sql`exists (
@@ -91,6 +91,6 @@ function isFree(sql: Sql, { channels, customers, destinations, allCustomers }: S
       and ${waitsFor(sql`earlier.kind in ('unreached', 'unreached_over')`)})`
 }
 
-/** What is due already but could not be claimed waits for the end of a send, or for the next poll. */
+/** Ignores overdue rows that could not be claimed. They wait for a send to finish, or for the next poll. */
 export const nextNotificationDue = (sql: Sql): Promise<Due | null> =>
   earliestDue(sql, sql`due_at`, sql`pages where state = 'pending' and merged_into is null and due_at > now()`)

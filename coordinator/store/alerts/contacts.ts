@@ -44,7 +44,7 @@ export async function insertContact(sql: Sql, contact: ContactRow): Promise<void
   await insertMethods(sql, contact, methods)
 }
 
-/** Changes name and methods. A method that stays keeps its id, because pages refer to it. */
+/** Changes name and methods. A retained method keeps its id, because notifications refer to it. */
 export async function replaceContact(sql: Sql, contact: ContactRow): Promise<void> {
   const { id, customer_id, name, methods } = contact
   await sql`update contacts set name = ${name} where customer_id = ${customer_id} and id = ${id}`
@@ -70,15 +70,13 @@ async function insertMethods(sql: Sql, contact: ContactKey, methods: ContactMeth
       on conflict (customer_id, id) do update set options = excluded.options`
 }
 
-/** Of those of the contact's methods that have secrets. */
+/** Methods without secrets are omitted. */
 export const readMethodSecrets = (sql: Sql, { customer_id, id }: ContactKey): Promise<EncryptedSecret[]> =>
   sql<EncryptedSecret[]>`
     select customer_id, id, key_id, box from contact_methods join secrets using (customer_id, id)
     where customer_id = ${customer_id} and contact_id = ${id}`
 
-/**
- * Which ids are contacts of this customer with a method. They cannot be deleted until the transaction ends.
- */
+/** Returns the ids that are this customer's contacts and have a method, and locks them against deletion. */
 export async function lockContacts(sql: Sql, customerId: string, ids: string[]): Promise<Set<string>> {
   const rows = await sql<{ id: string }[]>`
     select id from contacts

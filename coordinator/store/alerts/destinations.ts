@@ -1,19 +1,17 @@
-/**
- * What is known about a destination beyond its settings: whether it may be sent to, and with which secrets.
- */
+/** The state of a destination (on hold or disabled), and the secrets needed to send to it. */
 import type { Destination } from '../../core/alerting/inputs.ts'
 import { perDayMax } from '../../core/alerts/channels.ts'
 import type { Sql } from '../db/connection.ts'
 import type { EncryptedSecret } from '../monitors/secrets.ts'
 import type { ClaimedNotification } from './outbox.ts'
 
-/** `customer_id` null: one of the operator's. */
+/** `customer_id` is null for the operator's destinations. */
 export type DestinationKey = { customer_id: string | null; address: string }
 
 const isState = (sql: Sql, { customer_id, address }: DestinationKey) =>
   sql`address = ${address} and customer_id is not distinct from ${customer_id}::uuid`
 
-/** Of `method`, a row of `contact_methods`; null if it is enabled. */
+/** `method` is the alias of a `contact_methods` row. Null if the method is enabled. */
 export const disabledReason = (sql: Sql, method: string) => sql`(
   select d.disabled_reason from destination_states d
   where d.address = ${sql(method)}.address and d.customer_id = ${sql(method)}.customer_id)`
@@ -42,7 +40,7 @@ export async function enableDestination(sql: Sql, key: DestinationKey): Promise<
   return Boolean(row?.disabled_reason)
 }
 
-/** Why each disabled destination of the operator is, by address. */
+/** Maps the address of each disabled operator destination to the reason. */
 export async function disabledOfOperator(sql: Sql): Promise<Map<string, string>> {
   const rows = await sql<{ address: string; disabled_reason: string }[]>`
     select address, disabled_reason from destination_states
@@ -56,7 +54,7 @@ export type SendingFacts = {
   /** The destination was alerted in an earlier step or round. */
   escalated: boolean
   disabled_reason: string | null
-  /** On this channel, if it has a daily limit. */
+  /** Counted for this channel, and only if it has a daily limit. */
   accepted_today: number
 }
 
@@ -66,7 +64,7 @@ export async function readSendingFacts(
   key: DestinationKey,
 ): Promise<SendingFacts> {
   const { id, customer_id, incident_id, finding_id, kind, step, round, address, channel } = notification
-  // Chosen here, because PostgreSQL plans a statement anew each time if a parameter switches a part off.
+  // Branch here, because PostgreSQL replans a statement every time if a parameter disables part of it.
   const escalated =
     kind === 'down' || kind === 'warning'
       ? sql`exists (
@@ -75,7 +73,7 @@ export async function readSendingFacts(
           and customer_id = ${customer_id} and kind = ${kind} and address = ${address} and state = 'accepted'
           and (round, step) < (${round}, ${step}))`
       : sql`false`
-  // A message about several customers goes out as long as one of them has room.
+  // A message about several customers is sent as long as one of them is under the limit.
   const acceptedToday =
     perDayMax[channel] !== undefined && key.customer_id !== null
       ? sql`(
@@ -95,8 +93,8 @@ export async function readSendingFacts(
 }
 
 /**
- * The secrets of the customer's method with this address; undefined if there is none any more. By address,
- * because several contacts may share a destination, and the one that a page names may have been removed.
+ * The secrets of the customer's method with this address, if it still exists. Looked up by address, because
+ * contacts may share a destination, and the method that a notification refers to may have been removed.
  */
 export async function findMethodSecret(
   sql: Sql,
@@ -115,7 +113,7 @@ export type Fallback = Destination & {
   is_same_contact: boolean
 }
 
-/** The customer's working methods, those of the contacts with this destination first. */
+/** The customer's enabled methods. Those of contacts who have this destination come first. */
 export function listFallbacks(sql: Sql, { customer_id, address }: DestinationKey): Promise<Fallback[]> {
   return sql<Fallback[]>`
     select m.id as recipient, m.id as contact_method_id, m.kind as channel, m.address, c.name as contact_name,

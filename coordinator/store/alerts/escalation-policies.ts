@@ -20,7 +20,7 @@ export type EscalationPolicyRow = {
 
 export type ShownPolicyRow = EscalationPolicyRow & { reach: PolicyReach }
 
-/** Monitors are searched only if nothing but e-mail is used. */
+/** Monitors are searched only if the policy uses nothing but e-mail. */
 const reach = (sql: Sql) => sql`(
   with methods as (
     select m.kind, lower(split_part(m.address, '@', 2)) as domain from contact_methods m
@@ -90,7 +90,7 @@ export async function replaceEscalationPolicy(sql: Sql, policy: EscalationPolicy
     where customer_id = ${policy.customer_id} and id = ${policy.id}`
 }
 
-/** The names of the policies that would page this contact. */
+/** The names of the policies that would alert this contact. */
 export async function policiesWithContact(
   sql: Sql,
   customerId: string,
@@ -103,16 +103,14 @@ export async function policiesWithContact(
   return rows.map((row) => row.name)
 }
 
-/**
- * Locks the policy against deletion until the transaction ends; false where the customer has no such policy.
- */
+/** Locks the policy against deletion until the transaction ends. False if the customer has no such policy. */
 export async function lockEscalationPolicy(sql: Sql, customerId: string, id: string): Promise<boolean> {
   const rows =
     await sql`select from escalation_policies where customer_id = ${customerId} and id = ${id} for share`
   return rows.length > 0
 }
 
-/** Deletes the policy; monitors that are deleted themselves no longer need it. */
+/** Deleted monitors may still refer to the policy, so they are detached first. */
 export async function deleteEscalationPolicy(sql: Sql, customerId: string, id: string): Promise<void> {
   await sql`
     update monitors set escalation_policy_id = null
@@ -124,7 +122,7 @@ export async function lockEscalationPolicyForChange(sql: Sql, customerId: string
   await sql`select from escalation_policies where customer_id = ${customerId} and id = ${id} for update`
 }
 
-/** The names of the monitors that escalate by this policy. */
+/** Returns up to 20 names. */
 export async function monitorsWithPolicy(sql: Sql, customerId: string, id: string): Promise<string[]> {
   const rows = await sql<{ name: string }[]>`
     select name from monitors
@@ -133,7 +131,6 @@ export async function monitorsWithPolicy(sql: Sql, customerId: string, id: strin
   return rows.map((row) => row.name)
 }
 
-/** The monitors that escalate by this policy. */
 export async function monitorIdsWithPolicy(sql: Sql, customerId: string, id: string): Promise<string[]> {
   const rows = await sql<{ id: string }[]>`
     select id from monitors

@@ -1,4 +1,4 @@
-/** The record of each subject and owner. Whoever changes one holds the owner's lock (reviews.ts). */
+/** Escalation state for each subject and owner. Changing it requires the owner's lock (reviews.ts). */
 import { storable } from '../../../common/storable.ts'
 import { teamId } from '../../core/access/team.ts'
 import type { Progress } from '../../core/alerting/inputs.ts'
@@ -17,7 +17,7 @@ export async function findEscalation(sql: Sql, ownerId: string, id: string): Pro
   return row
 }
 
-/** Which policies the monitor has now. */
+/** Whether the monitor currently has a customer policy and a team policy. */
 export async function readOwners(sql: Sql, monitorId: string): Promise<{ own: boolean; team: boolean }> {
   const [row] = await sql<{ own: boolean; team: boolean }[]>`
     select escalation_policy_id is not null as own, ${teamPolicyOf(sql)} is not null as team
@@ -37,7 +37,7 @@ export async function saveHeld(
     where e.subject_id = r.id and e.owner_id = ${ownerId}`
 }
 
-/** `wake_ms` null: it is finished. */
+/** `wake_ms` is null if the escalation is finished. */
 export type Looked = { id: string; progress: Progress; is_acknowledged: boolean; wake_ms: number | null }
 
 export async function saveLooks(sql: Sql, ownerId: string, rows: Looked[]): Promise<void> {
@@ -64,7 +64,9 @@ export async function saveProgress(sql: Sql, ownerId: string, id: string, progre
     where subject_id = ${id} and owner_id = ${ownerId}`
 }
 
-/** The incident shows its customer's acknowledgement. False if it is over, or was acknowledged before. */
+/**
+ * Only the customer's acknowledgement is copied to the incident. False if already resolved or acknowledged.
+ */
 export async function acknowledgeEscalation(
   sql: Sql,
   ownerId: string,
@@ -107,7 +109,9 @@ export async function listUnreached(sql: Sql): Promise<UnreachedIncident[]> {
   }))
 }
 
-/** What this destination of the operator was last told of those. The lock lasts for the transaction. */
+/**
+ * The last notification about unreached incidents to this operator address. Locks until the transaction ends.
+ */
 export async function lockLastUnreached(sql: Sql, address: string) {
   await sql`select pg_advisory_xact_lock(hashtext('unreached'))`
   const [row] = await sql<{ alert: UnreachedAlert; written_ms: number; has_failed: boolean }[]>`

@@ -1,4 +1,4 @@
-/** Pages as people read them. Sending them is in outbox.ts. */
+/** Reads the notification log. Sending is in outbox.ts. */
 
 import type { ChannelKind } from '../../core/alerts/channels.ts'
 import type { DeliveryState } from '../../core/alerts/receipts.ts'
@@ -33,7 +33,7 @@ const columns = (sql: Sql) => sql`
   contact_method_id, channel, address, text,
   state, delivery, due_at, accepted_at, gateway, provider_id, attempts, last_error`
 
-/** Customers do not see pages to the operator, which are about his installation. */
+/** Customers do not see notifications to the operator, which are about the installation. */
 export async function listNotifications(
   sql: Sql,
   reader: { whose: Whose; rights: 'operator' | 'customer' },
@@ -51,7 +51,7 @@ export async function listNotifications(
     order by id desc limit ${paging.limit + 1}`
 }
 
-/** With null also the pages to the operator. */
+/** If `whose` is null, notifications to the operator are included. */
 export async function findNotifications(sql: Sql, whose: Whose, ids: string[]): Promise<NotificationRow[]> {
   return sql<NotificationRow[]>`
     select ${columns(sql)} from pages

@@ -22,7 +22,7 @@ export type NewNotification = Destination & {
   round: number
   /** Null in merged rows, and in those of versions before 0.3, which are sent as their `text`. */
   facts: Alert | null
-  /** The record of what it says. */
+  /** The message text, kept for the log. */
   text: string
   merged_into?: string | null
   listed?: string[] | null
@@ -40,7 +40,7 @@ const announceNotifications = (sql: Sql, notifications: readonly Changed[]): Pro
     ),
   )
 
-/** They are due at once. */
+/** The notifications are due immediately. */
 export async function insertNotifications(
   sql: Sql,
   notifications: NewNotification[],
@@ -61,17 +61,17 @@ export async function insertNotifications(
 
 export type ClaimedNotification = NewNotification & {
   attempts: number
-  /** How often it may have arrived: the provider gave no answer, or the sender died. */
+  /** Attempts that may have been delivered: the provider did not respond, or the sending coordinator died. */
   doubts: number
-  /** The gateways that hold it but have no way to send it. */
+  /** The gateways that have queued the message but cannot send it. */
   queued_by: string[]
-  /** Of earlier attempts. */
+  /** Receipts for earlier attempts. */
   receipts: Receipts
   created_ms: number
   age_ms: number
 }
 
-/** Changes messages and the rows that are merged into them, and has the engine look at their subjects. */
+/** Updates notifications and the rows merged into them, and queues their subjects for the alerting engine. */
 export async function changeNotifications(sql: Sql, set: Part, where: Part): Promise<Changed[]> {
   const changed = await sql<Changed[]>`
     with own as (update pages set ${set} where ${where} returning *),
@@ -80,7 +80,7 @@ export async function changeNotifications(sql: Sql, set: Part, where: Part): Pro
         delivery = own.delivery, last_error = own.last_error, doubts = own.doubts
       from own where p.merged_into = own.id and (own.state <> 'pending' or p.state <> 'pending')
       returning p.*),
-    -- A look at one subject includes its group, unless that has split since.
+    -- An engine run for one subject covers its whole group, but the group may have split since.
     every as (select * from own union all select * from merged),
     reviews as (
       insert into alert_reviews (customer_id, owner_id, subject_id)
@@ -119,7 +119,7 @@ export const acceptNotification = (
         then clock_timestamp() + ${receiptMsMax} * interval '1 millisecond' end`,
   )
 
-/** With `delayMs` it is tried again then; with null it is given up. */
+/** Retries after `delayMs`, or gives up if that is null. */
 export const failAttempt = (
   sql: Sql,
   notification: ClaimedNotification,
@@ -135,7 +135,7 @@ export const failAttempt = (
   )
 
 /**
- * The gateway holds it but cannot send it yet. It may go out at any time; that gateway is not asked again.
+ * The gateway has queued the message but cannot send it yet. It may go out at any time, so skip that gateway.
  */
 export async function noteQueued(
   sql: Sql,
@@ -148,7 +148,7 @@ export async function noteQueued(
     where id = ${id} and state = 'sending' and claimed_by = ${coordinatorId}`
 }
 
-/** Returns those that no dispatcher has claimed meanwhile. */
+/** Returns the cancelled ids, which exclude any that a dispatcher has claimed meanwhile. */
 export async function cancelNotifications(sql: Sql, ids: readonly string[]): Promise<Set<string>> {
   if (ids.length === 0) return new Set()
   const changed = await changeNotifications(
@@ -161,15 +161,13 @@ export async function cancelNotifications(sql: Sql, ids: readonly string[]): Pro
   return new Set(changed.map(({ id }) => id))
 }
 
-/** A program gets every event, so nothing is withdrawn from it. */
+/** Channels for other software get every event, so their notifications are never withdrawn. */
 export const isToPerson = (sql: Sql) => sql`channel <> all(${systemChannels as string[]}::text[])`
 
-/** The recipient of the row has been told, may have been, or is being told right now. */
+/** The row's recipient has been notified, may have been, or is being notified right now. */
 export const isHeard = (sql: Sql) => sql`(state in ('accepted', 'sending') or doubts > 0)`
 
-/**
- * The customer's alerts about the incident that are still queued, and will be cancelled once it is handled.
- */
+/** Counts the customer's queued alerts for the incident, which will be cancelled once it is handled. */
 export async function countQueued(sql: Sql, { customer_id, id }: { customer_id: string; id: string }) {
   const rows = await sql`
     select from pages where customer_id = ${customer_id} and incident_id = ${id} and state = 'pending'
@@ -177,7 +175,9 @@ export async function countQueued(sql: Sql, { customer_id, id }: { customer_id: 
   return rows.length
 }
 
-/** Cancels the alerts about a monitoring outage that is over, and returns who is to hear of its end. */
+/**
+ * Cancels queued alerts about a monitoring outage that has ended. Returns who needs a recovery notification.
+ */
 export async function withdrawMonitoringOutage(sql: Sql, incidentId: string): Promise<Destination[]> {
   const ofMonitoringOutage = sql`incident_id = ${incidentId} and kind = 'blind'`
   await changeNotifications(

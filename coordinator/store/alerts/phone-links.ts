@@ -1,4 +1,4 @@
-/** Links in pages, and whom they belong to. */
+/** The links in alerts, and their recipients. */
 
 import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
 import { teamId } from '../../core/access/team.ts'
@@ -14,7 +14,6 @@ export type PhoneLink = {
   monitor_id: string
   kind: NotificationKind
   channel: ChannelKind
-  /** Where it was sent to. */
   address: string
   /** The contact's name, or `operator`. */
   who: string
@@ -35,7 +34,7 @@ export async function insertPhoneLink(
 export const findPhoneLink = (sql: Sql, tokenHash: string): Promise<PhoneLink | null> =>
   findRecipient(sql, sql`p.id = (select page_id from phone_links where token_hash = ${tokenHash})`)
 
-/** As for a link: a customer has nothing to acknowledge in the message that their mail is not watched. */
+/** As with links, a customer cannot acknowledge the notification that their mail is not being monitored. */
 const isQuestion = (sql: Sql, kinds: readonly NotificationKind[]) => sql`
   p.kind = any(${kinds as string[]}::text[]) and (p.kind <> 'unconfirmed' or p.recipient = 'operator')`
 
@@ -46,7 +45,9 @@ export const findAlerted = (
 ): Promise<PhoneLink | null> =>
   findRecipient(sql, sql`p.id = ${notificationId} and ${isQuestion(sql, kinds)}`)
 
-/** Who at one of these addresses was alerted, or may have been, for the open incident with this code. */
+/**
+ * The recipient at one of these addresses who was, or may have been, alerted for this code's open incident.
+ */
 export const findAlertedByCode = (
   sql: Sql,
   code: string,
@@ -60,8 +61,8 @@ export const findAlertedByCode = (
   )
 
 /**
- * Null also if the contact is deleted or has another phone by now. An operator who is also a contact answers
- * as the contact. A message that shows the incident's code comes before one that only lists it.
+ * Also null if the contact was deleted or has changed their address. An operator who is also a contact is
+ * treated as the contact. A message that shows the incident's code is preferred to one that only lists it.
  */
 async function findRecipient(sql: Sql, ofPage: Part): Promise<PhoneLink | null> {
   const [row] = await sql<PhoneLink[]>`
@@ -88,12 +89,12 @@ export type GroupMember = {
   server: string | null
 }
 
-/** As many as the page behind a link can show. */
+/** The most incidents that the page behind a link can show. */
 export const groupMax = 500
 
 /**
- * The open incidents that this message listed and that its owner has yet to acknowledge. With `withUpdates`,
- * also those that later messages to the same destination listed beside them.
+ * The open incidents that this message listed and that its owner has yet to acknowledge. `withUpdates` adds
+ * those that later messages to the same destination listed together with them.
  */
 export const readListed = (sql: Sql, notificationId: string, withUpdates: boolean): Promise<GroupMember[]> =>
   sql<GroupMember[]>`
@@ -115,7 +116,7 @@ export const readListed = (sql: Sql, notificationId: string, withUpdates: boolea
 
 export type ShownEvent = { type: IncidentEventType; at: number; detail: Record<string, unknown> }
 
-/** The log entries that the page behind a link shows: who was paged, whether pages wait, and how it ended. */
+/** The log entries that the link's page shows: who was alerted, whether alerts are held, and how it ended. */
 export function listShownEvents(sql: Sql, { customer_id, incident_id }: PhoneLink): Promise<ShownEvent[]> {
   const told: IncidentEventType[] = ['paged', 'page_held_by_fleet_guard', 'fleet_acknowledged']
   const ends: IncidentEventType[] = [

@@ -11,7 +11,9 @@ import {
 import type { Sql } from '../db/connection.ts'
 import { changeNotifications } from './outbox.ts'
 
-/** Keeps the first receipt of each gateway, and makes an accepted page due. False: there is no such page. */
+/**
+ * Keeps each gateway's first receipt, and marks it due if the notification is accepted. False if not found.
+ */
 export async function addReceipt(sql: Sql, id: string, gateway: string, receipt: Receipt): Promise<boolean> {
   const { count } = await sql`
     update pages set receipts = ${sql.json({ [gateway]: storable(receipt) })}::jsonb || receipts,
@@ -28,7 +30,7 @@ export type DueNotification = AcceptedNotification & {
   address: string
 }
 
-/** Locks a page whose receipts are due: the one with `id`, or else the oldest. */
+/** Locks a notification whose receipts are due for processing: the one with `id`, or else the oldest. */
 export async function claimDueReceipt(sql: Sql, id?: string): Promise<DueNotification | undefined> {
   const [notification] = await sql<DueNotification[]>`
     select p.id, p.customer_id, p.incident_id, p.kind, channel, address, gateway, receipts, queued_by,
@@ -43,7 +45,7 @@ export async function claimDueReceipt(sql: Sql, id?: string): Promise<DueNotific
   return notification
 }
 
-/** After receipts that changed nothing. */
+/** Restores the receipt deadline after receipts that changed nothing. */
 export async function keepWaiting(sql: Sql, id: string): Promise<void> {
   await sql`
     update pages set receipt_due_at = case when delivery = 'awaited'

@@ -1,4 +1,4 @@
-/** The engine's queue. Whoever changes one of its inputs asks for another look here, and decides nothing. */
+/** The alerting engine's queue. Code that changes an input of the engine only requests a run here. */
 import { teamId } from '../../core/access/team.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import { type Due, earliestDue } from '../db/clock.ts'
@@ -20,7 +20,7 @@ export const reviewSubjects = (sql: Sql, ids: readonly string[]): Promise<void> 
     sql`select customer_id, owner_id, subject_id from escalations where subject_id = any(${ids}::uuid[])`,
   )
 
-/** A customer or the team has changed something that decides who is alerted, or when. */
+/** Call after a customer or the team has changed a setting that affects who is alerted, or when. */
 export const reviewAfterEdit = (sql: Sql, id: string): Promise<void> =>
   request(
     sql,
@@ -37,7 +37,7 @@ const open = (sql: Sql, rows: Part): Promise<void> =>
       on conflict do nothing returning customer_id, owner_id, subject_id),`,
   )
 
-/** For one incident. Without an id, for the open ones whose monitor has got a team policy since. */
+/** Without an id, covers the open incidents whose monitor has since been given a team policy. */
 export const openEscalations = (sql: Sql, incidentId?: string): Promise<void> =>
   open(
     sql,
@@ -58,7 +58,7 @@ export const openWarningEscalation = (
 
 const lockOf = (sql: Sql, ownerId: Part) => sql`hashtext('escalations'), hashtext(${ownerId}::text)`
 
-/** Held until the transaction ends, by whoever changes this owner's escalations. */
+/** Required for changing this owner's escalations. Held until the transaction ends. */
 export async function lockOwner(sql: Sql, ownerId: string): Promise<void> {
   await sql`select pg_advisory_xact_lock(${lockOf(sql, sql`${ownerId}`)})`
 }
@@ -81,14 +81,16 @@ export async function claimDueOwner(sql: Sql, turns?: Turns, except: string[] = 
   return row
 }
 
-/** More than this share a look only if they are in one group. */
+/** Requests per engine run. A run handles more only if they are in one group. */
 const reviewsAtOnce = 100
 
 const dueOf = (sql: Sql, ownerId: string) => sql`ctid = any(array(
   select ctid from alert_reviews where owner_id = ${ownerId} and due_at <= now()
   order by due_at limit ${reviewsAtOnce}))`
 
-/** Oldest first. Those of edits, which have no subject, are removed; the others by `dropReviews`. */
+/**
+ * Oldest first. Removes requests caused by edits, which have no subject. `dropReviews` removes the others.
+ */
 export const takeDueReviews = (sql: Sql, ownerId: string) =>
   sql<{ customer_id: string; subject_id: string | null }[]>`
     with due as (select ctid as place, * from alert_reviews where ${dueOf(sql, ownerId)}),
@@ -96,7 +98,7 @@ export const takeDueReviews = (sql: Sql, ownerId: string) =>
       delete from alert_reviews where ctid = any(array(select place from due where subject_id is null)))
     select customer_id, subject_id from due order by due_at`
 
-/** Passes an edit on to the next looks. */
+/** Leaves an edit for later engine runs to apply to these subjects. */
 export async function deferEdit(sql: Sql, ownerId: string, ids: readonly string[]): Promise<void> {
   if (ids.length === 0) return
   await request(
@@ -109,12 +111,14 @@ export async function deferEdit(sql: Sql, ownerId: string, ids: readonly string[
   )
 }
 
-/** Before the inputs are read, so that a request for anything newer stays in the queue. */
+/** Call before reading the inputs, so that a request caused by a later change stays in the queue. */
 export async function dropReviews(sql: Sql, ownerId: string, ids: readonly string[]): Promise<void> {
   await sql`delete from alert_reviews where owner_id = ${ownerId} and subject_id = any(${ids}::uuid[])`
 }
 
-/** Each by a random delay, so that a subject whose look fails does not keep failing the others. */
+/**
+ * Delays each request randomly, so that a subject that makes the run fail does not keep blocking the others.
+ */
 export async function postponeReviews(sql: Sql, ownerId: string, msMax: number): Promise<void> {
   await sql`
     update alert_reviews set due_at = now() + random() * ${msMax} * interval '1 ms'

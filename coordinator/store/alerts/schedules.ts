@@ -6,7 +6,7 @@ import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts
 
 export type StoredSchedule = OnCallSchedule & { id: string; customer_id: string; name: string }
 export type ScheduleRow = StoredSchedule & {
-  /** By id, of its contacts. */
+  /** Contact names by id. */
   names: Record<string, string>
   has_feed: boolean
   now_ms: number
@@ -17,7 +17,7 @@ const stored = (sql: Sql): Part => sql`
   s.id, s.customer_id, s.name, s.time_zone, to_jsonb(s.contact_ids) as contact_ids, s.rotation, s.start_date,
   s.handover_time, s.hours, s.overrides`
 
-/** Of `schedules s`: the rotation, and the overrides. */
+/** The contacts of `schedules s`, from its rotation and its overrides. */
 const membersOf = (sql: Sql): Part => sql`(s.contact_ids || array(
   select jsonb_array_elements_text(jsonb_path_query_array(s.overrides, '$[*].contact_id'))::uuid))`
 
@@ -38,7 +38,7 @@ export const findSchedule = async (sql: Sql, whose: Whose, id: string): Promise<
 export const findScheduleByFeed = async (sql: Sql, hash: string): Promise<ScheduleRow | undefined> =>
   (await sql<ScheduleRow[]>`${rows(sql)} where feed_hash = ${hash}`)[0]
 
-/** `ownerId` null: of any owner. */
+/** A null `ownerId` matches any owner. */
 export const readSchedules = (sql: Sql, ownerId: Whose, ids: string[]): Promise<StoredSchedule[]> =>
   sql<StoredSchedule[]>`
     select ${stored(sql)} from schedules s where id = any(${ids}::uuid[]) and ${ofCustomer(sql, ownerId)}`
@@ -63,7 +63,7 @@ export async function lockScheduleForChange(sql: Sql, { customer_id, id }: Key):
   await sql`select from schedules where customer_id = ${customer_id} and id = ${id} for update`
 }
 
-/** Which of these the owner has. They cannot be deleted until the transaction ends. */
+/** Returns the ids that belong to the owner, and locks them against deletion until the transaction ends. */
 export async function lockSchedules(sql: Sql, ownerId: string, ids: string[]): Promise<Set<string>> {
   if (ids.length === 0) return new Set()
   const found = await sql<{ id: string }[]>`
@@ -81,7 +81,7 @@ export const policiesWithSchedule = (sql: Sql, { customer_id, id }: Key) =>
     select id, name from escalation_policies
     where customer_id = ${customer_id} and steps @> ${sql.json([{ schedule_ids: [id] }])} order by name`
 
-/** The names of those that still need this contact. An override that has ended does not. */
+/** The names of the schedules that use this contact. Overrides that have ended do not count. */
 export async function schedulesWithContact(sql: Sql, ownerId: string, contactId: string): Promise<string[]> {
   const found = await sql<{ name: string }[]>`
     select name from schedules

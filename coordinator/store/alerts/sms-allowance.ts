@@ -1,12 +1,9 @@
-/**
- * How many SMS a customer had within 24 hours, and how many its service level grants. No page is ever held
- * back.
- */
+/** Compares a customer's SMS in the last 24 hours with its allowance. Notifications are never held back. */
 import type { Sql } from '../db/connection.ts'
 
 const aDayAgo = (sql: Sql) => sql`now() - interval '24 hours'`
 
-/** SMS to the customer's contacts. Pages to the operator do not count. */
+/** SMS to the customer's contacts. Notifications to the operator do not count. */
 const acceptedNotifications = (sql: Sql) => sql`
   select customer_id, count(*)::int as sms from pages
   where accepted_at > ${aDayAgo(sql)} and recipient <> 'operator' and channel = 'sms' and merged_into is null
@@ -20,7 +17,7 @@ export type Overdraft = {
   sms_per_day: number
 }
 
-/** The customers that had more than that, the largest excess first. */
+/** The customers that exceeded their allowance, the largest excess first. */
 export function listOverdrafts(sql: Sql): Promise<Overdraft[]> {
   return sql<Overdraft[]>`
     select c.id as customer_id, c.name, l.name as service_level, p.sms, l.sms_per_day
@@ -31,13 +28,10 @@ export function listOverdrafts(sql: Sql): Promise<Overdraft[]> {
     order by p.sms - l.sms_per_day desc, c.id`
 }
 
-/** With the incident that the operator's page belongs to: that of the customer's newest page. */
+/** The operator's notification is attached to the incident of the customer's newest notification. */
 export type NewOverdraft = Overdraft & { incident_id: string; code: string }
 
-/**
- * Returns the overdrafts that the operator must be told of, and notes that he is. Each is due once in 24
- * hours.
- */
+/** Returns the overages to report to the operator and marks them reported, at most once in 24 hours each. */
 export async function claimOverdrafts(sql: Sql): Promise<NewOverdraft[]> {
   const overdrafts = await listOverdrafts(sql)
   if (overdrafts.length === 0) return []
@@ -61,7 +55,7 @@ export async function claimOverdrafts(sql: Sql): Promise<NewOverdraft[]> {
   })
 }
 
-/** How many test SMS the customer may still send today. Pages and tests count together. */
+/** How many test SMS the customer may still send today. Notifications and tests share the allowance. */
 export async function smsLeftForTests(sql: Sql, customerId: string): Promise<number> {
   const [row] = await sql<{ left: number }[]>`
     select l.sms_per_day - (

@@ -1,10 +1,10 @@
-/** Replies by SMS that have been handled. */
+/** Records which SMS replies have been handled. */
 import { storableText } from '../../../common/storable.ts'
 import type { Sql } from '../db/connection.ts'
 
 const idLengthMax = 200
 
-/** False if this message was noted before. */
+/** False if this message was already recorded. */
 export async function noteReply(sql: Sql, gateway: string, messageId: string): Promise<boolean> {
   const { count } = await sql`
     insert into sms_replies (gateway, message_id)

@@ -1,13 +1,13 @@
-/** What is known about whether an SMS gets out of this installation. */
+/** Evidence of whether this installation can send SMS. */
 
 import type { StuckNotifications, TestOfWay } from '../../core/sms/way.ts'
 import type { Sql } from '../db/connection.ts'
 import { disabledReason } from './destinations.ts'
 
-/** More than anybody has gateways and tests in a row. */
+/** Enough for any realistic number of gateways and consecutive tests. */
 const testsRead = 50
 
-/** The test SMS to this phone of the operator, newest first. */
+/** The test SMS sent to this operator phone, newest first. */
 export async function listOperatorTests(
   sql: Sql,
   phone: string | null,
@@ -23,8 +23,8 @@ export async function listOperatorTests(
 const stuckAfter = (sql: Sql) => sql`now() - interval '2 minutes'`
 
 /**
- * Pages that were tried but not accepted, if no other page has gone out since. A single wrong phone number
- * does not mean that the gateways fail.
+ * SMS that were attempted but not accepted, and are newer than the last accepted one. A single wrong phone
+ * number does not mean that the gateways are failing.
  */
 export async function readStuckNotifications(sql: Sql): Promise<StuckNotifications | null> {
   const [row] = await sql<{ count: number; since_ms: number | null; error: string | null }[]>`

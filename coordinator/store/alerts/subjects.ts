@@ -1,4 +1,4 @@
-/** Reads the inputs of one look, in a fixed number of statements. */
+/** Reads the inputs for one run of the alerting engine, in a fixed number of statements. */
 import type { Groupable } from '../../core/alerting/groups.ts'
 import type { Contact, Entry, Incident, Policy, Subject } from '../../core/alerting/inputs.ts'
 import { closings } from '../../core/alerts/alert.ts'
@@ -18,7 +18,7 @@ const joined = (sql: Sql) => sql`
   join monitors m on m.customer_id = e.customer_id and m.id = e.monitor_id
   left join incidents i on i.customer_id = e.customer_id and i.id = e.subject_id`
 
-/** The owner's unfinished subjects, and these. */
+/** The owner's unfinished subjects, plus those in `ids`. */
 export const listLive = (sql: Sql, ownerId: string, ids: readonly string[], limit: number | null) =>
   sql<(Groupable & { customer_id: string })[]>`
     select ${groupable(sql)}, e.customer_id from ${joined(sql)}
@@ -38,7 +38,7 @@ export type SubjectRow = Omit<Subject, Loaded> & {
   times: { open_period_s: number; slow_s: number; timeout_s: number }
 }
 
-/** The members of a warning that only its finding knows are left to the caller. */
+/** For a warning, the caller must add the fields that come from its `findings` row. */
 export function readSubjects(sql: Sql, ownerId: string, ids: readonly string[]): Promise<SubjectRow[]> {
   const acknowledgement = (at: Part, by: Part) =>
     sql`case when ${at} is not null then jsonb_build_object('at_ms', ${ms(sql, at)}, 'by', ${by}) end`
@@ -78,8 +78,8 @@ export function readSubjects(sql: Sql, ownerId: string, ids: readonly string[]):
 }
 
 /**
- * Of each kind and outcome only the newest entry, so that a month of repeats is no more to read than one.
- * `size`: how many there were, up to `limit`.
+ * Returns only the newest entry of each kind and outcome, so that a month of repeats yields no more rows than
+ * one. `size` is the total number of entries, up to `limit`.
  */
 export async function readLog(
   sql: Sql,
@@ -106,7 +106,7 @@ export async function readLog(
   return { log: Map.groupBy(entries, ({ subject_id }) => subject_id), size: entries[0]?.size ?? 0 }
 }
 
-/** Those that the owner has for these subjects. */
+/** The owner's policies for these subjects. */
 export const readPolicies = (sql: Sql, ownerId: string, ids: readonly string[]) =>
   sql<Policy[]>`
     select id, steps, repeat, repeat_until_acknowledged, remind_after_s from escalation_policies
@@ -114,7 +114,7 @@ export const readPolicies = (sql: Sql, ownerId: string, ids: readonly string[]) 
       select distinct ${policyIdOf(sql)} from ${joined(sql)}
       where e.owner_id = ${ownerId} and e.subject_id = any(${ids}::uuid[])))`
 
-/** At most how many destinations the policy of one of the owner's unfinished subjects names. */
+/** An upper bound on the number of destinations in the policy of any of the owner's unfinished subjects. */
 export async function countDestinationsMax(sql: Sql, ownerId: string): Promise<number> {
   const [row] = await sql<{ count: number }[]>`
     with methods as (select count(*) from contact_methods where customer_id = ${ownerId} group by contact_id),
@@ -130,7 +130,7 @@ export async function countDestinationsMax(sql: Sql, ownerId: string): Promise<n
   return row?.count ?? 0
 }
 
-/** These contacts, and those of these methods. */
+/** The contacts in `ids`, plus the contacts that own the methods in `methodIds`. */
 export const readContacts = (
   sql: Sql,
   ownerId: string,

@@ -6,7 +6,7 @@ import { ofCustomer, olderThan, only, type Paging, type Whose } from '../db/list
 
 export type TestRow = {
   id: string
-  /** Null: to the operator. */
+  /** Null for a test to the operator. */
   customer_id: string | null
   address: string
   channel: ChannelKind
@@ -19,7 +19,7 @@ export type TestRow = {
   answered_at: number | null
 }
 
-/** Far longer than a gateway may take to answer: the sender is gone, and nobody sends the test again. */
+/** Far longer than a gateway may take to respond, so the sender has died. Tests are never retried. */
 const isAbandoned = (sql: Sql) => sql`state = 'sending' and created_at < now() - interval '3 minutes'`
 
 const columns = (sql: Sql) => sql`
@@ -28,7 +28,7 @@ const columns = (sql: Sql) => sql`
 
 export type NewTest = Pick<TestRow, 'id' | 'customer_id' | 'channel' | 'address'>
 
-/** The lock is held until the transaction ends, so that tests are counted one after the other. */
+/** The lock is held until the transaction ends, so that concurrent tests are counted one at a time. */
 export async function lockEarlierTests(sql: Sql, { customer_id, address }: NewTest): Promise<EarlierTest[]> {
   await sql`select pg_advisory_xact_lock(hashtext('test_messages'))`
   return await sql<EarlierTest[]>`
@@ -63,7 +63,7 @@ export async function answerSmsTest(sql: Sql, id: string, arrived: boolean): Pro
   )
 }
 
-/** What a person has reported is kept. */
+/** Does not overwrite what a person has reported. */
 export async function noteTestReceipt(sql: Sql, id: string, arrived: boolean): Promise<void> {
   await sql`
     update sms_tests set arrived = ${arrived}, answered_at = now()

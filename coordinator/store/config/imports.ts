@@ -1,4 +1,4 @@
-/** Imports and their rows. Only the operator has any. */
+/** Imports and their rows. Only the operator can import. */
 
 import type { DiscoveryReport } from '../../../common/wire/discovery.ts'
 import type { Preset } from '../../contract/monitors/monitor-settings.ts'
@@ -70,8 +70,8 @@ export async function hasRowsIn(sql: Sql, state: RowState): Promise<boolean> {
 }
 
 /**
- * The queued rows, unless a probe that can run discoveries was seen lately or a coordinator has just started:
- * probes need a moment to connect again.
+ * The queued rows, unless a probe that can run discoveries was seen recently, or a coordinator has just
+ * started and probes may still be reconnecting.
  */
 export const claimAbandonedRows = (sql: Sql) => sql<OpenRow[]>`
   select * from import_rows where state = 'queued' and not exists (
@@ -91,7 +91,7 @@ export async function startRowDiscovery(sql: Sql, row: OpenRow, discoveryId: str
     where import_id = ${row.import_id} and number = ${row.number}`
 }
 
-/** The rows whose discovery has a report, or will get none. */
+/** The rows whose discovery has a report, or will never get one. */
 export const claimDiscoveredRows = (sql: Sql) =>
   sql<(OpenRow & { probe_id: string | null; report: DiscoveryReport | null })[]>`
     select r.*, d.probe_id, d.report from import_rows r left join discoveries d on d.id = r.discovery_id
@@ -110,7 +110,7 @@ export async function nextRowToApply(sql: Sql) {
   return row
 }
 
-/** Those that this transaction has created. */
+/** Finds only monitors that were created in this transaction. */
 export async function findMonitorIds(
   sql: Sql,
   customer: string,
@@ -122,7 +122,7 @@ export async function findMonitorIds(
   return rows.map(({ id }) => id)
 }
 
-/** The round trips of the other rows that are still to be imported. */
+/** Counts the other rows that have a round-trip monitor and are still to be imported. */
 export async function countLaterRoundTrips(sql: Sql, { import_id, number, customer }: OpenRow) {
   const [row] = await sql<{ all: number; of_customer: number }[]>`
     select count(*) as all, count(*) filter (where lower(customer) = lower(${customer})) as of_customer
@@ -140,7 +140,7 @@ export async function lockRow(sql: Sql, { import_id, number, state }: OpenRow): 
   return rows.length > 0
 }
 
-/** Does nothing if another coordinator has moved the row on. */
+/** Does nothing if another coordinator has already changed the row's state. */
 export async function advanceRow(
   sql: Sql,
   row: OpenRow,

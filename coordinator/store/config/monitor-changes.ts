@@ -1,12 +1,12 @@
 /**
- * `replaceMonitor` in two parts, for a transaction that changes thousands. Results and evaluation wait for a
- * monitor's state row, but not for its settings, so the state rows are touched last and all at once.
+ * `replaceMonitor` split in two, for transactions that change thousands of monitors. Ingestion and evaluation
+ * block on a monitor's state row but not on its settings, so the state rows are updated last and all at once.
  */
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import type { Sql } from '../db/connection.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
 
-/** For a monitor whose target still leads to the same place. */
+/** Only for a monitor whose target still points to the same destination. */
 export async function writeSettings(
   sql: Sql,
   { id, customer_id, ...settings }: MonitorSettings & MonitorKey,
@@ -40,8 +40,8 @@ const assignedAtOnce = 50
 const assignEveryS = 2
 
 /**
- * A probe tests each new monitor at once. Thousands of such requests would fill its link, and the results
- * of other monitors would wait behind them.
+ * A probe tests each new monitor immediately. Thousands of such requests would saturate its link and delay
+ * the results of other monitors.
  */
 export async function spreadAssignments(sql: Sql, monitors: readonly MonitorKey[]): Promise<void> {
   const later = monitors.slice(assignedAtOnce)

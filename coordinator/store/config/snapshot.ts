@@ -14,7 +14,7 @@ import type { EncryptedSecret } from '../monitors/secrets.ts'
 type Named = { id: string; name: string }
 export type Owned = Named & { customer_id: string }
 
-/** False if somebody else is changing this configuration. It is held until the transaction ends. */
+/** False if another transaction is changing this configuration. Held until the transaction ends. */
 export async function tryLockConfig(sql: Sql, whose: Whose): Promise<boolean> {
   const rows = await sql<{ locked: boolean }[]>`
     select pg_try_advisory_xact_lock(hashtextextended(${`config ${whose}`}, 0)) as locked`

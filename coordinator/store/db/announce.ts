@@ -1,28 +1,30 @@
 /**
- * Notifications between the workers of all coordinators, sent with the commit. Due work is always a row, so a
- * notification only saves the wait for the next poll.
+ * NOTIFY messages between the workers of all coordinators, delivered on commit. Due work is always stored as
+ * a row, so a message only avoids the wait for the next poll.
  */
 import type { Sql } from './connection.ts'
 
 export type LiveKind = 'result' | 'monitor' | 'incident' | 'page' | 'probe' | 'finding'
 
-/** Where assignments have changed (hub/assignment-chunks.ts). */
+/** The positions at which assignments have changed (hub/assignment-chunks.ts). */
 export type Spots = readonly number[] | 'all'
 
 export type Channels = {
-  /** Monitors are marked for judging. */
+  /** Monitors are marked for evaluation. */
   judge: undefined
-  /** The alerting engine has something to look at. */
+  /** The alerting engine has work. */
   alerts: undefined
-  /** Pages are due. */
+  /** Notifications are due. */
   pages: undefined
   /** The operator has changed the settings. */
   settings: undefined
-  /** This status page or its updates have changed; null: the branding of all. */
+  /** This status page or its updates have changed. A null id means that the shared branding has changed. */
   status_page: { id: string | null }
   /** Monitors need assignments. */
   assign: undefined
-  /** A probe or its jobs have changed, with `orders` its assignments too: its session reads them again. */
+  /**
+   * A probe or its jobs have changed, and its session must reload them. `orders`: so have its assignments.
+   */
   probe: { probe_id: string; orders?: Spots; discoveries?: true; domains?: true }
   /** Something that the dashboards show has changed. */
   live:
@@ -44,13 +46,13 @@ export async function announceAll<C extends keyof Channels>(sql: Sql, channel: C
   await sql`select pg_notify(${channel}, payload) from unnest(${texts}::text[]) payload`
 }
 
-/** A payload may have up to 8,000 bytes, and a result takes 97. */
+/** A payload is limited to 8,000 bytes, and a result takes 97. */
 const resultsPerPayload = 80
 
 /**
- * Tells the dashboards about committed results, many in one notification, because a busy probe reports
- * hundreds at once. Commits that notify wait for each other until they are on disk. This one stores
- * nothing, so it need not wait for the disk.
+ * Announces committed results to the dashboards in batches, because a busy probe reports hundreds at once.
+ * Commits with NOTIFY are serialized until each is flushed to disk. This one stores nothing, so it skips the
+ * flush.
  */
 export async function announceResults(
   sql: Sql,

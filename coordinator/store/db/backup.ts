@@ -1,7 +1,6 @@
 /**
- * Every row of every table, out of one snapshot and into one transaction. A row travels as the text that
- * PostgreSQL makes of it, which every version reads back exactly. It is not COPY, because that refuses to
- * write behind row-level security.
+ * Dumps all tables from one snapshot and loads them in one transaction. Rows use PostgreSQL's text form,
+ * which every version reads back exactly. COPY is not used, because it cannot write under row-level security.
  */
 import { MailscoutError } from '../../../common/errors.ts'
 import type { Sql } from './connection.ts'
@@ -17,12 +16,12 @@ import {
 import { ownerRole } from './roles.ts'
 
 export type Rows = { table: string; rows: string[] }
-/** `rows_estimate`: by the database's statistics. Backups of version 0.2 have none. */
+/** `rows_estimate` comes from the database's statistics. Backups from version 0.2 lack it. */
 export type Snapshot = { migrations: Recorded[]; rows_estimate?: number; rows: AsyncIterable<Rows> }
 
 const rowsPerBatch = 2000
 
-/** `sql`: a transaction that has done nothing yet, and lasts until all rows are read. */
+/** `sql` must be a fresh transaction that stays open until all rows are read. */
 export async function openSnapshot(sql: Sql): Promise<Snapshot> {
   await sql`set transaction isolation level repeatable read, read only`
   const tables = await listTables(sql)
@@ -41,8 +40,9 @@ export async function openSnapshot(sql: Sql): Promise<Snapshot> {
 }
 
 /**
- * Makes the tables as they were, and fills them. Later migrations are left to the next start. Throws CONFLICT
- * if the database is in use, and DATABASE_TOO_NEW or MIGRATION_CHANGED if this program cannot make them.
+ * Recreates the backup's schema and loads its rows. Later migrations run at the next start. Throws CONFLICT
+ * if the database is in use, and DATABASE_TOO_NEW or MIGRATION_CHANGED if this version cannot create that
+ * schema.
  */
 export async function loadSnapshot(sql: Sql, snapshot: Snapshot): Promise<void> {
   const known = await readMigrations(migrationsFolder)
@@ -52,7 +52,7 @@ export async function loadSnapshot(sql: Sql, snapshot: Snapshot): Promise<void> 
   await dropUnused(sql)
   while (await applyNext(sql, known.slice(0, snapshot.migrations.length))) {}
 
-  // Without them the tables may come in any order, and each key is checked in one pass.
+  // Dropped while loading, so that tables may come in any order and each key is checked in one pass.
   const foreignKeys = await sql<{ drop: string; add: string }[]>`
     select format('alter table %s drop constraint %I', conrelid::regclass, conname) as drop,
       format('alter table %s add constraint %I %s', conrelid::regclass, conname, pg_get_constraintdef(k.oid))
@@ -61,9 +61,9 @@ export async function loadSnapshot(sql: Sql, snapshot: Snapshot): Promise<void> 
     where contype = 'f' and pg_get_userbyid(relowner) = ${ownerRole}`
   for (const { drop } of foreignKeys) await sql.unsafe(drop)
   const tables = await listTables(sql)
-  // Some migrations write a first row.
+  // Some migrations insert an initial row.
   for (const table of tables.keys()) await sql`truncate ${sql(table)}`
-  // What triggers keep is in the snapshot too.
+  // The data that triggers maintain is in the snapshot too.
   for (const table of tables.keys()) await sql`alter table ${sql(table)} disable trigger user`
   for await (const { table, rows } of snapshot.rows) {
     if (weekly.includes(table) && tables.has('rollups')) await addWeeksOf(sql, table, rows)
@@ -77,7 +77,7 @@ export async function loadSnapshot(sql: Sql, snapshot: Snapshot): Promise<void> 
   for (const { add } of foreignKeys) await sql.unsafe(add)
 
   await sql`delete from coordinators`
-  // Probes refuse orders that are older than those they have, and versions grow more slowly than the clock.
+  // Probes reject assignments older than those they have. Versions grow more slowly than the clock.
   await sql`
     update probes set manifest_version = greatest(manifest_version, extract(epoch from now()) * 1000)`
 }
@@ -86,7 +86,8 @@ export async function loadSnapshot(sql: Sql, snapshot: Snapshot): Promise<void> 
 const weekly = ['results', 'full_results', 'compact_results']
 
 async function addWeeksOf(sql: Sql, table: string, results: string[]): Promise<void> {
-  // A compact result needs the week of its id. A full one whose id is far off may do without.
+  // A compact result needs the partition for its id's time. A full result's id may be far off, so use its
+  // start.
   const time = table === 'compact_results' ? sql`time_of_id(id)` : sql`started_at`
   await sql`
     select add_result_week(week)
@@ -101,7 +102,7 @@ async function becomeOwner(sql: Sql): Promise<void> {
   await sql`set local extra_float_digits = 3`
 }
 
-/** Our tables, each with the list of its columns that can be written. */
+/** Our tables, each with its list of writable columns. */
 async function listTables(sql: Sql): Promise<Map<string, string>> {
   const tables = await sql<{ name: string; columns: string }[]>`
     select relname::text as name, string_agg(quote_ident(attname), ', ') as columns
@@ -112,7 +113,7 @@ async function listTables(sql: Sql): Promise<Map<string, string>> {
   return new Map(tables.map(({ name, columns }) => [name, columns]))
 }
 
-/** A coordinator that was only started has made tables, and there is nothing to lose in them. */
+/** Drops the tables of an installation that was started but never used. */
 async function dropUnused(sql: Sql): Promise<void> {
   const tables = await listTables(sql)
   if (tables.size === 0) return

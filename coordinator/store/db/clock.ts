@@ -1,9 +1,7 @@
-/** The durable clock: the database's, which all coordinators share. */
+/** The database's clock, which all coordinators share. */
 import type { Part, Sql } from './connection.ts'
 
-/**
- * When work is due, and what time it is. Both by the database's clock, as a coordinator's own may be wrong.
- */
+/** The due time and the current time, both by the database's clock, because a coordinator's may be wrong. */
 export type Due = { due_ms: number; now_ms: number }
 
 /**
@@ -18,13 +16,13 @@ export async function earliestDue(sql: Sql, time: Part, from: Part): Promise<Due
 }
 
 /**
- * What is added to a time by a probe's clock to put it right. `row`: of `probes`, where the newest reading is
- * kept, or of `results`, which keep the reading of their time.
+ * The correction to add to a time from a probe's clock. `row` is an alias of `probes`, which has the latest
+ * offset, or of `results`, which has the offset at the time of each result.
  */
 export const clockLacks = (sql: Sql, row: string): Part =>
   sql`coalesce(${sql(row)}.clock_offset_ms, 0) * interval '1 millisecond'`
 
-/** UTC ms at this moment, not at the start of the transaction. */
+/** The current time in ms since the epoch, not the start of the transaction. */
 export async function databaseNowMs(sql: Sql): Promise<number> {
   const [row] = await sql<{ now: number }[]>`select clock_timestamp() as now`
   return row?.now ?? Number.NaN

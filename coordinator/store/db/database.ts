@@ -1,10 +1,10 @@
 /**
  * The database as the rest of the coordinator sees it.
  *
- *   wait until it is there → roles → migrations → pools with the rights of `mailscout_app`
+ * Startup: wait for the server → roles → migrations → pools with the privileges of `mailscout_app`.
  *
- * How values look in rows and parameters: connection.ts. `now()` in SQL is the durable clock; several
- * coordinators share it.
+ * See connection.ts for how values look in rows and parameters. `now()` in SQL is the clock that all
+ * coordinators share.
  */
 import { errorMessage, MailscoutError } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/log.ts'
@@ -18,7 +18,7 @@ import { appRole, prepareRoles } from './roles.ts'
 import { prepareServerRole } from './server-role.ts'
 import { Supervisor } from './supervisor.ts'
 
-/** What a worker process needs to connect to a database that is prepared already. */
+/** What a worker process needs to connect to an already migrated database. */
 export type DatabaseAccess = { address: DatabaseAddress; systemRole: string }
 
 export type Database = {
@@ -26,14 +26,13 @@ export type Database = {
   /** Sees the rows of all customers. For the flows. */
   readonly system: SqlPool
   /**
-   * A transaction that sees and writes only this customer's rows. For everything done in a customer's name,
-   * so that even a query without a condition shows no other customer's rows.
+   * A transaction that sees and writes only this customer's rows. Use it for everything done on a customer's
+   * behalf, so that even a query without a condition cannot expose another customer's rows.
    */
   asCustomer<T>(customerId: string, work: (sql: Sql) => Promise<T>): Promise<T>
   /**
-   * Calls `onPayload` for each notification. Those sent while the connection is down are lost, so
-   * `onListening` is called each time the connection is up: look at the tables then. The returned function
-   * ends it.
+   * Calls `onPayload` for each NOTIFY. Any sent while the connection is down are lost, so `onListening` is
+   * called on every connect: poll the tables then. The returned function unsubscribes.
    */
   listen(
     channel: string,
@@ -45,7 +44,7 @@ export type Database = {
   nowMs(): Promise<number>
   /** Throws DATABASE_UNAVAILABLE unless this process can write, and a write succeeds within 2 s. */
   ping(): Promise<void>
-  /** What keeps this process from writing, as of the last second or two; null: nothing. */
+  /** Why this process cannot write, as of the last second or two. Null if it can. */
   problem(): DatabaseProblem | null
   close(): Promise<void>
 }
@@ -88,7 +87,7 @@ export async function openDatabase(options: DatabaseOptions): Promise<Database> 
   })
   const database = assemble(options, systemRole)
   try {
-    // A transaction verifies the session of its connection.
+    // Starting a transaction verifies the connection's session settings.
     await database.system.begin(async () => {})
     return database
   } catch (error) {
@@ -97,7 +96,7 @@ export async function openDatabase(options: DatabaseOptions): Promise<Database> 
   }
 }
 
-/** Works on one connection, as the user of the address, with all rows in sight and without a time limit. */
+/** Runs `work` on one connection as the URL's user, with all rows visible and no statement timeout. */
 export async function asAdministrator<T>(
   options: DatabaseOptions,
   work: (pool: SqlPool) => Promise<T>,
@@ -167,7 +166,7 @@ export async function asCustomer<T>(
   customerId: string,
   work: (sql: Sql) => Promise<T>,
 ): Promise<T> {
-  // `*` would open all rows. The policies compare text, so the letters must be small.
+  // `*` would expose all rows. The policies compare text, so the UUID must be lowercase.
   if (!uuid.test(customerId))
     throw new MailscoutError('REQUEST_INVALID', 'customer_id must be a lowercase UUID', {
       field: 'customer_id',
@@ -175,12 +174,12 @@ export async function asCustomer<T>(
   return await withRowsOf(pool, customerId, work)
 }
 
-/** `customerId` may be `*`, for all. */
+/** `customerId` may be `*` for all customers. */
 export function withRowsOf<T>(pool: SqlPool, customerId: string, work: (sql: Sql) => Promise<T>): Promise<T> {
   return pool.begin(async (sql) => {
-    // `true`: only for this transaction. A setting for the session would apply to the next user of the
-    // connection.
-    // The role too, in case a pooler is switched to transaction mode and hands out another pool's session.
+    // `true` limits a setting to this transaction. A session setting would leak to the connection's next
+    // user. The role is set too, in case a pooler is switched to transaction mode and hands out another
+    // pool's session.
     await sql`select set_config('app.customer', ${customerId}, true), set_config('role', ${appRole}, true)`
     return await work(sql)
   })
@@ -191,7 +190,7 @@ export async function readNow(sql: Sql): Promise<number> {
   return row?.now ?? Number.NaN
 }
 
-/** Waits while the server cannot be reached. A refusal is final. */
+/** Retries while the server is unreachable. A rejected connection is not retried. */
 async function waitUntilThere(
   pool: SqlPool,
   { address, logger, runtime, waitMs = waitMsDefault }: DatabaseOptions,

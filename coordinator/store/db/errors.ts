@@ -1,4 +1,4 @@
-/** What a failed statement means to its caller. */
+/** Classifies database errors. */
 import { MailscoutError } from '../../../common/errors.ts'
 import type { DatabaseProblem } from '../../core/operations/self-monitoring.ts'
 
@@ -20,7 +20,7 @@ const connectionErrors = new Set([
   'CONNECTION_CLOSED',
   'CONNECTION_DESTROYED',
   'CONNECTION_ENDED',
-  // The system; ENOENT: no socket file yet
+  // The operating system (ENOENT: no socket file yet)
   'ECONNREFUSED',
   'ECONNRESET',
   'EPIPE',
@@ -42,29 +42,29 @@ const errorCode = (error: unknown): string => {
   return typeof code === 'string' ? code : ''
 }
 
-/** The server could not be reached or went away. The statement may have succeeded all the same. */
+/** The server was unreachable or the connection dropped. The statement may still have succeeded. */
 export const isConnectionLost = (error: unknown): boolean =>
   connectionErrors.has(errorCode(error)) || errorCode(error).startsWith('08')
 
-/** What keeps a process from writing, if this error does. */
+/** Classifies an error that keeps the process from writing. */
 export function problemOf(error: unknown): DatabaseProblem {
   if (error instanceof WrongSessionError) return 'wrong_session'
   if (errorCode(error) === '53100') return 'disk_full'
   return errorCode(error) === '25006' ? 'read_only' : 'unavailable'
 }
 
-/** The server answers, but cannot be worked with. */
+/** The server responds, but is read-only, out of disk space or does not keep our session. */
 export const isServerUnusable = (error: unknown): boolean => problemOf(error) !== 'unavailable'
 
-/** The connection or its server is at fault and not the statement, which may succeed later. */
+/** The cause is the connection or the server, not the statement, which may succeed later. */
 export const isConnectionError = (error: unknown): boolean =>
   isConnectionLost(error) || isServerUnusable(error)
 
-/** PgBouncer has one code for everything, including `options` that it does not know and a wrong password. */
+/** PgBouncer uses one code for everything, including unknown `options` and a wrong password. */
 export const isPoolerRefusal = (error: unknown): boolean =>
   errorCode(error) === '08P01' && /startup parameter|authentication failed/.test((error as Error).message)
 
-/** Among errors of any origin: the codes of the system mean the database only if a statement has them. */
+/** For errors of any origin. Operating system codes count only if the error comes from a query. */
 export const isDatabaseAway = (error: unknown): boolean =>
   errorCode(error) === 'DATABASE_UNAVAILABLE' ||
   (isConnectionError(error) && (!errorCode(error).startsWith('E') || 'query' in (error as object)))

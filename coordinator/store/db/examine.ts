@@ -1,4 +1,4 @@
-/** What the doctor asks a database. It migrates nothing. */
+/** The database checks of `mailscout doctor`. They run no migrations. */
 import type { Sql } from './connection.ts'
 import { only } from './listing.ts'
 import { migrationsFolder, readMigrations, readRecorded, refuseForeignHistory } from './migrate.ts'
@@ -6,7 +6,7 @@ import { ownerRole } from './roles.ts'
 
 type Facts = { version: string; size: string; now_ms: number }
 
-/** `sql`: a transaction. Throws where this program would refuse the database. */
+/** `sql` must be a transaction. Throws if this version would reject the database. */
 export async function examineDatabase(sql: Sql): Promise<Facts & { migrationsDue: number }> {
   const known = await readMigrations(migrationsFolder)
   const isMade = (await sql`select from pg_class where relname = 'schema_migrations'`).length > 0

@@ -1,6 +1,6 @@
 /**
- * Removing rows that are no longer needed. Incidents, pages and the audit log stay, and results go by the
- * week (result-weeks.ts).
+ * Deletes rows that are no longer needed. Incidents, notifications and the audit log are kept, and results
+ * are dropped by the week (result-weeks.ts).
  */
 
 import { purgeIdempotencyKeys } from '../access/idempotency.ts'
@@ -9,7 +9,9 @@ import { isExpiredDiscovery } from '../monitors/discoveries.ts'
 import { purgeJunk } from '../monitors/junk-returns.ts'
 import type { Part, Sql } from './connection.ts'
 
-/** By table, which rows are over. Results are accepted for 7 days, and what they rest on lasts longer. */
+/**
+ * The expiry condition for each table. Results are accepted for 7 days, so rows they depend on last longer.
+ */
 const leftovers = (sql: Sql): Record<string, Part> => ({
   overdues: sql`at < now() - interval '7 days'`,
   control_trips: sql`started_at < now() - interval '7 days'`,
@@ -17,12 +19,12 @@ const leftovers = (sql: Sql): Record<string, Part> => ({
   probe_greetings: sql`started_at < now() - interval '8 days'`,
   probe_failures: sql`started_at < now() - interval '1 day'`,
   jobs: sql`probe_id = any(array(select id from probes)) and expires_at < now() - interval '8 days'`,
-  // A probe that is cut off follows its old orders for three days more.
+  // A disconnected probe keeps running its old assignments for three more days.
   assignments: sql`withdrawn_at < now() - interval '11 days'`,
-  // A pass over a route is remembered for 30 days (core/evaluation/verdict.ts).
+  // A passed test of a route is remembered for 30 days (core/evaluation/verdict.ts).
   route_tests: sql`started_at < now() - interval '31 days'`,
   routes: sql`tested_at < now() - interval '2 days'`,
-  // The page behind the link goes on saying how the incident ended.
+  // Kept for a while, so that the link's page can still show how the incident ended.
   phone_links: sql`exists (
     select from pages p join incidents i on i.id = p.incident_id
     where p.customer_id = t.customer_id and p.id = t.page_id and i.resolved_at < now() - interval '7 days')`,
@@ -41,7 +43,7 @@ const leftovers = (sql: Sql): Record<string, Part> => ({
   probe_certificates: sql`not_after < now() - interval '1 day'`,
 })
 
-/** A backlog of years must not meet the time limit of one statement. */
+/** Keeps even a backlog of years within the statement timeout. */
 const rowsAtOnce = 20_000
 
 /** Returns how many rows were removed, by table. */

@@ -1,4 +1,4 @@
-/** The connection that receives notifications, and subscribes again whenever it was lost. */
+/** The LISTEN connection. It resubscribes after every reconnect. */
 import { connect, type DatabaseAddress, type Session, type SqlPool } from './connection.ts'
 
 type Subscription = {
@@ -10,7 +10,7 @@ type Subscription = {
 export class Listener {
   readonly pool: SqlPool
   readonly #subscriptions = new Set<Subscription>()
-  /** Those that the present connection does not serve yet. */
+  /** Subscriptions that are not yet active on the current connection. */
   readonly #lost = new Set<Subscription>()
   #isRefreshing = false
 
@@ -46,8 +46,8 @@ export class Listener {
   }
 
   /**
-   * Restores lost subscriptions. With none lost it repeats one, because a connection that only listens would
-   * never notice that it has gone silent.
+   * Restores lost subscriptions. If none is lost, it repeats one LISTEN as a keepalive, because a connection
+   * that only listens would never detect that it is dead.
    */
   async refresh(): Promise<void> {
     if (this.#isRefreshing) return
@@ -60,7 +60,7 @@ export class Listener {
         if (this.#lost.delete(one) && this.#subscriptions.has(one)) one.onListening?.()
       }
     } catch {
-      // The next refresh tries again, and the write check reports a database that is away.
+      // The next refresh retries, and the write check reports an unreachable database.
     } finally {
       this.#isRefreshing = false
     }

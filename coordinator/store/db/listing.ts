@@ -1,23 +1,21 @@
 /**
- * Lists are read in pages, newest first. Every id that the coordinator makes is a UUIDv7 and sorts by the
- * time it was made, so the primary key is the index of the order. Results are ordered by their start
- * instead.
+ * Lists are paginated, newest first. The coordinator's ids are UUIDv7 and sort by creation time, so the
+ * primary key serves as the sort index. Results are ordered by their start time instead.
  */
 import type { Sql } from './connection.ts'
 
 export type Paging = {
   /** The id of the last row already shown. */
   before: string | undefined
-  /** One more is read, so that the caller knows whether there is another page. */
+  /** One extra row is read, so that the caller knows whether there is another page. */
   limit: number
 }
 
-/** Whose rows: one customer's, or with null all of them (the operator). */
+/** A customer id, or null for the rows of all customers (the operator). */
 export type Whose = string | null
 
 /**
- * Keeps customers apart. Row-level security does so too, but cannot use an index. `column` is never a user's
- * text.
+ * Filters by customer. Row-level security does too, but cannot use an index. `column` is never user input.
  */
 export const ofCustomer = (sql: Sql, whose: Whose, column = 'customer_id') =>
   whose === null ? sql`true` : sql`${sql(column)} = ${whose}`
@@ -25,7 +23,7 @@ export const ofCustomer = (sql: Sql, whose: Whose, column = 'customer_id') =>
 export const olderThan = (sql: Sql, { before }: Paging, column = 'id') =>
   before === undefined ? sql`true` : sql`${sql(column)} < ${before}`
 
-/** The keys of these monitors as a table `m (customer_id, id)`, to read the same of each in one statement. */
+/** The keys of these monitors as a table `m (customer_id, id)`, for querying them all in one statement. */
 export const eachMonitor = (sql: Sql, monitors: readonly { customer_id: string; id: string }[]) => sql`
   unnest(${monitors.map(({ customer_id }) => customer_id)}::uuid[], ${monitors.map(({ id }) => id)}::uuid[])
     as m (customer_id, id)`

@@ -1,10 +1,10 @@
 /**
- * Brings the tables to the state that this program expects, by numbered files `NNNN-name.sql`. Each runs
- * once, in a transaction of its own, and there is no way back.
+ * Applies the numbered migrations `NNNN-name.sql`. Each runs once, in its own transaction, and cannot be
+ * undone.
  *
- * Several coordinators may start at once. Each step takes the lock, finds the next file to run, runs it and
- * commits. A program that is older than the database refuses to start, because it would write rows that the
- * newer one misreads.
+ * Several coordinators may start at once. Each step takes the lock, finds the next file, runs it and commits.
+ * A version that is older than the database refuses to start, because it would write rows that the newer
+ * version misreads.
  */
 import { createHash } from 'node:crypto'
 import { readdir, readFile } from 'node:fs/promises'
@@ -54,7 +54,7 @@ export async function readMigrations(folder: string): Promise<Migration[]> {
           `${join(folder, name)}: expected a name like ${String(index + 1).padStart(4, '0')}-what.sql`,
         )
       }
-      // Git may have changed the line ends.
+      // Git may have changed the line endings.
       const text = (await readFile(join(folder, name), 'utf8')).replaceAll('\r\n', '\n')
       return { version, name, text, checksum: createHash('sha256').update(text).digest('hex') }
     }),
@@ -63,7 +63,7 @@ export async function readMigrations(folder: string): Promise<Migration[]> {
 
 export type Recorded = { version: number; name: string; checksum: string }
 
-/** Until the end of the transaction. */
+/** Held until the transaction ends. */
 export async function lockMigrations(sql: Sql): Promise<void> {
   await sql`select pg_advisory_xact_lock(${migrationLock})`
 }
@@ -71,7 +71,7 @@ export async function lockMigrations(sql: Sql): Promise<void> {
 export const readRecorded = (sql: Sql): Promise<Recorded[]> =>
   sql<Recorded[]>`select version, name, checksum from schema_migrations order by version`
 
-/** Undefined if none was left. */
+/** Undefined if no migration is pending. */
 export async function applyNext(sql: Sql, migrations: Migration[]): Promise<Migration | undefined> {
   await lockMigrations(sql)
   await sql`set local role ${sql(ownerRole)}`
@@ -96,7 +96,7 @@ export async function applyNext(sql: Sql, migrations: Migration[]): Promise<Migr
   await sql`
     insert into schema_migrations (version, name, checksum)
     values (${next.version}, ${next.name}, ${next.checksum})`
-  // A migration may have granted rights on all tables, and this one is only for the owner.
+  // A migration may have granted privileges on all tables, but this one is only for the owner.
   await sql`revoke all on schema_migrations from ${sql(appRole)}`
   return next
 }
@@ -121,7 +121,7 @@ export function refuseForeignHistory(recorded: Recorded[], migrations: Migration
   }
 }
 
-/** PostgreSQL counts characters from 1 in the whole text. */
+/** PostgreSQL reports the position as a 1-based character offset into the whole text. */
 function lineOf(error: unknown, text: string): string {
   const position = Number((error as { position?: string }).position)
   return position > 0 ? ` line ${text.slice(0, position).split('\n').length}` : ''

@@ -1,6 +1,6 @@
 /**
- * A standby for charts and reports. It is used only while it is known to be recent, and whatever fails there
- * is read again from the primary.
+ * A standby for charts and reports. It is used only while it is known to be up to date, and any read that
+ * fails there is retried on the primary.
  */
 import { errorMessage } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/log.ts'
@@ -12,11 +12,11 @@ import { type Database, withRowsOf } from './database.ts'
 import { appRole } from './roles.ts'
 
 export type Replica = {
-  /** Why it is not used; null while it is. */
+  /** Why the replica is not in use, or null if it is. */
   problem(): string | null
-  /** Like that of the primary. `*` sees the rows of all customers. */
+  /** Works as on the primary. `*` sees the rows of all customers. */
   asCustomer: Database['asCustomer']
-  /** Looks now, as it does every few seconds by itself. */
+  /** Runs the periodic check immediately. */
   check(): Promise<void>
   close(): Promise<void>
 }
@@ -37,12 +37,12 @@ export function openReplica(address: DatabaseAddress, options: Options): Replica
   let logged: boolean | undefined
 
   async function check(): Promise<void> {
-    // A silent server would keep the check, and every read that is under way, waiting for minutes.
+    // An unresponsive server would block the check, and every read in flight, for minutes.
     const cancel = runtime.setTimer(checkMsMax, () => {
       for (const pool of [checks, reads]) pool.reconnect()
     })
     const seenMs = await readHeartbeat(checks, options.coordinatorId).catch(errorMessage).finally(cancel)
-    // Without a primary nothing is known of the lag, and nobody can sign in to ask for a chart.
+    // Without a primary the lag is unknown, and nobody can sign in to request a chart anyway.
     const nowMs = await options.database.nowMs().catch(() => null)
     if (nowMs === null) return
     problem = typeof seenMs === 'string' ? `it cannot be read: ${seenMs}` : replicaProblem(seenMs, nowMs)
@@ -64,8 +64,8 @@ export function openReplica(address: DatabaseAddress, options: Options): Replica
 }
 
 /**
- * This coordinator's heartbeat, as far as it has arrived. Unlike a position in the log it exists at every
- * provider, and it proves that the server is a copy of this very database.
+ * This coordinator's latest replicated heartbeat. Unlike a WAL position it is available at every provider,
+ * and it proves that the server is a replica of this database.
  */
 const readHeartbeat = (pool: SqlPool, coordinatorId: string): Promise<number | null> =>
   pool.begin(async (sql: Sql) => {

@@ -5,7 +5,7 @@ const attemptsMax = 5
 const firstPauseMs = 10
 
 /**
- * Runs a transaction again if it lost a race with another one, at most 5 times, with growing random pauses.
+ * Retries a transaction after a serialization failure or deadlock, up to 5 attempts with jittered backoff.
  * The work must have no effect outside the database.
  */
 export async function withRetry<T>(runtime: Runtime, work: () => Promise<T>): Promise<T> {

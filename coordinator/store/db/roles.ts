@@ -1,7 +1,7 @@
 /**
- * Two roles of the database server. `mailscout_owner` owns the tables, and only migrations use it. The
- * running program works as `mailscout_app`, which is neither owner nor superuser nor exempt from row-level
- * security. So a fault in the program cannot change tables or mix up customers.
+ * Two database roles. `mailscout_owner` owns the tables, and only migrations use it. The application runs as
+ * `mailscout_app`, which is not an owner, a superuser or exempt from row-level security, so a bug cannot
+ * alter tables or mix up customers.
  *
  * Roles belong to the server, so several databases may share them.
  */
@@ -11,12 +11,12 @@ import type { Sql } from './connection.ts'
 export const ownerRole = 'mailscout_owner'
 export const appRole = 'mailscout_app'
 
-/** Another program may create the same roles at the same time, so check again this often. */
+/** Another process may create the same roles concurrently, so check up to this many times. */
 const roundsMax = 5
 
 /**
- * Creates missing roles and rights. Throws DATABASE_ROLES_MISSING with the statements for an administrator
- * if the connecting user may not do so, or may not take powers away that `mailscout_app` must not have.
+ * Creates missing roles and grants. Throws DATABASE_ROLES_MISSING, with the statements for an administrator,
+ * if the connecting user may not do so or cannot revoke excess privileges from `mailscout_app`.
  */
 export async function prepareRoles(sql: Sql): Promise<void> {
   let refusal: unknown
@@ -57,7 +57,7 @@ type Rights = {
   app_is_owner: boolean
 }
 
-/** The statements that are still to be run. If that is refused, they are shown instead. */
+/** The statements that still need to run. If they are denied, they are shown in the error message. */
 async function missingStatements(sql: Sql): Promise<string[]> {
   const [facts] = await sql<Facts[]>`
     select session_user::text, exists (select from pg_roles where rolname = ${ownerRole}) as owner_exists,
@@ -81,7 +81,7 @@ async function missingStatements(sql: Sql): Promise<string[]> {
     ]
   }
 
-  // Before version 16 every member could set the role. Since then that is a right of its own.
+  // Before PostgreSQL 16, every member could set the role. Since then, SET is a separate privilege.
   const [rights] = await sql<Rights[]>`
     with version as (
       select case when current_setting('server_version_num')::int >= 160000 then 'SET'

@@ -1,8 +1,9 @@
 /**
- * The role of the coordinator's own work, for all customers at once. It may do what `mailscout_app` may, and
- * its policy `using (true)` vanishes from the plans. BYPASSRLS would too, but hosted databases refuse it.
+ * The role for the coordinator's own work across all customers. It has the privileges of `mailscout_app`, and
+ * the planner optimizes its `using (true)` policy away. BYPASSRLS would do the same, but hosted databases
+ * forbid it.
  *
- * It is no part of the migrations, because an upgrade must also succeed where we may not create a role.
+ * This is not a migration, because an upgrade must also succeed where we may not create a role.
  */
 import type { Logger } from '../../../common/log.ts'
 import type { Sql, SqlPool } from './connection.ts'
@@ -12,7 +13,7 @@ import { appRole, ownerRole } from './roles.ts'
 
 const serverRole = 'mailscout_server'
 
-/** Returns the role to work as. */
+/** Returns the name of the role to use. */
 export async function prepareServerRole(pool: SqlPool, logger: Logger): Promise<string> {
   if (!(await isUsable(pool))) {
     const { user } = only(await pool<{ user: string }[]>`select quote_ident(session_user) as user`)
@@ -21,7 +22,7 @@ export async function prepareServerRole(pool: SqlPool, logger: Logger): Promise<
       `grant ${appRole} to ${serverRole}`,
       `grant ${serverRole} to ${user}`,
     ]
-    // Each may be done already, by another coordinator too. What counts is the outcome.
+    // Errors are ignored, as another coordinator may have run these already. The outcome is checked below.
     for (const statement of statements) await pool.unsafe(statement).catch(() => {})
     if (!(await isUsable(pool))) {
       logger.warn(`large lists are slower until the database's administrator runs: ${statements.join('; ')}`)

@@ -15,10 +15,10 @@ import { checkWrite } from './write-check.ts'
 export type Supervised = { workPools: readonly SqlPool[]; checkPool: SqlPool; listener: Listener }
 
 const tickMs = 1_000
-/** One lost connection or slow commit is no reason to abort everybody's transactions. */
+/** One lost connection or slow commit is no reason to abort all transactions. */
 const reconnectAfterMs = 10_000
 const checkMsMax = 2_000
-/** Small writes may succeed between those that find no space. */
+/** How long a disk-full error is remembered, because small writes may succeed between failing ones. */
 const diskFullForMs = 15_000
 
 export class Supervisor {
@@ -32,7 +32,7 @@ export class Supervisor {
   #uncheckedForMs = 0
   #diskFull: { error: unknown; untilMs: number } | null = null
   #isSuspended = false
-  /** The one that the latest successful check has reached. */
+  /** Identifies the server that the latest successful check reached. */
   #server: string | null = null
 
   constructor(supervised: Supervised, runtime: Runtime, logger: Logger) {
@@ -42,7 +42,7 @@ export class Supervisor {
     this.#schedule()
   }
 
-  /** By the latest check, and by what the pools have met. */
+  /** Based on the latest check and on errors that the pools have seen. */
   problem(): DatabaseProblem | null {
     const error = this.#error()
     return error === null ? null : problemOf(error)
@@ -90,7 +90,7 @@ export class Supervisor {
       if (error === null) continue
       if (problemOf(error) === 'disk_full')
         this.#diskFull = { error, untilMs: this.#runtime.monotonicMs() + diskFullForMs }
-      // The check has reached a good server, but this pool has not.
+      // The check has reached a healthy server, but this pool has not.
       else if (this.#checkError === null) this.#reconnect([pool], error)
     }
   }
@@ -102,7 +102,7 @@ export class Supervisor {
       if (!this.#isSuspended || !this.#supervised.workPools.includes(pool)) pool.reconnect()
   }
 
-  /** A write that is late goes on, and no second one queues behind it. */
+  /** A write that misses the deadline keeps running, and no second one is queued behind it. */
   #checkWithinDeadline(): Promise<void> {
     this.#writing ??= this.#write().finally(() => {
       this.#writing = null
@@ -124,7 +124,7 @@ export class Supervisor {
     } catch (error) {
       this.#checkError = error
       if (problemOf(error) !== 'wrong_session' || this.#isSuspended) return
-      // Single statements are not verified one by one, so none may run until a new session is right.
+      // Single statements do not verify their session, so none may run until a new session has been verified.
       this.#isSuspended = true
       this.#logger.error(errorMessage(error))
       for (const pool of workPools) pool.disconnect()
@@ -132,7 +132,7 @@ export class Supervisor {
     }
     this.#checkError = null
     this.#uncheckedForMs = 0
-    // The others may still be connected to the former primary, where they would wait or hear nothing.
+    // The other pools may still be connected to the former primary, where they would hang or miss NOTIFYs.
     if (former !== null && former !== this.#server)
       this.#reconnect([listener.pool, ...workPools], 'the primary has changed or was restarted')
     if (this.#isSuspended) for (const pool of workPools) pool.reconnect()

@@ -1,9 +1,9 @@
 /**
- * Fair order for a queue of due rows that all customers share.
+ * Fair ordering for a queue of due rows that all customers share.
  *
- * Work is claimed oldest first. A customer that has had its share of a round is skipped until the others have
- * had theirs, so nobody waits for a whole backlog and no worker is idle. A round is one pass along the index
- * of due times. Each coordinator counts for itself.
+ * Work is claimed oldest first. A customer that has used its share of a round is skipped until the others
+ * have had theirs, so no customer waits behind a whole backlog and no worker is idle. A round is one pass
+ * along the index of due times. Each coordinator keeps its own counts.
  */
 import type { Part, Sql } from './connection.ts'
 
@@ -28,10 +28,10 @@ export const shares = {
 
 /** A round ends after this many shares without a further skip, so that a backlog is never starved. */
 const sharesPerRoundMax = 10
-/** Passing a backlog reads all of it. For this many times as long, only new work can overtake it. */
+/** Skipping a backlog scans all of it. For this multiple of the scan time, only new work can overtake it. */
 const restFactor = 10
 const restMsMax = 10_000
-/** Work becomes visible when its transaction commits, which is later than it is due. */
+/** Work becomes visible only when its transaction commits, which is after its due time. */
 const commitMsMax = 1_000
 
 export class Turns {
@@ -51,7 +51,7 @@ export class Turns {
     this.#clock = clock
   }
 
-  /** `find` locks the oldest due rows within the scope; with null, of the whole queue. */
+  /** `find` locks the oldest due rows within the scope, or in the whole queue if the scope is null. */
   async claim<Row extends { customer_id: string | null }>(
     find: (scope: Scope | null) => PromiseLike<Row[]>,
     dueMsOf: (row: Row) => number,
@@ -95,8 +95,8 @@ export class Turns {
 }
 
 /**
- * Runs the query that `find` makes of a condition on `table`, whose rows are due at `column`. Without
- * `turns`, the oldest rows come first whoever owns them.
+ * Passes `find` a condition on `table`, whose due time is in `column`, and runs the resulting query. Without
+ * `turns`, the oldest rows come first regardless of customer.
  */
 export async function claimInTurn<Row extends { customer_id: string | null }>(
   sql: Sql,

@@ -1,13 +1,13 @@
-/** Whether this process can write to its database. It touches no row that anybody else could have locked. */
+/** Checks that this process can write to its database. It touches no row that others could have locked. */
 import type { SqlPool } from './connection.ts'
 
 /**
- * `pool`: one connection of its own, so that busy pools do not delay it. Returns when the server was started,
- * which tells one server from another even behind a proxy.
+ * `pool` is a dedicated connection, so that busy pools do not delay the check. Returns the server's start
+ * time, which identifies the server even behind a proxy.
  */
 export const checkWrite = (pool: SqlPool): Promise<string> =>
   pool.begin(async (sql) => {
-    // Nobody ever sees the row, but its commit must reach the log and any synchronous standby.
+    // The row is never visible, but its commit must reach the WAL and any synchronous standby.
     const [row] = await sql<[{ id: string; started: string; may_create: boolean; is_created: boolean }]>`
       insert into coordinators (id, started_at, seen_at) values (gen_random_uuid(), now(), now())
       returning id, pg_postmaster_start_time()::text as started,
@@ -15,7 +15,7 @@ export const checkWrite = (pool: SqlPool): Promise<string> =>
         to_regclass('pg_temp.write_check') is not null as is_created`
     await sql`delete from coordinators where id = ${row.id}`
     if (!row.may_create) return row.started
-    // That row fits into existing pages on a full disk too. This table is truncated by each commit, so each
+    // That row fits into existing pages even on a full disk. This table is truncated by each commit, so each
     // insert needs new space.
     if (!row.is_created) {
       await sql`create temporary table write_check () on commit delete rows`

@@ -16,8 +16,8 @@ export const listChanges = (sql: Sql, domainId: string, paging: Paging): Promise
     order by id desc limit ${paging.limit + 1}`
 
 /**
- * From the day before an incident began. Caches hide a change for a while, so the check that the incident
- * called for may still have seen the old value.
+ * Changes from one day before the incident began. DNS caches hide a change for a while, so the check that the
+ * incident triggered may still have seen the old value.
  */
 export const changesBeforeIncident = (sql: Sql, incidentId: string): Promise<ChangeRow[]> =>
   sql<ChangeRow[]>`

@@ -13,7 +13,7 @@ export type DomainRow = {
   customer_id: string
   customer_name: string
   name: string
-  /** Its own, and the different ones of its monitors. */
+  /** The domain's own summary, and the distinct summaries of its monitors. */
   summaries: Summary[]
   checked_ms: number | null
   due_ms: number
@@ -38,7 +38,7 @@ const columns = (sql: Sql): Part => sql`
     where domain_id = d.id) as summaries,
   d.checked_at as checked_ms, d.due_at as due_ms`
 
-/** Neither the rows of probes, nor domains that wait to be deleted. */
+/** Excludes the rows for probes, and domains that await deletion. */
 const isShown = (sql: Sql, whose: Whose): Part => sql`
   ${ofCustomer(sql, whose, 'd.customer_id')} and exists (select from domain_monitors where domain_id = d.id)`
 

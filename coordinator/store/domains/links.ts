@@ -6,7 +6,7 @@ import type { Sql } from '../db/connection.ts'
 
 type Linked = Pick<MonitorSettings, 'kind' | 'target'> & { id: string; customer_id: string }
 
-/** The first check waits until the monitors have their probes. */
+/** The first check is delayed, so that the monitors are assigned to probes first. */
 export async function linkDomains(sql: Sql, monitors: Linked[]): Promise<void> {
   const links = monitors.flatMap(({ id, customer_id, kind, target }) => {
     if ((kind !== 'roundtrip' && kind !== 'mailbox') || !('address' in target)) return []
@@ -28,7 +28,7 @@ export async function linkDomains(sql: Sql, monitors: Linked[]): Promise<void> {
     select customer_id, link.id, domain.id from link join domain using (customer_id, name)`
 }
 
-/** The domain is deleted when its next check is due, so a monitor that is created again finds its history. */
+/** The domain is deleted only when its next check is due, so a recreated monitor keeps its history. */
 export async function unlinkDomain(sql: Sql, monitorId: string): Promise<void> {
   await sql`delete from domain_monitors where monitor_id = ${monitorId}`
 }

@@ -22,7 +22,7 @@ export async function addProbeChecks(sql: Sql): Promise<void> {
 export const listListedProbes = (sql: Sql): Promise<ListedProbe[]> =>
   sql<ListedProbe[]>`select ${columns(sql)} from domains d, probes p where ${isListed(sql)} order by p.name`
 
-/** Those that the operator has not been told of for a day. */
+/** The blocklisted probes that have not been reported to the operator within the last day. */
 export const claimListedProbes = (sql: Sql): Promise<ListedProbe[]> =>
   sql<ListedProbe[]>`
     update domains d set alerted_at = now() from probes p

@@ -7,14 +7,14 @@ export type CheckingProbe = Location & { is_connected: boolean }
 
 const isActive = (sql: Sql): Part => sql`a.withdrawn_at is null and a.last_slot is null`
 
-/** The capable ones among the probes that `ids` selects, as a JSON list of `CheckingProbe`. */
+/** The probes in `ids` that can run deliverability checks, as a JSON list of `CheckingProbe`. */
 const probesAmong = (sql: Sql, ids: Part): Part => sql`(
   select coalesce(jsonb_agg(jsonb_build_object(
     'probe_id', p.id, 'region', p.region, 'is_connected', coalesce(${isConnected(sql)}, false))), '[]')
   from probes p
   where p.id = any(array(${ids})) and p.retired_at is null and 'deliverability' = any(p.capabilities))`
 
-/** Of `domain_monitors l`. */
+/** For `domain_monitors l`. */
 export const probesOfMonitor = (sql: Sql): Part =>
   probesAmong(
     sql,
@@ -22,12 +22,13 @@ export const probesOfMonitor = (sql: Sql): Part =>
       where a.customer_id = l.customer_id and a.monitor_id = l.monitor_id and ${isActive(sql)}`,
   )
 
-/** Enough to find all probes of a domain, and few enough that thousands of monitors cost no more. */
+/** Enough to find all probes of a domain, while capping the cost for domains with thousands of monitors. */
 const assignmentsMax = 300
 
 /**
- * Of `domains d`: the probes of its monitors, which the operator has allowed to reach its servers. A probe's
- * own addresses are checked by any that test mail, because the others must not load the libraries for it.
+ * For `domains d`: the probes of its monitors, which the operator has allowed to reach its servers. A probe's
+ * own addresses are checked by any probe that tests mail, because other probes must not load the libraries
+ * for it.
  */
 export const probesOfDomain = (sql: Sql): Part => sql`case when d.probe_id is null
   then ${probesAmong(

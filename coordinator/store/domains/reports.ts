@@ -22,7 +22,7 @@ export type LockedLink = Observed & {
   sample: StoredSample | null
 }
 
-/** Records that change with every look-up must not fill the disk. */
+/** Records that change on every lookup must not fill the disk. */
 const changesMax = 500
 
 export async function lockDomain(sql: Sql, id: string): Promise<LockedDomain | undefined> {

@@ -1,4 +1,4 @@
-/** The queue of domains that are due for a check, and the requests on their way to the probes. */
+/** The queue of domains that are due for a check, and the requests waiting to be sent to probes. */
 import type { DkimSelector, DomainCheckRequest } from '../../../common/wire/deliverability.ts'
 import { checkGapMs, type DueDomain, type Schedule } from '../../core/domains/schedule.ts'
 import type { Sender } from '../../core/domains/senders.ts'
@@ -13,20 +13,20 @@ export type ClaimedDomain = Omit<DueDomain, 'probe_ids'> & {
   /** False once its last monitor is deleted, or its probe is retired or has no address. */
   is_used: boolean
   probes: CheckingProbe[]
-  /** Of the latest messages of its monitors. */
+  /** From the latest messages of the domain's monitors. */
   messages: { senders: Sender[]; selectors: DkimSelector[] }[]
   probe_addresses: string[] | null
   now_ms: number
 }
 
-/** The settings hold the blocklists, with their keys. */
+/** The blocklists are omitted, because they and their keys are stored in the settings. */
 export type StoredRequest = Omit<DomainCheckRequest, 'blocklists'>
 
-/** `summary` of a domain or of one of its monitors. */
+/** `summary` is that of a domain or of one of its monitors. */
 export const isBad = (sql: Sql, summary: Part): Part =>
   sql`jsonb_path_exists(${summary}, '$.* ? (@ == "bad")')`
 
-/** Of `domains d`. */
+/** For `domains d`. */
 export const hasBadCheck = (sql: Sql): Part => sql`(${isBad(sql, sql`d.summary`)} or exists (
   select from domain_monitors l where l.domain_id = d.id and ${isBad(sql, sql`l.summary`)}))`
 
@@ -44,7 +44,7 @@ export async function claimDueDomains(sql: Sql, limit: number, turns?: Turns): P
       order by due_at limit ${limit} for update skip locked`,
   )
   if (due.length === 0) return []
-  // In a statement of its own, so that it sees a monitor that was added just before the lock was taken.
+  // A separate statement, so that it sees a monitor that was added just before the lock was taken.
   return await sql<ClaimedDomain[]>`
     select d.id, d.customer_id, d.name, d.due_at as due_ms, d.ask_all, d.repeats, d.last_probe_id,
       d.checked_at is not null as was_checked, ${hasBadCheck(sql)} as has_problem,
@@ -60,7 +60,7 @@ export async function claimDueDomains(sql: Sql, limit: number, turns?: Turns): P
     where d.id = any(${due.map(({ id }) => id)}::uuid[])`
 }
 
-/** `last_probe_id`: null if nobody was asked. */
+/** `last_probe_id` is null if no probe was asked. */
 export async function saveSchedules(
   sql: Sql,
   schedules: (Schedule & { id: string; last_probe_id: string | null })[],
@@ -88,7 +88,7 @@ export async function insertRequests(
     on conflict (domain_id, probe_id) do update set request = excluded.request, created_at = now()`
 }
 
-/** Each is sent at most once. If it is lost, the next check takes its place. */
+/** Each request is sent at most once. If it is lost, the next check makes up for it. */
 export async function takeRequests(sql: Sql, probeId: string): Promise<StoredRequest[]> {
   const rows = await sql<{ request: StoredRequest }[]>`
     delete from domain_requests where probe_id = ${probeId} returning request`
@@ -102,7 +102,7 @@ export async function hastenCheck(sql: Sql, id: string): Promise<void> {
   await sql`update domains set ${checkSoon(sql)} where id = ${id}`
 }
 
-/** A changed record may be the cause of an outage, and nobody wants to wait an hour to hear of it. */
+/** A changed DNS record may be the cause of an outage, so do not wait an hour for the next check. */
 export async function hastenChecksForIncidents(sql: Sql): Promise<void> {
   await sql`
     update domains set ${checkSoon(sql)} where id in (

@@ -1,4 +1,4 @@
-/** How much room the embedded database has, and what its growing tables take. */
+/** The free disk space of the embedded database, and the size of its growing tables. */
 import { statfs } from 'node:fs/promises'
 import type { DiskUse } from '../../core/readiness/facts.ts'
 import type { Sql } from '../db/connection.ts'

@@ -1,9 +1,9 @@
 /**
  * The embedded database: a real PostgreSQL in DATA_DIR/postgres, started and stopped by the coordinator.
  *
- *   place → programs → ownership → initdb (first start) → leftovers of a killed coordinator → start → ready
+ * Startup: choose a folder → find binaries → lock → initdb (first start) → stop an orphaned server → start.
  *
- * Why this and not another embedded database: docs/decisions/0002-embedded-postgresql.md.
+ * For the alternatives, see docs/decisions/0002-embedded-postgresql.md.
  */
 import { execFile } from 'node:child_process'
 import { chown, mkdir, readFile, rename, rm, stat } from 'node:fs/promises'
@@ -28,7 +28,7 @@ export type EmbeddedPostgres = {
     readonly user: string
     readonly database: string
   }
-  /** The folder of the data, which is not always below DATA_DIR (see place.ts). */
+  /** The data folder, which is not always under DATA_DIR (see place.ts). */
   readonly folder: string
   readonly pid: number
   /** Shuts the server down, within 15 s. Safe to call twice. */
@@ -37,13 +37,13 @@ export type EmbeddedPostgres = {
 
 export type EmbeddedOptions = {
   dataDir: string
-  /** Folders, as in PATH, in which an installed PostgreSQL may stand. */
+  /** Folders to search for an installed PostgreSQL, in the format of PATH. */
   programPath?: string | undefined
   logger: Logger
   runtime: Runtime
   /** Settings of postgresql.conf, e.g. `{ fsync: 'off' }` for a test. */
   settings?: ServerSettings
-  /** Called once if the server ends without having been asked to. */
+  /** Called once if the server exits without being asked to. */
   onUnexpectedExit?: (exit: ServerExit) => void
 }
 
@@ -87,7 +87,7 @@ export async function startEmbeddedPostgres(options: EmbeddedOptions): Promise<E
   }
 }
 
-/** To the server that a running coordinator has started. */
+/** The connection details of the server that a running coordinator has started. */
 export async function runningConnection(options: EmbeddedOptions): Promise<EmbeddedPostgres['connection']> {
   const place = await choosePlace(options)
   await cleanUp(place, async () => {})

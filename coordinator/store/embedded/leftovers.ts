@@ -60,9 +60,9 @@ async function refuseUnseenServer(place: Place): Promise<void> {
 }
 
 /**
- * The id in the file belongs to some other program now, and PostgreSQL would refuse to start while that one
- * lives. It ignores the id of its own parent, which is this process; the file itself must stay, because its
- * shared memory key guards against server processes that outlived their postmaster.
+ * The process id in the file has been reused, and PostgreSQL would refuse to start while that process runs.
+ * It ignores its parent's id, so write ours. The file itself must stay, because its shared memory key guards
+ * against server processes that outlived their postmaster.
  */
 async function forgetReusedId(path: string, text: string): Promise<void> {
   await writeFile(path, text.replace(/^\d+/, String(process.pid)))

@@ -6,11 +6,11 @@ import { tryLock } from '../../../common/folder-lock.ts'
 import type { Place } from './place.ts'
 import { isAlive, processLife } from './processes.ts'
 
-/** Returns how to release the database. Throws CONFLICT if it is in use. */
+/** Returns a function that releases the database. Throws CONFLICT if it is in use. */
 export async function takeOwnership(place: Place): Promise<() => Promise<void>> {
   const [lockPath, ownerPath] = [join(place.folder, 'lock'), join(place.folder, 'supervisor')]
   const unlock = tryLock(lockPath)
-  // Version 0.3 and earlier take no lock, and know an owner only by the process id in this file.
+  // Version 0.3 and earlier take no lock, and identify the owner only by the process id in this file.
   const owner = await runningOwner(ownerPath)
   if (unlock === null || (owner !== null && !owner.takesLock)) {
     unlock?.()

@@ -19,24 +19,24 @@ const run = promisify(execFile)
 export type RunAs = { readonly uid: number; readonly gid: number } | undefined
 
 export type Place = {
-  /** Holds everything of this database, mode 0700. */
+  /** The root folder of this database, mode 0700. */
   readonly folder: string
   readonly data: string
   readonly sockets: string
-  /** The socket folder is outside `folder`, because the path would be too long. It is removed at the end. */
+  /** True if the socket folder is outside `folder`, whose path is too long. It is removed on shutdown. */
   readonly socketsAreTemporary: boolean
   readonly runAs: RunAs
 }
 
-/** For files of root that another user must read. */
+/** For files that root creates and another user must read. */
 export const sharedFolder = '/var/lib/mailscout'
 
-/** sockaddr_un holds 108 bytes with the closing zero; on macOS 104. */
+/** sockaddr_un holds 108 bytes including the terminating NUL; on macOS 104. */
 const socketPathBytesMax = 103
 const pointerName = 'LOCATION'
 export const socketName = '.s.PGSQL.5432'
 
-/** Throws CONFIG_INVALID if there is no usable place. The message says what to set. */
+/** Throws CONFIG_INVALID if there is no usable folder. The message says what to set. */
 export async function choosePlace(options: {
   dataDir: string
   logger: Logger
@@ -60,7 +60,7 @@ export async function chosenFolder(dataDir: string): Promise<string> {
 
 const isRoot = () => process.getuid?.() === 0
 
-/** Existing data must be served by their owner. */
+/** The server must run as the owner of an existing data directory. */
 async function userFor(data: string): Promise<RunAs> {
   if (!isRoot()) return undefined
   const existing = await stat(data).catch(() => undefined)
@@ -137,7 +137,7 @@ async function existingElsewhere(folder: string, pointer: string): Promise<strin
   )
 }
 
-/** Found out by trying, because the mode alone does not tell (access lists, mounts). */
+/** Tests by trying, because the mode alone is not enough (ACLs, mounts). */
 export async function canEnter(folder: string, runAs: RunAs): Promise<boolean> {
   return run('/bin/sh', ['-c', 'cd -- "$1"', 'sh', folder], { cwd: '/', env: {}, ...runAs }).then(
     () => true,
@@ -151,7 +151,7 @@ async function socketFolder(
 ): Promise<Pick<Place, 'sockets' | 'socketsAreTemporary'>> {
   const inside = join(folder, 'sockets')
   const socketsAreTemporary = Buffer.byteLength(join(inside, socketName)) > socketPathBytesMax
-  // mkdtemp makes it 0700: with `trust` authentication the closed folder is what keeps others out.
+  // mkdtemp uses mode 0700. With `trust` authentication, only the folder's mode keeps other users out.
   const sockets = socketsAreTemporary ? await mkdtemp('/tmp/mailscout-') : inside
   await mkdir(sockets, { recursive: true, mode: 0o700 })
   if (runAs !== undefined) await chown(sockets, runAs.uid, runAs.gid)

@@ -1,16 +1,16 @@
-/** Facts about other processes of this machine, by their id. */
+/** Inspects other processes on this machine by process id. */
 import { execFile } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
 
 const run = promisify(execFile)
 
-/** True while the process runs. A zombie does not: it has ended, and its parent has not noticed yet. */
+/** True while the process runs. A zombie counts as dead. */
 export async function isAlive(pid: number): Promise<boolean> {
   try {
     process.kill(pid, 0)
   } catch (error) {
-    // EPERM: it runs and belongs to somebody else.
+    // EPERM: the process is running as another user.
     if ((error as NodeJS.ErrnoException).code !== 'EPERM') return false
   }
   return (await processStatus(pid))?.state !== 'Z'
@@ -30,15 +30,15 @@ export async function commandLine(pid: number): Promise<string> {
 
 /**
  * When the process started. Process ids are reused, but never with the same start time. On systems without
- * /proc this is '', and the id alone must do.
+ * /proc this is '', so only the id is compared.
  */
 export const processLife = async (pid: number): Promise<string> =>
   (await processStatus(pid))?.startTicks ?? ''
 
 async function processStatus(pid: number): Promise<{ state: string; startTicks: string } | undefined> {
   const text = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => undefined)
-  // See proc_pid_stat(5): state is field 3 and start field 22. The name in brackets may contain spaces and
-  // brackets, so count from the last one.
+  // See proc_pid_stat(5): the state is field 3 and the start time field 22. The name in parentheses may
+  // contain spaces and parentheses, so count from the last one.
   const fields = text?.slice(text.lastIndexOf(')') + 2).split(' ')
   const state = fields?.[0]
   const startTicks = fields?.[19]

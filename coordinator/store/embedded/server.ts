@@ -23,7 +23,7 @@ export type Server = {
 
 type Start = { binaries: Binaries; place: Place; settings: ServerSettings; logger: Logger; runtime: Runtime }
 
-/** Recovery after a crash replays the log since the last checkpoint, which takes a few minutes at most. */
+/** Crash recovery replays the WAL since the last checkpoint, which takes a few minutes at most. */
 const startMsMax = 5 * 60_000
 /**
  * If the postmaster was killed, its processes end within a second or two. A new server cannot start before
@@ -67,7 +67,7 @@ function launch({ binaries, place, settings, logger, runtime }: Start): Server {
   })
   const text = collectOutput(child, logger)
   const exited = new Promise<ServerExit>((resolve) => {
-    // Not `exit`, because by `close` the last lines have been read.
+    // Use `close` rather than `exit`, because by then the last output has been read.
     child.once('error', (error) => resolve({ code: null, signal: null, lastOutput: error.message }))
     child.once('close', (code, signal) => resolve({ code, signal, lastOutput: text.join('\n') }))
   })
@@ -76,7 +76,7 @@ function launch({ binaries, place, settings, logger, runtime }: Start): Server {
 
 function settingArguments(place: Place, settings: ServerSettings): string[] {
   const all: ServerSettings = {
-    // The server can only be reached by this folder. It is closed to others, which makes `trust`
+    // The server is reachable only through this folder. Other users cannot access it, which makes `trust`
     // authentication safe.
     listen_addresses: '',
     unix_socket_directories: `"${place.sockets.replaceAll('"', '""')}"`,
@@ -109,7 +109,7 @@ function logLevel(line: string): 'error' | 'warn' | 'debug' {
   return /^(FATAL|WARNING):/.test(line) ? 'warn' : 'debug'
 }
 
-/** Waits until the server is ready (undefined) or has ended. */
+/** Returns undefined once the server is ready, or its exit if it ends first. */
 async function readyOrExit(
   server: Server,
   { place, runtime }: Start,
@@ -134,8 +134,8 @@ async function readyOrExit(
 }
 
 /**
- * By postmaster.pid: line 8 is `ready`, padded with spaces. If line 1 is not our child, the file is an old
- * one.
+ * Line 8 of postmaster.pid is `ready`, padded with spaces. If line 1 is not our child's id, the file is
+ * stale.
  */
 async function isReady(place: Place, pid: number): Promise<boolean> {
   const lines = (await readFile(join(place.data, 'postmaster.pid'), 'utf8').catch(() => '')).split('\n')

@@ -1,8 +1,8 @@
-/** The assignments that a probe is to follow, shelf by shelf (hub/assignment-chunks.ts), and its manifest. */
+/** A probe's assignments, bucket by bucket (hub/assignment-chunks.ts), and its manifest. */
 import type { Assignment } from '../../../common/wire/assignment.ts'
 import type { Part, Sql } from '../db/connection.ts'
 
-/** Some shelves of a probe, each by its first spot. All are `width` spots wide. */
+/** `shelves` lists buckets by their first `spot`. Each covers `width` positions. */
 export type WantedBuckets = { probeId: string; width: number; shelves: number[] }
 
 const assignmentsOf = (sql: Sql, probeId: string): Part =>
@@ -18,7 +18,7 @@ export async function countAssignments(sql: Sql, probeId: string): Promise<numbe
 
 type Marked = { shelf: number; size: number; mark: string | null }
 
-/** A mark changes with what is on its shelf. Nothing but its end ever changes in an assignment. */
+/** `mark` is a checksum of the bucket's content. Only `last_slot` ever changes in an assignment. */
 export const markBuckets = (sql: Sql, wanted: WantedBuckets): Promise<Marked[]> =>
   sql<Marked[]>`
     select * from unnest(${wanted.shelves}::int[]) shelf cross join lateral (
@@ -36,7 +36,7 @@ export const readBuckets = (sql: Sql, wanted: WantedBuckets): Promise<Bucket[]> 
       ) as assignments
     from unnest(${wanted.shelves}::int[]) shelf`
 
-/** The version of the manifest with this content: the next, if the last one had another. */
+/** Returns the manifest version for this content, and increments it if the content has changed. */
 export async function versionManifest(sql: Sql, probeId: string, hash: string): Promise<number> {
   const [row] = await sql<{ version: number }[]>`
     update probes set manifest_hash = ${hash},

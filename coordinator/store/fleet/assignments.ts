@@ -1,4 +1,4 @@
-/** Who tests what, now and before. */
+/** Current and past assignments of monitors to probes. */
 
 import type { Assignment } from '../../../common/wire/assignment.ts'
 import type { CurrentAssignment, MonitorToAssign, ProbeCandidate } from '../../core/fleet/succession.ts'
@@ -27,7 +27,7 @@ export const claimMonitorsToAssign = (sql: Sql, limit: number, turns?: Turns): P
       order by assign_at limit ${limit} for update skip locked`,
   )
 
-/** `among`: marks the probes that they were chosen from. */
+/** `among` is the fingerprint of the candidate probes. */
 export async function setAssigned(
   sql: Sql,
   monitors: readonly { monitor_id: string; isShort: boolean }[],
@@ -49,7 +49,7 @@ const candidates = (sql: Sql) => sql`(
     coalesce(last_seen_at > now() - interval '60 seconds', false) as healthy
   from probes p where enrolled_at is not null and retired_at is null) c`
 
-/** Changes whenever other vantages could be chosen. */
+/** A fingerprint that changes whenever different locations could be chosen. */
 const markOf = (sql: Sql) => sql`md5(concat(array_agg(c order by probe_id) filter (where healthy)))`
 
 export const readCandidates = async (sql: Sql) =>
@@ -59,7 +59,7 @@ export const readCandidates = async (sql: Sql) =>
       from ${candidates(sql)}`,
   )
 
-/** By monitor. */
+/** The current assignments, by monitor. */
 export async function readStatus(
   sql: Sql,
   monitors: readonly MonitorToAssign[],
@@ -76,7 +76,7 @@ export async function readStatus(
   return Map.groupBy(rows, ({ monitor_id }) => monitor_id)
 }
 
-/** Where the orders of a probe have changed. */
+/** The position at which a probe's assignments have changed. */
 export type ChangedOrder = { probe_id: string; spot: number }
 
 export const endAssignments = (
@@ -101,10 +101,10 @@ export const insertAssignments = (
     from jsonb_populate_recordset(null::assignments, ${sql.json(assignments)})
     returning probe_id, spot`
 
-/** What one review takes on. The next one goes on from there. */
+/** The most rows that one pass handles. The next pass continues with the rest. */
 const reviewedMax = 20_000
 
-/** Takes assignments whose last slot is an hour past out of the manifests. */
+/** Removes assignments from the manifests an hour after their last scheduled test. */
 export const withdrawEnded = (sql: Sql): Promise<ChangedOrder[]> =>
   sql<ChangedOrder[]>`
     update assignments set withdrawn_at = now()
@@ -116,7 +116,7 @@ export const withdrawEnded = (sql: Sql): Promise<ChangedOrder[]> =>
       limit ${reviewedMax}))
     returning probe_id, spot`
 
-/** Monitors that were short of vantages among other probes than there are now. */
+/** Requeues monitors that had too few locations, if the set of candidate probes has changed since. */
 export async function reassignShort(sql: Sql): Promise<number> {
   const { among } = only(
     await sql<{ among: string }[]>`select ${markOf(sql)} as among from ${candidates(sql)}`,
@@ -129,8 +129,8 @@ export async function reassignShort(sql: Sql): Promise<number> {
 }
 
 /**
- * Monitors with a vantage that has been lost for a minute, or retired, where a probe that is there could take
- * its place. They are looked at again only when other probes are there.
+ * Requeues monitors whose probe is retired or has been offline for a minute, if a connected probe could
+ * replace it. They are reconsidered only when the set of connected probes changes.
  */
 export async function reassignLost(sql: Sql): Promise<number> {
   const there = sql`
@@ -153,7 +153,7 @@ export async function reassignLost(sql: Sql): Promise<number> {
             select a.probe_id from ${status} and a.customer_id = m.customer_id and a.monitor_id = m.id)
         limit ${reviewedMax}))`
     marked += count
-    // Not at once: a monitor may have been given to it in its last second, and not be committed yet.
+    // Wait first: a monitor may have been assigned to the probe at the last second and not be committed yet.
     if (count === 0)
       await sql`
         update probes set offered_to = ${mark}

@@ -8,7 +8,7 @@ import { countMonitors } from '../monitors/monitor-counts.ts'
 export type Backlog = {
   oldest_s: { judgement: number; escalation_step: number; page: number; assignment: number }
   monitors: { decision: string; monitors: number }[]
-  /** Since the end of the last hour that is rolled up. */
+  /** Seconds since the end of the last hour that was rolled up. */
   rollup_age_s: number
   pages: { channel: string; state: string; count: number }[]
   blocked: { probe: string; count: number }[]
@@ -26,7 +26,7 @@ export async function readBacklog(sql: Sql): Promise<Backlog> {
         where due_at <= now()), 0)::float8 as escalation_step,
       coalesce((
         select extract(epoch from now() - min(created_at)) from pages
-        -- A customer's dead webhook is no fault of this installation.
+        -- A customer's dead webhook is not this installation's problem.
         where state in ('pending', 'sending') and merged_into is null
           and channel in ('sms', 'email', 'voice')), 0)::float8 as page,
       coalesce((

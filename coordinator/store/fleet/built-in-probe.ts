@@ -4,7 +4,7 @@ import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import { isConnected } from './probes.ts'
 
-/** False if it exists. The operator may have given its name to another probe. */
+/** False if it already exists. Adds a suffix if the operator has given the name to another probe. */
 export async function insertBuiltInProbe(sql: Sql, name: string, region: string): Promise<boolean> {
   const { count } = await sql`
     insert into probes (id, name, region)

@@ -15,9 +15,9 @@ import { unevaluatedIncidents } from '../incidents/unconfirmed.ts'
 import { ofTarget, targetDomain } from '../monitors/monitors.ts'
 
 /**
- * Locks the guard until the transaction ends, so that outages found at the same time are counted one after
- * the other. An outage that was over before we heard of it counts too; it is resolved as it opens. One in
- * maintenance does not count: it was announced, and is no sign of trouble of our own.
+ * Locks the mass-outage hold until the transaction ends, so that concurrent outages are counted one at a
+ * time. An outage that had ended before it was detected counts too (it is resolved as it opens). One during
+ * maintenance does not, because it was announced and does not indicate a problem on our side.
  */
 export async function lockFleet(
   sql: Sql,
@@ -37,7 +37,7 @@ export async function lockFleet(
   return { guard: { since_ms, seen_ms }, fleet: fleetOf(count ?? { domains: 0, servers: 0 }, watched) }
 }
 
-/** `fleet`: as it was last counted. */
+/** `fleet` holds the most recently saved counts. */
 export const readMassOutageHold = async (sql: Sql) =>
   only(
     await sql<(MassOutageHold & { fleet: Fleet })[]>`
@@ -54,12 +54,12 @@ export async function saveMassOutageHold(
   await sql`update fleet set since_at = ${since_ms}, seen_at = ${seen_ms}, counts = ${sql.json(fleet)}`
 }
 
-/** Counting stops here: more monitors without a judgement make no difference. */
+/** Counting stops here, because more unevaluated monitors make no difference. */
 const unevaluatedMax = 1000
 
 /**
- * Locks the spell until the transaction ends, and counts the open unconfirmed incidents outside
- * maintenance. `added`: how many of them are the caller's, which do not count towards the maximum.
+ * Locks the monitoring outage until the transaction ends, and counts the open unconfirmed incidents outside
+ * maintenance. `added` is how many of them are the caller's, which do not count towards the maximum.
  */
 export async function lockMonitoringOutage(
   sql: Sql,
@@ -78,7 +78,7 @@ export async function saveMonitoringOutage(sql: Sql, outage: MonitoringOutage | 
   await sql`update fleet set blind_spell = ${outage === null ? null : sql.json(outage)}`
 }
 
-/** Counts the watched mail domains again, every ten minutes. Very many change their share more slowly. */
+/** Recounts the monitored mail domains every ten minutes, or less often if there are very many. */
 export async function countWatchedDomains(sql: Sql): Promise<void> {
   await sql`
     update fleet set counted_at = now(),
@@ -102,13 +102,13 @@ const failedMonitorAt = (sql: Sql, probe: string) => ({
   probe_id: sql`${sql(probe)}.id`,
 })
 
-/** A test of `probes q` has passed since `probe_failures f`. */
+/** True if a test by `probes q` has passed since `probe_failures f`. */
 function hasPassedSince(sql: Sql) {
   const passed = sql`r.started_at > f.started_at and ${isPassed(sql, 'r')}`
   return sql`exists (select from ${newestResults(sql, failedMonitorAt(sql, 'q'), 1, passed)} r)`
 }
 
-/** Each probe's newest failures within the window, and the last result of every vantage of those monitors. */
+/** Each probe's newest failures within the window, with every location's latest result for those monitors. */
 export async function loadFailures(sql: Sql, windowMs: number): Promise<FailureOfCustomer[]> {
   const rightStart = (test: string, probe: string) => sql`${sql(test)}.started_at + ${clockLacks(sql, probe)}`
   return await sql<FailureOfCustomer[]>`
@@ -132,8 +132,8 @@ export async function loadFailures(sql: Sql, windowMs: number): Promise<FailureO
 }
 
 /**
- * The monitors whose newest word to a probe, within the window, was a rejection of the sender. A monitor that
- * has never passed is left out: its target may be a server that accepts mail from nobody.
+ * The monitors whose server last responded to a probe, within the window, by rejecting the sender. A monitor
+ * that has never passed is omitted, because its server may accept no mail at all.
  */
 export function loadRejections(
   sql: Sql,
@@ -158,8 +158,8 @@ export type ProbeCounts = Pick<Counts, 'contradicted' | 'rejected_by'> & {
 }
 
 /**
- * Saves for every probe how many mail systems fail for it alone, how many reject it, and how many monitors it
- * has. Returns the probes whose figures changed, with the figures from before.
+ * Saves for every probe how many mail systems fail only from it, how many reject it, and how many monitors it
+ * has. Returns the probes whose counts changed, with their previous counts.
  */
 export function saveProbeCounts(
   sql: Sql,
@@ -187,9 +187,7 @@ export function saveProbeCounts(
     returning p.id, p.name, p.contradicted, p.rejected_by, p.monitors_held, c.before`
 }
 
-/**
- * Keeps the newest failure that the probe reports of each monitor. Tests of an earlier target are left out.
- */
+/** Keeps the probe's newest failure for each monitor. Tests of an earlier target are ignored. */
 export async function recordFailures(
   sql: Sql,
   probeId: string,

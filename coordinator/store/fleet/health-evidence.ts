@@ -1,4 +1,4 @@
-/** What speaks for and against a probe's own health. core/fleet/probe-health.ts decides by it. */
+/** Loads the evidence that core/fleet/probe-health.ts uses to decide whether a probe is healthy. */
 import { domainOf } from '../../../common/mail/headers.ts'
 import {
   type NewestReturn,
@@ -14,12 +14,12 @@ import { merged } from '../../core/time/spans.ts'
 import type { Part, Sql } from '../db/connection.ts'
 
 export type ReportedTest = OwnTest & { probe_id: string }
-/** The tests that one probe made between two reboots. */
+/** The tests that one probe ran between two reboots. */
 type Boot = { probe_id: string; boot_id: string; tests: OwnTest[] }
 
 export type HealthRecord = ProbeRecord & { greetings: readonly Greeting[] }
 
-/** By probe, what speaks for or against its health besides these tests. If all came back, nothing is read. */
+/** Each probe's health evidence, apart from these tests. Reads nothing if none of them needs a self-check. */
 export async function readProbeRecords(
   sql: Sql,
   tests: readonly ReportedTest[],
@@ -56,8 +56,8 @@ function bootsOf(tests: readonly ReportedTest[]): Boot[] {
 type SelfCheckRow = SelfCheck & { probe_id: string }
 
 /**
- * In a long outage the spans of most tests overlap. They are merged, so that no part of the index is read
- * twice.
+ * In a long outage the time spans of most tests overlap. They are merged, so that no part of the index is
+ * read twice.
  */
 async function readSelfChecks(sql: Sql, boots: readonly Boot[]): Promise<SelfCheckRow[]> {
   const spans = boots.flatMap(({ probe_id, boot_id, tests }) =>
@@ -76,8 +76,9 @@ async function readSelfChecks(sql: Sql, boots: readonly Boot[]): Promise<SelfChe
 }
 
 /**
- * The newest two returns. They are of two mail domains, so for any target at least one is of another. Also
- * the newest two that proved DNS lookups, and the newest two that proved verified TLS as well.
+ * The two newest returned messages. They are from different mail domains, so at least one differs from any
+ * given target. Also the two newest that show working DNS lookups, and the two that show verified TLS as
+ * well.
  */
 function readReturns(sql: Sql, boots: readonly Boot[]): Promise<(NewestReturn & { probe_id: string })[]> {
   const newestThat = (reached: Part) => sql`(
@@ -101,8 +102,8 @@ const bootRows = (sql: Sql, boots: readonly Boot[]) => sql`
 const failuresMax = 20
 
 /**
- * A monitor that has never passed says nothing about the probe: its target may simply be wrong. With a plain
- * join the planner expects few rows and reads every failure, for each evaluation of a mass outage.
+ * Skips monitors that have never passed, because their target may simply be wrong. With a plain join, the
+ * planner expects few rows and reads every failure for each evaluation during a mass outage.
  */
 function readFailures(sql: Sql, boots: readonly Boot[]): Promise<(OtherFailure & { probe_id: string })[]> {
   return sql<(OtherFailure & { probe_id: string })[]>`
@@ -120,8 +121,8 @@ function readFailures(sql: Sql, boots: readonly Boot[]): Promise<(OtherFailure &
 }
 
 /**
- * The newest two of each port, of two mail systems; and the newest two with a good certificate, where others
- * have none.
+ * For each port, the two newest greetings (from different mail systems), plus the two newest with a verified
+ * certificate.
  */
 function readGreetings(sql: Sql, boots: readonly Boot[]): Promise<(Greeting & { probe_id: string })[]> {
   return sql<(Greeting & { probe_id: string })[]>`

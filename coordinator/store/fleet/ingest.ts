@@ -1,4 +1,4 @@
-/** Writing what probes report, each record once, and marking the monitors that must be judged. */
+/** Stores what probes report, each record once, and marks the monitors that need evaluation. */
 import type { LateReturn, Overdue, Reach, SelfCheck } from '../../../common/wire/results.ts'
 import { isPass } from '../../core/evaluation/verdict.ts'
 import type { GivenJob, Holding } from '../../core/fleet/admission.ts'
@@ -8,7 +8,7 @@ import type { Sql } from '../db/connection.ts'
 import { domainOf, ofTarget, servicePort, targetDomain } from '../monitors/monitors.ts'
 import { isJobOf } from './probe-link.ts'
 
-/** Every assignment of these monitors that the probe has or had. */
+/** The probe's current and past assignments for these monitors. */
 export function findHoldings(sql: Sql, probeId: string, monitorIds: string[]): Promise<Holding[]> {
   return sql<Holding[]>`
     select customer_id, monitor_id, ${domainOf(sql, sql`(plan->'target')`)} as target_domain,
@@ -35,7 +35,7 @@ export async function findGivenJobs(
   return new Map(rows.map((job) => [job.id, job]))
 }
 
-/** The customers of these monitors, as far as this probe was ever told to test them. */
+/** Maps monitors to their customers, but only those that this probe was ever asked to test. */
 export async function findMonitorOwners(
   sql: Sql,
   probeId: string,
@@ -53,7 +53,7 @@ export async function findMonitorOwners(
   return new Map(rows.map((row) => [row.monitor_id, row.customer_id]))
 }
 
-/** Returns those that are new. */
+/** Returns the rows that were not stored before. */
 export async function insertLateReturns<T extends LateReturn & { customer_id: string }>(
   sql: Sql,
   probeId: string,
@@ -86,8 +86,8 @@ export async function insertOverdues(
 }
 
 /**
- * A lost trip is stored with the domains whose mail, sent at the same moment, came back, and with whether its
- * reference has ever answered anybody.
+ * A failed self-check is stored with the domains whose messages, sent at the same time, did return, and with
+ * whether its reference server has ever replied to any probe.
  */
 export async function insertSelfChecks(sql: Sql, probeId: string, selfChecks: SelfCheck[]): Promise<void> {
   for (const selfCheck of selfChecks) {
@@ -123,7 +123,7 @@ export async function insertSelfChecks(sql: Sql, probeId: string, selfChecks: Se
   }
 }
 
-/** Written only when it changes, because many probes use the same references. */
+/** Written only on change, because many probes use the same reference servers. */
 async function noteReference(sql: Sql, reference: string, answers: boolean): Promise<void> {
   const known =
     await sql`select from reference_answers where reference = ${reference} and answers = ${answers}`
@@ -171,7 +171,7 @@ export type Answered = Pick<
   port: number
 }
 
-/** Keeps the newest answer of a service for each port and mail system. */
+/** Keeps the newest server greeting for each port and mail system. */
 export async function recordGreetings(sql: Sql, probeId: string, greetings: Answered[]): Promise<void> {
   for (const { port, domain, started_at, boot_id, started_uptime_ms, reached } of greetings) {
     await sql`
@@ -187,24 +187,24 @@ export async function recordGreetings(sql: Sql, probeId: string, greetings: Answ
 
 export type News = {
   probeId: string
-  /** Monitors with news of any kind. */
+  /** Monitors with a new record of any kind. */
   told: readonly { customer_id: string; monitor_id: string }[]
-  /** Monitors whose news is not simply good. */
+  /** Monitors with a new record other than a clean pass. */
   troubled: readonly { customer_id: string; monitor_id: string }[]
-  /** Monitors whose mail came back late. */
+  /** Monitors whose reply arrived late. */
   returned: readonly { customer_id: string; monitor_id: string }[]
-  /** Failures that were reported late (core/evaluation/past-outage.ts), with their starts put right. */
+  /** Failures that were reported late (core/evaluation/past-outage.ts), with clock-corrected start times. */
   late: readonly { monitor_id: string; started_at: number }[]
-  /** The probe has proved its health: monitors that waited for that can be judged. */
+  /** The probe has shown that it is healthy, so monitors that were waiting for this can be evaluated. */
   proved: boolean
 }
 
 /**
- * Marks monitors for judging, and returns how many. Any news marks a monitor that is not quiet; a quiet one
- * only by news that is not simply good.
+ * Marks monitors for evaluation, and returns how many. A `quiet` monitor is marked only by a record other
+ * than a clean pass, and any other monitor by every record.
  *
- * Monitors that are due already are written as well. That locks them, so their judgement waits for what is
- * about to be committed. All batches lock in the same order, so that they cannot deadlock.
+ * Monitors that are already due are updated too. This locks them, so their evaluation waits for this commit.
+ * All batches lock in the same order, so that they cannot deadlock.
  */
 export async function markForEvaluation(
   sql: Sql,

@@ -27,7 +27,7 @@ export async function findProbe(sql: Sql, probeId: string): Promise<LinkedProbe 
 
 export type EnrolmentRow = { id: string; name: string; public_key: string | null; expired: boolean }
 
-/** The probe that an enrolment token was made for; the row is locked. */
+/** Finds and locks the probe that an enrollment token was issued for. */
 export async function findEnrolment(sql: Sql, tokenHash: string): Promise<EnrolmentRow | null> {
   const [row] = await sql<EnrolmentRow[]>`
     select id, name, public_key, enrolment_expires_at < now() as expired from probes
@@ -48,7 +48,7 @@ export async function saveEnrolment(
     where id = ${probe.id}`
 }
 
-/** The certificate that is valid now, for the longest time. */
+/** The currently valid certificate that expires last. */
 export async function findCertificate(
   sql: Sql,
   probeId: string,
@@ -71,7 +71,7 @@ export async function saveCertificate(
     on conflict do nothing`
 }
 
-/** Only the newest session of a probe counts. Older ones find out at `touchSession`. */
+/** Only a probe's newest session counts. Older ones learn that they were replaced from `touchSessions`. */
 export async function openSession(
   sql: Sql,
   probeId: string,
@@ -84,7 +84,7 @@ export async function openSession(
     where id = ${probeId}`
 }
 
-/** Notes how long ago each probe was last heard. Returns the sessions that no newer one has replaced. */
+/** Records when each probe was last seen. Returns the sessions that no newer one has replaced. */
 export async function touchSessions(
   sql: Sql,
   heard: { probe_id: string; id: string; silent_ms: number }[],
@@ -97,7 +97,7 @@ export async function touchSessions(
   return new Set(rows.map(({ id }) => id))
 }
 
-/** Returns whether the probe can now run other tests than before, or shares a relay with other probes. */
+/** Returns whether the probe's abilities or its relay have changed. */
 export async function saveHealth(sql: Sql, probeId: string, health: Health): Promise<boolean> {
   const abilities = sql`jsonb_strip_nulls(jsonb_build_object(
     'service_only', nullif(p.health#>>'{abilities,return_mail}' = 'false', false),
@@ -112,7 +112,7 @@ export async function saveHealth(sql: Sql, probeId: string, health: Health): Pro
   return row?.changed === true
 }
 
-/** Stores the clock error of a probe whose session was refused because of it. */
+/** Stores the clock offset of a probe whose session was rejected because of it. */
 export async function noteClock(sql: Sql, probeId: string, lackMs: number): Promise<void> {
   await sql`update probes set clock_offset_ms = ${lackMs} where id = ${probeId}`
 }
@@ -123,20 +123,20 @@ export type JobToSend = {
   cause: JobCause
   plan: TestPlan
   retry_login: boolean
-  /** When it was given, or when its turn comes. */
+  /** The job's `turn_at` if it has one, else its creation time. */
   created_at: number
   expires_at: number
-  /** Until its turn; 0: it may be sent. */
+  /** The time until `turn_at`. 0 means that the job may be sent. */
   wait_ms: number
 }
 
-/** With thousands of new monitors, a confirmation must not stand in line behind their first tests. */
+/** With thousands of new monitors, a confirmation must not queue behind their first tests. */
 export const testsNowAtOnce = 100
 
 const isWaitingFor = (sql: Sql, probeId: string): Part =>
   sql`j.probe_id = ${probeId} and j.taken_at is null and j.expires_at > now()`
 
-/** Those of the jobs in `from` that still apply. Those for an earlier target are left out. */
+/** The jobs in `from` that still apply. Jobs for an earlier target are omitted. */
 const sendable = (sql: Sql, from: Part): Part => sql`
   select j.id, j.customer_id, j.cause, j.retry_login, coalesce(j.turn_at, j.created_at) as created_at,
     j.expires_at, greatest(0, extract(epoch from j.turn_at - now()) * 1000)::float8 as wait_ms,
@@ -164,7 +164,7 @@ export async function readJobsToSend(sql: Sql, probeId: string): Promise<JobToSe
   return rows.map(jobOf)
 }
 
-/** The first job of each customer, then the second, and so on. Reads all jobs that wait for the probe. */
+/** Round-robin: each customer's first job, then the second, and so on. Scans all the probe's waiting jobs. */
 export async function readJobsByCustomer(sql: Sql, probeId: string): Promise<JobToSend[]> {
   const rows = await sql<JobRow[]>`
     with firsts as materialized (
@@ -176,10 +176,10 @@ export async function readJobsByCustomer(sql: Sql, probeId: string): Promise<Job
   return rows.map(jobOf)
 }
 
-/** For jobs that are named by id. As text, or in a burst the planner reads all jobs of the probe for each. */
+/** For lookups by job id. Compared as text, or in a burst the planner scans all the probe's jobs for each. */
 export const isJobOf = (sql: Sql, probeId: string): Part => sql`probe_id::text = ${probeId}`
 
-/** What a crash forgets is sent again, and the probe knows a job by its id. */
+/** Safe, because after a crash the job is just sent again, and the probe deduplicates jobs by id. */
 const withoutWaitingForDisk = (sql: Sql): Part => sql`returning set_config('synchronous_commit', 'off', true)`
 
 export async function markJobsSent(sql: Sql, jobIds: string[]): Promise<void> {
@@ -193,8 +193,8 @@ export async function markJobTaken(sql: Sql, probeId: string, jobId: string): Pr
 }
 
 /**
- * This coordinator is alive. `started_at` is since when it can receive results: since the first call, or
- * since the first one after a break, when the coordinator or the database was away.
+ * Records this coordinator's heartbeat. `started_at` is since when it has been able to receive results: the
+ * first call, or the first after a gap in which the coordinator or the database was down.
  */
 export async function beat(sql: Sql, coordinatorId: string): Promise<void> {
   await sql`

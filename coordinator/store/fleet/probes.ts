@@ -1,4 +1,4 @@
-/** Probes as the operator creates, sees and retires them. Enrolment and sessions are in probe-link.ts. */
+/** Creates, lists and retires probes for the operator. Enrollment and sessions are in probe-link.ts. */
 import { noReturnDomain } from '../../../common/wire/abilities.ts'
 import type { Health } from '../../../common/wire/results.ts'
 import type { LoadedProbe, ProbeLoad } from '../../core/quotas/probe-quota.ts'
@@ -29,16 +29,16 @@ export type ProbeRow = {
 /** `probes p` has been silent for more than a minute. */
 export const isLost = (sql: Sql): Part => sql`coalesce(p.last_seen_at < now() - interval '60 seconds', true)`
 
-/** The probe was heard within the silence that the link allows; null: never. */
+/** The probe was seen within the link's idle timeout. Null if it has never been seen. */
 export const isConnected = (sql: Sql): Part => sql`last_seen_at > now() - interval '45 seconds'`
 
-/** The `Skills` of `probes p`; null if it reports none. */
+/** The abilities of `probes p`; null if it reports none. */
 export const knownAbilitiesOf = (sql: Sql): Part => sql`((p.health->'abilities') - 'relay_problem')`
 export const relayOf = (sql: Sql): Part => sql`p.health#>>'{abilities,relay}'`
 
 /**
- * The `ProbeLoad` of `probes`, without that of some monitors. Only a probe that uses somebody's account is
- * counted: one with its own mail server may hold a hundred thousand monitors.
+ * The `ProbeLoad` of `probes`, excluding the given monitors. Computed only for a probe that uses a
+ * third-party account, because one with its own mail server may have a hundred thousand monitors.
  */
 const loadOf = (sql: Sql, exceptMonitorIds: readonly string[] = [], withUnassigned = false): Part => sql`
   case when probes.health#>>'{abilities,relay}' is not null or probes.health->>'inbox_detail' like 'reading %'
@@ -58,7 +58,7 @@ const loadOf = (sql: Sql, exceptMonitorIds: readonly string[] = [], withUnassign
         select monitor_id, plan from assignments
         where probe_id = probes.id and withdrawn_at is null and last_slot is null
         union all
-        -- One that is about to get its first assignment may go to any probe.
+        -- A monitor that awaits its first assignment may go to any probe.
         select id, jsonb_build_object('period_s', period_s, 'kind', kind, 'target', target) from monitors m
         where ${withUnassigned ? sql`assign_at is not null` : sql`false`}
           and deleted_at is null and pause is null and not exists (
@@ -132,10 +132,7 @@ export async function setEnrolmentToken(sql: Sql, id: string, tokenHash: string)
     where id = ${id}`
 }
 
-/**
- * Deletes the probe's key and certificates, so that it must enrol again, and ends the session of the old
- * key.
- */
+/** Deletes the probe's key and certificates, so that it must enroll again, and ends the old key's session. */
 export async function forgetProbeKey(sql: Sql, id: string): Promise<void> {
   await sql`delete from probe_certificates where probe_id = ${id}`
   await sql`
@@ -144,7 +141,7 @@ export async function forgetProbeKey(sql: Sql, id: string): Promise<void> {
     where id = ${id}`
 }
 
-/** Takes the probe out of service for good, and marks its monitors for a new assignment. */
+/** Retires the probe permanently, and marks its monitors for reassignment. */
 export async function retireProbe(sql: Sql, id: string): Promise<ProbeRow> {
   const rows = await sql<ProbeRow[]>`
     update probes
@@ -155,10 +152,7 @@ export async function retireProbe(sql: Sql, id: string): Promise<ProbeRow> {
   return only(rows)
 }
 
-/**
- * The probe's region, network or abilities have changed, or it is retired: its monitors may need other
- * vantages.
- */
+/** Call when the probe's region, network or abilities change, or it is retired. */
 export async function reassignMonitorsOf(sql: Sql, probeId: string): Promise<void> {
   await sql`
     update monitors set assign_at = now()
@@ -167,7 +161,7 @@ export async function reassignMonitorsOf(sql: Sql, probeId: string): Promise<voi
       where probe_id = ${probeId} and withdrawn_at is null)`
 }
 
-/** The domains that returned mail goes to. Responders accept no others. */
+/** The domains that replies are sent to. Responders accept no others. */
 export async function returnDomains(sql: Sql): Promise<string[]> {
   const rows = await sql<{ domain: string }[]>`
     select distinct lower(split_part(return_address, '@', 2)) as domain from probes

@@ -1,6 +1,6 @@
 /**
- * The facts for the readiness list that are in the database. There may be ten thousand monitors, so what
- * concerns them is counted, and only the first few are named.
+ * Reads the facts for the readiness checklist. There may be ten thousand monitors, so they are counted and
+ * only the first few are named.
  */
 
 import { domainOf } from '../../../common/mail/headers.ts'
@@ -20,7 +20,6 @@ import { only } from '../db/listing.ts'
 import { monitorsOf } from '../monitors/monitor-counts.ts'
 import { isConnected } from './probes.ts'
 
-/** How many are named. */
 const namedMax = 5
 
 /** `total`: the number of rows without the limit. */
@@ -116,8 +115,8 @@ export async function readNewest(sql: Sql): Promise<ReadinessFacts['newest']> {
 }
 
 /**
- * The policies that monitors use, newest first. The caller joins them with the phones. There may be as many
- * policies as monitors, and a join over their steps takes the database several times as long.
+ * The policies that monitors use, newest first. The caller joins them with the phone numbers, because there
+ * may be as many policies as monitors, and a SQL join over their steps takes several times as long.
  */
 export async function listUsedPolicies(sql: Sql): Promise<(UsedPolicy & { name: string })[]> {
   return await sql<(UsedPolicy & { name: string })[]>`
@@ -143,7 +142,7 @@ export async function listOtherMethods(sql: Sql): Promise<OtherMethod[]> {
     order by m.id desc`
 }
 
-/** The contacts' phones where somebody has confirmed the last test SMS that was answered. */
+/** The contacts' phones whose latest answered test SMS was confirmed as received. */
 export async function listReachedPhones(sql: Sql): Promise<ContactPhone[]> {
   return await sql<ContactPhone[]>`
     select m.contact_id, m.address
@@ -155,7 +154,7 @@ export async function listReachedPhones(sql: Sql): Promise<ContactPhone[]> {
     where t.arrived`
 }
 
-/** The monitors that these probes test by mail that a responder must return. */
+/** The round-trip monitors of these probes that need a reply from a responder. */
 export async function nameMonitorsOf(sql: Sql, probeIds: readonly string[]): Promise<Some<Named>> {
   if (probeIds.length === 0) return { count: 0, first: [] }
   const rows = await sql<(Named & { total: number })[]>`
@@ -168,7 +167,7 @@ export async function nameMonitorsOf(sql: Sql, probeIds: readonly string[]): Pro
   return someOf(rows)
 }
 
-/** The first few by name. */
+/** Names only the first few. */
 export async function nameSilentSteps(
   sql: Sql,
   silent: readonly SilentStep[],

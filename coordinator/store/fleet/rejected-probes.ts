@@ -1,4 +1,4 @@
-/** When the operator may next be told that mail systems reject a probe. */
+/** Rate-limits the operator's alerts about probes that mail systems reject. */
 import type { Sql } from '../db/connection.ts'
 
 type RejectedProbe = { id: string; name: string; rejected_by: number; monitors_held: number }
@@ -6,7 +6,7 @@ type RejectedProbe = { id: string; name: string; rejected_by: number; monitors_h
 const isDue = (sql: Sql) => sql`coalesce(rejection_alert_at <= now(), true)`
 const fromNow = (sql: Sql, ms: number) => sql`now() + ${ms} * interval '1 millisecond'`
 
-/** The probes that any mail system rejects, and of which the operator has not been told lately. */
+/** The probes that any mail system rejects and that have not been reported to the operator recently. */
 export const listRejectedProbes = (sql: Sql): Promise<RejectedProbe[]> =>
   sql`
     select id, name, rejected_by, monitors_held from probes

@@ -5,8 +5,8 @@ import type { Sql } from '../db/connection.ts'
 import { relayOf } from './probes.ts'
 
 /**
- * For these customers, or all with null. A monitor that has no assignment yet may go to any probe, so it
- * counts for each.
+ * A null `customerIds` means all customers. A monitor without an assignment may go to any probe, so it counts
+ * for each.
  */
 export const listRelayLoads = (
   sql: Sql,
@@ -49,7 +49,7 @@ export async function noteCapped(
   return row?.is_new ? { name: row.name, customer_name: row.customer_name, per_hour } : undefined
 }
 
-/** The probes that have skipped a test within that time. */
+/** The probes that have skipped a test because of the cap within `withinMs`. */
 export const listCapped = (sql: Sql, withinMs: number): Promise<Omit<RelayLoad, 'per_day'>[]> =>
   sql<Omit<RelayLoad, 'per_day'>[]>`
     select jsonb_build_object('id', p.id, 'name', p.name) as probe,

@@ -1,4 +1,4 @@
-/** Monitors that may not be using all locations yet, with what each connected probe has seen of them. */
+/** Monitors that may not be using all locations yet, with each connected probe's results for them. */
 import type { RolloutMonitor } from '../../core/fleet/rollout.ts'
 import type { Sql } from '../db/connection.ts'
 import { locationOf, newestResults } from '../history/result-rows.ts'
@@ -15,7 +15,7 @@ export type RolloutScope = {
   monitor_ids?: readonly string[] | undefined
 }
 
-/** Newest first. A pending monitor is left out: its responder has yet to be installed at all. */
+/** Newest first. Pending monitors are omitted, because their responder has yet to be installed. */
 export function readRollout(sql: Sql, scope: RolloutScope, named: readonly string[]): Promise<RolloutRow[]> {
   const { limit, before, customer_id, monitor_ids } = scope
   return sql<RolloutRow[]>`

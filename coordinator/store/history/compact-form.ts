@@ -45,15 +45,17 @@ const lasting: ReadonlySet<string> = new Set<keyof ResultDetail>([
 const weekMs = 7 * dayMs
 /** 1970 began on a Thursday, and weeks begin on Monday. */
 const firstMondayMs = 4 * dayMs
-/** Together with the weeks that take compact results, this keeps `ingested_ms` within its 24 days. */
+/** With the limited range of weeks open to compact results, this keeps `ingested_ms` within its 24 days. */
 const idErrorMsMax = 2 * dayMs
 
-/** Null: the result is stored in full, because it is no plain pass or would not read back exactly. */
+/**
+ * Null if the result must be stored in full, because it is not a plain pass or would not read back exactly.
+ */
 export function pack(result: AdmittedResult, region: string): Packed | null {
   if (result.outcome !== 'ok' || result.job_id !== null || result.first_test_id !== null) return null
   const idMs = Number.parseInt(result.id.slice(0, 8) + result.id.slice(9, 13), 16)
   if (Math.abs(idMs - result.started_at) > idErrorMsMax) return null
-  // The database would take it as text, and fail only when it is read as JSON.
+  // The database would accept unstorable text here, and fail only when it is read as JSON.
   if (storable(result.detail) !== result.detail) return null
 
   const { words, shared, own } = splitDetail(result.detail)
@@ -65,7 +67,7 @@ export function pack(result: AdmittedResult, region: string): Packed | null {
   return { result, shape: shapeOf(result, region, weekUntil, shared, words), values }
 }
 
-/** `clock_error_ms` has a column. */
+/** `clock_error_ms` is left out, because it has its own column. */
 function splitDetail(detail: ResultDetail) {
   const shared: Record<string, unknown> = {}
   const own: Record<string, unknown> = {}
@@ -75,7 +77,7 @@ function splitDetail(detail: ResultDetail) {
   }
   const { server_words } = detail
   if (server_words === undefined) return { words: null, shared, own }
-  // Only the characters of ASCII are counted alike in every encoding that a database may have.
+  // Only ASCII has the same character offsets in every database encoding.
   const isAscii = Buffer.byteLength(server_words) === server_words.length
   return isAscii
     ? { words: server_words, shared, own }
@@ -105,7 +107,7 @@ function valuesOf(result: TestResult, stageTimes: number[], own: object) {
   const { started_at, finished_at, rtt_ms } = result
   const started_uptime_us = microseconds(result.started_uptime_ms)
   const uptimeUs = microseconds(result.finished_uptime_ms) - started_uptime_us
-  // A probe computes `finished_at` from its uptime, so it needs no column.
+  // A probe computes `finished_at` from its uptime, so that field needs no column.
   const endsAlike = uptimeUs >= 0 && finished_at === started_at + Math.round(uptimeUs / 1000)
   const ownJson = JSON.stringify(own)
   return {
@@ -130,7 +132,7 @@ function microseconds(ms: number): number {
 const signed = (value: number, bits: number): number =>
   Number.isInteger(value) && Math.abs(value) < 2 ** (bits - 1) ? value : Number.NaN
 
-/** Hexadecimal. By division, because the numbers may not fit the 32 bits of a shift. */
+/** Returns hex. Uses division, because the numbers may exceed the 32 bits of a shift. */
 function leb128(numbers: number[]): string {
   const bytes: number[] = []
   for (let rest of numbers) {
@@ -140,7 +142,9 @@ function leb128(numbers: number[]): string {
   return Buffer.from(bytes).toString('hex')
 }
 
-/** The column `words_change`, hexadecimal. A queue id or a clock usually is all that differs. */
+/**
+ * Encodes the difference for the column `words_change`, in hex. Usually only a queue id or a time differs.
+ */
 export function changeOfText(stored: string | null, text: string | null): string {
   if (stored === null || text === null || stored === text) return ''
   const shorter = Math.min(stored.length, text.length)

@@ -1,6 +1,6 @@
 /**
- * Which time the tests of a monitor covered. A test from any location covers the monitor's interval from its
- * start, and a little slack. Coverage adds up like the histograms, so roll-ups keep it exactly.
+ * Computes the time that a monitor's tests covered. A test from any location covers one interval from its
+ * start, plus some slack. Coverage can be merged like the histograms, so roll-ups preserve it exactly.
  */
 import { dayMs, hourMs } from '../../../common/durations.ts'
 import { keptMs } from '../../core/history/history.ts'
@@ -16,7 +16,7 @@ const coveredMsMax = 27 * hourMs
 const withSlack = (sql: Sql, periodS: Part): Part =>
   sql`(${periodS} + greatest(10, ${periodS} / 10)) * interval '1 second'`
 
-/** Until when a test covers that begins `at`. A change of the interval ends that, and covers anew. */
+/** When the coverage of a test that starts `at` ends. A change of interval ends it and starts a new span. */
 const coveredUntil = (sql: Sql, customerId: Part, monitorId: Part, at: Part): Part => sql`coalesce(
   (select least(c.at, ${at} + ${withSlack(sql, sql`c.old_period_s`)}) from period_changes c
     where c.customer_id = ${customerId} and c.monitor_id = ${monitorId} and c.at > ${at}
@@ -24,12 +24,12 @@ const coveredUntil = (sql: Sql, customerId: Part, monitorId: Part, at: Part): Pa
   (select ${at} + ${withSlack(sql, sql`own.period_s`)} from monitors own
     where own.customer_id = ${customerId} and own.id = ${monitorId}))`
 
-/** Of a row `r` of `results`. */
+/** For a row `r` of `results`. */
 export const coverageOfResult = (sql: Sql): Part => sql`
   case when r.outcome = 'not_run' then tstzmultirange() else tstzmultirange(tstzrange(r.started_at,
     ${coveredUntil(sql, sql`r.customer_id`, sql`r.monitor_id`, sql`r.started_at`)})) end`
 
-/** Of a row `u` of `rollups`. One from before coverage was recorded may have had tests at any time. */
+/** For a row `u` of `rollups`. A roll-up that has no recorded coverage counts as fully covered. */
 export const coverageOfRollup = (sql: Sql): Part => {
   const end = sql`(u.start_at + ('1 ' || u.period)::interval)`
   return sql`coalesce(u.covered, tstzmultirange(tstzrange(u.start_at,
@@ -37,7 +37,7 @@ export const coverageOfRollup = (sql: Sql): Part => {
 }
 
 export type Coverage = {
-  /** Merged for each monitor. They may reach beyond the period. */
+  /** Merged for each monitor. Spans may extend beyond the period. */
   covered: (Span & { monitor_id: string })[]
   /** Before this, coverage is only known by the day. */
   exact_since_ms: number
@@ -70,14 +70,14 @@ export async function readCoverage(
       select ${coverageOfResult(sql)}
       from ${resultsOfMonitor(sql, { customer_id: customerId, monitor_id: monitorId }, recent)} r
       union all
-      -- The schedule begins again at these moments, and its first test may be a whole interval away.
+      -- The schedule restarts at these times, and its first test may be a whole interval away.
       select tstzmultirange(tstzrange(s.at, ${coveredUntil(sql, customerId, monitorId, sql`s.at`)}))
       from (
         select end_at as at from pauses where ${its}
         union all select at from period_changes where ${its}) s
       where s.at >= ${fromMs} and s.at < ${toMs}
       union all
-      -- Incidents outlast the roll-ups, and so does the availability that they give.
+      -- Incidents are kept longer than roll-ups, so treat older time as covered to keep its uptime.
       select tstzmultirange(tstzrange('-infinity', ${startOfDay(now_ms) - keptMs.day}))) parts)) span
     order by start_ms`
   return { covered, exact_since_ms }

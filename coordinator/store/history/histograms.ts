@@ -1,4 +1,4 @@
-/** Reading the past of a monitor: days and hours as far as they are rolled up, and results from there on. */
+/** Reads a monitor's history: daily and hourly roll-ups as far as they exist, and raw results after that. */
 import { dayMs, hourMs } from '../../../common/durations.ts'
 import type { Sources } from '../../core/history/history.ts'
 import type { Histogram, Sample } from '../../core/history/percentiles.ts'
@@ -9,13 +9,13 @@ import type { MonitorKey } from '../monitors/pauses.ts'
 import { resultsOfMonitor, startedIn } from './result-rows.ts'
 import { binOf, passedMs } from './rollups.ts'
 
-/** The tests of a monitor in a stretch of time, by probe. */
+/** A monitor's tests in one period, by probe. */
 export type Tested = { monitor_id: string; start_ms: number; samples: (Sample & { probe_id: string })[] }
 
 export const rolledUpUntil = async (sql: Sql): Promise<number> =>
   only(await sql<{ until: number }[]>`select rolled_up_until as until from history`).until
 
-/** No row reaches over the edge of a step. The period must begin and end at such edges. */
+/** No row crosses a step boundary. The period must begin and end on step boundaries. */
 export async function readHistograms(
   sql: Sql,
   monitor: MonitorKey,
@@ -51,7 +51,7 @@ export async function readTested(
     union all`
   const recent = startedIn(sql, results.start_ms, results.end_ms)
   const rows = await sql<Row[]>`
-    -- As a number, which is read much faster than a time.
+    -- As a number, which is much faster to parse than a timestamp.
     select m.id as monitor_id, date_part('epoch', start_at) * 1000 as start_ms, histograms, slowest
     from ${eachMonitor(sql, monitors)} cross join lateral (
       ${rolledUp('day', days)} ${hours.map((span) => rolledUp('hour', span))}

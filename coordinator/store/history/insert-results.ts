@@ -1,4 +1,4 @@
-/** Writing results, each once: passes in the compact form where they fit it, and all others in full. */
+/** Stores each result once: passes in the compact form if they fit it, and all others in full. */
 import { lateAfterMs } from '../../core/history/history.ts'
 import { arrayOf, linesOf } from '../db/arrays.ts'
 import type { Part, Sql } from '../db/connection.ts'
@@ -12,9 +12,10 @@ type Added = { customer_id: string; monitor_id: string }
 export async function insertResults(sql: Sql, probe: Probe, results: AdmittedResult[]): Promise<Added[]> {
   if (results.length === 0) return []
   const packed = results.flatMap((result) => pack(result, probe.region) ?? [])
-  // No key spans both forms. So a batch that a probe sends again to another coordinator waits for the first.
-  // Naming `full_results` locks it before `compact_results`, the order in which a week is dropped.
-  // Sequential scans are off, or a plan from when a table was small would read all of it for every result.
+  // No unique key spans both forms, so a batch that a probe resends to another coordinator must wait for the
+  // first. Referencing `full_results` locks it before `compact_results`, the same order as when a week is
+  // dropped. Sequential scans are off, or a plan cached while a table was small would scan it for every
+  // result.
   const lock = sql`
     select pg_advisory_xact_lock(hashtext('results'), hashtext(${probe.id})),
       exists (select from full_results limit 0), set_config('enable_seqscan', 'off', true)`.execute()
@@ -24,14 +25,16 @@ export async function insertResults(sql: Sql, probe: Probe, results: AdmittedRes
   return [...compact, ...(await insertFull(sql, probe, rest))]
 }
 
-/** Marks the hours of the rows `added` that came too late for their roll-up, or that it would not find. */
+/**
+ * Marks hours as stale for rows in `added` that arrived too late for their roll-up, or that it would miss.
+ */
 const markStale = (sql: Sql, monitorId: Part): Part => sql`
   insert into stale_rollups (customer_id, monitor_id, hour)
   select distinct customer_id, ${monitorId}, date_trunc('hour', started_at) from added
   where started_at < (select date_trunc('hour', now() - ${lateAfterMs} * interval '1 millisecond'))
     or is_stray(id, started_at)`
 
-/** Returns those that were stored. */
+/** Returns the results that were stored. */
 async function insertCompact(sql: Sql, probe: Probe, all: Packed[]): Promise<AdmittedResult[]> {
   if (all.length === 0) return []
   const stored = await storeShapes(
@@ -72,7 +75,7 @@ async function insertCompact(sql: Sql, probe: Probe, all: Packed[]): Promise<Adm
           shape, rtt_us, uptime_us, sent_ms, stamp_ms, slot_ms, returned_ms, stage_times,
           words_change, own_detail)
       where not exists (
-        -- Ordered, or the planner may take another index that starts with the customer.
+        -- Ordered, or the planner may choose another index that starts with the customer.
         select from full_results f where f.customer_id = t.customer_id and f.id between t.id and t.id
         order by f.id offset 0)
       on conflict do nothing

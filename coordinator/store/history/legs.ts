@@ -1,4 +1,4 @@
-/** The tests that the legs of a monitor's mail are computed from. */
+/** Loads the tests from which a monitor's delivery and return times are computed. */
 import type { StampedTest } from '../../core/history/legs.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofTarget } from '../monitors/monitors.ts'
@@ -6,12 +6,12 @@ import { latestOfMonitor } from './result-rows.ts'
 
 export type StampedTestRow = StampedTest & { probe_id: string; region: string }
 
-/** A day of a monitor at 20 minutes from 20 vantages. */
+/** One day of tests every 20 minutes from 20 locations. */
 const testsMax = 2000
 
 /**
- * The newest tests since `sinceMs` whose mail came back from the current target with a stamp, in time or
- * late, newest first. They are read per probe, by the index, as results are.
+ * The current target's tests since `sinceMs` whose reply, on time or late, had a responder timestamp. Newest
+ * first. Like results, they are read per probe through the index.
  */
 export function listStampedTests(
   sql: Sql,
@@ -28,7 +28,7 @@ export function listStampedTests(
       case when r.stamp_at is null then late.returned_at else r.returned_at end as returned_at,
       case when r.stamp_at is null then late.rtt_ms else r.rtt_ms end as rtt_ms,
       coalesce(r.stamp_at, late.stamp_at) as stamp_at,
-      -- Of all tests together, because a late return does not say who stamped it.
+      -- Computed over all tests, because a late return does not say which responder set its timestamp.
       bool_or(r.detail ? 'mailbox_wait_ms' or r.detail @> '{"responder_version": "sh"}') over ()
         as may_be_in_seconds
     from ${latestOfMonitor(sql, monitor, testsMax, recent)} r

@@ -1,4 +1,4 @@
-/** What a customer's own monitoring is told of his monitors: two queries, however many there are. */
+/** Monitor metrics for a customer's own monitoring system, in two queries for any number of monitors. */
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import type { Part, Sql } from '../db/connection.ts'
@@ -17,14 +17,14 @@ export type MeasuredMonitor = Pick<MonitorSettings, 'name' | 'target'> & {
   vantages: MeasuredLocation[]
 }
 
-/** The newest test of one vantage. */
+/** The newest test from one location. */
 export type MeasuredLocation = {
   probe_id: string
   region: string
   started_ms: number
   outcome: Outcome
   rtt_ms: number | null
-  /** When a test of this vantage last passed. */
+  /** When a test from this location last passed. */
   passed_ms: number | null
   detail: ResultDetail
 }

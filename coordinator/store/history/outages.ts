@@ -13,13 +13,13 @@ import { newestResults, resultsOf } from './result-rows.ts'
 import { isPassed } from './results.ts'
 
 /**
- * Stores between which two moments mail came back after an incident that has just ended: when the last
- * failing test began, and when the first mail after it was accepted that passed (its server may have
- * deferred it until then).
+ * For an incident that has just ended, stores the two times between which mail recovered: the start of the
+ * last failed test, and when the first passing message after it was accepted (the server may have deferred it
+ * until then).
  *
- * `passing` are the vantages that pass again. If there are none, because the incident was ended by hand,
- * those that saw it begin are used. All times are put right by what is known of each probe's clock, as for
- * the votes.
+ * `passing` lists the probes that pass again. If it is empty because the incident was resolved manually, the
+ * probes that detected the outage are used. As for the votes, all times are corrected by each probe's clock
+ * offset.
  */
 export async function recordOutageEnd(
   sql: Sql,
@@ -30,8 +30,8 @@ export async function recordOutageEnd(
   const clockOffset = clockLacks(sql, 'r')
   const rightStart = sql`(r.started_at + ${clockOffset})`
   const location = { customer_id: customerId, monitor_id: sql`o.monitor_id`, probe_id: sql`v.probe_id` }
-  // The index holds the uncorrected start. This margin covers the error, and then the corrected start
-  // decides.
+  // The index has the uncorrected start time. This margin covers the clock error, and the corrected time is
+  // then compared exactly.
   const margin = sql`interval '5 minutes'`
   const failed = sql`r.started_at >= o.since_at - ${margin} and ${rightStart} >= o.since_at
     and r.outcome not in ('ok', 'slow', 'blocked', 'not_run')`
@@ -65,14 +65,13 @@ export async function recordOutageEnd(
 export const incidentsMax = 5_000
 
 /**
- * How long after its end an outage can still be opened: results are accepted until they are that old, and
- * judged.
+ * How long after an outage its incident can still be opened, because results that old are still evaluated.
  */
 const openedAfterMs = resultAgeMsMax + dayMs
 
 /**
- * Of each monitor, the newest `incidentsMax` incidents that may touch the period, oldest first. An outage
- * within the period may have been opened only after it.
+ * For each monitor, the newest `incidentsMax` incidents that may overlap the period, oldest first. The
+ * incident for an outage within the period may have been opened after it.
  */
 export async function incidentsBetween(
   sql: Sql,

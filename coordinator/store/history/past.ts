@@ -1,4 +1,6 @@
-/** What is known of a period beside its tests, for any number of monitors in the same few statements. */
+/**
+ * Reads a period's history apart from its tests, in a fixed number of statements for any number of monitors.
+ */
 import { type Past, resultWaitMs, untestedSpans } from '../../core/history/gaps.ts'
 import { maintenanceSpans } from '../../core/monitors/maintenance.ts'
 import { byCoverage } from '../../core/monitors/maintenance-coverage.ts'
@@ -20,7 +22,7 @@ type Present = MonitorKey & {
 
 export type MaintenanceOf = (monitor: MonitorKey) => Span[]
 
-/** By monitor id. `period` must not reach into the future. `maintenance`: if it has been read already. */
+/** By monitor id. `period` must not extend into the future. Pass `maintenance` if it is already loaded. */
 export async function readPasts(
   sql: Sql,
   keys: readonly MonitorKey[],
@@ -53,7 +55,7 @@ export async function readPasts(
   return new Map(monitors.map((monitor) => [monitor.id, pastOf(monitor)]))
 }
 
-/** Its oldest incidents were not read, so its uptime would be too high. */
+/** True if the oldest incidents were not read, so that the uptime would be too high. */
 export const isCutOff = (past: Past): boolean => past.incidents.length >= incidentsMax
 
 function byMonitor<Row extends { monitor_id: string }>(rows: readonly Row[]): (monitor: MonitorKey) => Row[] {

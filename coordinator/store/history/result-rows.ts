@@ -1,15 +1,15 @@
 /**
  * Subqueries that find results by index. The view `results` has the same rows, but the two forms have
- * different indexes, so a query of the view by monitor would read every compact result.
+ * different indexes, so querying the view by monitor would scan every compact result.
  *
- * Conditions are about a row `r`. Columns of the outer query need their table's name.
+ * Conditions refer to a row `r`. Columns of the outer query must be qualified with their table's name.
  */
 import type { Part, Sql } from '../db/connection.ts'
 
 type Id = string | Part
 export type Location = { customer_id: Id; monitor_id: Id; probe_id: Id }
 
-/** Of a row `monitor` of `monitors`, and a row `probe` of `probes`. */
+/** `monitor` and `probe` are aliases of `monitors` and `probes`. */
 export const locationOf = (sql: Sql, monitor: string, probe: string): Location => ({
   customer_id: sql`${sql(monitor)}.customer_id`,
   monitor_id: sql`${sql(monitor)}.id`,
@@ -27,8 +27,9 @@ const ending = (sql: Sql, first: First | undefined, count?: Part): Part =>
 
 export function resultsOf(sql: Sql, location: Location, where: Part, first?: First): Part {
   const { customer_id, monitor_id, probe_id } = location
-  // Subqueries hide these from the planner. It then expects one row in each week (see `add_result_week`) and
-  // a limit below that, and so follows the index instead of reading and sorting all rows of the vantage.
+  // Subqueries hide these values from the planner. It then expects one row per week (see `add_result_week`)
+  // and a limit below that, so it follows the index instead of reading and sorting all of the location's
+  // rows.
   const key = sql`(select vantage_key(${customer_id}, ${monitor_id}, ${probe_id}))`
   const count = first && sql`(select ${first.count}::int)`
   return sql`(
@@ -43,7 +44,7 @@ export function resultsOf(sql: Sql, location: Location, where: Part, first?: Fir
 export const newestResults = (sql: Sql, location: Location, count: number, where: Part = sql`true`): Part =>
   resultsOf(sql, location, where, { order: sql`started_at desc`, count })
 
-/** From all probes. `first` applies to each of them. */
+/** From all probes. `first` applies to each probe separately. */
 export const resultsOfMonitor = (
   sql: Sql,
   monitor: Omit<Location, 'probe_id'>,
@@ -53,7 +54,7 @@ export const resultsOfMonitor = (
   select its.* from probes tester
   cross join lateral ${resultsOf(sql, { ...monitor, probe_id: sql`tester.id` }, where, first)} its)`
 
-/** The newest from all probes together. The id tells results apart that started at the same instant. */
+/** The newest across all probes. The id breaks ties between equal start times. */
 export function latestOfMonitor(
   sql: Sql,
   { customer_id, id }: { customer_id: string; id: string },
@@ -65,7 +66,7 @@ export function latestOfMonitor(
   return sql`(select * from ${ofEachProbe} r ${ending(sql, first)})`
 }
 
-/** `ids` narrows down the full form, whose key it can use. It may let more rows pass than `where`. */
+/** `ids` is a condition that lets `full_results` use its key. It may match more rows than `where`. */
 export const resultsOfCustomers = (sql: Sql, customerIds: string[], ids: Part, where: Part): Part => sql`(
   select *, null::int8 as vantage from full_results r
   where r.customer_id = any(${customerIds}::uuid[]) and ${ids} and ${where}
@@ -75,6 +76,6 @@ export const resultsOfCustomers = (sql: Sql, customerIds: string[], ids: Part, w
   cross join lateral (
     select * from unpacked_results r where r.vantage = v.vantage and ${where} offset 0) its)`
 
-/** For a lateral join. In a plain join the planner could not pass the key on to the compact form. */
+/** For a lateral join. In a plain join the planner could not push the key down to the compact form. */
 export const resultById = (sql: Sql, customerId: Id, id: Id): Part =>
   sql`(select * from results r where r.customer_id = ${customerId} and r.id = ${id} offset 0)`

@@ -1,12 +1,13 @@
 /**
- * What compact results share. Shapes are looked up in the transaction that stores the results and are never
- * cached, so a rollback, a restore or a failover cannot leave a result without its shape.
+ * A shape holds the fields that many compact results share. Shapes are looked up in the transaction that
+ * stores the results and never cached, so a rollback, restore or failover cannot leave a result without its
+ * shape.
  */
 import { arrayOf, linesOf } from '../db/arrays.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import type { Shape } from './compact-form.ts'
 
-/** `vantage` is text, because it does not fit a number. */
+/** `vantage` is text, because it does not fit a JavaScript number. */
 export type StoredShape = { digest: string; vantage: string; words: string | null }
 
 const columns = (sql: Sql): Part => sql`digest, vantage::text, words`
@@ -16,8 +17,8 @@ const isOpen = (sql: Sql, until: Part): Part =>
   sql`${until} between now() - interval '13 days' and now() + interval '15 days'`
 
 /**
- * Stores the shapes that are new, and returns by digest all that may be used. A shape is left out if its week
- * is not open or has no table, or if another shape has its id.
+ * Stores the new shapes, and returns all usable ones by digest. A shape is omitted if its week is not open or
+ * has no partition, or if another shape has the same id.
  */
 export async function storeShapes(
   sql: Sql,

@@ -1,4 +1,4 @@
-/** Results as people read them, with their late return if there was one. */
+/** Reads results for display, each with its late return if there was one. */
 import type { Outcome, ResultDetail, Stage } from '../../../common/wire/results.ts'
 import type { TestEvidence } from '../../core/alerts/diagnosis.ts'
 import { expiredCertificate } from '../../core/fleet/probe-health.ts'
@@ -37,15 +37,15 @@ const columns = (sql: Sql) => sql`
 export const isPassed = (sql: Sql, row: string): Part => sql`${sql(row)}.outcome in ('ok', 'slow')`
 
 /**
- * The row of `results` is of a test that skipped its login after a failed one (core/evaluation/logins.ts).
+ * True if the test in this `results` row skipped its login after a failed one (core/evaluation/logins.ts).
  */
 export const isBackedOff = (sql: Sql, row: string): Part =>
   sql`(${sql(row)}.outcome = 'not_run' and ${sql(row)}.detail @> '{"login_skipped": "backoff"}')`
 
 /**
- * The failed stage of a row of `results`, as `OwnTest` has it. Whoever intercepts TLS at a probe shows a
- * certificate of his own making, so a self-signed one is nobody's word. Nor is one that has expired only by
- * the clock of a probe that is ahead.
+ * The failed stage of a `results` row, as in `OwnTest`. A self-signed certificate may come from TLS
+ * interception at the probe, so its expiry proves no server fault. Neither does an expiry that only a fast
+ * probe clock sees.
  */
 export const failedStage = (sql: Sql): Part => sql`
   case when r.outcome = 'tls'
@@ -57,12 +57,12 @@ export const failedStage = (sql: Sql): Part => sql`
 const joinLate = (sql: Sql) =>
   sql`left join late_returns late on late.customer_id = r.customer_id and late.test_id = r.id`
 
-/** Where the last page ended. The id tells results apart that started at the same instant. */
+/** The pagination cursor. The id breaks ties between equal start times. */
 export type ResultsBefore = { started_at: number; id: string }
 
 /**
- * The results of one monitor, newest start first, up to one more than `limit`. They are read per probe by
- * the index, so the cost grows with the number of probes and not with that of the results.
+ * One monitor's results, newest start first, up to `limit` + 1. They are read per probe through the index, so
+ * the cost grows with the number of probes, not of results.
  */
 export async function listResults(
   sql: Sql,
@@ -95,7 +95,7 @@ export async function findResults(sql: Sql, whose: Whose, keys: ResultKey[]): Pr
     where ${ofCustomer(sql, whose, 'r.customer_id')}`
 }
 
-/** By test id, what a diagnosis needs. The legs of a late return are added by flow/incidents/cause.ts. */
+/** The inputs of a diagnosis, by test id. flow/incidents/cause.ts adds the `legs` of a late return. */
 export async function readTestEvidence(
   sql: Sql,
   customerId: string,

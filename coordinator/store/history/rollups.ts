@@ -1,6 +1,6 @@
 /**
- * Writing roll-ups (core/history/history.ts): hours from results, days from hours, and never by adding to a
- * row.
+ * Writes roll-ups (core/history/history.ts): hours from results, days from hours. Rows are always recomputed,
+ * never incremented.
  */
 import { dayMs, hourMs, minuteMs } from '../../../common/durations.ts'
 import { keptMs, type Period, rolledUpAfterMs, stepsPerDoubling } from '../../core/history/history.ts'
@@ -13,7 +13,7 @@ import { isPassed } from './results.ts'
 export type Progress = { until_ms: number; customer_id: string | null; is_due: boolean }
 export type MonitorDay = { customer_id: string; monitor_id: string; day_ms: number }
 
-/** Undefined while another coordinator rolls up. */
+/** Undefined if nothing is due, or while another coordinator is rolling up. */
 export async function lockProgress(sql: Sql): Promise<Progress | undefined> {
   const isDue = sql`rolled_up_until < now() - ${hourMs + rolledUpAfterMs} * interval '1 millisecond'`
   const [progress] = await sql<Progress[]>`
@@ -36,7 +36,7 @@ export async function customersAfter(sql: Sql, after: string | null, limit: numb
   return rows.map(({ id }) => id)
 }
 
-/** The bin of a row of `results`. */
+/** The histogram bin of a row of `results`. */
 export const binOf = (sql: Sql): Part =>
   sql`concat_ws(' ', outcome, round(${stepsPerDoubling}::int * ln(rtt_ms + 1) / ln(2::float8)))`
 
@@ -72,7 +72,7 @@ const writeHours = (sql: Sql, results: Part) =>
       from ${results} r`,
   )
 
-/** The roll-ups `u` of some monitors, by the key of each. `offset 0` keeps the planner from reading all. */
+/** The roll-ups `u` of some monitors, looked up by key. `offset 0` keeps the planner from scanning all. */
 const rollupsOf = (sql: Sql, monitors: Part, period: Period, starts: Part): Part => sql`
   (select customer_id, id from monitors where ${monitors}) m cross join lateral (
     select ctid, * from rollups
@@ -92,14 +92,14 @@ const writeDay = (sql: Sql, monitors: Part, fromMs: number) =>
       cross join jsonb_each(p.value) with ordinality b`,
   )
 
-/** Full results are found by their ids. Strays among them are missed, and follow as stale. */
+/** Full results are found by id range. Any whose id is outside it are missed here, and redone as stale. */
 export async function rollUpHour(sql: Sql, customerIds: string[], fromMs: number): Promise<void> {
   const toMs = fromMs + hourMs
   const ids = sql`r.id >= first_id_at(${fromMs - minuteMs}) and r.id < first_id_at(${toMs + minuteMs})`
   await writeHours(sql, resultsOfCustomers(sql, customerIds, ids, startedIn(sql, fromMs, toMs)))
 }
 
-/** Also removes the roll-ups that are too old from then on. */
+/** Also deletes the roll-ups that have expired as of that day. */
 export async function rollUpDay(sql: Sql, customerIds: string[], fromMs: number): Promise<void> {
   const theirs = sql`customer_id = any(${customerIds}::uuid[])`
   await writeDay(sql, theirs, fromMs)
@@ -109,7 +109,7 @@ export async function rollUpDay(sql: Sql, customerIds: string[], fromMs: number)
   }
 }
 
-/** Takes the marks off the oldest days whose roll-ups lack results. */
+/** Removes the stale marks of the oldest days whose roll-ups lack results, and returns those days. */
 export const takeStaleDays = (sql: Sql, untilMs: number, limit: number): Promise<MonitorDay[]> =>
   sql<MonitorDay[]>`
     with taken as (

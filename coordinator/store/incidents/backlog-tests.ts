@@ -1,4 +1,7 @@
-/** Which tests of a backlog an evaluation reads: results that probes reported long after they ran. */
+/**
+ * Selects the tests that an evaluation reads from a backlog of results that were reported long after they
+ * ran.
+ */
 import { dayMs } from '../../../common/durations.ts'
 import { resultAgeMsMax } from '../../../common/limits.ts'
 import type { MonitorRules } from '../../core/evaluation/evidence.ts'
@@ -7,9 +10,9 @@ import type { Part, Sql } from '../db/connection.ts'
 import { resultsOfMonitor } from '../history/result-rows.ts'
 
 /**
- * A subquery for the keys of the monitor's results `r` that match `where`, without the middle of long
- * stretches in which no location's outcome changes. Nothing can be decided there that was not decided at
- * their start, so three days of backlog with one outage are a few dozen rows.
+ * A subquery for the keys of the monitor's results `r` that match `where`. It skips the middle of long
+ * periods in which no location's outcome changes, because the status cannot change there. Three days of
+ * backlog with one outage shrink to a few dozen rows.
  */
 export function backlogKeys(
   sql: Sql,

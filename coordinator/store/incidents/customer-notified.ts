@@ -1,4 +1,7 @@
-/** What the customer or the team was told about a monitor, and when its all-clear may follow. */
+/**
+ * The notifications sent to the customer or team about a monitor, and when a recovery notification may
+ * follow.
+ */
 
 import type { OpenIncident } from '../../core/evaluation/evidence.ts'
 import { notificationWindowMs, recoveryMs } from '../../core/evaluation/flapping.ts'
@@ -6,9 +9,9 @@ import type { Part, Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 
 /**
- * When somebody was told something new, newest first, as a JSON array. Later steps and rounds of the same
- * escalation are not new. Incidents that a person closed are left out: nobody knows whether mail came back,
- * so they belong to no series, and their CLOSED is no all-clear.
+ * The times of distinct notifications, newest first, as a JSON array. Later steps and rounds of the same
+ * escalation do not count. Manually closed incidents are omitted: it is unknown whether mail recovered, so
+ * they do not count towards flapping, and their CLOSED message is not a recovery notification.
  */
 export const noticesOf = (sql: Sql, customerId: Part, monitorId: Part): Part => sql`to_jsonb(array(
   select floor(extract(epoch from min(p.created_at)) * 1000)
@@ -30,16 +33,16 @@ export async function readNotified(sql: Sql, { customer_id, monitor_id, incident
         exists (
           select from pages where incident_id = ${incident_id} and kind = 'down'
             and state not in ('cancelled', 'failed'))
-        -- A customer's transaction does not see the team's notifications.
+        -- A customer's transaction cannot see the team's notifications.
         or exists (select from escalations where subject_id = ${incident_id} and progress ? 'alerted_ms')
           as incident_told`,
   )
 }
 
-/** Mail is back, and the open incident closes at `closes_ms` if it stays. */
+/** Tests pass again, and the open incident closes at `closes_ms` if they keep passing. */
 export type Recovery = { since_ms: number; closes_ms: number }
 
-/** Null if mail is not back, or no incident is open. */
+/** Null if tests are still failing, or no incident is open. */
 export async function readRecovery(
   sql: Sql,
   monitor: OfMonitor,

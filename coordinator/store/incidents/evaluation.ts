@@ -1,4 +1,4 @@
-/** Claiming a monitor for a judgement and saving the outcome. Its state stays locked until the commit. */
+/** Claims a monitor for evaluation and saves the outcome. Its state row stays locked until the commit. */
 import { isDeepStrictEqual } from 'node:util'
 import type { JobCause } from '../../../common/wire/assignment.ts'
 import { type MonitorSettings, settingsOf } from '../../contract/monitors/monitor-settings.ts'
@@ -17,15 +17,15 @@ export type ClaimedMonitor = {
   name: string
   mail_system_id: string | null
   target_domain: string
-  /** Of the service that is tested; null: a mail is sent. */
+  /** The port of the tested service. Null for monitors that send a message. */
   port: number | null
   /** Tests of older generations went to another target and say nothing about this one. */
   target_generation: number
   state: MonitorState
   incident_id: string | null
-  /** The start of the oldest failure that was reported late and is not fully judged yet. */
+  /** The start of the oldest failure that was reported late and is not fully evaluated yet. */
   late_since_ms: number | null
-  /** A late return has come in since the last judgement. */
+  /** A late reply has arrived since the last evaluation. */
   returned_late: boolean
   rules: MonitorRules
   /** The database's clock after the lock was taken. */
@@ -47,7 +47,7 @@ export async function claimDueMonitor(sql: Sql, turns?: Turns): Promise<ClaimedM
   return claimed === undefined ? null : await readMonitor(sql, claimed.customer_id, claimed.monitor_id)
 }
 
-/** Locks one monitor's state, waiting for whoever judges it now. */
+/** Locks one monitor's state, waiting for any evaluation in progress. */
 export async function lockMonitor(
   sql: Sql,
   customerId: string,
@@ -64,7 +64,7 @@ async function readMonitor(sql: Sql, customerId: string, monitorId: string): Pro
     select s.customer_id, s.monitor_id, ${targetDomain(sql)} as target_domain,
       ${servicePort(sql, sql`m.kind`, sql`m.target`)} as port, m.target_generation, s.state,
       s.incident_id, s.returned_late, clock_timestamp() as now_ms,
-      -- Results that waited for their evaluation are as late as those that waited for a coordinator.
+      -- Results that waited long for evaluation count as delayed, like those that waited for a coordinator.
       least(s.late_since, case when s.judge_at < now() - ${lateNewsMs} * interval '1 millisecond'
         then s.judge_at - m.timeout_s * interval '1 second' end) as late_since_ms,
       ${settingColumns(sql)}, ${overdueColumn(sql)}
@@ -74,7 +74,7 @@ async function readMonitor(sql: Sql, customerId: string, monitorId: string): Pro
   return row === undefined ? null : { ...row, rules: { ...settingsOf(row), overdue_s: row.overdue_s } }
 }
 
-/** Saves the state for the next judgement, and the columns that others query. */
+/** Saves the state for the next evaluation, and the columns that other code queries. */
 export async function saveEvaluation(
   sql: Sql,
   monitor: ClaimedMonitor,
@@ -101,7 +101,7 @@ export async function saveEvaluation(
   if (!isDeepStrictEqual(saved.state.blocked, monitor.state.blocked)) await requestReview(sql, monitor)
 }
 
-/** A judgement that keeps failing must not hold up the others: this monitor is due again after `delayMs`. */
+/** Retries after `delayMs`, so that an evaluation that keeps failing does not block the others. */
 export async function postponeEvaluation(sql: Sql, monitor: ClaimedMonitor, delayMs: number): Promise<void> {
   await sql`
     update monitor_states set judge_at = now() + ${delayMs} * interval '1 millisecond'
@@ -119,11 +119,11 @@ export const insertJob = (
 ): Promise<void> => insertJobs(sql, [job], job.cause, job.expires_in_ms)
 
 /**
- * Jobs that log in to one mailbox start this far apart. A POP3 session locks its mailbox, and IMAP servers
- * limit the sessions of a user: locations that start together would make each other fail.
+ * Jobs that log in to the same mailbox start this far apart. A POP3 session locks its mailbox, and IMAP
+ * servers limit sessions per user, so locations that start together would make each other fail.
  */
 const turnS = 5
-/** However many jobs are in line, none waits longer for its turn. */
+/** The longest that a job waits for its turn, however many are queued. */
 const turnWaitSMax = 30
 
 /** `expiresInMs` counts from the job's turn. */

@@ -1,5 +1,6 @@
 /**
- * What a judgement reads: the tests of the monitor's vantages, and what proves the health of their probes.
+ * Loads the inputs of an evaluation: the tests from each location, and evidence that their probes are
+ * healthy.
  */
 import { followUpTimes } from '../../../common/follow-up.ts'
 import { canRun, type KnownAbilities } from '../../../common/wire/abilities.ts'
@@ -43,7 +44,7 @@ type LocationRow = {
   inbox_ok: boolean
 }
 
-/** Everything that the votes on this monitor are made from. */
+/** Loads everything needed to compute the votes for this monitor. */
 export async function loadEvidence(
   sql: Sql,
   monitor: ClaimedMonitor,
@@ -105,7 +106,9 @@ export async function loadEvidence(
   }
 }
 
-/** Mails that the probes call overdue. Their times are put right, and never later than is possible. */
+/**
+ * Messages that probes report as overdue. Start times are clock-corrected, and capped at the latest possible.
+ */
 function loadOverdue(
   sql: Sql,
   { customer_id, monitor_id, rules }: ClaimedMonitor,
@@ -133,7 +136,7 @@ function loadLocations(
   return sql<LocationRow[]>`
     select p.id as probe_id, p.region, p.asn, split_part(p.return_address, '@', 2) as return_domain,
       ${relayOf(sql)} as relay, a.id is not null as planned, ${isLost(sql)} as lost,
-      -- Where a new assignment is due, it counts as given now: no test was made by it yet.
+      -- A pending reassignment counts as made now, because no test has run under it yet.
       case when a.generation >= m.generation then a.assigned_at else now() end as assigned_ms,
       case when slot.number >= a.first_slot
         then to_timestamp((${firstStartMs} + ${periodMs} * slot.number + ${lacksMs}) / 1000.0)
@@ -145,14 +148,14 @@ function loadLocations(
     left join assignments a on a.probe_id = p.id and a.customer_id = ${customer_id}
       and a.monitor_id = ${monitor_id} and a.last_slot is null and a.withdrawn_at is null
     left join monitors m on m.customer_id = a.customer_id and m.id = a.monitor_id
-    -- A probe starts its slots by its own wall clock.
+    -- A probe starts scheduled tests by its own wall clock.
     cross join lateral (
       select floor((${nowMs} - ${lacksMs} - ${firstStartMs}) / ${periodMs}) as number) as slot
     where a.id is not null or p.id = any(${substitutes}::uuid[])
     order by p.region, p.id`
 }
 
-/** How far the known error of a probe's clock may itself be off. */
+/** The uncertainty of a probe's measured clock offset. */
 const clockMarginS = 10
 
 type TestRow = Omit<TestFact, 'doubted' | 'proved' | 'proved_since'> &
@@ -160,16 +163,16 @@ type TestRow = Omit<TestFact, 'doubted' | 'proved' | 'proved_since'> &
   OwnTest & { probe_id: string; port: number | null; address: string | null; is_short: boolean }
 
 /**
- * Per vantage the newest five tests, and up to 60 since the question was opened, with the slot before them.
- * Where failures were reported late, also the backlog since then. Of the logins that were skipped in a
- * back-off only the newest is read, so that they do not push the real tests out of sight.
+ * Loads each location's five newest tests, and up to 60 since one interval before the confirmation began. If
+ * failures were reported late, also loads the backlog since then. Of the logins skipped during a backoff,
+ * only the newest is read, so that they do not crowd out real tests.
  *
- * Votes compare the times of several probes, so each time is put right by what is known of the probe's clock.
- * An unknown error shows when a test is reported before it ended, or started before its job was created. It
- * must be corrected too: a question dated in the future would shut out the votes of all other vantages.
+ * Votes compare times from several probes, so each time is corrected by the probe's clock offset. An unknown
+ * offset shows when a test is reported before it ended, or started before its job was created. That is
+ * corrected too, because a confirmation dated in the future would exclude the votes of all other locations.
  *
- * The index holds the times as they were reported. After a clock that was ahead has been set right, the
- * newest by the index are old tests for a while. So the newest five that are not in the future are read too.
+ * The index has the times as reported. After a fast clock is fixed, old tests look newest for a while, so the
+ * five newest that are not in the future are read as well.
  */
 async function loadTests(
   sql: Sql,
@@ -244,12 +247,12 @@ async function loadTests(
   })
 }
 
-/** Whether the test abstains, now or if its proof never comes. Only then does the last pass matter. */
+/** Whether the test abstains, now or if no self-check ever passes. Only then does the last pass matter. */
 const maySayNothing = (test: TestFact, row: LocationRow): boolean =>
   Boolean(test.login_delay_s) ||
   verdictOf(test, { ...row, passed_ms: null }, Number.POSITIVE_INFINITY).verdict === 'abstain'
 
-/** When each vantage sent its newest mail that came back from this target. */
+/** When each location's newest passing test of this target started. */
 async function loadPasses(
   sql: Sql,
   { customer_id, monitor_id, target_generation }: ClaimedMonitor,
@@ -265,7 +268,7 @@ async function loadPasses(
   return new Map(rows.map((row) => [row.probe_id, row.started_ms]))
 }
 
-/** Healthy, connected probes that could test the monitor and are not its vantages, the least busy first. */
+/** Healthy, connected probes that could test the monitor but are not assigned to it, least busy first. */
 async function loadPool(
   sql: Sql,
   { customer_id, monitor_id }: ClaimedMonitor,
@@ -293,7 +296,7 @@ async function loadPool(
 }
 
 async function observingSince(sql: Sql): Promise<number> {
-  // If no coordinator has a fresh heartbeat, the database itself was away until now.
+  // If no coordinator has a recent heartbeat, the database itself was down until now.
   const [row] = await sql<{ since: number }[]>`
     select coalesce(min(started_at), now()) as since from coordinators
     where seen_at > now() - interval '10 seconds'`

@@ -32,7 +32,9 @@ export async function insertIncident(
     witnessed_at?: number | null
     cause: Cause
     vantages: VoteView[]
-    /** For an outage that was over before we heard of it. It is never open, and another one may be. */
+    /**
+     * For an outage that had ended before it was detected. Its incident is never open, so another one may be.
+     */
     end?: { resolved_at: number; last_fail_at: number; first_pass_at: number | null }
   },
 ): Promise<void> {
@@ -53,15 +55,15 @@ export async function insertIncident(
       ${resolved_at}, ${last_fail_at}, ${first_pass_at}, ${server}, ${server_name})`
 }
 
-/** No open incident has this code, so it is unmistakable on the phone. */
+/** True if no open incident has this code, so that it is unambiguous on the phone. */
 export async function codeIsFree(sql: Sql, code: string): Promise<boolean> {
   const rows = await sql`select 1 from incidents where code = ${code} and resolved_at is null`
   return rows.length === 0
 }
 
 /**
- * An unconfirmed incident becomes an outage of the customer. Where no last good test is known now, the one
- * from the opening stays, unless it was sent after the test that is now known to have failed first.
+ * Turns an unconfirmed incident into a confirmed outage. If `last_good_at` is null, the existing value is
+ * kept, unless it is later than the new `since_at`.
  */
 export async function confirmIncident(
   sql: Sql,
@@ -87,12 +89,12 @@ export async function confirmIncident(
     where customer_id = ${incident.customer_id} and id = ${incident.id}`
 }
 
-/** The outages no longer count as a series. */
+/** Stops treating the incident as part of a flapping series. */
 export async function endIncidentSeries(sql: Sql, customerId: string, incidentId: string): Promise<void> {
   await sql`update incidents set flapping = false where customer_id = ${customerId} and id = ${incidentId}`
 }
 
-/** More is known about the cause. What was decided and sent stays as it is. */
+/** Refines the cause. Decisions and notifications that were already made are unaffected. */
 export async function setIncidentCause(
   sql: Sql,
   customerId: string,
@@ -104,7 +106,7 @@ export async function setIncidentCause(
     where customer_id = ${customerId} and id = ${incidentId}`
 }
 
-/** False if it had ended before. `closed`: not by the votes. */
+/** False if it had already ended. `closed` means that something other than test results ended it. */
 export async function closeIncident(
   sql: Sql,
   customerId: string,

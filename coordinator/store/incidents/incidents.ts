@@ -1,4 +1,4 @@
-/** Incidents as people read and acknowledge them. Opening and ending them is in incident-log.ts. */
+/** Reads incidents for display. Opening and ending them is in incident-log.ts. */
 
 import { teamId } from '../../core/access/team.ts'
 import type { Cause } from '../../core/alerts/cause.ts'
@@ -31,7 +31,7 @@ export type ReadIncident = {
   has_team: boolean
   team_alerted_at: number | null
   team_acknowledged_at: number | null
-  /** Null for a customer. */
+  /** Hidden from customers. */
   team_acknowledged_by: string | null
   cause: Cause
   vantages: VoteView[]
@@ -69,7 +69,7 @@ function matches(sql: Sql, filter: IncidentFilter): Part {
   const { monitor_id, open, acknowledged, kind, server, search = '', from_ms, to_ms } = filter
   const isSet = (set: boolean) => (set ? sql`is not null` : sql`is null`)
   return [
-    // The index begins with the customer, and an operator's query names none.
+    // The index begins with the customer, which an operator's query does not specify.
     monitor_id !== undefined &&
       sql`monitor_id = ${monitor_id}
         and customer_id = (select customer_id from monitors where id = ${monitor_id})`,
@@ -92,7 +92,7 @@ export async function listIncidents(
   filter: IncidentFilter,
   paging: Paging,
 ): Promise<ReadIncident[]> {
-  // Cut to the page before joining: the limit lets the primary key be read from its end.
+  // Apply the page limit before joining, so that the primary key can be scanned backwards.
   return sql<ReadIncident[]>`
     select ${columns(sql, whose === null)}
     from (
@@ -115,7 +115,7 @@ export async function findIncident(sql: Sql, whose: Whose, id: string): Promise<
   return (await findIncidents(sql, whose, [id]))[0]
 }
 
-/** Oldest first: the log of an incident is read as a story. */
+/** Oldest first, unlike other lists, because the log is read chronologically. */
 export async function listIncidentEvents(
   sql: Sql,
   incident: { customer_id: string; id: string },

@@ -1,4 +1,4 @@
-/** Mails of an incident's tests that came back after the tests had ended. */
+/** Replies to an incident's tests that arrived after the tests had ended. */
 import type { Sql } from '../db/connection.ts'
 
 export type LateReturnRow = {
@@ -7,7 +7,7 @@ export type LateReturnRow = {
   region: string
   returned_at: number
   rtt_ms: number
-  /** By the clock of the responder. */
+  /** By the responder's clock. */
   stamp_at: number | null
 }
 

@@ -1,11 +1,11 @@
-/** The monitors of a mail system, as an alert about one of them needs them. */
+/** Reads the monitors of a mail system for an alert about one of them. */
 import type { Member } from '../../core/monitors/mail-system.ts'
 import { clockLacks } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { locationOf, newestResults } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
 
-/** The monitors of the system that are not paused, by name. */
+/** The system's monitors that are not paused, sorted by name. */
 export async function readMembers(sql: Sql, customerId: string, systemId: string): Promise<Member[]> {
   const ms = (time: Part) => sql`floor(extract(epoch from ${time}) * 1000)`
   const passed = sql`r.started_at > now() - interval '2 days'
@@ -27,7 +27,7 @@ export async function readMembers(sql: Sql, customerId: string, systemId: string
     order by m.name, m.id`
 }
 
-/** The monitors whose open incidents follow the steps of this one. */
+/** The monitors whose open incidents have joined this incident's escalation. */
 export async function joinedMonitors(sql: Sql, customerId: string, incidentId: string): Promise<string[]> {
   const rows = await sql<{ monitor_id: string }[]>`
     select e.monitor_id from escalations e

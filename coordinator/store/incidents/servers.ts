@@ -1,4 +1,4 @@
-/** The server that the failed tests of an incident spoke to. */
+/** The server that an incident's failed tests connected to. */
 import type { VoteView } from '../../core/evaluation/evidence.ts'
 import { type Contacted, serverOf } from '../../core/monitors/servers.ts'
 import type { Sql } from '../db/connection.ts'

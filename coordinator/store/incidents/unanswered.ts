@@ -1,4 +1,4 @@
-/** Whether the responder of a round trip is known to answer a probe (core/evaluation/counting.ts). */
+/** Whether a monitor's responder is known to reply to a probe (core/evaluation/counting.ts). */
 import type { Part, Sql } from '../db/connection.ts'
 import { locationOf, newestResults, resultsOf } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
@@ -6,11 +6,11 @@ import { isPassed } from '../history/results.ts'
 const domainOf = (sql: Sql, probe: string): Part =>
   sql`lower(split_part(${sql(probe)}.return_address, '@', 2))`
 
-/** As `isWithin` in common/domains.ts, by which responders decide. */
+/** The SQL version of `isWithin` in common/domains.ts, which responders use. */
 const isWithin = (sql: Sql, domain: Part, parent: Part): Part =>
   sql`right('.' || ${domain}, length(${parent}) + 1) = '.' || ${parent}`
 
-/** The result `r` is of the current target of `monitors m`, and of this probe's current return address. */
+/** The result `r` is for the current target of `monitors m` and this probe's current return address. */
 export const isCurrent = (sql: Sql, probe: string): Part => sql`
   coalesce(r.generation, 1) >= m.target_generation
   and r.started_at >= coalesce(${sql(probe)}.return_address_since, '-infinity')`
@@ -22,10 +22,10 @@ export function lastPassOf(sql: Sql, probe: string): Part {
 }
 
 /**
- * For `monitors m` and `probes p`. A responder is known to answer a return domain once it has replied to that
- * domain or to one above it. Until then it is trusted to know the domains that its instructions listed: the
- * `named` ones, and those of the probes that were there when the monitor was created. That trust ends when
- * it replies to others after a message of the probe got no reply.
+ * For `monitors m` and `probes p`. A responder is known to accept a return domain once it has replied to that
+ * domain or a parent domain. Until then it is assumed to accept the domains in its setup instructions: the
+ * `named` ones, and those of the probes that existed when the monitor was created. That assumption ends when
+ * it replies to other probes after this probe's message got no reply.
  */
 export function isUnanswered(sql: Sql, named: readonly string[]): Part {
   const isAbove = isWithin(sql, domainOf(sql, 'p'), domainOf(sql, 'q'))
@@ -48,8 +48,8 @@ export function isUnanswered(sql: Sql, named: readonly string[]): Part {
 }
 
 /**
- * The `probe_failures f` of this probe is a message without a reply, to a responder that is older than the
- * probe and has never answered it. That says nothing against the probe.
+ * True if `probe_failures f` is a timeout from a responder that predates the probe and has never replied to
+ * it. That is no evidence against the probe.
  */
 export const isIgnoredNewcomer = (sql: Sql, probe: string): Part => sql`(f.outcome = 'timeout' and exists (
   select from monitors m
@@ -59,7 +59,7 @@ export const isIgnoredNewcomer = (sql: Sql, probe: string): Part => sql`(f.outco
 
 type Location = { monitor_id: string; probe_id: string }
 
-/** Those of the locations that their monitor's responder is not known to answer. */
+/** The locations that their monitor's responder is not known to reply to. */
 export async function readUnanswered<T extends Location>(
   sql: Sql,
   locations: readonly T[],

@@ -1,18 +1,16 @@
-/**
- * Unconfirmed incidents: who has seen mail fail, and who looks after them.
- */
+/** Corroborating, counting and acknowledging unconfirmed incidents. */
 
 import type { Cause } from '../../core/alerts/cause.ts'
 import type { VoteView } from '../../core/evaluation/evidence.ts'
 import type { Sql } from '../db/connection.ts'
 import { targetDomain } from '../monitors/monitors.ts'
 
-/** The open ones that maintenance does not hold, as `i`. */
+/** The open unconfirmed incidents that are not held for maintenance, as `i`. */
 export const unevaluatedIncidents = (sql: Sql) => sql`
   incidents i where kind = 'unconfirmed' and resolved_at is null and exists (
     select from escalations e where e.subject_id = i.id and e.owner_id = i.customer_id and not e.held)`
 
-/** A quorum of witnesses sees mail fail, or with null no longer does. */
+/** Records that a quorum of independent locations sees failures, or with null that it no longer does. */
 export async function corroborateIncident(
   sql: Sql,
   incident: { customer_id: string; id: string },
@@ -27,14 +25,14 @@ export async function corroborateIncident(
 }
 
 /**
- * If all probes are cut off, thousands of incidents ask for this count at once. This many incidents are
- * enough to tell that the trouble is ours.
+ * If all probes are disconnected, thousands of incidents request this count at once. This many are enough to
+ * show that the problem is on our side.
  */
 const incidentsMax = 200
 
 /**
- * How many mail domains cannot be judged right now, as this customer is to see it. Those of each other
- * customer count as one, so that no customer's own trouble passes for ours.
+ * How many mail domains cannot be evaluated right now, from this customer's point of view. Each other
+ * customer counts as one domain, so that one customer's problem is not mistaken for ours.
  */
 export async function countUnevaluatedSystems(sql: Sql, customerId: string): Promise<number> {
   const [count] = await sql<{ systems: number }[]>`
@@ -47,7 +45,7 @@ export async function countUnevaluatedSystems(sql: Sql, customerId: string): Pro
   return count?.systems ?? 0
 }
 
-/** The state of the newest page to the operator; null: there was none. */
+/** The state of the newest notification to the operator, or null if there was none. */
 export async function readOperatorNotification(
   sql: Sql,
 ): Promise<{ state: string; created_ms: number } | null> {
@@ -60,8 +58,8 @@ export async function readOperatorNotification(
 }
 
 /**
- * The operator acknowledges the incident. It shows that until the customer is alerted. False if either had
- * acknowledged it before, or if it was over.
+ * Records the operator's acknowledgement, which the incident shows until the customer is alerted. False if
+ * the operator or the customer had already acknowledged it, or if it is resolved.
  */
 export async function putOffIncident(sql: Sql, { id }: { id: string }, by: string): Promise<boolean> {
   const isWaiting = sql`not exists (
@@ -75,7 +73,7 @@ export async function putOffIncident(sql: Sql, { id }: { id: string }, by: strin
   return count > 0
 }
 
-/** Those that nobody looks after. */
+/** The unconfirmed incidents that nobody has acknowledged. */
 export const listUnevaluated = (sql: Sql) =>
   sql<{ customer_id: string; id: string; monitor_id: string }[]>`
     select customer_id, id, monitor_id from ${unevaluatedIncidents(sql)} and put_off_at is null

@@ -1,4 +1,4 @@
-/** Vantages that a target refuses by policy, with the words of its server: for findings and the metrics. */
+/** Locations that a target rejects by policy, with the server's response, for warnings and metrics. */
 
 import type { MonitorState } from '../../core/evaluation/evidence.ts'
 import type { BlockedLocation } from '../../core/warnings/kind.ts'
@@ -9,7 +9,7 @@ type BlockRow = BlockedLocation & { test_id: string }
 
 type Blocked = { customer_id: string; id: string; blocked: MonitorState['blocked'] }
 
-/** By monitor. Where nobody is refused, the database is not asked. */
+/** By monitor. Skips the query if no location is blocked. */
 export async function blocksOfMonitors(
   sql: Sql,
   monitors: readonly Blocked[],
@@ -37,7 +37,7 @@ export async function blocksOfMonitors(
   return new Map([...byMonitor].map(([id, blocks]) => [id, blocks.map(({ row }) => row)]))
 }
 
-/** How many monitors each probe is refused by. */
+/** How many monitors' servers reject each probe. */
 export async function countBlocked(sql: Sql): Promise<{ probe: string; count: number }[]> {
   return await sql<{ probe: string; count: number }[]>`
     select p.name as probe, count(*) as count

@@ -1,4 +1,4 @@
-/** Discoveries: asked for through the API, sent by the coordinator that holds the probe's session. */
+/** Discoveries are requested through the API, and sent by the coordinator that holds the probe's session. */
 import {
   type DiscoveryReport,
   type DiscoveryRequest,
@@ -32,7 +32,7 @@ const columns = (sql: Sql): Part => sql`
 const canDiscover = (sql: Sql): Part =>
   sql`retired_at is null and ${isConnected(sql)} and 'discovery' = any(capabilities)`
 
-/** The lock is held until the transaction ends, so that requests are counted one after the other. */
+/** The lock is held until the transaction ends, so that concurrent requests are counted one at a time. */
 export async function lockDiscoveryLoad(
   sql: Sql,
   customerId: string | null,
@@ -78,14 +78,14 @@ export const readDiscoveriesToSend = (sql: Sql, probeId: string) =>
   sql<(DiscoveryRequest & { answer_by: number })[]>`
     select id, subject, answer_by from discoveries where probe_id = ${probeId} and ${isRunning(sql)}`
 
-/** Only the first report counts, in time, and from the probe that was asked. */
+/** Accepts only the first report, and only if it is on time and from the probe that was asked. */
 export async function saveDiscoveryReport(sql: Sql, probeId: string, report: DiscoveryReport): Promise<void> {
   await sql`
     update discoveries set report = ${sql.json(report)}
     where id = ${report.id} and probe_id = ${probeId} and ${isRunning(sql)}`
 }
 
-/** A probe that reports no abilities is an older one, which has an inbox and sends on port 25. */
+/** A probe that reports no abilities is an older version, which has an inbox and sends on port 25. */
 export const readFleetAbilities = (sql: Sql): Promise<FleetProbe[]> =>
   sql<FleetProbe[]>`
     select id, coalesce((health->'abilities'->>'return_mail')::boolean, true) as returns_mail,

@@ -1,4 +1,4 @@
-/** What monitors with follow-up tests learn from their replies, and which of them can be tested early. */
+/** The reply history of monitors with follow-up tests, and which of them can be tested early. */
 import { type Reply, type ReplyHistory, repliesRead } from '../../core/monitors/reply-history.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { latestOfMonitor } from '../history/result-rows.ts'
@@ -22,7 +22,7 @@ export async function readReplyHistory(sql: Sql, monitor: Monitor): Promise<Repl
   return { scheduled, newest }
 }
 
-/** Whether the monitor's probes can send follow-ups. One that has none yet may get any. */
+/** Whether the monitor's probes can send follow-ups. If it has no probes yet, all probes are considered. */
 export async function canFollowUp(sql: Sql, monitorId: string | null): Promise<boolean> {
   const able = sql`bool_and(coalesce('follow_ups' = any(capabilities), false))`
   const [row] = await sql<{ can: boolean }[]>`
@@ -33,7 +33,9 @@ export async function canFollowUp(sql: Sql, monitorId: string | null): Promise<b
   return row?.can ?? true
 }
 
-/** False while somebody edits the monitor: waiting would deadlock, and the edit causes another evaluation. */
+/**
+ * False while the monitor is being edited: waiting would deadlock, and the edit causes another evaluation.
+ */
 export async function saveOverdue(
   sql: Sql,
   { customer_id, id }: Monitor,
@@ -50,7 +52,7 @@ export async function saveOverdue(
 /** The monitors of a mail system, or those of a domain and of their mail systems. */
 export type Related = { customer_id: string } & ({ mail_system_id: string } | { domain_id: string })
 
-/** The locations of the related monitors that are healthy, and were not asked to confirm within `restMs`. */
+/** The locations of healthy related monitors that were not asked for a confirmation within `restMs`. */
 export async function listRestedLocations(sql: Sql, related: Related, restMs: number) {
   const { customer_id } = related
   const ofDomain = (domainId: string) => sql`
@@ -61,7 +63,7 @@ export async function listRestedLocations(sql: Sql, related: Related, restMs: nu
       ? sql`(m.id in (select o.id ${ofDomain(related.domain_id)})
           or m.mail_system_id in (select o.mail_system_id ${ofDomain(related.domain_id)}))`
       : sql`m.mail_system_id = ${related.mail_system_id}`
-  // Several checks of one server fail at the same moment, and the others must see the requests of the first.
+  // Several checks of one server fail at the same time, and the others must see the first one's requests.
   const key = 'domain_id' in related ? related.domain_id : related.mail_system_id
   await sql`select pg_advisory_xact_lock(hashtext('early tests'), hashtext(${key}))`
   return await sql<{ customer_id: string; monitor_id: string; probe_id: string }[]>`

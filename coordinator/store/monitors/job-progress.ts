@@ -1,4 +1,4 @@
-/** How far tests on demand are. It is shown, and no judgement reads it. */
+/** The progress of on-demand tests. It is only displayed, and never used for evaluation. */
 import type { Progress } from '../../../common/wire/results.ts'
 import type { Sql } from '../db/connection.ts'
 import { isJobOf } from '../fleet/probe-link.ts'
@@ -15,11 +15,11 @@ export async function saveJobProgress(
   await sql`update jobs set progress = ${sql.json(progress)} where id = ${jobId} and ${isJobOf(sql, probeId)}`
 }
 
-/** The result `r` is of the job `j`, or of a later test. */
+/** The result `r` belongs to the job `j`, or to a later test. */
 const endsJob = (sql: Sql) =>
   sql`r.started_at > j.created_at - interval '1 hour' and (r.job_id = j.id or r.started_at > j.created_at)`
 
-/** The newest of each probe, unless a test that began with it or later has ended. */
+/** Each probe's newest progress, unless that test or a later one has finished. */
 export const readJobProgress = (sql: Sql, { customer_id, id }: MonitorKey) =>
   sql<(Progress & { region: string })[]>`
     select p.region, j.progress->>'so_far' as so_far, j.progress->'detail' as detail

@@ -1,11 +1,11 @@
-/** Vantages whose returned mail is filed as junk, by monitor. */
+/** Locations whose replies arrive in the spam folder, by monitor. */
 import type { JunkLocation } from '../../core/warnings/kind.ts'
 import type { Sql } from '../db/connection.ts'
 import { newestResults } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
 
 type Named = { customer_id: string; monitor_id: string }
-/** A test whose mail came back. */
+/** A test that got a reply. */
 export type ReturnedTest = Named & { started_at: number }
 
 const columns = (tests: readonly ReturnedTest[]) => ({
@@ -15,8 +15,8 @@ const columns = (tests: readonly ReturnedTest[]) => ({
 })
 
 /**
- * Stores that the mail of these tests was filed as junk, unless newer mail came back in its place. Returns
- * the monitors of which that is news.
+ * Records that these tests' replies arrived in the spam folder, unless a newer reply reached the inbox.
+ * Returns the monitors for which this is new.
  */
 export async function insertJunkReturns(
   sql: Sql,
@@ -42,14 +42,16 @@ export async function insertJunkReturns(
   return rows.flatMap(({ is_first, ...monitor }) => (is_first ? [monitor] : []))
 }
 
-/** The mail of these tests came back in its place. Returns the monitors whose older mail did not. */
+/**
+ * Records that these tests' replies reached the inbox. Returns the monitors whose earlier replies did not.
+ */
 export async function endJunkReturns(
   sql: Sql,
   probeId: string,
   tests: readonly ReturnedTest[],
 ): Promise<Named[]> {
   if (tests.length === 0) return []
-  // Nearly always there is none, and asking is cheaper than sending every test.
+  // There are nearly always no rows, and checking is cheaper than sending every test to the database.
   if ((await sql`select from junk_returns where probe_id = ${probeId} limit 1`).length === 0) return []
   const { customers, monitors, starts } = columns(tests)
   return await sql<Named[]>`
@@ -82,7 +84,7 @@ export async function junkOfMonitors(
   return Map.groupBy(rows, ({ monitor_id }) => monitor_id)
 }
 
-/** How many monitors there are, by probe, whose mail comes back to it as junk. */
+/** For each probe, the number of monitors whose replies arrive in its spam folder. */
 export async function countJunk(sql: Sql): Promise<{ probe: string; count: number }[]> {
   return await sql<{ probe: string; count: number }[]>`
     select p.name as probe, count(*) as count
@@ -92,12 +94,12 @@ export async function countJunk(sql: Sql): Promise<{ probe: string; count: numbe
     group by p.name`
 }
 
-/** The target has changed, and how mail of the old one was filed says nothing about the new one. */
+/** Call when the target changes, because the old target's replies say nothing about the new one. */
 export async function forgetJunk(sql: Sql, { customer_id, monitor_id }: Named): Promise<void> {
   await sql`delete from junk_returns where customer_id = ${customer_id} and monitor_id = ${monitor_id}`
 }
 
-/** Removes what no vantage can end any more, and returns how many rows that were. */
+/** Deletes rows whose probe no longer tests the monitor and so can never clear them. Returns how many. */
 export async function purgeJunk(sql: Sql): Promise<number> {
   return (await sql`delete from junk_returns j where not ${isAssigned(sql)}`).count
 }

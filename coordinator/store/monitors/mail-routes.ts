@@ -1,4 +1,4 @@
-/** Tests of routes, and how each route stands. No judgement reads them. */
+/** Per-MX tests and the status of each route. They are never used to evaluate the monitor. */
 import type { MailRoute, Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import { passMemoryMs } from '../../core/evaluation/verdict.ts'
 import {
@@ -36,7 +36,7 @@ export async function insertRouteTests(sql: Sql, tests: readonly RouteTestRow[])
 const ofRoute = (sql: Sql, { customer_id, monitor_id, mx, family }: RouteKey) =>
   sql`customer_id = ${customer_id} and monitor_id = ${monitor_id} and mx = ${mx} and family = ${family}`
 
-/** The tests from the last pass on, newest first. A pass is remembered for `passMemoryMs`. */
+/** The last pass and all later tests, newest first. A pass is remembered for `passMemoryMs`. */
 export async function readRouteFacts(sql: Sql, route: RouteKey): Promise<RouteFact[]> {
   return await sql<RouteFact[]>`
     select id, job_id, probe_id, started_at as started_ms, outcome from route_tests
@@ -48,7 +48,7 @@ export async function readRouteFacts(sql: Sql, route: RouteKey): Promise<RouteFa
     order by started_at desc, id desc`
 }
 
-/** When mail of each probe last passed over the route. */
+/** When each probe's test of the route last passed. */
 export async function readRoutePasses(sql: Sql, route: RouteKey): Promise<Map<string, number>> {
   const rows = await sql<{ probe_id: string; passed_ms: number }[]>`
     select probe_id, max(started_at) as passed_ms from route_tests
@@ -84,7 +84,7 @@ export async function saveRoute(
       test_id = excluded.test_id`
 }
 
-/** By monitor, the routes that a recent survey has found. */
+/** By monitor, the routes that a recent route check has found. */
 export async function routesOfMonitors(
   sql: Sql,
   monitors: readonly { customer_id: string; id: string }[],
@@ -105,7 +105,7 @@ export async function routesOfMonitors(
   )
 }
 
-/** The target has changed, and the old routes say nothing about the new one. */
+/** Call when the target changes, because the old routes say nothing about the new one. */
 export async function forgetRoutes(
   sql: Sql,
   { customer_id, monitor_id }: Pick<RouteKey, 'customer_id' | 'monitor_id'>,

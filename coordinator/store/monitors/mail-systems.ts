@@ -1,4 +1,4 @@
-/** Mail systems, each a name for monitors that belong together. */
+/** A mail system is a named group of monitors. */
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 
@@ -29,21 +29,21 @@ export async function renameMailSystem(sql: Sql, { id, customer_id, name }: Mail
   await sql`update mail_systems set name = ${name} where customer_id = ${customer_id} and id = ${id}`
 }
 
-/** Its monitors stay, each by itself. */
+/** Its monitors remain, ungrouped. */
 export async function deleteMailSystem(sql: Sql, customerId: string, id: string): Promise<void> {
   await sql`
     update monitors set mail_system_id = null where customer_id = ${customerId} and mail_system_id = ${id}`
   await sql`delete from mail_systems where customer_id = ${customerId} and id = ${id}`
 }
 
-/** Keeps the system from being deleted until the transaction ends; false if the customer has none such. */
+/** Locks the system against deletion until the transaction ends. False if the customer has no such system. */
 export async function keepMailSystem(sql: Sql, customerId: string, id: string): Promise<boolean> {
   const rows = await sql`
     select from mail_systems where customer_id = ${customerId} and id = ${id} for key share`
   return rows.length > 0
 }
 
-/** The monitors of these systems, by name. */
+/** The monitors of these systems, sorted by name. */
 export function monitorsOfSystems(
   sql: Sql,
   systems: readonly MailSystemRow[],

@@ -1,6 +1,6 @@
 /**
  * Maintenance windows. A row is one version of a window. Changing or deleting the window ends the version but
- * keeps the row, so that past maintenance stays known and cannot be declared afterwards.
+ * keeps the row, so that past maintenance stays on record and cannot be declared retroactively.
  */
 import { isActive, type MaintenanceWindow, type Schedule } from '../../core/monitors/maintenance.ts'
 import { type CoveringWindow, maintenanceByMonitor } from '../../core/monitors/maintenance-coverage.ts'
@@ -25,7 +25,7 @@ export type MaintenanceWindowRow = MaintenanceWindowSettings & {
   now_ms: number
 }
 
-/** What `MaintenanceWindow` has. */
+/** The fields of `MaintenanceWindow`. */
 const versionColumns = (sql: Sql) =>
   sql`id, schedule, valid_from as valid_from_ms, valid_until as valid_until_ms`
 
@@ -71,7 +71,7 @@ export async function insertMaintenanceWindow(
       ${sql.json(window.schedule)})`
 }
 
-/** One change at a time, and no incident can be held by the window meanwhile. */
+/** Serializes changes, and keeps incidents from being held by the window meanwhile. */
 export async function lockMaintenanceWindow(sql: Sql, customerId: string, id: string): Promise<void> {
   await sql`
     select from maintenance_windows
@@ -99,21 +99,21 @@ export async function endMaintenanceWindow(sql: Sql, customerId: string, id: str
     where customer_id = ${customerId} and id = ${id} and valid_until is null`
 }
 
-/** In force or to come. One-off windows that are over are left out: over the years they become many. */
+/** Current or future windows. Past one-off windows are excluded, because they pile up over the years. */
 export const notOver = (sql: Sql) =>
   sql`valid_until is null
     and (schedule->>'kind' <> 'once' or (schedule->>'ends_ms')::float8 > extract(epoch from now()) * 1000)`
 
 type MonitorKey = { id: string; customer_id: string }
 
-/** The windows of these monitors. Their lists name only these, because the whole lists can be long. */
+/** The windows of these monitors. `monitor_ids` is narrowed to them, because the full lists can be long. */
 function windowsOf(sql: Sql, monitors: readonly MonitorKey[], when: Part, limit: number | null = null) {
   const ids = monitors.map(({ id }) => id)
   return sql<CoveringWindow[]>`
     select customer_id, ${versionColumns(sql)}, named.monitor_ids
     from maintenance_windows w, lateral (
       select array_agg(distinct one) as monitor_ids from unnest(w.monitor_ids) one
-      -- With "is true" the ids are hashed once, and not joined anew for each window.
+      -- With "is true" the ids are hashed once instead of being joined for each window.
       where (one in (select unnest(${ids}::uuid[]))) is true) named
     where customer_id = any(${[...new Set(monitors.map(({ customer_id }) => customer_id))]}::uuid[])
       and ${when} and (w.monitor_ids is null or named.monitor_ids is not null)
@@ -123,7 +123,7 @@ function windowsOf(sql: Sql, monitors: readonly MonitorKey[], when: Part, limit:
 export const currentWindows = (sql: Sql, monitors: readonly MonitorKey[]) =>
   windowsOf(sql, monitors, notOver(sql))
 
-/** All versions that held at some time in the span. */
+/** All versions that applied at some time in the span. */
 export const windowsBetween = (
   sql: Sql,
   monitors: readonly MonitorKey[],
@@ -131,7 +131,7 @@ export const windowsBetween = (
   limit: number | null = null,
 ) => windowsOf(sql, monitors, heldBetween(sql, span), limit)
 
-/** The maintenance that each of these monitors is in. */
+/** The current maintenance of each of these monitors. */
 export async function readMaintenanceOf(sql: Sql, monitors: readonly (MonitorKey & { now_ms: number })[]) {
   const windows = monitors.length === 0 ? [] : await currentWindows(sql, monitors)
   return maintenanceByMonitor(windows, monitors[0]?.now_ms ?? 0)
@@ -157,7 +157,7 @@ export async function readMaintained(sql: Sql, whose: Whose): Promise<Maintained
   }
 }
 
-/** All versions of the customer's windows that held at some time in the span. */
+/** All versions of the customer's windows that applied at some time in the span. */
 export const windowVersions = (sql: Sql, customerId: string, span: Span) =>
   sql<(MaintenanceWindow & { name: string; monitors: number | null })[]>`
     select name, cardinality(monitor_ids) as monitors, ${versionColumns(sql)} from maintenance_windows

@@ -1,6 +1,4 @@
-/**
- * How many monitors stand how. The dashboard shows this for all monitors, whichever of them it has loaded.
- */
+/** Monitor counts by status. The dashboard shows them for all monitors, not just those it has loaded. */
 import type { DisplayStatus } from '../../core/monitors/display-status.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, only, type Whose } from '../db/listing.ts'
@@ -11,17 +9,17 @@ export type MonitorCount = {
   decision: string
   standing: DisplayStatus
   monitors: number
-  /** Since when the first of them has stood like this; null for those that are up. */
+  /** The earliest time at which one of them entered this status. Null for those that are up. */
   since_ms: number | null
   /** How many of them are flapping. */
   flapping: number
 }
 
-/** How many monitors there are. Triggers keep the count of each customer. */
+/** The number of monitors. Triggers maintain each customer's count. */
 export const monitorsOf = (sql: Sql, whose: Whose): Part =>
   sql`(select coalesce(sum(monitors), 0)::int from monitor_counts where ${ofCustomer(sql, whose)})`
 
-/** By decision and standing. Few monitors are not up, so only those are looked at one by one. */
+/** Grouped by `decision` and `standing`. Few monitors are not up, so only those are read individually. */
 export async function countMonitors(sql: Sql, whose: Whose): Promise<MonitorCount[]> {
   const maintained = await readMaintained(sql, whose)
   const present = sql`${ofCustomer(sql, whose, 'm.customer_id')} and m.deleted_at is null`

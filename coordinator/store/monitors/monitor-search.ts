@@ -1,15 +1,15 @@
-/** Filtering monitors by search words, decision and standing, and listing them with the worst first. */
+/** Filters monitors by search words and status, and lists them worst first. */
 import { statuses } from '../../core/monitors/display-status.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
 import { type Maintained, readMaintained } from './maintenance.ts'
 
-/** One word of a search. `ascii`: its form as a mail domain. */
+/** One word of a search. `ascii` is its form as a mail domain. */
 export type SearchWord = { text: string; ascii: string }
 
 export type MonitorFilter = {
   words: readonly SearchWord[]
-  /** Any of them; undefined: all. */
+  /** Matches any of these. Undefined matches all. */
   decisions: readonly string[] | undefined
   standings: readonly string[] | undefined
 }
@@ -30,13 +30,13 @@ const up = (sql: Sql): StatusColumns => ({
   paused: sql`false`,
 })
 
-/** As the index `monitor_states_not_up` has it. */
+/** Must match the predicate of the index `monitor_states_not_up`. */
 export const isNotUp = (sql: Sql): Part => sql`(s.decision <> 'up' or ${asDecided(sql).paused})`
 
 export const isMaintained = (sql: Sql, { customer_ids, monitor_ids }: Maintained): Part =>
   sql`(m.customer_id = any(${customer_ids}::uuid[]) or m.id = any(${monitor_ids}::uuid[]))`
 
-/** One of the words in core/monitors/display-status.ts. */
+/** One of the statuses in core/monitors/display-status.ts. */
 export const statusOf = (
   sql: Sql,
   { decision, recovering, paused }: StatusColumns,
@@ -63,10 +63,7 @@ export function matches(
   ].reduce((all, one) => sql`${all} and ${one}`, sql`true`)
 }
 
-/**
- * The word is part of the monitor's name or target, or of its customer's name, or it is an incident's code
- * or the decision.
- */
+/** Matches part of the monitor's name, target or customer name, or an exact incident code or `decision`. */
 function has(sql: Sql, { text, ascii }: SearchWord, { decision }: StatusColumns): Part {
   const inAscii = ascii === text ? sql`` : sql`or strpos(m.search_text, ${ascii}) > 0`
   const isDecision = decisions.includes(text) ? sql`or ${decision} = ${text}` : sql``
@@ -77,18 +74,18 @@ function has(sql: Sql, { text, ascii }: SearchWord, { decision }: StatusColumns)
     ${isDecision})`
 }
 
-/** For any other word the decision is not read, which is faster. */
+/** For any other word, `decision` is not read, which is faster. */
 const decisions: readonly string[] = statuses
 
-/** Where a page of the list with the worst first ended. */
+/** The pagination cursor of the worst-first list. */
 export type WorstPlace = { place: number; id: string }
 
-/** Counted from 1, like arrays in PostgreSQL. Monitors that are up are listed here even in maintenance. */
+/** 1-based, like PostgreSQL arrays. Monitors that are up get this rank even during maintenance. */
 const placeOfUp = statuses.indexOf('up') + 1
 
 /**
- * Up to one more than `limit`: first those that are not up, worst first, then the others, customer by
- * customer; alike ones by name.
+ * Returns up to `limit` + 1 monitors: those that are not up, worst first, and then the others by customer.
+ * Ties are sorted by name.
  */
 export async function findWorstFirst(
   sql: Sql,
@@ -137,7 +134,7 @@ const mayBeUp = ({ decisions, standings: wanted }: MonitorFilter): boolean =>
   (decisions?.includes('up') ?? true) &&
   (wanted?.some((each) => each === 'up' || each === 'maintenance') ?? true)
 
-/** Works for a deleted monitor too, so that the next page can begin behind it. */
+/** Works for a deleted monitor too, so that the next page can start after it. */
 async function namesOf(sql: Sql, whose: Whose, id: string | undefined) {
   const first = { name: '', customer_id: firstId, customer_name: '' }
   if (id === undefined) return first

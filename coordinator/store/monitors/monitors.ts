@@ -1,4 +1,4 @@
-/** Monitors: what is watched and, for those who look, how it stands. Judging them is in evaluation.ts. */
+/** Monitor settings, and their status for display. Evaluation is in ../incidents/evaluation.ts. */
 
 import type { ResultDetail } from '../../../common/wire/results.ts'
 import { type MonitorSettings, planSettings, settingNames } from '../../contract/monitors/monitor-settings.ts'
@@ -36,21 +36,21 @@ import { deleteRouteCheck, insertRouteChecks } from './route-checks.ts'
 import { leaveTarget } from './targets.ts'
 import { newestSelfChecks, type StoredStep, stepsOfPolicies, stepsOfTeam } from './time-to-alert.ts'
 
-/** One vantage's newest test, with what its verdict depends on. */
+/** One location's newest test, with the inputs of its verdict. */
 export type LatestTest = {
   probe_id: string
   probe_name: string
   region: string
   domain: FailureDomain
   phase_ms: number
-  /** What the probe's wall clock, by which its slots start, is known to lack. */
+  /** The known offset of the probe's wall clock, by which it starts scheduled tests. */
   clock_offset_ms: number | null
   /** Retired, or silent for more than a minute. */
   lost: boolean
   /** Its probe is new enough for follow-up tests. */
   follows_up: boolean
   test: (TestFact & { maybe_ignored: boolean }) | null
-  /** Of that test. */
+  /** The detail of `test`. */
   detail: ResultDetail | null
   rtt_ms: number | null
   passed_ms: number | null
@@ -66,7 +66,7 @@ export type MonitorRow = MonitorSettings & {
   customer_name: string
   mail_system_name: string | null
   team_policy_id: string | null
-  /** That one, or the one of its service level. */
+  /** `team_policy_id`, or else that of the customer's service level. */
   effective_team_policy_id: string | null
   overdue_s: number | null
   generation: number
@@ -75,19 +75,19 @@ export type MonitorRow = MonitorSettings & {
   decision_reason: string
   decision_since: number
   incident_id: string | null
-  /** Present: nobody is paged now. */
+  /** While set, no alerts are sent. */
   maintenance: Maintenance | null
   pause: Pause | null
   resume_at: number | null
   recovery: Recovery | null
   standing: LatestTest[]
-  /** Its customer's, at each probe that has a relay. */
+  /** The customer's load at each probe that has a relay. */
   relay_loads: RelayLoad[]
-  /** The open ones that the latest tests show. */
+  /** The open warnings that the latest tests still show. */
   findings: Warning[]
-  /** The ways to the target, where there are several. */
+  /** The routes to the target, if there are several. */
   routes: CheckedRoute[]
-  /** Of its escalation policy, or else of the team's; null: it has neither. */
+  /** The steps of its escalation policy, or else of the team's. Null if it has neither. */
   steps: StoredStep[] | null
   /** The database's clock when the row was read. */
   now_ms: number
@@ -122,7 +122,7 @@ export async function listMonitors(
   )
 }
 
-/** `next`: where the page after this one begins; null: there is none. */
+/** `next` is the cursor for the next page, or null on the last page. */
 export async function listMonitorsWorstFirst(
   sql: Sql,
   whose: Whose,
@@ -137,7 +137,7 @@ export async function listMonitorsWorstFirst(
   return { rows, next }
 }
 
-/** Those of the monitors that exist, in the same order. */
+/** In the order of `ids`. Monitors that do not exist are omitted. */
 export async function findMonitors(sql: Sql, whose: Whose, ids: string[]): Promise<MonitorRow[]> {
   const rows = await sql<BareMonitor[]>`
     ${bareMonitors(sql)} where m.id = any(${ids}::uuid[]) and ${ofCustomer(sql, whose, 'm.customer_id')}
@@ -157,29 +157,29 @@ export async function findMonitor(sql: Sql, whose: Whose, id: string): Promise<M
 export const settingColumns = (sql: Sql) => sql(settingNames.map((name) => `m.${name}`))
 /** Null if the follow-up tests of `monitors m` are off. */
 export const overdueColumn = (sql: Sql) => sql`case when m.follow_up then m.overdue_s end as overdue_s`
-/** What a probe is told of `monitors m`, without the nulls. */
+/** The settings of `monitors m` that are sent to probes, where null values are dropped. */
 export const planColumns = (sql: Sql) =>
   sql`${sql(planSettings.map((name) => `m.${name}`))}, ${overdueColumn(sql)}`
 
 /**
- * The mail domain of a target: `domainOfTarget` of core/evaluation/contradiction.ts in SQL. A host keeps its
- * first label where it has no more than two, or is an address.
+ * The mail domain of a target: `domainOfTarget` of core/evaluation/contradiction.ts in SQL. A host name loses
+ * its first label, unless it has at most two labels or is an IP address.
  */
 export const domainOf = (sql: Sql, target: Part): Part => sql`lower(coalesce(
   split_part(${target}->>'address', '@', 2),
   regexp_replace(${target}->>'host', '^[^.:]*[^.:0-9][^.:]*\\.(?=[^.:]+\\.[^:]+$)', '')))`
-/** The mail domain of what `monitors m` watch. */
+/** The mail domain of the target of `monitors m`. */
 export const targetDomain = (sql: Sql): Part => domainOf(sql, sql`m.target`)
 /**
- * The port of the service that is tested; null: a mail is sent. Where that mail is then looked for in its
- * mailbox, the result names the port if it was decided there.
+ * The port of the tested service, or null for monitors that send a message. A mailbox check's result names
+ * the port itself if the mailbox access decided the outcome.
  */
 export const servicePort = (sql: Sql, kind: Part, target: Part): Part =>
   sql`case when ${kind} not in ('roundtrip', 'mailbox') then (${target}->>'port')::int end`
 
 /**
- * The result or job speaks of the target that has held since that generation; what says none is from before
- * generations were noted.
+ * True if the result or job is for the target that has applied since `targetGeneration`. Old rows without a
+ * generation count as the first.
  */
 export const ofTarget = (sql: Sql, row: Part, targetGeneration: Part): Part =>
   sql`coalesce(${row}.generation, 1) >= ${targetGeneration}`
@@ -202,14 +202,14 @@ const bareMonitors = (sql: Sql) => sql`
     m.pause, m.resume_at, clock_timestamp() as now_ms
   from monitors m join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id`
 
-/** Without what its vantages say, which takes ten queries more. */
+/** Omits the per-location status, which takes ten more queries. */
 export async function findBareMonitor(sql: Sql, whose: Whose, id: string): Promise<BareMonitor | undefined> {
   const [row] = await sql<BareMonitor[]>`
     ${bareMonitors(sql)} where m.id = ${id} and ${ofCustomer(sql, whose, 'm.customer_id')}`
   return row
 }
 
-/** The newest test of every vantage comes by one index look-up each, however many results there are. */
+/** Each location's newest test takes one index lookup, however many results there are. */
 async function withLatestTests(sql: Sql, monitors: readonly BareMonitor[]): Promise<MonitorRow[]> {
   if (monitors.length === 0) return []
   const current = ofTarget(sql, sql`r`, sql`m.target_generation`)
@@ -237,7 +237,7 @@ async function withLatestTests(sql: Sql, monitors: readonly BareMonitor[]): Prom
     order by p.region, p.id`
   const byMonitor = Map.groupBy(rows, (row) => row.monitor_id)
   const recordOf = await readProbeRecords(sql, rows.filter(hasResult))
-  // Until the first reply, and in an outage, all locations lose their messages alike.
+  // Before the first reply and during an outage, messages from all locations time out alike.
   const lostAlone = monitors
     .filter(({ decision }) => decision !== 'pending' && decision !== 'down')
     .flatMap(({ id }) => byMonitor.get(id)?.filter(({ outcome }) => outcome === 'timeout') ?? [])
@@ -359,9 +359,8 @@ export async function insertMonitors(sql: Sql, monitors: (MonitorSettings & Moni
 }
 
 /**
- * The settings as they are, held until the transaction ends: changes of one monitor come one after the other.
- * The lock leaves the key alone, because a judgement that opens an incident holds the state row and refers to
- * the key.
+ * Reads and locks the settings until the transaction ends, which serializes changes to one monitor. The key
+ * is not locked, because an evaluation that opens an incident holds the state row and references the key.
  */
 export async function lockMonitorForChange(
   sql: Sql,
@@ -386,8 +385,8 @@ export const lockMonitorsOfCustomer = (
     order by m.id for no key update`
 
 /**
- * Writes all settings. `reassign`: what a probe must know has changed, so a new generation of assignments is
- * due. `moved`: mail goes elsewhere now, and what was seen of the old target counts for nothing
+ * Writes all settings. `reassign`: a setting that probes need has changed, so a new generation of assignments
+ * is due. `moved`: the target has changed, so results for the old one are disregarded
  * (flow/monitors/target.ts).
  */
 export async function replaceMonitor(
@@ -405,18 +404,18 @@ export async function replaceMonitor(
     await unlinkDomain(sql, id)
     await linkDomains(sql, [{ id, customer_id, ...settings }])
   }
-  // The votes that are in may mean something else now.
+  // The existing votes may lead to a different status under the new settings.
   await sql`
     update monitor_states set judge_at = least(judge_at, now())
     where customer_id = ${customer_id} and monitor_id = ${id}`
 }
 
-/** Without a state row nothing judges the monitor any more, whatever results still arrive. */
+/** Without a state row the monitor is never evaluated again, even if results still arrive. */
 export async function deleteMonitor(sql: Sql, customerId: string, id: string): Promise<void> {
   await deleteRouteCheck(sql, { customer_id: customerId, monitor_id: id })
   await unlinkDomain(sql, id)
   await closeWarnings(sql, { customer_id: customerId, monitor_id: id }, 'monitor_deleted')
-  // A report still covers its past, and needs to know its last pause and its first passed test.
+  // Reports still cover its history, and need its last pause and its first passed test.
   await endPause(sql, { customer_id: customerId, id })
   await sql`
     with state as (
@@ -427,10 +426,7 @@ export async function deleteMonitor(sql: Sql, customerId: string, id: string): P
     where customer_id = ${customerId} and id = ${id}`
 }
 
-/**
- * The test addresses of the customer in one mail domain, in a stable order: what a responder there answers
- * for.
- */
+/** The customer's test addresses in one mail domain, which a responder there serves. The order is stable. */
 export async function targetAddresses(sql: Sql, customerId: string, domain: string): Promise<string[]> {
   const rows = await sql<{ address: string }[]>`
     select distinct lower(target->>'address') as address from monitors
@@ -440,7 +436,7 @@ export async function targetAddresses(sql: Sql, customerId: string, domain: stri
   return rows.map((row) => row.address)
 }
 
-/** The probes that hold the monitor now. */
+/** The probes that are currently assigned to the monitor. */
 export async function assignedProbes(sql: Sql, customerId: string, monitorId: string): Promise<string[]> {
   const rows = await sql<{ probe_id: string }[]>`
     select probe_id from assignments a
@@ -451,7 +447,7 @@ export async function assignedProbes(sql: Sql, customerId: string, monitorId: st
   return rows.map((row) => row.probe_id)
 }
 
-/** The names of the customer's monitors that ask for more than a level grants. */
+/** The names of the customer's monitors whose settings exceed what a service level allows. */
 export async function monitorsBeyond(
   sql: Sql,
   customerId: string,

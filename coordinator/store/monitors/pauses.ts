@@ -1,4 +1,4 @@
-/** Which monitors are paused, and when they were. */
+/** Current and past pauses of monitors. */
 
 import type { Span } from '../../core/time/spans.ts'
 import type { Sql } from '../db/connection.ts'
@@ -9,7 +9,7 @@ import { closeWarnings } from '../warnings/warnings.ts'
 export type MonitorKey = { customer_id: string; id: string }
 export type Pause = { since_ms: number; by: string; with_customer: boolean }
 
-/** Of a monitor that is paused already, the beginning stays. */
+/** A monitor that is already paused keeps its original start time. */
 export async function beginPause(
   sql: Sql,
   { customer_id, id }: MonitorKey,

@@ -1,4 +1,4 @@
-/** Which surveys of routes are due. */
+/** The schedule of route checks. */
 import type { MonitorStatus } from '../../core/evaluation/evidence.ts'
 import { nextRouteCheckMs, type RouteCheckCase } from '../../core/monitors/route-checks.ts'
 import type { Sql } from '../db/connection.ts'
@@ -8,10 +8,10 @@ import type { MonitorKey } from './pauses.ts'
 type Named = { customer_id: string; monitor_id: string }
 export type DueRouteCheck = Named & RouteCheckCase & { now_ms: number }
 
-/** How many surveys are ordered in one transaction. */
+/** How many route checks are requested in one transaction. */
 export const routeChecksAtOnce = 500
 
-/** Locks the surveys that have been due longest, skipping those that another coordinator is ordering. */
+/** Locks the route checks that have been due longest, skipping those that another coordinator has locked. */
 export async function claimDueRouteChecks(sql: Sql): Promise<DueRouteCheck[]> {
   type Row = Omit<DueRouteCheck, 'vantages'> & {
     vantages: { probe_id: string; lost: boolean }[] | null
@@ -30,7 +30,7 @@ export async function claimDueRouteChecks(sql: Sql): Promise<DueRouteCheck[]> {
         join probes p on p.id = a.probe_id
         where a.customer_id = due.customer_id and a.monitor_id = due.monitor_id and a.last_slot is null
           and a.withdrawn_at is null and p.retired_at is null
-          -- A survey is never relayed, and a probe with a relay usually has it for lack of port 25.
+          -- A route check is never relayed, and a probe with a relay usually lacks port 25.
           and (${relayOf(sql)} is null or p.health#>>'{abilities,port_25}' = 'open')
           and p.health#>>'{abilities,port_25}' is distinct from 'blocked') as vantages
     from due
@@ -38,7 +38,7 @@ export async function claimDueRouteChecks(sql: Sql): Promise<DueRouteCheck[]> {
   return rows.map(({ vantages, ...row }) => ({ ...row, vantages: vantages ?? [] }))
 }
 
-/** `probe_id`: the probe that makes the survey that was due; null: none does. */
+/** `probe_id` is the probe that runs the due route check, or null if none does. */
 export async function setNextRouteChecks(
   sql: Sql,
   routeChecks: (Named & { next_ms: number; probe_id: string | null })[],

@@ -1,4 +1,4 @@
-/** Encrypted passwords. What opens them is in secret-keys.ts. */
+/** Encrypted passwords. Their keys are in secret-keys.ts. */
 import type { Part, Sql } from '../db/connection.ts'
 
 export type SecretName = { customer_id: string; id: string }
@@ -20,11 +20,11 @@ export async function deleteSecrets(sql: Sql, customerId: string, ids: readonly 
 const secretIn = (sql: Sql, target: Part): Part =>
   sql`coalesce(${target}#>>'{auth,secret}', ${target}#>>'{mailbox,auth,secret}')::uuid`
 
-/** Those of the passwords that an assignment or job of this probe names. */
+/** Returns only passwords that an assignment or job of this probe refers to. */
 export const secretsForProbe = (sql: Sql, probeId: string, ids: string[]): Promise<EncryptedSecret[]> =>
   namedForProbe(sql, probeId, ids, false)
 
-/** Undefined unless an assignment or job of this probe names it. */
+/** Undefined unless an assignment or job of this probe refers to the secret. */
 export const oauthSecretForProbe = async (
   sql: Sql,
   probeId: string,
@@ -50,7 +50,7 @@ async function namedForProbe(
     where id = any(${ids}::uuid[]) and is_oauth = ${isOAuth}`
 }
 
-/** How many are encrypted with keys other than these. */
+/** Counts the secrets and settings that are encrypted with keys other than these. */
 export async function countSecretsBeyond(sql: Sql, keyIds: readonly string[]): Promise<number> {
   const [row] = await sql<{ count: number }[]>`
     select count(*) as count from (select key_id from secrets union all select key_id from settings) boxes
@@ -58,7 +58,7 @@ export async function countSecretsBeyond(sql: Sql, keyIds: readonly string[]): P
   return row?.count ?? 0
 }
 
-/** The next ones after this that another key than this one opens, locked. */
+/** Locks the next secrets after `after` that are encrypted with a key other than `keyId`. */
 export async function lockSecretsBeyond(
   sql: Sql,
   keyId: string,

@@ -1,6 +1,6 @@
 /**
- * What is kept and what is deleted when a monitor's target changes. `ofTarget` in monitors.ts tells results
- * apart.
+ * What is kept and what is deleted when a monitor's target changes. `ofTarget` in monitors.ts separates the
+ * results of the old and new targets.
  */
 
 import type { Sql } from '../db/connection.ts'
@@ -13,8 +13,8 @@ import type { MonitorKey } from './pauses.ts'
 type Named = { customer_id: string; monitor_id: string }
 
 /**
- * Deletes what was known of the old target, so that late news of it has no effect. The time until the first
- * return from the new target is stored as pending.
+ * Deletes the old target's state, so that delayed results for it have no effect. The time until the first
+ * reply from the new target is stored as pending.
  */
 export async function leaveTarget(sql: Sql, { customer_id, monitor_id }: Named): Promise<void> {
   const ofMonitor = sql`customer_id = ${customer_id} and monitor_id = ${monitor_id}`
@@ -31,7 +31,7 @@ export async function leaveTarget(sql: Sql, { customer_id, monitor_id }: Named):
     on conflict do nothing`
 }
 
-/** The first mail has come back from the new target. */
+/** Call when the first reply arrives from the new target. */
 export async function endPending(sql: Sql, customerId: string, monitorId: string): Promise<void> {
   await sql`
     update pending_spans set end_at = now()

@@ -1,6 +1,6 @@
 /**
- * What a monitor's promise rests on besides its vantages: whom it can page, and which references answer its
- * probes.
+ * The inputs of a monitor's maximum time to alert besides its locations: who can be alerted, and which
+ * reference servers reply to its probes.
  */
 
 import { setImmediate } from 'node:timers/promises'
@@ -20,7 +20,9 @@ import type { Sql } from '../db/connection.ts'
 type Ways = { has_phone: boolean; channels: ChannelKind[] }
 export type StoredStep = Ways & { after_s: number }
 
-/** Lets alerts go out in between: a page of monitors can have 500 policies with 500 targets each. */
+/**
+ * Yields to the event loop so that alerts can go out: one list can have 500 policies with 500 targets each.
+ */
 async function* withPauses<T>(policies: readonly T[]): AsyncGenerator<T> {
   for (const [index, policy] of policies.entries()) {
     if (index % 50 === 49) await setImmediate()
@@ -76,7 +78,7 @@ export async function stepsOfPolicies(
   return steps
 }
 
-/** The same for the team's policies, of the monitors that have no policy of their own. */
+/** Like `stepsOfPolicies`, for the team policies of monitors that have no policy of their own. */
 export async function stepsOfTeam(
   sql: Sql,
   monitors: readonly { escalation_policy_id: string | null; effective_team_policy_id: string | null }[],
@@ -87,10 +89,10 @@ export async function stepsOfTeam(
   return wanted.length === 0 ? new Map() : await asTeam(sql, () => stepsOfPolicies(sql, wanted))
 }
 
-/** Two trips to each of a few references show which of them answer. */
+/** Two self-checks with each of a few reference servers show which of them reply. */
 const selfChecksRead = 8
 
-/** The newest control trips of each probe, newest first. */
+/** The latest self-checks of each probe, newest first. */
 export async function newestSelfChecks(
   sql: Sql,
   probeIds: readonly string[],

@@ -1,4 +1,4 @@
-/** What is needed to count the messages that monitors cause (core/quotas). */
+/** The inputs for counting the messages that monitors generate (core/quotas). */
 import { routeGoneMs } from '../../core/monitors/mail-routes.ts'
 import { type MailboxUse, mailboxUseOf, type TargetNames } from '../../core/quotas/monitor-quota.ts'
 import { lowestHiddenQuota, providerDomains } from '../../core/quotas/providers.ts'
@@ -37,7 +37,7 @@ async function readUses(sql: Sql, condition: Part): Promise<(Named & MailboxUse)
 export const listAccountUses = (sql: Sql, customerId: string, key: string): Promise<(Named & MailboxUse)[]> =>
   readUses(sql, sql`m.customer_id = ${customerId} and ${accountKey(sql)} = ${key}`)
 
-/** Leaves out what cannot be over a limit, which is nearly everything. */
+/** Skips mailboxes that cannot be over a limit, which is nearly all of them. */
 export async function listBusyMailboxes(sql: Sql): Promise<(Named & MailboxUse)[]> {
   const patterns = providerDomains.map((domain) => `%${domain}%`)
   // Per-MX checks add less than half of the lowest limit.

@@ -33,7 +33,7 @@ export async function findReportCustomer(
   return row
 }
 
-/** Without those that were deleted before `sinceMs`. */
+/** Omits customers that were deleted before `sinceMs`. */
 export const listReportCustomers = (sql: Sql, paging: Paging, sinceMs: number) => sql<ReportCustomer[]>`
   ${customers(sql)} and (c.deleted_at is null or c.deleted_at > ${sinceMs})
     and ${olderThan(sql, paging, 'c.id')}
@@ -46,7 +46,7 @@ export type ReportMonitor = MonitorKey & {
   deleted_ms: number | null
 }
 
-/** Of a row `m` of `monitors`. */
+/** For a row `m` of `monitors`. */
 export const existedIn = (sql: Sql, { start_ms, end_ms }: Span) =>
   sql`m.created_at < ${end_ms} and (m.deleted_at is null or m.deleted_at > ${start_ms})`
 

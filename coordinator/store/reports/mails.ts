@@ -31,7 +31,7 @@ export type ClaimedMail = {
   recipients: string[]
 }
 
-/** It is due again later by itself, in case this coordinator dies before it has sent anything. */
+/** Also schedules a retry, in case this coordinator dies before sending. */
 export async function claimMail(sql: Sql): Promise<ClaimedMail | undefined> {
   const [row] = await sql<ClaimedMail[]>`
     update report_mails r set attempts = attempts + 1, due_at = now() + ${retryMs} * interval '1 millisecond'

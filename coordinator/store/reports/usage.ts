@@ -17,7 +17,7 @@ export type Usage = {
 
 export function readUsage(sql: Sql, customerIds: string[], period: Span): Promise<Usage[]> {
   const { start_ms, end_ms } = period
-  // What a summary stood for was not sent itself.
+  // Rows that were merged into a summary were not sent themselves.
   const wasSent = (channel: string) => sql`
     p.channel = ${channel} and p.accepted_at >= ${start_ms} and p.accepted_at < ${end_ms}
       and p.recipient <> 'operator' and p.merged_into is null`

@@ -46,7 +46,7 @@ export async function deleteStatusPage(sql: Sql, { customer_id, id }: PageKey): 
   await sql`delete from status_pages where customer_id = ${customer_id} and id = ${id}`
 }
 
-/** The pages that are published or hold a host name: those of `ids`, or with null all. */
+/** The pages that are published or have a host name, limited to `ids` unless that is null. */
 export const readAddresses = (sql: Sql, ids: string[] | null): Promise<PageAddress[]> =>
   sql<PageAddress[]>`
     select ${addressColumns(sql)} from status_pages

@@ -1,4 +1,4 @@
-/** What a status page needs to know of the present. It reads no target, cause or private name. */
+/** The current state for a status page. It reads no target, cause or private name. */
 import type { Evaluated } from '../../core/status/current.ts'
 import type { Sql } from '../db/connection.ts'
 import { eachMonitor, only } from '../db/listing.ts'

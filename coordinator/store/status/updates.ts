@@ -5,7 +5,7 @@ import type { PageKey } from './pages.ts'
 
 export type StatusUpdateRow = Update & { customer_id: string; id: string; status_page_id: string }
 
-/** Of one page. Older ones are deleted: refusing a new one would silence a page during an outage. */
+/** Per page. The oldest are deleted, because rejecting a new update would silence a page during an outage. */
 export const updatesKeptMax = 500
 
 export const listStatusUpdates = (

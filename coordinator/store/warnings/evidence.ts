@@ -30,7 +30,7 @@ export type ReviewedMonitor = OfMonitor & {
   customer_name: string
   now_ms: number
   maintenance: Maintenance | null
-  /** Its own, or else the team's. */
+  /** The monitor's own policy, or else the team's. */
   policy: ReviewedPolicy | null
   /** Null if the monitor is paused or deleted. */
   evidence: WarningEvidence | null

@@ -1,4 +1,4 @@
-/** What has been sent about a finding. */
+/** The notifications sent about a warning. */
 
 import type { Destination } from '../../core/alerting/inputs.ts'
 import { teamPolicyOf } from '../access/team.ts'
@@ -8,12 +8,12 @@ import type { StoredWarning } from './warnings.ts'
 
 type OfWarning = Pick<StoredWarning, 'customer_id' | 'id'>
 
-/** The opening has arrived, may have arrived, or is still on its way. */
+/** Notifications of the warning's opening that have arrived, may have arrived, or are still queued. */
 const openings = (sql: Sql, { id }: OfWarning) => sql`
   pages where finding_id = ${id} and kind = 'warning'
     and (state not in ('failed', 'cancelled') or doubts > 0)`
 
-/** The contact methods that got the opening, if they still exist and work. */
+/** The contact methods that were notified of the warning, if they still exist and are enabled. */
 export const readWarned = (sql: Sql, warning: OfWarning) =>
   sql<(Destination & { owner_id: string })[]>`
     select m.customer_id as owner_id, m.id as recipient, m.id as contact_method_id, m.kind as channel,
@@ -23,7 +23,7 @@ export const readWarned = (sql: Sql, warning: OfWarning) =>
       select customer_id, contact_method_id, address from ${openings(sql, warning)})
     order by m.id`
 
-/** Cancels what is still queued. Returns true if somebody got the opening all the same. */
+/** Cancels queued notifications. Returns true if somebody may already have been notified of the warning. */
 export async function cancelNotifications(sql: Sql, warning: OfWarning): Promise<boolean> {
   await sql`
     update pages set state = 'cancelled'

@@ -1,4 +1,4 @@
-/** The queue of monitors whose findings must be reviewed. A monitor with nothing to report has no row. */
+/** The queue of monitors whose warnings must be reviewed. A monitor with nothing to report has no row. */
 import type { Sql } from '../db/connection.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'
 
@@ -11,7 +11,7 @@ export async function requestReview(sql: Sql, { customer_id, monitor_id }: OfMon
 }
 
 /**
- * Requests a review of the `suspected` monitors, and of those in `ifOpen` that have an open finding. For
+ * Requests a review of the `suspected` monitors, and of those in `ifOpen` that have an open warning. For
  * healthy monitors it only reads one small index.
  */
 export async function requestReviews(
@@ -29,8 +29,8 @@ export async function requestReviews(
 }
 
 /**
- * Takes the next due monitors out of the queue. Their rows in `monitors` stay locked until the commit, which
- * keeps out other coordinators and changes by users, but neither results nor evaluations.
+ * Dequeues the next due monitors. Their rows in `monitors` stay locked until the commit, which blocks other
+ * coordinators and edits by users, but not results or evaluations.
  */
 export async function claimDueReviews(sql: Sql, limit: number, turns?: Turns): Promise<OfMonitor[]> {
   type Row = OfMonitor & { due_at: number }
@@ -44,7 +44,7 @@ export async function claimDueReviews(sql: Sql, limit: number, turns?: Turns): P
       where r.due_at <= now() and ${inTurn}
       order by r.due_at limit ${limit} for no key update of m skip locked`,
   )
-  // Before the evidence is read, so that a request for anything newer stays in the queue.
+  // Delete before the evidence is read, so that a request caused by a later change stays in the queue.
   if (due.length > 0) await sql`delete from finding_reviews where monitor_id = any(${idsOf(due)}::uuid[])`
   return due
 }
@@ -57,7 +57,9 @@ export async function scheduleReviews(sql: Sql, reviews: (OfMonitor & { due_ms: 
     from jsonb_to_recordset(${sql.json(reviews)}) as r (customer_id uuid, monitor_id uuid, due_ms float8)`
 }
 
-/** Each by a random delay, so that a monitor whose review fails does not keep failing its whole batch. */
+/**
+ * Delays each review randomly, so that a monitor whose review fails does not keep failing its whole batch.
+ */
 export async function postponeReviews(
   sql: Sql,
   monitors: readonly OfMonitor[],

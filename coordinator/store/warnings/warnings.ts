@@ -1,4 +1,4 @@
-/** Reading and writing findings. Whoever writes one holds the lock of its monitor's row. */
+/** Reads and writes warnings (the table `findings`). Writing one requires the lock on its monitor's row. */
 
 import { type WarningKind, warningKinds } from '../../core/warnings/kinds.ts'
 import { flappingMs } from '../../core/warnings/reconcile.ts'
@@ -13,7 +13,7 @@ export type StoredWarning = Warning & OfMonitor
 export type WarningRow = StoredWarning & {
   monitor_name: string
   customer_name: string
-  /** Of the monitor; null if it is deleted. */
+  /** The monitor's status, or null if it is deleted. */
   decision: string | null
   /** More steps will follow unless somebody acts. */
   escalating: boolean
@@ -68,7 +68,7 @@ export const findWarnings = (sql: Sql, whose: Whose, ids: string[]): Promise<War
 export const findWarning = async (sql: Sql, whose: Whose, id: string): Promise<WarningRow | undefined> =>
   (await findWarnings(sql, whose, [id]))[0]
 
-/** By monitor, the open findings that the latest tests show. */
+/** By monitor, the open warnings that the latest tests still show. */
 export async function observedWarnings(sql: Sql, monitorIds: string[]): Promise<Map<string, Warning[]>> {
   const rows = await sql<StoredWarning[]>`
     select ${columns(sql)} from findings f
@@ -78,7 +78,7 @@ export async function observedWarnings(sql: Sql, monitorIds: string[]): Promise<
   return Map.groupBy(rows, ({ monitor_id }) => monitor_id)
 }
 
-/** By monitor and oldest first, the findings that a review may still change or refer to. */
+/** By monitor and oldest first, the warnings that a review may still change or refer to. */
 export async function warningsToReview(sql: Sql, monitorIds: string[]): Promise<Map<string, Warning[]>> {
   const rows = await sql<StoredWarning[]>`
     select ${columns(sql)} from findings f
@@ -109,8 +109,8 @@ export async function saveWarning(sql: Sql, warning: StoredWarning): Promise<voi
 }
 
 /**
- * With it, the same problem on the other monitors of its policy, as only one of them is sent. `saveWarning`
- * never writes these columns, so this needs no lock on those monitors.
+ * Also acknowledges the same problem on other monitors with the same policy, because only one of those
+ * warnings is sent. `saveWarning` never writes these columns, so this needs no lock on those monitors.
  */
 export async function acknowledgeWarnings(sql: Sql, warning: StoredWarning, by: string): Promise<void> {
   const { customer_id, id, monitor_id, kind, key } = warning
@@ -128,7 +128,7 @@ export async function acknowledgeWarnings(sql: Sql, warning: StoredWarning, by: 
   await announceWarnings(sql, acknowledged)
 }
 
-/** Closes all open findings of a monitor. The review that follows notifies whoever was warned. */
+/** Closes all open warnings of a monitor. The review that follows notifies everybody who was warned. */
 export async function closeWarnings(sql: Sql, monitor: OfMonitor, reason: CloseReason): Promise<void> {
   const closed = await sql<(OfMonitor & { id: string })[]>`
     update findings set closed_at = now(), close_reason = ${reason}
@@ -143,7 +143,7 @@ export async function deleteWarnings(sql: Sql, monitorId: string): Promise<void>
   await sql`delete from findings where monitor_id = ${monitorId}`
 }
 
-/** Tells the dashboards about the findings, and about their monitors, whose `notices` follow them. */
+/** Announces the warnings to the dashboards, and also their monitors, whose `notices` depend on them. */
 export const announceWarnings = (
   sql: Sql,
   warnings: readonly (OfMonitor & { id: string })[],

@@ -21,7 +21,7 @@ function serializeTime(ms: number): string {
   return isoTime(ms)
 }
 
-/** Reads `2026-11-23 20:20:11.123456+00`, the only form there is under DateStyle ISO and TimeZone UTC. */
+/** Parses `2026-11-23 20:20:11.123456+00`, the only format under DateStyle ISO and TimeZone UTC. */
 function parseTime(text: string): number {
   if (text === 'infinity') return Number.POSITIVE_INFINITY
   if (text === '-infinity') return Number.NEGATIVE_INFINITY

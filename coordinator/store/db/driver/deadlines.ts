@@ -3,7 +3,7 @@
  * its error never arrives, and TCP takes a quarter of an hour to give up.
  */
 
-/** A statement or transaction that expects an answer. The queries of postgres.js have this shape. */
+/** A statement or transaction that awaits a response. The queries of postgres.js have this shape. */
 export type Request = {
   /** False while it queues behind others, which says nothing about its connection. */
   readonly active: boolean
@@ -12,9 +12,9 @@ export type Request = {
 
 export type Wait = { waitedMs: number; statementMsMax: number }
 
-/** A commit or a queue for locks may take this long, whatever the limit for a statement. */
+/** A commit or a wait for locks may take this long, regardless of the statement timeout. */
 const deadlineMsMin = 25_000
-/** Lets the server's own timeout arrive first, which costs no connection. */
+/** Lets the server's own timeout fire first, which keeps the connection usable. */
 const marginMs = 2_000
 
 const isOverdue = ({ waitedMs, statementMsMax }: Wait): boolean =>
@@ -40,8 +40,8 @@ export class Deadlines {
   }
 
   /**
-   * Returns whether a request is overdue. Time is counted and not read from a clock, so that a process that
-   * was suspended does not blame its connections.
+   * Returns whether a request is overdue. Time is accumulated rather than read from a clock, so that a
+   * process that was suspended does not time out healthy connections.
    */
   advance(elapsedMs: number): boolean {
     for (const [request, wait] of this.#waits) if (request.active) wait.waitedMs += elapsedMs
@@ -57,8 +57,9 @@ export class Deadlines {
 type Query = Promise<unknown> & Request & { handler: (query: Query) => void }
 
 /**
- * Calls `onSent` when a query of postgres.js is sent, with a promise of its outcome. Calling its own `then`
- * would send it, and many are only fragments of others. Anything that is no query is returned as it is.
+ * Calls `onSent` when a postgres.js query is sent, with a promise of its outcome. Calling the query's own
+ * `then` would send it, and many queries are only fragments of others. Non-query values are returned
+ * unchanged.
  */
 export function whenSent<T>(value: T, onSent: (request: Request, outcome: Promise<unknown>) => void): T {
   if (!(value instanceof Promise)) return value
@@ -71,7 +72,7 @@ export function whenSent<T>(value: T, onSent: (request: Request, outcome: Promis
   return value
 }
 
-/** Makes a query of postgres.js fail where it would be sent. Anything else is returned as it is. */
+/** Makes a postgres.js query fail instead of being sent. Other values are returned unchanged. */
 export function neverSent<T>(value: T, error: Error): T {
   if (value instanceof Promise) (value as unknown as Query).handler = (query) => query.reject(error)
   return value

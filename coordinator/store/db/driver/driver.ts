@@ -8,7 +8,7 @@ import { Deadlines, whenSent } from './deadlines.ts'
 import { type SessionSettings, verifySession } from './session.ts'
 import { type Begin, guardTransaction } from './transaction.ts'
 
-/** postgres.js keeps one such object for each place in its pool, and refills it with each new connection. */
+/** postgres.js keeps one such object per pool slot, and reuses it for each new connection. */
 type Backend = { pid: number; secret: number }
 
 export class Driver {
@@ -18,7 +18,7 @@ export class Driver {
   readonly #session: SessionSettings
   readonly #begin: Begin
   readonly #verified = new WeakMap<Backend, string>()
-  /** Stops the connections that are still being made. */
+  /** Aborts connections that are still being opened. */
   readonly #ended = new AbortController()
   #latestUnsafe: unknown
   #error: unknown = null
@@ -31,8 +31,8 @@ export class Driver {
     this.deadlines = new Deadlines(session.statementMsMax)
     this.statements = open(this.#ended.signal)
     // postgres.js 3.4.9 does not reserve the connection for a `begin` that fills its pipeline. That
-    // transaction would stay open, and swallow the statements of others. In a pool of its own no `begin` has
-    // any ahead.
+    // transaction would stay open and capture other callers' statements. In a separate pool, nothing is
+    // pipelined before a `begin`.
     this.#transactions = session.connectionsMax === 1 ? this.statements : open(this.#ended.signal)
     this.#begin = guardTransaction(this.#transactions.begin, this.deadlines)
     // postgres.js sends `begin` through `unsafe`, so this is the only way to see that statement.

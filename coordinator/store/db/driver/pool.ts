@@ -9,17 +9,17 @@ import type { Begin } from './transaction.ts'
 
 /** Runs statements, on a pool or inside a transaction. */
 export type Sql = postgres.ISql
-/** A pool: also `begin`, whose transactions survive their connection, and what supervisor.ts needs. */
+/** Adds `begin`, which survives the loss of its connection, and the methods that supervisor.ts needs. */
 export type SqlPool = Omit<postgres.Sql, 'begin' | 'listen' | 'notify' | 'reserve'> &
   Sql & {
     readonly begin: Begin
     /** Returns whether a statement or transaction has waited too long for an answer. */
     advanceDeadlines(elapsedMs: number): boolean
-    /** The latest error since the last call which says that the server is unusable, or null. */
+    /** The latest error since the last call that shows the server to be unusable, or null. */
     takeError(): unknown
-    /** Fails everything that is under way, and all later statements until `reconnect`. */
+    /** Fails everything in flight, and all later statements until `reconnect`. */
     disconnect(): void
-    /** Fails everything that is under way. Later statements get new connections. */
+    /** Fails everything in flight. Later statements get new connections. */
     reconnect(): void
   }
 /** Part of a statement. */
@@ -31,7 +31,7 @@ export type DatabaseAddress =
   | { readonly host: string; readonly port: number; readonly user: string; readonly database: string }
 
 export type Session = SessionSettings & {
-  /** For single statements, and as many again for transactions. With 1, both share it. */
+  /** Applies separately to single statements and to transactions. If it is 1, they share one connection. */
   connectionsMax: number
   idleSeconds?: number
   /** Throws to roll a transaction back. */
@@ -40,11 +40,11 @@ export type Session = SessionSettings & {
   listener?: { onNotification(channel: string, payload: string): void; onLost(): void }
 }
 
-/** For postgres.js to load the array types, once the session is ready. */
+/** The time postgres.js gets to load the array types once the session is ready. */
 const connectSecondsMax = 10
-/** After a lost connection. At most a second, because due pages wait. */
+/** The backoff after a lost connection. At most a second, because due notifications are waiting. */
 const reconnectSeconds = (retries: number) => Math.min(0.05 * 2 ** retries, 1)
-/** Node then probes ten times, a second apart. This also covers statements that have no deadline. */
+/** Node then sends ten keepalives, a second apart. This also covers statements that have no deadline. */
 const keepAliveSeconds = 10
 
 export function connect(address: DatabaseAddress, session: Session): SqlPool {
@@ -117,7 +117,7 @@ function openPostgres(
   const options = {
     ...destination.driver,
     socket: () => dial({ destination, name: String(settings.application_name), signal }, settings),
-    // Given these, it takes no hosts and no TLS from the environment. The path appears in its messages.
+    // These keep postgres.js from taking hosts or TLS from the environment. The path appears in its errors.
     host: 'unused',
     path: describeServers(destination),
     ssl: false,

@@ -8,16 +8,16 @@ export type SessionSettings = {
   name: string
   /** The role of the session; the connecting user if absent. */
   role?: string
-  /** Whose rows row-level security shows: `*` for all customers, nobody's if absent. */
+  /** `*` makes row-level security show all customers' rows. If absent, it shows none. */
   customer?: '*'
   statementMsMax: number
   lockMsMax: number
 }
 
-/** A transaction whose program is gone must not hold its locks for long. */
+/** A transaction whose client has died must not hold its locks for long. */
 const idleInTransactionMsMax = 30_000
 
-/** `ofUrl` takes the place of ours, except for what keeps customers apart. */
+/** Settings from the URL override ours, except those that isolate customers. */
 export const sessionParameters = (
   session: SessionSettings,
   ofUrl: Readonly<Record<string, string>>,
@@ -25,7 +25,7 @@ export const sessionParameters = (
   application_name: `mailscout ${session.name}`,
   TimeZone: 'UTC',
   DateStyle: 'ISO',
-  // Compiling takes longer than any of our statements, and large tables make the planner want it.
+  // JIT compilation takes longer than any of our statements, and large tables make the planner choose it.
   jit: 'off',
   statement_timeout: session.statementMsMax,
   lock_timeout: session.lockMsMax,
@@ -44,8 +44,8 @@ type Effective = Record<
 > & { statement_ms: number }
 
 /**
- * Throws WrongSessionError, or returns the statement timeout in ms. `sent`: our settings with those of
- * DATABASE_URL, which may set other timeouts.
+ * Throws WrongSessionError, or returns the statement timeout in ms. `sent` is our settings merged with those
+ * of DATABASE_URL, which may set other timeouts.
  */
 export async function verifySession(
   sql: postgres.ISql,

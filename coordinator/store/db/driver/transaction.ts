@@ -1,12 +1,12 @@
 /**
- * Transactions that survive the loss of their connection.
+ * Transactions that fail cleanly when they lose their connection.
  *
- * postgres.js 3.4.9 goes on writing to a connection that is gone (index.js `begin`, connection.js
- * `nextWrite`). It does so from a timer, where nobody can catch the error, and the process ends. Any
- * further statement, the `commit` and the `rollback` after a failure all lead there. So once the connection
- * is known to be gone, no statement is passed on: the work never resumes, and `begin` fails by itself.
+ * postgres.js 3.4.9 keeps writing to a closed connection (index.js `begin`, connection.js `nextWrite`). It
+ * does so from a timer, where the error cannot be caught, so the process crashes. Any further statement
+ * triggers this, including `commit` and `rollback`. So once the connection is known to be lost, no statement
+ * is forwarded: the work never resumes, and `begin` fails by itself.
  *
- * If the work lost another connection than this one, the transaction stays open until its deadline.
+ * If the work lost a different connection, this transaction stays open until its deadline.
  */
 import type postgres from 'postgres'
 import { isConnectionLost } from '../errors.ts'
@@ -27,8 +27,8 @@ export async function setStatementTimeout(sql: postgres.ISql, statementMsMax: nu
 }
 
 /**
- * Commits and returns the value of the work, or rolls back and throws its error, or that of the connection.
- * From the start of the work to the end of the commit, each answer must follow the last within the deadline.
+ * Commits and returns the work's value, or rolls back and throws the work's or the connection's error. From
+ * the start of the work to the end of the commit, the deadline applies to the gap between responses.
  */
 export const guardTransaction =
   (begin: postgres.Sql['begin'], deadlines: Deadlines): Begin =>
@@ -37,7 +37,7 @@ export const guardTransaction =
     const abandoned = Promise.withResolvers<never>()
     const request = { active: false, reject: abandoned.reject }
     const wait = deadlines.add(request)
-    // In an object, because postgres.js takes an array for a list of statements to wait for.
+    // The value is wrapped, because postgres.js treats a returned array as statements to await.
     const transaction = begin(async (sql) => {
       request.active = true
       try {
@@ -58,10 +58,10 @@ export const guardTransaction =
     }
   }
 
-/** A new promise each time: a shared one would keep everybody who waits for it in memory. */
+/** A new promise each time, because a shared one would keep all its waiters in memory. */
 const never = () => new Promise<never>(() => {})
 
-/** Passes statements on until the connection is gone. */
+/** Forwards statements until the connection is lost. */
 function untilGone(sql: postgres.TransactionSql, isGone: () => boolean, wait: Wait): postgres.TransactionSql {
   const answered = () => {
     wait.waitedMs = 0
@@ -69,7 +69,7 @@ function untilGone(sql: postgres.TransactionSql, isGone: () => boolean, wait: Wa
   const guarded = new Proxy(sql, {
     apply(target, self, parts) {
       const query = Reflect.apply(target, self, parts)
-      // Not thrown here: within `Promise.all([…])`, the failure of an earlier member would go unhandled.
+      // Do not throw here: inside `Promise.all([…])`, the rejection of an earlier element would go unhandled.
       if (isGone()) return neverSent(query, new Error('this transaction lost its connection'))
       return whenSent(query, (_, outcome) => outcome.then(answered, answered))
     },

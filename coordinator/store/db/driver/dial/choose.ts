@@ -1,6 +1,6 @@
 /**
- * Finds the server that `target_session_attrs` asks for. All are asked at once, so a silent one costs no
- * timeout, and a former primary that still believes it is one loses to its successor.
+ * Finds the server that matches `target_session_attrs`. All are tried in parallel, so an unresponsive one
+ * causes no timeout, and a former primary that still accepts writes loses to its successor.
  */
 import { errorMessage } from '../../../../../common/errors.ts'
 import { isConnectionLost } from '../../errors.ts'
@@ -8,7 +8,7 @@ import { type Caller, type Login, logIn } from './login.ts'
 import { type Destination, describeServer, type Server } from './url.ts'
 import { codedError } from './wire.ts'
 
-/** After the first suitable server has answered, for a better one to answer too. */
+/** How long to wait for a better server after the first suitable one has responded. */
 const othersMsMax = 500
 
 type Candidate = Login & { rank: number }
@@ -50,7 +50,7 @@ export async function chooseServer(caller: Caller): Promise<Login> {
   return best
 }
 
-/** Gives up after the connect timeout. The time of a suitable server's session is not limited. */
+/** Gives up after the connect timeout, which does not apply to the session once it is returned. */
 async function examine(server: Server, caller: Caller): Promise<Candidate> {
   return await withinTimeout(caller, 'no answer', async (signal) => {
     const login = await logIn(server, { ...caller, signal })
@@ -94,12 +94,12 @@ async function rankOf({ wire }: Login, { target, servers }: Destination): Promis
     standby: state === 'a standby',
     'prefer-standby': true,
   }[target]
-  // The class 08 is worth waiting for: a failover may be under way.
+  // Callers retry errors of class 08, which is wanted here because a failover may be under way.
   if (!isSuitable) throw codedError('08001', `it is ${state}, and target_session_attrs is ${target}`)
   if (state === 'a standby') return Number.MAX_SAFE_INTEGER
   if (servers.length === 1) return 0
-  // Each promotion starts a higher timeline, with which the names of the log's files begin. Some hosted
-  // services hide the log, and have only one primary.
+  // Each promotion starts a higher timeline, which is the prefix of WAL file names. Some hosted services hide
+  // the WAL, but they have only one primary.
   const file = await wire.ask('select pg_walfile_name(pg_current_wal_lsn())').catch((error: unknown) => {
     if (isConnectionLost(error)) throw error
     return '0'
@@ -107,7 +107,7 @@ async function rankOf({ wire }: Login, { target, servers }: Destination): Promis
   return Number.parseInt(file.slice(0, 8), 16)
 }
 
-/** A refusal decides what kind of error it is, because waiting does not help against it. */
+/** A rejection takes precedence for the error code, because retrying will not fix it. */
 function summarize(servers: readonly Server[], errors: readonly unknown[]): unknown {
   if (errors.length === 1) return errors[0]
   const decisive = (errors.find((error) => !isConnectionLost(error)) ?? errors[0]) as { code?: string }

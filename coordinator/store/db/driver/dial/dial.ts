@@ -1,7 +1,7 @@
 /**
- * Makes the connections of postgres.js, through its option `socket`. On its own, version 3.4.9 knows no
- * `sslrootcert`, client certificate, channel binding or IPv6 address, and it sends settings in a way that
- * poolers refuse. So it gets a session that is ready: on the right server, logged in, with our settings.
+ * Opens connections for postgres.js through its `socket` option. Version 3.4.9 does not support
+ * `sslrootcert`, client certificates, channel binding or IPv6 addresses, and it sends settings in a way that
+ * poolers reject. So it is handed a ready session: on the right server, logged in, with our settings.
  */
 import { Socket } from 'node:net'
 import { errorMessage } from '../../../../../common/errors.ts'
@@ -13,7 +13,7 @@ import { encode } from './wire.ts'
 
 type Settings = Readonly<Record<string, string | number>>
 
-/** Never throws, because postgres.js would lose that place in its pool. The socket reports the error. */
+/** Never throws, because postgres.js would lose that slot in its pool. The socket emits the error instead. */
 export async function dial(caller: Caller, settings: Settings): Promise<Socket> {
   try {
     const { wire, key } = await openSession(caller, settings)
@@ -40,7 +40,7 @@ function onStartup(socket: Socket, answer: () => void): Socket {
 
 async function openSession(caller: Caller, settings: Settings): Promise<Login> {
   const login = await chooseServer(caller)
-  // A pooler lets everybody log in, and then makes them wait.
+  // A pooler accepts every login, and then makes the client wait for a session.
   return await withinTimeout(caller, "no session (is the pooler's pool_size too small?)", async (signal) => {
     signal.addEventListener('abort', login.wire.close)
     try {
@@ -62,10 +62,10 @@ async function applySettings({ wire }: Login, settings: Settings): Promise<void>
   const calls = Object.entries(settings).map(
     ([name, value]) => `set_config(${literal(name)}, ${literal(String(value))}, false)`,
   )
-  // A pooler may pass on a session that it has not cleaned.
+  // A pooler may reuse a session without resetting it.
   await wire.ask(`reset role; select ${calls.join(', ')}`).catch((error: unknown) => {
     if (isConnectionLost(error)) throw error
-    // Without the server's code, which callers would take for a verdict on their own statement.
+    // Omit the SQLSTATE, which callers would attribute to their own statement.
     const isUnknown = (error as { code?: unknown }).code === '42704'
     const what = isUnknown
       ? 'the URL has a parameter that neither Mailscout nor PostgreSQL knows'

@@ -1,4 +1,4 @@
-/** From an address to a session on one server: TLS as `sslmode` says, then authentication. */
+/** Opens a session on one server: TLS according to `sslmode`, then authentication. */
 import { createHash } from 'node:crypto'
 import type { Socket } from 'node:net'
 import { TLSSocket } from 'node:tls'
@@ -31,7 +31,7 @@ export async function logIn(server: Server, caller: Caller): Promise<Login> {
       return { wire, server, key: await startSession(wire, caller) }
     } catch (error) {
       ;(secure ?? plain).destroy()
-      // Only a failed handshake or a rule in pg_hba.conf can turn out differently the other way.
+      // Switching TLS on or off can only help after a failed handshake or a rejection by pg_hba.conf.
       const isHandshake = wantsTls && secure === undefined && !(error instanceof UnreadableFileError)
       const isRule = secure !== null && (error as { code?: unknown }).code === '28000'
       if (failure !== undefined && isRule)
@@ -45,7 +45,7 @@ export async function logIn(server: Server, caller: Caller): Promise<Login> {
 
 async function startSession(wire: Wire, { destination, name }: Caller): Promise<Buffer> {
   const { user, database, options } = destination
-  // PgBouncer refuses nearly every other parameter here. The rest is set once the session has started.
+  // PgBouncer rejects nearly every other startup parameter. The rest are set once the session has started.
   const startup = { user, database, client_encoding: 'UTF8', application_name: name, options }
   const pairs = Object.entries(startup).flatMap(([key, value]) => (value ? [`${key}\0${value}\0`] : []))
   wire.send('', protocolVersion, ...pairs, '\0')
@@ -67,7 +67,7 @@ async function authenticate(wire: Wire, { user, password, tls }: Destination): P
   const certificate = wire.socket instanceof TLSSocket ? wire.socket.getPeerX509Certificate() : undefined
   const hash = certificate && tls.channelBinding !== 'disable' ? certificateHash(certificate) : null
   const isOffered = request === requests.sasl && data.toString().split('\0').includes(boundMechanism)
-  // Before any password is sent.
+  // This must be checked before any password is sent.
   if (tls.channelBinding === 'require' && (!isOffered || hash === null))
     throw new Error(
       `the URL demands channel_binding, but ${

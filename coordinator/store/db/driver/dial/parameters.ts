@@ -1,20 +1,20 @@
-/** The parameters of a connection URL: which are followed, which are harmless, and which are refused. */
+/** The parameters of a connection URL: which are honored, which are ignored, and which are rejected. */
 import type { SecureVersion } from 'node:tls'
 
-/** Each reader takes out what it understands. */
+/** Each parser removes the parameters that it handles. */
 export type Parameters = Map<string, string>
 
 export type Tls = {
   /** Whether to use TLS, for each attempt in turn. */
   readonly attempts: readonly boolean[]
   readonly verify: 'nothing' | 'issuer' | 'issuer and name'
-  /** Paths. Without `ca`, the public authorities and those of this machine are trusted. */
+  /** File paths. Without `ca`, the public CAs and this machine's CAs are trusted. */
   readonly files: Readonly<Record<'ca' | 'cert' | 'key' | 'crl', string | undefined>>
   readonly passphrase: string | undefined
   readonly minVersion: SecureVersion | undefined
   readonly maxVersion: SecureVersion | undefined
   readonly sendsName: boolean
-  /** The handshake starts at once, without asking the server (PostgreSQL 17). */
+  /** The TLS handshake starts immediately, without an SSLRequest (PostgreSQL 17). */
   readonly isDirect: boolean
   readonly channelBinding: 'disable' | 'prefer' | 'require'
 }
@@ -43,7 +43,7 @@ export function takeNumber(parameters: Parameters, name: string): number | undef
 }
 
 const modes = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'] as const
-/** As the Node drivers read them. */
+/** Interpreted the same way as by the Node drivers. */
 const modeAliases = new Map([
   ['true', 'verify-full'],
   ['1', 'verify-full'],
@@ -58,7 +58,7 @@ export function readTls(parameters: Parameters): Tls {
   const asked = takeChoice(parameters, 'sslmode', modes) ?? 'prefer'
   const root = take(parameters, 'sslrootcert')
   const ca = root === 'system' ? undefined : root
-  // Anybody can get a certificate from a public authority, so only its name proves anything.
+  // Anybody can get a certificate from a public CA, so the host name must be verified too.
   const mode = root === 'system' || (asked === 'verify-ca' && ca === undefined) ? 'verify-full' : asked
   const channelBinding = takeChoice(parameters, 'channel_binding', ['disable', 'prefer', 'require'])
   const isDirect = takeChoice(parameters, 'sslnegotiation', ['postgres', 'direct']) === 'direct'
@@ -87,7 +87,9 @@ export function readTls(parameters: Parameters): Tls {
   }
 }
 
-/** They tune other clients, or what Mailscout tunes itself. With a value: harmless only with that one. */
+/**
+ * Ignored, as they tune other clients or what Mailscout sets itself. `name=value` matches only that value.
+ */
 const harmless = new Set(
   `keepalives keepalives_idle keepalives_interval keepalives_count load_balance_hosts sslcompression
   fallback_application_name gssencmode=disable gssencmode=prefer sslcertmode=allow
@@ -107,7 +109,7 @@ const instead = new Map([
   ['schema', 'Mailscout uses the schema public'],
 ])
 
-/** What is left must be settings of the server, which knows their names. */
+/** The remaining parameters are treated as server settings, and the server validates their names. */
 export function takeSettings(parameters: Parameters): Record<string, string> {
   const left = [...parameters].filter(
     ([name, value]) => !harmless.has(name) && !harmless.has(`${name}=${value}`),
@@ -116,7 +118,7 @@ export function takeSettings(parameters: Parameters): Record<string, string> {
     if (!/^[\w.-]+$/.test(name)) throw new Error('has a parameter with an invalid name')
     const advice = instead.get(name)
     if (advice !== undefined) throw new Error(`has the unsupported parameter ${name}: ${advice}`)
-    // The server would refuse these too, but only after the password has gone out with less protection.
+    // The server would reject these too, but only after the password was sent with weaker protection.
     if (/^(ssl|tls|gss|krb|channel|require)/i.test(name))
       throw new Error(
         `has the unknown parameter ${name}: use sslmode, sslrootcert, sslcert, sslkey or channel_binding`,

@@ -1,4 +1,4 @@
-/** Tells a pooler that gives each client its own session from one that shares sessions between clients. */
+/** Detects whether a pooler gives each client its own session or shares sessions between clients. */
 import { WrongSessionError } from '../../errors.ts'
 import { type Caller, type Login, logIn } from './login.ts'
 
@@ -10,11 +10,11 @@ const askProcess = ({ wire }: Login) => wire.ask('select pg_backend_pid()')
 /** Runs before the role is set, which would otherwise stay behind in a session that others use. */
 export async function refuseSharedSessions(login: Login, caller: Caller): Promise<void> {
   const own = await askProcess(login)
-  // A pooler makes up the process id that it announces.
+  // A pooler announces a fake process id, so a match means a direct connection.
   if (Number(own) === login.key.readUInt32BE()) return
   // Some proxies share a session only until it has a setting.
   await login.wire.ask('set jit = off')
-  // In transaction mode a pooler hands out its sessions in turn, or the one that was used last.
+  // In transaction mode, a pooler hands out its sessions round-robin or reuses the most recent one.
   const seen = [await askProcess(login), await askProcess(login)]
   const others = await processOfSecondClient(login, caller)
   seen.push(await askProcess(login))

@@ -6,7 +6,7 @@ import { int32, type Wire } from './wire.ts'
 
 export const boundMechanism = 'SCRAM-SHA-256-PLUS'
 
-/** `unoffered`: we could bind, and say so, so that the server notices if its offer was removed on the way. */
+/** `unoffered`: we support binding and say so, which lets the server detect that its offer was stripped. */
 export type Binding = Buffer | 'unoffered' | 'none'
 
 const hmac = (key: Buffer, text: string) => createHmac('sha256', key).update(text).digest()
@@ -29,7 +29,7 @@ export async function scram(wire: Wire, password: string, binding: Binding): Pro
   const challenge = await expectStep(wire, 11)
   const [, joined = '', salt = '', rounds] = /^r=([^,]+),s=([^,]+),i=(\d{1,7})(?:,|$)/.exec(challenge) ?? []
   if (!joined.startsWith(nonce)) throw new Error('the server sent an invalid SCRAM challenge')
-  // The part of SASLprep (RFC 4013) that changes passwords which people use.
+  // The only part of SASLprep (RFC 4013) that affects realistic passwords.
   const prepared = password.normalize('NFKC')
   const salted = await promisify(pbkdf2)(prepared, Buffer.from(salt, 'base64'), Number(rounds), 32, 'sha256')
   const channel = Buffer.concat([Buffer.from(header), ...(isBound ? [binding] : [])])
@@ -51,7 +51,7 @@ async function expectStep(wire: Wire, step: number): Promise<string> {
   return body.toString('utf8', 4)
 }
 
-/** By the hash function of its signature. Null if Node does not name one, as for Ed25519 and RSA-PSS. */
+/** Uses the signature's hash function. Null if Node does not name one, as for Ed25519 and RSA-PSS. */
 export function certificateHash(certificate: X509Certificate): Buffer | null {
   const name = /sha(1|224|256|384|512)|md5/i.exec(certificate.signatureAlgorithm ?? '')?.[0].toLowerCase()
   if (name === undefined) return null

@@ -13,13 +13,13 @@ const sslRequest = Buffer.concat([int32(8), int32(80_877_103)])
 export async function openSocket({ host, port }: Server, signal: AbortSignal): Promise<Socket> {
   signal.throwIfAborted()
   const socket = host.startsWith('/') ? connect(`${host}/.s.PGSQL.${port}`) : connect(port, host)
-  // Whoever waits for the socket gets the error. Between two waits it must not end the process.
+  // Code that awaits the socket gets the error. Between two awaits, an error must not crash the process.
   socket.on('error', () => {})
   await orDestroy(socket, once(socket, 'connect', { signal }))
   return socket
 }
 
-/** Returns null if the server offers no TLS. The socket can then be used as it is. */
+/** Returns null if the server offers no TLS. The plain socket is then still usable. */
 export function startTls(socket: Socket, { host }: Server, tls: Tls, signal: AbortSignal) {
   const start = async (): Promise<Socket | null> => {
     const options = await tlsOptions(host, tls)
@@ -46,8 +46,8 @@ async function offersTls(socket: Socket, signal: AbortSignal): Promise<boolean> 
   const closed = new Promise<[]>((resolve) => socket.once('close', () => resolve([])))
   const [answer] = (await Promise.race([once(socket, 'data', { signal }), closed])) as [Buffer?]
   const text = answer?.toString('latin1')
-  // Anything more would be unencrypted bytes that pass for the server's (CVE-2021-23222). A server that
-  // cannot take the connection sends an error here, which is not shown for the same reason.
+  // Extra bytes would be unencrypted data posing as the server's (CVE-2021-23222). A server that cannot
+  // accept the connection sends an error here, which is not shown for the same reason.
   if (text !== 'S' && text !== 'N') throw closedError()
   return text === 'S'
 }
@@ -80,5 +80,5 @@ async function tlsOptions(host: string, tls: Tls): Promise<ConnectionOptions> {
   }
 }
 
-/** A mistake in the URL, and so no reason to go on without TLS. */
+/** A mistake in the URL, so it must not cause a fallback to plaintext. */
 export class UnreadableFileError extends Error {}

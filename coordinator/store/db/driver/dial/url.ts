@@ -1,6 +1,7 @@
 /**
- * Reads a PostgreSQL connection URL as libpq does (PostgreSQL manual, "Connection Strings"). Error messages
- * follow the name of the setting, and quote no value, because any part of a mistyped URL may be the password.
+ * Parses a PostgreSQL connection URL as libpq does (PostgreSQL manual, "Connection Strings"). Error messages
+ * are appended to the setting's name. They quote no value, because any part of a mistyped URL may be the
+ * password.
  */
 import { userInfo } from 'node:os'
 import {
@@ -13,7 +14,7 @@ import {
   takeSettings,
 } from './parameters.ts'
 
-/** A host that starts with a slash is the folder of a socket. */
+/** A host that starts with a slash is the folder of a Unix socket. */
 export type Server = { readonly host: string; readonly port: number }
 
 const targets = ['any', 'read-write', 'primary', 'read-only', 'standby', 'prefer-standby'] as const
@@ -25,11 +26,11 @@ export type Destination = {
   readonly database: string
   readonly target: (typeof targets)[number]
   readonly tls: Tls
-  /** For each server, until it is ready for statements. */
+  /** The time each server gets to become ready for statements. */
   readonly connectMsMax: number
   /** Command-line options for the server. Some providers' proxies route by them. */
   readonly options: string | undefined
-  /** Run-time settings of the server, which take the place of ours. */
+  /** Server run-time settings, which override ours. */
   readonly settings: Readonly<Record<string, string>>
   readonly driver: { readonly prepare: boolean; readonly max_lifetime?: number }
 }
@@ -64,10 +65,10 @@ export function readDestination(parameters: Parameters): Destination {
     user,
     password: take(parameters, 'password') ?? '',
     database: take(parameters, 'dbname') ?? user,
-    // A coordinator must write, so `any` of several servers is the one that can.
+    // A coordinator must write, so with several servers `any` means the writable one.
     target: target === 'any' && servers.length > 1 ? 'read-write' : target,
     tls: readTls(parameters),
-    // While we wait for a silent server, another one may become the primary.
+    // Shorter with several servers, because another may become the primary while we wait for a dead one.
     connectMsMax: 1000 * (takeNumber(parameters, 'connect_timeout') || (servers.length > 1 ? 4 : 10)),
     options: take(parameters, 'options'),
     driver: {
@@ -85,7 +86,7 @@ function parametersOf(url: string): Parameters {
   const parts = shape.exec(url)
   if (parts === null) throw malformed()
   const [, login = '', hostList = '', path = '', query = '', fragment = ''] = parts
-  // The real host comes later: a /, ? or # in the password has ended the first part early.
+  // An unescaped /, ? or # in the password has ended the authority early, so the real host comes later.
   if (/@[^&?]*\//.test(`${path}?${query}?${fragment}`)) throw malformed()
   const [user = '', ...password] = login.split(':')
   const hosts = hostList.split(',').map((entry) => {
@@ -109,7 +110,7 @@ function parametersOf(url: string): Parameters {
   const parameters = new Map(
     [...written, ...pairs].filter(([, value]) => value !== '').map(([name, value]) => [name, decode(value)]),
   )
-  // Other drivers' name for it. The standard name wins.
+  // Other drivers' name for `sslmode`. The standard name wins.
   const ssl = take(parameters, 'ssl')
   if (ssl !== undefined && !parameters.has('sslmode')) parameters.set('sslmode', ssl)
   return parameters

@@ -1,9 +1,9 @@
-/** As much of PostgreSQL's protocol as it takes to prepare a connection (manual, "Message Formats"). */
+/** Just enough of PostgreSQL's protocol to set up a connection (manual, "Message Formats"). */
 import type { Socket } from 'node:net'
 
 export type Message = { type: string; body: Buffer }
 
-/** Nothing that we ask for comes near it. Another protocol's greeting, read as a length, is far above. */
+/** Far above any expected response, and far below another protocol's greeting misread as a length. */
 const messageBytesMax = 65_536
 
 export function int32(value: number): Buffer {
@@ -18,7 +18,7 @@ export function encode(type: string, ...parts: (Buffer | string)[]): Buffer {
   return Buffer.concat([Buffer.from(type), int32(body.length + 4), body])
 }
 
-/** `code`: what faults.ts judges it by. */
+/** ../../errors.ts classifies the error by `code`. */
 export const codedError = (code: string, message: string): Error =>
   Object.assign(new Error(message), { code })
 
@@ -31,7 +31,7 @@ export class Wire {
   #wake = () => {}
   #hasSession = false
 
-  /** `signal` closes the connection, until `release`. */
+  /** Aborting `signal` closes the connection, until `release` is called. */
   constructor(socket: Socket, signal: AbortSignal) {
     this.socket = socket
     this.#signal = signal
@@ -44,7 +44,7 @@ export class Wire {
     this.socket.write(encode(type, ...parts))
   }
 
-  /** Throws if the server sends an error. Skips notices and reports of settings. */
+  /** Throws if the server sends an error. Skips NoticeResponse and ParameterStatus messages. */
   async next(): Promise<Message> {
     for (;;) {
       const message = this.#take()
@@ -74,14 +74,14 @@ export class Wire {
     return value
   }
 
-  /** For another reader. */
+  /** Detaches from the socket, so that another reader can take over. */
   release(): Socket {
     this.#signal.removeEventListener('abort', this.close)
     return this.socket.off('data', this.#onData).off('close', this.#onClose)
   }
 
   readonly close = (): void => {
-    // The server logs a session that ends without a goodbye, and a login that ends with one.
+    // The server logs a session that ends without Terminate, but also an unfinished login that ends with it.
     if (this.#hasSession && this.socket.writable) this.send('X')
     this.socket.destroy()
   }
