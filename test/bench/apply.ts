@@ -1,6 +1,6 @@
 /**
- * `mailscout apply` with 10,000 monitors: created, then all changed, then partly deleted. Meanwhile
- * another customer's servers fail (outages.ts). The floor is the delay of their alerts while idle.
+ * `mailscout apply` with 10,000 monitors: created, then all changed, then partly deleted. Meanwhile another
+ * customer's servers fail (outages.ts). The baseline is that customer's alert delay on an idle coordinator.
  */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'

@@ -1,7 +1,7 @@
 /**
- * `bytes-per-result`: the disk space of a passing result, with indexes and shared rows, beside the same
- * results in the full form. Real probes test the lab's Postfix and Dovecot. Their results are then repeated
- * for a week of many monitors, in the order of their arrival, because that decides how full index pages get.
+ * `bytes-per-result`: the disk space of a passing result, including indexes and shared rows, compared with
+ * the same results in full form. Real probes test the lab's Postfix and Dovecot. Their results are then
+ * replayed for many monitors over a week, in arrival order, because that determines how full index pages get.
  */
 import { randomBytes } from 'node:crypto'
 import { minuteMs } from '../../common/durations.ts'
@@ -20,7 +20,7 @@ const bytesMax = 275
 const samplesPerLocation = 3
 const [customers, monitorsPerCustomer] = [20, 3]
 const periodMs = 20 * minuteMs
-/** A week, but for the last slot, whose tests would start in the next. */
+/** One week minus the last slot, whose tests would start in the next week. */
 const slots = 503
 const times = ['slot_at', 'started_at', 'sent_at', 'returned_at', 'finished_at', 'stamp_at'] as const
 
@@ -36,7 +36,7 @@ export async function benchBytesPerResult(): Promise<Row[] | string> {
   })
 }
 
-/** By the name of a row, the scheduled passes of each of its monitors. */
+/** Returns the passing scheduled results of each monitor, keyed by benchmark row. */
 async function collectSamples(): Promise<Record<string, Sample[][]>> {
   removeLeftovers()
   const runId = String(process.pid)
@@ -99,7 +99,7 @@ async function measure(sql: Sql, row: string, samples: Sample[][]): Promise<Row>
   }
 }
 
-/** For each result. */
+/** Sizes are per result. */
 async function sizeOf(sql: Sql, table: string, count: number) {
   const { rows, indexes } = only(
     await sql<{ rows: number; indexes: number }[]>`
@@ -142,7 +142,7 @@ async function storeWeek(sql: Sql, samples: Sample[][]): Promise<number> {
   return count
 }
 
-/** With a new queue id, and with the readings of NTP that the lab's probes do without. */
+/** Copies a result with a new queue id, and adds the NTP readings that the lab's probes lack. */
 function repeated(sample: Sample, startedMs: number): AdmittedResult {
   const moved = times.map((name) => [name, sample[name] && sample[name] + startedMs - sample.started_at])
   const server_words = (sample.detail.server_words ?? '').replace(/(?<=queued as )\w+/, ({ length }) =>

@@ -1,6 +1,6 @@
 /**
- * `probe-connection-memory`: by how much the resident memory of a coordinator grows for a probe with an open
- * session and no monitors, beside a bare `ws` server. The first connections warm both up and are not counted.
+ * `probe-connection-memory`: the coordinator's resident memory per connected probe without monitors, compared
+ * with a bare `ws` server. The first connections are a warm-up and are not counted.
  */
 import { once } from 'node:events'
 import { WebSocket } from 'ws'
@@ -9,7 +9,7 @@ import { median, type Row } from './report.ts'
 import { type Enrolled, enrolProbes, SimulatedProbe } from './simulated-probe.ts'
 
 const [warmUps, counted, atOnce] = [2000, 8000, 10]
-/** Both figures differ by a tenth from run to run. */
+/** Both figures vary by 10% between runs. */
 const runs = 5
 
 async function kibEach(

@@ -1,4 +1,6 @@
-/** A real coordinator in a process of its own, on its embedded PostgreSQL, and what both of them cost. */
+/**
+ * Runs a real coordinator in its own process on embedded PostgreSQL, and measures the resource use of both.
+ */
 import { chmodSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createApi } from '../../bin/api.ts'
@@ -15,7 +17,7 @@ const key = 'the-key-of-the-operator-of-this-measurement'
 
 export type Usage = { pid: number; rss: number; heap: number }
 
-/** `main`: a program that listens on PORT and then says `ready`. */
+/** `main` is a program that listens on PORT and then prints `ready`. */
 export async function startMeasured(main: string, ready: string, settings: Record<string, string> = {}) {
   const printed: string[] = []
   const directory = temporaryDirectory()
@@ -65,7 +67,7 @@ export type Coordinator = Awaited<ReturnType<typeof startCoordinator>>
 function cpuMsWithChildren(root: number): number {
   const processes = readdirSync('/proc').flatMap((pid) => {
     try {
-      // proc(5): the parent is field 4; its own ticks and those of children that have ended are 14 to 17.
+      // proc(5): field 4 is the parent; fields 14 to 17 are the ticks of the process and its exited children.
       const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')
         .replace(/^.*\) /, '')
         .split(' ')

@@ -1,4 +1,4 @@
-/** The overview in Chromium with an empty cache: when it can be used, and how much script that took. */
+/** Loads the overview in Chromium with an empty cache, and measures time to interactive and script size. */
 import { chromiumPath, launchChromium, noChromium } from '../support/chromium.ts'
 import { againstGoal, type Row } from './report.ts'
 
@@ -17,11 +17,11 @@ export async function benchOverview(link: string): Promise<Row[]> {
     await page.waitForFunction(
       () => Reflect.get(globalThis, 'document').querySelectorAll('.monitor-table tbody tr').length >= 50,
     )
-    // After the next frame the rows are drawn, and keys are heard again.
+    // After the next frame, the rows are drawn and the page handles key presses again.
     usableMs.push(
       await page.evaluate('new Promise((done) => requestAnimationFrame(() => done(performance.now())))'),
     )
-    // All pages share the one script.
+    // All pages share one script.
     scriptKb.push(
       await page.evaluate(`performance.getEntriesByType('resource').filter(({ name }) => name.endsWith('.js'))
       .reduce((sum, { encodedBodySize }) => sum + encodedBodySize / 1000, 0)`),

@@ -1,7 +1,7 @@
 /**
- * `dashboard-queries`: what the pages of the dashboard ask, with 10,000 monitors of 400 customers, nearly all
- * of them well, and the roll-ups of a year. The figure is the p99 of the slowest request, from the request to
- * the complete answer, without the network. Each run asks about another monitor and customer.
+ * `dashboard-queries`: the dashboard's requests, with 10,000 mostly healthy monitors of 400 customers and a
+ * year of roll-ups. The figure is the p99 of the slowest request, up to the complete response and excluding
+ * the network. Each run queries a different monitor and customer.
  */
 
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
@@ -84,7 +84,7 @@ const questions = [
 
 export async function benchDashboardQueries(): Promise<Row[]> {
   const folder = mkdtempSync(join(tmpdir(), 'mailscout-bench-'))
-  // Otherwise the database of root would go elsewhere, and be left there.
+  // Otherwise, when run as root, the database would be created elsewhere and left behind.
   chmodSync(folder, 0o755)
   const embedded = await startEmbeddedPostgres({
     dataDir: folder,

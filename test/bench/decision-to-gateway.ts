@@ -1,7 +1,7 @@
 /**
- * From the start of the transaction that decides to alert until the SMS gateway or the webhook has the
- * request. A real coordinator takes an escalation step every 50 ms. The floor is what no sender can do
- * without: one commit that notifies, and one request on a new connection.
+ * Measures from the start of the alerting transaction until the SMS gateway or webhook receives the request.
+ * A real coordinator runs an escalation step every 50 ms. The baseline is the minimum for any sender: one
+ * commit with a NOTIFY, and one request on a new connection.
  */
 import { once } from 'node:events'
 import { createServer, request } from 'node:http'
@@ -52,7 +52,7 @@ export async function benchDecisionToGateway(): Promise<Row[]> {
     await measure(warmUp, 0)
     const alone = await measure(decisions, 1)
     const floor = await measureFloor(coordinator, origin)
-    // It lasts long enough to include their first attempts, their time-outs and their retries.
+    // Runs long enough to include the hanging destinations' first attempts, timeouts and retries.
     const beside = await measure(decisions, 2, [hanging])
     const row = (name: string, ours: number, mostMs: number): Row => ({
       ...{ row: name, ours, floor, ratio: ours / floor, unit: 'ms', runs: 1 },
@@ -67,7 +67,7 @@ export async function benchDecisionToGateway(): Promise<Row[]> {
   }
 }
 
-/** One customer, so that the hanging destinations also compete for its share. */
+/** Uses one customer, so that the hanging destinations also compete for its share. */
 async function setUp({ api, admin }: Coordinator, origin: string) {
   type Made = { id: string }
   const customer = await api.post<Made>('/v1/customers', { name: 'Bench', service_level: 'standard' })

@@ -1,7 +1,7 @@
 /**
- * `growth`: one coordinator and its PostgreSQL with ever more monitors that are well, each tested every 20
- * minutes from three simulated probes, and surveyed every hour. The floor is the CPU time of the size before,
- * grown in proportion. GROWTH_SIZES names other sizes.
+ * `growth`: one coordinator and its PostgreSQL with an increasing number of healthy monitors. Three simulated
+ * probes test each every 20 minutes, with an hourly route check. The baseline is the CPU time of the previous
+ * size, scaled linearly. GROWTH_SIZES overrides the sizes.
  */
 import { setTimeout as pause } from 'node:timers/promises'
 import { systemRuntime as runtime } from '../../common/runtime.ts'
@@ -13,7 +13,7 @@ import { median, type Row } from './report.ts'
 import { enrolProbes, SimulatedProbe } from './simulated-probe.ts'
 
 const sizes = (process.env.GROWTH_SIZES ?? '1000,10000,100000,1000000').split(',').map(Number)
-/** Three probes hold so many. Beyond it there are more probes, and their assignments are loaded by SQL. */
+/** Monitors per group of three probes. Larger sizes add probes, whose assignments are loaded by SQL. */
 const groupSize = 100_000
 const [idleS, busyS] = [20, 30]
 const waitSMax = 900
@@ -114,7 +114,7 @@ async function load(sql: Sql, monitors: number, groups: number): Promise<void> {
   await sql`vacuum analyze`
 }
 
-/** Each probe reports once a second, at a moment of its own. Returns how to end that. */
+/** Each probe reports once a second, at its own offset. Returns a function that stops them. */
 function startTesting(probes: SimulatedProbe[]): () => void {
   const testedMs = probes.map(() => runtime.wallMs())
   let turn = 0
@@ -138,7 +138,7 @@ const questions = {
   customers: '/v1/customers',
 }
 
-/** Asks the API until `isDone`: how long that took, and the median time of each answer. */
+/** Polls the API until `isDone`. Returns the total time and the median time of each request. */
 async function ask({ api }: Coordinator, isDone: () => boolean) {
   const startedMs = runtime.monotonicMs()
   const asked = Object.entries(questions).map(([name, path]) => ({ name, path, times: [] as number[] }))

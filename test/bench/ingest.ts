@@ -1,8 +1,8 @@
 /**
- * `ingest`: results per second from signed frames to committed rows, handled as by the probe link. The floor
- * is a bare batched INSERT by postgres.js of the same results into `full_results`, with the same ON CONFLICT,
- * batch size and concurrency. Each lane is a separate probe, because the frames of one probe are handled one
- * after the other.
+ * `ingest`: results per second from signed frames to committed rows, handled as on the probe link. The
+ * baseline is a bare batched INSERT by postgres.js of the same results into `full_results`, with the same ON
+ * CONFLICT, batch size and concurrency. Each lane is a separate probe, because one probe's frames are handled
+ * in sequence.
  */
 
 import { silentLogger } from '../../common/log.ts'
@@ -38,7 +38,7 @@ async function measure(database: Database, admin: Sql): Promise<Row> {
   await admin`analyze`
   const ours: number[] = []
   const floor: number[] = []
-  // In turn, so that a drift of the machine affects both alike. The first round is a warm-up.
+  // Alternate, so that drift in machine speed affects both equally. The first round is a warm-up.
   for (let run = 0; run <= runs; run++) {
     const frames = await Promise.all(
       world.probes.map((probe) => Promise.all(eachBatch(() => sealedFrame(world, probe)))),
@@ -67,7 +67,7 @@ async function measure(database: Database, admin: Sql): Promise<Row> {
 
 const eachBatch = <T>(make: () => T): T[] => Array.from({ length: batchesPerLane }, make)
 
-/** All lanes at once; each handles its own work in order. */
+/** Runs the lanes concurrently, each in its own order. */
 async function perSecond<T>(
   world: World,
   work: T[][],
@@ -125,7 +125,7 @@ async function sealedFrame(world: World, { key }: BenchProbe): Promise<string> {
 type BenchProbe = { id: string; key: KeyPair }
 type World = { customerId: string; probes: BenchProbe[]; monitorIds: string[]; epochMs: number; next: number }
 
-/** So short that a slot has just begun whenever a result is made. */
+/** Short enough that every result belongs to a slot that has just begun. */
 const periodMs = 1000
 
 function makeResults(world: World): TestResult[] {
@@ -154,7 +154,7 @@ async function bareInsert(
   await sql`insert into full_results ${sql(rows as never)} on conflict do nothing`
 }
 
-/** Ten thousand monitors of one customer, all held by every probe, quiet. */
+/** Creates 10,000 healthy monitors for one customer, each assigned to every probe. */
 async function seed(database: Database): Promise<World> {
   const id = () => uuidv7(systemRuntime)
   const [levelId, customerId] = [id(), id()]

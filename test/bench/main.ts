@@ -1,5 +1,6 @@
 /**
- * `npm run bench [-- --json] [row …]`: every figure as a ratio to a floor or a peer measured in the same run.
+ * `npm run bench [-- --json] [row …]`: reports each figure as a ratio to a baseline or peer from the same
+ * run.
  */
 
 import { benchApply } from './apply.ts'
@@ -20,7 +21,7 @@ import { serviceBenches } from './services.ts'
 import { benchStatusPage } from './status-page.ts'
 import { benchWorstCustomer } from './worst-customer.ts'
 
-/** Its rows, or the reason why they cannot be measured here. */
+/** Returns the rows, or the reason why they cannot be measured here. */
 type Bench = () => Promise<Row | Row[] | string>
 
 const benches: Record<string, Bench> = {

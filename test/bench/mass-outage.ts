@@ -14,7 +14,7 @@ import { againstGoal, type Row } from './report.ts'
 import { enrolProbes, SimulatedProbe } from './simulated-probe.ts'
 
 const size = { monitors: 10_000, customers: 400, resultsPerLocation: 0, pastIncidents: 0 }
-/** For the assignments to reach the probes. */
+/** Time for the assignments to reach the probes. */
 const leadS = 60
 const waitSMax = 900
 

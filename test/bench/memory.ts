@@ -23,7 +23,7 @@ export const pssMb = (pid: number): number =>
 
 export const familyMb = (pid: number): number => family(pid).reduce((sum, one) => sum + pssMb(one), 0)
 
-/** The same in two parts. */
+/** The PSS, split into PostgreSQL and Node. */
 export function partsMb(pid: number): { postgres: number; node: number } {
   const parts = { postgres: 0, node: 0 }
   for (const one of family(pid))

@@ -1,6 +1,6 @@
 /**
- * `orders`: the time until the three real probes of a trial follow the orders for 10,000 new monitors. They
- * send the first test mails meanwhile, on the same machine. The goal takes the place of a floor.
+ * `orders`: the time until the demo's three real probes have applied the assignments for 10,000 new monitors.
+ * Meanwhile they send the first test messages, on the same machine. The goal serves as the baseline.
  */
 import { chmodSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -23,7 +23,7 @@ export const benchLevel = {
 }
 export const secret = `whsec_${Buffer.alloc(24, 'bench').toString('base64')}`
 
-/** An entry of a configuration. */
+/** A customer entry for a configuration file. */
 export const customerOf = ({ webhook }: Outages, name: string, monitors: object[], timeout_s: number) => ({
   ...{ name, service_level: benchLevel.name },
   contacts: [{ name: 'Hook', methods: [{ kind: 'webhook', address: webhook, secret }] }],
@@ -33,7 +33,7 @@ export const customerOf = ({ webhook }: Outages, name: string, monitors: object[
 
 export function watchedCustomer(outages: Outages, timeout_s: number) {
   const monitors = outages.targets.map(({ host }) => ({
-    // `legacy_tls` keeps them away from probes that exist only as rows, which report no abilities.
+    // `legacy_tls` prevents assignment to probes that exist only as rows, which report no abilities.
     ...{ name: host, kind: 'smtp', target: { host, port: outages.port, tls: 'none', legacy_tls: true } },
     ...{ period_s: 3, retest_wait_s: 1, hard_confirm_s: 0 },
   }))
@@ -65,7 +65,7 @@ export async function startOutages() {
   await once(receiver.listen(0, '127.0.0.1'), 'listening')
   const port = await freePort()
   const broken = new Set<string>()
-  // In one domain: failures of several would cast doubt on the probe, and wait for its self-check.
+  // Use one domain: failures in several would make the probe suspect and wait for its self-check.
   const targets = Array.from({ length: servers }, (_, index) => ({
     host: `mx${index}.watched.example`,
     address: `127.0.1.${index + 1}`,

@@ -2,7 +2,7 @@ import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
 import type { TestResult } from '../../common/wire/results.ts'
 import { startUptimeOf, uptimeOf } from '../support/uptime.ts'
 
-/** The result of a slot whose mail came back, as large as a real one. */
+/** A passing scheduled result of realistic size. */
 export function passedTest(monitor_id: string, slot: number, startedMs: number): TestResult {
   return {
     id: uuidv7(systemRuntime),

@@ -1,9 +1,8 @@
 /**
- * `probe-cpu-round-trip`: the CPU time that a round trip costs the testing machine, in all processes there,
- * beside Nagios check_email_delivery. Both send to the same customer's Postfix in turn, where a
- * .forward sends the mail on: ours to the responder, which returns it to the probe's own SMTP inbox; theirs
- * to a mailbox that the plugin reads over IMAPS. Ours includes the deliverability checks, with a domain for
- * each monitor.
+ * `probe-cpu-round-trip`: the CPU time per round trip across all processes of the testing machine, compared
+ * with Nagios check_email_delivery. Both send to the same Postfix in turn, where a .forward passes the
+ * message on: ours to the responder, which replies to the probe's SMTP inbox; the plugin's to a mailbox that
+ * it reads over IMAPS. Our figure includes the deliverability checks, with one domain per monitor.
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -26,7 +25,7 @@ const peerPackages: readonly Wanted[] = [
 const region: Region = 'eu'
 /** The same kind of probe, but with its DKIM record published. */
 const signingRegion: Region = 'us'
-/** Four tests a second, as with 5,000 monitors of the default period. */
+/** Four tests a second, as with 5,000 monitors at the default interval. */
 const addresses = 8
 const monitorsPerAddress = 30
 const settings = { period_s: 60, timeout_s: 30, slow_s: 10, retest_wait_s: 30, open_period_s: 60 }
@@ -37,8 +36,7 @@ const peerRuns = 9
 const withinMs = 180_000
 const ratioMax = 1 / 40
 /**
- * The responder runs permanently in the lab. If it were started for each mail, it would take time from the
- * machine that is measured.
+ * This responder runs as a daemon. Starting one per message would take CPU time from the measured machine.
  */
 const referenceAddress = 'scout@reference.test'
 /** Clock ticks a second in /proc/PID/stat: 100 on every Linux that Node runs on. */
@@ -67,7 +65,7 @@ export async function benchProbeCpu(): Promise<Row | string> {
 }
 
 async function measure(lab: Lab, mailscout: Mailscout): Promise<Row> {
-  // Alone, before the machine has anything else to do: on busy cores the same work counts for more time.
+  // Measure while the machine is otherwise idle: the same work takes more CPU time on busy cores.
   const peer = await preparePeer(lab)
   await peer()
   const peerMs: number[] = []
@@ -132,7 +130,7 @@ async function measure(lab: Lab, mailscout: Mailscout): Promise<Row> {
   }
 }
 
-/** How many mails came back to the probe in time. */
+/** Counts the replies that reached the probe in time. */
 async function returnsIn(lab: Lab, of: Region, fromMs: number, toMs = Date.now()): Promise<number> {
   const sql = `select count(*) from results where region = '${of}' and outcome = 'ok'
     and returned_at >= to_timestamp(${fromMs / 1000}) and returned_at < to_timestamp(${toMs / 1000})`

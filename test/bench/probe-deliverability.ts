@@ -1,4 +1,4 @@
-/** The deliverability work of the probes in `probe-cpu-round-trip`, in the proportion of real use. */
+/** Generates the probes' deliverability work for `probe-cpu-round-trip`, in realistic proportion. */
 import { appendFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -6,7 +6,7 @@ import type { Lab } from '../system/lab/lab.ts'
 import type { Mailscout, Region } from '../system/lab/mailscout.ts'
 import { until } from '../system/lab/until.ts'
 
-/** At the default period of 20 min, the hour between two checks of a domain is three periods. */
+/** A domain is checked hourly, which is three default intervals of 20 min. */
 const periodsPerCheck = 3
 const locations = 3
 const stepMs = 3000
@@ -14,8 +14,8 @@ const stepMs = 3000
 type Dkim = { name: string; value: string; signing: boolean }
 
 /**
- * Publishes the DKIM record of one probe, and DMARC for the customer. Returns a function that says whether
- * that probe signs yet.
+ * Publishes the DKIM record of one probe, and DMARC for the customer. Returns a function that checks whether
+ * that probe has started signing.
  */
 export async function publishRecords(lab: Lab, { api }: Mailscout, region: Region, customerDomain: string) {
   const { data } = await api.get<{ data: { id: string; region: string }[] }>('/v1/probes')
@@ -30,14 +30,14 @@ export async function publishRecords(lab: Lab, { api }: Mailscout, region: Regio
 }
 
 /**
- * Makes each domain due once in three periods, until `signal` aborts. The coordinator then asks one location,
+ * Makes each domain due every three intervals, until `signal` aborts. The coordinator then asks one location,
  * which checks the domain and authenticates its next reply.
  */
 export async function paceChecks(lab: Lab, domains: number, periodS: number, signal: AbortSignal) {
   const perStep = Math.round((domains * stepMs) / (periodsPerCheck * periodS * 1000))
   const startedMs = Date.now()
   for (let step = 0; !signal.aborted; step++) {
-    // Domains that were created together would all turn to the same location.
+    // Domains that were created together would otherwise all use the same location.
     const sql = `update domains set due_at = now(), ask_all = false,
         last_probe_id = (select id from probes order by id offset ${step % locations} limit 1)
       where id in (select id from domains where customer_id is not null order by asked_at limit ${perStep})`
@@ -56,7 +56,7 @@ export async function firstChecksDone(lab: Lab, periodS: number): Promise<void> 
   await pause(periodS * 1000)
 }
 
-/** At all locations together. */
+/** Summed over all locations. */
 export async function checksSince(lab: Lab, sinceMs: number): Promise<string> {
   const count = (table: string, column: string) =>
     lab.database.query(

@@ -1,6 +1,6 @@
 /**
  * `report`: one customer's report on 1,000 monitors from a real coordinator, from the request to the complete
- * page. Each monitor is tested from three locations, and the customer's days do not begin with those of UTC.
+ * page. Each monitor is tested from three locations, and the customer's time zone is offset from UTC.
  */
 import { addMonths, monthAt } from '../../coordinator/core/reports/period.ts'
 import { addLargeInstallation } from '../support/large-installation.ts'

@@ -1,4 +1,4 @@
-/** A row of the benchmark: our figure beside a floor or a peer measured in the same run. */
+/** A benchmark row: our figure and a baseline (`floor`) or peer measured in the same run. */
 
 export type Row = {
   row: string
@@ -37,7 +37,7 @@ export function print(rows: readonly Row[], asJson: boolean): void {
 const show = (value: number): string =>
   value >= 100 ? Math.round(value).toLocaleString('en') : value.toPrecision(3)
 
-/** Where there is no floor to compare with, the goal takes its place. */
+/** For rows without a baseline: compares with the goal instead. */
 export const againstGoal = (row: string, ours: number, most: number, unit: string, how: string): Row => ({
   row,
   ours,

@@ -1,4 +1,4 @@
-/** `responder-cpu`: what a test mail costs the mail server, beside starting Node with an empty program. */
+/** `responder-cpu`: the mail server's CPU time per test message, compared with an empty Node program. */
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { shProgramPath } from '../../coordinator/api/monitors/responder-files.ts'
@@ -8,7 +8,7 @@ import { median, type Row } from './report.ts'
 
 const runs = 5
 const mailsPerRun = 20
-/** What any responder in Node must do, to verify a signature and to send a reply. */
+/** The minimum that any Node responder needs to verify a signature and send a reply. */
 const leastProgram = "require('node:crypto'); require('node:child_process').spawnSync('./sendmail')"
 
 export async function benchResponderCpu(): Promise<Row[]> {
@@ -46,7 +46,7 @@ function rowOf(row: string, ours: number, floor: number, most: number): Row {
   return { row, ours, floor, ratio, goal: `at most ${most}`, met: ratio <= most, unit: 'ms CPU', runs }
 }
 
-/** For one mail, child processes included. */
+/** Per message, including child processes. */
 function cpuMs(site: BuiltResponder, ...command: string[]): number {
   const script = `{ time for _ in {1..${mailsPerRun}}; do "$@" <mail 2>/dev/null; done; } 2>&1`
   const env = { PATH: process.env.PATH, TIMEFORMAT: '%U %S', MAILSCOUT_RESPONDER_CONFIG: 'responder.json' }

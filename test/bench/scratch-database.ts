@@ -8,13 +8,13 @@ import { connect, type Sql } from '../../coordinator/store/db/connection.ts'
 import { type Database, openDatabase } from '../../coordinator/store/db/database.ts'
 import { startEmbeddedPostgres } from '../../coordinator/store/embedded/embedded.ts'
 
-/** An embedded one, unless `url` names another. `admin` may do what only the owner of the tables may. */
+/** Uses an embedded database unless `url` is given. `admin` has the privileges of the tables' owner. */
 export async function withScratchDatabase<T>(
   url: string | undefined,
   work: (database: Database, admin: Sql) => Promise<T>,
 ): Promise<T> {
   const folder = mkdtempSync(join(tmpdir(), 'mailscout-bench-'))
-  // Otherwise the database of root would go elsewhere, and be left there.
+  // Otherwise, when run as root, the database would be created elsewhere and left behind.
   chmodSync(folder, 0o755)
   const embedded =
     url === undefined ? await startEmbeddedPostgres({ dataDir: folder, logger, runtime }) : null

@@ -1,6 +1,6 @@
 /**
- * `serve-memory`: the memory of `mailscout serve` from the built package with 20 monitors, beside an empty
- * Node. It counts Node, its worker processes and all of PostgreSQL.
+ * `serve-memory`: the memory of `mailscout serve` from the built package with 20 monitors, compared with an
+ * empty Node process. It counts Node, its worker processes and all of PostgreSQL.
  */
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'

@@ -1,7 +1,7 @@
 /**
- * `smtp`, `starttls`, `imap`, `imaps`, `pop3`: the CPU time that a check of a service costs the testing
- * machine, and how many it can do a second, beside the Prometheus blackbox exporter. Both ask the same
- * Postfix and Dovecot the same things, in turns.
+ * `smtp`, `starttls`, `imap`, `imaps`, `pop3`: CPU time per service check and checks per second, compared
+ * with the Prometheus blackbox exporter. Both take turns running the same dialogues with the same Postfix and
+ * Dovecot.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { loadavg } from 'node:os'
@@ -27,7 +27,7 @@ const ticksPerSecond = 100
 type Service = Pick<TestPlan, 'kind'> & {
   port: number
   tls: string
-  /** What the exporter's module does: the same dialogue, line by line. */
+  /** The same dialogue for the exporter's module, line by line. */
   dialogue: readonly string[]
   implicitTls?: true
 }
@@ -70,7 +70,7 @@ const services: Record<string, Service> = {
   pop3: { kind: 'pop3', port: 110, tls: 'none', dialogue: ['expect: "^[+]OK"', 'send: "QUIT\\r"'] },
 }
 
-/** A bench for each service. They share a lab, which goes with the process. */
+/** One benchmark per service. They share a lab, which is removed when the process exits. */
 export const serviceBenches: Record<string, () => Promise<Row[] | string>> = Object.fromEntries(
   Object.entries(services).map(([name, service]) => [name, () => bench(name, service)]),
 )
@@ -103,7 +103,9 @@ async function prepare(): Promise<Ground | string> {
   return { lab, exporter: await startExporter(lab) }
 }
 
-/** Plain ports as well, and no new process for each connection: the server is not what is measured. */
+/**
+ * Enables plaintext ports and reuses processes across connections, because the server is not being measured.
+ */
 const dovecotSettings = `protocols = imap pop3
 service imap-login {
   service_count = 0
@@ -183,7 +185,7 @@ async function checkOurselves({ kind, port, tls }: Service, lab: Lab): Promise<M
   return await measured(lab, 'check-service.ts', JSON.stringify(order))
 }
 
-/** The CPU time is that of the exporter, without whoever asks it. */
+/** Counts only the exporter's CPU time, not its client's. */
 async function askExporter(name: string, { port }: Service, lab: Lab, exporter: Program): Promise<Measured> {
   const target = encodeURIComponent(`${lab.returns.hostname}:${port}`)
   const url = `http://127.0.0.1:${exporterPort}/probe?module=${name}&target=${target}`

@@ -1,4 +1,4 @@
-/** A probe that speaks the real link but sends no mail: every slot and every job passes, until `failAt`. */
+/** A probe that uses the real link protocol but sends no mail. Every test and job passes until `failAt`. */
 import { decodeJwt } from 'jose'
 import { WebSocket } from 'ws'
 import { resultsPerBatchMax } from '../../common/limits.ts'
@@ -32,7 +32,7 @@ const bodyOf = <T>(signed: string): T => decodeJwt<{ body: T }>(signed).body
 export class SimulatedProbe {
   /** Resolves with the first manifest. */
   readonly connected: Promise<void>
-  /** Results that were acknowledged, and refused. */
+  /** Counts of acknowledged and rejected results. */
   readonly counts = { taken: 0, refused: 0 }
   readonly #self: Enrolled
   readonly #socket: WebSocket

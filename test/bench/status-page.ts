@@ -23,7 +23,9 @@ const countedMs = 2 * refreshMs
 
 type Target = { port: number; path: (n: number) => string }
 
-/** Asks again as soon as an answer is complete. It parses little, so that the server is the limit. */
+/**
+ * Sends the next request as soon as a response is complete. Parses little, so the server is the bottleneck.
+ */
 async function requestsPerSecond({ port, path }: Target, durationMs: number): Promise<number> {
   const endMs = runtime.monotonicMs() + durationMs
   let answers = 0
@@ -77,7 +79,7 @@ async function compareRates(port: number): Promise<Row> {
   }
 }
 
-/** Counts all statements of the coordinator, those of its background work too. */
+/** Counts all of the coordinator's statements, including background work. */
 async function compareLoads(port: number, relay: DatabaseRelay): Promise<Row> {
   const before = relay.statements
   for (let ms = 0; ms < countedMs; ms += 1000)

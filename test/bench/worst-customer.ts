@@ -15,7 +15,7 @@ import { addWorstCustomer, openIncidents, startAlerts } from './worst-data.ts'
 import { type Request, requestsOf } from './worst-requests.ts'
 
 const outageEveryMs = 15_000
-/** How long its own alerts go out before it is deleted. */
+/** How long the worst customer's alerts are sent before that customer is deleted. */
 const stormMs = 60_000
 /** Reading the memory of all processes takes a core for a good part of a second. */
 const sampleEveryMs = 3000
@@ -109,7 +109,7 @@ async function measure(scale: number) {
   }
 }
 
-/** Data that was loaded at once is followed by minutes of assigning and evaluating it. */
+/** Waits for the minutes of assignment and evaluation that follow a bulk load. */
 async function settle({ cpuMs }: Coordinator): Promise<void> {
   for (let rounds = 0, usedMs = Number.POSITIVE_INFINITY; usedMs > 1500 && rounds < 24; rounds++) {
     const beforeMs = cpuMs()
@@ -119,8 +119,8 @@ async function settle({ cpuMs }: Coordinator): Promise<void> {
 }
 
 /**
- * With the operator's key if the customer's may not. A quick read counts by the faster of two runs, unless it
- * is cached. A worker is started before, because that takes the same time at any size.
+ * Times a request, with the operator's key if the customer's is not allowed. A quick, uncached read counts
+ * the faster of two runs. A worker is started first, because its startup time does not depend on size.
  */
 async function time(
   coordinator: Coordinator,

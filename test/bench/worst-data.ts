@@ -16,7 +16,7 @@ const timeOfDay = (ms: number) => isoTime(ms).slice(11, 16)
 export const monitorsAt = (scale: number) => 20_000 * scale
 const customerName = 'Customer 1'
 
-/** Policies that name the most people, and rotas whose overrides all overlap. */
+/** Policies with the maximum number of people, and rotas whose overrides all overlap. */
 function people(scale: number, sink: string) {
   const [contacts, schedules] = [limits.contacts.max * scale, limits.schedules.max * scale]
   const contact = (index: number) => `Contact ${index % contacts}`
@@ -36,7 +36,7 @@ function people(scale: number, sink: string) {
         ends_at: isoTime(nowMs + (200 - layer) * 24 * hourMs),
       })),
     })),
-    // One is there already.
+    // One already exists.
     escalation_policies: times(limits.escalation_policies.max * scale - 1, (index) => ({
       name: `Policy ${index}`,
       steps: times(20, (step) => ({
@@ -49,11 +49,11 @@ function people(scale: number, sink: string) {
 }
 
 /**
- * Back to back all week. The first few, which begin in six hours, each cover other monitors, so that few
- * monitors have the same ones.
+ * Windows that run back to back all week. The first few start in six hours and cover different monitors, so
+ * that few monitors share the same set.
  */
 function windows(scale: number, monitorIds: readonly string[]) {
-  // One is there already.
+  // One already exists.
   const count = limits.maintenance_windows.max * scale - 1
   const firstMs = Date.now() + 6 * hourMs
   const lengthMs = Math.ceil((24 * 60) / count) * 60_000
@@ -130,7 +130,7 @@ export async function addWorstCustomer({ admin, api }: Coordinator, scale: numbe
   return { id: customer_id, name: customerName, key }
 }
 
-/** A tenth of its monitors go down at one server, which makes them one group for alerting. */
+/** A tenth of the monitors go down at one server, which makes them one group for alerting. */
 export async function openIncidents(
   { admin }: Coordinator,
   customerId: string,

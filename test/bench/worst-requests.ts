@@ -10,7 +10,9 @@ type Customer = { id: string; name: string }
 const absent = '01930000-0000-7000-8000-000000000000'
 const day = (daysAgo: number) => isoTime(Date.now() - daysAgo * dayMs).slice(0, 10)
 
-/** Reads come first. `last`: what acts on the whole customer, and ends with its deletion. */
+/**
+ * Reads come first. `last` contains the requests that affect the whole customer, ending with its deletion.
+ */
 export async function requestsOf(
   { api }: Coordinator,
   customer: Customer,
@@ -18,7 +20,7 @@ export async function requestsOf(
 ): Promise<{ first: Request[]; last: Request[] }> {
   const { paths } = await api.get<Json>('/openapi.json')
   const ids: Record<string, string> = { customers: customer.id, reports: customer.id }
-  // Each row reads all that its customer has, so more rows of this one would keep a core busy throughout.
+  // Each row reads all its customer's data, so more rows for this customer would keep a core busy throughout.
   const ownerOf = (row: number) => (row < 3 ? customer.name : `Other ${row}`)
   const rows = times(1000 * scale, (n) => `${ownerOf(n)},d${n}.example,d${n}.example`)
   const csv = ['customer,domain,host', ...rows].join('\n')

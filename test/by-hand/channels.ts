@@ -1,4 +1,7 @@
-/** Alerts without an SMS gateway, and the settings page. They start with probes and no customers. */
+/**
+ * Steps for alerts without an SMS gateway, and for the settings page. They start with probes and no
+ * customers.
+ */
 import assert from 'node:assert/strict'
 import { Webhook } from 'standardwebhooks'
 import { noNtfy } from './ntfy.ts'
@@ -63,7 +66,7 @@ export const channelSteps: Steps = {
 
   async 'a webhook shows its secret once, keeps it when saved again, and shows the response'({ ann, site }) {
     const { url, received } = site.receiver
-    // Two, so that the pages ask for one even if the step before was skipped.
+    // Create two, so that the pages ask for a customer even if the previous step was skipped.
     for (const name of ['Helpdesk', 'Other']) {
       await ann.press('Customers', 'Add customer')
       await ann.fill({ 'Customer name': name })

@@ -2,10 +2,10 @@
 import type { Steps, World } from './world.ts'
 
 async function checkNow({ ann, site }: World, outcome: string | RegExp): Promise<void> {
-  // Otherwise it would wait for half a minute after the last check.
+  // Otherwise the check would be delayed until 30 s after the previous one.
   await site.admin`update domains set asked_at = null`
   await ann.press('Check now')
-  // It still waits if an earlier request has started a check meanwhile.
+  // The check is still delayed if an earlier request has started one meanwhile.
   await ann.see(outcome, 90_000)
 }
 

@@ -1,4 +1,4 @@
-/** What goes wrong in a page without showing on it. */
+/** Detects errors that are not visible on the page. */
 import type { Page, Request } from 'playwright-core'
 
 /** The browser logs each failed request without its URL, so responses are reported instead. */

@@ -1,6 +1,4 @@
-/**
- * From an empty coordinator through every page of the dashboard, with real probes and real mail. In order.
- */
+/** Ordered steps from an empty coordinator through every dashboard page, with real probes and real mail. */
 import assert from 'node:assert/strict'
 import { demoRegions } from '../../bin/demo-setup.ts'
 import { dayMs } from '../../common/durations.ts'
@@ -15,7 +13,7 @@ async function addKey(ann: Person, name: string, role: string): Promise<string> 
   await ann.whileHolding(/\/v1\/customers/, async () => {
     await ann.press('API keys', 'Add API key')
     await ann.fill({ Name: name })
-    // A customer's role that is chosen now would have no customer.
+    // No role can be chosen yet, because a customer role would have no customer.
     assert.equal(await ann.page.getByRole('combobox', { name: 'Role' }).count(), 0)
   })
   await ann.choose('Role', role)
@@ -217,7 +215,7 @@ export const journey: Steps = {
     await ann.see('Acme mail is in maintenance until')
     await ann.press('Maintenance', 'New disks')
     await ann.choose('Repeat', 'Every week')
-    // The window stays, so on a fixed day it would silence the later steps for one hour in every week.
+    // The window is never removed, so on a fixed weekday it would silence later steps for an hour every week.
     const day = new Date(Date.now() + 3 * dayMs).toLocaleDateString('en', { weekday: 'long' })
     await ann.field(day).press('Space')
     await ann.press('Save')

@@ -17,7 +17,7 @@ const [shots, only] = process.argv.slice(2)
 const stepMsMax = 330_000
 const browser = await launchChromium(chromiumPath)
 
-/** Playwright's `evaluate` has no timeout, so a page that stalls would hang the run without a word. */
+/** Playwright's `evaluate` has no timeout, so a stalled page would hang the run silently. */
 async function withinDeadline(name: string, step: Promise<void>): Promise<void> {
   const late = Promise.withResolvers<void>()
   const timer = setTimeout(

@@ -1,4 +1,4 @@
-/** A real ntfy server on the loopback, where the machine has the program. */
+/** A real ntfy server on loopback, if ntfy is installed. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
@@ -33,7 +33,7 @@ export async function startNtfy(path: string) {
   const urlOf = (topic: string) => `http://${address}/${topic}`
   return {
     urlOf,
-    /** Subscribes as the app does, and returns the first message, past or future, with such a title. */
+    /** Subscribes as the app does, and returns the first past or future message with a matching title. */
     async pushed(topic: string, title: RegExp): Promise<Push> {
       const { body } = await fetch(`${urlOf(topic)}/json?since=all`, { signal: AbortSignal.timeout(90_000) })
       let rest = ''

@@ -1,4 +1,4 @@
-/** Somebody in Sydney at a browser, who has a keyboard and no mouse. */
+/** A keyboard-only browser user in Sydney. */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import axe from 'axe-core'
@@ -8,7 +8,7 @@ import { slowDown } from './slow-network.ts'
 
 const looks = { light: ['light', 1280], dark: ['dark', 1280], phone: ['light', 390] } as const
 
-/** The tab of each page that shares one. */
+/** The tabs that contain several pages. */
 const tabs = Object.entries({
   Monitors: ['Overview', 'Domains', 'Mail systems', 'Maintenance'],
   Incidents: ['Incidents', 'Warnings'],
@@ -29,8 +29,8 @@ export class Person {
   }
 
   /**
-   * `shots`: the folder for screenshots, if any are wanted. The host is not localhost, which browsers trust
-   * like https: plain http is the harder case for cookies.
+   * `shots` is an optional folder for screenshots. The host is not localhost, which browsers trust like
+   * https: plain http is the harder case for cookies.
    */
   static async at(browser: Browser, port: number, shots?: string, host = 'mailscout.test'): Promise<Person> {
     const baseURL = `http://${host}:${port}`
@@ -50,7 +50,7 @@ export class Person {
     this.page.getByRole('combobox', { name }).last().selectOption({ label })
   open = (summary: string) => this.page.locator('summary', { hasText: summary }).press('Enter')
 
-  /** Buttons or links, one after the other. A page is reached by way of its tab. */
+  /** Presses buttons or links in order, opening a page's tab first. */
   async press(...names: string[]): Promise<void> {
     for (const name of names) {
       const [tab, pages] = tabs.find(([, pages]) => pages.includes(name)) ?? []
@@ -66,7 +66,7 @@ export class Person {
     for (const [label, value] of Object.entries(values)) await this.field(label).fill(value)
   }
 
-  /** Each refusal of the coordinator counts as a fault. This one is meant. */
+  /** Expects a 4xx response, which would otherwise be reported as an error. */
   async isRefused(text: string): Promise<void> {
     await this.see(text)
     assert.match(this.faults.pop() ?? '', /^4\d\d for /)
@@ -80,7 +80,7 @@ export class Person {
     await this.page.unrouteAll({ behavior: 'wait' })
   }
 
-  /** Examines the page as it stands: light, dark, and as narrow as a phone. */
+  /** Checks the current page in light mode, in dark mode and at phone width. */
   async look(name: string): Promise<void> {
     const { page, faults } = this
     await page.locator('.waiting').first().waitFor({ state: 'detached' })
@@ -106,7 +106,7 @@ export class Person {
     const control = (role: 'button' | 'link') => this.page.getByRole(role, { name, exact: true })
     await control('button').or(control('link')).first().press('Enter')
     await this.#drawn()
-    // A page moves on once it has saved, which would undo the next press.
+    // A page navigates after saving, which would undo the next press.
     await this.page
       .locator(':is(form, dialog) [aria-disabled=true]')
       .first()

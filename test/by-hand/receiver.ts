@@ -1,4 +1,4 @@
-/** Stands in for a webhook's receiver and for SMS gateways, on the loopback. */
+/** A fake webhook receiver and SMS gateway on loopback. */
 import { once } from 'node:events'
 import { createServer, type IncomingHttpHeaders } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers'
 
 export type Received = { path: string; headers: IncomingHttpHeaders; body: string }
 
-/** It answers as Kannel does, which the others accept too. Below /broken, it fails. */
+/** Responds like Kannel, which the other clients also accept. Paths below /broken fail. */
 export async function startReceiver() {
   const received: Received[] = []
   const server = createServer(async (request, response) => {

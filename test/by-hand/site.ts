@@ -1,6 +1,6 @@
 /**
- * An empty coordinator on the loopback, and what a person does beside the browser: start probes and
- * responders with what the pages gave them. Ports stand in for DNS and port 25.
+ * An empty coordinator on loopback, and the user's steps outside the browser: starting probes and responders
+ * with values from the dashboard. Local ports replace DNS and port 25.
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -14,7 +14,7 @@ function delayResponses(delayMsMax: number): void {
 export async function slowDown(page: Page, delayMsMax: number): Promise<void> {
   await page.context().route(/\/v1\//, async (route) => {
     await new Promise((done) => setTimeout(done, Math.random() ** 4 * delayMsMax))
-    // The end of a hold may have sent it on already.
+    // The request may already have been continued when a hold ended.
     await route.continue().catch(() => {})
   })
   await page.addInitScript(delayResponses, delayMsMax)

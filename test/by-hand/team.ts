@@ -37,7 +37,7 @@ export function teamJourney() {
     await once(server.listen(site.ports.customer, '127.0.0.1'), 'listening')
   }
   const stopServer = () => new Promise<void>((done) => (server ? server.close(done) : done()))
-  /** Lets the minutes pass for which an update waits. */
+  /** Skips the minutes by which an update is delayed. */
   const releaseUpdates = (site: Site) =>
     site.admin`
       with earlier as (update pages set accepted_at = accepted_at - interval '5 min')
@@ -71,7 +71,7 @@ export function teamJourney() {
         await ann.see(/^Connected$/)
         await ann.press('Add another probe')
       }
-      // By name: only then does it prove that a probe's DNS works.
+      // Use a host name, so that the self-check also covers the probe's DNS.
       site.dns.zone['mx.reference.example'] = { A: ['127.0.0.1'] }
       await ann.press('General', 'Add reference server')
       await ann.fill({

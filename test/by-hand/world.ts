@@ -4,7 +4,7 @@ import type { Site } from './site.ts'
 
 export type World = { ann: Person; site: Site; another: () => Promise<Person>; mailSystem?: Child }
 
-/** By name, in order. */
+/** Named steps, run in order. */
 export type Steps = Record<string, (world: World) => Promise<void>>
 
 /** Thrown by a step that cannot run on this machine. */

@@ -8,7 +8,7 @@ const patience = { withinMs: 120_000, everyMs: 250 }
 
 export class Cluster {
   readonly nodes: readonly Node[]
-  /** From when the coordinators work with a primary until its failure. */
+  /** Each primary's period of service, from its first use by the coordinators until its failure. */
   readonly lives: Life[] = []
 
   constructor(nodes: readonly Node[]) {

@@ -1,7 +1,7 @@
 /**
- * Causes the failures, each in the middle of an escalation. For each one a new monitor is made, which also
- * shows that assignments still reach the probes. Its mail breaks, and after its first alert comes the
- * failure. Its second alert then falls due while there is no primary.
+ * Causes each failure in the middle of an escalation. Each uses a new monitor, which also shows that
+ * assignments still reach the probes. The monitor goes down and the failure follows its first alert, so the
+ * second alert becomes due while there is no primary.
  */
 import { setTimeout as pause } from 'node:timers/promises'
 import { say } from '../kills/command.ts'
@@ -13,7 +13,7 @@ import { until } from '../system/lab/until.ts'
 import type { Failure, Recovery } from './recoveries.ts'
 import type { ClusterSite } from './site.ts'
 
-/** Far beyond what counts as late, so that the report can say how late it was. */
+/** Far above the limit for lateness, so that the report can show the actual delay. */
 const patience = { withinMs: 120_000 }
 
 export class Failures {
@@ -70,7 +70,7 @@ export class Failures {
       () => wire.acknowledgementsMs.find((atMs) => atMs > primaryMs),
       patience,
     )
-    // Only now, so that nothing above was helped by the return of the former primary.
+    // Repair last, so that the former primary's return cannot help anything above.
     repair()
     await mend()
     return {

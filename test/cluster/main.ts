@@ -1,8 +1,7 @@
 /**
  * npm run test:cluster -- [--failures N] [--seed S] [--json] [--keep]
  *
- * Installs what is missing, runs trial.ts in a network namespace of its own, and removes the lab however
- * that ends.
+ * Installs missing packages, runs trial.ts in its own network namespace, and always removes the lab.
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'

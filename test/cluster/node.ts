@@ -39,7 +39,7 @@ export class Node {
     for (const server of this.#servers) server.start()
   }
 
-  /** Every process of the host at once. */
+  /** Kills all processes of the host at once. */
   async kill(): Promise<void> {
     await until(`the end of ${this.host.name}`, () => killAllIn(this.host.namespace) === 0, {
       withinMs: 10_000,

@@ -1,4 +1,4 @@
-/** Which failures a run has, and how the recovery from each is judged. */
+/** Chooses the failures of a run, and evaluates the recovery from each. */
 import type { Fault } from '../kills/checks.ts'
 import { spread } from '../kills/figures.ts'
 import type { Random } from '../sim/random.ts'
@@ -6,7 +6,7 @@ import type { Random } from '../sim/random.ts'
 const lossesOfPrimary = [
   'primary killed',
   'primary cut off from everybody',
-  // The coordinators still reach it, and it takes their writes but cannot commit them.
+  // The coordinators can still reach the primary, which accepts their writes but cannot commit them.
   'primary cut off from its standbys',
 ] as const
 const kinds = [...lossesOfPrimary, 'switchover', 'coordinator killed'] as const
@@ -18,7 +18,7 @@ export type Failure = {
   coordinator: 'a' | 'b'
 }
 
-/** Each kind comes once in five failures. The first is a failover, so that a run of one has it. */
+/** Each kind occurs once in five failures. The first is a failover, so that even a run of one includes it. */
 export function drawFailures(random: Random, count: number): Failure[] {
   let left: Failure['kind'][] = []
   return Array.from({ length: count }, (_, index) => {
@@ -37,7 +37,7 @@ export type Recovery = {
   /** From the new primary until both coordinators are ready, and until a result is acknowledged. */
   readyMs: number
   resultMs: number
-  /** From the new primary, or from when it fell due if that is later, until the next alert is sent. */
+  /** From the new primary, or the alert's due time if later, until the next alert is sent. */
   alertMs: number
 }
 

@@ -58,6 +58,6 @@ export class ClusterSite implements Site {
     await this.cluster.start()
   }
 
-  /** main.ts ends the servers, with their namespaces. */
+  /** main.ts stops the servers together with their namespaces. */
   async stop(): Promise<void> {}
 }

@@ -91,7 +91,7 @@ test('a probe without PORT is healthy, and the metrics are not public', async ()
   await assert.rejects(api.get('/metrics'), /404/)
 })
 
-test('coordinators that are killed in turn tell of an outage once', async () => {
+test('coordinators that are killed in turn report an outage once', async () => {
   await sh(`docker kill ${containers.customer}`)
   for (const service of ['coordinator-a', 'coordinator-b', 'coordinator-a', 'coordinator-b']) {
     await sh(`docker kill ${containers[service]}`)
@@ -106,7 +106,7 @@ test('coordinators that are killed in turn tell of an outage once', async () => 
   assert.equal(lines.filter((line) => /^(?!\{|.*repeat).*(?<!MAYBE )DOWN Demo/.test(line)).length, 1)
 })
 
-test('a database that is killed is a line in the log', async () => {
+test('a killed database causes only a log line', async () => {
   await sh(`docker kill ${containers.db}`)
   await soon('the line', async () => (await logOf('coordinator-a')).includes('the database is unavailable'))
   await sh(`docker start ${containers.db}`)
@@ -135,7 +135,7 @@ for (const [service, from, alias] of [
     await mailFlows()
   })
 
-test('every slot of the probes that ran all the time is there, once', async (context) => {
+test('every scheduled test of the uninterrupted probes is stored exactly once', async (context) => {
   const [slots, odd] = (
     await sql(`
       select count(*), count(*) filter (where step <> '10 s') from (
@@ -147,7 +147,7 @@ test('every slot of the probes that ran all the time is there, once', async (con
   assert.equal(odd, '0')
 })
 
-test('a backup brings history and probes back into an empty installation', async () => {
+test('a backup restores history and probes into an empty installation', async () => {
   const history = `select count(*), (select count(*) from incidents where kind = 'down') from results
     where ingested_at < '${new Date(Date.now() - 5000).toISOString()}'`
   const known = await sql(history)

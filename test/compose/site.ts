@@ -1,6 +1,4 @@
-/**
- * The compose files of deploy/, each in a folder of its own as on a host of its own, joined by one network.
- */
+/** Runs each compose file of deploy/ in its own folder, as if on separate hosts, joined by one network. */
 import { execFile } from 'node:child_process'
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -13,7 +11,7 @@ export const root = join(import.meta.dirname, '../..')
 export const folder = mkdtempSync(join(tmpdir(), 'mailscout-compose-'))
 export const prefix = `scout${process.pid}`
 export const network = `${prefix}centre_default`
-/** For such a name Caddy is its own authority, and asks nobody. */
+/** For a .local name, Caddy uses its internal CA and contacts no outside one. */
 const domain = 'mailscout.local'
 const key = 'the-key-of-the-operator-of-this-test-run'
 const authority = join(folder, 'root.crt')
@@ -53,7 +51,7 @@ const call = async (path: string, more = '') =>
   JSON.parse(await sh(`${curl} -H 'authorization: Bearer ${key}' ${more} 'https://${domain}${path}'`))
 export const api: Api = { get: call, post: (path, body) => call(path, `--json '${JSON.stringify(body)}'`) }
 
-/** Returns its container. */
+/** Returns the probe's container. */
 export async function startProbe(region: DemoRegion, token: string, listen: string): Promise<string> {
   const container_name = `${prefix}-${region}`
   const settings = {
@@ -73,7 +71,7 @@ export async function startProbe(region: DemoRegion, token: string, listen: stri
   return container_name
 }
 
-/** Returns its container. */
+/** Returns the mail system's container. */
 export async function startMailSystem(name: string, config: object): Promise<string> {
   const file = join(folder, `${name}.json`)
   writeFileSync(file, JSON.stringify({ ...config, state_dir: '/data' }))

@@ -16,10 +16,10 @@ if (chromiumPath === undefined) console.warn(`skipped test/e2e/dashboard.test.ts
 describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
   let webRoot = ''
   let browser: Browser | undefined
-  /** One for all tests: the first page of a browser takes four times as long as the next. */
+  /** Shared by all tests, because a browser's first page takes four times as long to open as the next. */
   let page: Page
   let fixture: DashboardFixture | undefined
-  /** What went wrong in the page, and what it asked of others. */
+  /** Page errors, and requests to other origins. */
   let faults: string[] = []
 
   beforeAll(async () => {
@@ -45,7 +45,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await rm(webRoot, { recursive: true, force: true })
   })
 
-  /** Opens the page; without a key at the sign-in, with it on the overview once that is live. */
+  /** Opens the sign-in page or, given a key, the overview once it is live. */
   async function open(
     scene: DashboardScene,
     options: { signedIn?: boolean; width?: number; hash?: string } = {},
@@ -63,7 +63,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
 
   const headline = (page: Page, text: string) => page.getByRole('heading', { level: 1, name: text }).waitFor()
 
-  it('asks for a key, says what is wrong with a false one, and lets the right one in', async () => {
+  it('asks for a key, explains why a wrong one fails, and accepts the right one', async () => {
     const { page, fixture } = await open('well', { signedIn: false })
     await page.getByLabel('API key').fill('wrong')
     await page.getByRole('button', { name: 'Sign in' }).click()
@@ -76,7 +76,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     expect(faults).toEqual([])
   })
 
-  it('takes a key from the address and removes it there', async () => {
+  it('reads a key from the URL and removes it from the URL', async () => {
     const { page, fixture } = await open('well')
     await headline(page, 'All 3 monitors are up')
     expect(page.url()).toBe(`${fixture.url}/#/`)
@@ -99,7 +99,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     expect(faults).toEqual([])
   })
 
-  it('resolves by hand only after a second word', async () => {
+  it('resolves manually only after confirmation', async () => {
     const { page, fixture } = await open('incident')
     await page.getByRole('button', { name: 'Resolve' }).click()
     await page.getByRole('button', { name: 'Leave it open' }).click()
@@ -111,7 +111,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     expect(faults).toEqual([])
   })
 
-  it('changes as the stream tells, and tells a screen reader', async () => {
+  it('updates on stream events, and announces them to a screen reader', async () => {
     const { page, fixture } = await open('well')
     const [monitor] = fixture.data.monitors
     fixture.emit('monitor', Object.assign(monitor ?? {}, { decision: 'suspected' }))
@@ -122,7 +122,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     expect(faults).toEqual([])
   })
 
-  it('says that it is not live when the stream is gone, and loads anew when it is back', async () => {
+  it('shows "not live" when the stream drops, and reloads when it reconnects', async () => {
     const { page, fixture } = await open('well')
     fixture.dropStreams(true)
     await page.getByText('Not live.').waitFor()
@@ -135,7 +135,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     expect(faults).toEqual([])
   })
 
-  it('draws the round trips of a monitor and walks through them by keyboard', async () => {
+  it('charts the round trips of a monitor, with keyboard navigation', async () => {
     const { page, fixture } = await open('incident', {
       hash: '#/monitors/01936a00-0002-7000-8000-000000000001',
     })
@@ -162,7 +162,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     expect(faults).toEqual([])
   })
 
-  it('says that a server’s clock is wrong, and shows the legs only when asked', async () => {
+  it('warns that a server’s clock is wrong, and shows delivery and return times only on request', async () => {
     const { page, fixture } = await open('well', { hash: '#/monitors/01936a00-0002-7000-8000-000000000002' })
     await page.getByText("Your server's clock is 94 s ahead.").waitFor()
     await page.getByText('94 s ahead, ± 612 ms').waitFor()
@@ -175,7 +175,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     expect(faults).toEqual([])
   })
 
-  it('shows on its way where the mail died', async () => {
+  it('shows the stage at which a message failed', async () => {
     const { page } = await open('incident')
     const way = page.getByRole('article').getByRole('list', { name: 'Stages' })
     expect(await way.getByRole('listitem').allTextContents()).toEqual([
@@ -190,7 +190,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     expect(faults).toEqual([])
   })
 
-  it('is calm about an outage in maintenance, and says until when nobody is paged', async () => {
+  it('shows an outage in maintenance without alarm, and until when alerts are suppressed', async () => {
     const { page, fixture } = await open('maintenance')
     await headline(page, '1 monitor is slow')
     await page.getByText('1 up, 1 in maintenance').waitFor()
@@ -207,7 +207,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     expect(faults).toEqual([])
   })
 
-  it('speaks of a service as of a service', async () => {
+  it('describes a service check without round-trip wording', async () => {
     const { page } = await open('services', { hash: '#/monitors/01936a00-0002-7000-8000-000000000001' })
     await page.getByRole('heading', { name: 'Response time' }).waitFor()
     await page.getByText('mail.example.com:993').first().waitFor()
@@ -219,7 +219,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     expect(faults).toEqual([])
   })
 
-  it('leads from one monitor of a mail system to the others', async () => {
+  it('links from one monitor of a mail system to the others', async () => {
     const { page } = await open('services', { hash: '#/monitors/01936a00-0002-7000-8000-000000000001' })
     const system = page.getByRole('navigation', { name: 'Monitors in Example mail' })
     expect(await system.getByRole('link', { name: 'Mailboxes Down' }).getAttribute('aria-current')).toBe(
@@ -230,7 +230,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     expect(faults).toEqual([])
   })
 
-  it('says that mail is back while the incident waits for its all-clear, and when that is due', async () => {
+  it('shows that tests pass again while the recovery notification is pending, and when it is due', async () => {
     const { page } = await open('recovering')
     await headline(page, '1 monitor has been recovering since 03:16 UTC (10 min)')
     expect(await page.title()).toBe('Mailscout')
@@ -244,7 +244,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     expect(faults).toEqual([])
   })
 
-  it('warns that nobody would be paged, before anything happens', async () => {
+  it('warns in advance that nobody would be alerted', async () => {
     const { page, fixture } = await open('well')
     const [monitor] = fixture.data.monitors
     fixture.emit('monitor', Object.assign(monitor ?? {}, { escalation_policy_id: null }))
@@ -262,7 +262,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     ['#/incidents/01936a00-0003-7000-8000-000000000001', 'Incidents', 'Incidents'],
     ['#/service-levels', 'Customers', 'Service levels'],
     ['#/probes', 'Settings', 'Probes'],
-  ])('marks the tab and the page of %s', async (hash, ...marked) => {
+  ])('marks the current tab and page for %s', async (hash, ...marked) => {
     const { page } = await open('incident', { hash, width: 390 })
     await expect.poll(() => page.locator('.sections [aria-current]').allInnerTexts()).toEqual(marked)
   })
@@ -287,14 +287,14 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     expect(faults).toEqual([])
   })
 
-  it('tells the story of an incident', async () => {
+  it('shows the timeline of an incident', async () => {
     const { page } = await open('incident', { hash: '#/incidents/01936a00-0003-7000-8000-000000000001' })
     await page.getByText('Incident opened').waitFor()
     await page.getByText('SMS accepted by kannel').waitFor()
     expect(faults).toEqual([])
   })
 
-  it('speaks of all monitors, of which it loads a few, and finds the others', async () => {
+  it('counts all monitors but loads only a few, and finds the others by search', async () => {
     const { page, fixture } = await open('thousands')
     await headline(page, '1 monitor has been down since 18 Nov 03:26 UTC (5 d)')
     await page.getByText('The other 1,999 are up').waitFor()
@@ -317,7 +317,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     expect(faults).toEqual([])
   })
 
-  it('searches what it has while it is not live, and says that this is not all', async () => {
+  it('searches only loaded monitors while not live, and says that the results are partial', async () => {
     const { page, fixture } = await open('thousands')
     fixture.dropStreams(true)
     await page.getByText('Not live.').waitFor()
@@ -334,14 +334,14 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await headline(page, 'No monitors yet')
     await page.getByRole('link', { name: 'Add probe' }).waitFor()
     await page.getByRole('heading', { name: 'Not ready: 4 problems could prevent alerts' }).waitFor()
-    // By keyboard, as all of the page.
+    // Use the keyboard, which must work for the whole page.
     await page.locator('summary', { hasText: 'Independent probes' }).focus()
     await page.keyboard.press('Enter')
     await page.getByText('MAILSCOUT_COORDINATORS=ws://localhost:8080/probe').waitFor()
     expect(faults).toEqual([])
   })
 
-  it('sends a test SMS, shows what the gateway says, and is ready once it has arrived', async () => {
+  it('sends a test SMS, shows the gateway’s response, and is ready once the SMS has arrived', async () => {
     const { page, fixture } = await open('well')
     await page.getByText('Ready to send alerts').waitFor()
     fixture.data.readiness = { ...fixture.data.readiness, operator_tests: [] }
@@ -359,7 +359,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     expect(faults).toEqual([])
   })
 
-  it('shows on the page of a monitor who is paged, and whether an SMS has ever arrived there', async () => {
+  it('shows who is alerted for a monitor, and whether an SMS has ever reached them', async () => {
     const { page } = await open('well', { hash: '#/monitors/01936a00-0002-7000-8000-000000000001' })
     const panel = page.getByRole('region', { name: 'Who is alerted' })
     await panel.getByRole('link', { name: 'Night shift' }).waitFor()
@@ -369,7 +369,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
   })
 
   it.each([320, 390, 768, 1920])(
-    'fits %i px, also with long names and eight vantages, and while it is not live',
+    'fits %i px, even with long names and eight locations, and while not live',
     async (width) => {
       const { page, fixture } = await open('crowd', { width })
       const wide = () => page.evaluate<number>('document.documentElement.scrollWidth')

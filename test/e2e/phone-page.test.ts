@@ -1,4 +1,4 @@
-/** From the SMS to the button: a coordinator as it is started in production, and a phone's browser. */
+/** Follows an SMS link in a phone's browser, against a coordinator started as in production. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtemp, rm } from 'node:fs/promises'
@@ -55,7 +55,7 @@ describe.skipIf(chromiumPath === undefined)('the link in an SMS', () => {
     if (coordinator.stdout === null) throw new Error('its output is not read')
     createInterface({ input: coordinator.stdout }).on('line', (line) => shown.push(line))
   }
-  /** The links of the SMS that the console gateway has shown. */
+  /** The links in the SMS that the console gateway has printed. */
   const links = () => [...shown.join('\n').matchAll(/http:\S+\/a\/\S+/g)].map(([link]) => link)
 
   async function phone(colorScheme: 'light' | 'dark'): Promise<Page> {
@@ -70,7 +70,7 @@ describe.skipIf(chromiumPath === undefined)('the link in an SMS', () => {
   }
   const width = async (page: Page) => (await page.locator('html').boundingBox())?.width
 
-  it('opens on a phone without script, calls the next person, and acknowledges: the escalation stops', async () => {
+  it('opens on a phone without JavaScript, alerts the next person, and acknowledges, which stops the escalation', async () => {
     const port = await freePort()
     const monitor = await WatchedMonitor.create(own)
     monitor.context.publicUrl = `http://127.0.0.1:${port}`

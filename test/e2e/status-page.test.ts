@@ -38,7 +38,7 @@ describe.skipIf(chromiumPath === undefined)('a status page', () => {
     return page
   }
 
-  it('works without JavaScript, fits the screen, and stops claiming anything once it is old', async () => {
+  it('works without JavaScript, fits the screen, and shows an unknown status once it is stale', async () => {
     const page = await open({ javaScriptEnabled: false })
     const heading = () => page.getByRole('heading', { level: 2 }).first().innerText()
     expect(await heading()).toBe('All services are operational')

@@ -1,4 +1,4 @@
-/** The public API, as a run uses it: any coordinator that answers will do. */
+/** A client for the public API that uses any coordinator that responds. */
 import { setTimeout as pause } from 'node:timers/promises'
 
 const answerMsMax = 10_000
@@ -14,8 +14,7 @@ export class Api {
   }
 
   /**
-   * Only for requests that may be repeated, or while nothing is killed: it is sent again until somebody
-   * answers.
+   * Retries until a coordinator responds, so use it only for idempotent requests or while nothing is killed.
    */
   async call<T>(method: 'GET' | 'POST', path: string, body?: unknown, withinMs = 60_000): Promise<T> {
     const deadlineMs = Date.now() + withinMs
@@ -33,8 +32,8 @@ export class Api {
         })
         const text = await response.text()
         if (response.ok) return JSON.parse(text) as T
-        // The coordinator is busy or has no database: try again later. Anything else is a fault of the
-        // request.
+        // Retry if the coordinator is busy or has no database. Any other error means that the request is
+        // wrong.
         if (response.status < 500 && response.status !== 429)
           throw new Refused(`${method} ${path}: ${response.status} ${text}`)
         throw new Error(`${method} ${path}: ${response.status} ${text}`)

@@ -1,6 +1,6 @@
 /**
- * What must hold for every history, whatever was killed and when. Each check returns its faults in words,
- * with what to search for in the logs.
+ * Invariants for every history, whatever was killed and when. Each check returns its violations as text,
+ * including what to search for in the logs.
  */
 
 import {
@@ -32,7 +32,7 @@ type Check = (history: History) => string[]
 const servedShareMin = 0.2
 /** A due step must be taken this soon after a coordinator and the database are ready. */
 export const stepMsMax = 5_000
-/** A probe starts a slot so long after its time at the latest. */
+/** The longest delay with which a probe starts a scheduled test. */
 const startMs = 2_000
 /** Between the start of a slot and the row that records it. */
 const marginMs = 500
@@ -79,7 +79,7 @@ function doubledResults({ results }: History): string[] {
   )
 }
 
-/** A probe keeps testing whatever else is down: only its own absence excuses a missing slot. */
+/** A probe keeps testing whatever else is down, so a slot may be missing only while that probe was down. */
 function missedSlots({ results, monitors, probes, endedMs }: History): string[] {
   const slots = Map.groupBy(
     results.filter(({ cause, slotMs }) => cause === 'slot' && slotMs !== null),
@@ -104,9 +104,7 @@ function missedSlots({ results, monitors, probes, endedMs }: History): string[] 
   return faults
 }
 
-/**
- * Judges by the gateway's record (one text reaches a phone once for each round) and by the pages themselves.
- */
+/** Checks the gateway's record (a text reaches a phone once per round) and the stored notifications. */
 function unmarkedDuplicates({ sms, pages, monitors }: History): string[] {
   const rounds = 1 + Math.max(0, ...monitors.map(({ policy }) => policy.repeat))
   const rang = sms.filter((one) => one.sent && !isRepeat(one))
@@ -118,7 +116,7 @@ function unmarkedDuplicates({ sms, pages, monitors }: History): string[] {
   )
   const often = (groups: Map<string, readonly unknown[]>, allowed: number) =>
     [...groups].flatMap(([what, same]) => (same.length > allowed ? [`${what}: ${same.length} times`] : []))
-  // Each round of a policy repeats the words of the first.
+  // Each round of a policy repeats the text of the first.
   const allowed = (what: string) => (/: (DOWN|UNSTABLE) /.test(what) ? rounds : 1)
   return [
     ...[...byText].flatMap(([what, same]) =>
@@ -140,7 +138,7 @@ function lateSteps(history: History): string[] {
 
 export type Handover = { page: SeenNotification; atMs: number | null; servedMs: number }
 
-/** From writing a page to the first request at the gateway. */
+/** From writing a notification to the first request at the gateway. */
 export function handovers(history: History): Handover[] {
   const service = serviceTimes(history)
   const first = firstRequests(history.sms)
@@ -152,8 +150,8 @@ export function handovers(history: History): Handover[] {
 }
 
 /**
- * An all-clear waits this long if the alarm was still on its way to the same phone: otherwise it could
- * overtake the alarm.
+ * A recovery notification waits this long if the alert to the same phone is still in flight, so that it
+ * cannot overtake the alert.
  */
 const behindMsMax = 45_000
 /** A coordinator gives up on a gateway sooner than this, and a killed one is replaced sooner. */
@@ -180,7 +178,7 @@ const firstRequests = (sms: readonly Sms[]): Map<string, Sms> => {
   return first
 }
 
-/** If a coordinator is killed between taking a page and handing it over, another takes the page after 5 s. */
+/** If a coordinator is killed between claiming and sending a notification, another claims it after 5 s. */
 const takeoverMsMax = 5_000
 
 function lateNotifications(history: History): string[] {
@@ -196,8 +194,8 @@ const has = (incident: SeenIncident, ...types: string[]): boolean =>
   incident.events.some(({ type }) => types.includes(type))
 
 /**
- * The all-clear of an unstable monitor waits until mail has worked for half an hour, and until the past hour
- * holds at most one notice.
+ * The recovery notification of an unstable monitor waits until tests have passed for half an hour, and until
+ * the past hour has at most one notification.
  */
 const recoveryWaitsMsMax = 65 * 60_000
 
@@ -223,7 +221,7 @@ function stuckIncidents({ incidents, pages, outages, endedMs }: History): string
   ]
 }
 
-/** Somebody must be told of each incident, unless it ended or was acknowledged before that was possible. */
+/** Each incident must cause an alert, unless it ended or was acknowledged before that was possible. */
 function untoldIncidents(history: History): string[] {
   const { incidents, pages, sms } = history
   const service = serviceTimes(history)
@@ -231,7 +229,8 @@ function untoldIncidents(history: History): string[] {
   const ofIncident = Map.groupBy(pages, ({ incidentId }) => incidentId)
   return incidents.flatMap((incident) => {
     if (has(incident, 'nobody_to_page', 'no_policy')) return []
-    // When many monitors cannot be judged, one page covers them all. It belongs to another incident.
+    // When many monitors cannot be evaluated, one notification covers them all. It belongs to another
+    // incident.
     if (incident.kind === 'unconfirmed' && has(incident, 'page_suppressed_by_blind_spell')) return []
     const toldMs = Math.max(incident.openedMs, heldUntilMs(incident.events))
     const told = (ofIncident.get(incident.id) ?? []).filter(
@@ -254,7 +253,7 @@ function untoldIncidents(history: History): string[] {
 
 const recoveryOf: Readonly<Record<string, string>> = { down: 'resolved', unconfirmed: 'unconfirmed_resolved' }
 
-/** Every phone that got the alarm must get the all-clear. */
+/** Every phone that got the alert must get the recovery notification. */
 function missingAllClears({ incidents, pages, sms }: History): string[] {
   const rang = new Set(sms.filter(({ sent }) => sent).map(({ pageId }) => pageId))
   const ofIncident = Map.groupBy(pages, ({ incidentId }) => incidentId)
@@ -284,8 +283,8 @@ function falseIncidents({ incidents, monitors, outages }: History): string[] {
 }
 
 /**
- * Every outage that lasts long enough must be reported within the bound. Only time in which all the parts
- * that this takes were running counts.
+ * Every outage that lasts long enough must be reported within the maximum time to alert. Only time in which
+ * all necessary processes were running counts.
  */
 function lateIncidents(history: History): string[] {
   const served = Object.values(history.probes)
@@ -307,7 +306,7 @@ function lateIncidents(history: History): string[] {
   )
 }
 
-/** When this much time has been served since then; null: never. */
+/** The time at which `lengthMs` of service has accumulated since `sinceMs`, or null if it never does. */
 function afterServed(served: readonly Interval[], sinceMs: number, lengthMs: number): number | null {
   let leftMs = lengthMs
   for (const { fromMs, toMs } of intersect(served, [{ fromMs: sinceMs, toMs: Number.POSITIVE_INFINITY }])) {

@@ -1,6 +1,6 @@
 /**
- * Gathers what a run has left at its end: from the public API, from the gateway's record, and from what was
- * acknowledged on the wire.
+ * Collects the data at the end of a run: from the public API, the gateway's record, and the acknowledgements
+ * on the wire.
  */
 import type {
   History,
@@ -100,7 +100,7 @@ const seenIncident = (incident: Incident, events: Event[]): SeenIncident => ({
   events: events.map(({ type, at, detail }) => ({ type, atMs: Date.parse(at), detail })),
 })
 
-/** A page's id is a UUIDv7 (RFC 9562 §5.7): its first 48 bits are the time at which the row was made. */
+/** A notification's id is a UUIDv7 (RFC 9562 §5.7): its first 48 bits are the row's creation time. */
 const seenNotification = ({
   id,
   incident_id,

@@ -52,7 +52,7 @@ export class Database {
     const life = this.lives.at(-1)
     if (life !== undefined) life.endedMs = Date.now()
     process.kill(server.pid, 'SIGKILL')
-    // The server is gone already: this only releases what its supervisor holds.
+    // The server is already dead. This only releases its supervisor's resources.
     await server.stop()
   }
 

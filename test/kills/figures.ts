@@ -1,4 +1,4 @@
-/** A run in figures. */
+/** The statistics of a run. */
 import { type Fault, handovers } from './checks.ts'
 import { gaps, isRepeat, type Life, quantile, servedShare, serviceTimes } from './history.ts'
 import type { Ran } from './run.ts'
@@ -45,9 +45,9 @@ export function figuresOf({ history, batches, acknowledgementsMs }: Ran, faults:
     webhook_requests: history.hooks.length,
     gateway_silent: history.sms.filter(({ behaviour }) => behaviour === 'accept-then-hang').length,
     gateway_refused: history.sms.filter(({ behaviour }) => behaviour === 'refuse').length,
-    /** All times are in ms. For a step: from when it was due and could be taken. */
+    /** All times are in ms. A step is measured from when it was due and could run. */
     step_ms: spread(steps.flatMap(({ takenMs, servedMs }) => (takenMs === null ? [] : [servedMs]))),
-    /** Only steps that fell due while nobody could take them. */
+    /** Only steps that became due while no coordinator could run them. */
     step_after_restart_ms: spread(
       steps.flatMap(({ dueMs, takenMs, servedMs }) =>
         takenMs !== null && away.some(({ fromMs, toMs }) => dueMs >= fromMs && dueMs < toMs)
@@ -60,7 +60,7 @@ export function figuresOf({ history, batches, acknowledgementsMs }: Ran, faults:
     ),
     coordinator_start_ms: spread(Object.values(history.coordinators).flatMap(startTimes)),
     database_start_ms: spread(startTimes(history.database)),
-    /** How long no coordinator with a database was there. */
+    /** How long no coordinator with a database was available. */
     service_away_ms: spread(away.map(({ fromMs, toMs }) => toMs - fromMs)),
     /** From the return of service to the first acknowledged result. */
     first_acknowledgement_ms: spread(

@@ -1,6 +1,6 @@
 /**
- * An SMS gateway that sends nothing. It records each request; now and then it accepts one without answering,
- * or is out of order.
+ * An SMS gateway that sends nothing and records each request. Occasionally it fails, or accepts a request
+ * without responding.
  */
 import { once } from 'node:events'
 import { createServer } from 'node:http'

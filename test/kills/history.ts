@@ -1,11 +1,11 @@
 /**
- * What a run has seen, only from the outside, and calculations with its times. All times are ms of this
- * machine's clock.
+ * What a run has observed from the outside, and interval arithmetic on it. All times are ms of this machine's
+ * clock.
  */
 
 export type Interval = { fromMs: number; toMs: number }
 
-/** One life of a process: started, perhaps became ready, perhaps ended. */
+/** One run of a process: when it started, became ready and ended. */
 export type Life = { startedMs: number; readyMs: number | null; endedMs: number | null }
 
 export type PolicyStep = { after_s: number }
@@ -17,7 +17,7 @@ export type WatchedMonitor = {
   /** The name of the mail system that it watches. */
   system: string
   periodMs: number
-  /** From the start of an outage to the SMS at most, as the API shows it. */
+  /** The maximum time to alert, as the API shows it. */
   boundMs: number
   policy: Policy
 }
@@ -48,7 +48,7 @@ export type SeenIncident = {
   sinceMs: number
   openedMs: number
   resolvedMs: number | null
-  /** One of a series: it stays open until mail has worked for half an hour. */
+  /** A flapping incident stays open until tests have passed for half an hour. */
   flapping: boolean
   events: readonly IncidentEvent[]
 }
@@ -72,7 +72,7 @@ export type Sms = {
   to: string
   text: string
   behaviour: 'accept' | 'accept-then-hang' | 'refuse'
-  /** Whether a phone rang. */
+  /** Whether the SMS would have reached the phone. */
   sent: boolean
 }
 
@@ -89,23 +89,23 @@ export type History = {
   /** By mail system: when its mail failed. */
   outages: Readonly<Record<string, readonly Interval[]>>
   acknowledged: readonly Acknowledged[]
-  /** Records that a coordinator refused for ever. */
+  /** Records that a coordinator rejected permanently. */
   refused: readonly { id: string; code: string; detail: string }[]
-  /** In the order of the API's answer, so that duplicates show. */
+  /** In the order of the API response, so that duplicates show. */
   results: readonly SeenResult[]
   incidents: readonly SeenIncident[]
-  /** Those by SMS. */
+  /** SMS notifications only. */
   pages: readonly SeenNotification[]
   sms: readonly Sms[]
   hooks: readonly Hook[]
-  /** Processes that ended although nobody killed them. */
+  /** Processes that exited without being killed. */
   unexpectedEnds: readonly string[]
 }
 
 export const repeatMark = '(repeat) '
 export const isRepeat = (sms: Sms): boolean => sms.text.startsWith(repeatMark)
 
-/** From ready to the end, for each life. */
+/** The interval from ready to exit, for each run of the process. */
 export const readyTimes = (lives: readonly Life[], endMs: number): Interval[] =>
   lives.flatMap(({ readyMs, endedMs }) =>
     readyMs === null ? [] : [{ fromMs: readyMs, toMs: endedMs ?? endMs }],
@@ -147,8 +147,7 @@ export function serviceTimes({ coordinators, database, endedMs }: History): Inte
 }
 
 /**
- * The longest time without interruption of service between the two times. Work that was due could have been
- * done in it.
+ * The longest uninterrupted period of service between the two times, in which due work could have been done.
  */
 export const longestServed = (service: readonly Interval[], fromMs: number, toMs: number): number =>
   Math.max(0, ...intersect(service, [{ fromMs, toMs }]).map((piece) => piece.toMs - piece.fromMs))
@@ -156,7 +155,7 @@ export const longestServed = (service: readonly Interval[], fromMs: number, toMs
 export const totalWithin = (intervals: readonly Interval[], fromMs: number, toMs: number): number =>
   intersect(intervals, [{ fromMs, toMs }]).reduce((sum, piece) => sum + piece.toMs - piece.fromMs, 0)
 
-/** The share of time with service, from its first beginning to the end of the run. */
+/** The share of time with service, from when service first began to the end of the run. */
 export function servedShare(history: History): number {
   const service = serviceTimes(history)
   const fromMs = service[0]?.fromMs ?? 0

@@ -22,9 +22,9 @@ const references = ['reference-1', 'reference-2'] as const
 
 /** Where an installation runs, and its database. */
 export type Site = {
-  /** The range of all its hosts. */
+  /** The address range of all its hosts. */
   addresses: string
-  /** Of a coordinator, a region, or anything else. Without a namespace: the host of this process. */
+  /** The host of a coordinator, a region or anything else. Without a namespace, it is this process's host. */
   hostOf(name: string): { address: string; namespace?: string }
   database: { lives: readonly Life[] }
   databaseUrl(coordinator: 'a' | 'b'): string
@@ -34,7 +34,7 @@ export type Site = {
 
 export type InstallationOptions = {
   directory: string
-  /** Mail systems whose mail breaks, and those that always work. `monitorsEach` monitors watch each. */
+  /** The numbers of mail systems that break and that always work. Each has `monitorsEach` monitors. */
   breakable: number
   healthy: number
   monitorsEach: number
@@ -177,7 +177,7 @@ export class Installation {
       regions.map((region) => [`${region}.probe.example`, this.#listen(region)]),
     )
     const file = join(this.#options.directory, `${name}.json`)
-    // Without a memory, a responder does not limit its answers to 600 an hour.
+    // Without a state folder, a responder does not limit its replies to 600 an hour.
     const nowhere = '/dev/null/nowhere'
     writeFileSync(
       file,
@@ -217,7 +217,7 @@ export class Installation {
       MAILSCOUT_RETURN_ADDRESS: `rt@${region}.probe.example`,
       MAILSCOUT_INBOX: `smtp://${this.#listen(region)}`,
       MAILSCOUT_ALLOW_TARGETS: this.#options.site.addresses,
-      // Nothing listens there, so the domain checks find nothing out and ask nobody outside.
+      // Nothing listens there, so the domain checks are inconclusive and make no outside queries.
       MAILSCOUT_DNS: '127.0.0.1:1',
       MAILSCOUT_NTP: 'off',
     })

@@ -1,4 +1,4 @@
-/** Kills coordinators, probes and the database by the plan, and starts them again. */
+/** Kills coordinators, probes and the database according to the plan, and restarts them. */
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Random } from '../sim/random.ts'
 import { say } from './command.ts'
@@ -38,7 +38,7 @@ export class Kills {
       }
       await Promise.all(this.#restarts)
     } finally {
-      // Even if the blows were aborted: whatever starts later would not be stopped.
+      // Wait even after an abort, because a process that started later would never be stopped.
       await Promise.allSettled(this.#restarts)
     }
   }
@@ -77,7 +77,7 @@ export class Kills {
   #later(delayMs: number, start: () => Promise<void>): void {
     const restart = pause(delayMs, undefined, { signal: this.#options.signal }).then(start)
     this.#restarts.add(restart)
-    // A failed restart is kept, and fails the run after the last blow.
+    // A failed restart is kept, and fails the run after the last kill.
     restart.then(
       () => this.#restarts.delete(restart),
       () => {},

@@ -18,9 +18,9 @@ export type PartOptions = {
   args: readonly string[]
   environment: Readonly<Record<string, string>>
   directory: string
-  /** Words of the log line that reports it ready. */
+  /** Text in the log line that reports it ready. */
   readyText: string
-  /** Called if it ended although nobody had killed or stopped it. */
+  /** Called if the process exits without being killed or stopped. */
   onUnexpectedEnd: (what: string, part: Part) => void
 }
 
@@ -97,7 +97,7 @@ export class Part {
     await this.#end('SIGKILL')
   }
 
-  /** SIGTERM. If that does not help, kill -9, and the answer is false. */
+  /** Sends SIGTERM. If that does not work, uses kill -9 and returns false. */
   async stop(): Promise<boolean> {
     const { gone } = this.#running ?? {}
     const timer = setTimeout(() => void this.kill(), stopMsMax)

@@ -1,13 +1,13 @@
 /**
- * What is killed when, and whose mail breaks how: drawn from the seed. With real processes, the same plan
- * still leads to a different history each time.
+ * Draws from the seed what is killed when, and how each mail system breaks. With real processes, the same
+ * plan still leads to a different history each time.
  */
 import type { Random } from '../sim/random.ts'
 
 export type Target = 'a' | 'b' | 'both' | 'probe' | 'database'
 
 export type Blow = {
-  /** Since the previous blow. */
+  /** Since the previous kill. */
   pauseMs: number
   target: Target
   /** How long it stays down. */
@@ -38,8 +38,8 @@ export function drawBlows(random: Random, kills: number, everyMs: number): Blow[
   let killed = 0
   for (let burst = 0; killed < kills; burst++) {
     const size = Math.min(kills - killed, random.whole(Math.ceil(perBurst / 2), Math.floor(perBurst * 1.5)))
-    // Every second burst also kills the database, every third one a probe. Two probes away at once would
-    // leave too few witnesses.
+    // Every second burst also kills the database, and every third a probe. Two probes offline at once would
+    // leave too few independent locations.
     const extras: [number, Target][] = []
     if (burst % 2 === 0) extras.push([random.whole(0, size - 1), 'database'])
     if (burst % 3 === 1) extras.push([random.whole(0, size - 1), 'probe'])
@@ -62,7 +62,7 @@ export type Outage = {
   /** How long the mail system works first. */
   afterMs: number
   lastsMs: number
-  /** `stop`: nothing listens. `freeze`: it accepts connections but says nothing. */
+  /** `stop`: nothing listens. `freeze`: it accepts connections but never responds. */
   how: 'stop' | 'freeze'
 }
 

@@ -1,4 +1,4 @@
-/** Waiting for the installation to be calm, before and after the damage. */
+/** Waits for the installation to be idle, before and after the failures. */
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Api } from './api.ts'
 import { say } from './command.ts'
@@ -6,8 +6,8 @@ import type { WatchedMonitor } from './history.ts'
 import type { Installation } from './installation.ts'
 
 /**
- * From the last repair to the last all-clear, and to the last page that the fleet guard held, with room for a
- * gateway that answers late.
+ * From the last repair to the last recovery notification or alert held by the mass-outage hold, allowing for
+ * a slow gateway.
  */
 const restMsMax = 240_000
 
@@ -30,8 +30,8 @@ export async function allUp(
 }
 
 /**
- * Waits until nothing is open and nothing waits to be sent. Everything runs and all mail works, so whatever
- * does not end is a fault to be found.
+ * Waits until no incident is open and no notification is pending. All processes and mail systems work, so
+ * anything that does not finish is a bug.
  */
 export async function atRest({ api, coordinators }: Installation, signal: AbortSignal): Promise<void> {
   for (const coordinator of Object.values(coordinators)) await coordinator.ready()
@@ -45,8 +45,8 @@ export async function atRest({ api, coordinators }: Installation, signal: AbortS
       api.get<{ data: { incident_id: string | null; state: string }[] }>('/v1/pages?limit=500'),
     ])
     const told = new Set(notifications.data.map(({ incident_id }) => incident_id))
-    // If mail is back and only the all-clear waits, an incident may stay open for up to an hour; but the
-    // fleet guard may still be holding its first page.
+    // A recovering incident may stay open for up to an hour, but the mass-outage hold may still delay its
+    // first alert.
     const recovering = new Set(monitors.flatMap(({ id, recovery }) => (recovery === null ? [] : [id])))
     const unwell = monitors.filter(
       ({ decision, decision_reason }) => decision !== 'up' && decision_reason !== 'flapping',

@@ -1,6 +1,6 @@
 /**
- * One run: start everything, strike while mail breaks and recovers, mend everything, wait until all
- * is calm, and collect what was seen.
+ * One run: start everything, inject failures while mail breaks and recovers, restore everything, wait until
+ * idle, and collect the history.
  */
 import { setTimeout as pause } from 'node:timers/promises'
 import { collect } from './collect.ts'
@@ -14,8 +14,8 @@ import { World, type WorldOptions } from './world.ts'
 export type RunOptions = Omit<InstallationOptions, 'onUnexpectedEnd'> &
   WorldOptions & {
     /**
-     * If aborted, the run ends early but still stops all its processes: a frozen one would otherwise stay for
-     * ever.
+     * If aborted, the run ends early but still stops all its processes, because a frozen one would never
+     * exit.
      */
     signal: AbortSignal
   }
@@ -51,8 +51,8 @@ export async function run(options: RunOptions): Promise<Ran> {
 }
 
 /**
- * A process that ends by itself is a fault. A coordinator is then started again, as a service manager would
- * do, so that the run continues.
+ * A process that exits by itself is an error. A coordinator is then restarted, as by a service manager, so
+ * that the run continues.
  */
 class UnexpectedEnds {
   readonly faults: string[] = []

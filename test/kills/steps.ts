@@ -26,8 +26,8 @@ export type DueStep = {
 }
 
 /**
- * The fleet guard holds the first step when many outages come at once. Its bound is checked in the tests of
- * the core.
+ * The mass-outage hold delays the first step when many outages start at once. The core's tests check its
+ * limit.
  */
 export const heldUntilMs = (events: readonly IncidentEvent[]): number =>
   Math.max(
@@ -85,7 +85,10 @@ function stepsOfIncident(
   return steps
 }
 
-/** When people may be woken: not while mail is back and only the all-clear waits. */
+/**
+ * The periods in which alerts may be sent: not while tests pass again and the recovery notification is
+ * pending.
+ */
 function goneTimes(events: readonly IncidentEvent[]): Interval[] {
   const turns = events.filter(({ type }) => type === 'all_clear_waits' || type === 'fails_again')
   const begins = [0, ...turns.flatMap(({ type, atMs }) => (type === 'fails_again' ? [atMs] : []))]

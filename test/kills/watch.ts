@@ -22,7 +22,7 @@ const timing = {
 }
 export const stepWaitsS = [0, 6] as const
 
-/** Each monitor has its own phones: shared ones would get summaries, which wait. */
+/** Each monitor has its own phones, because shared ones would get delayed summaries. */
 export const phoneOf = (monitor: number, step: number): string =>
   `+6140001${String(monitor).padStart(3, '0')}${step}`
 

@@ -1,6 +1,6 @@
 /**
- * A webhook receiver that records each request, and now and then fails or does not answer. And the check that
- * it got every event, in order, under one id.
+ * A webhook receiver that records each request and occasionally fails or hangs, and the check that it got
+ * every event, in order and under one id.
  */
 import { once } from 'node:events'
 import { createServer } from 'node:http'
@@ -19,7 +19,7 @@ const behaviours = [...Array<'accept'>(18).fill('accept'), 'accept-then-hang', '
 export async function startReceiver(random: Random | null, host: string): Promise<Receiver> {
   const record: Hook[] = []
   const server = createServer(async (request, response) => {
-    // A sender that is killed leaves half a request.
+    // A killed sender leaves an incomplete request.
     const event = (await json(request).catch(() => null)) as Event | null
     if (event === null) return
     const behaviour = random?.pick(behaviours) ?? 'accept'
@@ -40,12 +40,12 @@ export async function startReceiver(random: Random | null, host: string): Promis
 
 const order = ['incident.opened', 'incident.acknowledged', 'incident.resolved']
 
-/** The webhook belongs to the first step, so it is owed what the incident's log says from that step on. */
+/** The webhook belongs to the first step, so it must get the incident's events from that step on. */
 export function webhookFaults({ incidents, hooks }: History): string[] {
   const ofIncident = Map.groupBy(hooks, ({ incidentId }) => incidentId)
   return incidents.flatMap(({ id, code, kind, events, resolvedMs }) => {
     const alertedAt = events.findIndex(({ type, detail }) => type === 'paged' && detail.step === 0)
-    // The operator's acknowledgement of an unconfirmed incident is not the customer's business.
+    // The operator's acknowledgement of an unconfirmed incident is not sent to the customer.
     if (alertedAt < 0 || kind !== 'down') return []
     const isAcknowledged = events.slice(alertedAt).some(({ type }) => type === 'acknowledged')
     const owed = order.filter((_, place) => [true, isAcknowledged, resolvedMs !== null][place])

@@ -1,6 +1,6 @@
 /**
- * A relay in front of one coordinator's probe link. It changes nothing, but notes which results the
- * coordinator has acknowledged: it must keep those, whether or not the probe lived to hear it.
+ * A transparent relay in front of one coordinator's probe link. It records which results the coordinator has
+ * acknowledged. Those must be kept, even if the probe died before receiving the acknowledgement.
  */
 import { once } from 'node:events'
 import { type RawData, WebSocket, WebSocketServer } from 'ws'

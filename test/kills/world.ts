@@ -1,4 +1,7 @@
-/** What goes on around the installation while it is struck: mail breaks and recovers, and people react. */
+/**
+ * Background activity while failures are injected: mail breaks and recovers, and people acknowledge
+ * incidents.
+ */
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Random } from '../sim/random.ts'
 import type { Interval } from './history.ts'
@@ -7,9 +10,9 @@ import { drawOutage, longOutage, type Outage } from './plan.ts'
 
 export type WorldOptions = {
   random: Random
-  /** The first mail system stays broken for long. */
+  /** The first mail system has a long outage. */
   hasLongOutage: boolean
-  /** Does the damage. The run ends with it. */
+  /** Injects the failures. The run ends when it returns. */
   strike: (world: World) => Promise<void>
 }
 
@@ -37,7 +40,7 @@ export class World {
     if (failed?.status === 'rejected') throw failed.reason
   }
 
-  /** Returns how to mend it. */
+  /** Returns a function that restores the mail system. */
   async breakMail(name: string, how: Outage['how']): Promise<() => Promise<void>> {
     const part = this.installation.mailSystems.get(name)
     if (part === undefined) throw new Error(`there is no mail system ${name}`)
@@ -67,7 +70,7 @@ export class World {
   async #acknowledgeSome(): Promise<void> {
     const random = this.#options.random.stream('acknowledge')
     const { api, monitors } = this.installation
-    // A strike that adds a monitor needs its whole escalation.
+    // Skip monitors that `strike` adds, because it needs their whole escalation.
     const ours = new Set(monitors.map(({ id }) => id))
     const looked = new Set<string>()
     while (await this.#wait(acknowledgeEveryMs)) {

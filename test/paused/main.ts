@@ -1,6 +1,6 @@
 /**
  * Runs a command and pauses its processes at random, as a busy machine would: tests, PostgreSQL, Chromium and
- * all that they start. A test that depends on who is first fails much sooner than by repetition. Linux only.
+ * all their children. This exposes a race much sooner than repetition does. Linux only.
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -23,7 +23,7 @@ function descendantsOf(pid: number): number[] {
       .flatMap((thread) => readFileSync(`/proc/${pid}/task/${thread}/children`, 'utf8').match(/\d+/g) ?? [])
       .flatMap((child) => [Number(child), ...descendantsOf(Number(child))])
   } catch {
-    // It has just ended.
+    // The process has just exited.
     return []
   }
 }
@@ -32,7 +32,7 @@ function signal(pid: number, name: NodeJS.Signals): void {
   try {
     process.kill(pid, name)
   } catch {
-    // It has just ended.
+    // The process has just exited.
   }
 }
 

@@ -1,4 +1,4 @@
-/** A mailbox agent as its process puts it together, and the mails that it meets. */
+/** A mailbox agent assembled as in its process, and sample messages. */
 import { onTestFinished } from 'vitest'
 import { readReturnedMail } from '../../common/mail/inbound-mail.ts'
 import { recipientHash } from '../../common/mail/token.ts'
@@ -15,7 +15,7 @@ const config = parseResponderConfig(
   JSON.stringify({ root_keys: [root.x], return_domains: ['probe.example'] }),
 )
 
-/** `submitted`: the answers that did not leave by the mailbox itself. */
+/** `submitted` collects the replies that were not sent through the mailbox itself. */
 export function testAgent(settings: object, runtime: Runtime, stateDir?: string) {
   const [account] = readAccounts({ mailboxes: [{ address: target, ...settings }] })
   if (account === undefined) throw new Error('no account')
@@ -38,7 +38,7 @@ export function testAgent(settings: object, runtime: Runtime, stateDir?: string)
 export const testMailOf = (n: number): string => makeTestMail(makeToken({ tid: uuidOf(n) }))
 export const asReturned = (mail: string) => readReturnedMail(mail, { rootKeysX: [root.x], probeX: probe.x })
 
-/** They look like ours, and are not. The last quotes the mail of test 1. */
+/** Messages that only resemble test messages. The last one quotes the message of test 1. */
 export const lookAlikes: readonly string[] = [
   'Subject: What is a Mailscout test?\r\n\r\nDo you know?\r\n',
   makeTestMail(makeToken({ rootKey: makeKeys() })),

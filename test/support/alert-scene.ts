@@ -28,7 +28,7 @@ const msOf = (second: number): number => startMs + Math.min(second, 10_000_000) 
 export class AlertScene {
   readonly customerId = newId()
   readonly monitorIds = new Map<string, string>()
-  /** By number, whose phone it is. */
+  /** The owner of each phone number. */
   readonly phones = new Map([[operatorPhone, 'operator']])
   readonly #context: ManageContext
   readonly #ownerId: string

@@ -1,6 +1,6 @@
 /**
- * A small world to test alerting in: the real flows on PostgreSQL, with a clock, gateways and incidents that
- * do what the story says. Times are seconds since its start. What happens is reported as lines:
+ * A harness for alerting: the real flows on PostgreSQL, with a scripted clock, gateways and incidents. Times
+ * are seconds since the start. Events are reported as lines:
  *
  *   00:00 m1 first takes DOWN for Alice
  *   10:00 m1 first is silent on DOWN (repeat) for Bob
@@ -54,7 +54,7 @@ export type Way = 'takes' | 'queues' | 'silent' | 'away' | 'refuses'
 export type Setting = {
   is_team: boolean
   monitors: string[]
-  /** How many mail domains are watched in all. */
+  /** The total number of monitored mail domains. */
   watched: number
   /** The monitors of the mail system `Acme`, and those that fail at the server `mx.host.example`. */
   system: string[]
@@ -62,7 +62,7 @@ export type Setting = {
   wayOf: (gateway: string, at: number, who: string) => Way
   maintenance: readonly Span[]
   has_operator: boolean
-  /** Messages are shown whole, and not only by their keyword. */
+  /** Show the full text of messages, not only their keyword. */
   shows_texts: boolean
 }
 
@@ -113,7 +113,7 @@ export class AlertStory {
   readonly #context: SendContext
   readonly #lines: string[] = []
   readonly #seenEvents: string[] = []
-  /** By person, the code in their last message. */
+  /** The code in each person's last message. */
   readonly #codes = new Map<string, string>()
   #nowMs = startMs
 
@@ -131,7 +131,7 @@ export class AlertStory {
     this.scene = new AlertScene({ ...this.#context, keys: { rootX: '', rootKid: '' } }, setting.is_team)
   }
 
-  /** Removes what the story before has left. */
+  /** Removes the data of the previous story. */
   async begin(): Promise<this> {
     const { monitors, system, maintenance, watched } = this.#setting
     await this.#own.setClock(startMs)
@@ -143,7 +143,7 @@ export class AlertStory {
     return this
   }
 
-  /** What evaluation decides about a monitor now, or what a person does. */
+  /** Applies an evaluation result or a user action to a monitor. */
   async does(what: (typeof decided)[number], name: string): Promise<void> {
     await inTransaction(this.#context, async (tx) => {
       const monitor = await lockMonitor(
@@ -181,7 +181,7 @@ export class AlertStory {
       await carryOut(tx as unknown as ApiContext, tx.sql, link, { kind: 'have' })
     })
 
-  /** Lets time pass until this second: the engine looks and messages are sent as they fall due. */
+  /** Advances to this second, running the alerting engine and sending messages as they become due. */
   async until(at: number): Promise<string[]> {
     const endMs = startMs + at * 1000
     for (;;) {

@@ -1,10 +1,10 @@
-/** Moving the alerting engine's stored times, for tests on a database whose clock runs. */
+/** Shifts the alerting engine's stored times, for tests on a database with a real clock. */
 import type { Progress } from '../../coordinator/core/alerting/inputs.ts'
 import type { Sql } from '../../coordinator/store/db/connection.ts'
 
 /**
- * Everything that the engine knows happened that many seconds earlier. An outage keeps its start, which
- * notifications show. Without `customerId`: for all customers.
+ * Moves all of the engine's stored times back by that many seconds, except the start of an outage, which
+ * notifications show. Without `customerId`, it applies to all customers.
  */
 export async function passAlertTime(admin: Sql, seconds: number, customerId?: string): Promise<void> {
   const earlier = (...columns: string[]) =>
@@ -29,13 +29,13 @@ export async function passAlertTime(admin: Sql, seconds: number, customerId?: st
       where subject_id = ${subject_id} and owner_id = ${owner_id}`
 }
 
-/** The times in `asked` have addresses as their names, and 0 there is no time. */
+/** Shifts by value, because the keys in `asked` are addresses. A 0 there is not a time. */
 const shifted = (progress: Progress, ms: number): Progress =>
   JSON.parse(JSON.stringify(progress), (name, value) =>
     typeof value === 'number' && value > 0 && name !== 'step' && name !== 'round' ? value - ms : value,
   )
 
-/** For tests that share a database: nothing more is sent about what earlier ones left open. */
+/** For tests that share a database: stops notifications about incidents that earlier tests left open. */
 export async function dropEarlierAlerts(admin: Sql): Promise<void> {
   await admin`delete from alert_reviews`
   await admin`update escalations set is_live = false where is_live`

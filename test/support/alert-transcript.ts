@@ -1,6 +1,6 @@
 /**
- * The commands of an alerting transcript. They set the scene, begin and end incidents, let time pass, and
- * report who was told.
+ * The commands of an alerting transcript. They set up the scenario, open and close incidents, advance time,
+ * and report who was notified.
  */
 import type { PolicySetting, Span } from './alert-scene.ts'
 import { AlertStory, decided, type Setting, type Way } from './alert-story.ts'
@@ -70,7 +70,7 @@ const directives: Record<string, (scene: Scene, line: Line) => Promise<string[] 
     setting.server = line.words
     return undefined
   },
-  /** `texts`: messages are shown whole. */
+  /** `texts`: show the full text of messages. */
   async texts({ setting }) {
     setting.shows_texts = true
     return undefined
@@ -97,12 +97,12 @@ const directives: Record<string, (scene: Scene, line: Line) => Promise<string[] 
     await story?.scene.setRota(rota)
     return undefined
   },
-  /** `number Alice`: her phone number is corrected. */
+  /** `number Alice`: corrects Alice's phone number. */
   async number(scene, line) {
     await (await begun(scene)).scene.correctNumber(line.words[0] ?? '')
     return undefined
   },
-  /** `reply Alice`: she acknowledges her last message by SMS. */
+  /** `reply Alice`: Alice acknowledges her last message by SMS. */
   async reply(scene, line) {
     await (await begun(scene)).reply(line.words[0] ?? '')
     return undefined
@@ -132,9 +132,9 @@ const directives: Record<string, (scene: Scene, line: Line) => Promise<string[] 
     return undefined
   },
   /**
-   * `now down m1 m2`: evaluation decides so, or a person does (`acknowledged`, and `put_off` by the
-   * operator). `witnessed`: unconfirmed, but a quorum saw mail fail; with `seen` and `unseen` that begins
-   * and ends. `returning`: the votes pass and the all-clear waits; `failing`: they no longer pass.
+   * `now down m1 m2`: applies an evaluation result or a user action (`acknowledged`, or `put_off` by the
+   * operator). `witnessed`: unconfirmed, but corroborated by a quorum; `seen` and `unseen` start and end
+   * that. `returning`: the votes pass and the recovery notification is pending; `failing`: they fail again.
    */
   async now(scene, line) {
     check(line, null, [])

@@ -1,4 +1,4 @@
-/** The API of a coordinator on a database of its own, asked without a port. For tests under test/flow. */
+/** A coordinator's API on its own database, called without a port. For tests under test/flow. */
 
 import { Registry } from 'prom-client'
 import { silentLogger } from '../../common/log.ts'
@@ -29,7 +29,7 @@ export type TestApi = TestDatabase & {
   app: ApiServer
   installation: Installation
   operatorKey: string
-  /** Asks with a key. */
+  /** Makes requests with this key. */
   as(key: string): Ask
   operator: Ask
   /** A customer with a key of its own. */
@@ -37,7 +37,7 @@ export type TestApi = TestDatabase & {
   stop(): Promise<void>
 }
 
-/** An installation that could keep its promises: gateway and reference are there. */
+/** An installation with a gateway and a reference server, which a maximum time to alert requires. */
 export const testSetup = (changes: Partial<Setup> = {}): Setup => ({
   publicUrl: 'https://mailscout.example',
   returnDomains: [],
@@ -48,7 +48,7 @@ export const testSetup = (changes: Partial<Setup> = {}): Setup => ({
   ...changes,
 })
 
-/** The first encrypts. */
+/** The first key is used for encryption. */
 export const secretKeysOf = (first: string, ...others: string[]): ReadSecretKeys =>
   secretKeysFrom({ dataDir: '', secretKeys: [first, ...others], secretKeyFile: null }, systemRuntime)
 

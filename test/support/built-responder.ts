@@ -35,7 +35,7 @@ export class BuiltResponder {
     writeFileSync(this.at('responder.json'), mark + text, encoding)
   }
 
-  /** `entries` gives the lines of its standard output as they come. */
+  /** `entries` yields the lines of its standard output as they arrive. */
   start(text: readonly string[]) {
     const child = spawn(process.execPath, [this.#program, ...text], {
       env: { HOME: this.at('home'), MAILSCOUT_RESPONDER_CONFIG: this.at('responder.json') },
@@ -47,7 +47,7 @@ export class BuiltResponder {
     })
     const ended: Promise<Ended> = once(child, 'close').then(([status]) => ({ status, stderr }))
     const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
-    /** The next entry that says so. */
+    /** Waits for the next log entry with this message. */
     const told = async (msg: string): Promise<Entry> => {
       for (;;) {
         const { value, done } = await lines.next()

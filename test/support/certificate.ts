@@ -1,6 +1,4 @@
-/**
- * A certificate for tests, made on the spot by the openssl command; nothing secret stands in the repository.
- */
+/** Generates test certificates with the openssl command, so that the repository contains no private key. */
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -34,6 +32,6 @@ export function makeCertificate(name = 'mx.example'): TestCertificate | undefine
   }
 }
 
-/** One that ended years ago. */
+/** A certificate that expired years ago. */
 export const expired = (name: string): TestCertificate =>
   selfSigned(name, { ...systemRuntime, wallMs: () => Date.UTC(2000, 0) })

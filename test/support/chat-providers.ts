@@ -1,4 +1,4 @@
-/** Stand-ins for the hosted providers. Each checks a request, and answers it, as its documentation says. */
+/** Fakes of the hosted providers. Each validates and answers requests as its documentation says. */
 import { once } from 'node:events'
 import { createServer, type IncomingHttpHeaders } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -35,7 +35,7 @@ const providers: Record<string, (request: Received) => Reply> = {
     const fits = ({ type, text }: Json) => isText(text.text, type === 'header' ? 150 : 3000)
     return body.blocks.every(fits) ? { status: 200, body: 'ok' } : { status: 400, body: 'invalid_blocks' }
   },
-  // A workflow answers before it has looked at the card.
+  // A Teams workflow responds before it validates the card.
   teams: () => ({ status: 202 }),
   discord({ url, body }) {
     if (!isText(body.content, 2000))
@@ -71,7 +71,7 @@ export type ChatProviders = Awaited<ReturnType<typeof startChatProviders>>
 
 export async function startChatProviders() {
   const received: Received[] = []
-  /** By kind: what to answer instead, the next few times. */
+  /** Scripted responses for the next requests, by channel kind. */
   const scripted = new Map<string, Reply[]>()
   const server = createServer(async (request, response) => {
     const url = new URL(request.url ?? '/', 'http://provider')

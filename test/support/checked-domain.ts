@@ -57,7 +57,7 @@ export async function checkedDomain(api: TestApi, options: Parameters<typeof Wat
       await monitor.reviewFindings()
     },
 
-    /** Lets that time pass for its schedule, and returns by region what the probes are then asked. */
+    /** Advances the domain's schedule, and returns the resulting check requests by region. */
     async askedAfter(seconds: number) {
       await api.admin`
         update domains set due_at = due_at - ${seconds} * interval '1 s',

@@ -1,4 +1,4 @@
-/** A Chromium for tests of the dashboard, where the machine has one. */
+/** Chromium for dashboard tests, if it is installed. */
 import { existsSync } from 'node:fs'
 import { type Browser, chromium } from 'playwright-core'
 
@@ -7,7 +7,7 @@ const places = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/goog
 export const chromiumPath: string | undefined = places.find((place) => existsSync(place))
 export const noChromium = `no Chromium at ${places.join(', ')}: install it by "apt-get install chromium"`
 
-/** It keeps to the loopback: everything that Chromium does on its own account is off. */
+/** Turns off Chromium's own background traffic, so that it uses only loopback. */
 export function launchChromium(executablePath: string): Promise<Browser> {
   const args = [
     '--no-sandbox',

@@ -5,7 +5,7 @@ import type { Reporter } from 'vitest/node'
 /** Set where everything is installed, so that a skipped test means a broken setup. */
 export const refusesSkips = process.env.TEST_NO_SKIPS === '1'
 
-/** `.ci/run` reruns these once. A name that is no file, such as `unknown`, prevents that. */
+/** `.ci/run` reruns these once. A name that is not a file, such as `unknown`, prevents that. */
 export function noteFailedFiles(files: readonly string[]): void {
   const list = process.env.TEST_FAILED_FILES
   if (list !== undefined) appendFileSync(list, files.map((file) => `${file}\n`).join(''))

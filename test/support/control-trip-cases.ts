@@ -1,18 +1,18 @@
 import type { Outcome } from '../../common/wire/results.ts'
 
 /**
- * What control trips say of a failing test that ran from 0 s to 600 s: held by the rule, and by what the
- * store loads for it.
+ * What self-checks show about a failing test that ran from 0 s to 600 s. These cases test both the rule and
+ * the store's loading of its inputs.
  */
 export type SelfCheckCase = {
   what: string
-  /** `timeout` unless it says otherwise. */
+  /** Default: `timeout`. */
   outcome?: Outcome
-  /** `atS`: when it was sent. `lost`: how, where it did not just stay away. */
+  /** `atS`: when it was sent. `lost`: true if no reply came, or else how it failed. */
   trips: { to: 'a' | 'b' | 'dead' | 'customer'; atS: number; lost?: true | Outcome }[]
-  /** When the probe's newest mail to another monitor that has come back was sent. */
+  /** The send time of the probe's newest passing test of another monitor. */
   elsewhereAtS?: number
-  /** The same to another monitor of the customer's own mail domain. */
+  /** The same for another monitor in the customer's own mail domain. */
   toCustomerAtS?: number
   doubted: boolean
   proved: boolean

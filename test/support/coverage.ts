@@ -1,6 +1,8 @@
 import type { Sql } from '../../coordinator/store/db/connection.ts'
 
-/** Roll-ups by which a monitor was tested all the time between the two moments, for a test without results. */
+/**
+ * Adds roll-ups that show a monitor as continuously tested between the two times, for tests without results.
+ */
 export async function addCoverage(sql: Sql, monitorId: string, fromMs: number, toMs: number): Promise<void> {
   await sql`
     insert into rollups (customer_id, monitor_id, period, start_at, histograms, covered)

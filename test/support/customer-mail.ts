@@ -1,4 +1,4 @@
-/** What a customer's mail system sends back, built from the mail that it received or from a test id. */
+/** What a customer's mail system sends back, built from the received message or from a test id. */
 import { findTokens, readMessage } from '../../common/mail/message.ts'
 import { buildReturnedMail, returnMessageId } from '../../common/mail/returned-mail.ts'
 import {
@@ -12,14 +12,14 @@ import {
 import type { ReturnedMail } from '../../probe/inbox/inbox.ts'
 import type { Identity } from '../../probe/link/identity.ts'
 
-/** The verified token in a test mail; throws if there is none. */
+/** The verified token in a test message; throws if there is none. */
 export function tokenIn(raw: Uint8Array, rootX: string): VerifiedToken {
   const [candidate] = findTokens(readMessage(raw))
   if (candidate === undefined) throw new Error('There is no token in this mail')
   return verifyToken(candidate, [rootX])
 }
 
-/** A token as the probe mints it, for a test that has no mail at hand. */
+/** A token as the probe creates it, for tests without a message. */
 export function tokenFor(identity: Identity, testId: string, wallMs: number): VerifiedToken {
   const iat = Math.floor(wallMs / 1000)
   const text = mintToken({
@@ -40,7 +40,7 @@ export function tokenFor(identity: Identity, testId: string, wallMs: number): Ve
   return verifyToken(text, [identity.rootX])
 }
 
-/** The answer of a responder. */
+/** A responder's reply. */
 export const stampedAnswer = (verified: VerifiedToken, stampMs: number): string =>
   buildReturnedMail({
     verified,
@@ -54,7 +54,7 @@ export const stampedAnswer = (verified: VerifiedToken, stampMs: number): string 
     dateMs: stampMs,
   })
 
-/** A failure notice of the customer's mail server (RFC 3464). */
+/** A bounce from the customer's mail server (RFC 3464). */
 export const bounceOf = (testId: string, text = 'smtp; 550 5.1.1 User unknown'): string =>
   [
     'From: MAILER-DAEMON@customer.example',
@@ -81,7 +81,7 @@ export const bounceOf = (testId: string, text = 'smtp; 550 5.1.1 User unknown'):
     '',
   ].join('\r\n')
 
-/** A mail as the inbox passes it on. */
+/** A message as the inbox passes it on. */
 export const inInbox = (raw: string, at: { wallMs: number; monotonicMs: number }): ReturnedMail => ({
   raw: Buffer.from(raw),
   receivedAtWallMs: at.wallMs,

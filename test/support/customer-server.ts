@@ -1,4 +1,4 @@
-/** A customer's mail system with a real SMTP listener. The test decides what it does with each mail. */
+/** A customer's mail system with a real SMTP listener. The test decides what it does with each message. */
 import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
 import { SMTPServer } from 'smtp-server'
@@ -21,9 +21,9 @@ export type CustomerMode =
 export type CustomerServer = {
   port: number
   mode: CustomerMode
-  /** The accepted mails, each with its ENVID. */
+  /** The accepted messages, each with its ENVID. */
   taken: { raw: Buffer; envelopeId: string | undefined; from: string }[]
-  /** Returns a mail that was accepted and held. */
+  /** Replies to a message that was accepted and held. */
   release(index: number): Promise<void>
   close(): Promise<void>
 }
@@ -35,7 +35,7 @@ export async function customerServer(options: {
   /** A separate loopback address, for when several servers share a port. */
   host?: string
   port?: number
-  /** What `deliver` does: puts the mail into a mailbox. */
+  /** In mode `deliver`, puts the message into a mailbox. */
   deliver?: (raw: Buffer) => Promise<void>
 }): Promise<CustomerServer> {
   const { runtime, rootX, host = '127.0.0.1', port = 0 } = options
@@ -95,8 +95,7 @@ export async function customerServer(options: {
           customer.mode = 'answer'
         } else done()
         if (customer.mode === 'defer once') customer.mode = 'answer'
-        // A probe that has gone in the meantime gets nothing. If a test still waits for the mail, it will
-        // fail and say so.
+        // The probe may have stopped meanwhile. A test that still waits for the message fails by itself.
         deliver(raw).catch(() => {})
       })
     },

@@ -1,4 +1,4 @@
-/** Deterministic resources for the dashboard: the same instant gives the same pictures. */
+/** Deterministic resources for the dashboard: the same time gives the same screenshots. */
 
 import { showHops } from '../../coordinator/contract/history/hops.ts'
 import type { ReadinessFacts } from '../../coordinator/core/readiness/facts.ts'
@@ -52,7 +52,7 @@ export type DashboardData = {
   smsTests: SmsTest[]
 }
 
-/** 23 Nov 2026, 03:26:14 UTC: somebody has just been woken. */
+/** 23 Nov 2026, 03:26:14 UTC, just after an alert. */
 export const sceneStartMs = Date.UTC(2026, 10, 23, 3, 26, 14)
 
 const secondMs = 1000
@@ -61,7 +61,7 @@ const iso = (timeMs: number): string => new Date(timeMs).toISOString()
 export const fixtureId = (kind: number, index: number): string =>
   `01936a00-000${kind}-7000-8000-${String(index).padStart(12, '0')}`
 
-/** Always the same noise in 0 … 1 for the same numbers (a common integer hash). */
+/** Deterministic noise in 0 … 1 (a common integer hash). */
 function noise(a: number, b: number): number {
   let mixed = Math.imul(a + 0x9e3779b9, 0x85ebca6b) ^ Math.imul(b + 0x165667b1, 0xc2b2ae35)
   mixed = Math.imul(mixed ^ (mixed >>> 15), 0x2c1b3c6d)
@@ -150,7 +150,10 @@ export function sceneData(scene: DashboardScene, nowMs: number): DashboardData {
   return data
 }
 
-/** The third outage within the hour: mail is back, and the all-clear waits until it has stayed. */
+/**
+ * The third outage within an hour: tests pass again, and the recovery notification waits until that is
+ * stable.
+ */
 function letRecover({ monitors: [monitor], incidents: [incident] }: DashboardData, nowMs: number): void {
   if (monitor === undefined || incident === undefined) return
   incident.flapping = true
@@ -158,7 +161,7 @@ function letRecover({ monitors: [monitor], incidents: [incident] }: DashboardDat
   monitor.recovery = { since: iso(nowMs - 10 * minuteMs), closes_at: iso(nowMs + 20 * minuteMs) }
 }
 
-/** The same outage in an announced window: it is open, and nobody has been told. */
+/** The same outage in a maintenance window: it is open, and nobody has been alerted. */
 function putInMaintenance(data: DashboardData, nowMs: number): void {
   const [monitor] = data.monitors
   const [incident] = data.incidents
@@ -278,7 +281,7 @@ function monitor({ index, name, address, decision, customer = 1 }: MonitorSpec):
   }
 }
 
-/** A clock that is known within 0.6 s; mails that were held have legs, the quickest have none. */
+/** A clock offset known within 0.6 s. Delayed messages have delivery and return times; the fastest do not. */
 function legs(spec: Monitor, all: readonly Result[], aheadMs: number): LegsReading {
   const stamped = all.filter((result) => result.stamp_at !== null)
   const data = stamped
@@ -311,8 +314,8 @@ function legs(spec: Monitor, all: readonly Result[], aheadMs: number): LegsReadi
 type Outage = { fromMs: number; toMs: number }
 
 /**
- * A day of tests, oldest first: every vantage at its phase, timeouts in the outage, a slow one here and
- * there.
+ * A day of tests, oldest first: each location at its offset, timeouts during the outage, and a few slow
+ * tests.
  */
 function results(
   spec: Monitor,
@@ -644,7 +647,7 @@ function addPastIncident(data: DashboardData, nowMs: number): void {
   )
 }
 
-/** Far more than are loaded at once; the oldest has been down for five days. */
+/** Far more monitors than are loaded at once. The oldest has been down for five days. */
 function thousands(base: DashboardData, nowMs: number): DashboardData {
   const monitors = Array.from({ length: 2000 }, (_, index) => {
     const name = `Mail system ${index + 1}`
@@ -663,8 +666,8 @@ function thousands(base: DashboardData, nowMs: number): DashboardData {
 }
 
 /**
- * Every decision, long names, many vantages, two customers, maintenance that ends on another day: what a
- * layout must bear.
+ * A layout stress test: every status, long names, many locations, two customers, and maintenance that ends on
+ * another day.
  */
 function crowd(base: DashboardData, nowMs: number): DashboardData {
   const names = [

@@ -1,7 +1,4 @@
-/**
- * The dashboard's files and an API of fixed data, on one port of the loopback: the surface without the
- * coordinator.
- */
+/** Serves the dashboard's files and an API with fixed data on one loopback port, without a coordinator. */
 
 import { createReadStream, existsSync } from 'node:fs'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
@@ -25,11 +22,11 @@ export type DashboardFixture = {
   url: string
   key: string
   data: DashboardData
-  /** What was asked, as `GET /v1/me`. */
+  /** The requests received, such as `GET /v1/me`. */
   requests: string[]
-  /** Tells every open stream. */
+  /** Sends an event to every open stream. */
   emit(kind: string, resource: object): void
-  /** Breaks every open stream; while `refuse`, new ones get a 503. */
+  /** Drops every open stream. While `refuse` is set, new ones get a 503. */
   dropStreams(refuse: boolean): void
   close(): Promise<void>
 }
@@ -238,7 +235,7 @@ function act(data: DashboardData, action: string, id: string, emit: Emit): Answe
   return ok(incident)
 }
 
-/** The gateway takes it, and whoever is asked has got it. */
+/** The gateway accepts the SMS, and its recipient confirms that it arrived. */
 function testSms({ smsTests, readiness }: DashboardData, id: string): Answer {
   const attempts = [
     { gateway: 'kannel', outcome: 'accepted', said: 'kannel answered 202: 0: Accepted for delivery' },

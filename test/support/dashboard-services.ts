@@ -1,4 +1,4 @@
-/** The scene of an outage, with services in place of the mails: one monitor of each kind. */
+/** The outage scenario with service checks instead of round trips: one monitor of each kind. */
 import type { Monitor, MonitorCertificate, Result } from '../../coordinator/web/api/resources.ts'
 import type { DashboardData } from './dashboard-data.ts'
 

@@ -10,8 +10,7 @@ import { adminSession } from './database-address.ts'
 export type ClockedDatabase = TestDatabase & { setClock(ms: number): Promise<void> }
 
 /**
- * `given`: a database that has tables already. `before`: runs with the clock, but before any further
- * migration.
+ * `given` is a database that already has tables. `before` runs with the clock, but before further migrations.
  */
 export async function clockedDatabase(
   given?: Omit<TestDatabase, 'database'>,

@@ -1,4 +1,6 @@
-/** A relay between a client and PostgreSQL that takes the database away in the middle of something. */
+/**
+ * A relay between a client and PostgreSQL that simulates a database failure in the middle of an operation.
+ */
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
 import { join } from 'node:path'
@@ -6,7 +8,7 @@ import type { DatabaseAddress } from '../../coordinator/store/db/connection.ts'
 
 const sslRequestBytes = 8
 
-/** The first time its statement passes, the database goes away, also for the connections that come next. */
+/** When the chosen statement is first seen, the relay drops all connections and refuses the next ones. */
 export class DatabaseRelay {
   readonly #server: Server
   readonly #sockets = new Set<Socket>()
@@ -14,13 +16,13 @@ export class DatabaseRelay {
   readonly #startups = new Map<Socket, string>()
   readonly #silenced = new WeakSet<Socket>()
   readonly #statement: string | null
-  /** How many more connections are refused; null: the statement has not passed yet. */
+  /** How many more connections are refused, or null if the statement has not been seen yet. */
   refusing: number | null = null
   /** Where new connections go. */
   target: DatabaseAddress
   /** Settings that new connections lose, as behind a pooler that hands out another session. */
   ignoredParameters: readonly string[] = []
-  /** How many statements have passed, told by the Sync message that ends each. */
+  /** How many statements have been relayed, counted by the Sync message that ends each. */
   statements = 0
 
   private constructor(target: DatabaseAddress, statement: string | null) {
@@ -36,7 +38,7 @@ export class DatabaseRelay {
     })
   }
 
-  /** `statement`: part of its text; null: only `drop` takes the database away. */
+  /** `statement` is part of the statement's text. If it is null, only `drop` cuts the connections. */
   static async before(target: DatabaseAddress, statement: string | null): Promise<DatabaseRelay> {
     const relay = new DatabaseRelay(target, statement)
     relay.#server.listen(0, '127.0.0.1')
@@ -56,7 +58,7 @@ export class DatabaseRelay {
     await Promise.all(closed)
   }
 
-  /** From now on, the open connections of this pool carry nothing and are not closed. New ones work. */
+  /** Makes this pool's open connections discard all traffic without closing. New ones work. */
   silence(pool = ''): void {
     for (const [client, startup] of this.#startups)
       if (startup.includes(`mailscout ${pool}`)) this.#silenced.add(client)
@@ -101,7 +103,7 @@ export class DatabaseRelay {
     return rewritten
   }
 
-  /** Gives them meaningless names of the same length. */
+  /** Replaces the names of ignored settings with meaningless ones of the same length. */
   #loseSettings(bytes: Buffer): Buffer {
     for (const name of this.ignoredParameters) {
       const at = bytes.indexOf(`E'${name}'`)

@@ -1,4 +1,6 @@
-/** Runs the domain checks for acme.test against a resolver of the test, and holds the report to its schema. */
+/**
+ * Runs the domain checks for acme.test against a test resolver, and validates the report against its schema.
+ */
 import { noProxies } from '../../common/http/proxies.ts'
 import { systemRuntime } from '../../common/runtime.ts'
 import { createAddressPolicy } from '../../common/smtp/address-policy.ts'
@@ -11,7 +13,7 @@ import type { Table, TestResolver } from './resolver.ts'
 const id = '00000000-0000-7000-8000-000000000000'
 const validReport = checker(DomainCheckReport, 'CONFIG_INVALID')
 
-/** A domain with nothing wrong, and nothing that makes the checks connect. */
+/** A healthy domain with no records that would make the checks open connections. */
 export const soundDomain = (): Table => ({
   'acme.test': { MX: ['10 mx.acme.test'], TXT: ['v=spf1 mx -all', 'site-verification=1'] },
   'mx.acme.test': { A: ['127.0.0.1'] },
@@ -19,7 +21,7 @@ export const soundDomain = (): Table => ({
 })
 
 export type CheckSetting = Partial<DomainCheckRequest & DomainCheckOptions> & {
-  /** Ports in place of 25 and 443, and the authority of the MX host. */
+  /** The ports that replace 25 and 443, and the CA of the MX host. */
   servers?: { smtp: number; https: number; ca: string }
 }
 

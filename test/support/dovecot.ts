@@ -35,12 +35,12 @@ export function whyNoDovecot(): string | undefined {
   }
 }
 
-/** Debian has it in a package of its own. */
+/** Debian ships POP3 in a separate package. */
 export const hasPop3 = (): boolean => existsSync('/usr/lib/dovecot/pop3')
 
 export type Dovecot = {
   imapPort: number
-  /** Without TLS; nobody listens where POP3 is not installed. */
+  /** Without TLS. Nothing listens there if POP3 is not installed. */
   pop3Port: number
   imapsPort: number
   /** Has a Maildir for each user. */
@@ -93,7 +93,7 @@ export async function createDovecot(certificate: TestCertificate, settings = '')
   }
 }
 
-/** Logs in by access token too, and has a folder for junk under a name that only its mark explains. */
+/** Adds login by access token, and a spam folder that can be recognized only by its special-use flag. */
 export function withTokensAndJunk(checkUrl: string, directory: string): string {
   const oauth2 = join(directory, 'oauth2.conf')
   writeFileSync(oauth2, `tokeninfo_url = ${checkUrl}\n`)

@@ -1,5 +1,5 @@
 /**
- * A coordinator's worth of process around the embedded database, to be killed by a test: `node
+ * A minimal process that runs the embedded database as a coordinator does, for a test to kill: `node
  * embedded-child.ts DATA_DIR`.
  */
 import { silentLogger } from '../../common/log.ts'

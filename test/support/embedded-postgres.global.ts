@@ -46,14 +46,14 @@ export async function setup(project: TestProject): Promise<() => Promise<void>> 
 
 async function startThrowaway(): Promise<{ server: DatabaseAddress; stop(): Promise<void> }> {
   const dataDir = await mkdtemp(join(tmpdir(), 'mailscout-test-'))
-  // Root runs the server as another user, who must be able to enter.
+  // As root, the server runs as another user, who needs access to the folder.
   await chmod(dataDir, 0o755)
   const embedded = await startEmbeddedPostgres({
     dataDir,
     programPath: process.env.PATH,
     logger: silentLogger,
     runtime: systemRuntime,
-    // Nothing here must survive a power cut.
+    // Test data need not survive a power failure.
     settings: { fsync: 'off', full_page_writes: 'off', max_connections: '200' },
   })
   const stop = () => embedded.stop().then(() => rm(dataDir, { recursive: true, force: true }))

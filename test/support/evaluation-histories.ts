@@ -1,7 +1,7 @@
 /**
- * Random histories of the pure judgement, each drawn from a seed. Mail fails in every way and in some places;
- * probes are cut off, dead or ill; coordinators are away; people end incidents. They are not realistic, but
- * search for whatever can happen.
+ * Seeded random histories for the pure evaluation. Mail fails in every way and from any location, probes are
+ * disconnected, dead or unhealthy, coordinators are offline, and people resolve incidents. The histories aim
+ * for coverage, not realism.
  */
 import type { Mode } from '../../coordinator/core/evaluation/evidence.ts'
 import { Random } from '../sim/random.ts'
@@ -13,19 +13,20 @@ export type DrawnHistory = {
   setting: Pick<Setting, 'regions' | 'rules' | 'pool' | 'watched'>
   mail: (Stretch & { fate: Fate })[]
   /**
-   * When there is no link, no probe, no proof of health, or no coordinator, and when a probe fails widely.
+   * The periods without a link, a probe, a passing self-check or a coordinator, and those in which a probe
+   * fails for many monitors.
    */
   cut: Stretch[]
   dead: Stretch[]
   unproven: Stretch[]
   wide: Stretch[]
   away: Stretch[]
-  /** When somebody ends an incident, if there is one. */
+  /** The times at which any open incident is resolved manually. */
   byHand: number[]
   endS: number
 }
 
-/** Short times fit a day of a monitor's life into two hours. One history in four has the defaults. */
+/** Short timings compress a day of monitoring into two hours. One history in four uses the defaults. */
 const shortRules = { period_s: 120, timeout_s: 30, slow_s: 10, retest_wait_s: 10, open_period_s: 60 }
 const fates: Fate[] = [
   ...(['lost', 'lost', 'lost', 'slow', 'slow', 'refused'] as const),

@@ -1,5 +1,5 @@
 /**
- * The probes of a story of the judgement: what each has tested, and the tests that follow a failing one
+ * The probes of an evaluation story: what each has tested, and the re-tests that follow a failure
  * (probe/schedule/retest.ts).
  */
 import { afterFailedLogin, type LoginBackoff } from '../../common/login-backoff.ts'
@@ -40,7 +40,7 @@ export const makeProbe = (region: string, planned: boolean, phase: number, start
   sequence: null,
 })
 
-/** What is known of the probe, apart from its place, its link and its other monitors. */
+/** The probe's evidence, without its failure domain, link state and other monitors. */
 export const evidenceOf = (
   probe: Probe,
   assignedMs: number,
@@ -60,8 +60,8 @@ export const evidenceOf = (
 })
 
 /**
- * One re-test after a failing slot, then the faster rhythm until a test passes. Returns what starts next, and
- * when.
+ * One re-test after a failed scheduled test, then the shorter interval until a test passes. Returns the next
+ * test and its time.
  */
 export function goOn(
   probe: Probe,

@@ -1,4 +1,4 @@
-/** What a story of the judgement may set: the rules, what happens to mail, and who is there. */
+/** The inputs of an evaluation story: the rules, what happens to messages, and which parts are online. */
 
 import type { Outcome } from '../../common/wire/results.ts'
 import type { MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
@@ -9,8 +9,8 @@ export const defaultRules: MonitorRules = sampleRules
 
 /**
  * How one test ends, and how long that takes in seconds. `lost`: the probe waits until the timeout. `late`:
- * the mail comes back after it. `nameless`: DNS does not answer. `busy`: a service defers at once. `auth`:
- * the login fails.
+ * the reply arrives after the timeout. `nameless`: DNS does not answer. `busy`: a service defers at once.
+ * `auth`: the login fails.
  */
 export type Fate =
   | 'ok'
@@ -29,21 +29,21 @@ export type Fate =
 export type Setting = {
   regions?: string[]
   rules?: Partial<MonitorRules>
-  /** What happens to a mail that this region sends at this second. */
+  /** What happens to a message that this region sends at this second. */
   mail?: (region: string, at: number) => Fate
-  /** The probe's control trips return, so it can prove its health. */
+  /** The probe's self-checks pass. */
   proves?: (region: string, at: number) => boolean
-  /** The probe is connected. Otherwise it goes on testing, and delivers when it is back. */
+  /** The probe is connected. Otherwise it keeps testing, and reports when it reconnects. */
   linked?: (region: string, at: number) => boolean
-  /** The probe works at all. */
+  /** The probe is running. */
   alive?: (region: string, at: number) => boolean
-  /** The probe was retired, and no other takes its place. */
+  /** The probe was retired without a replacement. */
   retired?: (region: string, at: number) => boolean
-  /** A coordinator works. */
+  /** A coordinator is running. */
   coordinating?: (at: number) => boolean
-  /** Nobody is paged until this ends. */
+  /** The monitor is in maintenance, so nobody is alerted. */
   maintained?: (at: number) => boolean
-  /** What its other monitors say about the probe. */
+  /** The evidence about the probe from its other monitors. */
   contradicted?: (region: string, at: number) => { contradicted: number; monitors_held: number }
   /** Many other mail systems reject the probe as a sender. */
   listed?: (region: string, at: number) => boolean
@@ -51,17 +51,17 @@ export type Setting = {
   isNew?: (region: string) => boolean
   /** No reference mail system is configured. */
   withoutReferences?: boolean
-  /** Probes that stand by. */
+  /** Standby probes. */
   pool?: string[]
-  /** Mail of the monitor has returned before. */
+  /** The monitor has received a reply before. */
   watched?: boolean
   domainOf?: (region: string) => FailureDomain
 }
 
-/** How long after the timeout late mail comes back. */
+/** How long after the timeout a late reply arrives. */
 export const lateMs = 90_000
 
-/** How long a test with this fate takes. */
+/** How long a test with this outcome takes. */
 export function fateMs(fate: Fate, { slow_s, timeout_s }: MonitorRules): number {
   const seconds: Record<Fate, number> = {
     ok: Math.min(4, slow_s / 2),

@@ -1,7 +1,7 @@
 /**
- * A small world around the pure judgement. Probes keep their timetable, test again and do as they are asked;
- * mail does what the story says; links and coordinators may be away. Times are seconds since the start of the
- * story. What happened is told as lines:
+ * A harness around the pure evaluation. Probes follow their timetable, re-test and run jobs. The story
+ * scripts what happens to messages, and when links and coordinators are offline. Times are seconds since the
+ * start. Events are reported as lines:
  *
  *   20:05 suspected test_failed
  *   20:06 ask us, ap
@@ -36,14 +36,14 @@ const heartbeatMs = 5000
 
 type Opening = Extract<Effect, { kind: 'open_incident' | 'confirm_incident' }>
 
-/** A change of the decision, or of the reason for it. */
+/** A change of the status or of its reason. */
 export type Change = { from: MonitorStatus; to: MonitorStatus; reason: EvaluationReason }
 
 export class Story {
   readonly lines: string[] = []
   readonly rules: MonitorRules
   readonly opened: { at: number; kind: string }[] = []
-  /** When the customer was told of an outage or of its end. */
+  /** When the customer was notified of an outage or of its end. */
   readonly notices: number[] = []
   readonly changes: Change[] = []
   state: MonitorState
@@ -100,7 +100,7 @@ export class Story {
     this.judge()
   }
 
-  /** Lets time pass until this second. */
+  /** Advances to this second. */
   until(at: number): this {
     const endMs = startMs + at * 1000
     for (;;) {
@@ -174,12 +174,12 @@ export class Story {
 
   second = (): number => (this.#nowMs - startMs) / 1000
 
-  /** A test out of turn that a person asked for. */
+  /** An unscheduled test that a user requested. */
   testNow(region: string): void {
     this.#giveJob(region, true)
   }
 
-  /** Somebody ends the incident, as flow/incidents/incident.ts does. */
+  /** Resolves the incident manually, as flow/incidents/incident.ts does. */
   resolveByHand(): void {
     const before = this.state
     this.state = resolveByHand(before, this.#nowMs)
@@ -189,7 +189,7 @@ export class Story {
     this.judge()
   }
 
-  /** A judgement may take several turns at one moment: only the last is told. */
+  /** An evaluation may make several transitions at one moment. Only the last is reported. */
   #noteChange(before: MonitorState, turns: () => MonitorState[]): void {
     const { decision, reason } = this.state
     if (before.decision === decision && before.reason === reason) return
@@ -246,7 +246,7 @@ export class Story {
     }
   }
 
-  /** During maintenance the page waits for its end, as in flow/alerts/escalate.ts. */
+  /** During maintenance the alert waits for its end, as in the alerting engine. */
   #tellOutage(outage: Opening): void {
     const isHeld = this.#setting.maintained(this.second())
     this.#held = isHeld ? outage : null
@@ -264,7 +264,7 @@ export class Story {
     this.#coordinating(this.#nowMs) && this.#setting.linked(probe.region, this.second()) && this.#alive(probe)
   #alive = (probe: Probe): boolean => this.#setting.alive(probe.region, this.second())
 
-  /** Every 5 s: notes who is there, and delivers what has waited. */
+  /** Every 5 s: records what is online, and delivers queued results. */
   #heartbeat(wasCoordinating: boolean): void {
     const coordinating = this.#coordinating(this.#nowMs)
     if (this.#held !== null && !this.#setting.maintained(this.second())) this.#tellOutage(this.#held)
@@ -272,7 +272,7 @@ export class Story {
     for (const probe of wasCoordinating ? this.#probes.filter(this.#linked) : []) {
       if (this.#nowMs - probe.lastSeenMs > heartbeatMs) probe.connectedMs = this.#nowMs
       probe.lastSeenMs = this.#nowMs
-      // One batch is judged once, with all that it reports.
+      // A batch is evaluated once, with all its results.
       const troubled = probe.spool.splice(0).filter((deliver) => deliver())
       if (troubled.length > 0) this.judge()
     }
@@ -352,7 +352,7 @@ export class Story {
         this.#lateSinceMs = Math.min(this.#lateSinceMs ?? test.started_ms, test.started_ms)
       return !isQuiet(this.state) || test.outcome !== 'ok'
     })
-    // A separate record beside the result, which no judgement reads.
+    // A late reply is a separate record, which the evaluation does not read.
     if (fate === 'late')
       this.#at(this.#nowMs + lateMs, () => this.#tell(`late ${probe.region}, sent ${clock(test.started_ms)}`))
   }
@@ -363,7 +363,7 @@ export class Story {
     this.#start(probe, 'open')
   }
 
-  /** `deliver` returns whether the monitor must be judged because of it. */
+  /** `deliver` returns whether the record requires an evaluation of the monitor. */
   #report(probe: Probe, deliver: () => boolean): void {
     if (this.#linked(probe) && probe.spool.length === 0) {
       if (deliver()) this.judge()

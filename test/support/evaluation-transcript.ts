@@ -1,14 +1,11 @@
-/**
- * What the lines of a transcript of the judgement do: they set the scene of a story, let time pass, and tell
- * what happened meanwhile.
- */
+/** The commands of an evaluation transcript. They set up a story, advance time, and report what happened. */
 import type { MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
 import type { FailureDomain } from '../../coordinator/core/evaluation/failure-domain.ts'
 import { type Fate, outcomeOf, type Setting } from './evaluation-setting.ts'
 import { type Change, Story } from './evaluation-story.ts'
 import { asTold, check, type Line, oneOf, type Step, secondsOf, type Transcript } from './transcript.ts'
 
-/** Something that holds in these regions for a while, once or again and again. */
+/** A period in which something applies in these regions, once or repeatedly. */
 type Stretch = { regions: string[] | null; from: number; to: number; every: number | null }
 type Scene = {
   setting: Setting
@@ -30,7 +27,7 @@ type Scene = {
 const stretchOptions = ['in', 'from', 'to', 'every']
 const ruleOptions = ['period', 'timeout', 'slow', 'retest_wait', 'hard_confirm', 'open_period'] as const
 
-/** Plays one story. Returns what each step told, for comparison, and the judgement's changes. */
+/** Runs one story. Returns the output of each step for comparison, and the status changes. */
 export function playTranscript({ steps }: Transcript): {
   told: Map<Step, string[]>
   changes: readonly Change[]
@@ -87,7 +84,7 @@ const directives: Record<string, (scene: Scene, line: Line) => string[] | undefi
     }
     return undefined
   },
-  /** `vantage eu2 region=eu asn=64500 return=mail.example`: what it shares with others. */
+  /** `vantage eu2 region=eu asn=64500 return=mail.example`: sets a location's failure domain. */
   vantage(scene, line) {
     check(line, null, ['region', 'asn', 'return'])
     const [name = ''] = line.words
@@ -100,8 +97,8 @@ const directives: Record<string, (scene: Scene, line: Line) => string[] | undefi
     return undefined
   },
   /**
-   * `mail lost in=(eu,us) from=15:00 to=20:00 every=30:00`; the last line that applies decides. Where none
-   * does, mail is well.
+   * `mail lost in=(eu,us) from=15:00 to=20:00 every=30:00`. The last matching line wins. If none matches, the
+   * test passes.
    */
   mail(scene, line) {
     check(line, null, stretchOptions)
@@ -110,10 +107,10 @@ const directives: Record<string, (scene: Scene, line: Line) => string[] | undefi
     return undefined
   },
   /**
-   * `probe unproven in=eu from=15:00`: its control trips are lost. `probe contradicted`: it fails for three
-   * more mail systems, from which mail of other regions returns. `probe dead`: it does nothing. `probe
-   * retired`: it is no longer a vantage. `probe listed`: three more mail systems reject it as a sender.
-   * `probe new`: the responder is not known to answer it, until one of its messages returns.
+   * `probe unproven in=eu from=15:00`: its self-checks are lost. `probe contradicted`: it fails for three
+   * more mail systems that pass from other regions. `probe dead`: it does nothing. `probe retired`: it stops
+   * being a location. `probe listed`: three more mail systems reject it as a sender. `probe new`: the
+   * responder is not known to reply to it, until it gets a reply.
    */
   probe(scene, line) {
     check(line, null, stretchOptions)
@@ -122,7 +119,7 @@ const directives: Record<string, (scene: Scene, line: Line) => string[] | undefi
     )
     return undefined
   },
-  /** `link cut in=eu from=10:00 to=40:00`: the probe goes on testing, and delivers when it is back. */
+  /** `link cut in=eu from=10:00 to=40:00`: the probe keeps testing, and reports when it reconnects. */
   link(scene, line) {
     check(line, ['cut'], stretchOptions)
     scene.cut.push(stretchOf(line))
@@ -134,7 +131,7 @@ const directives: Record<string, (scene: Scene, line: Line) => string[] | undefi
     scene.away.push(stretchOf(line))
     return undefined
   },
-  /** `maintenance from=10:00 to=40:00`: nobody is paged. */
+  /** `maintenance from=10:00 to=40:00`: nobody is alerted. */
   maintenance(scene, line) {
     check(line, [], ['from', 'to', 'every'])
     scene.maintenance.push(stretchOf(line))
@@ -146,15 +143,13 @@ const directives: Record<string, (scene: Scene, line: Line) => string[] | undefi
     for (const region of line.words) begun(scene).testNow(region)
     return undefined
   },
-  /** Somebody ends the incident. */
+  /** Resolves the incident manually. */
   'resolve-by-hand'(scene, line) {
     check(line, [], [])
     begun(scene).resolveByHand()
     return undefined
   },
-  /**
-   * `until 40:30 omit=ask`: lets time pass, and tells what happened meanwhile, without lines of that kind.
-   */
+  /** `until 40:30 omit=ask`: advances time and reports what happened, omitting lines of that kind. */
   until(scene, line) {
     check(line, null, ['omit'])
     const omitted = line.options.omit ?? []

@@ -1,4 +1,4 @@
-/** How a story of the judgement writes times and votes. */
+/** Formats times and votes for evaluation stories. */
 import type { VoteView } from '../../coordinator/core/evaluation/evidence.ts'
 
 export const startMs = Date.UTC(2026, 10, 23, 0, 0, 0)

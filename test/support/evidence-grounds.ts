@@ -1,7 +1,7 @@
 /**
- * Two sources of what a judgement reads: `loadEvidence` on PostgreSQL, and the simulator's version of it. In
- * both, three probes hold one monitor and a fourth stands by. The times of a story are minutes before it
- * began.
+ * Two sources of evidence for an evaluation: `loadEvidence` on PostgreSQL, and the simulator's version. In
+ * both, three probes test one monitor and a fourth is on standby. Times are minutes before the start of the
+ * story.
  */
 import type { Outcome, Overdue, SelfCheck, TestResult } from '../../common/wire/results.ts'
 import { initialMonitorState } from '../../coordinator/core/evaluation/evaluate.ts'
@@ -41,24 +41,24 @@ export type Told = {
 
 export type EvidenceGround = {
   startMs: number
-  /** From now on it is known how wrong this probe's clock is. */
+  /** Makes this probe's clock offset known from here on. */
   knowClock(region: Region, lacksMin: number): Promise<void>
   /**
-   * One batch, sealed now by a clock whose error is known, or by one that is wrong by `unknownLackMin`
-   * without knowing it.
+   * Reports one batch, sealed at the current time. The probe's clock has a known offset, or is behind by
+   * `unknownLackMin` without the probe knowing.
    */
   tell(region: Region, told: Told, unknownLackMin?: number): Promise<void>
   giveJob(region: Region, agoMin: number): Promise<string>
-  /** When the probe last reconnected, and when it was last heard from. */
+  /** Sets when the probe last reconnected, and when it was last seen. */
   hear(region: Region, times: { connectedMin: number; heardMin: number }): Promise<void>
-  /** Everything reported so far was reported that much earlier. */
+  /** Moves the report time of everything so far back by this many minutes. */
   passMinutes(minutes: number): Promise<void>
   evidence(state?: Partial<MonitorState>): Promise<Evidence>
   probeId(region: Region): string
 }
 
 const minuteMs = 60_000
-/** As in WatchedMonitor: slot 100 of the first vantage began this long before the story. */
+/** As in WatchedMonitor, slot 100 of the first location began this long before the story. */
 const slotAgoMs = 1_230_000
 const periodS = 3600
 
@@ -258,7 +258,7 @@ export async function simulatedEvidence(): Promise<EvidenceGround> {
   }
 }
 
-/** As much of the probe as its coordinators know. */
+/** The part of a probe's state that the coordinators know. */
 function probeOf(region: Region, startMs: number): SimProbe {
   const domain = { region, asn: null, return_domain: `${region}.probe.example` }
   return { id: newId(), region, domain, clock: clockOf(startMs, 0, true) } as unknown as SimProbe

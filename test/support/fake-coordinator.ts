@@ -1,6 +1,6 @@
 /**
- * A coordinator's end of the probe link, played by a test over a real WebSocket. It greets by itself; the
- * test sends everything else.
+ * A fake coordinator's end of the probe link, over a real WebSocket. It handles the handshake; the test sends
+ * everything else.
  *
  *   const coordinator = await FakeCoordinator.listen(installation, () => runtime.wallMs())
  *   await coordinator.take('applied')       // the next frame of that type, whenever it comes
@@ -35,11 +35,11 @@ export class FakeCoordinator {
   readonly url: string
   /** How many connections were ever accepted. */
   connections = 0
-  /** How a hello is answered. A test that plays a false coordinator replaces it. */
+  /** How a hello is answered. Tests of an impostor coordinator replace it. */
   greeting: Greeting
   /** What the welcome frame contains. */
   certificate = 'not.needed.here-but-long-enough'
-  /** Of its program; undefined: it is from before coordinators told it. */
+  /** The coordinator's version, or undefined for an older one that does not report it. */
   version: string | undefined
 
   static async listen(installation: Installation, wallMs: () => number): Promise<FakeCoordinator> {
@@ -80,7 +80,7 @@ export class FakeCoordinator {
     )
   }
 
-  /** The types of the frames that are here and that no test has taken. */
+  /** The types of the received frames that no test has taken. */
   untaken(): string[] {
     return this.#frames.map(({ type }) => type)
   }
@@ -97,7 +97,7 @@ export class FakeCoordinator {
     this.#socket?.close(code, reason)
   }
 
-  /** Ends the connection like a machine that loses power: without a goodbye. */
+  /** Ends the connection without a close frame, like a machine that loses power. */
   drop(): void {
     this.#socket?.terminate()
   }

@@ -58,7 +58,7 @@ export class FakeRuntime implements Runtime {
     await settle()
   }
 
-  /** Sets the wall clock, as an administrator would. The monotonic clock does not notice. */
+  /** Sets the wall clock, as an administrator would. The monotonic clock is unaffected. */
   stepWall(byMs: number): void {
     this.#wallMs += byMs
   }

@@ -1,4 +1,4 @@
-/** Plays the deliverability thread. The domain of a task says what goes wrong. */
+/** A fake deliverability thread. A task's domain selects how it fails. */
 import { parentPort } from 'node:worker_threads'
 
 parentPort?.on('message', ({ id, input }: { id: number; input: { domain: string } }) => {

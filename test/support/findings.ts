@@ -1,4 +1,4 @@
-/** A watched IMAP service, and test details that open warnings. */
+/** A monitored IMAP service, and test details that open warnings. */
 import { dayMs } from '../../common/durations.ts'
 import type { ResultDetail } from '../../common/wire/results.ts'
 import type { Json, TestApi } from './api.ts'
@@ -26,7 +26,7 @@ export async function watchService(api: TestApi, beside?: WatchedMonitor) {
     ...(beside && { beside }),
   })
   let agoS = 500
-  /** A passed test from each region, later than all before it. */
+  /** Reports a passing test from each region, later than all earlier ones. */
   const report = async (detail: ResultDetail, regions = ['eu']) => {
     for (const region of regions)
       await monitor.report(region, [{ outcome: 'ok', agoS: agoS--, cause: 'open', detail }])
@@ -34,7 +34,7 @@ export async function watchService(api: TestApi, beside?: WatchedMonitor) {
   return {
     monitor,
     report,
-    /** The same, and the review that follows. */
+    /** Like `report`, followed by the review. */
     async see(detail: ResultDetail, regions?: string[]): Promise<void> {
       await report(detail, regions)
       await monitor.reviewFindings()

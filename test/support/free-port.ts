@@ -6,7 +6,7 @@ import { createServer } from 'node:net'
 const [firstPort, lastPort] = [11_000, 32_000]
 const given = new Set<number>()
 
-/** A port of this machine on which nobody listens, for a process that must be told its own. */
+/** An unused local port, for a process that needs its port in advance. */
 export async function freePort(): Promise<number> {
   for (;;) {
     const port = randomInt(firstPort, lastPort)

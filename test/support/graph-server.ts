@@ -23,7 +23,7 @@ export class GraphServer {
   readonly sent: string[] = []
   /** Method and path of each request. */
   readonly asked: string[] = []
-  /** Each is answered once, in the place of the first request that fits. */
+  /** Each is sent once, as the response to the first matching request. */
   readonly faults: [RegExp, Reply][] = []
   readonly #user: string
   readonly #revoked = new Set<string>()
@@ -49,7 +49,10 @@ export class GraphServer {
     this.#server.close().closeAllConnections()
   }
 
-  /** Graph may tell of a change more than once, and here it does for each tenth and each of ours. */
+  /**
+   * Graph may report a change more than once. This fake does so for every tenth message and every test
+   * message.
+   */
   deliver(folder: string, raw: string, receivedAtMs: number): void {
     const id = `AAMk/${this.#changes.length}+A=`
     this.mails.set(id, { folder, raw, receivedAtMs })

@@ -1,4 +1,4 @@
-/** `oidc-provider` on loopback. Its own development pages ask for the account, and take any password. */
+/** `oidc-provider` on loopback. Its development pages ask for the account, and accept any password. */
 import { generateKeyPairSync } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer } from 'node:http'
@@ -33,7 +33,7 @@ export async function startIdentityProvider(publicUrl: string, accounts: Record<
   server.on('request', provider.callback())
   return {
     issuer,
-    /** Signs in and consents as a browser would. Returns the address that the provider leads back to. */
+    /** Signs in and consents as a browser would. Returns the URL that the provider redirects to. */
     async answer(start: URL, login: string): Promise<URL> {
       const jar = new Map<string, string>()
       const prompts = ['login', 'consent']

@@ -8,7 +8,7 @@ export type Dialect = {
   /** Besides IMAP4rev1. With X-GM-EXT-1, only a message that is expunged from the trash is really gone. */
   capabilities?: string
   greeting?: string
-  /** Takes the place of the usual response; TAG stands for the tag. `heard`: the commands before this one. */
+  /** Replaces the usual response. TAG is replaced by the tag, and `heard` lists the earlier commands. */
   instead?: (command: string, heard: readonly string[]) => string | undefined
   /** Put before each response. */
   padding?: string

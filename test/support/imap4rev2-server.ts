@@ -1,7 +1,7 @@
 /**
- * A mail server that speaks IMAP4rev2 alone (RFC 9051), with one user and one folder. It lists no extension that
- * the new standard includes, knows neither \Recent nor SEARCH responses of the old kind, and refuses whatever
- * went with it.
+ * An IMAP4rev2-only server (RFC 9051) with one user and one folder. It advertises no extension that the
+ * standard includes, has neither \Recent nor old-style SEARCH responses, and rejects the commands that depend
+ * on them.
  */
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
@@ -26,7 +26,7 @@ export async function imap4rev2Server(): Promise<Rev2Server> {
   let uidNext = 1
   let hasNews = false
 
-  /** Mail that comes between two commands is announced as soon as the client listens. */
+  /** A message that arrives between two commands is announced as soon as the client listens. */
   const announce = (): void => {
     if (!hasNews || idling.size === 0) return
     hasNews = false
@@ -41,7 +41,7 @@ export async function imap4rev2Server(): Promise<Rev2Server> {
       }),
     )
 
-  /** The untagged answers to a command; undefined refuses it. */
+  /** The untagged responses to a command, or undefined to reject it. */
   const answers = (command: string): string[] | undefined => {
     const [, set = '', rest = ''] = /^UID \w+ (\S+) ?(.*)$/.exec(command) ?? []
     const place = (mail: Mail) => mails.indexOf(mail) + 1

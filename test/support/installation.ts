@@ -88,7 +88,7 @@ export class Installation {
     })
   }
 
-  /** Answers a request for passwords by the public key `x`: undefined refuses one. */
+  /** Answers a request for passwords, encrypted for the public key `x`. An undefined password is refused. */
   secrets(
     x: string,
     passwords: Readonly<Record<string, string | undefined>>,

@@ -26,16 +26,19 @@ const change = (sundays.at(-1) ?? 0) * day + 180
 const monday = ((sundays[0] ?? 0) + 1) * day
 
 type Minutes = [from: number, to: number]
-/** Every Sunday at 04:00 on the clocks, for half an hour. */
+/** Every Sunday at 04:00 local time, for half an hour. */
 const weekly = sundays.map((n): Minutes => {
   const start = n * day + 240 + (n === sundays.at(-1) ? 60 : 0)
   return [start, start + 30]
 })
 const upgrade: Minutes = [monday + 1200, monday + 1320]
 const pause: Minutes = [monday + 3 * day, monday + 3 * day + 720]
-/** From one test to the next. */
+/** A gap without results, from one test to the next. */
 const silence: Minutes = [monday + 9 * day, monday + 9 * day + 360]
-/** From the last passed test to the next: into the month, out of maintenance, and across the change. */
+/**
+ * Each lasts from one passing test to the next. They cross the start of the month, the end of maintenance,
+ * and the clock change.
+ */
 export const outages: Minutes[] = [
   [-40, 40],
   [upgrade[0] + 20, upgrade[1] + 40],
@@ -140,7 +143,7 @@ async function addTests({ admin }: TestApi, { id, customer_id }: RecordedMonitor
       lateral (select ${at(0)}::timestamptz + minute * interval '1 minute' as at) times`
 }
 
-/** As late results are, which takes a step for each day instead of one for each hour since. */
+/** Rolls up as for delayed results, which takes one step per day instead of one per hour since then. */
 export async function rollUp({ admin, database }: TestApi): Promise<void> {
   await admin`insert into stale_rollups select distinct customer_id, monitor_id, date_trunc('day', started_at)
     from results`

@@ -1,6 +1,6 @@
 /**
- * A large installation as its database holds it: many customers, nearly all monitors well, and the oldest of
- * them down for five days. For the bench, and to look at the dashboard by hand.
+ * The database of a large installation: many customers and mostly healthy monitors, with the oldest down for
+ * five days. For benchmarks, and for inspecting the dashboard manually.
  */
 import { dayMs, hourMs, minuteMs } from '../../common/durations.ts'
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
@@ -21,11 +21,11 @@ export type Size = { monitors: number; customers: number; resultsPerLocation: nu
 const regions = ['ap', 'eu', 'us']
 const periodS = 1200
 
-/** The place of a monitor is its age: 1 is the oldest. */
+/** `place` is a monitor's position by age: 1 is the oldest. */
 const idOf = (sql: Sql, kind: string, place: unknown) =>
   sql`('0193' || ${kind} || lpad(to_hex(${place as number}::int), 7, '0') || '70008000000000000000')::uuid`
 
-/** Wants an empty, migrated database with its service levels. */
+/** Requires an empty, migrated database with its service levels. */
 export async function addLargeInstallation(sql: Sql, size: Size): Promise<void> {
   const nowMs = systemRuntime.wallMs()
   const probes = []
@@ -106,11 +106,11 @@ async function addResults(
     }
     await recordHealthEvidence(sql, id, [{ domain: 'reference.example', ...proof }])
   }
-  // They stand for results that arrived on time.
+  // The roll-ups represent results that arrived on time.
   await sql`delete from stale_rollups`
 }
 
-/** Outages of long ago. */
+/** Adds old outages. */
 async function addPast(sql: Sql, size: Size): Promise<void> {
   await sql`
     insert into incidents (customer_id, id, monitor_id, code, kind, since_at, opened_at, resolved_at, cause,
@@ -209,7 +209,7 @@ async function addTrouble(
     where customer_id = ${monitor.customer_id} and monitor_id = ${monitor.monitor_id}`
 }
 
-/** The compact form holds no failures. */
+/** The compact form cannot store failures. */
 async function storeInFull(sql: Sql, monitorId: string): Promise<void> {
   await sql`
     with moved as (
@@ -227,7 +227,7 @@ const reasons: Record<string, string> = {
   pending: 'no_return_yet',
 }
 
-/** New monitors with the default times, of the customer and for the mail server of the one that is there. */
+/** Adds monitors with default timings, for the same customer and mail server as the existing one. */
 export async function addNewMonitors(sql: Sql, count: number): Promise<void> {
   const state = initialMonitorState(systemRuntime.wallMs())
   await sql`
@@ -243,7 +243,7 @@ export async function addNewMonitors(sql: Sql, count: number): Promise<void> {
     select customer_id, id, ${sql.json(state as never)}, ${state.decision}, ${state.reason}, now() from made`
 }
 
-/** What people have set up for each customer, and the log of it. */
+/** Adds each customer's configuration, and its audit log entries. */
 export async function addSetUp(sql: Sql): Promise<void> {
   await sql`insert into contacts (customer_id, id, name) select id, id, 'Night shift' from customers`
   await sql`

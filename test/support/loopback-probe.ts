@@ -1,7 +1,4 @@
-/**
- * A probe's machinery with an inbox of its own on loopback, at twenty times the speed of life, which can end
- * and begin again.
- */
+/** A restartable probe with its own inbox on loopback, running at twenty times real speed. */
 import { onTestFinished } from 'vitest'
 import { silentLogger } from '../../common/log.ts'
 import { createSmtpInbox, type SmtpInbox } from '../../probe/inbox/smtp.ts'
@@ -15,9 +12,7 @@ import { enrolledIdentity, noPassword, returnAddress, temporaryDirectory } from 
 
 const installation = new Installation()
 
-/**
- * All that is not begun yet: the mail systems around it come first. What it leaves is removed with the test.
- */
+/** The probe is not started yet, so that mail systems can be added first. It is cleaned up with the test. */
 export function loopbackProbe() {
   const runtime = fastRuntime(20)
   const directory = temporaryDirectory()
@@ -47,7 +42,7 @@ export function loopbackProbe() {
     spooled: (): SpooledRecord[] => spool.next({ afterSeq: 0, rowsMax: 1000, bytesMax: 1e9 }),
     /** Resolves with the next record that is made. */
     nextRecord: () => new Promise((resolve) => recorded.addEventListener('record', resolve, { once: true })),
-    /** A mail system that returns its mail to this probe. */
+    /** Adds a mail system that replies to this probe. */
     mailServer: async (
       place: Pick<Parameters<typeof customerServer>[0], 'host' | 'port' | 'deliver'> = {},
     ) => {
@@ -61,7 +56,7 @@ export function loopbackProbe() {
       return server
     },
     stop,
-    /** Begins, the first time or again, on the store as it is. */
+    /** Starts or restarts the probe on the existing store. */
     start: async (
       options: Pick<TesterOptions, 'config' | 'orders' | 'runner' | 'survey'> &
         Partial<Pick<TesterOptions, 'passwordOf'>>,

@@ -1,7 +1,7 @@
-/** Roll-ups as a year of tests every 20 minutes from each probe leaves them. */
+/** Synthetic roll-ups for a year of tests every 20 minutes from each probe. */
 import type { Sql } from '../../coordinator/store/db/connection.ts'
 
-/** For every monitor: a year of days, and `hours` of hours. Up to three probes take part. */
+/** Adds a year of daily roll-ups and `hours` hourly ones for every monitor, from up to three probes. */
 export async function addMadeUpYear(sql: Sql, hours: number): Promise<void> {
   await sql`update monitors set created_at = now() - interval '370 days'`
   await sql`update monitor_states set watched_since = now() - interval '370 days' where decision <> 'pending'`

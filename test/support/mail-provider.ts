@@ -35,7 +35,7 @@ export async function mailProvider(certificate: TestCertificate) {
   const { port } = submission.server.address() as AddressInfo
   return {
     dovecot,
-    /** As the API takes it. */
+    /** The account in the API's format. */
     account: (address: string) => ({
       address,
       password: dovecot.password,

@@ -1,4 +1,4 @@
-/** Keys, tokens and test mails as a probe makes them, and what relays do to mail on its way. */
+/** Keys, tokens and test messages as a probe makes them, and the changes that relays make to messages. */
 import { generateKeyPairSync, type KeyObject } from 'node:crypto'
 import { publicXOf } from '../../common/mail/jws.ts'
 import { buildTestMail } from '../../common/mail/test-mail.ts'
@@ -139,7 +139,7 @@ const multipart = (mail: string, encoding: string, encode: (body: string) => str
   return `${outer}\r\n\r\n${parts.join('\r\n')}`
 }
 
-/** The text of the mail as one part of `type`, with others beside it; headers of ours dropped. */
+/** Wraps the message's text as one part of a multipart `type`, with other parts and without our headers. */
 function beside(mail: string, type: string, ...others: string[]): string {
   const { head, body } = split(withoutOwnHeaders(mail))
   const kept = head.replace(/^Content-.*\r\n/gm, '').trimEnd()

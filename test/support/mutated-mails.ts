@@ -1,4 +1,4 @@
-/** Test mails, genuine and not, relayed in every way and then damaged at random. */
+/** Genuine and forged test messages, relayed in every way and then corrupted at random. */
 import { Random } from '../sim/random.ts'
 import { makeTestMail, makeToken, relayed } from './mails.ts'
 import { refusedTokens } from './responder-vectors.ts'
@@ -31,7 +31,7 @@ function damaged(text: string, random: Random): string {
   ])()
 }
 
-/** `token`: the only one that may be answered; undefined if the mail never had such a one. */
+/** `token` is the only token that may be answered, or undefined if the message never had one. */
 export function* mutatedMails(seed: number, count: number): Generator<{ mail: string; token?: string }> {
   const random = new Random(BigInt(seed))
   const forms = (token: string) => Object.values(relayed).map((relay) => relay(makeTestMail(token)))

@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { onTestFinished } from 'vitest'
 import { type Runtime, systemRuntime } from '../../common/runtime.ts'
 
-/** A server's answer: its clock at receipt and at the answer, and how far it is from its own reference. */
+/** A server's response: its receive and transmit times, and its distance from its reference clock. */
 export function ntpAnswer(
   request: Buffer,
   receivedMs: number,
@@ -29,8 +29,8 @@ export function ntpAnswer(
 }
 
 /**
- * A kiss-o'-death: not synchronised, stratum 0, and the code where the reference stands. Its own two times
- * mean nothing; like ntpd it repeats the client's.
+ * A kiss-o'-death: unsynchronized, stratum 0, and the code in the reference id. Its two timestamps are
+ * meaningless; like ntpd, it repeats the client's.
  */
 export function kissOfDeath(request: Buffer, code: string): Buffer {
   const packet = Buffer.alloc(48)
@@ -40,14 +40,14 @@ export function kissOfDeath(request: Buffer, code: string): Buffer {
   return packet
 }
 
-/** With `says` it tells no time: `silence` is no answer, all else the code of a kiss-o'-death. */
+/** With `says` it returns no time: `silence` means no response, and anything else is a kiss-o'-death code. */
 export async function ntpServer({
   runtime = systemRuntime,
   aheadMs = 0,
   says,
 }: {
   runtime?: Pick<Runtime, 'wallMs' | 'monotonicMs'>
-  /** From the clock of `runtime`. */
+  /** Relative to the clock of `runtime`. */
   aheadMs?: number
   says?: string | undefined
 } = {}) {

@@ -46,7 +46,7 @@ export async function pop3Server(behaviour: Pop3Behaviour = {}) {
   const pop3 = {
     ...behaviour,
     port: (server.address() as AddressInfo).port,
-    /** How many passwords it was sent. */
+    /** How many passwords it has received. */
     attempts: 0,
     async [Symbol.asyncDispose]() {
       for (const socket of sockets) socket.destroy()

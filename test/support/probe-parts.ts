@@ -34,8 +34,8 @@ export function recordingLogger(): {
   logger: Logger
   lines: LogLine[]
   /**
-   * The first line, of those written and those to come, that the last call did not give and that has this
-   * text or code.
+   * Waits for the next log line with this text or code, starting after the line that the previous call
+   * returned.
    */
   logged: (text: string) => Promise<LogLine>
 } {

@@ -1,7 +1,6 @@
 /**
- * What the lines of a transcript of the probe do: one test at 0:00 and what it brings about, by the probe's
- * pure rules alone: attempts, marks, control trips by turns to two references, the re-test and the faster
- * rhythm.
+ * The commands of a probe transcript. It runs one test at 0:00 through the probe's pure rules: attempts, time
+ * limits, self-checks alternating between two reference servers, the re-test and the shorter interval.
  */
 
 import { begin, nextWakeAt, step as tripStep } from '../../probe/runner/round-trip.ts'
@@ -11,7 +10,7 @@ import { ControlTurns } from '../../probe/schedule/self-checks.ts'
 import { testPlan } from './plans.ts'
 import { asTold, check, type Line, oneOf, type Step, secondsOf, type Transcript } from './transcript.ts'
 
-/** What a mail system does with a mail: back in 4 s; taken and lost; not taken for now; refused. */
+/** What a mail system does with a message: replies in 4 s, accepts and loses it, defers it, or rejects it. */
 type Way = 'well' | 'loses' | 'defers' | 'refuses'
 type Span = { way: Way; from: number; to: number }
 type Scene = { plan: ReturnType<typeof testPlan>; server: Span[]; references: Map<string, Span[]> }

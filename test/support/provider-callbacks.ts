@@ -5,7 +5,7 @@ type Fields = Record<string, string>
 export type CallbackRequest = { method: 'GET' | 'POST'; url: string; headers: Fields; payload?: string }
 
 export type CallingProvider = {
-  /** The field of a send that holds the URL for its receipt. */
+  /** The field of a send request that contains the receipt URL. */
   urlField: string
   receipt(url: string, status: 'on its way' | 'delivered' | 'failed'): CallbackRequest
   /** `url`: as the operator has entered it. */

@@ -1,4 +1,4 @@
-/** Results that the wire accepts: mostly like real ones, with odd text and numbers mixed in. */
+/** Results that the wire schema accepts: mostly realistic, with odd text and numbers mixed in. */
 import { durationMsMax, timeMsMax } from '../../common/limits.ts'
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
 import { outcomes, type ResultDetail, type TestResult } from '../../common/wire/results.ts'

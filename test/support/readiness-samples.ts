@@ -1,7 +1,4 @@
-/**
- * Two installations as the readiness list sees them: one of which nothing is set up, and one that lacks
- * nothing.
- */
+/** The readiness facts of two installations: one with nothing set up, and one that is complete. */
 import type { ProbeFact, ReadinessFacts } from '../../coordinator/core/readiness/facts.ts'
 
 export const sampleNowMs = Date.UTC(2026, 10, 23, 3, 26, 14)

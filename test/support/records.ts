@@ -1,6 +1,6 @@
 /**
- * What the flows would have written: probes that have enrolled, assignments, results, incidents, pages. For
- * tests of who reads them.
+ * Inserts rows as the flows would: enrolled probes, assignments, results, incidents and notifications. For
+ * tests of the code that reads them.
  */
 
 import { isoTime } from '../../common/durations.ts'
@@ -95,8 +95,8 @@ export async function unpackResults(admin: Sql): Promise<void> {
 }
 
 /**
- * An open incident with one event, one page to the customer's contact and one to the operator; its monitor is
- * down.
+ * An open incident with one event, and one notification each to the customer's contact and the operator. Its
+ * monitor is down.
  */
 export async function addIncident(
   sql: Sql,

@@ -17,7 +17,7 @@ export const refusedTokens: [how: string, changes: Changes, reason: string][] = 
   ],
 ]
 
-/** The envelope sender bounces@customer.example, as servers on the way write it. */
+/** The envelope sender bounces@customer.example, in the forms that relays write it. */
 export const ownSenders = [
   'bounces@customer.example',
   '<Bounces@Customer.example>',

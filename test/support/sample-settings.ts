@@ -1,4 +1,4 @@
-/** What a monitor has where a test says nothing else: the product's defaults, and three vantages. */
+/** Default monitor settings for tests: the product's defaults, and three locations. */
 export const sampleTimes = {
   period_s: 1200,
   timeout_s: 600,

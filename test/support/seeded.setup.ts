@@ -1,7 +1,4 @@
-/**
- * Property tests draw the same values each time, where they name no seed of their own: what fails for one
- * fails for all.
- */
+/** Gives property tests without their own seed a fixed one, so that failures are reproducible. */
 import fc from 'fast-check'
 
 fc.configureGlobal({ seed: 20_261_218 })

@@ -9,7 +9,7 @@ import type { ClaimedNotification } from '../../coordinator/store/alerts/outbox.
 /** `inHand`: what this coordinator is sending. */
 export type SendContext = ChannelContext & { inHand: Set<ClaimedNotification> }
 
-/** Runs the alerting engine until nothing is due, and returns how many looks that took. */
+/** Runs the alerting engine until nothing is due, and returns the number of runs. */
 export async function reviewAlerts(context: DatabaseContext): Promise<number> {
   let count = 0
   while (await reviewAlertsNext(context))

@@ -1,4 +1,4 @@
-/** `mailscout serve` as a real process that keeps to the loopback. */
+/** `mailscout serve` as a real process that uses only loopback. */
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
@@ -44,9 +44,9 @@ export async function startServe(settings: Record<string, string>, program = che
     url,
     pid: child.pid ?? 0,
     output: () => output,
-    /** As the browser that signed in last. */
+    /** Makes requests as the browser that signed in last. */
     ask,
-    /** With the link in `text`. */
+    /** Signs in with the link in `text`. */
     signIn: (text = output) => ask('POST', '/session', { link: /#link=(\S+)/.exec(text)?.[1] ?? 'none' }),
     /** What another `mailscout` command prints for this installation. */
     command: async (...text: string[]) =>

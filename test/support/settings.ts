@@ -16,7 +16,7 @@ import type { ClaimedNotification } from '../../coordinator/store/alerts/outbox.
 type Given = {
   gateways?: readonly Gateway[]
   operatorPhone?: string | null
-  /** Null: the stored ones. */
+  /** Null means the stored references. */
   references?: Reference[] | null
   network?: Network
 }
@@ -48,7 +48,7 @@ export function testSettings({
   })
 }
 
-/** The context as a coordinator of its own that sends SMS through these gateways. */
+/** A context for a separate coordinator that sends SMS through these gateways. */
 export function sendingThrough<C extends DatabaseContext>(context: C, gateways: readonly Gateway[]) {
   const { operator, references } = context.settings
   const operatorPhone = operator[0]?.address ?? null

@@ -1,4 +1,4 @@
-/** Simulated SMS providers. Each checks login and fields, and answers, as its documentation says. */
+/** Simulated SMS providers. Each validates the login and fields, and responds as its documentation says. */
 import { createServer, type IncomingHttpHeaders, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text as readText } from 'node:stream/consumers'
@@ -20,18 +20,16 @@ export type Provider = {
   receive: (asked: Asked) => Reply
   /** The id that it gives to an accepted message. */
   id: string | undefined
-  /** Its answer to an accepted message. */
+  /** Its response to an accepted message. */
   said: string
-  /** Its answer to a wrong secret. */
+  /** Its response to a wrong secret. */
   wrongLogin: string
-  /**
-   * Further documented answers: the occasion, status, body, what it means to us, and the words for people.
-   */
+  /** Further documented responses: the situation, status, body, expected outcome and expected text. */
   answers: [what: string, status: number, body: unknown, outcome: Outcome, words: string][]
 }
 
 const to = '61400000000'
-/** Characters outside the ordinary alphabet are lost unless the request asks for the large one. */
+/** Characters outside the GSM alphabet are lost unless the request asks for Unicode. */
 const shown = (text: string, isUnicode: boolean): string =>
   isUnicode ? text : Array.from(text, (character) => (septets(character) === null ? '?' : character)).join('')
 const isBasic = ({ headers }: Asked, account: string, secret: string): boolean =>
@@ -49,7 +47,7 @@ const kannel: Provider = {
     if (path !== '/cgi-bin/sendsms') return { status: 404, body: 'Unknown request.' }
     const isLogin = fields.username === 'scout' && fields.password === 's3cret'
     if (!isLogin) return { status: 403, body: 'Authorization failed for sendsms' }
-    // Without a charset, some versions take the text for a different one.
+    // Without a charset, some versions assume a different encoding.
     const text = fields.charset === 'UTF-8' ? shown(fields.text ?? '', fields.coding === '2') : 'garbled'
     return { status: 202, body: '0: Accepted for delivery', ring: { to: bare(fields.to), text } }
   },

@@ -1,6 +1,5 @@
 /**
- * An SMTP server that plays a transcript: the test gives its words to the byte, and the server decides
- * nothing.
+ * An SMTP server that plays a script: the test specifies every byte that it sends.
  *
  *   await using server = await scriptServer([
  *     { say: '220 mx.example ESMTP' },
@@ -8,8 +7,7 @@
  *     { expect: /^MAIL FROM:/, stall: true },
  *   ])
  *
- * `say` is sent with a final CRLF; `raw` is sent as it is. After the last step it answers QUIT and nothing
- * else.
+ * `say` is sent with a final CRLF, and `raw` unchanged. After the last step the server answers only QUIT.
  */
 import { createServer, type Server, type Socket } from 'node:net'
 import { type SecureContext, TLSSocket } from 'node:tls'
@@ -158,7 +156,7 @@ function play(first: Socket, script: Step[], received: string[], onStall: () => 
   run()
 }
 
-/** The steps of a mail that is accepted. Replace a step by its name to tell another story. */
+/** The steps of an accepted message. Override a step by name for other scenarios. */
 export function acceptingScript(changes: Partial<Record<ScriptStep, Step>> = {}): Step[] {
   const steps: Record<ScriptStep, Step> = {
     banner: { say: '220 mx.example ESMTP ready' },

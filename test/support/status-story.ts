@@ -58,7 +58,10 @@ export async function addWatched(sql: Sql, post: Post, customer_id: string, days
 
 const names = ['Incoming mail', 'Outgoing mail', 'Mailboxes (IMAP)', 'Newsletter relay']
 
-/** Four monitors, outages with updates, a notice and planned maintenance, on a page with these settings. */
+/**
+ * Four monitors, outages with updates, an announcement and planned maintenance, on a page with these
+ * settings.
+ */
 export async function addStatusStory(sql: Sql, post: Post, customer_id: string, settings: object) {
   await sql`update customers set time_zone = 'Europe/Berlin' where id = ${customer_id}`
   const { probe, monitors } = await addWatched(sql, post, customer_id, [100, 100, 100, 41])

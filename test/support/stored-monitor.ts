@@ -1,4 +1,6 @@
-/** For tests of the store: a new monitor for each test, and rows about it that no flow has written. */
+/**
+ * For store tests: a new monitor for each test, with rows that are inserted directly instead of by a flow.
+ */
 import { afterAll, beforeAll, beforeEach } from 'vitest'
 import type { Outcome } from '../../common/wire/results.ts'
 import { insertNotifications, type NewNotification } from '../../coordinator/store/alerts/outbox.ts'
@@ -85,7 +87,7 @@ export function storedMonitor() {
       return { id: told.id, probe_id: monitor.probe('eu').id, started_ms: told.started_at, sent_ms }
     },
 
-    /** The message of that test comes back after the test has ended. */
+    /** Reports a reply that arrives after the test has ended. */
     async returnLate(test_id: string, probeId: string): Promise<void> {
       const late = { ...key(), test_id, returned_at: await nowMs(), rtt_ms: 900_000, stamp_at: null }
       await insertLateReturns(monitor.sql, probeId, [late])

@@ -1,4 +1,4 @@
-/** A real SMTP listener that wants a login and passes each message on. It is closed with the test. */
+/** A real SMTP listener that requires a login and forwards each message. It is closed with the test. */
 import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
 import { buffer } from 'node:stream/consumers'
@@ -53,7 +53,7 @@ export async function submissionServer({ password, portFor, rejection, ...tls }:
         heloName: 'smtp.example',
         tls: 'never',
       } as const
-      // A test that still waits for the message will fail and say so.
+      // A test that still waits for the message fails by itself.
       await sendMail({ ...next, envelope, message, deadlineMs: 5000, runtime: systemRuntime }).catch(() => {})
     },
   })

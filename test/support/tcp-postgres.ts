@@ -1,4 +1,4 @@
-/** PostgreSQL servers of a test's own, on the loopback interface: with TLS, or as primary and standby. */
+/** Dedicated PostgreSQL servers for a test, on loopback: with TLS, or as primary and standby. */
 import { execFileSync } from 'node:child_process'
 import { chmodSync, chownSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -27,7 +27,7 @@ export class TcpPostgres {
   port = 0
 
   async start(settings: Record<string, string> = {}): Promise<this> {
-    // Root runs the server as another user, who must be able to enter.
+    // As root, the server runs as another user, who needs access to the folder.
     chmodSync(this.directory, 0o755)
     this.port ||= await freePort()
     this.#server = await startEmbeddedPostgres({
@@ -37,7 +37,7 @@ export class TcpPostgres {
     return this
   }
 
-  /** For the superuser. */
+  /** The superuser's address. */
   get socket(): DatabaseAddress {
     if (this.#server === undefined) throw new Error('the server is not running')
     return { ...this.#server.connection, port: this.port }
@@ -47,7 +47,7 @@ export class TcpPostgres {
     return ask(this.socket, statements)
   }
 
-  /** Into the data folder, where relative paths in the settings lead. */
+  /** Writes into the data folder, against which relative paths in the settings are resolved. */
   write(files: Record<string, string>): void {
     const { uid, gid } = statSync(this.#data)
     for (const [name, text] of Object.entries(files)) {

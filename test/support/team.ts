@@ -33,7 +33,10 @@ export async function startTeam(api: TestApi) {
   return {
     ...{ must, add, ann, ben, schedule, policy },
 
-    /** A customer of its own unless `beside` is given. Only with `isOwn` does its own policy stay. */
+    /**
+     * Creates a monitor for a new customer unless `beside` is given. It keeps the customer's policy only with
+     * `isOwn`.
+     */
     async watch(name: string, { isOwn = false, beside }: { isOwn?: boolean; beside?: WatchedMonitor } = {}) {
       const settings = { name, target: { address: `scout@${name}.example` } }
       const monitor = await WatchedMonitor.create(api, {
@@ -49,7 +52,7 @@ export async function startTeam(api: TestApi) {
       return monitor
     },
 
-    /** Lets that time pass for the team's steps and for the outbox, and returns the SMS that are then sent. */
+    /** Advances the time for the team's steps and the outbox, and returns the SMS that are then sent. */
     async sentAfter(seconds: number) {
       if (first === undefined) throw new Error('nothing is watched yet')
       await passAlertTime(api.admin, seconds)

@@ -1,4 +1,4 @@
-/** For `node --import`: says at the exit how much of mailauth (CommonJS) the main thread has loaded. */
+/** For `node --import`: prints on exit how much of mailauth (CommonJS) the main thread has loaded. */
 import { writeSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { isMainThread } from 'node:worker_threads'

@@ -18,9 +18,9 @@ export type TokenEndpoint = {
   checkUrl: string
   /** The forms that were posted. */
   asked: Record<string, string>[]
-  /** How long the tokens last from here on. */
+  /** The lifetime of tokens issued from here on. */
   lifetimeS: number
-  /** What it answers instead, once: a status and a body. */
+  /** Overrides the next response with this status and body. */
   fault: [status: number, body: object] | undefined
   /** Makes a service account that may act for the user, and returns its key file. */
   serviceAccount(): object

@@ -1,6 +1,6 @@
 /**
- * A folder of transcripts as tests: each file says why, and each of its stories tells what it should; or, on
- * demand, is written anew.
+ * Runs a folder of transcripts as tests. Each file must explain its rule, and each story must produce its
+ * expected output. On request, the files are rewritten instead.
  */
 import { globSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -10,7 +10,7 @@ import { parseTranscripts, rewritten, type Step, type Transcript } from './trans
 const rewrite = process.env.REWRITE === '1'
 type Told = ReadonlyMap<Step, string[]>
 
-/** `folder` is relative to test/scenarios; `play` returns what each step told that is to be compared. */
+/** `folder` is relative to test/scenarios. `play` returns the output of each step, for comparison. */
 export function transcriptsIn(folder: string, play: (transcript: Transcript) => Told | Promise<Told>): void {
   const files = globSync(join(import.meta.dirname, '../scenarios', folder, '*.txt')).sort()
 
@@ -22,14 +22,14 @@ export function transcriptsIn(folder: string, play: (transcript: Transcript) => 
     const text = readFileSync(path, 'utf8')
     const transcripts = parseTranscripts(basename(path), text)
 
-    test('says why', () => {
+    test('explains its rule', () => {
       expect(text).toMatch(/^# \S/)
       const names = transcripts.map(({ name }) => name)
       expect(names).toEqual([...new Set(names)])
     })
 
     if (rewrite) {
-      test('is written anew', async () => {
+      test('is rewritten', async () => {
         const told = new Map<Step, string[]>()
         for (const transcript of transcripts)
           for (const [step, lines] of await play(transcript)) told.set(step, lines)

@@ -1,9 +1,8 @@
 /**
- * Transcripts: stories of the judgement as text, played one line after the other and compared with what was
- * told.
+ * A transcript is a scenario in text form, run line by line and compared with its expected output.
  *
  *   # Why this rule is there.
- *   story one vantage: its double test alone decides
+ *   story one location: its re-test alone decides
  *   monitor regions=eu
  *   mail lost from=15:00
  *   until 60:00 omit=ask
@@ -12,16 +11,16 @@
  *   40:30 down quorum_fails
  *   40:30 PAGE customer, since 20:00: eu fail
  *
- * A line is a word, further words, and `key=value` or `key=(value,value)`. Times are minutes and seconds
- * since the start of the story. What is expected follows `----` and ends at an empty line; `nothing` where
- * nothing is told.
+ * A line has a command, arguments, and options as `key=value` or `key=(value,value)`. Times are minutes and
+ * seconds since the start of the story. The expected output follows `----` and ends at an empty line.
+ * `nothing` means no output.
  */
 
 export type Line = { at: string; directive: string; words: string[]; options: Record<string, string[]> }
 export type Step = Line & {
   /** Null where the line is not followed by `----`. */
   expected: string[] | null
-  /** Where the expected lines stand in the file: from this line, so many. */
+  /** The position of the expected lines in the file: first line and count. */
   from: number
 }
 export type Transcript = { name: string; steps: Step[] }
@@ -67,7 +66,7 @@ function parseLine(at: string, line: string): Line {
 
 export const asTold = (lines: readonly string[]): string[] => (lines.length === 0 ? [nothing] : [...lines])
 
-/** The text with what was really told in place of what each step expects. */
+/** Returns the text with each step's expected output replaced by the actual output. */
 export function rewritten(text: string, told: ReadonlyMap<Step, readonly string[]>): string {
   const lines = text.split('\n')
   for (const [step, actual] of [...told].toSorted(([a], [b]) => b.from - a.from)) {
@@ -89,7 +88,9 @@ export function oneOf<const T extends string>({ at }: Line, word: string | undef
   return found
 }
 
-/** A slip of the pen in a transcript must not pass for a quiet world. */
+/**
+ * Rejects unknown arguments and options, so that a typo cannot pass as a scenario in which nothing happens.
+ */
 export function check(
   { at, directive, words, options }: Line,
   wordsAllowed: string[] | null,

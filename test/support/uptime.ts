@@ -1,6 +1,5 @@
 /**
- * The times that a test or control trip has by the clock of its probe's boot, where the story's wall clock is
- * never set.
+ * Times of a test or self-check on its probe's monotonic clock, assuming that the wall clock is never set.
  */
 const bootedMs = 1_700_000_000_000
 

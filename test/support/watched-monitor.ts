@@ -1,7 +1,7 @@
 /**
- * A customer, a contact with a phone, probes and one watched monitor in a test database, and functions that
- * report for the probes. Slot 100 of every vantage started `sinceS` seconds ago, so that twenty minutes of
- * events can be reported at once.
+ * A customer, a contact with a phone, probes and one monitor in a test database, with functions that report
+ * for the probes. Slot 100 of every location started `sinceS` seconds ago, so that twenty minutes of events
+ * can be reported at once.
  */
 
 import { silentLogger } from '../../common/log.ts'
@@ -35,9 +35,9 @@ export const newId = () => uuidv7(systemRuntime)
 export type KnownProbe = { id: string; region: string }
 export type Row = Record<string, unknown>
 
-/** 20 min and 30 s: a lost mail, the wait, and a lost re-test. */
+/** 20 min and 30 s: a lost message, the re-test delay, and a lost re-test. */
 const sinceS = 1230
-/** Longer than that, so that no slot of a vantage answers instead of a job. */
+/** Longer than `sinceS`, so that no scheduled test replaces a confirmation job. */
 const periodS = 3600
 
 export type ResultSpec = Partial<TestResult> & { outcome: Outcome; agoS: number; tookS?: number }
@@ -136,7 +136,7 @@ export class WatchedMonitor {
     for (const probe of probes ?? []) world.#probes.set(probe.region, probe)
     for (const region of regions)
       await world.#assign(probes === undefined ? await world.addProbe(region) : world.probe(region))
-    // Its responder was installed when these probes were there.
+    // The responder counts as installed after these probes enrolled.
     await world.sql`update monitors set created_at = clock_timestamp() where id = ${world.id}`
     if (watched) {
       const state: MonitorState = {
@@ -165,7 +165,7 @@ export class WatchedMonitor {
     return probe
   }
 
-  /** A result of the region's probe. By default it is that of a slot. */
+  /** A result of the region's probe, by default for a scheduled test. */
   result(told: ResultSpec): TestResult {
     const { agoS, tookS = told.outcome === 'ok' ? 4 : 600, ...changes } = told
     const started_at = this.startMs - agoS * 1000
@@ -198,8 +198,8 @@ export class WatchedMonitor {
   }
 
   /**
-   * Delivers a batch, by default sealed just now by a correct clock. By default, control trips of the last
-   * minute prove the probe's health.
+   * Delivers a batch. By default it was just sealed by a correct clock, and has passing self-checks from the
+   * last minute.
    */
   async report(
     region: string,
@@ -244,9 +244,7 @@ export class WatchedMonitor {
     }
   }
 
-  /**
-   * Judges until nothing is due, lets the alerting engine look, and returns how many judgements that took.
-   */
+  /** Evaluates until nothing is due, runs the alerting engine, and returns the number of evaluations. */
   async judge(): Promise<number> {
     let count = 0
     while (count < 50 && (await evaluateNext(this.context))) count += 1
@@ -254,9 +252,7 @@ export class WatchedMonitor {
     return count
   }
 
-  /**
-   * Reviews the findings of all monitors that are due. `forced`: of this one too, as the hourly review does.
-   */
+  /** Reviews the warnings of all due monitors. `forced` includes this one, as the hourly review does. */
   async reviewFindings(forced?: 'forced'): Promise<void> {
     if (forced) await requestReview(this.sql, { customer_id: this.customerId, monitor_id: this.id })
     while (await reviewWarningsNext(this.context)) {}
@@ -269,7 +265,7 @@ export class WatchedMonitor {
       select id from jobs where probe_id = ${this.probe(region).id} and monitor_id = ${this.id}
         order by created_at desc, id desc limit 1`
     if (row === undefined) throw new Error(`the probe in ${region} was given no job`)
-    // Everything is reported at once, so the answer to a job is dated back as well.
+    // Everything is reported at once, so the job is backdated as well.
     await this.sql`update jobs set created_at = created_at - interval '2 hours' where monitor_id = ${this.id}`
     return { cause: 'job', job_id: row.id, generation: null }
   }
@@ -281,9 +277,7 @@ export class WatchedMonitor {
     return rows.map((row) => row.region)
   }
 
-  /**
-   * All regions lose mail: the first one twice, the others once by a job. Afterwards the incident is open.
-   */
+  /** Opens an incident: the first region loses two messages, and the others one each in a job. */
   async goDown(regions = [...this.#probes.keys()], detail: TestResult['detail'] = {}): Promise<string> {
     const [first = '', ...others] = regions
     const lost = { outcome: 'timeout', detail } as const
@@ -298,8 +292,7 @@ export class WatchedMonitor {
   }
 
   /**
-   * After `recover`, with current times: one test after the other, and proofs of the probes' health after
-   * them.
+   * For use after `recover`, with current times: consecutive failing tests, followed by passing self-checks.
    */
   async goDownAgain(): Promise<void> {
     const lost = { outcome: 'timeout', agoS: -200, tookS: 0 } as const
@@ -311,7 +304,7 @@ export class WatchedMonitor {
     await this.judge()
   }
 
-  /** One region loses mail twice, and no other answers before the deadline. `meanwhile` runs in between. */
+  /** One region loses two messages, and no other reports before the deadline. `meanwhile` runs in between. */
   async becomeUnconfirmed(meanwhile: () => PromiseLike<unknown> = async () => {}): Promise<void> {
     const [first = ''] = this.#probes.keys()
     // Long enough ago for two timeouts and the wait between them.
@@ -327,7 +320,7 @@ export class WatchedMonitor {
     await this.judge()
   }
 
-  /** After the incident has opened, all vantages test again and mail returns. */
+  /** Reports passing tests from all locations, after the incident has opened. */
   async recover(regions = [...this.#probes.keys()]): Promise<void> {
     for (const region of regions)
       await this.report(region, [{ outcome: 'ok', agoS: -60, tookS: 0, cause: 'open' }])
@@ -360,7 +353,7 @@ export class WatchedMonitor {
     this.sql<Row[]>`select * from incidents where monitor_id = ${this.id} order by opened_at, id`.then(
       (rows) => [...rows],
     )
-  /** The customer's own, in the order of the incidents. */
+  /** The customer's own escalations, in the order of the incidents. */
   escalations = (): Promise<{ held: boolean | null; progress: Progress }[]> =>
     this.sql<{ held: boolean | null; progress: Progress }[]>`
       select held, progress from escalations where monitor_id = ${this.id} and owner_id = customer_id
@@ -376,7 +369,7 @@ export class WatchedMonitor {
     return rows.map((row) => row.type)
   }
 
-  /** As the customer, and the engine's look that follows. False if it changed nothing. */
+  /** Acknowledges, by default as the customer, and runs the alerting engine. False if nothing changed. */
   async acknowledge(id: string, by: string, as: 'customer' | 'operator' = 'customer'): Promise<boolean> {
     const { kind } = (await this.incidents()).find((incident) => incident.id === id) ?? {}
     const incident = {
@@ -390,7 +383,7 @@ export class WatchedMonitor {
     return isNew
   }
 
-  /** Everything is due that many seconds earlier. */
+  /** Moves all due times back by that many seconds. */
   async passTime(seconds: number): Promise<void> {
     const by = `${seconds} seconds`
     await this

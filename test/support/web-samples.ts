@@ -1,7 +1,4 @@
-/**
- * Resources of the HTTP surface for tests of the dashboard's pure parts, with what a test does not care about
- * filled in.
- */
+/** API resources with defaults filled in, for tests of the dashboard's pure parts. */
 
 import type { Incident, Monitor, Notification, Probe, Result } from '../../coordinator/web/api/resources.ts'
 import { sampleRules } from './sample-settings.ts'

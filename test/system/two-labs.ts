@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline'
 
 /** About half of the time. The last two both pack the checkout, so they must share a lab. */
 const ofFirstLab = ['outages.ts', 'survival.ts', 'one-host.ts', 'package.ts']
-/** `quick.ts` waits at full length, and is a part of `test:all` of its own. */
+/** `quick.ts` uses real timings, and runs as a separate part of `test:all`. */
 const cases = readdirSync(join(import.meta.dirname, 'cases')).filter((name) => name !== 'quick.ts')
 
 type Labs = readonly (readonly string[])[]

@@ -1,6 +1,6 @@
 /**
- * Has the Prometheus blackbox exporter of this host probe a service. Arguments: the URL that orders it, and the
- * round as JSON. Prints how many it did a second.
+ * Makes this host's Prometheus blackbox exporter probe a service, and prints the checks per second.
+ * Arguments: the exporter's probe URL, and the round as JSON.
  */
 import { Agent, get } from 'node:http'
 import { measureRound, type Round } from './rounds.ts'

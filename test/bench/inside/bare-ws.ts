@@ -1,4 +1,4 @@
-/** The least that holds WebSockets and hears them. */
+/** A minimal server that keeps WebSockets open and reads their messages. */
 import { WebSocketServer } from 'ws'
 
 new WebSocketServer({ host: '127.0.0.1', port: Number(process.env.PORT) }, () => console.error('ready')).on(

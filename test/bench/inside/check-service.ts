@@ -1,7 +1,4 @@
-/**
- * Checks a service as a probe does, and prints the cost. Argument: an order as JSON. It runs within a host of
- * the lab.
- */
+/** Runs on a lab host: checks a service as a probe does, and prints the cost. Argument: the job as JSON. */
 import { systemRuntime } from '../../../common/runtime.ts'
 import { createAddressPolicy } from '../../../common/smtp/address-policy.ts'
 import { createResolver } from '../../../common/smtp/mx.ts'

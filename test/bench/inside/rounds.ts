@@ -1,9 +1,9 @@
-/** Does the same thing again and again, some at once, and tells how long it took and what it cost. */
+/** Repeats an operation with limited concurrency, and measures elapsed and CPU time. */
 
 export type Round = { count: number; concurrency: number }
 export type Measured = { perSecond: number; cpuMs: number }
 
-/** `cpuMs`: of this process, for each time. */
+/** `cpuMs` is this process's CPU time per operation. */
 export async function measureRound(
   { count, concurrency }: Round,
   once: () => Promise<void>,

@@ -1,4 +1,4 @@
-/** The floor for a status page: Fastify, answering with as many fixed bytes as the path says. */
+/** The baseline for a status page: Fastify returning a static body of the size given in the path. */
 import Fastify from 'fastify'
 
 const app = Fastify()

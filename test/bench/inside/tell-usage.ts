@@ -1,6 +1,6 @@
 /**
- * Loaded into a measured process: answers with its memory, once all garbage is given back, and at /stall with
- * the longest time that its event loop was blocked since the last such request.
+ * Preloaded into a measured process. Serves its memory use after garbage collection, and at /stall the
+ * longest event loop stall since the previous /stall request.
  */
 import { createServer } from 'node:http'
 import { monitorEventLoopDelay } from 'node:perf_hooks'

@@ -1,4 +1,4 @@
-/** One customer cannot use up what the API has for all. */
+/** One customer cannot exhaust the API's shared resources. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { startTestApi, type TestApi } from '../../support/api.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
@@ -23,7 +23,7 @@ test("a customer's blocked requests leave database connections for the others", 
   expect((await Promise.all(blocked)).map(({ status }) => status)).toEqual(Array(12).fill(201))
 })
 
-test('more keys do not raise the request rate of a customer without end', async () => {
+test("more keys do not raise a customer's request rate indefinitely", async () => {
   const [busy, other] = [await api.customer('Busy'), await api.customer('Other')]
   const statuses: number[] = []
   for (let keys = 0; keys < 5; keys++) {
@@ -34,7 +34,7 @@ test('more keys do not raise the request rate of a customer without end', async 
   expect((await other.ask('GET', '/v1/me')).status).toBe(200)
 })
 
-test('signing in has a rate of its own for each customer', async () => {
+test('signing in has a separate rate limit for each customer', async () => {
   const [busy, other] = [await api.customer('Busy'), await api.customer('Other')]
   const statuses: number[] = []
   for (let count = 0; count < 201; count++) statuses.push((await busy.ask('POST', '/session', {})).status)

@@ -1,4 +1,4 @@
-/** Two customers and every route: no answer to one ever holds anything of the other. */
+/** Tests every route with two customers: no response to one contains data of the other. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type Ask, startTestApi, type TestApi } from '../../support/api.ts'
 import { addAssignment, addFinding, addIncident, addProbe, addResult } from '../../support/records.ts'
@@ -8,7 +8,7 @@ type Party = { id: string; key: string; ask: Ask; ids: Record<string, string>; m
 let acme: Party
 let other: Party
 
-/** A customer with one of everything; `marks` are the texts that must never reach the other. */
+/** Creates a customer with one of every resource. `marks` are strings that the other must never see. */
 async function populate(name: string, code: string, probe: { id: string; region: string }): Promise<Party> {
   const { id, key, ask } = await api.customer(name)
   const method = { kind: 'sms', address: '+61412345678' }
@@ -82,7 +82,7 @@ beforeAll(async () => {
 })
 afterAll(() => api.stop())
 
-/** Every method and path of the reference, with the ids of `owner` put in. */
+/** Every method and path of the OpenAPI document, filled with the ids of `owner`. */
 async function everyRoute(owner: Party): Promise<{ method: string; url: string; collection: string }[]> {
   const { body } = await api.as('')('GET', '/openapi.json')
   return Object.entries(body.paths as Record<string, object>).flatMap(([path, methods]) => {
@@ -97,7 +97,7 @@ const reads = async () =>
     ({ method, url }) => method === 'GET' && url.startsWith('/v1') && url !== '/v1/stream',
   )
 
-test('no read, by list or by id, shows a mark of the other customer', async () => {
+test('no read, by list or by id, shows data of the other customer', async () => {
   const routes = await reads()
   expect(routes.length).toBeGreaterThan(20)
   for (const { url } of routes) {
@@ -109,9 +109,9 @@ test('no read, by list or by id, shows a mark of the other customer', async () =
   }
 })
 
-test('the same reads show each customer its own', async () => {
+test('the same reads show each customer its own data', async () => {
   for (const { url, collection } of await reads()) {
-    // What shows no name and no id; another customer's is refused above.
+    // Skip responses without names or ids. Access to the other customer's is tested above.
     if (
       ['probes', 'readiness', 'rollout', 'service-levels', 'settings', 'sms-gateways', 'me'].includes(
         collection,
@@ -131,7 +131,7 @@ test('the same reads show each customer its own', async () => {
   }
 })
 
-test('lists cannot be turned to the other customer', async () => {
+test('list filters cannot select the other customer', async () => {
   for (const list of [
     'contacts',
     'escalation-policies',
@@ -164,7 +164,7 @@ test('lists cannot be turned to the other customer', async () => {
   for (const list of narrowed) expect((await acme.ask('GET', `/v1/${list}`)).body.data).toEqual([])
 })
 
-test('no change reaches the other customer', async () => {
+test('no change affects the other customer', async () => {
   const before = await snapshot()
   const changes = (await everyRoute(other)).filter(
     ({ method, url }) => method !== 'GET' && /[0-9a-f]{8}-/.test(url),
@@ -231,7 +231,7 @@ async function snapshot(): Promise<unknown> {
 }
 const withoutUse = (rows: object[]) => rows.map((row) => ({ ...row, last_used_at: null }))
 
-test('a configuration reaches no other customer, by name or by id', async () => {
+test('a configuration cannot affect another customer, by name or by id', async () => {
   const before = await snapshot()
   const monitor = { ...samples.monitors, escalation_policy: other.ids['escalation-policies'] }
   for (const config of [
@@ -249,7 +249,7 @@ test('a configuration reaches no other customer, by name or by id', async () => 
   expect(await snapshot()).toEqual(before)
 })
 
-test('a status page takes nothing of the other customer, and no update from it', async () => {
+test("a status page cannot use the other customer's resources or receive its updates", async () => {
   const before = await snapshot()
   const monitors = [{ monitor_id: other.ids.monitors, name: 'x' }]
   const [own, foreign] = [acme.ids['status-pages'], other.ids['status-pages']]
@@ -270,19 +270,19 @@ test('a status page takes nothing of the other customer, and no update from it',
   expect(await snapshot()).toEqual(before)
 })
 
-test('only the operator has imports', async () => {
+test('only the operator can use imports', async () => {
   expect((await acme.ask('POST', '/v1/imports', { csv: 'customer,host\nx,x.example' })).status).toBe(403)
   expect((await acme.ask('GET', `/v1/imports/${acme.ids.imports}`)).status).toBe(403)
 })
 
-test('a customer is not shown the pages that went to the operator', async () => {
+test('a customer cannot see notifications sent to the operator', async () => {
   const own = (await acme.ask('GET', '/v1/pages')).body.data
   expect(own.map((page: { id: string }) => page.id)).toEqual([acme.ids.pages])
   const all = (await api.operator('GET', `/v1/pages?customer_id=${acme.id}`)).body.data
   expect(all).toHaveLength(2)
 })
 
-test('even a query without a condition shows a customer nothing foreign', async () => {
+test('even a query without a condition shows a customer only its own rows', async () => {
   const tables = [
     'contacts',
     'contact_methods',
@@ -310,7 +310,7 @@ test('even a query without a condition shows a customer nothing foreign', async 
   }
 })
 
-test('a key that may only read changes nothing, and only an operator sees probes', async () => {
+test('a read-only key changes nothing, and only an operator sees probes', async () => {
   const { body } = await acme.ask('POST', '/v1/api-keys', { scope: 'read' })
   const reader = api.as(body.key)
   expect((await reader('GET', '/v1/monitors')).body.data).toHaveLength(1)

@@ -1,4 +1,4 @@
-/** Keys: who is let in, how soon a revocation takes effect, how often a key may ask. */
+/** API keys: authentication, how soon a revocation takes effect, and rate limits. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { ensureOperatorKey } from '../../../coordinator/api/access/auth.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
@@ -16,7 +16,7 @@ const me = async (authorization: string | undefined) => {
   return (await api.app.inject({ method: 'GET', url: '/v1/me', headers })).statusCode
 }
 
-test('only the whole, right key comes in', async () => {
+test('only the complete, correct key is accepted', async () => {
   const key = api.operatorKey
   const other = key.slice(0, -1) + (key.endsWith('A') ? 'B' : 'A')
   const cases: [string | undefined, number][] = [
@@ -35,7 +35,7 @@ test('only the whole, right key comes in', async () => {
   for (const [authorization, status] of cases) expect(await me(authorization), authorization).toBe(status)
 })
 
-test('the secret of a key stands nowhere in the database', async () => {
+test("a key's secret is not stored in the database", async () => {
   const { body } = await api.operator(
     'POST',
     '/v1/api-keys',
@@ -56,7 +56,7 @@ test('the secret of a key stands nowhere in the database', async () => {
   }
 })
 
-test('a revoked key ends at once where it was revoked, and within 5 s elsewhere', async () => {
+test('a revoked key fails at once on the coordinator that revoked it, and within 5 s on others', async () => {
   const { body } = await api.operator('POST', '/v1/api-keys', { scope: 'operator' })
   const ask = api.as(body.key)
   expect((await ask('GET', '/v1/me')).status).toBe(200)
@@ -71,7 +71,7 @@ test('a revoked key ends at once where it was revoked, and within 5 s elsewhere'
   expect((await api.as(second.key)('GET', '/v1/me')).status).toBe(401)
 })
 
-test('the last use is noted, at most once a minute', async () => {
+test('the last use is recorded at most once a minute', async () => {
   const { body } = await api.operator('POST', '/v1/api-keys', { scope: 'operator' })
   expect(body.last_used_at).toBeNull()
   const lastUse = async () => (await api.operator('GET', `/v1/api-keys/${body.id}`)).body.last_used_at
@@ -83,7 +83,7 @@ test('the last use is noted, at most once a minute', async () => {
   expect(await lastUse()).toBe(first)
 })
 
-test('a customer makes keys of its own and none of an operator', async () => {
+test('a customer can create its own keys, but no operator keys', async () => {
   const acme = await api.customer('Acme')
   expect((await acme.ask('POST', '/v1/api-keys', { scope: 'customer' })).body).toMatchObject({
     scope: 'customer',
@@ -97,7 +97,7 @@ test('a customer makes keys of its own and none of an operator', async () => {
   })
 })
 
-test('a key that asks too often is told when to come back, and others are not slowed', async () => {
+test('a rate-limited key is told when to retry, and other keys are not slowed', async () => {
   const fake = new FakeRuntime()
   const limited = await startTestApi({ runtime: fake, requestRate: { burst: 3, perSecond: 0.5 } })
   const { body } = await limited.operator('POST', '/v1/api-keys', { scope: 'operator' })
@@ -114,13 +114,13 @@ test('a key that asks too often is told when to come back, and others are not sl
 })
 
 describe("the operator's key", () => {
-  test('is made once', async () => {
+  test('is created once', async () => {
     expect(await ensureOperatorKey({ database: api.database, runtime }, undefined)).toEqual({
       created: undefined,
     })
   })
 
-  test('may be set to any long text, and a new text replaces the old', async () => {
+  test('can be set to any long string, and a new one replaces the old', async () => {
     const [first, second] = ['first-operator-key-of-32-characters!!', 'second-operator-key-of-32-characters!']
     expect(await ensureOperatorKey({ database: api.database, runtime }, first)).toEqual({
       created: undefined,
@@ -134,7 +134,7 @@ describe("the operator's key", () => {
   })
 
   test.each(['short', 'x'.repeat(31), `with a space ${'x'.repeat(40)}`, 'x'.repeat(513)])(
-    'is refused where it is weak: %s',
+    'is rejected if it is weak: %s',
     async (text) => {
       await expect(ensureOperatorKey({ database: api.database, runtime }, text)).rejects.toMatchObject({
         code: 'CONFIG_INVALID',

@@ -1,4 +1,4 @@
-/** Browsers that sign in, the names of keys, and the operator who may only read. */
+/** Browser sessions, key names, and read-only operator keys. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { ensureOperatorKey } from '../../../coordinator/api/access/auth.ts'
@@ -23,7 +23,7 @@ async function signIn(key: string, body = {}, origin = 'https://mailscout.exampl
   return { set, cookie, ask }
 }
 
-test('the cookie is hidden from scripts, is not stored, is no key, and cannot prolong itself', async () => {
+test('the cookie is hidden from scripts, is not stored, is not an API key, and cannot extend its session', async () => {
   const { set, cookie, ask } = await signIn(api.operatorKey)
   expect(set).toMatch(/=[\w-]{43}; Max-Age=43200; HttpOnly; SameSite=Strict; Secure$/)
   expect((await signIn(api.operatorKey, { keep: true }, 'http://inside')).set).toMatch(/2592000.*Strict$/)
@@ -67,7 +67,7 @@ test('a session ends by signing out, by time, and when the configured key is rep
   expect((await configured.ask('GET', '/v1/me')).status).toBe(401)
 })
 
-test('a key revoked at another coordinator ends its sessions here, and their streams', async () => {
+test('revoking a key on another coordinator ends its sessions and streams on this one', async () => {
   const { id, key } = await makeKey({ scope: 'operator' })
   const { ask, cookie } = await signIn(key)
   const base = await api.app.listen({ port: 0, host: '127.0.0.1' })
@@ -78,7 +78,7 @@ test('a key revoked at another coordinator ends its sessions here, and their str
   expect(await stream.text()).toMatch(/^: mailscout\n/)
 })
 
-test('who did what is the name that the key had then', async () => {
+test('actions are attributed to the name that the key had at the time', async () => {
   const { id, key } = await makeKey({ scope: 'operator', name: ' Ann  Lee ' })
   const { ask } = await signIn(key)
   await ask('PATCH', `/v1/api-keys/${id}`, { name: 'Ann Ray' })

@@ -13,7 +13,7 @@ const weekly = { days: ['sun'], start_time: '02:00', duration_s: 60, time_zone: 
 const methods = [{ kind: 'sms', address: '+61412345678' }]
 const rota = { time_zone: 'UTC', rotation: 'weekly', start_date: '2026-01-05', handover_time: '09:00' }
 
-/** Adds copies of a row, with ids and names of their own. */
+/** Adds copies of a row with new ids and names. */
 const copy = (table: string, id: string, count: number, changes: object = {}) => api.admin`
   insert into ${api.admin(table)}
   select (copy).* from (
@@ -28,7 +28,7 @@ test.each<[keyof typeof customerLimits, (contact: string) => object]>([
   ['api_keys', () => ({ scope: 'read' })],
   ['mail_systems', () => ({})],
   ['maintenance_windows', () => ({ weekly })],
-])('of two requests for the last of the %s, one is refused', async (kind, bodyOf) => {
+])('of two requests for the last place under the limit on %s, one is rejected', async (kind, bodyOf) => {
   const { id, ask } = await api.customer(kind)
   const contact = (await ask('POST', '/v1/contacts', { name: 'Ann', methods })).body.id
   const create = (name: string) => ask('POST', `/v1/${kind.replace('_', '-')}`, { name, ...bodyOf(contact) })
@@ -43,7 +43,7 @@ test.each<[keyof typeof customerLimits, (contact: string) => object]>([
   )
 })
 
-test('a change cannot bring back a window that was over, beyond the limit', async () => {
+test('a change cannot reactivate an expired window beyond the limit', async () => {
   const { ask } = await api.customer('Windows')
   const create = async (name: string) =>
     (await ask('POST', '/v1/maintenance-windows', { name, weekly })).body.id
@@ -81,7 +81,7 @@ test('a configuration over a limit applies unchanged, and can replace entries bu
   expect((await apply([...windows.slice(1), { name: 'New', weekly }])).body.changes).toHaveLength(2)
 })
 
-test('a mail system takes 100 monitors, by the API or a configuration', async () => {
+test('a mail system accepts up to 100 monitors, through the API or a configuration', async () => {
   const { ask } = await api.customer('Systems')
   const monitorOf = (index: number) => ({
     name: `m${index}`,
@@ -103,7 +103,7 @@ test('a mail system takes 100 monitors, by the API or a configuration', async ()
   expect((await ask('PATCH', `/v1/monitors/${monitors[0].id}`, { name: 'Renamed' })).status).toBe(200)
 })
 
-test('a page of mail systems ends early rather than hold more than 5,000 monitors', async () => {
+test('a page of mail systems is cut short rather than exceed 5,000 monitors', async () => {
   const { ask } = await api.customer('large systems')
   for (const name of ['First', 'Second']) {
     const monitors = [{ kind: 'roundtrip', target: { address: `scout@${name.toLowerCase()}.example` } }]

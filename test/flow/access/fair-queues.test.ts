@@ -49,7 +49,9 @@ async function stepsUntilServed(step: () => Promise<unknown>, waiting: string): 
   return steps
 }
 
-/** Copies of the large customer's first page, each to a phone of its own unless it is to the operator. */
+/**
+ * Copies the large customer's first notification, each to a different phone unless it is for the operator.
+ */
 const copyPage = (count: number, recipient?: 'operator') => own.admin`
   insert into pages (customer_id, id, kind, step, round, recipient, address, text, due_at)
   select customer_id, gen_random_uuid(), kind, step, n, coalesce(${recipient ?? null}, recipient),
@@ -75,7 +77,7 @@ test('assignments', async () => {
   expect(await own.admin`select from monitors where assign_at <= now()`).toHaveLength(0)
 })
 
-test('pauses that end', async () => {
+test('expired pauses', async () => {
   await copyMonitor(own.admin, large.id, 20)
   const pause = own.admin.json({ since_ms: 0, by: 'Ann', with_customer: true })
   await own.admin`update monitors set pause = ${pause}, resume_at = ${dueAt()} where ${ofBoth()}`
@@ -97,7 +99,7 @@ test('evaluations', async () => {
 test('escalation steps', async () => {
   await large.goDown()
   await small.goDown()
-  // A look takes a hundred of an owner's requests.
+  // One run of the alerting engine handles 100 of an owner's requests.
   await own.admin`
     insert into alert_reviews (customer_id, owner_id, subject_id)
     select ${large.customerId}, ${large.customerId}, gen_random_uuid() from generate_series(1, 1000)`
@@ -107,7 +109,7 @@ test('escalation steps', async () => {
   expect(await stepsUntilServed(step, 'alert_reviews where due_at <= now()')).toBe(4)
 })
 
-test('pages', async () => {
+test('notifications', async () => {
   await large.goDown()
   await small.goDown()
   await copyPage(40)
@@ -124,7 +126,7 @@ test('pages', async () => {
   expect(sender.sentTo).toHaveLength(42)
 })
 
-test("SMS go out while a customer's webhooks, or those of all customers, have no room left", async () => {
+test("SMS are sent while a customer's webhooks, or those of all customers, are at their concurrency limit", async () => {
   await large.goDown()
   await copyPage(1)
   await own.admin`update pages set channel = 'webhook', due_at = ${dueAt()} where ${ofBoth()} and round = 1`
@@ -141,7 +143,7 @@ test("SMS go out while a customer's webhooks, or those of all customers, have no
   expect(await takeNotifications(context, [], room)).toMatchObject([{ channel: 'webhook' }])
 })
 
-test("running workers alert the operator while customers' SMS fill all eight places, and finish a stored pause", async () => {
+test("running workers alert the operator while customers' SMS occupy all eight senders, and finish a stored pause", async () => {
   await large.goDown()
   await copyPage(20)
   const hanging = Promise.withResolvers<object>()

@@ -1,4 +1,4 @@
-/** Checks all real tables, so that a table that is added later must keep customers apart too. */
+/** Checks all real tables, so that tables added later must also isolate customers. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
 import { connect, type Sql } from '../../../coordinator/store/db/connection.ts'
@@ -29,8 +29,8 @@ beforeAll(async () => {
 
 afterAll(() => own?.drop())
 
-describe('the wall between customers', () => {
-  test('stands around every table with a customer in it', () => {
+describe('customer isolation', () => {
+  test('covers every table with customer data', () => {
     const open = tables
       .filter(({ rls, forced, policies }) => !rls || !forced || policies === 0)
       .map(({ name }) => name)
@@ -38,17 +38,17 @@ describe('the wall between customers', () => {
     expect(tables.length).toBeGreaterThan(10)
   })
 
-  test("is in a customer's plans, and not in those of the coordinator's own work", async () => {
+  test("filters a customer's query plans, but not the coordinator's own", async () => {
     const plan = async (sql: Sql) => JSON.stringify(await sql`explain select from results, monitors`)
     expect(await own.database.asCustomer(uuidv7(systemRuntime), plan)).toContain('app.customer')
     expect(await plan(own.database.system)).not.toContain('Filter')
   })
 
-  test('the program owns none of them', () => {
+  test('the application role owns none of the tables', () => {
     expect(new Set(tables.map(({ owner }) => owner))).toEqual(new Set(['mailscout_owner']))
   })
 
-  test('shows a customer itself and nobody else, and nothing where no customer is set', async () => {
+  test('shows a customer only its own rows, and nothing if no customer is set', async () => {
     const { system } = own.database
     const level = uuidv7(systemRuntime)
     const [alice, bob] = [uuidv7(systemRuntime), uuidv7(systemRuntime)]

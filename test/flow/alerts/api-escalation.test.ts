@@ -1,4 +1,4 @@
-/** What a change of policy or contacts does to an open incident: through the API, on the real database. */
+/** How changing a policy or contact affects an open incident, through the API and on a real database. */
 
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { dropEarlierAlerts } from '../../support/alert-time.ts'
@@ -34,7 +34,7 @@ const contact = async (address: string): Promise<string> => {
   ).body.id
 }
 
-test('a monitor that is given a policy while it is down pages by it', async () => {
+test('a policy that is assigned while the monitor is down sends alerts', async () => {
   monitor = await WatchedMonitor.create(api, { settings: { escalation_policy_id: null } })
   await monitor.goDown()
   await steps()
@@ -44,7 +44,7 @@ test('a monitor that is given a policy while it is down pages by it', async () =
   expect(await paged()).toEqual(['down 0.0 +61400000001'])
 })
 
-test('whoever takes the place of others in the policy is told, and they are told no more', async () => {
+test('a contact who replaces others in the policy is alerted, and the others get no further alerts', async () => {
   monitor = await WatchedMonitor.create(api, { steps: [{ after_s: 0 }, { after_s: 1800 }] })
   await monitor.goDown()
   await sendDue(monitor)
@@ -58,7 +58,7 @@ test('whoever takes the place of others in the policy is told, and they are told
   expect((await monitor.events()).slice(-2)).toEqual(['policy_changed', 'policy_exhausted'])
 })
 
-test('a number that is put right when all steps are done is paged, once, and a name wakes nobody', async () => {
+test('a number corrected after the last step is alerted once, and a name change alerts nobody', async () => {
   monitor = await WatchedMonitor.create(api)
   await monitor.goDown()
   expect(await monitor.events()).toEqual(['opened', 'paged', 'policy_exhausted'])
@@ -70,7 +70,7 @@ test('a number that is put right when all steps are done is paged, once, and a n
   expect(await paged()).toEqual(['down 0.0 +61400000001', 'down 0.0 +61400000009'])
 })
 
-test('nobody is told of what somebody looks after already', async () => {
+test('a changed contact is not alerted about an acknowledged incident', async () => {
   monitor = await WatchedMonitor.create(api)
   const id = await monitor.goDown()
   await api.operator('POST', `/v1/incidents/${id}/acknowledge`, {})
@@ -79,7 +79,7 @@ test('nobody is told of what somebody looks after already', async () => {
   expect(await paged()).toEqual(['down 0.0 +61400000001'])
 })
 
-test('a policy repeats until it is acknowledged only if it says so', async () => {
+test('a policy repeats until acknowledged only if configured to', async () => {
   monitor = await WatchedMonitor.create(api)
   const policy = {
     customer_id: monitor.customerId,

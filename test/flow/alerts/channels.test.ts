@@ -45,13 +45,13 @@ async function story(methods: object[], options: Parameters<typeof WatchedMonito
     contact,
     context,
     pages,
-    /** An outcome may make the engine write the next notification, so both must be at rest. */
+    /** A send outcome may make the engine write another notification, so both must be idle. */
     settled: () =>
       until(async () => {
         const queued = (await pages()).filter(({ state }) => /ing$/.test(state))
         return { queued, looks: await reviewAlerts(context) }
       }).toEqual({ queued: [], looks: 0 }),
-    /** As if the pauses were over. */
+    /** Skips the retry delays. */
     async retryNow() {
       await api.admin`update pages set due_at = now() where state = 'pending'`
       dispatcher.wake()
@@ -62,7 +62,7 @@ async function story(methods: object[], options: Parameters<typeof WatchedMonito
 const acknowledge = (incidentId: string) => api.operator('POST', `/v1/incidents/${incidentId}/acknowledge`)
 const events = () => providers.of('webhook').map(({ body }) => body.type)
 
-test('every channel gets the alert, its acknowledgement by the link, and the recovery', async () => {
+test('every channel gets the alert, its acknowledgement via the link, and the recovery', async () => {
   const { monitor, contact, settled } = await story(Object.values(providers.methods))
   const incidentId = await monitor.goDown()
   await settled()
@@ -100,7 +100,7 @@ test('every channel gets the alert, its acknowledgement by the link, and the rec
   expect(JSON.stringify(shown.map(({ body }) => body))).not.toMatch(/Secret|R0123|whsec_/)
 })
 
-test('a webhook that was down for a whole incident gets all of it in order; a person gets nothing', async () => {
+test('a webhook that was down for a whole incident gets all its events in order; a person gets nothing', async () => {
   const { monitor, pages, retryNow, settled } = await story([
     providers.methods.webhook,
     providers.methods.slack,
@@ -149,7 +149,7 @@ test('destinations that hang delay no other', async () => {
   ])
 })
 
-test("a dead destination's backlog is not worked through before another destination's alert", async () => {
+test("a dead destination's backlog does not delay another destination's alert", async () => {
   const { monitor, contact, retryNow } = await story([providers.methods.webhook, providers.methods.ntfy])
   const backlog = 300
   providers.answer('webhook', ...Array.from({ length: backlog }, () => ({ status: 503 })))
@@ -164,7 +164,7 @@ test("a dead destination's backlog is not worked through before another destinat
   expect(providers.of('webhook').length).toBeLessThan(backlog / 3)
 })
 
-test('Retry-After holds everything for that destination, and only for it', async () => {
+test('Retry-After delays all notifications to that destination, and no others', async () => {
   const { slack, discord } = providers.methods
   const { monitor, pages, retryNow, settled } = await story([slack, discord], {
     steps: [{ after_s: 0 }, { after_s: 60 }],
@@ -184,7 +184,7 @@ test('Retry-After holds everything for that destination, and only for it', async
   expect(providers.of('slack')).toHaveLength(2)
 })
 
-test('a destination that is gone is disabled, another one says so, and a test enables it again', async () => {
+test('a destination that returns 410 is disabled, another destination is notified, and a test enables it again', async () => {
   const { monitor, contact, settled } = await story([providers.methods.slack, providers.methods.ntfy])
   providers.answer('slack', { status: 410, body: 'channel_is_archived' })
   await monitor.goDown()
@@ -211,7 +211,7 @@ test('a destination that is gone is disabled, another one says so, and a test en
   expect(await slack()).toMatchObject({ disabled: false, notice: null })
 })
 
-test('an acknowledged incident that stays open is brought up again, once', async () => {
+test('an acknowledged incident that stays open gets one reminder', async () => {
   const { monitor, context, settled, pages } = await story([
     providers.methods.ntfy,
     { kind: 'sms', address: '+61400000001' },

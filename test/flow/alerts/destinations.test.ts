@@ -44,7 +44,7 @@ async function everythingStored(): Promise<string> {
   )
 }
 
-test('the session knows at once that a contact has a working channel', async () => {
+test('the session shows at once that a contact has a working channel', async () => {
   expect((await ask('GET', '/session')).body).toMatchObject({ phones_ring: false, has_sms_gateway: false })
   const { body: contact } = await create([providers.methods.ntfy])
   expect((await ask('GET', '/session')).body).toMatchObject({ phones_ring: true, has_sms_gateway: false })
@@ -52,7 +52,7 @@ test('the session knows at once that a contact has a working channel', async () 
 })
 
 describe('a contact', () => {
-  test('shows a signing secret once, stores no secret in the clear, and keeps what is written back', async () => {
+  test('shows a signing secret once, stores no plaintext secret, and keeps secrets when written back', async () => {
     const methods = Object.values(providers.methods)
     const { body: created } = await create(methods, { 'idempotency-key': 'once' })
     expect(created.methods[0].secret).toMatch(/^whsec_/)
@@ -73,7 +73,7 @@ describe('a contact', () => {
     expect(await api.admin`select from secrets`).toHaveLength(0)
   })
 
-  test('must be given its secrets again for another host', async () => {
+  test('needs its secrets entered again when the host changes', async () => {
     const { ntfy, telegram, pagerduty, webhook } = providers.methods
     const { body: contact } = await create([ntfy, telegram, pagerduty, webhook])
     const [push, bot, duty, hook] = contact.methods
@@ -121,7 +121,7 @@ describe('a contact', () => {
     expect(errorOf(await create([method]))).toContain(fault)
   })
 
-  test('that was disabled stays so when it is written back, and works again with a new token', async () => {
+  test('stays disabled when written back, and is enabled by a new token', async () => {
     const { body: contact } = await create([providers.methods.telegram])
     await disableDestination(api.admin, { customer_id: contact.customer_id, address: '-100123' }, '401')
     const [bot] = (await change(contact, contact.methods)).body.methods
@@ -144,7 +144,7 @@ describe('a contact', () => {
   })
 })
 
-test('a policy warns of e-mail alone, and any working channel gives a time to alert', async () => {
+test('a policy warns if it has only e-mail, and any working channel gives a maximum time to alert', async () => {
   const { body: contact } = await create([{ kind: 'email', address: 'ann@acme.example' }])
   const steps = [{ after_s: 0, contact_ids: [contact.id] }]
   const { body: policy } = await ask('POST', '/v1/escalation-policies', { name: 'Mail', steps })
@@ -208,13 +208,13 @@ describe('the settings', () => {
     )
   })
 
-  test('are locked where the environment sets them, and closed to customers', async () => {
+  test('are locked if the environment sets them, and inaccessible to customers', async () => {
     expect((await api.operator('GET', '/v1/settings')).body.locked.references).toBe('MAILSCOUT_REFERENCES')
     expect(await set({ references: [] })).toMatchObject({ status: 409 })
     expect((await ask('GET', '/v1/settings')).status).toBe(403)
   })
 
-  test('and the destinations follow a new encryption key', async () => {
+  test('and the destinations are re-encrypted with a new key', async () => {
     const { body: contact } = await create([providers.methods.slack])
     await set({ smtp })
     await rotateSecrets(api.database, secretKeysOf('the new key', 'key of the tests')())

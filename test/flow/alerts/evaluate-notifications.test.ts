@@ -1,6 +1,6 @@
 /**
- * Who is paged, when, and through which gateway: steps, rounds, failing gateways, vanished coordinators.
- * Only the gateways are fake.
+ * Who is alerted, when, and through which gateway: steps, rounds, failing gateways, dead coordinators. Only
+ * the gateways are fake.
  */
 
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
@@ -28,7 +28,7 @@ afterAll(() => own?.drop())
 
 type Answer = 'accepts' | 'GATEWAY_REFUSED' | 'GATEWAY_UNAVAILABLE' | 'GATEWAY_OUTCOME_UNKNOWN'
 
-/** A gateway that gives these answers, repeating the last one, and keeps what it was sent. */
+/** A gateway that gives these responses, repeating the last one, and records what it was sent. */
 function gateway(name: string, ...answers: Answer[]): Gateway & { sent: string[] } {
   const sent: string[] = []
   return {
@@ -64,7 +64,7 @@ const down = async (options: Parameters<typeof WatchedMonitor.create>[1] = {}) =
   return { monitor, incident, sending }
 }
 
-/** Somebody was paged, mail is back, and the all-clear is due. */
+/** An alert was sent, the monitor has recovered, and the recovery notification is due. */
 const recovered = async () => {
   const story = await down()
   await send(story.sending(gateway('sound', 'accepts')))
@@ -79,7 +79,7 @@ describe('steps', () => {
     return (await monitor.pages()).map(({ step, round }) => `${round}.${step}`)
   }
 
-  test('follow one another after their waits, then in rounds, until the policy is exhausted', async () => {
+  test('run in order after their delays, then repeat in rounds until the policy is exhausted', async () => {
     const { monitor } = await down({ steps: [{ after_s: 0 }, { after_s: 300 }], repeat: 1 })
     const all = ['0.0', '0.1', '1.0', '1.1']
     for (const [index, wait] of [300, 15 * 60, 300].entries()) {
@@ -93,7 +93,7 @@ describe('steps', () => {
     expect((await monitor.events()).filter((type) => type === 'policy_exhausted')).toHaveLength(1)
   })
 
-  test('ring a phone that several contacts share once each, and once for the end', async () => {
+  test('notify a phone that several contacts share once per step, and once on recovery', async () => {
     const { monitor, sending } = await down({ steps: [{ after_s: 60 }] })
     const { customerId, contactId } = monitor
     const duty = newId()
@@ -118,7 +118,7 @@ describe('steps', () => {
     expect(sound.sent.map((text) => text.split(' ')[1])).toEqual(['DOWN', 'DOWN', 'UP'])
   })
 
-  test('are overdue once they are due, but not while mail is back and only the all-clear waits', async () => {
+  test('count as overdue once due, but not while tests pass again and only the recovery notification is pending', async () => {
     const { monitor } = await down({ steps: [{ after_s: 0 }, { after_s: 300 }] })
     const overdueS = async () => (await readBacklog(own.database.system)).oldest_s.escalation_step
     await monitor.passTime(360)
@@ -137,7 +137,7 @@ describe('steps', () => {
     expect(await stepsTaken(monitor)).toEqual(['0.0'])
   })
 
-  test('a first step with a wait is taken after it, by whichever coordinator comes first, once', async () => {
+  test('a delayed first step runs once after its delay, on whichever coordinator is first', async () => {
     const { monitor } = await down({ steps: [{ after_s: 120 }] })
     expect(await monitor.pages()).toEqual([])
     await monitor.passTime(120)
@@ -155,20 +155,20 @@ describe('steps', () => {
     expect(await monitor.events()).toEqual(['opened', 'nobody_to_page', 'nobody_to_page', 'policy_exhausted'])
   })
 
-  test('a monitor without a policy says so in its incident', async () => {
+  test('the incident of a monitor without a policy records no_policy', async () => {
     const { monitor } = await down({ settings: { escalation_policy_id: null } })
     expect(await monitor.events()).toEqual(['opened', 'no_policy'])
   })
 })
 
-describe('too few healthy vantages', () => {
+describe('too few healthy locations', () => {
   const unconfirmed = async () => {
     const monitor = await WatchedMonitor.create(own, { regions: ['eu', 'us'] })
     await monitor.becomeUnconfirmed()
     return monitor
   }
 
-  test('page the operator and nobody else', async () => {
+  test('alert only the operator', async () => {
     const monitor = await unconfirmed()
     expect(await monitor.incidents()).toMatchObject([{ kind: 'unconfirmed' }])
     expect(await monitor.pages()).toMatchObject([
@@ -176,7 +176,7 @@ describe('too few healthy vantages', () => {
     ])
   })
 
-  test('the customer is paged when the vote comes in, although the operator has acknowledged', async () => {
+  test('the customer is alerted when the confirming result arrives, even though the operator has acknowledged', async () => {
     const monitor = await unconfirmed()
     const [{ id } = {}] = await monitor.incidents()
     await monitor.acknowledge(String(id), 'operator', 'operator')
@@ -189,7 +189,7 @@ describe('too few healthy vantages', () => {
     ])
   })
 
-  test('it ends without a word to the customer when mail returns', async () => {
+  test('the incident ends without notifying the customer when tests pass again', async () => {
     const monitor = await unconfirmed()
     await own.admin`update pages set state = 'accepted' where kind = 'unconfirmed'`
     await monitor.report('us', [{ outcome: 'ok', agoS: 5, ...(await monitor.job('us')) }])
@@ -206,7 +206,7 @@ describe('too few healthy vantages', () => {
 })
 
 describe('sending', () => {
-  test('goes to the next gateway where one refuses or is away', async () => {
+  test('falls back to the next gateway if one rejects or is unavailable', async () => {
     const { monitor, sending } = await down()
     const [first, second, third] = [
       gateway('first', 'GATEWAY_UNAVAILABLE'),
@@ -221,7 +221,7 @@ describe('sending', () => {
     expect(await monitor.events()).toContain('page_accepted')
   })
 
-  test('is tried again later where no gateway works, and not before', async () => {
+  test('is retried after a delay if no gateway works, and not earlier', async () => {
     const { monitor, sending } = await down()
     const busy = gateway('busy', 'GATEWAY_UNAVAILABLE', 'accepts')
     await send(sending(busy))
@@ -235,7 +235,7 @@ describe('sending', () => {
     expect(await monitor.pages()).toMatchObject([{ state: 'accepted', attempts: 2 }])
   })
 
-  test('where every gateway refuses is asked for again every minute: an account is topped up within the outage', async () => {
+  test('is retried every minute if all gateways reject, so it succeeds once an account is topped up', async () => {
     const { monitor, sending } = await down()
     const refusing = [gateway('first', 'GATEWAY_REFUSED'), gateway('second', 'GATEWAY_REFUSED')]
     for (let minute = 0; minute < 180; minute++) {
@@ -248,7 +248,7 @@ describe('sending', () => {
     expect(await monitor.pages()).toMatchObject([{ state: 'accepted' }])
   })
 
-  test('an all-clear that every gateway refuses is logged as failed after about two hours, and then written again', async () => {
+  test('a recovery notification that all gateways reject is logged as failed after about two hours, then queued again', async () => {
     const { monitor, sending, recovery } = await recovered()
     const strict = gateway('strict', 'GATEWAY_REFUSED')
     for (let minute = 0; minute < 130; minute++) {
@@ -263,7 +263,7 @@ describe('sending', () => {
     expect(sound.sent).toEqual([expect.stringMatching(/ UP /)])
   })
 
-  test('a gateway that falls silent may have it: once more through another, marked as a repeat', async () => {
+  test('after an unknown outcome, the alert is resent through another gateway, marked as a repeat', async () => {
     const { monitor, sending } = await down()
     const [silent, sound] = [gateway('silent', 'GATEWAY_OUTCOME_UNKNOWN'), gateway('sound', 'accepts')]
     await send(sending(silent, sound))
@@ -274,7 +274,7 @@ describe('sending', () => {
     ])
   })
 
-  test('a page in doubt does not wait for the gateway that swallows it while another would take it', async () => {
+  test('after unknown outcomes, the retry starts with another gateway instead of the unresponsive first one', async () => {
     const { monitor, sending } = await down()
     const [silent, sound] = [
       gateway('silent', 'GATEWAY_OUTCOME_UNKNOWN'),
@@ -287,7 +287,7 @@ describe('sending', () => {
     expect(await monitor.pages()).toMatchObject([{ state: 'accepted', gateway: 'sound' }])
   })
 
-  test('an all-clear that found no gateway for long is not given up at the first doubt', async () => {
+  test('a recovery notification that long had no gateway is not abandoned at the first unknown outcome', async () => {
     const { monitor, sending, recovery } = await recovered()
     const away = gateway('away', 'GATEWAY_UNAVAILABLE')
     for (let i = 0; i < 10; i++) {
@@ -304,14 +304,14 @@ describe('sending', () => {
   test.each([
     ['a page is tried for as long as what it tells of lasts', down, 'pending'],
     ['an all-clear is given up after about two hours', recovered, 'failed'],
-  ])('where no gateway works %s', async (_what, story, state) => {
+  ])('if no gateway works, %s', async (_what, story, state) => {
     const { monitor, sending } = await story()
     await own.admin`update pages set attempts = 200 where state = 'pending'`
     await send(sending(gateway('away', 'GATEWAY_UNAVAILABLE')))
     expect((await monitor.pages()).at(-1)).toMatchObject({ state, attempts: 201 })
   })
 
-  test('a page that no gateway takes is overdue since it was written, however often it is put off', async () => {
+  test('an alert that no gateway accepts is overdue from its creation, however often it is postponed', async () => {
     const { monitor, sending } = await down()
     const overdueS = async () => (await readBacklog(own.database.system)).oldest_s.page
     await monitor.passTime(600)
@@ -322,14 +322,14 @@ describe('sending', () => {
     expect(await overdueS()).toBe(0)
   })
 
-  test('before a long pause every gateway is asked, also where the one whose turn it is falls silent', async () => {
+  test('all gateways are tried before a long delay, even if the first one tried does not respond', async () => {
     const { monitor, sending } = await down()
     await own.admin`update pages set attempts = 7, doubts = 7 where state = 'pending'`
     await send(sending(gateway('sound', 'accepts'), gateway('silent', 'GATEWAY_OUTCOME_UNKNOWN')))
     expect(await monitor.pages()).toMatchObject([{ state: 'accepted', gateway: 'sound' }])
   })
 
-  test('a gateway that never answers is asked further and further apart, and once an hour for as long as nobody acknowledges', async () => {
+  test('unresponsive gateways are retried with backoff, then hourly until somebody acknowledges', async () => {
     const { monitor, sending } = await down()
     const [mute, deaf] = [
       gateway('mute', 'GATEWAY_OUTCOME_UNKNOWN'),
@@ -349,14 +349,14 @@ describe('sending', () => {
     expect(await monitor.pages()).toMatchObject([{ state: 'cancelled' }])
   })
 
-  test('an all-clear to which no gateway answers is given up after eight times', async () => {
+  test('a recovery notification is abandoned after eight unknown outcomes', async () => {
     const { sending, recovery } = await recovered()
     await own.admin`update pages set attempts = 7, doubts = 7 where state = 'pending'`
     await send(sending(gateway('silent', 'GATEWAY_OUTCOME_UNKNOWN')))
     expect(await recovery()).toMatchObject({ state: 'failed', attempts: 8 })
   })
 
-  test('a coordinator that vanished in the middle: another sends it again, marked as a repeat', async () => {
+  test('if a coordinator dies while sending, another resends the alert, marked as a repeat', async () => {
     const { monitor, sending } = await down()
     const vanished = { ...monitor.context, coordinatorId: newId() }
     await beat(monitor.sql, vanished.coordinatorId)
@@ -364,7 +364,7 @@ describe('sending', () => {
     void sendNextNotification(sendingThrough(vanished, [hanging]))
     await expect.poll(async () => (await monitor.pages()).map(({ state }) => state)).toEqual(['sending'])
     const sound = gateway('sound', 'accepts')
-    // While the other coordinator lives, the page is its own.
+    // The other coordinator keeps its claim while it is alive.
     expect(await send(sending(sound))).toBe(0)
     await own.admin`update coordinators set seen_at = now() - interval '6 seconds'
       where id = ${vanished.coordinatorId}`
@@ -372,7 +372,7 @@ describe('sending', () => {
     expect(sound.sent).toEqual([expect.stringContaining('(repeat) DOWN')])
   })
 
-  test('a page whose claim or outcome was lost with the database is sent again by the same coordinator, marked as a repeat', async () => {
+  test('an alert whose claim or outcome was lost in a database failure is resent by the same coordinator, marked as a repeat', async () => {
     const { monitor, sending } = await down()
     await beat(monitor.sql, monitor.context.coordinatorId)
     const sound = gateway('sound', 'accepts')
@@ -387,7 +387,7 @@ describe('sending', () => {
     expect(await monitor.pages()).toMatchObject([{ state: 'accepted' }])
   })
 
-  test('a dispatcher does not take from itself what it has just claimed', async () => {
+  test('a dispatcher does not reclaim what it has just claimed', async () => {
     const { monitor, sending } = await down()
     await beat(monitor.sql, monitor.context.coordinatorId)
     const sound = gateway('sound', 'accepts')
@@ -398,7 +398,7 @@ describe('sending', () => {
     expect(sound.sent).toHaveLength(1)
   })
 
-  test('a coordinator whose heartbeat is late does not take a page from itself', async () => {
+  test('a coordinator whose heartbeat is late does not reclaim its own notification', async () => {
     const { monitor, sending } = await down()
     const hanging: Gateway = { name: 'hanging', kind: 'played', send: () => new Promise(() => {}) }
     void sendNextNotification(sending(hanging))
@@ -410,14 +410,14 @@ describe('sending', () => {
 })
 
 describe('the end of an incident', () => {
-  test('cancels what has not been sent, and says nothing to who was told nothing', async () => {
+  test('cancels unsent alerts, and sends no recovery notification to contacts who got no alert', async () => {
     const { monitor, sending } = await down()
     await monitor.recover()
     expect(await monitor.pages()).toMatchObject([{ kind: 'down', state: 'cancelled' }])
     expect(await send(sending(gateway('sound', 'accepts')))).toBe(0)
   })
 
-  test('a page that was being sent to a busy gateway at that moment is not sent afterwards', async () => {
+  test('an alert that was in flight to a busy gateway at that moment is not retried', async () => {
     const { monitor, sending } = await down()
     const sound = gateway('sound', 'accepts')
     const answer = Promise.withResolvers<never>()
@@ -441,7 +441,7 @@ describe('the end of an incident', () => {
       'GATEWAY_OUTCOME_UNKNOWN',
       [expect.stringMatching(/ UP /)],
     ],
-  ] as const)('while the first page is being sent, and the gateway %s', async (_, error, told) => {
+  ] as const)('while the first alert is being sent, and the gateway %s', async (_, error, told) => {
     const { monitor, sending } = await down()
     const answer = Promise.withResolvers<never>()
     const underWay = sendNextNotification(
@@ -457,7 +457,7 @@ describe('the end of an incident', () => {
     expect(sound.sent).toEqual(told)
   })
 
-  test('is told with the time that the incident shows: until a mail was accepted again', async () => {
+  test("is reported with the incident's duration, up to the first passing test", async () => {
     const { monitor, sending } = await down()
     await send(sending(gateway('sound', 'accepts')))
     await monitor.recover()
@@ -467,12 +467,12 @@ describe('the end of an incident', () => {
     expect(recovery?.text).toContain(`, after ${formatDuration(lastedMs)}. `)
   })
 
-  test('is told to nobody who has heard since that mail is gone again', async () => {
+  test('is not reported to anyone who has since been alerted to a new outage', async () => {
     const { monitor, sending, recovery } = await recovered()
     await send(sending(gateway('away', 'GATEWAY_UNAVAILABLE')))
     await monitor.goDownAgain()
     const sound = gateway('sound', 'accepts')
-    // The all-clear has waited longer.
+    // The recovery notification has been queued longer than the new alert.
     await send(sending(sound))
     await monitor.passTime(60)
     await send(sending(sound))
@@ -480,7 +480,7 @@ describe('the end of an incident', () => {
     expect(await recovery()).toMatchObject({ state: 'cancelled' })
   })
 
-  test('waits while newer trouble is being told of, and is told where that reaches no phone before it is over', async () => {
+  test('is held while a newer alert is in flight, and reported if that outage ends before its alert is delivered', async () => {
     const { monitor, incident, sending, recovery } = await recovered()
     await send(sending(gateway('away', 'GATEWAY_UNAVAILABLE')))
     await monitor.goDownAgain()
@@ -506,7 +506,7 @@ describe('the end of an incident', () => {
     expect(await recovery()).toMatchObject({ state: 'cancelled' })
   })
 
-  test('by hand: says that it was closed, not that mail returns, and the next failing test opens another', async () => {
+  test('if manual, is reported as closed rather than recovered, and the next failing test starts a new confirmation', async () => {
     const { monitor, incident, sending } = await down()
     const sound = gateway('sound', 'accepts')
     await send(sending(sound))
@@ -515,7 +515,7 @@ describe('the end of an incident', () => {
     await send(sending(sound))
     expect(sound.sent[1]).toMatch(/CLOSED Mail of Example at .* resolved manually\. Code \w{4}$/)
     expect(await monitor.incidents()).toMatchObject([{ closed: true }])
-    // Tests that began before are known. Later ones are news.
+    // Only tests that started after the manual resolution count.
     await monitor.report('us', [{ outcome: 'timeout', agoS: 500, cause: 'open' }])
     await monitor.judge()
     expect((await monitor.state()).state.suspicion).toBeNull()

@@ -74,7 +74,7 @@ function gatewayThat(reply: typeof answer, value: object = {}, runtime = systemR
 const accept = (response: ServerResponse) => response.writeHead(202).end('0: Accepted for delivery')
 
 describe('the request', () => {
-  test('carries the message in the address, and no character of it adds a parameter', async () => {
+  test('carries the message in the URL, and no character in it can add a parameter', async () => {
     await gatewayThat(accept, {
       url: `${origin}/cgi-bin/sendsms?user=u&to={to}&text={text}&ref={reference}`,
     }).send(sms)
@@ -147,7 +147,7 @@ describe('the request', () => {
     expect(seen[0]?.query.get('text')).toBe('{to} {reference} $& $1')
   })
 
-  test('a user and password in the address become basic authentication', async () => {
+  test('a user and password in the URL become basic authentication', async () => {
     await gatewayThat(accept, { url: `${origin.replace('//', '//user:p%40ss@')}/?to={to}&text={text}` }).send(
       sms,
     )
@@ -155,7 +155,7 @@ describe('the request', () => {
   })
 })
 
-describe('the answer', () => {
+describe('the response', () => {
   const respond =
     (status: number, body = '', headers: Record<string, string> = {}) =>
     (response: ServerResponse) =>
@@ -259,7 +259,7 @@ describe('the answer', () => {
       'truncated',
     ],
   ]
-  test.each(refusals)('%s is told by its code', async (_, reply, value, code, text) => {
+  test.each(refusals)('%s is reported with its error code', async (_, reply, value, code, text) => {
     const error = await gatewayThat(reply, value)
       .send(sms)
       .catch((fault: unknown) => fault)
@@ -268,8 +268,8 @@ describe('the answer', () => {
   })
 })
 
-describe('the time', () => {
-  test('an answer that does not come leaves the outcome unknown after 10 s', async () => {
+describe('timeouts', () => {
+  test('no response within 10 s leaves the outcome unknown', async () => {
     const runtime = new FakeRuntime()
     const gateway = gatewayThat(() => runtime.advance(gatewayMsMax), {}, runtime)
     await expect(gateway.send(sms)).rejects.toMatchObject({
@@ -279,7 +279,7 @@ describe('the time', () => {
     expect(runtime.timerCount).toBe(0)
   })
 
-  test('a body that drips for ever does not spoil a good status', async () => {
+  test('a body that never ends does not override a success status', async () => {
     const runtime = new FakeRuntime()
     const drip = (response: ServerResponse) => response.writeHead(200).write('first')
     // Published when the client has the status line.
@@ -293,7 +293,7 @@ describe('the time', () => {
     expect(runtime.timerCount).toBe(0)
   })
 
-  test('given up while stopping: in doubt once the request is out, surely not sent before', async () => {
+  test('an abort leaves the outcome unknown once the request is sent, and counts as unsent before that', async () => {
     const controller = new AbortController()
     const gateway = gatewayThat(() => controller.abort())
     await expect(gateway.send({ ...sms, signal: controller.signal })).rejects.toMatchObject({
@@ -307,7 +307,7 @@ describe('the time', () => {
 })
 
 describe('the connection', () => {
-  test('refused: nothing was sent, and the password in the address is not told', async () => {
+  test('refused: nothing was sent, and the error omits the password in the URL', async () => {
     const port = await freePort()
     const url = `http://user:secret@127.0.0.1:${port}/?password=hidden&to={to}&text={text}`
     const error = await gatewayOf({ url })
@@ -320,7 +320,7 @@ describe('the connection', () => {
     expect(String(error)).not.toMatch(/secret|hidden/)
   })
 
-  test('an answer that quotes the request tells no secret of it', async () => {
+  test('a response that quotes the request leaks none of its secrets', async () => {
     const echo = (response: ServerResponse, { url, headers }: IncomingMessage) =>
       response.writeHead(404).end(`no ${url} for ${headers.authorization}`)
     const value = {
@@ -351,7 +351,7 @@ describe('the connection', () => {
 })
 
 describe('failover over real gateways', () => {
-  test('the second takes what the first cannot, and each attempt is told', async () => {
+  test('the second gateway sends what the first cannot, and each attempt is reported', async () => {
     seen = []
     answer = (response, request) =>
       response.writeHead(request.url?.startsWith('/busy') ? 429 : 200).end('{"id":"A1"}')

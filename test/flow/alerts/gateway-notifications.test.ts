@@ -1,5 +1,5 @@
 /**
- * Pages and gateways that take a message without sending it: a Kannel without a link, a console. The store is
+ * Gateways that accept a message without sending it: Kannel without a link, and the console. The store is
  * real.
  */
 
@@ -44,7 +44,7 @@ const gateway = (name: string, way: Way): Played => ({
   },
 })
 
-/** Sends what is due as one coordinator, which knows nothing that the store does not tell it. */
+/** Sends due notifications as a new coordinator, which has no state besides the store. */
 async function send(...gateways: Gateway[]): Promise<void> {
   const coordinatorId = newId()
   await beat(monitor.sql, coordinatorId)
@@ -53,8 +53,8 @@ async function send(...gateways: Gateway[]): Promise<void> {
 }
 const notification = async () => (await monitor.pages())[0]
 
-describe('a gateway that has the page and no way to send it', () => {
-  test('is no acceptance: the next one gets it at once, marked as a repeat', async () => {
+describe('a gateway that queues an alert but cannot send it', () => {
+  test('does not count as accepting: the next gateway gets the alert at once, marked as a repeat', async () => {
     const [kannel, next] = [gateway('kannel', 'queues'), gateway('next', 'takes')]
     await send(kannel, next)
     expect(next.sent).toEqual(['(repeat) DOWN'])
@@ -65,7 +65,7 @@ describe('a gateway that has the page and no way to send it', () => {
     })
   })
 
-  test('never gets it again, from no coordinator: the others do, until one takes it', async () => {
+  test('never gets it again from any coordinator, while the others are retried until one accepts', async () => {
     const [kannel, next] = [gateway('kannel', 'queues'), gateway('next', 'refuses')]
     for (let minute = 0; minute < 5; minute++) {
       await send(kannel, next)
@@ -82,7 +82,7 @@ describe('a gateway that has the page and no way to send it', () => {
     expect(await notification()).toMatchObject({ state: 'accepted', gateway: 'next' })
   })
 
-  test('is asked no more where its coordinator dies before the next one has answered', async () => {
+  test('is not tried again if its coordinator dies before the next gateway responds', async () => {
     const kannel = gateway('kannel', 'queues')
     const died = newId()
     await beat(monitor.sql, died)
@@ -95,7 +95,7 @@ describe('a gateway that has the page and no way to send it', () => {
     expect([kannel.sent, next.sent]).toEqual([['DOWN Mail of '], ['(repeat) DOWN']])
   })
 
-  test('alone: the page stays open and says why, and whoever may be told later hears of the end', async () => {
+  test('as the only gateway, leaves the alert pending with the reason, and the recovery notification still follows', async () => {
     const kannel = gateway('kannel', 'queues')
     await send(kannel)
     expect(await notification()).toMatchObject({ state: 'pending', last_error: 'kannel: kannel queues' })
@@ -109,7 +109,7 @@ describe('a gateway that has the page and no way to send it', () => {
     expect(kannel.sent[1]).toMatch(/^UP /)
   })
 
-  test('before one that is silent: the repeat goes to neither twice', async () => {
+  test('followed by an unresponsive gateway: neither gets the alert twice', async () => {
     const [kannel, silent, last] = [
       gateway('kannel', 'queues'),
       gateway('silent', 'is silent'),
@@ -120,7 +120,7 @@ describe('a gateway that has the page and no way to send it', () => {
     expect(await notification()).toMatchObject({ state: 'accepted', gateway: 'last' })
   })
 
-  test('may have told somebody: acknowledging still cancels the alert, and the recovery follows', async () => {
+  test('may have delivered it: acknowledging still cancels the alert, and the recovery notification follows', async () => {
     await send(gateway('kannel', 'queues'))
     const [{ id } = {}] = await monitor.incidents()
     await monitor.acknowledge(String(id), 'Ann')
@@ -142,7 +142,7 @@ describe('a console at the end of the list', () => {
     return { printed, console: createGateways(settings, surroundings).at(-1) as Gateway }
   }
 
-  test('swallows nothing that the others refused: it is printed once, and asked for until they take it', async () => {
+  test('does not consume an alert that the others rejected: it is printed once, and retried until they accept', async () => {
     const { printed, console } = consoleBeside([{ kind: 'kannel', account: 'u', secret: 'p' }])
     const real = gateway('real', 'refuses')
     for (let minute = 0; minute < 3; minute++) {
@@ -160,7 +160,7 @@ describe('a console at the end of the list', () => {
     expect(await notification()).toMatchObject({ state: 'accepted', gateway: 'real' })
   })
 
-  test('alone takes every page, as in a trial', async () => {
+  test('accepts every alert if it is the only gateway, as in the demo', async () => {
     const { printed, console } = consoleBeside([])
     await send(console)
     expect(printed.join()).toContain('DOWN Mail of Example')
@@ -168,7 +168,7 @@ describe('a console at the end of the list', () => {
   })
 })
 
-test("a gateway's answer with half an emoji or a NUL is recorded, so the page is not sent again", async () => {
+test('a gateway response with half an emoji or a NUL is recorded, so the alert is not sent again', async () => {
   const broken: Gateway = {
     ...gateway('broken', 'refuses'),
     send: () => Promise.reject(new MailscoutError('GATEWAY_REFUSED', 'no credit \ud83d')),

@@ -1,4 +1,4 @@
-/** Each provider is asked as it wants to be, and its answer means to us what its documentation says. */
+/** Each provider gets requests in its own format, and its responses are interpreted as it documents them. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { createGateways, parseGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
@@ -23,7 +23,7 @@ afterAll(() => {
 
 const sms = { to: '+61400000000', text: 'DOWN Mail of Example. Code K7QX', reference: 'page-1' }
 
-/** Through this provider and, where it does not take the message, another. */
+/** Sends through this provider, with a second gateway as the fallback. */
 async function send(kind: string, changes: Record<string, string> = {}, text = sms.text) {
   server.rings = []
   next.rings = []
@@ -48,7 +48,7 @@ const texts = {
 
 describe.each(Object.entries(providers))('%s', (kind, provider) => {
   test.each(Object.entries(texts))(
-    'takes a text with %s, and the phone shows it as it was written',
+    'accepts a text with %s, and the phone shows it unchanged',
     async (_what, text) => {
       server.reply = provider.receive
       const delivery = await send(kind, {}, text)
@@ -59,7 +59,7 @@ describe.each(Object.entries(providers))('%s', (kind, provider) => {
     },
   )
 
-  test('refuses a wrong secret: its words are told, and the next gateway is asked', async () => {
+  test('rejects a wrong secret: its response is reported, and the next gateway is tried', async () => {
     server.reply = provider.receive
     const delivery = await send(kind, { secret: 'wr0ngSecret' })
     expect(delivery).toMatchObject({
@@ -79,7 +79,7 @@ describe.each(Object.entries(providers))('%s', (kind, provider) => {
     ['a good status and nothing else', 200, '', 'unknown', "the provider's documented format"],
   ]
   test.each([...provider.answers, ...anywhere])(
-    'tells of %s: %i %j is %s',
+    'reports %s: %i %j is %s',
     async (_what, status, body, outcome, text) => {
       server.reply = () => ({ status, body })
       const delivery = await send(kind)
@@ -96,7 +96,7 @@ describe.each(Object.entries(providers))('%s', (kind, provider) => {
   )
 })
 
-test('a sender is written as each provider wants it', async () => {
+test('the sender is formatted as each provider requires', async () => {
   const from = async (kind: string, sender: string) => {
     server.reply = (asked) => {
       const { messages: [message] = [], ...json } = (asked.json ?? {}) as Record<string, string> & {

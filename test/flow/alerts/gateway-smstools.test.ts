@@ -1,4 +1,4 @@
-/** SMS Server Tools: a real folder, and an smsd that takes a step whenever the gateway waits. */
+/** SMS Server Tools: a real spool folder, and a fake smsd that runs one step whenever the gateway waits. */
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { mkdtemp } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -23,7 +23,7 @@ const move = (name: string, folder: string) =>
 const isForSmsd = (name: string) =>
   !name.endsWith('.LOCK') && !name.startsWith('LOCKED') && !name.startsWith('.')
 
-/** `smsd` gets each name that it may take, and for how many ms the gateway has waited. */
+/** `smsd` is called with each file name that it may pick up, and the ms that the gateway has waited. */
 function send(
   smsd: (name: string, waitedMs: number) => void,
   text = 'DOWN',
@@ -59,7 +59,7 @@ describe('a message for smsd', () => {
     ['邮件中断 📵', 'UCS', 'utf16le'],
   ]
   test.each(alphabets)(
-    '%s is a file in the alphabet %s, whole when smsd sees it',
+    '%s is a file in the alphabet %s, complete when smsd sees it',
     async (text, alphabet, encoding) => {
       let file = Buffer.alloc(0)
       await send((name) => {
@@ -73,7 +73,7 @@ describe('a message for smsd', () => {
     },
   )
 
-  test('is accepted when smsd has taken it, and has another name each time', async () => {
+  test('is accepted once smsd has picked it up, and has a new file name each time', async () => {
     const names = new Set<string>()
     for (const waitMs of [0, 9_000]) {
       const { providerId, said } = await send((name, waitedMs) => waitedMs >= waitMs && move(name, 'checked'))
@@ -84,7 +84,7 @@ describe('a message for smsd', () => {
     expect(names.size).toBe(2)
   })
 
-  test('is had back where smsd does not run: no phone rings for it later', async () => {
+  test('is withdrawn if smsd is not running, so it is not sent later', async () => {
     await expect(send(() => {})).rejects.toMatchObject({
       code: 'GATEWAY_UNAVAILABLE',
       message: expect.stringMatching(/did not pick up .* within 10 s: is it running\?/),
@@ -92,7 +92,7 @@ describe('a message for smsd', () => {
     expect(filesIn('outgoing')).toEqual([])
   })
 
-  test('is refused with the reason of smsd', async () => {
+  test("is rejected with smsd's reason", async () => {
     const refused = send((name) => {
       const file = join(spool, 'outgoing', name)
       writeFileSync(
@@ -108,7 +108,7 @@ describe('a message for smsd', () => {
     })
   })
 
-  test('is only queued behind one that has waited for a modem for long: nobody knows when it goes out', async () => {
+  test('counts only as queued if an earlier message has long been waiting for a modem', async () => {
     const waiting = join(spool, 'checked', 'earlier')
     for (const [waitedS, outcome] of [
       [200, { said: 'smsd has picked up the message' }],
@@ -130,7 +130,7 @@ describe('a message for smsd', () => {
     expect(filesIn('outgoing')).toEqual([])
   })
 
-  test('needs a folder that is there', async () => {
+  test('needs an existing folder', async () => {
     await expect(send(() => {}, 'DOWN', join(spool, 'nowhere'))).rejects.toMatchObject({
       code: 'GATEWAY_UNAVAILABLE',
       message: expect.stringContaining('ENOENT'),

@@ -93,7 +93,7 @@ test.for([true, false])('a wrong proxy password sends nothing (tunnels: %s)', as
   expect(error.message).not.toContain('s3cret')
 })
 
-test('plain HTTP is forwarded where the proxy allows no tunnel, and loopback goes directly', async () => {
+test('plain HTTP is forwarded if the proxy allows no tunnel, and loopback bypasses the proxy', async () => {
   const proxy = await forwardProxy({ tunnels: false })
   const { port } = await serve()
   const network = networkOf({ HTTP_PROXY: proxy.address })

@@ -1,4 +1,4 @@
-/** Looks that are too large for the process that alerts, or even for a worker. */
+/** Alerting runs that are too large for the main process, or even for a worker. */
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { reviewOwner } from '../../../coordinator/flow/alerts/engine.ts'
 import { startEngine } from '../../../coordinator/flow/alerts/engine-worker.ts'
@@ -60,7 +60,7 @@ async function settle({ context, customerId }: WatchedMonitor): Promise<number> 
   return looks
 }
 
-test('a large look goes to a worker, and other customers are alerted meanwhile', async () => {
+test('a large alerting run goes to a worker, and other customers are alerted meanwhile', async () => {
   const large = await outageOf(20, 20)
   const small = await outageOf(2)
   const worker = Promise.withResolvers<void>()

@@ -1,4 +1,4 @@
-/** The link in an SMS: whoever is woken answers from the phone, without a key. */
+/** The link in an SMS, which lets the recipient respond from the phone without an API key. */
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { MailscoutError } from '../../../common/errors.ts'
@@ -48,7 +48,7 @@ const callNext = async (url: string) => {
   return () => press(url, `answer=next&step=${step}&round=${round}`)
 }
 
-/** Alice has been paged, and Bob would be in five minutes. */
+/** Alice has been alerted, and Bob is due in five minutes. */
 const woken = async () => {
   await dropEarlierAlerts(api.admin)
   const monitor = await WatchedMonitor.create(api)
@@ -67,7 +67,7 @@ const callBob = async (monitor: WatchedMonitor) => {
 }
 
 describe('the link', () => {
-  test('stands in the SMS and nowhere else', async () => {
+  test('appears only in the SMS', async () => {
     const { monitor, incident, sms, link } = await woken()
     expect(sms?.text).toMatch(
       /^DOWN Mail of Example since .* Code \w{4} https:\/\/scout\.example\/a\/[\w-]{12,13}$/,
@@ -83,7 +83,7 @@ describe('the link', () => {
       expect(JSON.stringify((await api.operator('GET', `/v1/${path}`)).body)).not.toContain(token)
   })
 
-  test('is not kept where a gateway quotes the message as it says no', async () => {
+  test('is not stored if a gateway quotes the message in its rejection', async () => {
     const { monitor } = await woken()
     await monitor.passTime(300)
     await reviewAlerts(monitor.context)
@@ -96,7 +96,7 @@ describe('the link', () => {
     expect(page?.last_error).not.toContain(linkIn(sms).slice('/a/'.length))
   })
 
-  test('is given again with each attempt, and all of them work', async () => {
+  test('is new for each attempt, and all of them work', async () => {
     const { monitor, link } = await woken()
     await monitor.admin`update pages set state = 'pending', doubts = 1
       where customer_id = ${monitor.customerId}`
@@ -107,7 +107,7 @@ describe('the link', () => {
   })
 
   test.each(['/a/AAAAAAAAAAAA', '/a/x', `/a/${'x'.repeat(60)}`, '/a/%00', '/a/'])(
-    'that is none tells nothing: %s',
+    'reveals nothing if it is invalid: %s',
     async (url) => {
       const answer = await open(url)
       expect(answer.statusCode).toBe(404)
@@ -117,7 +117,7 @@ describe('the link', () => {
     },
   )
 
-  test('ends with the contact, and with the phone', async () => {
+  test('stops working when the contact is deleted or its number changes', async () => {
     const { monitor, link } = await woken()
     await monitor.sql`update contact_methods set address = '+61400000009' where id = ${monitor.methodId}`
     expect((await open(link)).statusCode).toBe(404)
@@ -127,7 +127,7 @@ describe('the link', () => {
     expect((await press(link, 'answer=have')).statusCode).toBe(404)
   })
 
-  test('is asked so often by one caller, and others are let through', async () => {
+  test('is rate-limited per client, without affecting other clients', async () => {
     const headers = { 'x-forwarded-for': '203.0.113.7' }
     const ask = async () =>
       (await api.app.inject({ method: 'GET', url: '/a/AAAAAAAAAAAA', headers })).statusCode
@@ -142,7 +142,7 @@ describe('the link', () => {
 })
 
 describe('the page', () => {
-  test('says what is wrong, since when, the code, who was called and who is next, and opening it changes nothing', async () => {
+  test('shows the problem, its start, the code, who was alerted and who is next, and opening it changes nothing', async () => {
     const { monitor, link, shown } = await woken()
     const before = [await monitor.incidents(), await monitor.events()]
     const { code } = await shown()
@@ -158,7 +158,7 @@ describe('the page', () => {
     expect([await monitor.incidents(), await monitor.events()]).toEqual(before)
   })
 
-  test('is kept by nobody, found by nobody, framed by nobody, and needs no script', async () => {
+  test('cannot be cached, indexed or framed, and needs no script', async () => {
     const { link } = await woken()
     const { headers, body } = await open(link)
     expect(headers).toMatchObject({
@@ -173,7 +173,7 @@ describe('the page', () => {
     expect(body).not.toContain('<script')
   })
 
-  test('shows a name as text, whatever is in it', async () => {
+  test('escapes HTML in a name', async () => {
     const { monitor, link } = await woken()
     await monitor.sql`update monitors set name = ${'<img src=x onerror="a()"> & \'Co\''}
       where id = ${monitor.id}`
@@ -183,8 +183,8 @@ describe('the page', () => {
   })
 })
 
-describe('"I have it"', () => {
-  test('acknowledges in the name of the contact: nobody else is called, and whoever looks sees who has it', async () => {
+describe('"Acknowledge"', () => {
+  test('acknowledges as the contact: nobody else is alerted, and the incident shows who acknowledged', async () => {
     const { monitor, incident, link, shown } = await woken()
     const answer = await press(link, 'answer=have')
     expect([
@@ -204,7 +204,7 @@ describe('"I have it"', () => {
     expect(audited).toEqual({ actor: 'contact Alice by SMS', action: 'incident.acknowledge' })
   })
 
-  test('pressed again, or after somebody else, changes nothing and says who has it', async () => {
+  test('pressed again, or after somebody else, changes nothing and shows who acknowledged', async () => {
     const { monitor, link, shown } = await woken()
     const bobsLink = await callBob(monitor)
     await press(bobsLink, 'answer=have')
@@ -215,7 +215,7 @@ describe('"I have it"', () => {
     expect(await read(bobsLink)).toContain('You acknowledged this at')
   })
 
-  test('after an acknowledgement by key says that somebody has it', async () => {
+  test('after an acknowledgement by API key, the page says that someone acknowledged', async () => {
     const { incident, link } = await woken()
     await api.operator('POST', `/v1/incidents/${incident.id}/acknowledge`, {})
     expect(await read(link)).toMatch(/Someone acknowledged this at .* This was done on the dashboard\./)
@@ -225,7 +225,7 @@ describe('"I have it"', () => {
     ['from another site', 'answer=have', { 'sec-fetch-site': 'cross-site' }],
     ['without an answer', 'answer=', {}],
     ['for a step that is none', 'answer=next&step=-1&round=x', {}],
-  ])('%s is no answer', async (_, form, headers) => {
+  ])('a request %s is rejected', async (_, form, headers) => {
     const { link, shown } = await woken()
     const answer = await press(link, form, headers)
     expect([answer.statusCode, answer.body]).toEqual([400, expect.stringContaining('Nothing was changed')])
@@ -233,15 +233,15 @@ describe('"I have it"', () => {
   })
 })
 
-test('what goes wrong is told to people, not to programs', async () => {
+test('errors are shown as HTML pages', async () => {
   const { link } = await woken()
   const answer = await press(link, `answer=have&${'x'.repeat(5000)}`)
   expect([answer.statusCode, answer.headers['content-type']]).toEqual([413, 'text/html; charset=utf-8'])
   expect(answer.body).toContain('That did not work')
 })
 
-describe('"Call the next person"', () => {
-  test('calls whom it names at once, and one however often it is pressed', async () => {
+describe('"Alert the next person"', () => {
+  test('alerts the named person at once, and only once however often it is pressed', async () => {
     const { monitor, link } = await woken()
     await monitor.sql`update escalation_policies set repeat = 1 where id = ${monitor.policyId}`
     const pressNext = await callNext(link)
@@ -257,7 +257,7 @@ describe('"Call the next person"', () => {
     expect(event?.detail).toEqual({ by: 'Alice', to: ['Bob'] })
   })
 
-  test('passes over whoever presses it, and is not there where nobody else is left', async () => {
+  test('skips the person who presses it, and is not offered if nobody else is left', async () => {
     const { monitor, bobsId } = await woken()
     await monitor.sql`update escalation_policies set repeat = 1 where id = ${monitor.policyId}`
     const bobsLink = await callBob(monitor)
@@ -268,7 +268,7 @@ describe('"Call the next person"', () => {
     expect(await read(bobsLink)).toContain('There is nobody else to alert.')
   })
 
-  test('is not offered while maintenance holds all calls, nor while mail is back', async () => {
+  test('is not offered during maintenance, or while tests pass again', async () => {
     const { monitor, link } = await woken()
     const pressNext = await callNext(link)
     await monitor.sql`update escalations set held = true where monitor_id = ${monitor.id}`
@@ -286,7 +286,7 @@ describe('"Call the next person"', () => {
 })
 
 describe('after the incident', () => {
-  test('the link says how it ended, and does nothing', async () => {
+  test('the link shows how it ended, and changes nothing', async () => {
     const { monitor, link } = await woken()
     await monitor.recover()
     expect(await read(link)).toMatch(
@@ -298,7 +298,7 @@ describe('after the incident', () => {
     expect(await monitor.events()).toEqual(before)
   })
 
-  test('that a person has closed, it says so', async () => {
+  test('the link shows that it was resolved manually', async () => {
     const { monitor, incident, link } = await woken()
     await inTransaction(monitor.context, (tx) => endIncidentByHand(tx, incident, 'resolved_by_hand'))
     expect(await read(link)).toContain('Resolved manually at')
@@ -330,7 +330,7 @@ describe('the operator', () => {
     expect(await read(link)).toContain('Acknowledged at')
   })
 
-  test('looks into many failures, and the customer whose incident it began with is called all the same', async () => {
+  test('can acknowledge a mass outage without stopping the escalation of the customer incident that started it', async () => {
     const { monitor, link, shown } = await operatorIsTold()
     expect(await read(link)).toMatch(
       /FLEET Multiple monitors Many mail domains are failing at once\. The fault may be ours/,

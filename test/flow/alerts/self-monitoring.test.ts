@@ -67,7 +67,7 @@ async function installation() {
         headers: { authorization: `Bearer ${operatorKey}`, 'content-type': 'application/json' },
         body: JSON.stringify(settings),
       }),
-    /** Moves the clock by seconds, with a write check in each, so that answers keep up. */
+    /** Advances the clock one second at a time, with a write check in each, so that responses keep up. */
     async until(isThere: () => boolean) {
       while (!isThere()) {
         await runtime.advanceAsync(1_000)
@@ -94,7 +94,7 @@ test('a coordinator that starts without its database alerts, waits, and reports 
   expect([sms()[1], await readyz()]).toEqual([expect.stringContaining('it can send alerts again'), 200])
 })
 
-test('a destination from the dashboard is alerted too, also by a start without the database', async () => {
+test('a destination set in the dashboard is alerted too, even after a start without the database', async () => {
   const { own, relay, start, changeSettings, runtime, nextFailedStart } = await installation()
   const providers = await startChatProviders()
   onTestFinished(providers.close)
@@ -120,7 +120,7 @@ test('a stalled queue alerts the operator and stops the heartbeat, while /readyz
   await until(() => seen.heartbeats === 1)
   await own.admin`revoke select on pages from mailscout_app`
   await until(() => sms().length === 1)
-  // Both read this table. The alert names the one whose last successful poll came first.
+  // Both workers read this table. The alert names the one whose last successful poll is older.
   const stalled = expect.stringMatching(/its (SMS|notification) worker is stalled/)
   expect([sms(), seen.heartbeats]).toEqual([[stalled], 1])
   expect(await readyz()).toBe(200)

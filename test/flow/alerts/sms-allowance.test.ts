@@ -1,6 +1,6 @@
 /**
- * More SMS in a day than the service level grants: the operator is told once a day, and no page is held
- * back.
+ * When a customer exceeds its daily SMS allowance, the operator is notified once a day and no alert is
+ * withheld.
  */
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
@@ -18,7 +18,7 @@ beforeAll(async () => {
 })
 afterAll(() => own?.drop())
 
-test('the operator is told once a day, and the pages have gone out', async () => {
+test('the operator is notified once a day, and the alerts are still sent', async () => {
   const monitor = await WatchedMonitor.create(own)
   const sent: string[] = []
   const gateway: Gateway = {

@@ -1,4 +1,4 @@
-/** Delivery receipts and replies, with stand-ins for the providers. */
+/** Delivery receipts and replies, with fake providers. */
 
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { silentLogger } from '../../../common/log.ts'
@@ -19,7 +19,7 @@ const kinds = Object.keys(callingProviders) as Kind[]
 
 let api: TestApi
 let server: ProviderServer
-/** The gateways in force, and what they were asked to send. */
+/** The active gateways, and what they were asked to send. */
 const gateways: Gateway[] = []
 const asked: { kind: Kind; receiptUrl: string | undefined }[] = []
 const logged: string[] = []
@@ -75,7 +75,7 @@ async function reply(kind: Kind, sms: { id: string; from: string; text: string }
   return callBack(api, callingProviders[kind].reply(data[0].reply_url, sms))
 }
 
-test.for(kinds)('%s reports the delivery, and passes on a reply that acknowledges', async (kind) => {
+test.for(kinds)('%s reports the delivery, and forwards a reply that acknowledges', async (kind) => {
   use(kind)
   const { send, page, notificationEvents, incident, audit } = await outage()
   await send()
@@ -95,7 +95,7 @@ test.for(kinds)('%s reports the delivery, and passes on a reply that acknowledge
 })
 
 describe('a failed receipt', () => {
-  test('moves on through each gateway once, and then stops', async () => {
+  test('resends through each gateway once, and then stops', async () => {
     use(...kinds)
     const { send, page, notificationEvents } = await outage()
     for (const _ of kinds) {
@@ -113,7 +113,7 @@ describe('a failed receipt', () => {
     })
   })
 
-  test('counts if it overtakes the answer to the send', async () => {
+  test('counts even if it arrives before the response to the send request', async () => {
     use('twilio', '46elks')
     const [twilio] = gateways as [Gateway]
     const sendSlowly: Gateway['send'] = (sms) => twilio.send(sms).finally(() => report('failed'))
@@ -227,7 +227,7 @@ test("only an operator's key shows the URL for replies", async () => {
   ])
 })
 
-test('a test SMS has arrived by its receipt, or when its recipient confirms it at the link', async () => {
+test('a test SMS counts as delivered on a receipt, or when its recipient confirms it via the link', async () => {
   use('twilio')
   const { monitor } = await outage()
   const sendTest = async () => {

@@ -1,4 +1,4 @@
-/** The outbox: which notifications are claimed, by whom and for how long, and whose a link is. */
+/** The outbox: which notifications are claimed, by whom and for how long, and whom a link belongs to. */
 
 import { describe, expect, test } from 'vitest'
 import { saturatedBy } from '../../../coordinator/core/alerts/capacity.ts'
@@ -35,7 +35,7 @@ async function claimed(): Promise<ClaimedNotification> {
   return notification
 }
 
-/** An alert that a living coordinator has claimed. */
+/** An alert that a live coordinator has claimed. */
 async function inFlight(): Promise<ClaimedNotification> {
   await beat(stage.sql, alive)
   await addNotification(await open())
@@ -43,7 +43,7 @@ async function inFlight(): Promise<ClaimedNotification> {
 }
 
 describe('a notification', () => {
-  test('is claimed when it is due, by one, with a lease', async () => {
+  test('is claimed when due, by one coordinator, with a lease', async () => {
     const incident_id = await open()
     const dueMs = (await stage.nowMs()) + 10_000
     await stage.sql`update pages set due_at = ${dueMs} where id = ${await addNotification(incident_id)}`
@@ -63,7 +63,7 @@ describe('a notification', () => {
     expect(await claim(other)).toMatchObject({ attempts: 2, doubts: 1 })
   })
 
-  test('whose sender is offline is claimed by another after five seconds, in doubt', async () => {
+  test('whose sender is offline is claimed by another after five seconds, marked as possibly sent', async () => {
     const { id } = await inFlight()
     await beat(stage.sql, alive)
     await stage.passTime(3)
@@ -73,13 +73,13 @@ describe('a notification', () => {
     expect(await claim(other)).toMatchObject({ attempts: 2, doubts: 1 })
   })
 
-  test('that its sender claimed and does not hold is claimed by it again, in doubt', async () => {
+  test('that its sender claimed but is not sending is reclaimed by that sender, marked as possibly sent', async () => {
     const { id } = await inFlight()
     expect(await claim(alive, [id])).toBeUndefined()
     expect(await claim(alive)).toMatchObject({ attempts: 2, doubts: 1 })
   })
 
-  test('is settled by the holder of its claim and nobody else', async () => {
+  test('can be completed only by the holder of its claim', async () => {
     const notification = await inFlight()
     for (const delayMs of [null, 0])
       await failAttempt(stage.sql, notification, other, { delayMs, error: 'not mine', inDoubt: true })
@@ -93,7 +93,7 @@ describe('a notification', () => {
     ])
   })
 
-  test('that is postponed comes again, and keeps its doubt', async () => {
+  test('that is postponed becomes due again, and stays marked as possibly sent', async () => {
     let notification = await inFlight()
     for (const inDoubt of [true, false]) {
       await failAttempt(stage.sql, notification, alive, { delayMs: 15_000, error: 'busy', inDoubt })
@@ -105,7 +105,7 @@ describe('a notification', () => {
     expect(notification).toMatchObject({ attempts: 3, doubts: 1 })
   })
 
-  test('that a gateway has queued is in doubt, and whoever claims it next knows which one', async () => {
+  test('that a gateway has queued is marked as possibly sent, and the next claim names that gateway', async () => {
     const notification = await inFlight()
     expect(notification.queued_by).toEqual([])
     await noteQueued(stage.sql, notification, other, 'not mine')
@@ -126,7 +126,7 @@ describe('a notification', () => {
   })
 })
 
-test('a claim takes no more pages than it was asked for, however the planner runs it', async () => {
+test('a claim returns no more notifications than requested, whatever the query plan', async () => {
   const id = await open()
   for (let step = 0; step < 10; step++) await addNotification(id, { step, address: `+6140000100${step}` })
   const [notification] = await stage.sql.begin(async (sql) => {
@@ -138,7 +138,7 @@ test('a claim takes no more pages than it was asked for, however the planner run
   expect(await stage.sql`select id from pages where state = 'sending'`).toEqual([{ id: notification?.id }])
 })
 
-test('a claim takes one notification for each destination, as many as there is room for', async () => {
+test('a claim returns one notification per destination, up to the free capacity', async () => {
   const id = await open()
   for (const [step, name] of [...'aabcd'].entries())
     await addNotification(id, {
@@ -166,7 +166,7 @@ describe('links', () => {
     return { incident_id, page_id, found: await findPhoneLink(stage.sql, token_hash) }
   }
 
-  test('a link is known by its hash, with the page, the incident and the contact', async () => {
+  test('a link is found by its hash, with its notification, incident and contact', async () => {
     const { incident_id, page_id, found } = await linkTo({})
     const { customer_id, monitor_id } = stage.key
     expect(found).toEqual({
@@ -176,7 +176,7 @@ describe('links', () => {
     expect(await findPhoneLink(stage.sql, 'another')).toBeNull()
   })
 
-  test('a link to the operator is his, and one to a phone that the contact has no more is nobody’s', async () => {
+  test('a link sent to the operator belongs to the operator, and one sent to a contact’s former number is invalid', async () => {
     const operator = {
       kind: 'unconfirmed',
       recipient: 'operator',

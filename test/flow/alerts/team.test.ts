@@ -1,4 +1,4 @@
-/** The operator's team beside the customers, its rota, and one cause for many incidents. */
+/** The operator's team alongside the customers: its rota, and many incidents with one cause. */
 
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { teamId } from '../../../coordinator/core/access/team.ts'
@@ -70,7 +70,7 @@ test('a customer sees that the team was alerted, and nothing of the team', async
   expect(refused.map(({ status }) => status)).toEqual([403, 403, 403, 404, 400, 400])
 })
 
-test('the team is no customer, is listed only when asked for, and keeps what is in use', async () => {
+test('the team is not a customer, is listed only on request, and its resources cannot be deleted while in use', async () => {
   for (const path of ['customers', 'contacts', 'escalation-policies', 'schedules'])
     expect((await team.must('GET', path)).data, path).toEqual([])
   expect((await team.must('GET', 'contacts?customer_id=team')).data).toMatchObject([
@@ -201,7 +201,7 @@ test("a customer's own summary has only its own monitors, and survives a failed 
   expect((await team.must('GET', `pages?customer_id=${a.customerId}`)).data).toHaveLength(2)
 })
 
-test('an override takes the alert, and a gap passes it on at once and shows in readiness', async () => {
+test('an override gets the alert, and a gap in the rota escalates at once and shows in readiness', async () => {
   const [a, b] = [await team.watch('a'), await team.watch('b')]
   const path = `schedules/${team.schedule.id}`
   const [starts_at, ends_at] = [-1, 1].map((hours) => new Date(Date.now() + hours * 3_600_000).toISOString())
@@ -224,7 +224,7 @@ test('an override takes the alert, and a gap passes it on at once and shows in r
   expect(lines(await team.sentAfter(0))).toEqual([expect.stringMatching(/^\+61491570157 DOWN b /)])
 })
 
-test('maintenance holds the team too, and warnings reach it where the customer has no policy', async () => {
+test("maintenance also suppresses the team's alerts, and warnings reach the team if the customer has no policy", async () => {
   const monitor = await team.watch('a')
   await team.must('PATCH', `escalation-policies/${team.policy.id}`, { warnings: 'all_channels' })
   await monitor.report('eu', [{ outcome: 'ok', agoS: 2000, cause: 'open', detail: withQuota(81) }])
@@ -243,7 +243,7 @@ test('maintenance holds the team too, and warnings reach it where the customer h
   expect(await team.sentAfter(60)).toEqual([])
 })
 
-test('a feed is read without a key, until it is replaced', async () => {
+test('a calendar feed can be read without a key until it is replaced', async () => {
   const feed = async () =>
     new URL((await team.must('POST', `schedules/${team.schedule.id}/feed`, {})).url).pathname
   const [old, current] = [await feed(), await feed()]

@@ -12,7 +12,7 @@ import { testSettings } from '../../support/settings.ts'
 
 const operatorPhone = '+61400000999'
 const sent: string[] = []
-/** The next answer of the provider; null: it accepts. */
+/** The provider's next error, or null if it accepts. */
 let refusal: MailscoutError | null = null
 const gateway = (name: string): Gateway => ({
   name,
@@ -47,7 +47,7 @@ afterAll(() => api?.stop())
 const phoneOf = ({ methods }: Json): string => methods[0].address
 const toContact = (ask = api.operator) => ask('POST', '/v1/sms-tests', { contact_id: contact.id })
 
-test("the operator sees the gateway's own words, and says whether it has arrived", async () => {
+test("the operator sees the gateway's response, and confirms whether the SMS has arrived", async () => {
   const { status, body } = await toContact()
   expect(status).toBe(201)
   expect(body).toMatchObject({
@@ -97,7 +97,7 @@ test('a customer sees whether it was accepted, and nothing of the gateways', asy
   expect((await acme.ask('POST', `/v1/sms-tests/${body.id}/answer`, { arrived: true })).status).toBe(409)
 })
 
-test("without a contact it goes to the operator's phone, by the gateway that is named", async () => {
+test("without a contact, it goes to the operator's phone through the specified gateway", async () => {
   const { body } = await api.operator('POST', '/v1/sms-tests', { gateway: 'provider' })
   expect(body).toMatchObject({ customer_id: null, address: operatorPhone, state: 'accepted' })
   expect(sent).toEqual([`provider ${operatorPhone} ${testSmsText}`])
@@ -107,7 +107,7 @@ test("without a contact it goes to the operator's phone, by the gateway that is 
   ).not.toContain(null)
 })
 
-test('a phone gets three in 24 hours, whoever asks; what no gateway took is not counted', async () => {
+test('a phone gets three in 24 hours from all callers, not counting those that no gateway accepted', async () => {
   refusal = new MailscoutError('GATEWAY_UNAVAILABLE', 'no connection')
   await toContact()
   refusal = null
@@ -116,7 +116,7 @@ test('a phone gets three in 24 hours, whoever asks; what no gateway took is not 
   const { body: same } = await beta.ask('POST', '/v1/contacts', { name: 'The same phone', methods })
   await toContact()
   await toContact(acme.ask)
-  // Both run at once. They wait for each other, and only one is still allowed.
+  // The two concurrent requests are serialized, and only one is within the limit.
   const racing = await Promise.all([toContact(), beta.ask('POST', '/v1/sms-tests', { contact_id: same.id })])
   expect(racing.map(({ status }) => status).sort()).toEqual([201, 429])
   const refused = racing.find(({ status }) => status === 429)
@@ -129,7 +129,7 @@ test('a phone gets three in 24 hours, whoever asks; what no gateway took is not 
   expect((await toContact()).status).toBe(201)
 })
 
-test('a request that is repeated sends nothing again', async () => {
+test('a repeated request sends nothing again', async () => {
   const ask = () =>
     api.operator('POST', '/v1/sms-tests', { contact_id: contact.id }, { 'idempotency-key': phoneOf(contact) })
   const [first, second] = [await ask(), await ask()]
@@ -137,7 +137,7 @@ test('a request that is repeated sends nothing again', async () => {
   expect(sent).toHaveLength(1)
 })
 
-test('one that was being sent as we were killed is of unknown fate, counts, and is not sent again', async () => {
+test('one that was in flight when the coordinator was killed has an unknown outcome, counts, and is not resent', async () => {
   const { body } = await toContact()
   await api.admin`update sms_tests
     set state = 'sending', attempts = '[]', created_at = now() - interval '4 minutes' where id = ${body.id}`
@@ -148,7 +148,7 @@ test('one that was being sent as we were killed is of unknown fate, counts, and 
   expect(sent).toHaveLength(1)
 })
 
-test('a contact with several phones has one of them named, however it is written', async () => {
+test('a contact with several phones requires one to be named, in any format', async () => {
   const [first, second] = [newPhone(), newPhone()]
   const methods = [first, second].map((address) => ({ kind: 'sms', address }))
   const { body: two } = await acme.ask('POST', '/v1/contacts', { name: 'Two phones', methods })
@@ -167,13 +167,13 @@ test.each([
   ['another customer tests a foreign contact', async () => (await api.customer('Gamma')).ask, {}, 404],
   ['a customer names a gateway', async () => acme.ask, { gateway: 'kannel' }, 403],
   ['the operator names one that is not set', async () => api.operator, { gateway: 'kanel' }, 400],
-])('it is refused where %s', async (_what, asks, more, status) => {
+])('it is rejected if %s', async (_what, asks, more, status) => {
   const ask = await asks()
   expect((await ask('POST', '/v1/sms-tests', { contact_id: contact.id, ...more })).status).toBe(status)
   expect(sent).toEqual([])
 })
 
-test("a customer's tests end with the SMS of its service level; the operator's do not", async () => {
+test("a customer's tests are limited by its SMS allowance; the operator's are not", async () => {
   await api.operator('POST', '/v1/service-levels', {
     ...{
       name: 'tiny',

@@ -1,10 +1,10 @@
 /**
- * Who is alerted, when, and through which gateway: a file for each rule, played on PostgreSQL with a clock
- * that the story sets. test/support/transcript.ts says how they are written, and alert-transcript.ts what may
- * happen.
+ * Who is alerted, when, and through which gateway: one transcript file per rule, run on PostgreSQL with a
+ * clock that the transcript sets. test/support/transcript.ts describes the format, and alert-transcript.ts
+ * the steps.
  *
- * `REWRITE=1 npx vitest run test/flow/alerts/transcripts.test.ts` writes the present results into the files.
- * Read the difference.
+ * `REWRITE=1 npx vitest run test/flow/alerts/transcripts.test.ts` writes the current results into the files.
+ * Review the diff.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -26,7 +26,8 @@ afterAll(() => own?.drop())
 transcriptsIn('../flow/alerts/testdata', (transcript) => playAlertTranscript(own, transcript))
 
 /**
- * When each message went to whom, and its keyword. The team's texts name the customer, and its log says less.
+ * The time, recipient and keyword of each message. Only these are compared, because the team's texts name the
+ * customer and its log has less detail.
  */
 const messagesIn = (lines: readonly string[]) =>
   lines.flatMap((line) =>
@@ -42,7 +43,7 @@ describe.each(['escalation', 'changes', 'maintenance', 'on-call', 'groups', 'ord
       name,
       readFileSync(join(import.meta.dirname, `testdata/${name}.txt`), 'utf8'),
     )
-    // Only the customer is told NOT WATCHED, and what an operator acknowledges depends on it.
+    // Only the customer gets NOT WATCHED, and what an operator acknowledges depends on it.
     const shared = transcripts.filter(({ steps }) => !steps.some(({ words }) => words[0] === 'unconfirmed'))
     test.each(shared.map((transcript) => [transcript.name, transcript] as const))(
       '%s',

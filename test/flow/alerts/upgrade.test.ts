@@ -1,4 +1,4 @@
-/** Incidents and notifications that released versions left under way. */
+/** Upgrades with incidents and notifications that released versions left in progress. */
 
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -25,7 +25,7 @@ async function databaseOfRelease(lastMigration: number) {
   return empty
 }
 
-test('incidents that were open in 0.3 go on from their steps, with nothing repeated or lost', async () => {
+test('incidents that were open in 0.3 continue from their steps, with nothing repeated or lost', async () => {
   const rows = readFileSync(join(import.meta.dirname, 'released-0.3.sql'), 'utf8')
   const [storedAt = ''] = /[\d-]+T[\d:.]+Z/.exec(rows) ?? []
   const own = await clockedDatabase(await databaseOfRelease(59), (admin) =>

@@ -1,4 +1,4 @@
-/** Calls, with a stand-in for Twilio that follows its documentation. */
+/** Voice calls, with a fake Twilio that follows its documentation. */
 
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { twimlOf } from '../../../coordinator/channels/voice/render.ts'
@@ -126,7 +126,7 @@ test("Twilio's errors are retried, and a call goes without callbacks if it rejec
   expect(calls[0]?.Twiml).not.toMatch(/Gather|Press/)
 })
 
-test('a refusal is final, and its words contain no token', async () => {
+test('a rejection is final, and its text contains no token', async () => {
   const { send } = await outage()
   twilio.reply = ({ fields }) =>
     refusal(400, 21215, `Account not authorized to call (${fields.StatusCallback})`)

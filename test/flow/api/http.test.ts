@@ -1,4 +1,6 @@
-/** The shape of the HTTP surface: problems, headers, methods, limits, reference, dashboard. */
+/**
+ * General HTTP behavior: problem responses, headers, methods, limits, the OpenAPI document and the dashboard.
+ */
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -20,7 +22,7 @@ afterAll(async () => {
   await rm(webRoot, { recursive: true, force: true })
 })
 
-test('every refusal is a problem with a stable code', async () => {
+test('every error is a problem response with a stable code', async () => {
   const json = { 'content-type': 'application/json' }
   const cases = [
     [404, 'NOT_FOUND', await api.operator('GET', '/v1/nothing')],
@@ -60,12 +62,12 @@ test('every refusal is a problem with a stable code', async () => {
   }
 })
 
-test('a wrong method is told the right ones', async () => {
+test('a wrong method gets the list of allowed methods', async () => {
   const { headers } = await api.operator('DELETE', '/v1/monitors')
   expect(headers.allow).toBe('GET, HEAD, POST')
 })
 
-test('a client that announces JSON and sends none is understood', async () => {
+test('a request with a JSON content type and no body is accepted', async () => {
   const json = { 'content-type': 'application/json' }
   const unknown = '/v1/contacts/0192f0c1-0000-7000-8000-000000000000'
   expect((await api.operator('DELETE', unknown, '', json)).status).toBe(404)
@@ -76,7 +78,7 @@ test('a client that announces JSON and sends none is understood', async () => {
   })
 })
 
-test('a crash tells the caller nothing but the id to look for', async () => {
+test('an internal error reveals only the request id', async () => {
   const broken = await startTestApi()
   await broken.admin`drop table audit_log`
   const answer = await broken.operator('GET', '/v1/audit-log', undefined, { 'x-request-id': 'look-for-me' })
@@ -88,7 +90,7 @@ test('a crash tells the caller nothing but the id to look for', async () => {
   await broken.stop()
 })
 
-test('every answer has a request id and the headers that keep it safe', async () => {
+test('every response has a request id and security headers', async () => {
   for (const url of ['/', '/v1/me', '/v1/nothing', '/healthz', '/docs/static/index.html', '/openapi.json']) {
     const { headers } = await api.operator('GET', url)
     expect(headers).toMatchObject({
@@ -106,13 +108,13 @@ test('every answer has a request id and the headers that keep it safe', async ()
   expect(forged.headers['x-request-id']).toMatch(/^[0-9a-f-]{36}$/)
 })
 
-test('it tells that it lives, that it can work, and how much it does', async () => {
+test('serves liveness, readiness and metrics', async () => {
   expect((await api.as('')('GET', '/healthz')).body).toEqual({ status: 'ok' })
   expect((await api.as('')('GET', '/readyz')).body).toEqual({ status: 'ready' })
   expect((await api.as('')('GET', '/metrics')).body).toContain('mailscout_http_request_seconds')
 })
 
-test('without a database it lives and is not ready', async () => {
+test('without a database it is live but not ready', async () => {
   const alone = await startTestApi()
   await alone.database.close()
   expect((await alone.as('')('GET', '/healthz')).status).toBe(200)
@@ -126,7 +128,7 @@ test('without a database it lives and is not ready', async () => {
   await alone.drop().catch(() => undefined)
 })
 
-test('the dashboard is served: hashed files for good, the page itself fresh', async () => {
+test('the dashboard is served with hashed files cached permanently and the page itself revalidated', async () => {
   const page = await api.as('')('GET', '/')
   expect(page).toMatchObject({ status: 200, headers: { 'cache-control': 'no-cache' } })
   const asset = await api.as('')('GET', '/assets/index-abc123.js')
@@ -135,7 +137,7 @@ test('the dashboard is served: hashed files for good, the page itself fresh', as
   expect((await api.as('')('GET', '/%2e%2e/package.json')).status).toBeGreaterThanOrEqual(400)
 })
 
-test('a dashboard that is not built says what to do', async () => {
+test('an unbuilt dashboard explains what to do', async () => {
   const bare = await startTestApi()
   expect(await bare.as('')('GET', '/')).toMatchObject({
     status: 503,
@@ -296,7 +298,7 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
   expect((await api.as('')('GET', '/docs')).status).toBeLessThan(400)
 })
 
-test('bytes that are no HTTP get a problem and are cut off', async () => {
+test('a request that is not HTTP gets a problem response and is disconnected', async () => {
   await api.app.listen({ port: 0, host: '127.0.0.1' })
   const { port } = api.app.server.address() as { port: number }
   const answer = await new Promise<string>((resolve) => {

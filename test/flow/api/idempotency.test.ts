@@ -1,4 +1,4 @@
-/** A POST that is sent again does nothing again. */
+/** A repeated POST has no further effect. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { purgeIdempotencyKeys } from '../../../coordinator/store/access/idempotency.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
@@ -11,7 +11,7 @@ afterAll(() => api.stop())
 
 const contact = (name: string) => ({ name, methods: [{ kind: 'sms', address: '+61412345678' }] })
 
-test('a repetition gets the first answer and makes nothing', async () => {
+test('a repeated request gets the first response and creates nothing', async () => {
   const acme = await api.customer('Acme')
   const once = { 'idempotency-key': 'a-1' }
   const first = await acme.ask('POST', '/v1/contacts', contact('Ann'), once)
@@ -21,7 +21,7 @@ test('a repetition gets the first answer and makes nothing', async () => {
   expect((await acme.ask('GET', '/v1/contacts')).body.data).toHaveLength(1)
 })
 
-test('many at once make one', async () => {
+test('concurrent repeats create one resource', async () => {
   const acme = await api.customer('Hasty')
   const answers = await Promise.all(
     Array.from({ length: 4 }, () =>
@@ -42,7 +42,7 @@ test('the same key with another body, or for another resource, is a conflict', a
   expect(await acme.ask('POST', '/v1/api-keys', { scope: 'read' }, once)).toMatchObject(conflict)
 })
 
-test('each API key has keys of its own', async () => {
+test('idempotency keys are scoped to the API key', async () => {
   const acme = await api.customer('One')
   const other = await api.customer('Two')
   const once = { 'idempotency-key': 'c-1' }
@@ -51,7 +51,7 @@ test('each API key has keys of its own', async () => {
   expect({ status, replayed: headers['idempotency-replayed'] }).toEqual({ status: 201, replayed: undefined })
 })
 
-test('a refused request may be sent again, repaired, under the same key', async () => {
+test('a rejected request can be corrected and resent with the same key', async () => {
   const acme = await api.customer('Learning')
   const once = { 'idempotency-key': 'd-1' }
   const steps = [{ after_s: 0, contact_ids: ['0192f0c1-0000-7000-8000-000000000000'] }]
@@ -59,7 +59,7 @@ test('a refused request may be sent again, repaired, under the same key', async 
   expect((await acme.ask('POST', '/v1/contacts', contact('Ann'), once)).status).toBe(201)
 })
 
-test('a repetition does not show a secret again, and says so by null', async () => {
+test('a repeated request returns null instead of the secret', async () => {
   const once = { 'idempotency-key': 'e-1' }
   const first = await api.operator('POST', '/v1/probes', { name: 'eu-1', region: 'eu' }, once)
   const again = await api.operator('POST', '/v1/probes', { name: 'eu-1', region: 'eu' }, once)
@@ -67,7 +67,7 @@ test('a repetition does not show a secret again, and says so by null', async () 
   expect(again).toMatchObject({ status: 201, body: { ...first.body, enrolment_token: null } })
 })
 
-test('after 24 h the key is free again, and what was kept can be purged', async () => {
+test('after 24 h the key can be reused, and the stored response can be purged', async () => {
   const acme = await api.customer('Late')
   const once = { 'idempotency-key': 'f-1' }
   await acme.ask('POST', '/v1/contacts', contact('Ann'), once)
@@ -78,7 +78,7 @@ test('after 24 h the key is free again, and what was kept can be purged', async 
   expect(await api.admin`select from idempotency_keys where key = 'f-1'`).toHaveLength(0)
 })
 
-test('a key that cannot be read is named', async () => {
+test('a malformed key is rejected with the header name', async () => {
   for (const key of ['a b', 'ü', 'x'.repeat(256)])
     expect(
       await api.operator('POST', '/v1/probes', { name: 'q', region: 'eu' }, { 'idempotency-key': key }),

@@ -8,7 +8,7 @@ beforeAll(async () => {
 })
 afterAll(() => api.stop())
 
-test('a key learns what it may do', async () => {
+test('a key can read its own permissions', async () => {
   const acme = await api.customer('Me Inc')
   const installation = { version: '0.0.0-test', root_key: expect.stringMatching(/^[\w-]{43}$/) }
   expect((await api.operator('GET', '/v1/me')).body).toEqual({
@@ -69,7 +69,7 @@ test('a customer is onboarded from service level to monitor', async () => {
   expect((await api.operator('GET', `/v1/monitors?customer_id=${acme.id}`)).body.data).toEqual([monitor.body])
 })
 
-test('a change that probes must know makes a new generation, and one that they need not does not', async () => {
+test('only a change that affects probes creates a new generation', async () => {
   const acme = await api.customer('Changing')
   const { body } = await acme.ask('POST', '/v1/monitors', {
     name: 'M',
@@ -90,7 +90,7 @@ test('a change that probes must know makes a new generation, and one that they n
   expect(row?.waiting).toBe(true)
 })
 
-test('a deleted monitor is gone, and nothing judges it any more', async () => {
+test('a deleted monitor is gone and is no longer evaluated', async () => {
   const acme = await api.customer('Leaving')
   const { body } = await acme.ask('POST', '/v1/monitors', {
     name: 'M',
@@ -104,7 +104,7 @@ test('a deleted monitor is gone, and nothing judges it any more', async () => {
   expect(await api.admin`select from monitor_states where monitor_id = ${body.id}`).toHaveLength(0)
 })
 
-test('contacts and policies are changed, and deleted only when nobody needs them', async () => {
+test('contacts and policies can be changed, and deleted only when unused', async () => {
   const acme = await api.customer('Careful')
   const method = { kind: 'sms', address: '+61412345678' }
   const { body: contact } = await acme.ask('POST', '/v1/contacts', { name: 'Ann', methods: [method] })
@@ -198,7 +198,7 @@ test('a customer moves to a lower service level only when its monitors fit', asy
   expect((await acme.ask('GET', `/v1/customers/${acme.id}`)).body).toEqual(moved.body)
 })
 
-test('every change leaves a line in the audit log', async () => {
+test('every change is recorded in the audit log', async () => {
   const acme = await api.customer('Watched')
   await acme.ask('POST', '/v1/contacts', { name: 'Ann', methods: [{ kind: 'sms', address: '+61412345678' }] })
   const { body } = await acme.ask('GET', '/v1/audit-log')
@@ -214,7 +214,7 @@ test('every change leaves a line in the audit log', async () => {
   expect(JSON.stringify(body)).not.toContain(acme.key.slice(-20))
 })
 
-test('lists come in pages, newest first, and a cursor that was made up is refused', async () => {
+test('lists are paginated, newest first, and an invalid cursor is rejected', async () => {
   const acme = await api.customer('Many')
   for (const name of ['a', 'b', 'c', 'd', 'e'])
     await acme.ask('POST', '/v1/contacts', { name, methods: [{ kind: 'sms', address: '+61412345678' }] })

@@ -1,5 +1,5 @@
 /**
- * What people type, as it comes in by the API: answers, audit log and repeated requests know one stored form.
+ * Normalization of user input: responses, the audit log and repeated requests all use the one stored form.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { type Ask, startTestApi, type TestApi } from '../../support/api.ts'
@@ -19,7 +19,7 @@ afterAll(() => api.stop())
 const sms = (...numbers: string[]) => numbers.map((address) => ({ kind: 'sms', address }))
 
 describe('phone numbers', () => {
-  test('are stored in one form, and what speaks against one is said', async () => {
+  test('are stored normalized, with a warning for a doubtful one', async () => {
     const { status, body } = await ask('POST', '/v1/contacts', {
       name: 'Ann',
       methods: sms('+61 (0)412 345 678', '+61 2 9374 4000'),
@@ -34,7 +34,7 @@ describe('phone numbers', () => {
     expect(audit.data[0].detail).toEqual({ name: 'Ann', methods: sms('+61412345678', '+61293744000') })
   })
 
-  test('that no phone has are refused with the likely right one, all at once', async () => {
+  test('that are invalid are all rejected at once, with a suggested correction', async () => {
     const refused = await ask('POST', '/v1/contacts', {
       name: 'Ann',
       methods: sms('+610412345678', '+61400000001', '+6141234567'),
@@ -50,7 +50,7 @@ describe('phone numbers', () => {
     })
   })
 
-  test('may be written as they are dialled in the country of the customer', async () => {
+  test("may be in the national format of the customer's country", async () => {
     const contact = { customer_id: customerId, name: 'Ann', methods: sms('0412 345 678') }
     expect(await api.operator('POST', '/v1/contacts', contact)).toMatchObject({ status: 400 })
     const changed = await api.operator('PATCH', `/v1/customers/${customerId}`, { country: 'au' })
@@ -66,7 +66,7 @@ describe('phone numbers', () => {
     ).toBeNull()
   })
 
-  test('that are stored stay, whatever is known against them', async () => {
+  test('that are already stored are kept even if they are invalid', async () => {
     const { body } = await ask('POST', '/v1/contacts', { name: 'Old', methods: sms('+61412345678') })
     await api.admin`update contact_methods set address = '+610412345678' where contact_id = ${body.id}`
     const renamed = await ask('PATCH', `/v1/contacts/${body.id}`, { name: 'Older' })
@@ -121,14 +121,14 @@ describe('targets', () => {
     ['a@192.0.2.1', 'needs its IP address in brackets: a@[192.0.2.1]'],
     ['a@2001:db8::1', 'needs its IP address in brackets: a@[IPv6:2001:db8::1]'],
     ['a@[192.0.2.300]', 'has no IP address in its brackets'],
-  ])('%s is refused with the right form', async (address, cause) => {
+  ])('%s is rejected with the correct form', async (address, cause) => {
     expect(await ask('POST', '/v1/monitors', monitor({ address }))).toMatchObject({
       status: 400,
       body: { errors: [{ field: 'target.address', message: expect.stringContaining(cause) }] },
     })
   })
 
-  test('a mailbox is described as people write it, and what is missing is named', async () => {
+  test('a mailbox accepts common notations, and missing fields are named', async () => {
     const auth = { user: 'scout', password: 'correct horse' }
     const asking = (mailbox: object) =>
       ask('POST', '/v1/monitors', {
@@ -167,13 +167,13 @@ describe('targets', () => {
     [{ tls: 'opportunistic' }, 'tls', 'must be one of implicit, starttls, none for a monitor of kind imap'],
     [{ port: 995 }, 'port', 'is a port for POP3, but the monitor is of kind imap'],
     [{ host: 'pop3s://mail.acme.example' }, 'port', 'is a port for POP3, but the monitor is of kind imap'],
-  ])('an IMAP server with %j is refused, and nothing else is said', async (part, name, message) => {
+  ])('an IMAP server with %j is rejected with exactly one error', async (part, name, message) => {
     const target = { host: 'mail.acme.example', ...part }
     const { body } = await ask('POST', '/v1/monitors', { name: 'S', kind: 'imap', target })
     expect(body.errors).toEqual([{ field: `target.${name}`, message }])
   })
 
-  test('the same target in other words changes nothing', async () => {
+  test('the same target in another notation changes nothing', async () => {
     const { body } = await ask(
       'POST',
       '/v1/monitors',
@@ -183,7 +183,7 @@ describe('targets', () => {
     expect((await ask('PATCH', `/v1/monitors/${body.id}`, same)).body).toEqual(body)
   })
 
-  test('a stored host that can never be found keeps nobody from another change', async () => {
+  test('a stored host that can never resolve does not block other changes', async () => {
     const { body } = await ask('POST', '/v1/monitors', monitor({ address: 'scout@acme.example' }))
     await api.admin`update monitors set target = target || '{"host": "mail.example:25"}'
       where id = ${body.id}`
@@ -194,7 +194,7 @@ describe('targets', () => {
   })
 })
 
-test('names lose what came along with them, and an id is the same in capitals', async () => {
+test('names are trimmed and normalized, and ids are case-insensitive', async () => {
   const { body } = await api.operator('POST', '/v1/customers', {
     name: ' Zu\u0308rich\tMail\r\n',
     service_level: 'Standard ',
@@ -203,13 +203,13 @@ test('names lose what came along with them, and an id is the same in capitals', 
   expect((await api.operator('GET', `/v1/customers/${body.id.toUpperCase()}`)).body).toEqual(body)
 })
 
-test('a service level whose stored name has blanks around is still found', async () => {
+test('a service level whose stored name has surrounding spaces is still found', async () => {
   await api.admin`update service_levels set name = ' Old gold ' where name = 'single'`
   const { body } = await api.operator('POST', '/v1/customers', { name: 'A', service_level: ' Old gold ' })
   expect(body.service_level).toBe(' Old gold ')
 })
 
-test('a request that is repeated in other words is the same request', async () => {
+test('a request repeated in another notation counts as the same request', async () => {
   const once = { 'idempotency-key': 'typed-1' }
   const first = await ask('POST', '/v1/contacts', { name: 'Ann', methods: sms('+61412345678') }, once)
   const again = await ask('POST', '/v1/contacts', { name: ' Ann ', methods: sms('0061 412 345 678') }, once)
@@ -227,7 +227,7 @@ describe('the body', () => {
       Buffer.from(text, 'latin1'),
       { 'content-type': 'application/json; charset="ISO-8859-1"' },
     ],
-  ])('%s is taken', async (_, bytes, headers) => {
+  ])('%s is accepted', async (_, bytes, headers) => {
     expect(await ask('POST', '/v1/contacts', bytes, headers)).toMatchObject({
       status: 201,
       body: { name: 'Zürich' },
@@ -246,7 +246,7 @@ describe('the body', () => {
       '{"name": "A",}',
       'The body is not valid JSON: line 1, column 13: remove the comma',
     ],
-  ])('%s is refused with its cause', async (_, bytes, cause) => {
+  ])('%s is rejected with the reason', async (_, bytes, cause) => {
     const { status, body } = await ask('POST', '/v1/contacts', bytes, json)
     expect({ status, body }).toMatchObject({
       status: 400,

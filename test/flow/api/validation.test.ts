@@ -1,4 +1,4 @@
-/** Every rule about a request, and that the refusal names the field. */
+/** Every validation rule, and that the error names the field. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { type Ask, startTestApi, type TestApi } from '../../support/api.ts'
 
@@ -132,12 +132,12 @@ describe('monitors', () => {
       { period_s: 60, open_period_s: 60, vantages: 5, mode: 'fast' },
       ['period_s', 'open_period_s', 'vantages', 'mode'],
     ],
-  ])('%s than the contract grants is refused as such', async (_, change, fields) => {
+  ])('%s than the service level allows is rejected with SERVICE_LEVEL_EXCEEDED', async (_, change, fields) => {
     const refused = await ask('POST', '/v1/monitors', { ...monitor, ...change })
     expect(refused).toMatchObject({ ...refusal(422, ...fields), body: { code: 'SERVICE_LEVEL_EXCEEDED' } })
   })
 
-  test('one vantage is judged by its double test only', async () => {
+  test('a single location allows only the seed mode', async () => {
     const refused = await ask('POST', '/v1/monitors', { ...monitor, vantages: 1, mode: 'fast' })
     expect(refused).toMatchObject(refusal(400, 'mode'))
     expect((await ask('POST', '/v1/monitors', { ...monitor, vantages: 1 })).body).toMatchObject({
@@ -146,7 +146,7 @@ describe('monitors', () => {
     })
   })
 
-  test('a change is held to the same rules as a creation', async () => {
+  test('an update is validated like a creation', async () => {
     const { body } = await ask('POST', '/v1/monitors', monitor)
     expect(await ask('PATCH', `/v1/monitors/${body.id}`, { slow_s: 600 })).toMatchObject(
       refusal(400, 'slow_s'),
@@ -163,7 +163,7 @@ describe('monitors', () => {
     expect((await ask('GET', `/v1/monitors/${body.id}`)).body).toEqual(body)
   })
 
-  test('all faults of a request are told at once', async () => {
+  test('all errors in a request are reported at once', async () => {
     const refused = await ask('POST', '/v1/monitors', { kind: 'roundtrip', period_s: 'x', colour: 'red' })
     expect(refused.body.errors.map((fault: { field: string }) => fault.field).sort()).toEqual([
       'colour',
@@ -174,7 +174,7 @@ describe('monitors', () => {
   })
 })
 
-describe('what the operator makes', () => {
+describe('resources that the operator creates', () => {
   const level = {
     name: 'x',
     vantages: 3,
@@ -218,7 +218,7 @@ describe('what the operator makes', () => {
     expect(await api.operator('POST', path, body)).toMatchObject(refusal(400, field))
   })
 
-  test('an id that is none, and a question that is not known, are named', async () => {
+  test('a malformed id and an unknown or invalid query parameter are named in the error', async () => {
     expect(await api.operator('GET', '/v1/monitors/nonsense')).toMatchObject(refusal(400, 'id'))
     expect(await api.operator('GET', '/v1/monitors?colour=red')).toMatchObject(refusal(400, 'colour'))
     expect(await api.operator('GET', `/v1/monitors?customer_id=${customerId.slice(1)}`)).toMatchObject(
@@ -236,7 +236,7 @@ describe('what the operator makes', () => {
   })
 })
 
-test('no change takes a member that is not known', async () => {
+test('no update accepts an unknown field', async () => {
   const { body: contact } = await ask('GET', `/v1/contacts/${contactId}`)
   const { body: monitorMade } = await ask('POST', '/v1/monitors', monitor)
   const { body: policy } = await ask('POST', '/v1/escalation-policies', {

@@ -61,7 +61,7 @@ test('after that, tasks run again in another process, and their log arrives', as
   expect(logged).toContainEqual(expect.objectContaining({ level: 'warn', msg: 'renamed', oddity: 'none' }))
 })
 
-test('a heavy route answers as its caller, whatever the request claims to be', async () => {
+test("a heavy route runs with its caller's identity, ignoring a forged identity header", async () => {
   const { ask } = await api.customer('Acme')
   await api.customer('Other')
   const operator = encodeURIComponent(JSON.stringify({ scope: 'operator', customer_id: null }))
@@ -72,7 +72,7 @@ test('a heavy route answers as its caller, whatever the request claims to be', a
   expect((await api.operator('GET', '/v1/readiness')).body.items.length).toBeGreaterThan(3)
 })
 
-test('a configuration that is all wrong is read in a worker, up to the errors that are reported', async () => {
+test('an entirely invalid configuration is parsed in a worker, only as far as the reported errors', async () => {
   const { ask } = await api.customer('Careless')
   const window = { name: 'w', monitors: Array(1900).fill(0) }
   const customers = [{ name: 'Careless', maintenance_windows: Array(2500).fill(window) }]

@@ -15,7 +15,7 @@ const clientOf = (resolvers: TestResolver[], options: Partial<DnsClientOptions> 
     ...options,
   })
 
-test('tells records, no data and no name apart, follows aliases, and shows AD', async () => {
+test('distinguishes records, NODATA and NXDOMAIN, follows aliases, and reports AD', async () => {
   const table = { 'a.test': { MX: ['10 MX.a.test'] }, 'alias.test': { CNAME: 'a.test' } }
   await using resolver = await testResolver(table, ['a.test'])
   const dns = clientOf([resolver])
@@ -29,7 +29,7 @@ test('tells records, no data and no name apart, follows aliases, and shows AD', 
   expect(await dns.ask('b.test', 'TXT')).toMatchObject({ status: 'no_name', secure: false })
 })
 
-test('asks again over TCP after truncation, and joins the strings of a TXT record', async () => {
+test('retries over TCP after truncation, and joins the strings of a TXT record', async () => {
   const text = 'x'.repeat(60_000)
   await using resolver = await testResolver({ 'a.test': { TXT: [text] } })
   expect(await clientOf([resolver]).ask('a.test', 'TXT')).toMatchObject({ records: [text] })
@@ -43,13 +43,13 @@ test('ignores datagrams that are not the response to its query', async () => {
       const copy = Buffer.from(response).fill(9, response.length - 1)
       return copy.fill(copy.readUInt8(at) ^ bits, at, at + 1)
     }
-    // Too short, another id, no response, another name.
+    // Too short, wrong id, not a response, wrong name.
     return [Buffer.of(1), changed(0, 1), changed(2, 0x80), changed(13, 2), response]
   }
   expect(await clientOf([resolver]).ask('a.test', 'A')).toMatchObject({ records: ['192.0.2.1'] })
 })
 
-test('a response that is cut off, and a loop of aliases, are failures', async () => {
+test('an incomplete response and an alias loop are failures', async () => {
   await using resolver = await testResolver({ 'a.test': { TXT: ['text'] }, 'b.test': { CNAME: 'b.test' } })
   const malformed = { status: 'failed', reason: 'malformed' }
   expect(await clientOf([resolver]).ask('b.test', 'A')).toEqual(malformed)
@@ -57,7 +57,7 @@ test('a response that is cut off, and a loop of aliases, are failures', async ()
   expect(await clientOf([resolver]).ask('a.test', 'TXT')).toEqual(malformed)
 })
 
-test('moves on from a resolver that refuses and stays with the next, but takes SERVFAIL as final', async () => {
+test('switches from a resolver that refuses to the next and stays there, but treats SERVFAIL as final', async () => {
   await using first = await testResolver({ 'a.test': { fault: 'refused' }, 'b.test': { fault: 'servfail' } })
   await using second = await testResolver({ 'a.test': {}, 'b.test': {} })
   const dns = clientOf([first, second])
@@ -66,7 +66,7 @@ test('moves on from a resolver that refuses and stays with the next, but takes S
   expect(await dns.ask('c.test', 'A')).toMatchObject({ server: second.address })
 })
 
-test('gives up on silence, and at an abort', async () => {
+test('gives up on a timeout and on an abort', async () => {
   await using resolver = await testResolver({ 'a.test': { fault: 'silent' } })
   const hasty = clientOf([resolver], { runtime: fastRuntime(100) })
   expect(await hasty.ask('a.test', 'A')).toEqual({ status: 'failed', reason: 'timeout' })
@@ -76,7 +76,7 @@ test('gives up on silence, and at an abort', async () => {
   expect(await answer).toEqual({ status: 'failed', reason: 'aborted' })
 })
 
-test('keeps to its budget; cached answers and impossible names are free', async () => {
+test('stays within its budget; cached answers and invalid names are free', async () => {
   await using resolver = await testResolver()
   const dns = clientOf([resolver], { lookupsMax: 1 })
   for (const name of ['a.test', 'A.TEST', 'a..test', `${'x'.repeat(64)}.test`])
@@ -85,7 +85,7 @@ test('keeps to its budget; cached answers and impossible names are free', async 
   expect(resolver.asked).toEqual(['A a.test'])
 })
 
-test("speaks to mailauth as Node's resolver does", async () => {
+test("gives mailauth the same results and error codes as Node's resolver", async () => {
   await using resolver = await testResolver({ 'a.test': { TXT: ['text'] }, 'b.test': { fault: 'servfail' } })
   const resolve = mailauthResolver(clientOf([resolver]))
   expect(await resolve('a.test', 'TXT')).toEqual([['text']])

@@ -43,8 +43,8 @@ const failing = async (sending: Promise<unknown>): Promise<DialogueFailure> => {
 }
 const names = (stages: readonly { name: string }[]) => stages.map((stage) => stage.name)
 
-describe('a mail that is accepted', () => {
-  it('goes stage by stage, with times, words and capabilities', async () => {
+describe('an accepted message', () => {
+  it('passes through each stage, recording times, responses and capabilities', async () => {
     await using server = await scriptServer(acceptingScript())
     const dsn = { envid: 'test-1', notify: ['FAILURE', 'DELAY'] } as const
     const result = await sendMail(options(server.port, { dsn }))
@@ -67,7 +67,7 @@ describe('a mail that is accepted', () => {
     ])
   })
 
-  it('bears a banner and replies in pieces, and many lines', async () => {
+  it('handles a fragmented banner and fragmented or multi-line replies', async () => {
     const banner = { raw: '220-mx.example\r\n220-no spam\r\n220 ready\r\n' }
     await using server = await scriptServer(
       acceptingScript({ banner, accept: { expect: /^/, raw: '250-one\r\n250 two\r\n' } }),
@@ -77,7 +77,7 @@ describe('a mail that is accepted', () => {
     expect(result.reply.text).toBe('one two')
   })
 
-  it('falls back to HELO, and then asks for no extension', async () => {
+  it('falls back to HELO, and then uses no extension', async () => {
     await using server = await scriptServer([
       { say: '220 old.example' },
       { expect: /^EHLO/, say: '502 unknown command' },
@@ -89,7 +89,7 @@ describe('a mail that is accepted', () => {
     expect(server.received[2]).toBe('MAIL FROM:<rt@probe.example>')
   })
 
-  it('can have the null sender, and leaves from the address it was given', async () => {
+  it('can have the null sender, and connects from the given local address', async () => {
     await using server = await scriptServer(acceptingScript())
     await sendMail(
       options(server.port, { envelope: { from: '', to: 'rt@probe.example' }, localAddress: '127.0.0.2' }),
@@ -108,7 +108,7 @@ describe('a mail that is accepted', () => {
   })
 })
 
-describe('a refusal', () => {
+describe('a failure', () => {
   const at: [ScriptStep, RegExp | undefined][] = [
     ['banner', undefined],
     ['ehlo', /^[EH][EH]LO/],
@@ -195,7 +195,7 @@ describe('a refusal', () => {
     })
   })
 
-  it('in the middle of the body is heard although the connection breaks', async () => {
+  it('in the middle of the body is reported even though the connection breaks', async () => {
     const big = Buffer.from(`${'x'.repeat(70)}\r\n`.repeat(1000))
     const data: Step = { expect: /^DATA$/, say: '354 go on\r\n552 5.3.4 too big', close: 'end' }
     await using server = await scriptServer([...acceptingScript().slice(0, 4), data])
@@ -203,7 +203,7 @@ describe('a refusal', () => {
     expect(failure).toMatchObject({ stage: 'accept', category: 'permanent', acceptedUnknown: false })
   })
 
-  it('by nobody listening names the connection', async () => {
+  it('on a closed port is reported as a connection error', async () => {
     const failure = await failing(sendMail(options(await freePort())))
     expect(failure).toMatchObject({
       stage: 'connect',
@@ -213,7 +213,7 @@ describe('a refusal', () => {
     expect(names(failure.stages)).toEqual(['connect'])
   })
 
-  it('by an abort signal ends at once', async () => {
+  it('by an abort signal is immediate', async () => {
     await using server = await scriptServer([{ stall: true }])
     const abort = new AbortController()
     const sending = failing(sendMail(options(server.port, { signal: abort.signal })))
@@ -226,7 +226,7 @@ describe('a refusal', () => {
   })
 })
 
-describe('a server that does not keep to the protocol', () => {
+describe('a server that violates the protocol', () => {
   const accepting = acceptingScript()
   it.each<[string, Step[], string]>([
     ['speaks something else', [{ say: 'SSH-2.0-OpenSSH_9.2' }], 'banner'],
@@ -248,7 +248,7 @@ describe('a server that does not keep to the protocol', () => {
     })
   })
 
-  it('may announce its end at any time', async () => {
+  it('may send 421 at any time', async () => {
     const script = [
       ...accepting.slice(0, 2),
       { expect: /^MAIL/, raw: '250 ok\r\n421 4.3.2 shutting down\r\n' } satisfies Step,
@@ -261,7 +261,7 @@ describe('a server that does not keep to the protocol', () => {
   })
 })
 
-describe('what is wrong before anything is sent', () => {
+describe('validation before sending', () => {
   it.each<[string, Partial<SendOptions>, string]>([
     ['a bare line feed', { message: Buffer.from('a\nb') }, 'MAIL_MALFORMED'],
     [
@@ -294,7 +294,7 @@ describe.skipIf(context === undefined || trust === undefined)(
     })
     const afterTls = acceptingScript().slice(1)
 
-    it('is begun where it is offered, and its certificate reported without being required', async () => {
+    it('starts if offered, and its certificate is reported but not enforced', async () => {
       await using server = await scriptServer([...starttls, secured(), ...afterTls])
       const result = await sendMail(options(server.port))
       expect(names(result.stages)).toEqual(smtpStages.filter((stage) => stage !== 'auth'))
@@ -311,7 +311,7 @@ describe.skipIf(context === undefined || trust === undefined)(
       expect(server.received.at(-1)).toBe('QUIT')
     })
 
-    it('is verified where it is required', async () => {
+    it('is verified if it is required', async () => {
       await using server = await scriptServer([...starttls, secured(), ...afterTls])
       const result = await sendMail(options(server.port, { tls: 'required', tlsContext: trust }))
       expect(result.tls).toMatchObject({ authorized: true })
@@ -349,7 +349,7 @@ describe.skipIf(context === undefined || trust === undefined)(
       expect(server.received).toEqual(['EHLO eu.probe.example', 'QUIT'])
     })
 
-    it('refused, the mail goes in plain text where TLS is only wished for', async () => {
+    it('if refused but optional, falls back to plain text', async () => {
       const refused: Step = { expect: /^STARTTLS$/, say: '454 4.7.0 not now' }
       await using first = await scriptServer([...starttls, refused, ...acceptingScript().slice(2)])
       const result = await sendMail(options(first.port))
@@ -360,7 +360,7 @@ describe.skipIf(context === undefined || trust === undefined)(
       expect(failure).toMatchObject({ category: 'tls', reply: { code: 454 } })
     })
 
-    it('never begun where it is not wanted', async () => {
+    it('never starts if it is disabled', async () => {
       await using server = await scriptServer([...starttls, ...acceptingScript().slice(2)])
       expect((await sendMail(options(server.port, { tls: 'never' }))).tls).toBeUndefined()
     })
@@ -379,7 +379,7 @@ describe.skipIf(context === undefined || trust === undefined)(
       expect(await failing(sendMail(options(server.port)))).toMatchObject({ stage: 'tls', category: 'tls' })
     })
 
-    it('refuses words that were put behind the answer to STARTTLS', async () => {
+    it('rejects plaintext injected after the STARTTLS response', async () => {
       await using server = await scriptServer([
         ...starttls,
         { expect: /^STARTTLS$/, raw: '220 go\r\n250-evil\r\n250 AUTH PLAIN\r\n' },
@@ -397,8 +397,8 @@ describe.skipIf(context === undefined || trust === undefined)(
       })
     })
 
-    it('goes on with the session ticket of TLS 1.3, not after a time', async () => {
-      // The clock stands still: without the ticket the second EHLO would never be written.
+    it('continues on the TLS 1.3 session ticket, without waiting for a timer', async () => {
+      // The clock is frozen, so without the ticket the second EHLO would never be written.
       await using server = await scriptServer([...starttls, secured(), ...afterTls])
       expect((await sendMail(options(server.port, { runtime: new FakeRuntime() }))).tls?.protocol).toBe(
         'TLSv1.3',
@@ -443,7 +443,7 @@ describe.skipIf(certificate === undefined)('against smtp-server', () => {
       },
       ...settings,
     })
-    // If the client breaks off the handshake, the server reports an error. That is the purpose here.
+    // The server reports an error when the client aborts the handshake, which these tests do on purpose.
     server.on('error', () => {})
     const listener = server.listen(0, '127.0.0.1')
     await once(listener, 'listening')

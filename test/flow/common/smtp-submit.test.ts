@@ -28,10 +28,10 @@ const host = (name: string, ...addresses: string[]): MailHost => ({
   priority: 10,
   addresses: addresses.map((address) => ({ address, family: 4 })),
 })
-/** The script server listens on 127.0.0.1 alone: another loopback address refuses. */
+/** The script server listens only on 127.0.0.1, so other loopback addresses refuse connections. */
 const dead = '127.0.0.3'
 const refuse = (say: string): Step[] => [{ say }]
-/** A server up to the moment at which the TLS handshake begins. */
+/** The script up to the start of the TLS handshake. */
 const starttls: Step[] = [
   { say: '220 mx' },
   { expect: /^EHLO/, say: '250-mx\r\n250 STARTTLS' },
@@ -39,8 +39,8 @@ const starttls: Step[] = [
 ]
 const brokenTls: Step[] = [...starttls, { anything: true, close: 'end' }]
 
-describe('handing over to one of several addresses', () => {
-  it('goes on from one that does not answer to the next, and tells', async () => {
+describe('delivering to one of several addresses', () => {
+  it('moves on from an unreachable address to the next, and reports both attempts', async () => {
     await using server = await scriptServer(acceptingScript())
     const delivered = await deliverToHosts(
       [host('a.example', dead), host('b.example', '127.0.0.1')],
@@ -61,7 +61,7 @@ describe('handing over to one of several addresses', () => {
       acceptingScript({ rcpt: { expect: /^RCPT/, say: '450 4.2.0 greylisted' } }).slice(0, 4),
     ],
     ['a connection lost', acceptingScript({ mail: { expect: /^MAIL/, close: 'end' } }).slice(0, 3)],
-  ])('goes on after %s', async (_, script) => {
+  ])('tries the next address after %s', async (_, script) => {
     await using server = await scriptServer(script, acceptingScript())
     const delivered = await deliverToHosts([host('a.example', '127.0.0.1', '127.0.0.1')], base(server.port))
     expect(delivered.attempts).toHaveLength(2)
@@ -78,14 +78,14 @@ describe('handing over to one of several addresses', () => {
       acceptingScript({ accept: { expect: /^/, close: 'end' } }),
       { category: 'connection', acceptedUnknown: true },
     ],
-  ])('stops where %s', async (_, script, expected) => {
+  ])('stops if %s', async (_, script, expected) => {
     await using server = await scriptServer(script, acceptingScript())
     const sending = deliverToHosts([host('a.example', '127.0.0.1', '127.0.0.1')], base(server.port))
     await expect(sending).rejects.toMatchObject(expected)
     expect(server.connections()).toBe(1)
   })
 
-  it('reports the most telling failure, with all attempts', async () => {
+  it('reports the most informative failure, with all attempts', async () => {
     await using server = await scriptServer(refuse('450 4.7.1 later'), refuse('nonsense'))
     const sending = deliverToHosts(
       [host('a.example', dead, '127.0.0.1', '127.0.0.1', dead)],
@@ -119,7 +119,7 @@ describe('handing over to one of several addresses', () => {
   it.each<[string, Step[]]>([
     ['never greets', [{ stall: true }]],
     ['hangs in TLS', [...starttls, { anything: true, stall: true }]],
-  ])('leaves time for the next where the first %s', async (_, script) => {
+  ])('leaves time for the next address if the first %s', async (_, script) => {
     const runtime = new FakeRuntime()
     await using server = await scriptServer(script, acceptingScript())
     const sending = deliverToHosts([host('a.example', '127.0.0.1'), host('b.example', '127.0.0.1')], {
@@ -148,7 +148,7 @@ describe('handing over to one of several addresses', () => {
   })
 })
 
-describe('a server whose TLS is broken, where TLS is only wished for', () => {
+describe('a server with broken TLS, when TLS is optional', () => {
   const hosts = [host('a.example', '127.0.0.1')]
   const outcomes = ({ attempts }: Pick<Delivered, 'attempts'>) =>
     attempts.map(({ outcome }) => outcome.split(':')[0])
@@ -159,7 +159,7 @@ describe('a server whose TLS is broken, where TLS is only wished for', () => {
     ['hangs up at STARTTLS', [...starttls.slice(0, 2), { expect: /^STARTTLS/, close: 'end' }]],
     ['hangs up in the handshake', brokenTls],
     ['speaks something else', [...starttls, { anything: true, say: 'what?' }]],
-  ])('gets the mail in plain text if it %s, and the next mail so from the start', async (_, script) => {
+  ])('gets the message in plain text if it %s, and the next one without a TLS attempt', async (_, script) => {
     await using server = await scriptServer(script, acceptingScript())
     const options = { ...base(server.port), brokenTls: new BrokenTls(systemRuntime) }
     expect(outcomes(await deliverToHosts(hosts, options))).toEqual([
@@ -178,7 +178,7 @@ describe('a server whose TLS is broken, where TLS is only wished for', () => {
     expect(outcomes(await sending)).toEqual(['tls', 'accepted'])
   })
 
-  it('is reported for that, and not for the demand for TLS with which it refuses plain text', async () => {
+  it('is reported as a TLS failure even if it then rejects plain text', async () => {
     await using server = await scriptServer(brokenTls, insisting, brokenTls, insisting)
     const options = { ...base(server.port), brokenTls: new BrokenTls(systemRuntime) }
     for (const _ of ['first mail', 'next mail'])
@@ -188,7 +188,7 @@ describe('a server whose TLS is broken, where TLS is only wished for', () => {
       })
   })
 
-  it('never gets plain text where TLS is required', async () => {
+  it('never gets plain text if TLS is required', async () => {
     await using server = await scriptServer(brokenTls)
     const options = { ...base(server.port), brokenTls: new BrokenTls(systemRuntime) }
     options.brokenTls.add('127.0.0.1', server.port)
@@ -197,7 +197,7 @@ describe('a server whose TLS is broken, where TLS is only wished for', () => {
   })
 
   const certificate = makeCertificate()
-  it.skipIf(certificate === undefined)('gets TLS again once it has repaired it and insists', async () => {
+  it.skipIf(certificate === undefined)('gets TLS again once it is repaired and rejects plain text', async () => {
     const repaired: Step[] = [
       ...starttls.slice(0, 2),
       { expect: /^STARTTLS/, say: '220 go', tls: createSecureContext(certificate) },
@@ -223,8 +223,8 @@ describe('a server whose TLS is broken, where TLS is only wished for', () => {
   })
 })
 
-describe('finding the server first', () => {
-  it('submits to a host that was named', async () => {
+describe('resolving the server', () => {
+  it('submits to an explicitly named host', async () => {
     await using server = await scriptServer(acceptingScript())
     const delivered = await submitMail({ ...base(server.port), host: 'localhost' })
     expect(delivered).toMatchObject({ host: 'localhost', address: '127.0.0.1' })
@@ -240,7 +240,7 @@ describe('finding the server first', () => {
     expect((await submitByMx({ ...base(server.port), resolver })).host).toBe('mx.customer.example')
   })
 
-  it('ends at the deadline when DNS is silent', async () => {
+  it('ends at the deadline when DNS does not respond', async () => {
     const runtime = new FakeRuntime()
     const silent = () => new Promise<never>(() => {})
     const resolver: MailResolver = { resolveMx: silent, resolve4: silent, resolve6: silent }
@@ -251,7 +251,7 @@ describe('finding the server first', () => {
     await outcome
   })
 
-  it('asks the DNS servers it was given, on their port, and takes their refusal as temporary', async () => {
+  it('queries the given DNS servers on their port, and treats REFUSED as temporary', async () => {
     const asked: string[] = []
     const server = createSocket('udp4')
     server.on('message', (query, from) => {

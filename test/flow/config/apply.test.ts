@@ -100,7 +100,7 @@ test('a dry run saves nothing, an apply creates everything, and a second one cha
   expect(await apply(file)).toMatch(/^No changes/)
 })
 
-test('an export holds no secret, and applying it changes nothing and needs no variable', async () => {
+test('an export contains no secret, and applying it changes nothing and needs no variable', async () => {
   const [acme] = (await list('customers')).filter(({ name }) => name === 'Acme')
   const methods = [{ kind: 'telegram', address: '12345', token: `123456:${'a'.repeat(35)}` }]
   for (const name of ['null', 'Twin', 'twin']) {
@@ -140,7 +140,7 @@ test('repeat_until_acknowledged is off unless the file says so, and is exported'
   expect(await repeats()).toBe(false)
 })
 
-test('a changed secret is a change, and is shown nowhere', async () => {
+test('a changed secret counts as a change, and is never shown', async () => {
   const changed = { ...secrets, PASSWORD: 'another horse', SIGNING: secrets.SIGNING.replace('c2', 'd2') }
   const output = await apply(file, [], changed)
   expect(output).toContain('methods: "(secret)" -> "(new secret)"')
@@ -185,7 +185,7 @@ test('a customer and its monitors move to another service level together', async
   )
 })
 
-test("a customer's key exports and applies its own things only", async () => {
+test("a customer's key exports and applies only its own resources", async () => {
   const [acme] = (await list('customers')).filter(({ name }) => name === 'Acme')
   const { key } = (await api.operator('POST', '/v1/api-keys', { customer_id: acme.id, scope: 'customer' }))
     .body
@@ -199,7 +199,7 @@ test("a customer's key exports and applies its own things only", async () => {
   expect(await asAcme(own.replace('mail.acme', 'other.acme'))).toContain('password must be entered again')
 })
 
-test('while monitors are written, their state rows are free, and a second apply is refused', async () => {
+test('while monitors are written, their state rows stay unlocked, and a second apply is rejected', async () => {
   const monitors = await list('monitors')
   const [last] = monitors.filter(({ name }) => name === 'Trip')
   const changed = file.replace('imap.acme', 'mail.acme').replace('vantages: 1', 'vantages: 2')
@@ -261,7 +261,7 @@ test('only --prune deletes, only from the lists in the file, and customers only 
   expect(await list('customers')).toMatchObject([{ name: 'Acme', monitors: 1 }])
 })
 
-test('probes get many new monitors in portions, and a secret that is given again is not replaced', async () => {
+test('probes get many new monitors in batches, and an unchanged secret is not replaced', async () => {
   const monitors = (period_s: number) =>
     Array.from({ length: 51 }, (_, index) => ({
       ...{ name: `M${index}`, kind: 'imap', period_s },
@@ -288,7 +288,7 @@ test("a customer's transaction can refresh the planner's statistics", async () =
   expect(monitors?.reltuples).toBeGreaterThan(50)
 })
 
-test('every kind of login and contact method survives an export and a change beside it', async () => {
+test('every kind of login and contact method survives an export and an unrelated change', async () => {
   const { ask, key } = await api.customer('Logins')
   const ca = selfSigned('imap.logins.example', systemRuntime).cert
   const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })

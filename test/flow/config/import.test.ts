@@ -1,4 +1,4 @@
-/** Imports through the API. The tests run the worker's steps, and answer discoveries in the probe's place. */
+/** Imports through the API. The tests run the worker's steps, and answer discoveries instead of a probe. */
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { silentLogger } from '../../../common/log.ts'
@@ -76,7 +76,7 @@ Gone;gone.example
 Odd;;smtp.odd.example;;Bob;12;
 Gold;;smtp.gold.example;;;;gold`
 
-test('a preview creates nothing; then the good rows go in, and only once', async () => {
+test('a preview creates nothing; then the valid rows are imported, and only once', async () => {
   const uploaded = await upload(table, '?service_level=single')
   expect(uploaded).toMatchObject({ state: 'preparing', ignored_columns: ['Notes'] })
   const preview = await settled(uploaded.id)
@@ -132,7 +132,7 @@ test('a row beyond the quota or with an ambiguous customer fails, and leaves not
   expect((await list('customers')).map(({ name }) => name)).not.toContain('Small')
 })
 
-test('discoveries run several at once, leave room for others, and are repeated once', async () => {
+test('discoveries run concurrently, leave capacity for others, and are retried once', async () => {
   const rows = Array.from({ length: 8 }, (_, index) => `Many,d${index}.example`)
   const { id } = await upload(['customer,domain', ...rows].join('\n'))
   while (await step());
@@ -155,7 +155,7 @@ test('the file itself can be the body, and one that is too large is refused', as
     })
 })
 
-test('without a probe, a row that needs one says so', async () => {
+test('without a probe, a row that needs one reports that', async () => {
   await api.admin`update probes set retired_at = now()`
   const { rows } = await imported('customer,domain,host\nLone,lone.example\nLone,,mx.lone.example')
   expect(rows).toMatchObject([

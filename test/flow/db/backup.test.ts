@@ -37,7 +37,7 @@ const site = (
 const rootOf = (name: string) => loadCoordinatorKeys(at(name), runtime).rootX
 const awkward = 'Zürich 東京 "a", (b) {c} \\N \t\r\n\u2028 NULL'
 
-/** With the columns that the first release had. */
+/** Uses only the columns of the first release. */
 async function fill(sql: SqlPool): Promise<void> {
   const id = uuidOf(1)
   await sql`insert into service_levels values (${id}, '', 3, 2, 60, 'seed', ${[awkward, '']}::text[], 0)`
@@ -80,7 +80,7 @@ afterAll(async () => {
   directory.remove()
 })
 
-test('every row and key comes back, with orders that are newer than any a probe has', async () => {
+test('every row and key is restored, with assignments newer than any that a probe has', async () => {
   const target = await made(emptyDatabase)
   await restore(site('empty', target), file)
   expect(
@@ -92,7 +92,7 @@ test('every row and key comes back, with orders that are newer than any a probe 
   expect(statSync(file).mode & 0o777).toBe(0o600)
 })
 
-test('an installation that was only started is replaced once it has stopped, and its keys are kept', async () => {
+test('an unused installation is replaced once it has stopped, and its old keys are kept', async () => {
   const target = await made(freshDatabase)
   rootOf('started')
   await beat(target.admin, uuidOf(2))
@@ -104,7 +104,7 @@ test('an installation that was only started is replaced once it has stopped, and
   await expect(restore(site('started', target), file)).rejects.toThrow('has customers or probes')
 })
 
-test.each([18, 35])('a release with %i migrations is backed up as it is, and opens whole', async (count) => {
+test.each([18, 35])('a release with %i migrations is backed up without migrating, and opens intact after a restore', async (count) => {
   for (const name of readdirSync(migrationsFolder).sort().slice(0, count))
     cpSync(join(migrationsFolder, name), at(`released/${name}`))
   const [old, target] = [await made(emptyDatabase), await made(emptyDatabase)]
@@ -135,7 +135,7 @@ test.each<[string, (bytes: Buffer) => Buffer, string]>([
   expect([await everyRow(target.admin), existsSync(at('untouched/keys'))]).toEqual(['', false])
 })
 
-test('a backup that cannot be made says why, and leaves the last one alone', async () => {
+test('a failed backup reports why, and leaves the previous one intact', async () => {
   const before = readFileSync(file)
   await expect(backUp(site('nowhere', source), file)).rejects.toThrow("use the coordinator's DATA_DIR")
   await expect(backUp(site('source', await made(emptyDatabase)), file)).rejects.toThrow('no installation')
@@ -143,7 +143,7 @@ test('a backup that cannot be made says why, and leaves the last one alone', asy
   expect(readFileSync(file).equals(before)).toBe(true)
 })
 
-test('an encrypted backup shows nothing, and needs its passphrase and its last byte', async () => {
+test('an encrypted backup reveals nothing, and needs its passphrase and its last byte', async () => {
   const [target, passphrase] = [await made(emptyDatabase), 'correct hörse battery']
   await backUp(site('source', source, passphrase), at('encrypted'))
   const bytes = readFileSync(at('encrypted'))
@@ -160,7 +160,7 @@ test('an encrypted backup shows nothing, and needs its passphrase and its last b
   ])
 })
 
-test('a restore shows its progress and warns, and a passphrase does not hinder a plain file', async () => {
+test('a restore shows progress and warnings, and ignores a passphrase for an unencrypted file', async () => {
   const said: string[] = []
   const say = (text: string) => void said.push(text)
   await restore(
@@ -175,6 +175,6 @@ test('a restore shows its progress and warns, and a passphrase does not hinder a
   ])
 })
 
-test('a file that is not there is named', async () => {
+test('a missing file is named in the error', async () => {
   await expect(restore(site('none', source), at('absent'))).rejects.toThrow(/absent.*ENOENT/)
 })

@@ -1,4 +1,4 @@
-/** A coordinator and a database that goes away while it starts: both may be killed at any moment. */
+/** The database disappears while a coordinator starts. Either may be killed at any moment. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtemp, rm } from 'node:fs/promises'
@@ -10,7 +10,7 @@ import { freshDatabase } from '../../support/database.ts'
 import { DatabaseRelay } from '../../support/database-relay.ts'
 import { freePort } from '../../support/free-port.ts'
 
-/** A coordinator on a database of its own, which is gone when this statement first passes. */
+/** Starts a coordinator on its own database, which disappears when this statement is first sent. */
 async function start(
   { onTestFinished }: TestContext,
   statement: string | null,
@@ -41,7 +41,7 @@ async function start(
   return { child, relay }
 }
 
-/** Its lines until it says that it is ready, or what is asked for, or ends. */
+/** Collects output lines until one contains `last` or the process exits. */
 async function untilReady(child: ChildProcess, last = 'coordinator ready'): Promise<string[]> {
   const lines: string[] = []
   if (child.stdout === null) throw new Error('its output is not read')
@@ -52,9 +52,9 @@ async function untilReady(child: ChildProcess, last = 'coordinator ready'): Prom
   return lines
 }
 
-// Side by side: each spends most of its time waiting.
+// Concurrent, because each test spends most of its time waiting.
 test.concurrent.for(['insert into coordinators', 'pg_catalog.pg_type', 'listen "judge"'])(
-  'a database that is gone at »%s« is waited for, and the coordinator starts',
+  'the coordinator waits for a database that disappears at »%s«, and then starts',
   { timeout: 120_000 },
   async (statement, context) => {
     const { expect } = context
@@ -67,7 +67,7 @@ test.concurrent.for(['insert into coordinators', 'pg_catalog.pg_type', 'listen "
   },
 )
 
-test.concurrent('a start names slips in settings, and what an outage would fail on', {
+test.concurrent('startup reports misspelled settings, and what would prevent alerts in an outage', {
   timeout: 120_000,
 }, async (context) => {
   const { expect } = context

@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest'
 
 const source = (path: string) => JSON.stringify(join(import.meta.dirname, '../../..', path))
 
-test('a backup that fails at a low priority gives its own reason, and the process goes on', async () => {
+test('a backup that fails at low priority reports its own error, and the process keeps running', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'mailscout-nice-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const script = `

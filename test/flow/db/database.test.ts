@@ -34,7 +34,7 @@ beforeAll(async () => {
 
 afterAll(() => own?.drop())
 
-describe('customers are kept apart', () => {
+describe('customer isolation', () => {
   test('the flows see all customers', async () => {
     const rows = await own.database.system`select text from notes order by text`
     expect(rows.map((row) => row.text)).toEqual(['of alice', 'of bob'])
@@ -45,7 +45,7 @@ describe('customers are kept apart', () => {
     expect(rows.map((row) => row.text)).toEqual(['of alice'])
   })
 
-  test('a customer can write no row of another', async () => {
+  test("a customer cannot write another's rows", async () => {
     const insert = own.database.asCustomer(
       alice,
       (sql) => sql`insert into notes values (${bob}, 2, 'forged')`,
@@ -58,7 +58,7 @@ describe('customers are kept apart', () => {
     expect(updated).toHaveLength(0)
   })
 
-  test('a connection without a customer sees nothing, also when it served one before', async () => {
+  test('a connection without a customer sees nothing, even if it served one before', async () => {
     const unset = connect(own.address, {
       name: 'test',
       role: 'mailscout_app',
@@ -72,7 +72,7 @@ describe('customers are kept apart', () => {
     await unset.end()
   })
 
-  test.each(['*', '', 'x', alice.toUpperCase(), `${alice}' or '1'='1`])('%j is no customer', async (id) => {
+  test.each(['*', '', 'x', alice.toUpperCase(), `${alice}' or '1'='1`])('%j is not a valid customer', async (id) => {
     await expect(own.database.asCustomer(id, (sql) => sql`select 1`)).rejects.toMatchObject({
       code: 'REQUEST_INVALID',
     })
@@ -90,7 +90,7 @@ describe('customers are kept apart', () => {
   })
 })
 
-describe('the running program has no more rights than it needs', () => {
+describe('the application role has minimal privileges', () => {
   test.each([
     ['create a table', 'create table mine (id int)'],
     ['change a table', 'alter table notes add column x int'],
@@ -129,7 +129,7 @@ describe('values', () => {
     })
   })
 
-  test('what is no time is refused', async () => {
+  test('an invalid time is rejected', async () => {
     await expect(own.database.system`select ${Number.NaN}::timestamptz`).rejects.toThrow('A time is a number')
     await expect(own.database.system`select ${'2026-11-23T00:00:00Z'}::timestamptz`).rejects.toThrow(
       'A time is a number',
@@ -143,7 +143,7 @@ describe('values', () => {
     await expect(own.database.system`select 9007199254740993::int8`).rejects.toThrow('beyond 2^53')
   })
 
-  test('jsonb takes and gives values', async () => {
+  test('jsonb accepts and returns values', async () => {
     const value = { a: [1, 'zwei', null], nested: { ok: true } }
     const { system } = own.database
     const [row] = await system`
@@ -153,7 +153,7 @@ describe('values', () => {
     expect(row).toEqual({ document: value, list: [true, false], string: 'text', type: 'object' })
   })
 
-  test('arrays go in bulk', async () => {
+  test('arrays can be passed in bulk', async () => {
     const { system } = own.database
     const rows = await system`
       select *
@@ -168,7 +168,7 @@ describe('values', () => {
 })
 
 describe('statements that fail', () => {
-  test('a duplicate is told by its constraint', async () => {
+  test('a duplicate is identified by its constraint', async () => {
     const error = await own.database.system`insert into notes values (${alice}, 1, 'again')`.catch(
       (fault: unknown) => fault,
     )
@@ -179,7 +179,7 @@ describe('statements that fail', () => {
     ])
   })
 
-  test('transactions that lose a race are run again until all have counted', async () => {
+  test('transactions that lose a race are retried until all have taken effect', async () => {
     const { system } = own.database
     const increment = () =>
       withRetry(systemRuntime, () =>
@@ -203,7 +203,7 @@ describe('statements that fail', () => {
     const raise = (first: number, second: number): Promise<void> =>
       withRetry(systemRuntime, () =>
         system.begin(async (sql) => {
-          // A loser that took its row again before the winner woke up would cause a second deadlock.
+          // If the loser locked its row again before the winner resumed, there would be a second deadlock.
           if (holding >= 2) await Promise.race(raising)
           await sql`update counters set value = value + 1 where id = ${first}`
           if (++holding >= 2) bothHold()
@@ -218,7 +218,7 @@ describe('statements that fail', () => {
     expect(holding).toBe(3)
   })
 
-  test('other faults are not repeated', async () => {
+  test('other errors are not retried', async () => {
     let runs = 0
     const work = withRetry(systemRuntime, async () => {
       runs++
@@ -230,7 +230,7 @@ describe('statements that fail', () => {
 })
 
 describe('notifications', () => {
-  test('reach a listener, and after a lost connection it listens again and says so', async () => {
+  test('reach a listener, which resubscribes after a lost connection and reports that', async () => {
     const { database, admin } = own
     const heard: string[] = []
     let wake = () => {}
@@ -270,7 +270,7 @@ describe('notifications', () => {
 describe('opening', () => {
   const fast = { logger: silentLogger, runtime: systemRuntime, waitMs: 300 }
 
-  test('a server that is not there is waited for, then reported without the password', async () => {
+  test('an unreachable server is retried, then reported without the password', async () => {
     const error = await openDatabase({
       address: 'postgres://mailscout:secret@127.0.0.1:1/mailscout',
       ...fast,
@@ -280,7 +280,7 @@ describe('opening', () => {
     expect(String(error)).not.toContain('secret')
   })
 
-  test('the database answers a ping and tells its time', async () => {
+  test('the database answers a ping and returns its time', async () => {
     await own.database.ping()
     expect(Math.abs((await own.database.nowMs()) - systemRuntime.wallMs())).toBeLessThan(5_000)
   })

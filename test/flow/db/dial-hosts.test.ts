@@ -47,7 +47,7 @@ test.each<[Name[], string, Name]>([
   expect(await ask(urlOf(names, query), whichPort)).toEqual([{ port: ports[found] }])
 })
 
-test('finds the primary on servers that hide the position of their log', async () => {
+test('finds the primary on servers that hide their WAL position', async () => {
   await first.administer(
     'create role hosted login; revoke execute on function pg_current_wal_lsn from public',
   )
@@ -65,7 +65,7 @@ test('without a primary, the error says what each host answered', async () => {
   })
 })
 
-test('a former primary that still takes writes is left for its successor, by all connections', async () => {
+test('all connections switch to the new primary, even if the former one still accepts writes', async () => {
   const database = await openDatabase({ address: urlOf(['first', 'second']), logger, runtime })
   onTestFinished(() => database.close())
   const heard: string[] = []
@@ -77,7 +77,7 @@ test('a former primary that still takes writes is left for its successor, by all
 
   await second.administer('select pg_promote()')
   await expect.poll(() => ask(urlOf(['first', 'second']), whichPort)).toEqual([{ port: ports.second }])
-  // Only the check has a reason to connect again, and it then finds nothing wrong.
+  // Only the write check is forced to reconnect, and it then finds nothing wrong.
   await first.administer(`
     select pg_terminate_backend(pid) from pg_stat_activity where application_name = 'mailscout write check'`)
   await expect.poll(port).toBe(ports.second)
@@ -86,7 +86,7 @@ test('a former primary that still takes writes is left for its successor, by all
   await expect.poll(() => heard.at(-1)).toBe('hello')
 })
 
-test('a known successor is waited for when it is slow, and given up when it is gone', async () => {
+test('a known new primary is waited for if it is slow, and abandoned if it is gone', async () => {
   let delayMs = 0
   const relay = createServer((client) => {
     setTimeout(() => pipeline(client, connect(ports.second, '127.0.0.1'), client, () => {}), delayMs)
@@ -114,7 +114,7 @@ test('a primary that has lost its synchronous standby is not ready, and can stil
     await first.administer('select pg_reload_conf()')
   })
   await expect.poll(() => database.problem(), { timeout: 10_000 }).toBe('unavailable')
-  // What a shutdown does to each session, and waits for.
+  // A shutdown terminates each session like this, and waits for it to end.
   const ended = await first.administer(`
     select pg_terminate_backend(pid, 3000) as has_ended from pg_stat_activity
     where application_name = 'mailscout write check'`)

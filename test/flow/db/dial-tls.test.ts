@@ -44,7 +44,7 @@ describe.skipIf(chain === undefined || client === undefined)('connecting', () =>
   })
   afterAll(() => server?.remove())
 
-  /** `who`: user@host. `$` in the query stands for the folder of the files. */
+  /** `who` is user@host. `$` in the query is replaced by the folder that contains the files. */
   function outcome(who: string, query: string, secret = password): Promise<string> {
     const login = who.replace('@', `:${encodeURIComponent(secret)}@`)
     const address = `postgresql://${login}:${server.port}/postgres?${query.replaceAll('$', server.directory)}`

@@ -21,7 +21,7 @@ import { adminSession } from '../../support/database-address.ts'
 const isRoot = process.getuid?.() === 0
 const program = join(import.meta.dirname, '../../support/embedded-child.ts')
 const hasContainers = spawnSync('unshare', ['--pid', '--fork', '--mount-proc', 'true']).status === 0
-/** Made once, because making a database takes ten times as long as copying one. */
+/** Created once, because creating a database takes ten times as long as copying one. */
 let madeBefore: string
 
 beforeAll(async () => {
@@ -36,14 +36,14 @@ beforeAll(async () => {
 
 afterAll(() => rm(madeBefore, { recursive: true, force: true }))
 
-/** A new folder that others may enter: root runs the server as another user. */
+/** A new folder that other users can access, because root runs the server as another user. */
 async function openFolder(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'mailscout-embedded-'))
   await chmod(folder, 0o755)
   return folder
 }
 
-/** A data folder with a database, and what runs on it. */
+/** A data folder with a database, and the processes that use it. */
 class Home {
   readonly children: ChildProcess[] = []
   readonly #running: EmbeddedPostgres[] = []
@@ -66,7 +66,9 @@ class Home {
     return embedded
   }
 
-  /** What a coordinator says that starts in a container of its own, where no process of ours is visible. */
+  /**
+   * Returns the output of a coordinator started in its own container, where our processes are not visible.
+   */
   startInContainer = (): Promise<string> => {
     const namespaces = ['--pid', '--ipc', '--fork', '--kill-child', '--mount-proc']
     const running = promisify(execFile)('unshare', [...namespaces, process.execPath, program, this.dataDir])
@@ -114,9 +116,9 @@ async function killHard(child: ChildProcess): Promise<void> {
   await gone
 }
 
-// Side by side: a start waits for the disk, not for the processor.
+// Concurrent, because startup is bound by the disk, not the CPU.
 describe.concurrent('the embedded database', () => {
-  test('keeps its data over a stop and a start, and takes no connection from the network', async ({
+  test('keeps its data across a restart, and accepts no network connections', async ({
     home: { start },
   }) => {
     const first = await start()
@@ -142,7 +144,7 @@ describe.concurrent('the embedded database', () => {
   })
 
   test.runIf(isRoot)(
-    'does not run as root, and its folder is closed to others',
+    'does not run as root, and its folder is inaccessible to other users',
     async ({ home: { start } }) => {
       const embedded = await start()
       const folder = await stat(embedded.folder)
@@ -154,7 +156,7 @@ describe.concurrent('the embedded database', () => {
     },
   )
 
-  test('a killed coordinator leaves its server behind; the next one stops it and goes on with all that was committed', async ({
+  test('a killed coordinator leaves its server running; the next one stops it and keeps all committed data', async ({
     home: { start, startChild },
   }) => {
     const { child, pid, connection } = await startChild()
@@ -167,7 +169,7 @@ describe.concurrent('the embedded database', () => {
     expect(await run(next.connection, 'select answer from kept')).toEqual([{ answer: 42 }])
   })
 
-  test('a second coordinator on the same folder is refused, and the first does not notice', async ({
+  test('a second coordinator on the same folder is refused, and the first is unaffected', async ({
     home: { start, startChild },
   }) => {
     const { child, pid, connection } = await startChild()
@@ -203,7 +205,7 @@ describe.concurrent('the embedded database', () => {
     await start()
   })
 
-  test('a server that dies is reported once; a stop is no death; the next start recovers', async ({
+  test('a server crash is reported once, a clean stop is not, and the next start recovers', async ({
     home: { start },
   }) => {
     const exits: unknown[] = []
@@ -229,7 +231,7 @@ describe.concurrent('the embedded database', () => {
     expect(exits).toEqual(['SIGKILL'])
   })
 
-  test('an interrupted first start is begun anew', async ({ home: { dataDir, forgetMadeBefore, start } }) => {
+  test('an interrupted first start is redone from scratch', async ({ home: { dataDir, forgetMadeBefore, start } }) => {
     await forgetMadeBefore()
     await mkdir(join(dataDir, 'postgres', 'data.unfinished', 'base'), { recursive: true })
     const { connection } = await start()
@@ -237,7 +239,7 @@ describe.concurrent('the embedded database', () => {
     expect(await readdir(join(dataDir, 'postgres'))).not.toContain('data.unfinished')
   })
 
-  test('a process id that now belongs to another program stops no start, nor is that program touched', async ({
+  test('a process id reused by another program does not block the start, and that program is not touched', async ({
     home: { children, start },
   }) => {
     const first = await start()
@@ -288,7 +290,7 @@ describe.concurrent('the embedded database', () => {
   })
 
   test.runIf(isRoot)(
-    'a folder that the server may not enter gets its data elsewhere, and says where',
+    'if the server cannot access the folder, the data goes elsewhere and the location is reported',
     async ({ home: { dataDir, forgetMadeBefore, start } }) => {
       await forgetMadeBefore()
       await chmod(dataDir, 0o700)
@@ -314,7 +316,7 @@ describe.concurrent('the embedded database', () => {
 })
 
 describe.concurrent('the database and its server', () => {
-  test('pools and listeners find a restarted server again', async ({ home: { start } }) => {
+  test('pools and listeners reconnect to a restarted server', async ({ home: { start } }) => {
     const first = await start()
     const database = await openDatabase({
       address: first.connection,

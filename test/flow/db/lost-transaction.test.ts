@@ -2,8 +2,8 @@ import { expect, onTestFinished, test } from 'vitest'
 import type { Sql } from '../../../coordinator/store/db/connection.ts'
 import { freshDatabase } from '../../support/database.ts'
 
-// Thrown at once inside `Promise.all([…])`, it would leave the rejection of an earlier member unhandled, which
-// ends the process.
+// A synchronous throw inside `Promise.all([…])` would leave the rejection of an earlier element unhandled,
+// which ends the process.
 test('a statement on a lost transaction fails when it is awaited, not when it is written', async () => {
   const { database, admin, drop } = await freshDatabase()
   onTestFinished(drop)

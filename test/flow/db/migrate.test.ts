@@ -46,7 +46,7 @@ describe('migrations', () => {
     expect(owner).toEqual({ tableowner: 'mailscout_owner' })
   })
 
-  test('the program cannot touch their record, even where a migration grants rights on all tables', async () => {
+  test('the application role cannot touch their history, even if a migration grants rights on all tables', async () => {
     await write({ '0001-things.sql': first })
     const database = await open()
     expect(await database.system`select * from things`).toHaveLength(0)
@@ -65,7 +65,7 @@ describe('migrations', () => {
     expect(await own.admin`select * from schema_migrations`).toHaveLength(3)
   })
 
-  test('a file that fails is undone, those before it stay, and its line is told', async () => {
+  test('a failing file is rolled back, earlier ones stay, and the error names its line', async () => {
     await write({
       '0001-things.sql': first,
       '0002-broken.sql': 'create table half (id int);\ncreate tabel other ();',
@@ -89,7 +89,7 @@ describe('migrations', () => {
     expect(String(error)).toContain('0002-names.sql')
   })
 
-  test('a file that was edited afterwards is refused; other line ends are no edit', async () => {
+  test('a file that was edited afterwards is refused, but changed line endings are accepted', async () => {
     await write({ '0001-things.sql': first })
     await openAndClose()
     await write({ '0001-things.sql': first.replaceAll('\n', '\r\n') })
@@ -107,7 +107,7 @@ describe('migrations', () => {
     await expect(open()).rejects.toMatchObject({ code: 'MIGRATION_FAILED' })
   })
 
-  test('work on the data is not hidden from them by row-level security', async () => {
+  test('row-level security does not hide data from them', async () => {
     await write({
       '0001-rows.sql': `create table rows (customer_id uuid); insert into rows values (gen_random_uuid());
         alter table rows enable row level security; alter table rows force row level security;
@@ -135,7 +135,7 @@ describe('roles', () => {
     )
   })
 
-  test('a user that may not make them is told what an administrator must run; then it works', async () => {
+  test('a user that cannot create them is shown what an administrator must run, after which it works', async () => {
     const error = await open(asUser(own.address, user, 'test')).catch((fault: unknown) => fault)
     expect(error).toMatchObject({ code: 'DATABASE_ROLES_MISSING' })
     const statements = String(error)
@@ -152,14 +152,14 @@ describe('roles', () => {
     await database.close()
   })
 
-  test('the wall is checked: a program role with too much power is put right', async () => {
+  test('customer isolation is checked: excess privileges of the application role are removed', async () => {
     await own.admin.unsafe('create schema if not exists public; grant create on schema public to public')
     await openAndClose()
     const [row] = await own.admin`select has_schema_privilege('mailscout_app', 'public', 'CREATE') as may`
     expect(row).toEqual({ may: false })
   })
 
-  test('a refused login is reported at once and not waited for', async () => {
+  test('a rejected login is reported at once and not retried', async () => {
     await expect(open(asUser(own.address, `${user}_unknown`, 'x'))).rejects.toMatchObject({
       code: 'CONFIG_INVALID',
     })

@@ -82,7 +82,7 @@ describe('connections that silently drop packets', () => {
     expect(await stuck).toSatisfy(isConnectionError)
   })
 
-  test('if all go silent, it is not ready, reconnects after 10 s and listens again', async () => {
+  test('if all go silent, the database is not ready, then reconnects after 10 s and listens again', async () => {
     const { relay, runtime, database } = await open()
     const heard: string[] = []
     const note = (event: string) => void heard.push(event)
@@ -119,7 +119,7 @@ describe('connections that silently drop packets', () => {
 })
 
 describe('a server that cannot write', () => {
-  test('a read-only former primary is not ready, and is left for the new one at the same address', async () => {
+  test('a read-only former primary is not ready, and is replaced by the new one at the same address', async () => {
     const former = await freshDatabase()
     onTestFinished(() => former.drop())
     const { relay, database, pass } = await open(former)
@@ -137,7 +137,7 @@ describe('a server that cannot write', () => {
     expect(database.problem()).toBeNull()
   })
 
-  test('a full disk makes it not ready, although small writes still succeed', async () => {
+  test('a full disk makes the database not ready, although small writes still succeed', async () => {
     const { database, pass } = await open()
     const full = `do $$ begin raise disk_full using message = 'No space left on device'; end $$`
     expect(await outcomeOf(database.system.begin((sql) => sql.unsafe(full)))).toSatisfy(isConnectionError)
@@ -147,7 +147,7 @@ describe('a server that cannot write', () => {
     expect(database.problem()).toBeNull()
   })
 
-  test('a locked queue that takes every pooled connection leaves it ready', async () => {
+  test('the database stays ready when a locked queue blocks every pooled connection', async () => {
     const { database } = await open()
     const count = (sql: Sql) => sql`select count(*) from pages`
     const waiting = await primary.admin.begin(async (sql) => {
@@ -206,7 +206,7 @@ describe('a pooler that loses session settings', () => {
     expect([database.problem(), roles]).toEqual([null, [{ role: 'mailscout_app' }]])
   })
 
-  test('timeouts in DATABASE_URL still take the place of ours', async () => {
+  test('timeouts in DATABASE_URL still override ours', async () => {
     const { database } = await open(primary, '?statement_timeout=2min&lock_timeout=0')
     expect(await database.system.begin((sql) => sql`show statement_timeout`)).toEqual([
       { statement_timeout: '2min' },

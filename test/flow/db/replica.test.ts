@@ -80,7 +80,7 @@ async function testsShown(): Promise<number[]> {
 
 const problem = () => expect.poll(() => replica.check().then(replica.problem), { timeout: 20_000 })
 
-/** The standby has everything so far, and gets nothing more. */
+/** Lets the standby catch up, then stops replication. */
 async function freezeStandby(): Promise<void> {
   await standby.administer('select pg_wal_replay_resume()')
   await beat(api.admin, coordinatorId)
@@ -104,7 +104,7 @@ test('charts and reports come from the standby, and what it lacks from the prima
   expect((await acme.ask('GET', `/v1/monitors/${(await addMonitor()).id}/availability`)).status).toBe(200)
 })
 
-test('row-level security holds there, and keys are checked at the primary', async () => {
+test('row-level security applies on the standby, and keys are checked on the primary', async () => {
   const visible = (whose: string) => replica.asCustomer(whose, (sql) => sql`select from monitors`)
   expect([(await visible(acme.id)).length, (await visible(uuidOf(2))).length]).toEqual([1, 0])
   const other = await api.customer('Other')
@@ -123,7 +123,7 @@ test('a standby that lags is not used', async () => {
   expect(await testsShown()).toEqual([3, 3])
 })
 
-test('a request outlives a standby that goes silent or stops', async () => {
+test('a request survives a standby that hangs or stops', async () => {
   await freezeStandby()
   await addTest()
   relay.silence()
@@ -135,7 +135,7 @@ test('a request outlives a standby that goes silent or stops', async () => {
   await problem().toContain('cannot be read')
 })
 
-test('coordinator, doctor and backup take a URL that lists the standby first', async ({ onTestFinished }) => {
+test('coordinator, doctor and backup accept a URL that lists the standby first', async ({ onTestFinished }) => {
   await standby.start({ ...streaming, primary_conninfo: urlOf(primary) })
   const url = `postgres://postgres@127.0.0.1:${standby.port},127.0.0.1:${primary.port}/postgres`
   const env = {
@@ -153,7 +153,7 @@ test('coordinator, doctor and backup take a URL that lists the standby first', a
   onTestFinished(async () => void (coordinator.kill() && (await exited)))
   const run = (...text: string[]) => promisify(execFile)(process.execPath, [program, ...text], { env })
 
-  // Its exit status tells that this installation has no probes.
+  // The doctor's exit status is non-zero because this installation has no probes.
   const doctor = async (): Promise<string> =>
     (await run('doctor', 'coordinator').catch((exit) => exit)).stdout
   await expect.poll(doctor, { timeout: 40_000 }).toContain('Charts and reports are read from it.')

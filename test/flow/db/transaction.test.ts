@@ -1,4 +1,4 @@
-/** A transaction that loses its connection fails for its caller, and for nobody else. */
+/** A transaction that loses its connection fails only for its caller. */
 import { once } from 'node:events'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { connect, type Sql, type SqlPool } from '../../../coordinator/store/db/connection.ts'
@@ -30,7 +30,7 @@ async function behindRelay(statement: string | null): Promise<{ relay: DatabaseR
 
 const mark = (sql: Sql, text: string) => sql`insert into marks values (${text})`
 
-/** An error that nobody can catch, as postgres.js throws it, would end the process. Vitest reports it. */
+/** An uncatchable error, as postgres.js throws, would end the process. Vitest reports such errors. */
 const failed = async (transaction: Promise<unknown>): Promise<unknown> =>
   transaction.then(
     () => expect.unreachable('committed'),
@@ -42,7 +42,7 @@ test.each([
   ['in a statement', 'insert into marks'],
   ['in the commit', 'commit'],
 ])(
-  'the database goes away %s: the fault is of the connection, and the next transaction succeeds',
+  'the database disconnects %s: it is a connection error, and the next transaction succeeds',
   async (_when, statement) => {
     const { relay, pool } = await behindRelay(statement)
     expect(await failed(pool.begin((sql) => mark(sql, statement)))).toSatisfy(isConnectionError)
@@ -61,12 +61,12 @@ test.each([
       throw new Error('the work failed')
     },
   ],
-])('the database goes away while the work waits for something else, %s: the same', async (_what, rest) => {
+])('the database disconnects while the transaction awaits something else, %s: it is a connection error', async (_what, rest) => {
   const { relay, pool } = await behindRelay(null)
   const transaction = pool.begin(async (sql) => {
     await mark(sql, 'orphan')
     await relay.drop()
-    // The pool notices it a little later.
+    // The pool detects the disconnect a little later.
     await once(AbortSignal.timeout(50), 'abort')
     return await rest(sql)
   })
@@ -76,7 +76,7 @@ test.each([
   expect(await own.admin`select mark from marks where mark = 'orphan'`).toEqual([])
 })
 
-test('a transaction that fails by itself is rolled back, and its error is the one that is told', async () => {
+test('a transaction that throws is rolled back, and its own error is reported', async () => {
   const { pool } = await behindRelay(null)
   const transaction = pool.begin(async (sql) => {
     await mark(sql, 'rolled back')
@@ -86,7 +86,7 @@ test('a transaction that fails by itself is rolled back, and its error is the on
   expect(await own.admin`select mark from marks where mark = 'rolled back'`).toEqual([])
 })
 
-test('a transaction that begins behind a full pipeline takes no other statement with it', async () => {
+test('a transaction that begins behind a full pipeline includes no unrelated statement', async () => {
   const pool = connect(own.address, {
     connectionsMax: 2,
     name: 'busy',
@@ -96,7 +96,7 @@ test('a transaction that begins behind a full pipeline takes no other statement 
   onTestFinished(() => pool.end({ timeout: 1 }))
   const reads = (count: number) => Array.from({ length: count }, () => pool`select 1`.execute())
   await Promise.all(reads(10))
-  // postgres.js sends a hundred ahead on each connection.
+  // postgres.js pipelines up to 100 statements per connection.
   for (const ahead of [199, 200, 201]) {
     await Promise.all([...reads(ahead), pool.begin((sql) => mark(sql, 'busy'))])
     await Promise.all([mark(pool, 'busy'), mark(pool, 'busy')])

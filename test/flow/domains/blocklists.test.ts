@@ -51,7 +51,7 @@ test.each([
   })
 })
 
-test('a listed probe shows in readiness, and the operator is told once', async () => {
+test('a listed probe shows in readiness, and the operator is notified once', async () => {
   await save({ zone: 'bl.example' })
   const { monitor } = await checkedDomain(api)
   const { context } = monitor

@@ -16,7 +16,7 @@ afterAll(() => api?.stop())
 const both = ['eu', 'us']
 const severe = [result('dane', 'bad', 'dane_mismatch')]
 
-/** One phone in both steps, which warnings do not go to by default. */
+/** Both steps have the same phone, which gets no warnings by default. */
 async function escalating() {
   const domain = await checkedDomain(api, { steps: [{ after_s: 0 }, { after_s: 600 }], repeat: 1 })
   const { customerId, policyId } = domain.monitor
@@ -25,7 +25,7 @@ async function escalating() {
   return {
     ...domain,
     pages,
-    /** Lets that time pass, and returns all that was sent. */
+    /** Advances the time, and returns everything that was sent. */
     async sentAfter(seconds: number) {
       await domain.monitor.passTime(seconds)
       await api.admin`
@@ -36,7 +36,7 @@ async function escalating() {
   }
 }
 
-test('a severe warning takes every step and round in its time, and opens no incident', async () => {
+test('a severe warning runs every step and round on schedule, and opens no incident', async () => {
   const { monitor, report, sentAfter, pages, findings } = await escalating()
   await report(both, severe)
   expect(await sentAfter(500)).toEqual(['warning 0.0'])
@@ -47,7 +47,7 @@ test('a severe warning takes every step and round in its time, and opens no inci
   expect((await api.operator('GET', `/v1/incidents?monitor_id=${monitor.id}`)).body.data).toEqual([])
 })
 
-test('acknowledging it on any monitor of the domain stops the steps, but not the clearing', async () => {
+test('acknowledging it on any monitor of the domain stops the steps, but its clearing is still reported', async () => {
   const { monitor, report, sentAfter } = await escalating()
   await dropEarlierAlerts(api.admin)
   const second = await checkedDomain(api, { beside: monitor })
@@ -62,7 +62,7 @@ test('acknowledging it on any monitor of the domain stops the steps, but not the
   expect(await sentAfter(0)).toEqual(['warning 0.0', 'warning_cleared 0.0'])
 })
 
-test('a lesser warning does not escalate', async () => {
+test('a less severe warning does not escalate', async () => {
   const { report, sentAfter, findings } = await escalating()
   await report(both, [result('dmarc', 'good')])
   await report(both, [result('dmarc', 'absent', 'dmarc_missing')])
@@ -72,7 +72,7 @@ test('a lesser warning does not escalate', async () => {
   ])
 })
 
-test('the steps wait during maintenance, and while no check can tell', async () => {
+test('the steps pause during maintenance, and while checks are inconclusive', async () => {
   const { monitor, report, sentAfter } = await escalating()
   const [starts_at, ends_at] = [-1, 1].map((hours) => new Date(Date.now() + hours * 3_600_000).toISOString())
   const window = await api.operator('POST', '/v1/maintenance-windows', {

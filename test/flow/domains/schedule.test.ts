@@ -14,7 +14,7 @@ afterAll(() => api?.stop())
 const both = ['eu', 'us']
 const [minute, hour] = [60, 4000]
 
-/** After its first check. */
+/** A domain that has had its first check. */
 async function settledDomain() {
   const domain = await checkedDomain(api)
   const asked = async (seconds: number) => Object.keys(await domain.askedAfter(seconds))
@@ -23,14 +23,14 @@ async function settledDomain() {
   return { ...domain, asked }
 }
 
-test('a healthy domain is checked hourly, by one location after the other', async () => {
+test('a healthy domain is checked hourly, by each location in turn', async () => {
   const { asked } = await settledDomain()
   expect(await asked(50 * minute)).toEqual([])
   const turns = [await asked(hour), await asked(hour)]
   expect([turns.map(({ length }) => length), turns.flat().sort()]).toEqual([[1, 1], both])
 })
 
-test('a fault is put to all locations, but not for ever if they disagree', async () => {
+test('a problem is checked from all locations, but not indefinitely if they disagree', async () => {
   const { asked, report } = await settledDomain()
   await asked(hour)
   const rounds = []
@@ -41,7 +41,7 @@ test('a fault is put to all locations, but not for ever if they disagree', async
   expect(rounds).toEqual([both, both, both, []])
 })
 
-test('a new address and selector are looked up soon, and a shared address in its turn', async () => {
+test('a new address and selector are looked up soon, and a shared address at the next regular check', async () => {
   const { sample, askedAfter } = await settledDomain()
   await sample(['eu'], [])
   expect((await askedAfter(minute)).us).toMatchObject({
@@ -56,7 +56,7 @@ test('a new address and selector are looked up soon, and a shared address in its
   ])
 })
 
-test('a person or an incident calls for a check, at most every 30 seconds', async () => {
+test('a user or an incident triggers a check, at most every 30 seconds', async () => {
   const { id, monitor, asked } = await settledDomain()
   expect((await api.operator('POST', `/v1/domains/${id}/check`, {})).status).toBe(200)
   expect([await asked(0), await asked(30)]).toEqual([[], both])
@@ -74,14 +74,14 @@ test('a person or an incident calls for a check, at most every 30 seconds', asyn
   expect(await asked(0)).toEqual([])
 })
 
-test('released probes are not asked, and the page says that nobody checks', async () => {
+test('older probes without the ability are not asked, and the page lists no location', async () => {
   const { monitor, askedAfter, show } = await checkedDomain(api)
   for (const region of both)
     await api.admin`update probes set capabilities = '{}' where id = ${monitor.probe(region).id}`
   expect([await askedAfter(hour), (await show()).regions]).toEqual([{}, []])
 })
 
-test('a domain follows its monitor, and goes with the last one', async () => {
+test('a domain follows its monitor, and is deleted with the last one', async () => {
   const { id, ask } = await api.customer('Acme')
   const names = async () =>
     (await ask('GET', '/v1/domains')).body.data.map(({ name }: { name: string }) => name)

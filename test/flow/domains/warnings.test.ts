@@ -80,7 +80,7 @@ test('one message counts once, and only for the domain that the monitor has now'
   ])
 })
 
-test('a probe that does not test the domain is not believed', async () => {
+test('reports from a probe that does not test the domain are ignored', async () => {
   const { id, monitor, show } = await checkedDomain(api)
   const stranger = await addProbe(api.admin, 'elsewhere')
   await api.admin`update probes set capabilities = '{deliverability}' where id = ${stranger.id}`
@@ -92,7 +92,7 @@ test('a probe that does not test the domain is not believed', async () => {
   expect(await show()).toMatchObject({ status: 'unknown', checked_at: null, checks: [] })
 })
 
-test('a change is kept with before and after, and shown on the incident that follows', async () => {
+test('a change is stored with its old and new values, and shown on the incident that follows', async () => {
   const { id, monitor, report, show } = await checkedDomain(api)
   await report(both, [], [mx('10 old.example')])
   await report(both, [], [mx('10 new.example')])

@@ -1,4 +1,4 @@
-/** Probes and their enrolment, and what a mail administrator is told to install. */
+/** Probes, their enrollment, and the installation guide for mail administrators. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { readEnrolmentToken } from '../../../common/wire/enrolment-token.ts'
 import { sha256 } from '../../../common/wire/keys.ts'
@@ -46,7 +46,7 @@ test('a new probe is pending and gets a token that names our root key', async ()
   })
 })
 
-test('a lost token is replaced, and the old one ends', async () => {
+test('a lost token can be replaced, which invalidates the old one', async () => {
   const { body } = await api.operator('POST', '/v1/probes', { name: 'us-1', region: 'us' })
   const { status, body: renewed } = await api.operator('POST', `/v1/probes/${body.id}/enrolment-token`)
   expect(status).toBe(201)
@@ -54,7 +54,7 @@ test('a lost token is replaced, and the old one ends', async () => {
   expect(await enrolment(renewed.enrolment_token)).toMatchObject({ id: body.id })
 })
 
-test('an enrolled probe keeps its key, unless it is taken away on purpose', async () => {
+test('an enrolled probe keeps its key unless it is explicitly revoked', async () => {
   const { id } = await addProbe(api.admin, 'ap')
   expect((await api.operator('GET', `/v1/probes/${id}`)).body).toMatchObject({
     state: 'connected',
@@ -73,13 +73,13 @@ test('an enrolled probe keeps its key, unless it is taken away on purpose', asyn
   expect(await enrolment(body.enrolment_token)).toMatchObject({ id, public_key: null })
 })
 
-test('a probe that is not heard of is lost', async () => {
+test('a probe that sends nothing is offline', async () => {
   const { id } = await addProbe(api.admin, 'sa')
   await api.admin`update probes set last_seen_at = now() - interval '46 seconds' where id = ${id}`
   expect((await api.operator('GET', `/v1/probes/${id}`)).body.state).toBe('lost')
 })
 
-test('a retired probe is out for good, and its monitors look for another', async () => {
+test('retiring a probe is permanent, and its monitors are reassigned', async () => {
   const { id } = await addProbe(api.admin, 'af')
   const acme = await api.customer('Acme')
   const { body: monitor } = await acme.ask('POST', '/v1/monitors', {
@@ -96,7 +96,7 @@ test('a retired probe is out for good, and its monitors look for another', async
   expect(row?.waiting).toBe(true)
 })
 
-test('a renamed or moved probe keeps what it is', async () => {
+test('a renamed or moved probe keeps its identity', async () => {
   const { body } = await api.operator('POST', '/v1/probes', { name: 'moving', region: 'eu' })
   const moved = await api.operator('PATCH', `/v1/probes/${body.id}`, { region: 'us', provider: 'New' })
   expect(moved.body).toMatchObject({ id: body.id, name: 'moving', region: 'us', provider: 'New' })

@@ -1,4 +1,4 @@
-/** The coordinator's side of `mailscout serve`, on a real database. The test plays the probe's thread. */
+/** The coordinator's side of `mailscout serve`, on a real database. The test acts as the probe's thread. */
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
@@ -49,7 +49,7 @@ afterEach(async () => {
   await api.stop()
 })
 
-test('a probe that crashes is started again after a pause, and one that is retired is not', async () => {
+test('a crashed probe is restarted after a delay, and a retired one is not', async () => {
   runs[0]?.crash('port 25 is in use')
   await probe.review()
   expect([probe.status, runs.length]).toEqual([{ state: 'failed', problem: 'port 25 is in use' }, 1])
@@ -66,7 +66,7 @@ test('a probe that crashes is started again after a pause, and one that is retir
   expect([probe.status.state, runs.length, runs[2]?.isRunning]).toEqual(['retired', 3, false])
 })
 
-test("operator alerts follow the operator's first contact, until others are chosen", async () => {
+test("operator alerts go to the operator's first contact until others are chosen", async () => {
   const methods = (host: string) => [{ kind: 'ntfy', address: `https://${host}/mail` }]
   const hosts = async () =>
     (await api.operator('GET', '/v1/settings')).body.operator_destinations.map(

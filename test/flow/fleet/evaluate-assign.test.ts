@@ -1,6 +1,6 @@
 /**
- * Which probes test the monitor, as probes are added or lost and the monitor changes. Overlaps are allowed,
- * gaps are not.
+ * Which probes test a monitor as probes are added or go offline and the monitor changes. Overlaps are
+ * allowed, gaps are not.
  */
 
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
@@ -30,7 +30,7 @@ beforeAll(async () => {
   own = await freshDatabase()
 })
 beforeEach(async () => {
-  // The probes and monitors of earlier tests are out of the way.
+  // Exclude the probes and monitors of earlier tests.
   await own.admin`update probes set retired_at = now()`
   await own.admin`update monitors set deleted_at = now(), assign_at = null`
 })
@@ -56,7 +56,7 @@ const silentFor = (region: string, seconds: number) =>
   own.admin`update probes set last_seen_at = now() - ${`${seconds} seconds`}::interval
     where id = ${monitor.probe(region).id}`
 
-/** A monitor without vantages. */
+/** A monitor that is not assigned to any probe. */
 const unassigned = async (regions: string[], vantages: number) => {
   monitor = await WatchedMonitor.create(own, {
     regions: [],
@@ -67,7 +67,7 @@ const unassigned = async (regions: string[], vantages: number) => {
 }
 
 describe('a new monitor', () => {
-  test('is given to probes in distinct regions, evenly spread, each of which tests at once', async () => {
+  test('is assigned to probes in distinct regions, evenly spread, each of which tests at once', async () => {
     await unassigned(['eu', 'us', 'ap'], 3)
     await assign()
     const assignments = await status()
@@ -77,7 +77,7 @@ describe('a new monitor', () => {
     expect(await assign()).toBe(0)
   })
 
-  test('whose places cannot all be filled is filled by a probe that comes later, and is not looked at again and again until then', async () => {
+  test('with too few probes is assigned to one that joins later, and is not retried in the meantime', async () => {
     await unassigned(['eu', 'us'], 3)
     await assign()
     expect(await status()).toHaveLength(2)
@@ -90,7 +90,7 @@ describe('a new monitor', () => {
 })
 
 describe('a mailbox at an IP address', () => {
-  test('is tested by probes that know such addresses: to others the order would be unreadable', async () => {
+  test('is assigned only to probes that support such addresses, because others could not read the assignment', async () => {
     await unassigned(['eu', 'us', 'ap'], 3)
     await own.admin`update monitors set target = '{"address": "scout@[192.0.2.1]"}' where id = ${monitor.id}`
     await own.admin`update probes set version = '0.1.0' where id = ${monitor.probe('eu').id}`
@@ -103,7 +103,7 @@ test.each([
   { ca: 'PEM' },
   { legacy_tls: true },
   { mailbox: { auth: { user: 'scout', oauth: { grant: 'client_credentials' } } } },
-])('a released probe is not given a target with %j', async (members) => {
+])('an older probe is not assigned a target with %j', async (members) => {
   await unassigned(['eu', 'us'], 2)
   await own.admin`update monitors set target = target || ${own.admin.json(members)} where id = ${monitor.id}`
   await own.admin`update probes set version = '0.2.0' where id = ${monitor.probe('eu').id}`
@@ -113,7 +113,7 @@ test.each([
   expect((await status()).map(({ region }) => region)).toEqual(['us'])
 })
 
-describe('what a probe can do', () => {
+describe("a probe's abilities", () => {
   const report = (region: string, abilities: Partial<Abilities>) =>
     takeHealthReport(own.admin, monitor.probe(region).id, {
       ...{ version: '0.3.0', inbox_ok: true, inbox_detail: '', spool_depth: 0, tests_running: 0 },
@@ -129,7 +129,7 @@ describe('what a probe can do', () => {
     await own.admin`update monitors set target = '{"address": "scout@acme.example"}' where id = ${monitor.id}`
   })
 
-  test('takes a round trip from it when it has no return address or no port 25, and gives it back', async () => {
+  test('a probe loses its round trips while it has no return address or no port 25, and then gets them back', async () => {
     expect(await regions()).toEqual(['ap', 'eu', 'us'])
     await report('eu', { return_mail: false })
     await report('us', { port_25: 'blocked' })
@@ -138,13 +138,13 @@ describe('what a probe can do', () => {
     expect(await regions()).toEqual(['ap', 'us'])
   })
 
-  test('leaves no monitor unwatched because port 25 seems blocked everywhere', async () => {
+  test('no monitor is left untested because port 25 seems blocked everywhere', async () => {
     for (const region of ['eu', 'us']) await report(region, { port_25: 'blocked' })
     await report('ap', { return_mail: false })
     expect(await regions()).toEqual(['eu', 'us'])
   })
 
-  test('makes one location of probes that share a relay', async () => {
+  test('probes that share a relay count as one location', async () => {
     await own.admin`update monitors set vantages = 2 where id = ${monitor.id}`
     const [first = '', second = ''] = await regions()
     for (const region of [first, second]) await report(region, { relay: 'relay.example' })
@@ -152,8 +152,8 @@ describe('what a probe can do', () => {
   })
 })
 
-describe('a lost probe', () => {
-  test('is replaced after 60 s, the others stay as they are, and it ends only after its successor has begun', async () => {
+describe('an offline probe', () => {
+  test("is replaced after 60 s without changing the others, and its assignment ends only after its successor's begins", async () => {
     await unassigned(['eu', 'us'], 2)
     await assign()
     const before = await status()
@@ -180,7 +180,7 @@ describe('a lost probe', () => {
     )
   })
 
-  test('keeps its place where nobody can take it: it may still be testing', async () => {
+  test('keeps its assignment if there is no replacement, because it may still be testing', async () => {
     await unassigned(['eu', 'us'], 2)
     await assign()
     await silentFor('us', 3600)
@@ -190,7 +190,7 @@ describe('a lost probe', () => {
 })
 
 describe('a changed monitor', () => {
-  test('gets a new generation, whose first slots come before the old last ones', async () => {
+  test('gets a new generation, whose first tests come before the last ones of the old generation', async () => {
     await unassigned(['eu', 'us'], 2)
     await assign()
     await own.admin`update monitors set generation = 2, period_s = 600, assign_at = now()
@@ -206,7 +206,7 @@ describe('a changed monitor', () => {
     }
   })
 
-  test('that is tested less often from now on is tested as before until the first slot of that', async () => {
+  test('with a longer interval keeps the old schedule until the first test of the new one', async () => {
     await unassigned(['eu', 'us'], 2)
     await assign()
     await own.admin`update monitors set generation = 2, period_s = 86400, assign_at = now()
@@ -220,7 +220,7 @@ describe('a changed monitor', () => {
     }
   })
 
-  test('whose mail goes elsewhere mails the old target no longer, and the new one at once', async () => {
+  test('with a new target stops testing the old one, and tests the new one at once', async () => {
     await unassigned(['eu', 'us'], 2)
     await assign()
     expect(await monitor.askedRegions()).toHaveLength(2)
@@ -240,7 +240,7 @@ describe('a changed monitor', () => {
     expect(await monitor.askedRegions()).toHaveLength(4)
   })
 
-  test('that is deleted ends at once everywhere', async () => {
+  test('that is deleted stops at once on all probes', async () => {
     await unassigned(['eu', 'us'], 2)
     await assign()
     await deleteMonitor(monitor.sql, monitor.customerId, monitor.id)

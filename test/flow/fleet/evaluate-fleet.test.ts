@@ -1,6 +1,6 @@
 /**
- * The fleet as a whole, on a real database: a mass failure holds pages, a probe that fails widely has no
- * vote, and past outages get one notice.
+ * Fleet-wide rules on a real database: a mass outage holds alerts, a probe that fails for many monitors does
+ * not vote, and past outages get one notification.
  */
 
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
@@ -27,9 +27,9 @@ const monitorOf = (name: string, options: Parameters<typeof WatchedMonitor.creat
     settings: { name, target: { address: `scout@${name}.example` }, ...options.settings },
   })
 
-describe('a mass failure', () => {
+describe('a mass outage', () => {
   const names = ['a', 'b', 'c', 'd', 'e', 'f']
-  /** One after the other. */
+  /** The monitors go down in sequence. */
   const allDown = async (): Promise<WatchedMonitor[]> => {
     const monitors: WatchedMonitor[] = []
     for (const name of names) {
@@ -40,7 +40,7 @@ describe('a mass failure', () => {
     return monitors
   }
 
-  test('holds the pages of those who come after the first few for three minutes, and tells the operator once', async () => {
+  test('holds all but the first few alerts for three minutes, and notifies the operator once', async () => {
     const monitors = await allDown()
     const kinds = await Promise.all(
       monitors.map(async (monitor) => (await monitor.pages()).map(({ kind }) => kind)),
@@ -65,7 +65,7 @@ describe('a mass failure', () => {
     expect((await sixth?.pages())?.map(({ kind }) => kind)).toEqual(['down'])
   })
 
-  test('that is over while its pages are held wakes no customer', async () => {
+  test('that ends during the hold sends none of the held customer alerts', async () => {
     const monitors = await allDown()
     const last = monitors.at(-1)
     await last?.recover()
@@ -73,7 +73,7 @@ describe('a mass failure', () => {
     expect(await last?.events()).toEqual(['opened', 'page_held_by_fleet_guard', 'resolved'])
   })
 
-  test('that nobody could confirm while the probes were cut off is at once when it is confirmed', async () => {
+  test('that was unconfirmed while the probes were offline counts from its confirmation', async () => {
     const monitors: WatchedMonitor[] = []
     for (const name of names) {
       const monitor = await monitorOf(name)
@@ -102,7 +102,7 @@ describe('a mass failure', () => {
     ])
   })
 
-  test('is none where the others are in maintenance that was announced', async () => {
+  test('is not declared if the other monitors are in maintenance', async () => {
     for (const name of names.slice(0, 5)) {
       const monitor = await monitorOf(name)
       const schedule = { kind: 'once' as const, starts_ms: Date.now() - hourMs, ends_ms: Date.now() + 60_000 }
@@ -122,7 +122,7 @@ describe('a mass failure', () => {
     expect((await other.pages()).map(({ kind }) => kind)).toEqual(['down'])
   })
 
-  test('of many monitors of one mail domain is one domain', async () => {
+  test('counts many monitors of one mail domain as one domain', async () => {
     for (const _ of names) {
       const monitor = await monitorOf('hoster')
       await monitor.goDown()
@@ -131,7 +131,7 @@ describe('a mass failure', () => {
   })
 })
 
-describe('monitors that cannot be judged', () => {
+describe('monitors that cannot be evaluated', () => {
   /** The operator's phone. */
   const phone = () => {
     const sent: string[] = []
@@ -144,7 +144,7 @@ describe('monitors that cannot be judged', () => {
     return { tell }
   }
 
-  test('ring four times and once for all the others, and once more when they are judged again', async () => {
+  test('cause four alerts and one for all the rest, and one more when they can be evaluated again', async () => {
     const { tell } = phone()
     const monitors: WatchedMonitor[] = []
     for (const name of ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h']) {
@@ -171,7 +171,7 @@ describe('monitors that cannot be judged', () => {
     ])
   })
 
-  test('are counted one after the other where several coordinators judge at once', async () => {
+  test('are counted serially when several coordinators evaluate at once', async () => {
     const monitors: WatchedMonitor[] = []
     for (const name of ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h']) monitors.push(await monitorOf(name))
     await Promise.all(monitors.map((monitor) => monitor.becomeUnconfirmed()))
@@ -182,7 +182,7 @@ describe('monitors that cannot be judged', () => {
   })
 })
 
-describe('a probe that fails for many', () => {
+describe('a probe that fails for many monitors', () => {
   /** The same three probes test all these monitors. */
   async function fleet(names: string[]): Promise<WatchedMonitor[]> {
     const first = await monitorOf(names[0] ?? 'first')
@@ -202,7 +202,7 @@ describe('a probe that fails for many', () => {
       controls: [],
     })
 
-  test('while mail from elsewhere returns has no vote', async () => {
+  test('does not vote while other locations pass', async () => {
     const monitors = await fleet(['a', 'b', 'c', 'd'])
     const [watched, ...others] = monitors
     for (const monitor of others) {
@@ -229,7 +229,7 @@ describe('a probe that fails for many', () => {
     expect(await watched?.incidents()).toEqual([])
   })
 
-  test('where mail from elsewhere fails as well is not to blame', async () => {
+  test('is not blamed if other locations fail too', async () => {
     const monitors = await fleet(['a', 'b', 'c', 'd'])
     for (const monitor of monitors.slice(1)) {
       await tell(monitor, 'eu', 'timeout')
@@ -241,7 +241,7 @@ describe('a probe that fails for many', () => {
     expect(await watched?.incidents()).toMatchObject([{ kind: 'down' }])
   })
 
-  test('of one provider, which takes the mail of all of them, has its vote elsewhere', async () => {
+  test('that all use one provider still votes on other monitors', async () => {
     const [watched, ...others] = await fleet(['a', 'b', 'c', 'd'])
     for (const monitor of others) {
       await tell(monitor, 'eu', 'timeout', 640, { mx: `${monitor.id}.mail.provider.example` })
@@ -252,7 +252,7 @@ describe('a probe that fails for many', () => {
     expect(await watched?.incidents()).toMatchObject([{ kind: 'down' }])
   })
 
-  test('has its vote again when it passes', async () => {
+  test('votes again once it passes', async () => {
     const monitors = await fleet(['a', 'b', 'c', 'd'])
     const [watched, ...others] = monitors
     for (const monitor of others) {
@@ -268,8 +268,8 @@ describe('a probe that fails for many', () => {
   })
 })
 
-describe('an outage that was over before we heard of it', () => {
-  /** The health of the probes is proved by what they sent at that time. */
+describe('an outage that ended before it was reported', () => {
+  /** The probes' self-checks from that time show that they were healthy. */
   const tellOfThePast = async (monitor: WatchedMonitor): Promise<void> => {
     const lost = { outcome: 'timeout', agoS: 7000, cause: 'open' } as const
     for (const region of ['eu', 'us', 'ap']) {
@@ -283,7 +283,7 @@ describe('an outage that was over before we heard of it', () => {
     await monitor.judge()
   }
 
-  test('for many mail systems at once is told to the operator at once, to customers after the hold, and to each of them', async () => {
+  test('at many mail systems is reported to the operator at once, and to every customer by the end of the hold', async () => {
     const monitors: WatchedMonitor[] = []
     for (const name of ['a', 'b', 'c', 'd', 'e', 'f']) {
       const monitor = await monitorOf(name, { settings: { period_s: 3600 } })
@@ -328,7 +328,7 @@ describe('an outage that was over before we heard of it', () => {
     expect((await sendAll()).toSorted()).toEqual(['WAS DOWN e', 'WAS DOWN f'])
   })
 
-  test('is one incident, opened and resolved at once, with one page and no all-clear', async () => {
+  test('is one incident, opened and resolved at once, with one notification and no recovery notification', async () => {
     const monitor = await monitorOf('late', { settings: { period_s: 3600 } })
     await tellOfThePast(monitor)
     const [incident, ...more] = await monitor.incidents()

@@ -1,6 +1,6 @@
 /**
- * What control trips say about a test, on a real database: everything that the rule needs is loaded
- * (test/unit/fleet/core-probe-health.test.ts).
+ * Checks on a real database that all self-checks that the probe health rule needs are loaded. The rule itself
+ * is tested in test/unit/fleet/core-probe-health.test.ts.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { recordHealthEvidence } from '../../../coordinator/store/fleet/ingest.ts'
@@ -18,18 +18,18 @@ beforeAll(async () => {
 })
 afterAll(() => own?.drop())
 
-/** A probe that was cut off reports results from its spool that are this old. */
+/** The age of the results that a probe reports from its spool after being offline. */
 const testAgoS = 8 * 3600
 
-describe('the control trips beside a test', () => {
+describe('the self-checks around a test', () => {
   /**
-   * `setS`: how far the wall clock was set back during the test, which shifts the reported start of control
-   * trips.
+   * `setS`: how far the wall clock was set back during the test, which shifts the reported start of
+   * self-checks.
    */
   const expectIn = async (known: SelfCheckCase, setS = 0) => {
     const { trips, elsewhereAtS, toCustomerAtS, outcome = 'timeout', doubted, proved } = known
     const monitor = await WatchedMonitor.create(own, { regions: ['eu'] })
-    // The other regions had answered before.
+    // The reference servers of the other regions have replied before.
     for (const reference of ['echo@a.example', 'echo@b.example'])
       await monitor.sql`
         insert into reference_answers (reference, answers) values (${reference}, true)
@@ -68,7 +68,7 @@ describe('the control trips beside a test', () => {
   test.each(selfCheckCases)('$what', (known) => expectIn(known))
 
   test.each([-3600, 584])(
-    'of a clock that was set by %i s meanwhile are beside it all the same',
+    'still match the test if the clock was set by %i s meanwhile',
     async (setS) => {
       for (const known of selfCheckCases.filter(({ trips }) => trips.length < 5)) await expectIn(known, setS)
     },

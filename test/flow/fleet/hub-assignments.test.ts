@@ -1,4 +1,4 @@
-/** The orders of a probe with many monitors: what is signed again, and which jobs go first. */
+/** The assignments of a probe with many monitors: what is signed again, and which jobs go first. */
 
 import { once } from 'node:events'
 import { createServer } from 'node:http'
@@ -81,7 +81,7 @@ async function connect(capabilities: Session['capabilities'] = []) {
 }
 const bodyOf = <T>(signed: string): T => decodeJwt<{ body: T }>(signed).body
 
-test('a confirmation goes first, and first tests follow as the probe takes them, each once', async () => {
+test('a confirmation goes first, and first tests follow as the probe accepts them, each once', async () => {
   const { session, jobs } = await connect()
   const about = { customer_id: monitor.customerId, monitor_id: monitor.id, probe_id: session.probe.id }
   await insertJob(own.admin, { id: uuidOf(1), ...about, cause: 'confirm', expires_in_ms: 90_000 })
@@ -121,7 +121,7 @@ test('locations take turns on one mailbox: the next job is sent 5 s later', asyn
   await own.admin`update assignments set withdrawn_at = now() where monitor_id = ${pop3.id}`
 })
 
-test('an assignment that ends has one page signed again, and a new session gets the same orders', async () => {
+test('ending an assignment re-signs one chunk, and a new session gets the same assignments', async () => {
   const { session, manifests, assignments } = await connect()
   const before = new Set(session.shelves.values())
   const ended = await own.admin`
@@ -135,7 +135,7 @@ test('an assignment that ends has one page signed again, and a new session gets 
   expect((await connect()).manifests).toMatchObject([{ version, page_hashes }])
 })
 
-test('a burst of new monitors reaches the probe whole, though its pages are spread anew', async () => {
+test('a burst of new monitors reaches the probe completely, although its chunks are redistributed', async () => {
   const { session, assignments } = await connect()
   const stop = await wakeSessions(context, new Map([[session.probe.id, session]]))
   await addMonitors(many)
@@ -144,12 +144,12 @@ test('a burst of new monitors reaches the probe whole, though its pages are spre
   expect(new Set(assignments().map(({ plan }) => plan.monitor_id)).size).toBe(2 * many + 1)
 })
 
-test('orders that could not be read after a reconnect are sent without a further notice', async () => {
+test('assignments that could not be read after a reconnect are sent without another NOTIFY', async () => {
   const { session, assignments } = await connect()
   const before = assignments().length
   await addMonitors(1)
   const runtime = new FakeRuntime()
-  // The listener is back, but the first statement still meets the former primary.
+  // The listener has reconnected, but the first statement still goes to the former primary.
   const system = new Proxy<SqlPool>(context.database.system, {
     apply: vi.fn(Reflect.apply).mockImplementationOnce(() => {
       throw new Error('the database connection was abandoned')
@@ -162,7 +162,7 @@ test('orders that could not be read after a reconnect are sent without a further
   await stop()
 })
 
-test("another customer's job overtakes a backlog, and only probes that know the member learn whose it is", async () => {
+test("another customer's job overtakes a backlog, and only probes that support the field get its customer", async () => {
   const other = await WatchedMonitor.create(own, { regions: ['eu'], probes: [monitor.probe('eu')] })
   const probe_id = monitor.probe('eu').id
   const jobOf = ({ customerId, id }: WatchedMonitor, n: number) => ({
@@ -211,12 +211,12 @@ test('only probes that can send follow-ups get a plan with them', async () => {
   await own.admin`delete from jobs`
 })
 
-test('a page of the longest targets still fits into a frame', async () => {
+test('a chunk of the longest targets still fits into a frame', async () => {
   const [text, host] = ['\u{1f4e7}', `${'h'.repeat(245)}.example`]
   const auth = { user: text.repeat(320), secret: uuidOf(9) }
   const mailbox = { protocol: 'imap', host, port: 993, tls: 'implicit', auth, folder: text.repeat(200) }
   const long = own.admin.json({ kind: 'mailbox', target: { address: `s@${host}`, host, mailbox } })
-  // With 1,000 assignments, pages are at their fullest.
+  // Chunks are fullest at 1,000 assignments.
   await own.admin`
     update assignments set withdrawn_at = now()
     where id in (select id from assignments where withdrawn_at is null offset 1000)`
@@ -227,7 +227,7 @@ test('a page of the longest targets still fits into a frame', async () => {
   expect(assignments().filter(({ plan }) => plan.kind === 'mailbox')).toHaveLength(1000)
 })
 
-test('a probe that sends thousands of frames at once is made to wait, and not cut off', async () => {
+test('a probe that sends thousands of frames at once is throttled, not disconnected', async () => {
   const server = createServer().listen(0, '127.0.0.1')
   await once(server, 'listening')
   const hub = await startHub(context, server)
@@ -245,7 +245,7 @@ test('a probe that sends thousands of frames at once is made to wait, and not cu
   server.close()
 })
 
-test('references that are saved in the dashboard reach a connected probe at once', async () => {
+test('reference servers that are saved in the dashboard reach a connected probe at once', async () => {
   const settings = testSettings({ references: null })
   const server = createServer().listen(0, '127.0.0.1')
   await once(server, 'listening')

@@ -1,4 +1,4 @@
-/** Whatever a mail server says ends up in a committed row, and no record can block a probe's reports. */
+/** Any mail server response ends up in a committed row, and no record can block a probe's reports. */
 
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
@@ -67,7 +67,7 @@ beforeAll(async () => {
 })
 afterAll(() => own.drop())
 
-/** Delivers a frame as probes before 0.3 write it: with its texts as they are. */
+/** Delivers a frame as probes before 0.3 write it, with unsanitized text. */
 const deliver = (frame: object) =>
   receive(context, connection, readProbeFrame(JSON.stringify({ v: 1, ...frame })))
 
@@ -76,7 +76,7 @@ const batchOf = (records: Partial<ResultBatch>): ResultBatch => ({
   ...records,
 })
 
-/** Returns what the acknowledgement refuses. */
+/** Returns the records that the acknowledgement rejects. */
 async function report(records: Partial<ResultBatch>) {
   const id = newId()
   const iat = Math.floor(Date.now() / 1000)
@@ -157,7 +157,7 @@ test('a record that the database rejects is set aside and counted, and the other
   ])
 })
 
-test('a fault of the database itself sets nothing aside: the batch is not acknowledged', async () => {
+test('a failure of the database itself sets nothing aside: the batch is not acknowledged', async () => {
   const before = context.counts.setAside
   await own.admin`alter table control_trips rename to hidden_trips`
   await expect(report({ controls: [monitor.selfCheck(0)] })).rejects.toThrow('control_trips')
@@ -186,7 +186,7 @@ test('any bytes from an SMTP, IMAP or POP3 server end in a committed result', as
   const piece = fc.oneof(
     fc.uint8Array({ maxLength: 30 }).map((bytes) => Buffer.from(bytes)),
     fc.constantFrom('\0', 'a', '\\u0000', '\u202e').map((text) => Buffer.from(text)),
-    // Runs that are long enough to be cut, at an odd or an even place.
+    // Runs that are long enough to be truncated, at an odd or an even offset.
     fc.constantFrom(60, 160, 520).map((count) => Buffer.from('\u{1f4e7}'.repeat(count))),
   )
   const kinds = fc.constantFrom('smtp', 'imap', 'pop3')

@@ -58,9 +58,7 @@ async function enrolled(): Promise<Identity> {
   })
 }
 
-/**
- * Greets with a clock that is so far ahead; the coordinator's frames, and a way to say more in the session.
- */
+/** Connects with a clock that is `aheadMs` ahead. Returns the coordinator's frames and a way to send more. */
 async function meet(identity: Identity, aheadMs: () => number) {
   const heard: CoordinatorFrame[] = []
   const context = {
@@ -108,7 +106,7 @@ const lackOf = async ({ probeId }: Identity) =>
 
 describe('a probe whose clock is', () => {
   test.each([90, 540, 86_400])(
-    '%i s ahead is cut off: log and list of the probes say why',
+    '%i s ahead is disconnected, and the log and the probe list say why',
     async (aheadS) => {
       const probe = await enrolled()
       const { prove } = await meet(probe, () => aheadS * secondMs)
@@ -124,7 +122,7 @@ describe('a probe whose clock is', () => {
     },
   )
 
-  test.each([700, 86_400])('%i s behind is cut off: log and list of the probes say why', async (behindS) => {
+  test.each([700, 86_400])('%i s behind is disconnected, and the log and the probe list say why', async (behindS) => {
     const probe = await enrolled()
     const { prove } = await meet(probe, () => -behindS * secondMs)
     await expect(prove()).rejects.toMatchObject({
@@ -134,20 +132,20 @@ describe('a probe whose clock is', () => {
     expect(Number(await lackOf(probe)) / secondMs).toBeCloseTo(behindS, -1)
     expect(lines.findLast(({ level }) => level === 50)).toMatchObject({
       probe: probe.probeId,
-      // The date of the proof is in whole seconds.
+      // The timestamp in the probe's handshake is in whole seconds.
       behind_s: expect.toSatisfy((seconds: number) => Math.abs(seconds - behindS) <= 2),
       msg: expect.stringContaining('NTP'),
     })
   })
 
-  test.each([-540, -90, 0, 50])('%i s ahead is heard, and may report', async (aheadS) => {
+  test.each([-540, -90, 0, 50])('%i s ahead is accepted, and can report', async (aheadS) => {
     const { prove, report, heard } = await meet(await enrolled(), () => aheadS * secondMs)
     await prove()
     await report()
     expect(heard.map(({ type }) => type)).toContain('ack')
   })
 
-  test('set ahead while a session is open reports no more', async () => {
+  test('set ahead during a session can no longer report', async () => {
     const probe = await enrolled()
     let aheadMs = 0
     const { prove, report } = await meet(probe, () => aheadMs)

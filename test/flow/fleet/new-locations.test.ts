@@ -55,7 +55,7 @@ test('lost messages of two new locations count only once the working one fails t
   expect(await monitor.incidents()).toMatchObject([{ kind: 'down', since_at: monitor.startMs - 700_000 }])
 })
 
-describe('the responder is known to answer', () => {
+describe('the responder is known to reply to', () => {
   const isKnown = async (region: string, named: string[] = []) => {
     const key = { monitor_id: monitor.id, probe_id: monitor.probe(region).id }
     return (await readUnanswered(monitor.sql, [key], named)).length === 0
@@ -72,13 +72,13 @@ describe('the responder is known to answer', () => {
     expect(await isKnown('next')).toBe(expected)
   })
 
-  test('a substitute that was there before the monitor', async () => {
+  test('a substitute that enrolled before the monitor existed', async () => {
     const { id } = await monitor.addProbe('us')
     await api.admin`update probes set enrolled_at = now() - interval '1 day' where id = ${id}`
     expect(await isKnown('us')).toBe(true)
   })
 
-  test('a domain that was named in advance, until only the others get replies', async () => {
+  test('a domain that was configured in advance, until only other locations get replies', async () => {
     await monitor.addProbe('us')
     await take('tests')
     await monitor.report('us', [{ ...lost(700), ...(await monitor.job('us')) }])
@@ -88,7 +88,7 @@ describe('the responder is known to answer', () => {
   })
 })
 
-test('from the responder to update, by a test from each location, to a quorum with the same history', async () => {
+test('the steps lead from updating the responder, via a test from each location, to a quorum with the same history', async () => {
   expect(await steps()).toEqual([])
   for (const region of ['us', 'ap']) await monitor.addProbe(region)
   const missing_domains = ['ap.probe.example', 'us.probe.example']
@@ -124,7 +124,7 @@ test('from the responder to update, by a test from each location, to a quorum wi
 test.each([
   ['in the same region', "region = 'eu'", 1],
   ['without a return address', `health = '{"abilities": {"return_mail": false, "relay": null}}'`, 0],
-])('a probe %s brings no quorum', async (_, change, responders) => {
+])('a probe %s does not enable a quorum', async (_, change, responders) => {
   const { id } = await monitor.addProbe('us')
   await api.admin`update probes set ${api.admin.unsafe(change)} where id = ${id}`
   expect(await steps()).toHaveLength(responders)
@@ -133,7 +133,7 @@ test.each([
   expect([await steps(), await take('quorum')]).toEqual([[], []])
 })
 
-test("a probe's DKIM record is shown apart from those that it needs, in strings that fit into DNS", async () => {
+test("a probe's DKIM record is shown separately from the required ones, in strings that fit into DNS", async () => {
   const { id } = monitor.probe('eu')
   const shown = async (query = '') => (await api.operator('GET', `/v1/probes/${id}/dns${query}`)).body.dkim
   expect(await shown()).toBeNull()

@@ -1,4 +1,4 @@
-/** What an operator reads and sets: metrics, the log of an outage of the database, the retention. */
+/** What an operator reads and sets: metrics, the log during a database outage, and retention. */
 
 import { pino } from 'pino'
 import { expect, onTestFinished, test } from 'vitest'
@@ -15,7 +15,7 @@ import { FakeRuntime } from '../../support/fake-runtime.ts'
 import { sendDue } from '../../support/phone-links.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
 
-test('each scrape counts the monitors of its own moment', async () => {
+test('each scrape counts the current monitors', async () => {
   const own = await freshDatabase()
   onTestFinished(() => own.drop())
   const { registry } = createMetrics(
@@ -49,7 +49,7 @@ test('notifications are counted by channel and state, and the older metric count
   ])
 })
 
-test('a database that is away is one line a minute, and hides no other fault', async () => {
+test('an unavailable database logs one line a minute, and hides no other error', async () => {
   const [runtime, lines] = [new FakeRuntime(), [] as string[]]
   const logger = pino(
     { hooks: { logMethod: outageInOneLine(runtime) } },
@@ -68,7 +68,7 @@ test('a database that is away is one line a minute, and hides no other fault', a
   ])
 })
 
-test('the retention is read as people write it, and never so short that roll-ups would lose by it', () => {
+test('the retention accepts common notations, but no value so short that roll-ups would lose data', () => {
   const read = (text: string) => readCoordinatorConfig({ MAILSCOUT_RETENTION_DAYS: text }).retentionDays
   expect(['', ' 30 ', '90d', '14 Days', 'Forever'].map(read)).toEqual([
     null,

@@ -38,7 +38,7 @@ const testSms = async (body: object) => {
   await api.operator('POST', `/v1/sms-tests/${sent.body.id}/answer`, {})
 }
 
-test('a new installation becomes green step by step, as its list says', async () => {
+test('a new installation becomes ready by following its checklist', async () => {
   expect(Object.keys(await open())).toEqual([
     'independent_probes',
     'references',
@@ -87,7 +87,7 @@ test('a new installation becomes green step by step, as its list says', async ()
   await api.admin`update probes set health = null`
 })
 
-test('it is the operator that is told, also by the metrics', async () => {
+test('readiness is only for the operator, and is also in the metrics', async () => {
   expect((await (await api.customer('Beta')).ask('GET', '/v1/readiness')).status).toBe(403)
   const secretKeys = secretKeysOf('any key')
   const context = {
@@ -106,7 +106,7 @@ test('it is the operator that is told, also by the metrics', async () => {
   expect(text).toContain('mailscout_unready{item="settings"} 0')
 })
 
-test('a probe outside the return domains that were named is told with the monitors it tests', async () => {
+test('a probe outside the configured return domains is reported with the monitors it tests', async () => {
   const probe = await addProbe(api.admin, 'sa')
   const gamma = await api.customer('Gamma')
   const { body: monitor } = await gamma.ask('POST', '/v1/monitors', {
@@ -130,7 +130,7 @@ test('a probe outside the return domains that were named is told with the monito
   })
 })
 
-test('ten thousand monitors, each with its own policy and phone, are one line', async () => {
+test('ten thousand monitors, each with its own policy and phone, produce one line', async () => {
   const { id: customer } = await api.customer('Large')
   await api.admin.begin(async (sql) => {
     await sql`insert into contacts (customer_id, id, name) select ${customer}, gen_random_uuid(), 'C' || n

@@ -35,7 +35,7 @@ test('an outage is confirmed although the tests between its failures are skipped
   expect(await monitor.incidents()).toMatchObject([{ kind: 'down' }])
 })
 
-test('a monitor that comes and goes at the cap causes one alert, which names the cap', async () => {
+test('a monitor that flaps at the cap causes one alert, which names the cap', async () => {
   const monitor = await behindRelay()
   expect(await readinessItem()).toBeUndefined()
   await api.admin`update assignments set assigned_at = now() - interval '1 day'`

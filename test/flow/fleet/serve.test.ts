@@ -121,7 +121,7 @@ test('a second probe on the folder of a running one is refused', async () => {
   )
 })
 
-test('a network that is allowed for monitors stays closed to webhooks', async () => {
+test('a network that is allowed for monitors stays blocked for webhooks', async () => {
   const change = { public_url: 'Scout.example/#/settings', monitored_networks: ['127.0.0.0/8'] }
   await served.ask('PATCH', '/v1/settings', change)
   expect((await served.ask('GET', '/session')).body).toMatchObject({
@@ -161,7 +161,7 @@ test.skipIf(certificate === undefined || whyNoDovecot())(
 
     expect((await put({})).body).toMatchObject({ ok: true, steps: { length: 3 } })
     await eventually(ofProbe).toMatchObject({ state: 'connected', return_address: account.address })
-    // The checks run in a thread of the probe's thread.
+    // The checks run in a thread started by the probe's thread.
     const target = { address: 'scout@acme.example' }
     await served.ask('POST', '/v1/monitors', { customer_id, name: 'Mail', kind: 'roundtrip', target })
     await eventually('/domains').toMatchObject({ data: [{ checked_at: expect.any(String) }] })

@@ -18,7 +18,7 @@ const { open, close, customerId, holding } = stage
 const windowMs = 300_000
 const look = () => lockFleet(stage.sql, windowMs)
 
-test('counts the mail domains whose outage was opened of late and is not over', async () => {
+test('counts the mail domains with a recently opened, ongoing outage', async () => {
   const before = (await look()).fleet.failing
   await open('unconfirmed')
   expect((await look()).fleet.failing).toBe(before)
@@ -31,7 +31,7 @@ test('counts the mail domains whose outage was opened of late and is not over', 
   expect((await look()).fleet.failing).toBe(before)
 })
 
-test('does not count an outage that maintenance holds', async () => {
+test('does not count an outage in maintenance', async () => {
   const before = (await look()).fleet.failing
   const id = await open()
   expect((await look()).fleet.failing).toBe(before + 1)
@@ -39,7 +39,7 @@ test('does not count an outage that maintenance holds', async () => {
   expect((await look()).fleet.failing).toBe(before)
 })
 
-test('counts an outage from when it was decided, also where nobody could confirm it before', async () => {
+test('counts an outage from its confirmation, even if it was unconfirmed before', async () => {
   const before = (await look()).fleet.failing
   const old = await open('down', windowMs + 1000)
   expect((await look()).fleet.failing).toBe(before)
@@ -58,7 +58,7 @@ test('counts an outage from when it was decided, also where nobody could confirm
   expect((await look()).fleet.failing).toBe(before + 1)
 })
 
-test('counts an outage that was over before we heard of it', async () => {
+test('counts an outage that ended before it was reported', async () => {
   const before = (await look()).fleet.failing
   const past = await open()
   const [{ opened_at } = {}] = await stage.monitor.incidents()
@@ -66,7 +66,7 @@ test('counts an outage that was over before we heard of it', async () => {
   expect((await look()).fleet.failing).toBe(before + 1)
 })
 
-test('counts what cannot be judged, unless maintenance holds it, it is over or it is judged', async () => {
+test('counts unconfirmed incidents, unless they are in maintenance, closed or confirmed', async () => {
   const unevaluated = async () => (await lockMonitoringOutage(stage.sql)).unjudged
   const before = await unevaluated()
   const id = await open('unconfirmed')
@@ -90,7 +90,7 @@ test('counts what cannot be judged, unless maintenance holds it, it is over or i
   expect(await unevaluated()).toBe(before)
 })
 
-test('has one blind spell, which one transaction after the other sees', async () => {
+test('has one monitoring outage state, which transactions access serially', async () => {
   const times = { since_ms: 1, told_ms: 2, round: 3 }
   const spell = { customer_id: customerId(), incident_id: newId(), code: 'K7QX', ...times }
   const saving = await holding(async (sql) => {
@@ -104,7 +104,7 @@ test('has one blind spell, which one transaction after the other sees', async ()
   expect((await lockMonitoringOutage(stage.sql)).spell).toBeNull()
 })
 
-test('has one guard, which one transaction after the other sees', async () => {
+test('has one mass-outage hold state, which transactions access serially', async () => {
   const guard = { since_ms: await stage.nowMs(), seen_ms: await stage.nowMs() }
   const saving = await holding(async (sql) => {
     await saveMassOutageHold(sql, guard, (await lockFleet(sql, windowMs)).fleet)

@@ -1,4 +1,4 @@
-/** The legs of a monitor's mails over HTTP, from results and late returns as probes hand them in. */
+/** A monitor's delivery and return times in the API, from the results and late replies that probes report. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { isoTime } from '../../../common/durations.ts'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
@@ -30,7 +30,10 @@ async function newMonitor(): Promise<{ id: string; customer_id: string }> {
   return body
 }
 
-/** A mail that was `outMs` on its way out and `returnMs` back, stamped by a clock that is `aheadMs` ahead. */
+/**
+ * Adds a test with delivery time `outMs` and return time `returnMs`. The responder's clock is `aheadMs`
+ * ahead.
+ */
 async function addRun(
   monitor: { id: string; customer_id: string },
   run: {
@@ -88,7 +91,7 @@ async function addRun(
   return id
 }
 
-test('the offset with its bound, the legs of the mails that were held, and a notice', async () => {
+test('returns the clock offset with its error, the delivery and return times of delayed messages, and a remark', async () => {
   const monitor = await newMonitor()
   await addRun(monitor, { minutesAgo: 90, outMs: 400, returnMs: 600, aheadMs: 94_000 })
   const out = await addRun(monitor, { minutesAgo: 60, outMs: 90_000, returnMs: 700, aheadMs: 94_000 })
@@ -126,7 +129,7 @@ test('the offset with its bound, the legs of the mails that were held, and a not
   expect((await ask('GET', `/v1/monitors/${monitor.id}/legs?limit=2`)).body.data).toHaveLength(2)
 })
 
-test('a clock that was set: its step, and only what came after', async () => {
+test('after a clock step, returns the step and only later tests', async () => {
   const monitor = await newMonitor()
   await addRun(monitor, { minutesAgo: 90, outMs: 400, returnMs: 600 })
   await addRun(monitor, { minutesAgo: 60, outMs: 400, returnMs: 600, aheadMs: -20_000 })
@@ -138,7 +141,7 @@ test('a clock that was set: its step, and only what came after', async () => {
   expect(body.notice).toBeNull()
 })
 
-test('a probe that knows nothing of its own clock is said to be assumed right', async () => {
+test("the response says that a probe's clock is assumed correct if its error is unknown", async () => {
   const monitor = await newMonitor()
   await addRun(monitor, {
     minutesAgo: 5,
@@ -150,7 +153,7 @@ test('a probe that knows nothing of its own clock is said to be assumed right', 
   expect(body).toMatchObject({ state: 'unknown', runs: 1, error_assumed: true })
 })
 
-test('nothing stamped in a day says nothing', async () => {
+test('returns no data without a responder timestamp in the last day', async () => {
   const monitor = await newMonitor()
   await addRun(monitor, { minutesAgo: 25 * 60, outMs: 400, returnMs: 600 })
   await addRun(monitor, {
@@ -174,7 +177,7 @@ test('nothing stamped in a day says nothing', async () => {
   })
 })
 
-test('another customer, a monitor that is none, and a time that is none', async () => {
+test('another customer, an invalid time and an unknown parameter are rejected', async () => {
   const monitor = await newMonitor()
   const other = await api.customer('other')
   expect((await other.ask('GET', `/v1/monitors/${monitor.id}/legs`)).status).toBe(404)
@@ -184,7 +187,7 @@ test('another customer, a monitor that is none, and a time that is none', async 
 })
 
 test.each([{ mailbox_wait_ms: 100 }, { responder_version: 'sh' }])(
-  'stamps in whole seconds are not taken for a clock that was set: %j',
+  'timestamps in whole seconds are not mistaken for a clock step: %j',
   async (detail) => {
     const monitor = await newMonitor()
     for (const agoMs of [60_000, 120_333, 180_667]) {
@@ -198,7 +201,7 @@ test.each([{ mailbox_wait_ms: 100 }, { responder_version: 'sh' }])(
   },
 )
 
-test('a result has its hops with their delays, and not again in its detail', async () => {
+test('a result has its hops with their delays, and does not repeat them in its detail', async () => {
   const monitor = await newMonitor()
   const hop = { leg: 'out', from: null, by: 'mx.acme.example', protocol: 'ESMTP' } as const
   const hops = [0, 90_000, 88_000].map((at) => ({ ...hop, at }))

@@ -67,7 +67,7 @@ test('incidents are found by kind, time, acknowledgement, name and code', async 
     expect((await get(`incidents?${query}`)).data, query).toEqual([])
 })
 
-test('a preview says what the change then gives', async () => {
+test('a preview matches the result of the actual change', async () => {
   const { id, customerId, policyId } = await WatchedMonitor.create(api, { steps: [{ after_s: 90 }] })
   const path = `monitors/preview?customer_id=${customerId}&kind=roundtrip&escalation_policy_id=${policyId}`
   const change = async (body: object) => (await api.operator('PATCH', `/v1/monitors/${id}`, body)).body
@@ -80,7 +80,7 @@ test('a preview says what the change then gives', async () => {
   })
 })
 
-test('only its own probe says how far a test is, and only until there is a result', async () => {
+test("only the testing probe can report a test's progress, and only until there is a result", async () => {
   const monitor = await WatchedMonitor.create(api)
   await api.operator('POST', `/v1/monitors/${monitor.id}/test`)
   const job = await monitor.job('eu')

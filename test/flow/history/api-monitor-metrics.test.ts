@@ -1,4 +1,4 @@
-/** A customer's monitors as his own Prometheus reads them. */
+/** The monitor metrics that a customer's own Prometheus scrapes. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { dayMs } from '../../../common/durations.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
@@ -29,7 +29,7 @@ const numberIn = (text: string, name: string, ...labels: string[]): number => {
   return Number(lines[0]?.split(' ').at(-1))
 }
 
-test('tell how each monitor stands, by region, and when its certificate ends', async () => {
+test("show each monitor's status by region, and when its certificate expires", async () => {
   const certificate = (leftDays: number) => ({
     subject: 'mail.acme.example',
     issuer: 'R11',
@@ -68,7 +68,7 @@ test('tell how each monitor stands, by region, and when its certificate ends', a
   expect(days).toBeCloseTo(12.5, 1)
 })
 
-test("a customer's key sees its own monitors, and so does one that may only read", async () => {
+test("a customer's key sees its own monitors, and so does a read-only key", async () => {
   const other = await api.customer('Other')
   await other.ask('POST', '/v1/monitors', {
     name: 'Theirs',

@@ -80,7 +80,7 @@ test.each([1n, 2n])('any accepted result reads back equal (seed %i)', async (see
   expect((await counts(monitor))?.compact).toBeGreaterThan(500)
 })
 
-test('a server that says something else every time has one shape', async () => {
+test('a server whose response differs every time needs only one shape', async () => {
   const [random, monitor] = [new Random(3n), newMonitor()]
   for (let batch = 0; batch < 5; batch++) {
     const detail = () => ({ server_words: random.next().toString(36), mailbox_wait_ms: random.next() })
@@ -107,7 +107,7 @@ test('a shape that was rolled back is stored again', async () => {
   expect(await counts(monitor)).toEqual({ full: 0, compact: 1, shapes: 1 })
 })
 
-test('a test counts once, whichever form it takes and however many store it at once', async () => {
+test('a test counts once, in either form and with any number of concurrent writers', async () => {
   const monitor = newMonitor()
   const passes = Array.from({ length: 50 }, () => pass(monitor))
   const failures = passes.map((result) => ({ ...result, outcome: 'timeout' as const }))
@@ -136,14 +136,14 @@ test('a result whose shape has the id of another is stored in full', async () =>
   expect((await read(monitor)).map(({ detail }) => detail.mx)).toEqual(['second', 'first'])
 })
 
-test.each([-400, -8, 400])('a result of a week without a table is stored in full (%i days)', async (days) => {
+test.each([-400, -8, 400])('a result in a week without a table is stored in full (%i days)', async (days) => {
   const [monitor, atMs] = [newMonitor(), Date.now() + days * dayMs]
   const id = uuidv7({ ...systemRuntime, wallMs: () => atMs })
   await store([pass(monitor, { ...passedTest(monitor.id, 0, atMs), id })])
   expect(await counts(monitor)).toEqual({ full: 1, compact: 0, shapes: 0 })
 })
 
-test.each(['\0', '\ud83d'])('text that cannot be read is refused when it is written (%j)', async (text) => {
+test.each(['\0', '\ud83d'])('text that could not be read back is rejected on write (%j)', async (text) => {
   const monitor = newMonitor()
   await store([pass(monitor, { detail: { server_words: 'ok' } })])
   for (const detail of [{ server_words: text }, { server_words: 'ok', reason: text }])
@@ -176,7 +176,7 @@ test('the newest results are found without reading the others', async () => {
   expect(Math.max(...rowsRead)).toBe(60)
 })
 
-test('a batch reads no other results, also with plans from when the tables were empty', async () => {
+test('a batch reads no other results, even with plans from when the tables were empty', async () => {
   await own.admin`truncate full_results, compact_results, result_shapes`
   await own.admin`analyze full_results, compact_results, result_shapes`
   const { customer_id } = newMonitor()
@@ -199,7 +199,7 @@ test('a batch reads no other results, also with plans from when the tables were 
   })
 })
 
-test('the use of the disk is read for this week and the next', async () => {
+test('disk usage is read for this week and the next', async () => {
   const directory = temporaryDirectory()
   mkdirSync(join(directory.path, 'postgres'))
   const use = await readDiskUse(own.database.system, { dataDir: directory.path, retentionDays: null })

@@ -1,4 +1,4 @@
-/** Results of 0.2 beside compact ones: the upgrade, a restore, and their end. One story, in order. */
+/** Results from 0.2 alongside compact ones: upgrade, restore and expiry. The tests run in order. */
 import { cpSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
@@ -87,7 +87,7 @@ test('both forms are rolled up', async () => {
   expect(await own.admin`select histograms from rollups`).toEqual([{ histograms: { [id]: { 'ok 79': 2 } } }])
 })
 
-test('a batch that waits for a week to be dropped does not stand in its way', async () => {
+test('a batch that waits for a week to be dropped does not block the drop', async () => {
   const { admin, database } = own
   const { waiting } = await admin.begin(async (sql) => {
     await sql`lock table only full_results`
@@ -107,7 +107,7 @@ test('both forms are restored', async () => {
   await target.drop()
 })
 
-/** No old week takes compact results, so one is made by moving those of last week back by four more. */
+/** Old weeks accept no compact results, so this moves last week's results back by four more weeks. */
 async function ageLastWeek(sql: Sql): Promise<void> {
   const [by, isOld] = [sql`interval '4 weeks'`, sql`started_at < now() - interval '6 days'`]
   await sql`select add_result_week(${evidence.started_at}::timestamptz - ${by})`
@@ -120,7 +120,7 @@ async function ageLastWeek(sql: Sql): Promise<void> {
     where ${isOld}`
 }
 
-test('shapes and late returns go with their week, and the evidence of an incident stays whole', async () => {
+test("shapes and late replies are dropped with their week, and an incident's evidence stays complete", async () => {
   const { admin, database } = own
   await ageLastWeek(admin)
   const [first, second, lost, kept] = await read(admin)

@@ -1,4 +1,4 @@
-/** Results of the first release through the upgrade, their roll-ups, and their end. One story, in order. */
+/** Results from the first release: upgrade, roll-ups and expiry. The tests run in order. */
 
 import { cpSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
@@ -86,7 +86,7 @@ afterAll(async () => {
   await Promise.all([upgraded.drop(), fresh.drop()])
 })
 
-test('the old table is attached as it is, a wrong clock has its place, and no test counts twice', async () => {
+test('the old table is attached unchanged, results with a wrong clock are stored apart, and no test counts twice', async () => {
   const { system } = upgraded.database
   await addTest(system, daysAgo(2), 1023, first)
   expect(await places(system)).toEqual(['week', 'apart', 'week'])
@@ -104,7 +104,7 @@ test('its results are in the charts before any roll-up is made', async () => {
   })
 })
 
-test('its results are rolled up, and again after one that comes late', async () => {
+test('its results are rolled up, and again after a delayed one arrives', async () => {
   await Promise.all([rollUp(upgraded), rollUp(upgraded)])
   expect(await rollups(upgraded, 'hour')).toEqual([{ 'ok 80': 2 }, { timeout: 1 }])
   const late = { outcome: 'ok', startedMs: daysAgo(2) + hourMs, rttMs: 2047 } as const
@@ -114,18 +114,18 @@ test('its results are rolled up, and again after one that comes late', async () 
   expect(await rollups(upgraded, 'day')).toEqual([{ 'ok 80': 2, 'ok 88': 1, timeout: 1 }])
 })
 
-test('its monitor was changed at some time, so the interval of today makes no gap between them', async () => {
+test('its monitor was changed at some time, so the current interval creates no gaps between its results', async () => {
   const period = { start_ms: daysAgo(2), end_ms: daysAgo(1) }
   const { covered } = await readCoverage(upgraded.database.system, [{ id, customer_id: id }], period)
   expect(within(covered, period)).toEqual([period])
 })
 
-test('only a new installation drops results unasked', async () => {
+test('only a new installation drops results by default', async () => {
   expect(await defaultRetentionDays(upgraded.admin)).toBe(Number.POSITIVE_INFINITY)
   expect(await defaultRetentionDays(fresh.admin)).toBe(90)
 })
 
-test('a week takes over its results, also in a restore', async () => {
+test("a new week's partition takes over its results, also in a restore", async () => {
   const { admin, database } = fresh
   await addTest(admin, daysAgo(100), 1023)
   await addTest(admin, daysAgo(100) + 5 * hourMs, null)
@@ -139,7 +139,7 @@ test('a week takes over its results, also in a restore', async () => {
   await target.drop()
 })
 
-test('an old week goes once it is rolled up, and the evidence of its incident stays', async () => {
+test('an old week is dropped once it is rolled up, and the evidence of its incident stays', async () => {
   const { admin, database } = fresh
   const sinceMs = daysAgo(100) + 5 * hourMs
   await admin`
@@ -166,7 +166,7 @@ test('an old week goes once it is rolled up, and the evidence of its incident st
   ])
 })
 
-test('the time that those tests covered outlasts them, also in a restore', async () => {
+test('the time that dropped tests covered stays observed, also after a restore', async () => {
   const target = await freshDatabase()
   await fresh.admin.begin((from) =>
     target.admin.begin(async (to) => loadSnapshot(to, await openSnapshot(from))),
@@ -179,7 +179,7 @@ test('the time that those tests covered outlasts them, also in a restore', async
   )
 })
 
-test('the program can remove results in no other way', async () => {
+test('the application role cannot remove results in any other way', async () => {
   const { system, asCustomer } = fresh.database
   for (const table of ['full_results', 'compact_results', 'result_shapes'])
     await expect(system`delete from ${system(table)}`).rejects.toThrow('permission denied')
@@ -188,7 +188,7 @@ test('the program can remove results in no other way', async () => {
   await expect(asCustomer(id, (sql) => sql`select drop_result_week(90)`)).rejects.toThrow('all customers')
 })
 
-test('a job goes when no result of it can come any more', async () => {
+test('a job is deleted once no result for it can arrive', async () => {
   for (const days of [7, 9])
     await fresh.admin`insert into jobs values (${id}, ${uuidOf(days)}, ${id}, ${id}, 'open', now(), ${daysAgo(days)})`
   await tidyUp(fresh.database.system)

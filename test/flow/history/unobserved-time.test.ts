@@ -1,4 +1,4 @@
-/** Time in which no probe tested a monitor is neither up nor down, however its past is stored. */
+/** Time in which no probe tested a monitor is neither up nor down, however its history is stored. */
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { dayMs, hourMs, isoTime, minuteMs } from '../../../common/durations.ts'
 import type { Outcome } from '../../../common/wire/results.ts'
@@ -7,7 +7,7 @@ import { startTestApi, type TestApi } from '../../support/api.ts'
 import { addResult } from '../../support/records.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
 
-/** The story's minute 0: ten minutes before the midnight that began yesterday. */
+/** Minute 0 of the scenario: ten minutes before the start of yesterday. */
 const originMs = (Math.floor(Date.now() / dayMs) - 1) * dayMs - 10 * minuteMs
 const at = (minute: number) => originMs + minute * minuteMs
 /** A test covers its interval of a minute, and 10 s of slack. */
@@ -26,7 +26,9 @@ beforeEach(async () => {
   await api.admin`update monitor_states set watched_since = ${originMs - 30 * dayMs}`
 })
 
-/** A test in each of these minutes. Their ids are of today, so they are rolled up as late results. */
+/**
+ * Adds a test in each of these minutes. Their ids are from today, so they are rolled up as delayed results.
+ */
 async function tested(fromMinute: number, toMinute: number, outcome: Outcome = 'ok', region = 'eu') {
   for (let minute = fromMinute; minute <= toMinute; minute++)
     await addResult(api.admin, { id: monitor.id, customer_id: monitor.customerId }, monitor.probe(region), {
@@ -54,7 +56,7 @@ async function switchedOffForSixMinutes(): Promise<void> {
 }
 const sixMinutes = { from: coveredUntil(7), to: isoTime(at(14)) }
 
-test('six minutes without any test are unobserved, also when only roll-ups are left', async () => {
+test('six minutes without any test are unobserved, even when only roll-ups are left', async () => {
   await switchedOffForSixMinutes()
   const isUnobserved = async () => {
     expect(await get('availability')).toMatchObject({ observed_s: 850, unobserved_s: 350, outages: 0 })
@@ -82,7 +84,7 @@ test('time that one probe covered and reported later becomes observed', async ()
   expect(await get('history')).toMatchObject({ gaps: [], untested: [] })
 })
 
-test('tests that were not run observe nothing', async () => {
+test('tests that were not run do not count as observed time', async () => {
   await switchedOffForSixMinutes()
   await tested(8, 13, 'not_run')
   expect(await get('availability')).toMatchObject({ unobserved_s: 350 })
@@ -110,7 +112,7 @@ test('a pause stays a pause, and the wait for the first test after it is observe
   expect((await get('history')).gaps).toMatchObject([{ reason: 'paused' }])
 })
 
-test('of roll-ups from before the upgrade, only days without any result are unobserved', async () => {
+test('in roll-ups from before the upgrade, only days without any result are unobserved', async () => {
   await tested(-3 * 1440, -3 * 1440)
   await switchedOffForSixMinutes()
   await rollUp()

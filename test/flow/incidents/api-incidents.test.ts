@@ -1,4 +1,4 @@
-/** What people see of a monitor and do about an incident. */
+/** Monitor status and incident actions in the API. */
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { hourMs, isoTime } from '../../../common/durations.ts'
@@ -54,7 +54,7 @@ const prove = (probeId: string, domain: string, startedMs: number) =>
     },
   ])
 
-test('a monitor shows the newest verdict of each of its vantages', async () => {
+test('a monitor shows the newest verdict from each of its locations', async () => {
   const monitor = await newMonitor()
   const nowMs = await api.database.nowMs()
   const [ap, eu, us] = probes as [(typeof probes)[0], (typeof probes)[0], (typeof probes)[0]]
@@ -94,7 +94,7 @@ test('a monitor shows the newest verdict of each of its vantages', async () => {
   ])
 })
 
-test('a proof from the same mail system is no proof, and an old verdict is none', async () => {
+test('a reply from the same mail system does not show that a probe is healthy, and an old verdict is stale', async () => {
   const probe = await addProbe(api.admin, 'na')
   const monitor = await newMonitor([probe])
   const nowMs = await api.database.nowMs()
@@ -129,7 +129,7 @@ const tripTo = (probeId: string, reference: string, outcome: 'ok' | 'timeout') =
   ])
 }
 
-test('a monitor shows within what time an outage is told of: by its contract, and with the vantages that are well now', async () => {
+test('a monitor shows its maximum time to alert, as configured and with the currently healthy locations', async () => {
   const monitor = await newMonitor([])
   const nowMs = await api.database.nowMs()
   const seats = [
@@ -147,7 +147,7 @@ test('a monitor shows within what time an outage is told of: by its contract, an
     const { body } = await ask('GET', `/v1/monitors/${monitor.id}`)
     return [body.detection_bound_s, body.detection_bound_now_s, ...body.detection_bound_lacks]
   }
-  // Nobody is paged before the first mail has come back, or without a policy.
+  // Nobody is alerted before the first reply, or without a policy.
   expect(await bounds()).toEqual([1660, null, 'policy', 'return'])
   await api.admin`update monitor_states set decision = 'up' where monitor_id = ${monitor.id}`
   await withPolicy(monitor, [{ after_s: 0 }])
@@ -157,8 +157,8 @@ test('a monitor shows within what time an outage is told of: by its contract, an
   expect(await bounds()).toEqual([1660, 1720])
   await api.admin`update probes set clock_offset_ms = 12.5 where id = ${sa.id}`
   expect(await bounds()).toEqual([1660, 1660])
-  // One lost mail is no proof that a reference is gone; two are, and without it two of three cannot prove
-  // their health.
+  // A reference server counts as down after two lost messages, not one. Without it, two of the three probes
+  // cannot show that they are healthy.
   for (const probe of [ca, india]) await tripTo(probe.id, 'scout@reference.example', 'timeout')
   expect(await bounds()).toEqual([1660, 1660])
   for (const probe of [ca, india]) await tripTo(probe.id, 'scout@reference.example', 'timeout')
@@ -173,7 +173,7 @@ test('a monitor shows within what time an outage is told of: by its contract, an
   expect(await bounds()).toEqual([2260, null, 'vantages'])
 })
 
-test('a first greylisting does not speak against the monitor, a later deferral does', async () => {
+test('initial greylisting does not count against the monitor, but a later deferral does', async () => {
   const probe = await addProbe(api.admin, 'oc')
   const monitor = await newMonitor([probe])
   const nowMs = await api.database.nowMs()
@@ -185,7 +185,7 @@ test('a first greylisting does not speak against the monitor, a later deferral d
   expect(await verdict()).toMatchObject({ verdict: 'fail', reason: 'failed' })
 })
 
-test('results come newest first over all vantages, in pages, with the late return where there is one', async () => {
+test('results from all locations are paginated newest first, with any late reply', async () => {
   const monitor = await newMonitor()
   const startMs = Date.parse('2026-11-23T10:00:00.000Z')
   const ids: string[] = []
@@ -231,7 +231,7 @@ test('results come newest first over all vantages, in pages, with the late retur
   expect(since.body.data).toHaveLength(3)
 })
 
-test('test now orders one job from every vantage, and not endlessly', async () => {
+test('test now creates one job per location, and is rate-limited', async () => {
   const monitor = await newMonitor()
   const { status, body } = await ask('POST', `/v1/monitors/${monitor.id}/test`)
   expect(status).toBe(202)
@@ -253,7 +253,7 @@ test('test now orders one job from every vantage, and not endlessly', async () =
   expect(await ask('POST', `/v1/monitors/${unassigned.id}/test`, {})).toMatchObject({ status: 409 })
 })
 
-test('an incident is read with its story and its pages', async () => {
+test('an incident is returned with its events and notifications', async () => {
   const monitor = await newMonitor()
   const incident = await addIncident(api.admin, monitor, probes[1]?.id ?? '', 'K7QX')
   const { body } = await ask('GET', `/v1/incidents/${incident.id}`)
@@ -298,7 +298,7 @@ test('an acknowledgement stops the escalation, once', async () => {
   expect([row?.acknowledged_by, row?.progress.next]).toEqual([first.body.acknowledged_by, undefined])
 })
 
-test('an incident is resolved by hand, once, and its waiting pages are dropped', async () => {
+test('an incident is resolved manually, once, and its pending notifications are cancelled', async () => {
   const monitor = await newMonitor()
   const incident = await addIncident(api.admin, monitor, probes[1]?.id ?? '', 'RES2')
   const first = await ask('POST', `/v1/incidents/${incident.id}/resolve`, {})
@@ -317,10 +317,10 @@ test('an incident is resolved by hand, once, and its waiting pages are dropped',
   expect(late).toMatchObject({ status: 200, body: { acknowledged_at: null } })
 })
 
-test('deleting a monitor ends also the incident that opens at the very moment', async () => {
+test('deleting a monitor also ends an incident that opens concurrently', async () => {
   const monitor = await newMonitor()
   const deletion = Promise.withResolvers<{ status: number }>()
-  // As in a judgement, the state is locked from its first read to the commit.
+  // As in an evaluation, the state is locked from its first read to the commit.
   const incident = await api.admin.begin(async (sql) => {
     await sql`select from monitor_states where monitor_id = ${monitor.id} for update`
     ask('DELETE', `/v1/monitors/${monitor.id}`).then(deletion.resolve, deletion.reject)
@@ -344,7 +344,7 @@ test('deleting a monitor ends its incident', async () => {
   expect((await ask('GET', `/v1/pages/${incident.pageId}`)).body.state).toBe('cancelled')
 })
 
-test('a monitor says since when mail is back whose all-clear waits, and when the incident closes, as the SMS did', async () => {
+test('a recovering monitor shows since when tests pass and when the incident closes, matching the SMS', async () => {
   const monitor = await WatchedMonitor.create(api)
   const recovery = async () => (await api.operator('GET', `/v1/monitors/${monitor.id}`)).body.recovery
   const heard = () => api.admin`update pages set state = 'accepted' where customer_id = ${monitor.customerId}`
@@ -354,8 +354,8 @@ test('a monitor says since when mail is back whose all-clear waits, and when the
   expect(await recovery()).toBeNull()
   await monitor.recover()
   expect(await recovery()).toBeNull()
-  // The third notice within the hour: it stays open until mail has stayed, and until there is room for a
-  // fourth.
+  // This is the third notification within an hour, so the incident stays open until tests keep passing and
+  // the flapping limit allows a fourth.
   const proved = { controls: [monitor.selfCheck(-300)] }
   await monitor.report('eu', [{ outcome: 'timeout', agoS: -200, ...told }], proved)
   await monitor.judge()

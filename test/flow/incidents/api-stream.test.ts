@@ -1,4 +1,4 @@
-/** The event stream over a real connection: it tells of changes, and only those who may see them. */
+/** The event stream over a real connection: it reports changes, and only to clients that may see them. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { announce } from '../../../coordinator/store/db/announce.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
@@ -14,7 +14,7 @@ afterAll(() => api.stop())
 
 type Event = { event: string; data: { id: string } & Record<string, unknown> }
 
-/** Reads events as they come; `until` resolves with the first that fits. */
+/** Reads events as they arrive. `until` resolves with the first match. */
 async function openStream(key: string) {
   const abort = new AbortController()
   const response = await fetch(`${base}/v1/stream`, {
@@ -54,7 +54,7 @@ async function openStream(key: string) {
   }
 }
 
-test('changes are told as the resource is given elsewhere, each to those who may see it', async () => {
+test("changes are sent in the resource's usual format, and only to clients that may see them", async () => {
   const acme = await api.customer('Acme')
   const other = await api.customer('Other')
   const probe = await addProbe(api.admin, 'eu')
@@ -113,7 +113,7 @@ test('changes are told as the resource is given elsewhere, each to those who may
   for (const stream of [operators, acmes, others]) stream.close()
 })
 
-test('a burst about one monitor is told once', async () => {
+test('a burst of changes to one monitor is sent once', async () => {
   const acme = await api.customer('Busy')
   const stream = await openStream(acme.key)
   const { body: monitor } = await acme.ask('POST', '/v1/monitors', {
@@ -147,7 +147,7 @@ test('without a key there is no stream', async () => {
   expect(status).toBe(401)
 })
 
-test('after a lost connection to the database the streams end, so that nobody misses what was said meanwhile', async () => {
+test('streams end after a lost database connection, so that no client silently misses changes', async () => {
   const stream = await openStream(api.operatorKey)
   await api.admin`select pg_terminate_backend(pid) from pg_stat_activity
     where datname = current_database() and query ilike 'listen%'`

@@ -53,7 +53,7 @@ test.each([
 test.each([
   ['awaits its self-check', stopped],
   ['could not be run', { outcome: 'not_run' }],
-] as const)('a proven failure stands while a newer test %s', async (_, newer) => {
+] as const)('a failure from a healthy probe still counts while a newer test %s', async (_, newer) => {
   const monitor = await WatchedMonitor.create(api, { settings: imapAt('acme') })
   for (const region of regions) {
     const tests = [...outage(stopped), { ...newer, agoS: 5, tookS: 1, cause: 'open' } as const]
@@ -90,7 +90,7 @@ test.each([
   )
 })
 
-test('locations that never reached a port do not vouch for each other', async () => {
+test("locations that never reached a port are no evidence of each other's health", async () => {
   const first = await WatchedMonitor.create(api, { settings: imapAt('acme') })
   const probes = regions.map((region) => first.probe(region))
   const second = await WatchedMonitor.create(api, { probes, settings: imapAt('bolt') })

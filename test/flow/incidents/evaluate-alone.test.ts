@@ -1,4 +1,6 @@
-/** Monitors with a single probe: what the customer is told when no other location can confirm an outage. */
+/**
+ * Monitors with a single probe: which alert the customer gets when no other location can confirm an outage.
+ */
 
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
@@ -51,7 +53,7 @@ test('one probe for a quorum of two: MAYBE DOWN after the second failure', async
   expect(await toCustomer(monitor)).toEqual([expect.stringMatching(/^MAYBE DOWN .*no connection to mx/)])
 })
 
-test('also where the incident about the missing locations was open before, and it counts from the outage', async () => {
+test('also if an incident about missing locations was already open, and it counts from the start of the outage', async () => {
   const monitor = await alone({ vantages: 3, quorum: 2 })
   await own.admin`update assignments set assigned_at = now() - interval '1 day'`
   await tell(monitor, 'eu', { outcome: 'slow', agoS: 900 })
@@ -61,13 +63,13 @@ test('also where the incident about the missing locations was open before, and i
   expect(await monitor.incidents()).toMatchObject([{ since_at: monitor.startMs - 200_000 }])
 })
 
-test('a quorum of one without a reference: a plain DOWN', async () => {
+test('a quorum of one without a reference server: a plain DOWN', async () => {
   const monitor = await alone()
   await failsTwice(monitor, stopped)
   expect(await toCustomer(monitor)).toEqual([expect.stringMatching(/^DOWN .*no connection to mx/)])
 })
 
-test('but not while the probe reaches no other mail system either', async () => {
+test('no plain DOWN while the probe cannot reach any other mail system either', async () => {
   const monitor = await alone()
   const other = await alone({ target: { address: 'scout@other.example' } }, monitor)
   await tell(other, 'eu', { outcome: 'unreachable', detail: { stage: 'connect' }, agoS: 2 })
@@ -75,7 +77,7 @@ test('but not while the probe reaches no other mail system either', async () => 
   expect((await monitor.state()).decision).toBe('suspected')
 })
 
-test("nor for a lost message while the probe's inbox is out of order", async () => {
+test("no plain DOWN for a lost message while the probe's inbox is broken", async () => {
   const monitor = await alone()
   await own.admin`update probes set health = '{"inbox_ok": false}'`
   await failsTwice(monitor, { outcome: 'timeout' })
@@ -94,7 +96,7 @@ test.each([
   ['ok', 'up', []],
   ['blocked', 'down', [expect.stringMatching(/^DOWN .*all our locations are rejected: 554/)]],
 ] as const)(
-  'a spare probe is asked, and where its test is %s the monitor is %s',
+  'a spare probe is asked, and if its test is %s the monitor is %s',
   async (outcome, decision, sent) => {
     const monitor = await alone()
     await monitor.addProbe('sa')

@@ -47,12 +47,12 @@ async function afterBacklog(
   )
 }
 
-test('an outage that lies more than 60 tests back is an incident', async () => {
+test('an outage more than 60 tests ago is an incident', async () => {
   expect(await afterBacklog(150, [[10, 41]])).toEqual([[10, 41]])
 })
 
 test.each([false, true])(
-  'so is each outage of two days (evaluated batch by batch: %s)',
+  'each outage in a two-day backlog is an incident (evaluated batch by batch: %s)',
   async (evaluateEachBatch) => {
     const outages: [number, number][] = [
       [10, 20],
@@ -63,10 +63,10 @@ test.each([false, true])(
   },
 )
 
-test('rejections that did not last are none', async () => {
+test('brief rejections are not an incident', async () => {
   expect(await afterBacklog(150, [[10, 12]])).toEqual([])
 })
 
-test('results that arrived in time are evaluated whole too, if the evaluation was stalled', async () => {
+test('results that arrived in time are also all evaluated after the evaluation was stalled', async () => {
   expect(await afterBacklog(150, [[10, 41]], { wasStalled: true })).toEqual([[10, 41]])
 })

@@ -1,6 +1,6 @@
 /**
- * A mail server refuses our address by policy. That is no outage and nobody is paged, but a notice with the
- * server's words stays until a mail passes.
+ * A mail server rejects a probe's address by policy. This is not an outage and alerts nobody, but a warning
+ * with the server's response stays until a test passes.
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { readBacklog } from '../../../coordinator/store/fleet/backlog.ts'
@@ -42,7 +42,7 @@ async function notices() {
   return (await api.operator('GET', `/v1/monitors/${monitor.id}`)).body.notices
 }
 
-describe('vantages that say nothing', () => {
+describe('locations without usable results', () => {
   /** Coordinator and assignments are a day old, and all regions last passed that long ago. */
   const passed = async (agoS: number): Promise<void> => {
     await api.admin`update assignments set assigned_at = now() - interval '1 day'
@@ -54,13 +54,13 @@ describe('vantages that say nothing', () => {
     await monitor.judge()
     return `${(await monitor.state()).decision}, ${(await monitor.pages()).length} pages`
   }
-  test('are silent when no mail has passed for two periods, the timeout and a minute, and not before', async () => {
+  test('count as silent after no test has passed for two intervals, the timeout and a minute, and not before', async () => {
     await passed(7700)
     for (const region of ['eu', 'us']) await monitor.report(region, [other('not_run', 10)])
     expect(await evaluated()).toBe('up, 0 pages')
   })
 
-  test('are silent then: the operator is told why, and the customer nothing', async () => {
+  test('once silent, alert the operator with the reason, and not the customer', async () => {
     await passed(8000)
     // One location still passes, so the rejections are about the addresses of the others.
     for (const region of ['eu', 'us']) await monitor.report(region, [blocked(7900), blocked(10)])
@@ -71,7 +71,7 @@ describe('vantages that say nothing', () => {
     expect(notification?.text).toMatch(/our probe is blocked: 554 5\.7\.1 Client host .* blocked using zen/)
   })
 
-  test('and fewer witnesses than the quorum: the operator is told who is left, and what to do', async () => {
+  test('with fewer independent locations than the quorum, the operator is told which are left and what to do', async () => {
     await passed(1500)
     await api.admin`
       update assignments set withdrawn_at = now()
@@ -82,7 +82,7 @@ describe('vantages that say nothing', () => {
     )
   })
 
-  test('a shorter period finds nobody silent before it has been assigned', async () => {
+  test('a shorter interval makes no location silent until it has been assigned', async () => {
     await passed(1500)
     await api.admin`update monitors set period_s = 300, timeout_s = 60, generation = generation + 1
       where id = ${monitor.id}`
@@ -92,7 +92,7 @@ describe('vantages that say nothing', () => {
   })
 })
 
-test('a server that rejects all locations is down, and the customer is told so', async () => {
+test('a server that rejects all locations is down, and the customer is alerted', async () => {
   for (const region of ['eu', 'us', 'ap']) await tell(region, other('ok', 1500))
   await tell('eu', blocked(900))
   await tell('us', blocked(500))
@@ -106,8 +106,8 @@ test('a server that rejects all locations is down, and the customer is told so',
   expect(notification?.text).toMatch(/all our locations are rejected: 554 5\.7\.1 .*\(ap, eu, us\)/)
 })
 
-describe('a vantage whose address is refused by policy', () => {
-  test('is told of in a notice that says what to do; nobody is paged, and the decision stays', async () => {
+describe('a location whose address is rejected by policy', () => {
+  test('gets a warning that says what to do; nobody is alerted, and the status is unchanged', async () => {
     await tell('eu', blocked(300))
     await tell('us', other('ok', 200))
     expect(await notices()).toEqual([
@@ -131,7 +131,7 @@ describe('a vantage whose address is refused by policy', () => {
     expect((await readBacklog(api.database.system)).blocked).toContainEqual({ probe, count: 1 })
   })
 
-  test('has it until a mail of its own passes, since the first refusal', async () => {
+  test('keeps the warning, dated from the first rejection, until one of its own tests passes', async () => {
     await tell('eu', blocked(300), blocked(200))
     const [first] = await notices()
     expect(first).toMatchObject({ since: new Date(monitor.startMs - 300_000).toISOString() })
@@ -146,7 +146,7 @@ describe('a vantage whose address is refused by policy', () => {
     expect((await readBacklog(api.database.system)).blocked.map((row) => row.probe)).not.toContain(probe)
   })
 
-  test('tells also of a monitor that is pending, and ends where nobody tests from there any more', async () => {
+  test('gets the warning for a pending monitor too, until its assignment is withdrawn', async () => {
     monitor = await WatchedMonitor.create(api, { watched: false })
     await tell('eu', blocked(300))
     expect(await notices()).toHaveLength(1)

@@ -20,14 +20,14 @@ async function testsOf(monitor: WatchedMonitor): Promise<TestFact[]> {
   return vantages.flatMap(({ tests }) => tests)
 }
 
-/** How many seconds ago the newest test began, as the evidence has it, by true time. */
+/** How many seconds ago the newest test in the evidence began, in corrected time. */
 async function newestAgoS(monitor: WatchedMonitor): Promise<number> {
   const [newest] = await testsOf(monitor)
   return (monitor.startMs - (newest?.started_ms ?? 0)) / 1000
 }
 
 test.each([200, 540])(
-  'a probe whose clock is %i s behind, and does not know it, is put right by when it sealed its batch',
+  "a clock that is %i s behind, unknown to its probe, is corrected from the batch's sealing time",
   async (behindS) => {
     const monitor = await WatchedMonitor.create(own, { regions: ['eu'] })
     const sealedAtMs = Date.now() - behindS * 1000
@@ -38,7 +38,7 @@ test.each([200, 540])(
   },
 )
 
-test('the clock of such a probe is estimated for its slots and nothing that needs a bound', async () => {
+test("such a probe's clock offset is estimated, but its error bound stays unknown", async () => {
   const monitor = await WatchedMonitor.create(own, { regions: ['eu'] })
   const agoS = 60 + 300
   // The probe knows its clock error now, but not that of the boot in which the mail was sent.
@@ -51,14 +51,14 @@ test('the clock of such a probe is estimated for its slots and nothing that need
   expect(Math.abs((leg?.clock_offset_ms ?? 0) - 300_000)).toBeLessThan(3000)
 })
 
-test('what NTP says of the clock is not estimated', async () => {
+test('an offset that NTP reports is not replaced by an estimate', async () => {
   const monitor = await WatchedMonitor.create(own, { regions: ['eu'] })
   const late = { sealedAtMs: Date.now() - 30_000 }
   await monitor.report('eu', [{ outcome: 'timeout', agoS: 700, cause: 'open', clock_offset_ms: 12 }], late)
   expect(Math.abs((await newestAgoS(monitor)) - 700)).toBeLessThan(1)
 })
 
-test('a test that a job asked for was not sent before the job was given', async () => {
+test("a job's test is not dated before the job was created", async () => {
   const monitor = await WatchedMonitor.create(own, { regions: ['eu', 'us'] })
   await monitor.report('eu', [{ outcome: 'timeout', agoS: 1230 }])
   await monitor.judge()
@@ -70,7 +70,7 @@ test('a test that a job asked for was not sent before the job was given', async 
   expect((monitor.startMs - (answer?.started_ms ?? 0)) / 1000).toBeLessThanOrEqual(10)
 })
 
-test('where a clock was ahead and has been set right, the newest tests are seen among the old ones', async () => {
+test('after a fast clock is corrected, the newest tests are still found among the old ones', async () => {
   const monitor = await WatchedMonitor.create(own, { regions: ['eu'] })
   const old = [400, 340, 280, 220, 160].map((agoS) => ({
     outcome: 'ok' as const,

@@ -1,7 +1,4 @@
-/**
- * The database goes away in the middle of due work: the work stays due, and is done as soon as the database
- * is back.
- */
+/** The database disconnects during due work. The work stays due, and runs as soon as the database is back. */
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { evaluateNext } from '../../../coordinator/flow/incidents/evaluate.ts'
@@ -15,7 +12,7 @@ beforeAll(async () => {
 })
 afterAll(() => own?.drop())
 
-/** Like a crash of the server. */
+/** Simulates a server crash. */
 const cutConnections = () => own.admin`
   select pg_terminate_backend(pid) from pg_stat_activity
   where datname = current_database() and application_name = 'mailscout system'`
@@ -27,7 +24,7 @@ const suspected = async () => {
   return monitor
 }
 
-test('a judgement that the database interrupts is made again as soon as it is back', async () => {
+test('an evaluation that a database failure interrupts is retried as soon as the database is back', async () => {
   const monitor = await suspected()
   const { context } = monitor
   // The lock stops the evaluation while it reads its evidence.
@@ -42,7 +39,7 @@ test('a judgement that the database interrupts is made again as soon as it is ba
   expect((await monitor.state()).decision).toBe('suspected')
 })
 
-test('a judgement that fails by itself is left alone for a while, so that the others get their turn', async () => {
+test('an evaluation that fails for another reason is postponed, so that the others can run', async () => {
   const monitor = await suspected()
   const { context } = monitor
   await own.admin`alter table overdues rename to missing`

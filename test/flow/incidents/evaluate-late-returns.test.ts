@@ -1,6 +1,5 @@
 /**
- * A late return never changes a verdict. It is added to the log of the open incident and may change its
- * cause.
+ * A late reply never changes a verdict. It is added to the log of the open incident and may change its cause.
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import type { LateReturn } from '../../../common/wire/results.ts'
@@ -25,7 +24,7 @@ const lostOf = (told: Partial<ResultSpec>): ResultSpec => ({
   ...told,
 })
 
-/** The customer's mail is down. The responder's clock is known from a mail that came back before. */
+/** Takes the monitor down. The responder's clock offset is known from an earlier reply. */
 async function goDown(): Promise<void> {
   const startedMs = monitor.startMs - 1900_000
   await monitor.report('ap', [
@@ -50,8 +49,8 @@ const incident = async (): Promise<Row> => (await monitor.incidents())[0] ?? {}
 const votes = async () => (await incident()).vantages as { region: string; test_id: string }[]
 
 /**
- * The mail behind the region's vote comes back after 15 minutes. If it was stamped at once, it was held on
- * the way back.
+ * The reply to the test behind the region's vote arrives after 15 minutes. An immediate responder timestamp
+ * means that the delay was on the return path.
  */
 async function returned(region: string, changes: Partial<LateReturn> = {}): Promise<LateReturn> {
   const test_id = (await votes()).find((vote) => vote.region === region)?.test_id ?? ''
@@ -75,8 +74,8 @@ const lines = () => own.admin<{ detail: Row }[]>`
   select e.detail from incident_events e join incidents i on i.id = e.incident_id
   where i.monitor_id = ${monitor.id} and e.type = 'returned_late' order by e.id`
 
-describe('a mail behind an open incident that comes back late', () => {
-  test('is told of in the log, and the cause says so; the decision and what was sent stay', async () => {
+describe('a late reply to a test behind an open incident', () => {
+  test('is logged and changes the cause, but not the status or the notifications sent', async () => {
     await goDown()
     const [notification] = await monitor.pages()
     expect(notification?.text).toContain('mail accepted, not back in 10 min')
@@ -98,7 +97,7 @@ describe('a mail behind an open incident that comes back late', () => {
     expect(await monitor.pages()).toEqual([notification])
   })
 
-  test('is held on its way back where the two clocks tell', async () => {
+  test('is attributed to the return path if the two clocks show that', async () => {
     await goDown()
     await tell('us', [await returned('us', { stamp_at: monitor.startMs - 600_000 + 3000 })])
     expect((await lines())[0]?.detail).toMatchObject({
@@ -113,7 +112,7 @@ describe('a mail behind an open incident that comes back late', () => {
     })
   })
 
-  test('has one line, however often it is told of, and each of several has its own', async () => {
+  test('is logged once however often it is reported, and each of several replies is logged', async () => {
     await goDown()
     const late = await returned('eu')
     await tell('eu', [late, late])
@@ -125,7 +124,7 @@ describe('a mail behind an open incident that comes back late', () => {
     expect((await lines()).map(({ detail }) => detail.region)).toEqual(['eu', 'us'])
   })
 
-  test('that was back before the incident opened is in its cause from the beginning', async () => {
+  test('that arrived before the incident opened is in its cause from the start', async () => {
     await monitor.report('eu', [lostOf({ agoS: 1230 })])
     await monitor.judge()
     const retest = monitor.result(lostOf({ cause: 'retest', attempt: 2 }))
@@ -142,8 +141,8 @@ describe('a mail behind an open incident that comes back late', () => {
   })
 })
 
-describe('no line', () => {
-  test('of a mail that stands behind nothing, or that another probe claims', async () => {
+describe('nothing is logged', () => {
+  test('for a test that is behind no vote, or that another probe reports', async () => {
     await goDown()
     await tell('eu', [await returned('eu', { test_id: monitor.id })])
     await tell('us', [await returned('eu')])
@@ -151,7 +150,7 @@ describe('no line', () => {
     expect((await incident()).cause).toMatchObject({ place: 'accepted_then_lost' })
   })
 
-  test('in an incident that is over', async () => {
+  test('for a closed incident', async () => {
     await goDown()
     const late = await returned('eu')
     await monitor.recover()

@@ -51,7 +51,7 @@ test('skipped logins confirm nothing', async () => {
   expect(await decision()).toBe('suspected')
 })
 
-test('nor do they replace or age the real failures, however many there are', async () => {
+test('skipped logins do not replace or age the real failures, however many there are', async () => {
   for (const region of ['eu', 'us', 'ap']) {
     await tell(region, failed, 1500, 1300)
     await tell(region, backedOff, ...everyMinute(1200))
@@ -59,7 +59,7 @@ test('nor do they replace or age the real failures, however many there are', asy
   expect([await decision(), await verdicts()]).toEqual(['down', ['fail', 'fail', 'fail']])
 })
 
-test('a login from one location makes the others try theirs, once', async () => {
+test('a successful login from one location makes the others retry theirs, once', async () => {
   for (const region of ['us', 'ap']) await tell(region, failed, 50)
   await tell('eu', passed, 20)
   await decision()

@@ -1,6 +1,6 @@
 /**
- * What proves a probe's health where it sends a mail and looks for it in its mailbox: mail for sending, and
- * the mailbox's port at other mail systems for reading.
+ * Evidence of a probe's health in mailbox checks: mail delivery for sending, and the mailbox's port at other
+ * mail systems for reading.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { dayMs } from '../../../common/durations.ts'
@@ -35,7 +35,7 @@ const monitorOf = (domain: string, probes?: KnownProbe[]) =>
     ...(probes && { probes }),
   })
 
-/** What is made of the newest test, by judging and by the dashboard alike. */
+/** The probe's health at the newest test, as both the evaluation and the dashboard see it. */
 async function healthIn(monitor: WatchedMonitor) {
   const claimed = await lockMonitor(monitor.sql, monitor.customerId, monitor.id)
   if (claimed === null) throw new Error('the monitor is not there')
@@ -46,7 +46,7 @@ async function healthIn(monitor: WatchedMonitor) {
   return { doubted: doubted || port_suspect === true, proved }
 }
 
-test('a mailbox that cannot be reached is judged by its port, and the way to it by mail', async () => {
+test('a failure to reach the mailbox is compared with that port elsewhere, and a failure to send with mail delivery', async () => {
   const monitor = await monitorOf('customer.example')
   const other = await monitorOf('other.example', [monitor.probe('eu')])
   const failed = (agoS: number, detail: ResultDetail): ResultSpec => ({
@@ -73,7 +73,7 @@ test('a mailbox that cannot be reached is judged by its port, and the way to it 
   }
   await other.report('eu', [found], { controls: [] })
   expect(await healthIn(monitor)).toEqual({ doubted: false, proved: true })
-  // Nothing has come back to the probe from there.
+  // The probe has received no reply from that domain.
   const proofs = await monitor.sql`select domain from probe_proofs where not control`
   expect(proofs).toEqual([])
 })

@@ -1,4 +1,4 @@
-/** What other customers' monitors may say about a probe, and what they may not. */
+/** When other customers' monitors count as evidence about a probe's health. */
 
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
@@ -69,7 +69,7 @@ test("ten monitors that never passed do not make another customer's outage uncon
   expect(await decisionAfter(monitor, stopped)).toBe('down')
 })
 
-test('nor does a server that has been down since yesterday, though one that fails now does', async () => {
+test('a server that has been down since yesterday casts no doubt on the probes, but one that fails now does', async () => {
   const settings = { ...imapAt('acme'), vantages: 1, quorum: 1 }
   const monitor = await WatchedMonitor.create(api, { settings })
   // All three share a network, so none can vouch for another.
@@ -86,7 +86,7 @@ test('nor does a server that has been down since yesterday, though one that fail
   expect((await monitor.state()).decision).toBe('down')
 })
 
-test('one customer whose servers shut two probes out does not take their votes from the others', async () => {
+test('one customer whose servers block two probes does not remove their votes for other customers', async () => {
   const monitor = await WatchedMonitor.create(api, { settings: mailAt('acme') })
   for (const other of await others(monitor, names(4).map(mailAt))) {
     for (const region of ['eu', 'us']) await tell(other, region, { outcome: 'timeout', agoS: 900 })
@@ -100,7 +100,7 @@ test.each([
   ['three customers', false, 'up'],
   ['one other customer', true, 'down'],
 ])(
-  'where the systems of %s reject our probes, rejections leave a monitor %s',
+  'if the systems of %s reject our probes, rejections leave a monitor %s',
   async (_, oneCustomer, decision) => {
     const monitor = await WatchedMonitor.create(api, { settings: mailAt('acme') })
     for (const other of await others(monitor, names(3).map(mailAt), { oneCustomer }))
@@ -113,7 +113,7 @@ test.each([
 const readinessOf = async (id: string) =>
   (await api.operator('GET', '/v1/readiness')).body.items.find((item: { id: string }) => item.id === id)
 
-test('the operator is told of a probe that many systems reject, until they accept it again', async () => {
+test('the operator is warned of a probe that many systems reject, until they accept it again', async () => {
   const monitor = await WatchedMonitor.create(api)
   const rejecting = await others(monitor, names(3).map(mailAt))
   for (const other of rejecting) await tell(other, 'eu', { ...rejected, agoS: 900 })

@@ -1,6 +1,6 @@
 /**
- * An outage that was over before we heard of it, reported in several batches. Each is ingested and judged
- * on a real database.
+ * An outage that ended before it was reported, arriving in several batches. Each is ingested and evaluated on
+ * a real database.
  */
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
@@ -19,7 +19,7 @@ const minute = 60
 const periodS = 20 * minute
 const lostS = 10 * minute
 
-/** What the region tested every 20 min since 7 h ago, one letter per test: `x` was lost, `.` came back. */
+/** A region's tests every 20 min over the last 7 h, one character per test: `x` was lost, `.` passed. */
 const spooled = (monitor: WatchedMonitor, fates: string, phaseMin: number): TestResult[] =>
   [...fates].map((fate, nth) => {
     const agoS = 7 * 3600 - phaseMin * minute - nth * periodS
@@ -31,8 +31,8 @@ const spooled = (monitor: WatchedMonitor, fates: string, phaseMin: number): Test
   })
 
 /**
- * Each result comes in a batch of its own with the control trips of its time. The regions take turns, and
- * each batch is judged.
+ * Sends each result in its own batch, with the self-checks of its time. The regions take turns, and each
+ * batch is evaluated.
  */
 async function tellByTurns(
   monitor: WatchedMonitor,
@@ -52,11 +52,11 @@ async function tellByTurns(
   }
 }
 
-/** One before each test of the absence has ended. */
+/** Self-checks frequent enough that one falls within each test of the offline period. */
 const controlsOf = (monitor: WatchedMonitor) =>
   Array.from({ length: 60 }, (_, nth) => monitor.selfCheck(7 * 3600 - nth * 420))
 
-/** No more results for as long as an answer may take. */
+/** Simulates that no more results arrive within the wait for delayed results. */
 async function waitForNoMore(monitor: WatchedMonitor): Promise<void> {
   await own.admin`
     update monitor_states
@@ -65,19 +65,19 @@ async function waitForNoMore(monitor: WatchedMonitor): Promise<void> {
   await monitor.judge()
 }
 
-/** Minutes since the first test of the absence, 7 h ago. */
+/** Minutes since the first test of the offline period, 7 h ago. */
 const minuteOf = ({ startMs }: WatchedMonitor, atMs: unknown) => (Number(atMs) - startMs) / 60_000 + 7 * 60
 
 const kinds = async (monitor: WatchedMonitor) => (await monitor.pages()).map(({ kind }) => kind)
 const count = async (monitor: WatchedMonitor, type: string) =>
   (await monitor.events()).filter((event) => event === type).length
 
-describe('what was over before we heard of it, told a result at a time beside a region that was there', () => {
+describe('a past outage, reported one result at a time while another region stayed connected', () => {
   test.each(['seed', 'fast', 'hedged'] as const)(
-    'is one outage with one notice: in mode %s',
+    'is one outage with one notification in mode %s',
     async (mode) => {
       const monitor = await WatchedMonitor.create(own, { settings: { mode } })
-      // ap always gets through but cannot outvote the others: two regions of three lose every mail for five
+      // ap always passes but cannot outvote the others: two of three regions lose every message for five
       // hours.
       await monitor.report('ap', spooled(monitor, '.....................', 13))
       await monitor.judge()
@@ -95,7 +95,7 @@ describe('what was over before we heard of it, told a result at a time beside a 
     },
   )
 
-  test('is one outage with one notice where one vantage is the quorum', async () => {
+  test('is one outage with one notification if the quorum is one', async () => {
     const monitor = await WatchedMonitor.create(own, {
       regions: ['eu', 'us'],
       settings: { quorum: 1, mode: 'fast' },
@@ -107,7 +107,7 @@ describe('what was over before we heard of it, told a result at a time beside a 
     expect(await count(monitor, 'opened')).toBe(1)
   })
 
-  test('is two outages where mail returned once in between', async () => {
+  test('is two outages if one test passed in between', async () => {
     const monitor = await WatchedMonitor.create(own, { settings: { mode: 'fast' } })
     await monitor.report('ap', spooled(monitor, '.....................', 13))
     await monitor.judge()
@@ -125,7 +125,7 @@ describe('what was over before we heard of it, told a result at a time beside a 
     ])
   })
 
-  test('and was many outages wakes nobody more than twice an hour; the log has the others', async () => {
+  test('that was many outages sends at most two notifications an hour, and logs the rest', async () => {
     const monitor = await WatchedMonitor.create(own, {
       regions: ['eu', 'us'],
       settings: { quorum: 1, mode: 'fast' },
@@ -146,8 +146,8 @@ describe('what was over before we heard of it, told a result at a time beside a 
   })
 })
 
-describe('more than one outage in one absence', () => {
-  test('is told one by one, each with its own record', async () => {
+describe('several outages in one offline period', () => {
+  test('are reported one by one, each as its own incident', async () => {
     const monitor = await WatchedMonitor.create(own, { regions: ['eu', 'us'] })
     for (const [region, phaseMin] of [
       ['eu', 0],
@@ -168,7 +168,7 @@ describe('more than one outage in one absence', () => {
     expect((await monitor.state()).state).toMatchObject({ decision: 'up', late: null })
   })
 
-  test('is told also beside one that goes on, with two notices before it in the log alone', async () => {
+  test('are also reported alongside an ongoing outage, but only logged after two notifications', async () => {
     const monitor = await WatchedMonitor.create(own)
     const tell = async (region: string, fates: string, phaseMin: number) => {
       await monitor.report(region, spooled(monitor, fates, phaseMin), { controls: controlsOf(monitor) })
@@ -176,7 +176,7 @@ describe('more than one outage in one absence', () => {
     }
     await tell('eu', 'xxx...........xxxxxxx', 0)
     await tell('us', 'xxx...xxx.....xxxxxxx', 6)
-    // What is down now comes first, and the rest as an update.
+    // The ongoing outage is reported first, and the rest as an update.
     await sendDue(monitor)
     await monitor.passTime(120)
     await sendDue(monitor)
@@ -197,8 +197,8 @@ describe('more than one outage in one absence', () => {
   })
 })
 
-describe('the record of what was over before we heard of it', () => {
-  test('has it end when the customer is told it did, though one region fails on by itself', async () => {
+describe('the incident of an outage that ended before it was reported', () => {
+  test('ends at the time reported to the customer, even though one region keeps failing', async () => {
     const monitor = await WatchedMonitor.create(own)
     await monitor.report('eu', [{ outcome: 'ok', agoS: 8 * 3600, cause: 'open' }])
     await monitor.report('ap', spooled(monitor, 'xxxxxx...............', 13))

@@ -1,6 +1,4 @@
-/**
- * Where did the mail die? Every place, from the reports of the probes to the incident, the API and the SMS.
- */
+/** Every failure stage, from the probes' reports to the incident, the API and the SMS. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Outcome, ResultDetail, TestResult } from '../../../common/wire/results.ts'
 import { places } from '../../../coordinator/core/alerts/diagnosis.ts'
@@ -19,7 +17,7 @@ const mx = 'mx.example'
 const taken: ResultDetail = { server_words: '250 2.0.0 Ok: queued as 4F1', mx }
 const lateS = 700
 
-/** What both probes see, and what people are told. */
+/** What both probes report, and the expected text. */
 const cases: [(typeof places)[number], Seen, string][] = [
   ['name_resolution', { outcome: 'dns' }, 'no mail server found in DNS'],
   ['connection', { outcome: 'unreachable', detail: { stage: 'connect', mx } }, 'no connection to mx.example'],
@@ -56,7 +54,7 @@ const cases: [(typeof places)[number], Seen, string][] = [
   ],
 ]
 
-/** Mail has come back before, with clocks that are known. */
+/** A monitor with earlier replies and known clock offsets. */
 async function watchedFor(hours: number): Promise<WatchedMonitor> {
   const monitor = await WatchedMonitor.create(api, { settings: { name: 'Acme' } })
   for (const region of ['eu', 'us']) {
@@ -76,7 +74,7 @@ async function watchedFor(hours: number): Promise<WatchedMonitor> {
   return monitor
 }
 
-/** What a probe reports, with the mail that came back after the test. */
+/** Reports a probe's result, and any late reply to it. */
 async function tell(
   monitor: WatchedMonitor,
   region: string,
@@ -132,6 +130,6 @@ test('our_side', async () => {
   expect(told).toEqual({ kind: 'unconfirmed', outcome: 'timeout', place: 'our_side', text, sms })
 })
 
-test('there is a story for each place', () => {
+test('every failure stage has a test case', () => {
   expect(new Set([...cases.map(([place]) => place), 'our_side'])).toEqual(new Set(places))
 })

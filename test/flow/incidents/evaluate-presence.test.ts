@@ -1,4 +1,4 @@
-/** Presence: since when a coordinator can receive results, and when a probe was last heard. */
+/** Presence: since when a coordinator can receive results, and when a probe was last seen. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { beat, touchSessions } from '../../../coordinator/store/fleet/probe-link.ts'
 import { claimDueMonitor } from '../../../coordinator/store/incidents/evaluation.ts'
@@ -23,7 +23,7 @@ const evidence = () =>
   })
 const observedForMs = async () => Date.now() - (await evidence()).observing_since_ms
 
-describe('observing', () => {
+describe('the observation period', () => {
   const sinceDay = async (seenAgoS: number) => {
     await own.admin`delete from coordinators`
     await own.admin`
@@ -32,20 +32,20 @@ describe('observing', () => {
         now() - ${seenAgoS} * interval '1 second')`
   }
 
-  test('goes back to the start of whoever has beaten ever since', async () => {
+  test('begins at the start of the oldest coordinator with an uninterrupted heartbeat', async () => {
     await sinceDay(1)
     await beat(own.database.system, monitor.context.coordinatorId)
     await beat(own.database.system, newId())
     expect(await observedForMs()).toBeGreaterThan(86_000_000)
   })
 
-  test('starts anew after a break, also of a coordinator that went on without its database', async () => {
+  test('restarts after a heartbeat gap, even if the coordinator kept running without its database', async () => {
     await sinceDay(60)
     await beat(own.database.system, monitor.context.coordinatorId)
     expect(await observedForMs()).toBeLessThan(10_000)
   })
 
-  test('has only just begun where nobody has beaten of late', async () => {
+  test('has only just begun if there is no recent heartbeat', async () => {
     await sinceDay(60)
     expect(await observedForMs()).toBeLessThan(10_000)
   })
@@ -62,7 +62,7 @@ describe('a probe', () => {
       set session_id = ${session}, last_seen_at = now() - ${agoS} * interval '1 second'
       where id = ${monitor.probe('eu').id}`
 
-  test('is lost a minute after it was last heard, however long its link looks open', async () => {
+  test('is offline a minute after it was last seen, even if its link still looks open', async () => {
     await heard(90)
     expect(await touch(session, 70_000)).toBe(true)
     expect(await lost()).toBe(true)
@@ -72,7 +72,7 @@ describe('a probe', () => {
     expect(await lost()).toBe(false)
   })
 
-  test('is not touched by a session that another has superseded', async () => {
+  test('is not affected by a superseded session', async () => {
     await heard(90)
     expect(await touch(newId(), 0)).toBe(false)
     expect(await lost()).toBe(true)

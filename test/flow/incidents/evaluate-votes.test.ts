@@ -1,4 +1,4 @@
-/** From the batch of a probe to the incident and its pages, on a real database. */
+/** From a probe's batch to the incident and its notifications, on a real database. */
 import { pino } from 'pino'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { evaluateNext } from '../../../coordinator/flow/incidents/evaluate.ts'
@@ -16,7 +16,7 @@ const lostAtSlot = { outcome: 'timeout', agoS: 1230 } as const
 const lostRetest = { outcome: 'timeout', agoS: 600, cause: 'retest', attempt: 2 } as const
 
 describe('from results to an incident', () => {
-  test('a lost mail asks the other vantages; two that agree open one incident with its page, in one transaction', async () => {
+  test('a lost message starts a confirmation; two locations that agree open one incident with its alert, in one transaction', async () => {
     const monitor = await WatchedMonitor.create(own)
     await monitor.report('eu', [lostAtSlot])
     await monitor.judge()
@@ -47,7 +47,7 @@ describe('from results to an incident', () => {
     expect((await monitor.state()).decision).toBe('down')
   })
 
-  test('a silence that turns out to be an outage began after the last good test, as far as is known', async () => {
+  test('missing results that turn out to be an outage are dated from the last passing test', async () => {
     const monitor = await WatchedMonitor.create(own, { regions: ['eu', 'us'], settings: { period_s: 1200 } })
     await monitor.sql`update assignments set assigned_at = now() - interval '1 day'
       where monitor_id = ${monitor.id}`
@@ -61,7 +61,7 @@ describe('from results to an incident', () => {
     expect(incident).toMatchObject({ kind: 'down', last_good_at: monitor.startMs - 3_900_000 })
   })
 
-  test('the log tells of the decision with the votes that made it', async () => {
+  test('the log shows the status change with the votes behind it', async () => {
     const lines: { votes: { region: string; vote: string }[]; to: string }[] = []
     const monitor = await WatchedMonitor.create(own, { regions: ['eu', 'us'] })
     monitor.context.logger = pino({ level: 'info' }, { write: (line) => lines.push(JSON.parse(line)) })
@@ -70,7 +70,7 @@ describe('from results to an incident', () => {
     expect(down?.votes.map(({ region, vote }) => `${region} ${vote}`)).toEqual(['eu fail', 'us fail'])
   })
 
-  test('judging again and again adds nothing', async () => {
+  test('repeated evaluation adds nothing', async () => {
     const monitor = await WatchedMonitor.create(own)
     await monitor.goDown()
     const before = [await monitor.events(), await monitor.pages(), await monitor.askedRegions()]
@@ -82,7 +82,7 @@ describe('from results to an incident', () => {
     expect(await monitor.incidents()).toHaveLength(1)
   })
 
-  test('a judgement that cannot be committed has paged nobody', async () => {
+  test('an evaluation that cannot be committed alerts nobody', async () => {
     const monitor = await WatchedMonitor.create(own)
     await own.admin.unsafe(`
       create function full_disk() returns trigger language plpgsql as $$
@@ -97,7 +97,7 @@ describe('from results to an incident', () => {
     expect(await monitor.pages()).toMatchObject([{ kind: 'down', step: 0 }])
   })
 
-  test('two workers at once judge a monitor once', async () => {
+  test('two concurrent workers evaluate a monitor once', async () => {
     const monitor = await WatchedMonitor.create(own)
     await monitor.report('eu', [lostAtSlot])
     const other = { ...monitor.context, coordinatorId: newId() }
@@ -111,7 +111,7 @@ describe('from results to an incident', () => {
     expect(await monitor.askedRegions()).toEqual(['ap', 'us'])
   })
 
-  test('a judgement that fails lets the others have their turn', async () => {
+  test('a failing evaluation does not block the others', async () => {
     const poisoned = await WatchedMonitor.create(own)
     const monitor = await WatchedMonitor.create(own)
     await own.admin`update monitor_states
@@ -125,7 +125,7 @@ describe('from results to an incident', () => {
     await own.admin`update monitor_states set judge_at = null where monitor_id = ${poisoned.id}`
   })
 
-  test('the end of the trouble resolves the incident and tells those who were paged', async () => {
+  test('a recovery resolves the incident and notifies those who were alerted', async () => {
     const monitor = await WatchedMonitor.create(own)
     const incidentId = await monitor.goDown()
     await own.admin`update pages set state = 'accepted' where incident_id = ${incidentId}`
@@ -140,8 +140,8 @@ describe('from results to an incident', () => {
   })
 })
 
-describe('marks', () => {
-  test('a quiet monitor is not judged by good results, and is by others', async () => {
+describe('marking for evaluation', () => {
+  test('passing results do not trigger the evaluation of a quiet monitor, but other results do', async () => {
     const monitor = await WatchedMonitor.create(own)
     await monitor.report('eu', [{ outcome: 'ok', agoS: 1230 }])
     expect(await monitor.judge()).toBe(0)
@@ -149,7 +149,7 @@ describe('marks', () => {
     expect(await monitor.judge()).toBe(1)
   })
 
-  test('a judgement waits for a batch that is about to be committed, also where its monitor is due already', async () => {
+  test('an evaluation waits for a batch that is about to commit, even if its monitor is already due', async () => {
     const monitor = await WatchedMonitor.create(own)
     await monitor.report('eu', [lostAtSlot])
     const told = [{ customer_id: monitor.customerId, monitor_id: monitor.id }]
@@ -167,7 +167,7 @@ describe('marks', () => {
     expect(await evaluateNext(monitor.context)).toBe(true)
   })
 
-  test('proof of health releases the votes that waited for it', async () => {
+  test("evidence of a probe's health releases the votes that waited for it", async () => {
     const monitor = await WatchedMonitor.create(own)
     const now = { agoS: 600, tookS: 599.5 }
     await monitor.report('eu', [{ outcome: 'timeout', ...now }], { controls: [] })
@@ -181,7 +181,7 @@ describe('marks', () => {
     expect((await monitor.state()).awaiting_proof).toEqual([])
   })
 
-  test('a return from the same mail domain proves nothing, one from another does', async () => {
+  test('a reply from another mail domain shows that a probe is healthy, but one from the same domain does not', async () => {
     const monitor = await WatchedMonitor.create(own)
     const neighbour = await WatchedMonitor.create(own, {
       settings: { target: { address: 'other@CUSTOMER.example' } },
@@ -214,8 +214,8 @@ describe('marks', () => {
   })
 })
 
-describe('what is not taken', () => {
-  test('a batch that comes twice is inserted once, and judged to the same', async () => {
+describe('rejected and duplicate records', () => {
+  test('a duplicate batch is inserted once, and gives the same evaluation', async () => {
     const monitor = await WatchedMonitor.create(own)
     const result = monitor.result(lostAtSlot)
     await monitor.report('eu', [result, result])
@@ -252,7 +252,7 @@ describe('what is not taken', () => {
     ],
     ['another monitor', (m: WatchedMonitor) => ({ ...m.result(lostAtSlot), monitor_id: newId() })],
   ])(
-    'a result for %s is refused with RESULT_FOREIGN, and the rest of the batch is taken',
+    'a result for %s is rejected with RESULT_FOREIGN, and the rest of the batch is accepted',
     async (_, foreign) => {
       const monitor = await WatchedMonitor.create(own)
       const strange = foreign(monitor)
@@ -263,7 +263,7 @@ describe('what is not taken', () => {
     },
   )
 
-  test('a note of a mail that is late or overdue is refused from who never tested that monitor', async () => {
+  test('a late or overdue report is rejected from a probe that never tested that monitor', async () => {
     const monitor = await WatchedMonitor.create(own)
     const stranger = await WatchedMonitor.create(own)
     const note = {
@@ -277,12 +277,12 @@ describe('what is not taken', () => {
   })
 })
 
-describe('times of several machines', () => {
+describe('clock differences', () => {
   test('a probe whose clock is known to be behind has its votes counted', async () => {
     const monitor = await WatchedMonitor.create(own)
     await monitor.report('eu', [lostAtSlot])
     await monitor.judge()
-    // By its own clock, an hour behind, it tested long before the suspicion.
+    // By its own clock, which is an hour behind, it tested long before the confirmation began.
     const behind = { clock_offset_ms: 3_600_000, outcome: 'timeout', agoS: 600 + 3600 } as const
     await monitor.report('us', [{ ...behind, ...(await monitor.job('us')) }], {
       controls: [monitor.selfCheck(0)],
@@ -292,7 +292,7 @@ describe('times of several machines', () => {
     expect((await monitor.state()).decision).toBe('down')
   })
 
-  test('a probe whose clock is ahead, and does not know it, opens no question in the future', async () => {
+  test('a probe whose clock is ahead without its knowledge starts no confirmation in the future', async () => {
     const monitor = await WatchedMonitor.create(own)
     // By its own clock, which is 500 s ahead, the test in its report ends in 500 s.
     await monitor.report('eu', [{ outcome: 'timeout', agoS: 600 - 500, tookS: 600, cause: 'open' }])

@@ -1,6 +1,6 @@
 /**
- * What a judgement reads of a monitor's vantages. PostgreSQL and the simulator's model must agree.
- * Times are minutes before the story began.
+ * The evidence that an evaluation loads about a monitor's locations. PostgreSQL and the simulator's model
+ * must agree. Times are minutes before the start of the test.
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import type {
@@ -35,8 +35,8 @@ describe.each([
   const ago = (ms: number | null): number | null =>
     ms === null ? null : Math.round((ground.startMs - ms) / 6000) / 10
   /**
-   * For times that depend on when a result was ingested: on a busy machine the clock moves on between two
-   * statements.
+   * Rounds times that depend on when a result was ingested, because the clock advances between statements on
+   * a busy machine.
    */
   const about = (ms: number | null): number | null =>
     ms === null ? null : Math.round((ground.startMs - ms) / 60_000)
@@ -57,8 +57,8 @@ describe.each([
   const startsOf = async (region: Region, state: Partial<MonitorState> = {}) =>
     (await location(region, state)).tests.map(({ started_ms }) => ago(started_ms))
 
-  describe('a vantage', () => {
-    test('is whoever holds the monitor, with its failure domain', async () => {
+  describe('a location', () => {
+    test('is a probe that is assigned the monitor, with its failure domain', async () => {
       const { vantages } = await ground.evidence()
       expect(vantages.map(({ region }) => region).sort()).toEqual(['ap', 'eu', 'us'])
       const { assigned_ms, slot_started_ms: _, connected_ms, ...eu } = await location('eu')
@@ -80,7 +80,7 @@ describe.each([
       )
     })
 
-    test('is lost a minute after it was last heard, and says when it was connected anew', async () => {
+    test('is offline a minute after it was last seen, and has the time of its last connect', async () => {
       await ground.hear('eu', { connectedMin: 30, heardMin: 0.1 })
       await ground.hear('us', { connectedMin: 40, heardMin: 1.1 })
       const [eu, us] = [await location('eu'), await location('us')]
@@ -94,14 +94,14 @@ describe.each([
       { lacksMin: -15, agoMin: 35.5 },
       { lacksMin: 30, agoMin: 50.5 },
     ])(
-      'whose clock lacks $lacksMin min began its last slot $agoMin min ago',
+      'whose clock is $lacksMin min behind began its last slot $agoMin min ago',
       async ({ lacksMin, agoMin }) => {
         await ground.knowClock('eu', lacksMin)
         expect(ago((await location('eu')).slot_started_ms)).toBe(agoMin)
       },
     )
 
-    test('that stands in for a lost one is none that is planned, and has no slots', async () => {
+    test('that substitutes for an offline one is not planned, and has no slots', async () => {
       const [lost, substitute] = [ground.probeId('us'), ground.probeId(standby)]
       const seated = await location(standby, confirmation(5, { [lost]: substitute }))
       expect(seated).toMatchObject({ planned: false, lost: false, slot_started_ms: null, tests: [] })
@@ -109,7 +109,7 @@ describe.each([
     })
   })
 
-  test('the pool is asked where somebody is lost: who is heard, and is no vantage', async () => {
+  test('if a location is offline, the pool lists the connected probes that are not yet locations', async () => {
     await ground.hear('us', { connectedMin: 40, heardMin: 2 })
     const pool = async (state = {}) => (await ground.evidence(state)).pool
     const domain = { region: standby, asn: null, return_domain: `${standby}.probe.example` }
@@ -119,7 +119,7 @@ describe.each([
     expect(await pool()).toEqual([])
   })
 
-  describe('of the tests of a vantage', () => {
+  describe('the tests of a location', () => {
     const many = (fromMin: number, count: number) =>
       Array.from({ length: count }, (_, index) => ({
         outcome: 'ok' as const,
@@ -127,13 +127,13 @@ describe.each([
         tookMin: 0.1,
       }))
 
-    test('the newest five are read, the newest first', async () => {
+    test('the newest five are loaded, newest first', async () => {
       await ground.tell('eu', { tests: many(300, 8) })
       expect(await startsOf('eu')).toEqual([293, 294, 295, 296, 297])
       expect(await startsOf('us')).toEqual([])
     })
 
-    test('and all since the question, with a period and five minutes before it; sixty at most', async () => {
+    test('all since one interval and five minutes before the confirmation began are loaded, up to sixty', async () => {
       await ground.tell('eu', { tests: many(300, 100) })
       expect(await startsOf('eu', confirmation(230))).toEqual(
         Array.from({ length: 60 }, (_, index) => 201 + index),
@@ -149,7 +149,7 @@ describe.each([
       expect((await startsOf('eu', both)).at(-1)).toBe(225)
     })
 
-    test('what came back and what did not are told with their cause and their end', async () => {
+    test('passing and failing tests are loaded with their cause and end time', async () => {
       await ground.tell('eu', {
         tests: [
           { outcome: 'timeout', agoMin: 30, tookMin: 10 },
@@ -167,7 +167,7 @@ describe.each([
       ])
     })
 
-    test('each is put right by what its probe knew of its clock', async () => {
+    test('each is corrected by the clock offset that its probe knew', async () => {
       await ground.tell('eu', {
         tests: [
           { outcome: 'ok', agoMin: 40, offsetMin: 20 },
@@ -177,12 +177,12 @@ describe.each([
       expect(await startsOf('eu')).toEqual([20, 30])
     })
 
-    test('one whose probe does not know its clock is put right by when the batch was sealed', async () => {
+    test("one whose probe does not know its clock offset is corrected from the batch's sealing time", async () => {
       await ground.tell('eu', { tests: [{ outcome: 'refused', agoMin: 49 }] }, 9)
       expect((await location('eu')).tests.map(({ started_ms }) => about(started_ms))).toEqual([40])
     })
 
-    test('none ended after it was told of', async () => {
+    test('none ends after it was reported', async () => {
       await ground.tell('eu', { tests: [{ outcome: 'timeout', agoMin: 20, tookMin: 10, offsetMin: 30 }] })
       const [told] = (await location('eu')).tests
       expect([about(told?.started_ms ?? null), about(told?.finished_ms ?? null)]).toEqual([
@@ -191,13 +191,13 @@ describe.each([
       ])
     })
 
-    test('none was sent before the job that asked for it was given', async () => {
+    test('none starts before its job was created', async () => {
       const jobId = await ground.giveJob('eu', 20)
       await ground.tell('eu', { tests: [{ outcome: 'ok', agoMin: 25, jobId, offsetMin: 1 }] })
       expect(await startsOf('eu')).toEqual([20])
     })
 
-    test('where a clock was ahead and has been set right, the newest are read among the old ones', async () => {
+    test('after a fast clock is corrected, the newest are still found among the old ones', async () => {
       const old = Array.from({ length: 6 }, (_, index) => ({
         outcome: 'ok' as const,
         agoMin: -2 - index,
@@ -209,7 +209,7 @@ describe.each([
     })
   })
 
-  describe('beside a failing test', () => {
+  describe('the self-checks around a failing test', () => {
     const failing = { outcome: 'timeout' as const, agoMin: 30, tookMin: 10 }
     const health = async () => {
       const [{ doubted, proved, proved_since } = {}] = (await location('eu')).tests
@@ -256,31 +256,31 @@ describe.each([
       expect(await health()).toEqual(says)
     })
 
-    test('what is told in a later batch counts as well', async () => {
+    test('those reported in a later batch count as well', async () => {
       await ground.tell('eu', { tests: [failing] })
       await ground.tell('eu', { trips: [{ agoMin: 15, outcome: 'ok' }] })
       expect(await health()).toEqual({ doubted: false, proved: false, proved_since: true })
     })
   })
 
-  describe('a mail that is overdue', () => {
+  describe('an overdue message', () => {
     const overdue = async (region: Region = 'eu') =>
       (await location(region)).overdue.map(({ started_ms }) => about(started_ms))
 
-    test('was sent when it was told, its clock put right', async () => {
+    test('has its reported send time, corrected for the clock offset', async () => {
       await ground.knowClock('us', 8)
       await ground.tell('eu', { overdues: [{ agoMin: 4, atMin: 2 }] })
       await ground.tell('us', { overdues: [{ agoMin: 15, atMin: 13 }] })
       expect([await overdue('eu'), await overdue('us'), await overdue('ap')]).toEqual([[4], [7], []])
     })
 
-    test('was sent the slow mark before it was told at the latest', async () => {
+    test('is dated at least the latency threshold before it was reported', async () => {
       await ground.tell('eu', { overdues: [{ agoMin: -5, atMin: -7 }] })
       expect(await overdue()).toEqual([expect.closeTo(2, 0)])
     })
 
     test.each([0, 9, -9])(
-      'is none any more a timeout and a minute after it was told, of a clock that lacks %i min',
+      'expires a timeout and a minute after it was reported, with a clock %i min behind',
       async (lacksMin) => {
         await ground.knowClock('eu', lacksMin)
         await ground.tell('eu', { overdues: [{ agoMin: 2 + lacksMin, atMin: lacksMin }] })
@@ -291,14 +291,14 @@ describe.each([
       },
     )
 
-    test('and is told of long after is none', async () => {
+    test('is ignored if it is reported long afterwards', async () => {
       await ground.tell('eu', { overdues: [{ agoMin: 92, atMin: 90 }] })
       expect(await overdue()).toEqual([])
     })
   })
 
-  describe('mail that has passed', () => {
-    test('is known of the vantage where it is put off now', async () => {
+  describe('the last passing test', () => {
+    test('is known for a location whose messages are currently deferred', async () => {
       await ground.tell('eu', { tests: [{ outcome: 'ok', agoMin: 200 }] })
       await ground.tell('eu', { tests: [{ outcome: 'slow', agoMin: 150, tookMin: 5 }] })
       await ground.tell('eu', { tests: [{ outcome: 'deferred', agoMin: 30, tookMin: 10 }] })
@@ -307,7 +307,7 @@ describe.each([
     })
   })
 
-  describe('news that come late', () => {
+  describe('delayed results', () => {
     const lateMin = async () => ago((await ground.evidence()).late_since_ms)
 
     test('reach back to the oldest failing test among them', async () => {
@@ -320,7 +320,7 @@ describe.each([
       expect(await lateMin()).toBe(50)
     })
 
-    test.each([8, -8])('by a clock that lacks %i min are put right', async (offsetMin) => {
+    test.each([8, -8])('from a clock that is %i min behind are corrected', async (offsetMin) => {
       await ground.tell('eu', { tests: [{ outcome: 'timeout', agoMin: 50, tookMin: 10, offsetMin }] })
       expect(await lateMin()).toBe(50 - offsetMin)
     })

@@ -1,4 +1,4 @@
-/** What the coordinator makes of follow-up tests, what it learns from replies, and when it tests early. */
+/** How the coordinator evaluates follow-up tests, what it learns from replies, and when it tests early. */
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { MonitorSettings } from '../../../coordinator/contract/monitors/monitor-settings.ts'
 import { takeDomainReport } from '../../../coordinator/flow/domains/take-reports.ts'
@@ -44,7 +44,7 @@ test('a reply to the follow-up outweighs the message that was lost before it', a
   expect([(await monitor.state()).decision, await monitor.askedRegions()]).toEqual(['up', []])
 })
 
-test('an overdue message has the other locations asked, whose follow-ups are admitted', async () => {
+test('an overdue message starts a confirmation at the other locations, whose follow-ups are accepted', async () => {
   const monitor = await quick(['eu', 'us', 'ap'])
   await api.admin`update assignments set epoch_ms = ${Date.now() - 35_000}::int8
     + case when probe_id = ${monitor.probe('eu').id} then 0 else -600000 end`
@@ -107,7 +107,7 @@ test('a service check that fails starts the Quick round trips of its mail system
   ])
 })
 
-test('so does a changed MX record', async () => {
+test('a changed MX record starts the Quick round trips too', async () => {
   const monitor = await quick()
   const [domain] = await api.admin<{ id: string }[]>`select id from domains`
   await api.admin`update probes set capabilities = '{deliverability}'`

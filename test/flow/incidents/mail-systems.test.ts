@@ -28,7 +28,7 @@ beforeEach(async () => {
 
 type Options = Parameters<typeof WatchedMonitor.create>[1]
 
-/** Well monitors of one mail system, and one customer. */
+/** Healthy monitors of one customer's mail system. */
 async function acme(names: string[], options: Options = {}): Promise<WatchedMonitor[]> {
   const mail_system_id = newId()
   const monitors: WatchedMonitor[] = []
@@ -48,7 +48,7 @@ async function acme(names: string[], options: Options = {}): Promise<WatchedMoni
   return monitors
 }
 
-/** Lets that time pass, and sends what is due. */
+/** Advances the time, and sends what is due. */
 async function work(monitor: WatchedMonitor, afterS = 0): Promise<void> {
   await monitor.passTime(afterS)
   sent.push(...(await sendDue(monitor)).map(({ text }) => text))
@@ -60,7 +60,7 @@ async function fail(monitor: WatchedMonitor): Promise<string> {
   return id
 }
 
-/** A test that began `agoS` before the story passes. The outages of the story began 20 minutes before it. */
+/** Reports a passing test that began `agoS` before the scenario. Its outages began 20 minutes before it. */
 async function pass(monitor: WatchedMonitor, agoS = 900): Promise<void> {
   await monitor.report('ap', [{ outcome: 'ok', agoS, cause: 'open' }])
   await monitor.judge()
@@ -90,7 +90,7 @@ const two = (options?: Options) => acme(['SMTP', 'IMAP'], options) as Promise<Tw
 const four = (options?: Options) => acme(['SMTP', 'IMAP', 'POP3', 'flow'], options) as Promise<Four>
 
 describe('an outage of several monitors of one mail system', () => {
-  test('makes one SMS at once, which says how the others stand, and one update after 2 minutes', async () => {
+  test('sends one SMS at once with the status of the others, and one update after 2 minutes', async () => {
     const [smtp, ...others] = await four()
     await fail(smtp)
     expect(sent).toEqual([
@@ -110,7 +110,7 @@ describe('an outage of several monitors of one mail system', () => {
     expect(sent).toHaveLength(2)
   })
 
-  test('makes further updates 5 minutes apart', async () => {
+  test('sends further updates 5 minutes apart', async () => {
     const [smtp, imap, pop3] = await four()
     await fail(smtp)
     await fail(imap)
@@ -123,7 +123,7 @@ describe('an outage of several monitors of one mail system', () => {
     expect(sent[2]).toContain('; IMAP, SMTP down; flow unknown')
   })
 
-  test('makes one SMS where two coordinators take their steps at the same moment', async () => {
+  test('sends one SMS if two coordinators run their steps concurrently', async () => {
     const [smtp, imap] = await two({ steps: [{ after_s: 60 }] })
     for (const monitor of [smtp, imap]) await fail(monitor)
     await smtp.passTime(60)
@@ -135,7 +135,7 @@ describe('an outage of several monitors of one mail system', () => {
     expect([...(await smtp.events()), ...(await imap.events())]).toContain('joined')
   })
 
-  test('is told in full by the further steps', async () => {
+  test('is reported in full by later steps', async () => {
     const [smtp, imap] = await two({ steps: [{ after_s: 0 }, { after_s: 600 }] })
     await fail(smtp)
     await fail(imap)
@@ -148,7 +148,7 @@ describe('an outage of several monitors of one mail system', () => {
     ])
   })
 
-  test('is over with one SMS where all come back within 5 minutes', async () => {
+  test('ends with one SMS if all recover within 5 minutes', async () => {
     const monitors = await four()
     for (const monitor of monitors) await fail(monitor)
     await work(monitors[0], 120)
@@ -159,7 +159,7 @@ describe('an outage of several monitors of one mail system', () => {
     expect(sent.slice(2)).toEqual([expect.stringMatching(/^UP Acme mail/)])
   })
 
-  test('is over with one SMS where the one that alerted comes back last', async () => {
+  test('ends with one SMS if the monitor that alerted recovers last', async () => {
     const [smtp, imap] = await two()
     await fail(smtp)
     await fail(imap)
@@ -180,7 +180,7 @@ describe('an outage of several monitors of one mail system', () => {
   })
 })
 
-describe('what an SMS has reported as healthy', () => {
+describe('a monitor that an SMS reports as healthy', () => {
   test('is in the next update when it fails', async () => {
     const [smtp, imap] = await two()
     await pass(imap)
@@ -191,7 +191,7 @@ describe('what an SMS has reported as healthy', () => {
     expect(told()).toEqual(['DOWN Acme mail: SMTP', 'DOWN Acme mail: IMAP'])
   })
 
-  test('is in it also if a later step reported it', async () => {
+  test('is in the next update when it fails, even if a later step reported it', async () => {
     const [smtp, imap] = await two({ steps: [{ after_s: 0 }, { after_s: 300 }] })
     await fail(smtp)
     await pass(imap)
@@ -202,7 +202,7 @@ describe('what an SMS has reported as healthy', () => {
     expect(told().slice(2)).toEqual(['DOWN Acme mail: IMAP'])
   })
 
-  test('is in it also if an update reported its recovery', async () => {
+  test('is in the next update when it fails, even if an update reported its recovery', async () => {
     const [smtp, imap] = await two()
     await fail(smtp)
     await fail(imap)
@@ -215,7 +215,7 @@ describe('what an SMS has reported as healthy', () => {
     expect(sent.slice(3)).toEqual([expect.stringMatching(/^(DOWN|UNSTABLE) Acme mail .*: IMAP: /)])
   })
 
-  test('is not what last passed in the moments in which the server went down', async () => {
+  test('is never one whose last pass was just as the server went down', async () => {
     const [smtp, imap] = await two()
     await pass(imap, 1220)
     await fail(smtp)
@@ -224,7 +224,7 @@ describe('what an SMS has reported as healthy', () => {
 })
 
 describe('somebody who has acknowledged', () => {
-  test('one incident is still alerted to those that joined it, and to what fails later', async () => {
+  test('one incident is still alerted about those that joined it, and about later failures', async () => {
     const [smtp, imap, pop3] = await four()
     const id = await fail(smtp)
     await fail(imap)
@@ -236,7 +236,7 @@ describe('somebody who has acknowledged', () => {
     expect(told()).toEqual(['DOWN Acme mail: SMTP', 'DOWN Acme mail: IMAP', 'DOWN Acme mail: POP3'])
   })
 
-  test('hears once that all of it is back', async () => {
+  test('is notified once when everything has recovered', async () => {
     const [smtp, imap] = await two()
     const ids = [await fail(smtp), await fail(imap)] as const
     await work(smtp, 120)
@@ -248,8 +248,8 @@ describe('somebody who has acknowledged', () => {
   })
 })
 
-describe('what still fails after the incident that has alerted', () => {
-  test('is tested at once, and the next SMS is about it and no recovery', async () => {
+describe('a monitor that still fails after the incident that alerted', () => {
+  test('is tested at once, and the next SMS is a DOWN for it instead of a recovery', async () => {
     const [smtp, imap] = await two()
     await fail(smtp)
     await fail(imap)
@@ -262,7 +262,7 @@ describe('what still fails after the incident that has alerted', () => {
     expect(told().slice(2)).toEqual(['UP Acme mail'])
   })
 
-  test('is alerted although that incident stays open, where it is flapping and its recovery waits', async () => {
+  test('is reported even though that incident stays open because it is flapping and its recovery is pending', async () => {
     const [smtp, imap] = await two()
     await fail(smtp)
     await recover(smtp)
@@ -277,7 +277,7 @@ describe('what still fails after the incident that has alerted', () => {
     expect(sent.at(-1)).toMatch(/^DOWN Acme mail since .*: IMAP: .*; SMTP unknown/)
   })
 
-  test('is alerted at once where a person has closed that incident', async () => {
+  test('is reported at once if that incident was closed manually', async () => {
     const [smtp, imap] = await two()
     const id = await fail(smtp)
     await fail(imap)
@@ -288,7 +288,7 @@ describe('what still fails after the incident that has alerted', () => {
     expect(sent.slice(1)).toEqual([expect.stringMatching(/^DOWN Acme mail.*IMAP/)])
   })
 
-  test('makes a partial recovery wait 5 minutes, and read STILL DOWN', async () => {
+  test('delays a partial recovery by 5 minutes, which then reads STILL DOWN', async () => {
     const [smtp, imap] = await two()
     await fail(smtp)
     await fail(imap)
@@ -306,7 +306,7 @@ describe('what still fails after the incident that has alerted', () => {
   })
 })
 
-describe('an incident has an escalation of its own', () => {
+describe('an incident has its own escalation', () => {
   /** The same person still gets it as an update. */
   async function expectOwnEscalation(imap: WatchedMonitor): Promise<void> {
     await fail(imap)
@@ -315,7 +315,7 @@ describe('an incident has an escalation of its own', () => {
     expect((await imap.events()).slice(0, 2)).toEqual(['opened', 'paged'])
   }
 
-  test('by another escalation policy', async () => {
+  test('if it has another escalation policy', async () => {
     const [smtp, imap] = await two()
     const policyId = newId()
     await own.admin`
@@ -327,14 +327,14 @@ describe('an incident has an escalation of its own', () => {
     await expectOwnEscalation(imap)
   })
 
-  test('where the last step of the other incident is an hour old', async () => {
+  test('if the last step of the other incident is an hour old', async () => {
     const [smtp, imap] = await two()
     await fail(smtp)
     await work(smtp, 3600)
     await expectOwnEscalation(imap)
   })
 
-  test('where the other monitor is in maintenance, and so alerts nobody else', async () => {
+  test('if the other monitor is in maintenance, and so alerts nobody else', async () => {
     const [smtp, imap] = await two()
     await fail(smtp)
     await insertMaintenanceWindow(own.admin, {

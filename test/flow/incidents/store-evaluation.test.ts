@@ -20,7 +20,7 @@ const mark = async () => {
   await stage.sql`update monitor_states set judge_at = now() where monitor_id = ${stage.monitor.id}`
 }
 
-test('a marked monitor is claimed once: who comes meanwhile finds nothing due', async () => {
+test('a marked monitor is claimed once, and a concurrent worker finds nothing due', async () => {
   expect(await claimDueMonitor(stage.sql)).toBeNull()
   await mark()
   const first = await holding((sql) => claimDueMonitor(sql))
@@ -34,7 +34,7 @@ test('a marked monitor is claimed once: who comes meanwhile finds nothing due', 
   expect(await claimDueMonitor(stage.sql)).not.toBeNull()
 })
 
-test('a mark that comes while it is judged is not lost: it is judged again', async () => {
+test('a monitor that is marked during its evaluation is evaluated again', async () => {
   await mark()
   const evaluating = await holding(async (sql) => {
     const monitor = await claimDueMonitor(sql)
@@ -48,7 +48,7 @@ test('a mark that comes while it is judged is not lost: it is judged again', asy
   expect(await claimDueMonitor(stage.sql)).not.toBeNull()
 })
 
-test('what is saved is what is read, and when it is due', async () => {
+test('the saved state and due time are read back', async () => {
   await mark()
   const incidentId = await open()
   const probeId = newId()
@@ -79,7 +79,7 @@ test('what is saved is what is read, and when it is due', async () => {
   })
 })
 
-test('one that fails is put off', async () => {
+test('a failed evaluation is postponed', async () => {
   await mark()
   await stage.sql.begin(async (sql) => {
     const monitor = await claimDueMonitor(sql)
@@ -91,14 +91,14 @@ test('one that fails is put off', async () => {
   expect(await claimDueMonitor(stage.sql)).not.toBeNull()
 })
 
-test('somebody was there to receive results since the oldest beginning of those who are heard', async () => {
+test('the observation period begins at the earliest start among live coordinators', async () => {
   const since = () =>
     stage.sql.begin(async (sql) => {
       const monitor = await lockMonitor(sql, customerId(), stage.key.monitor_id)
       if (monitor === null) throw new Error('no monitor')
       return (await stage.nowMs()) - (await loadEvidence(sql, monitor)).observing_since_ms
     })
-  /** On a busy machine the clock of the database moves on between two statements. */
+  /** Allows for the database clock advancing between statements on a busy machine. */
   const expectSince = async (seconds: number) => {
     const ms = await since()
     expect(ms).toBeGreaterThanOrEqual(seconds * 1000 - 10)

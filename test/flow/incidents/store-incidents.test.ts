@@ -30,7 +30,7 @@ const read = async (id: string) => (await stage.monitor.incidents()).find((incid
 const named = (id: string) => ({ customer_id: customerId(), id })
 
 describe('an incident', () => {
-  test('is one per monitor, and its code is taken while it is open', async () => {
+  test('is unique per monitor, and its code is reserved while it is open', async () => {
     await open()
     await expect(open()).rejects.toThrow()
     const [{ code, id } = {}] = await stage.monitor.incidents()
@@ -41,7 +41,7 @@ describe('an incident', () => {
     await open()
   })
 
-  test('may be one of a series when it is confirmed, until that is over', async () => {
+  test('can be marked as flapping when it is confirmed, until the series ends', async () => {
     const id = await open('unconfirmed')
     const nowMs = await stage.nowMs()
     const times = { since_at: nowMs - 5000, last_good_at: nowMs - 9000 }
@@ -83,7 +83,7 @@ describe('an incident', () => {
     ])
   })
 
-  test('knows which of its mails are back late until its log has them, and may be given another cause', async () => {
+  test('lists its late replies until they are logged, and its cause can be changed', async () => {
     const [testId, probeId, nowMs] = [newId(), newId(), await stage.nowMs()]
     const vote = {
       probe_id: probeId,
@@ -131,7 +131,7 @@ describe('an incident', () => {
 })
 
 describe('an unconfirmed incident', () => {
-  test('is noted as seen by a quorum, with what it saw, and as seen no longer', async () => {
+  test('can be marked as corroborated with a cause, and unmarked again', async () => {
     const cause = { outcome: 'timeout', place: 'our_side', text: 'our probe unproven' } as const
     const id = await open('unconfirmed')
     await corroborateIncident(stage.sql, named(id), { at_ms: 1_800_000_000_000, cause, vantages: [] })
@@ -168,7 +168,7 @@ describe('an unconfirmed incident', () => {
     expect(await listUnevaluated(stage.sql)).toEqual([])
   })
 
-  test("learns from the operator's newest notification whether those arrive", async () => {
+  test("can read from the operator's newest notification whether those are delivered", async () => {
     const id = await open('unconfirmed')
     expect(await readOperatorNotification(stage.sql)).toBeNull()
     const notificationId = await addNotification(id, {
@@ -207,7 +207,7 @@ describe('the flapping limit', () => {
   test.each([
     [true, 0],
     [false, 2],
-  ])('leaves out an incident only if a person has closed it: %s', async (byHand, count) => {
+  ])('excludes an incident only if it was closed manually: %s', async (byHand, count) => {
     const id = await open()
     await addNotification(id)
     expect(await notices()).toHaveLength(1)

@@ -17,7 +17,7 @@ describe('an outage that is over', () => {
     return { last_fail_at, first_pass_at }
   }
 
-  test('ended between its last failing test and the first mail that was accepted after it', async () => {
+  test('ended between its last failing test and the first message accepted after it', async () => {
     const id = await open()
     await stage.tell('timeout', 90)
     await stage.tell('ok', 45)
@@ -29,7 +29,7 @@ describe('an outage that is over', () => {
     expect(await ended(id, [passing.probe_id])).toEqual(expected)
   })
 
-  test('may have lasted until a mail was accepted that was put off at first', async () => {
+  test('may have lasted until an initially deferred message was accepted', async () => {
     const id = await open()
     const failing = await stage.tell('refused', 50)
     const passing = await stage.tell('ok', 40, 30)
@@ -37,7 +37,7 @@ describe('an outage that is over', () => {
     expect(await ended(id, [passing.probe_id])).toEqual(expected)
   })
 
-  test('ended when its first failing test was sent at the earliest, and nobody knows when at the latest', async () => {
+  test('without later tests has its start as the earliest end, and no latest end', async () => {
     const id = await open()
     const { since_at } = (await stage.monitor.incidents())[0] ?? {}
     await stage.tell('timeout', 90)
@@ -45,7 +45,7 @@ describe('an outage that is over', () => {
     expect(await ended(id, [])).toEqual({ last_fail_at: since_at, first_pass_at: null })
   })
 
-  test('when it was heard of is written with its end, beside one that is open', async () => {
+  test('is stored with its end if it was reported afterwards, even while another incident is open', async () => {
     await open()
     const nowMs = await stage.nowMs()
     const id = newId()
@@ -65,14 +65,14 @@ describe('an outage that is over', () => {
     expect((await stage.monitor.incidents()).find((incident) => incident.id === id)).toMatchObject(end)
   })
 
-  test('has no end to note where it was none', async () => {
+  test('has no end times if it was never confirmed', async () => {
     const id = await open('unconfirmed')
     const { probe_id } = await stage.tell('ok', 10)
     expect(await ended(id, [probe_id])).toEqual({ last_fail_at: null, first_pass_at: null })
   })
 })
 
-test('what a server said in a test is read by its id, and whether its mail is back late', async () => {
+test("a test's server response, and whether its reply came late, are read by its id", async () => {
   const told = await stage.tell('timeout', 30)
   const read = () => readTestEvidence(stage.sql, customerId(), [told.id, newId()])
   expect(await read()).toEqual(

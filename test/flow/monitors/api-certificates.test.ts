@@ -1,4 +1,4 @@
-/** What the newest results say of certificates and of full mailboxes, as the API shows it with a monitor. */
+/** Warnings about certificates and full mailboxes, as the API shows them on a monitor. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { dayMs } from '../../../common/durations.ts'
 import type { LimitExcess, ResultDetail } from '../../../common/wire/results.ts'
@@ -33,7 +33,7 @@ const withCertificate = (leftDays: number, problem?: string): ResultDetail => ({
   },
 })
 
-test('a certificate that ends soon is one notice, however many regions see it, until it is renewed', async () => {
+test('an expiring certificate is one warning for all regions, until it is renewed', async () => {
   const monitor = await watch()
   await monitor.report('eu', [{ outcome: 'ok', agoS: 100, detail: withCertificate(2.5) }])
   await monitor.report('us', [{ outcome: 'slow', agoS: 90, detail: withCertificate(2.5) }])
@@ -49,7 +49,7 @@ test('a certificate that ends soon is one notice, however many regions see it, u
   expect(await shown(monitor)).toMatchObject({ notices: [], certificates: [{ host: 'mail.acme.example' }] })
 })
 
-test('a certificate by which the test fails is no notice', async () => {
+test('a certificate that fails the test causes no warning', async () => {
   const monitor = await watch()
   const detail = withCertificate(-1, 'expired on 20 Dec 2026')
   await monitor.report('eu', [{ outcome: 'tls', agoS: 100, detail }])
@@ -59,7 +59,7 @@ test('a certificate by which the test fails is no notice', async () => {
   })
 })
 
-test('a mailbox that fills is a notice by the newest test that could look into it', async () => {
+test('a filling mailbox causes a warning, based on the newest test that could read it', async () => {
   const monitor = await watch()
   const full = (value: number): LimitExcess => ({ what: 'quota_percent', value, limit: 80, level: 'warn' })
   await monitor.report('eu', [{ outcome: 'ok', agoS: 100, detail: { ...server, findings: [full(81)] } }])

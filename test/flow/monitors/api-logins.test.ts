@@ -1,4 +1,4 @@
-/** Monitors that log in: their passwords go in, and never come out. */
+/** Monitors that log in: the API accepts their passwords, and never returns them. */
 
 import { createHash } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
@@ -43,7 +43,7 @@ async function storedPasswords(monitorId: string): Promise<string[]> {
 const countSecrets = async () => (await api.admin`select from secrets`).length
 
 describe('a password', () => {
-  test('is stored to the letter, and shown nowhere', async () => {
+  test('is stored exactly, and never shown', async () => {
     const headers = { 'idempotency-key': 'login-1' }
     const { status, body } = await create(mailbox, { headers })
     expect({ status, target: body.target }).toEqual({
@@ -69,7 +69,7 @@ describe('a password', () => {
     expect(everything).not.toContain('Tr0ub4dor')
   })
 
-  test('stays where the rest of the target changes, and must be given again for another place', async () => {
+  test('is kept when other target fields change, but must be entered again for another host, port or user', async () => {
     const { body } = await create(mailbox)
     const withoutPassword = { ...mailbox, auth: { user: 'scout' } }
     const kept = await change(body.id, { ...withoutPassword, messages: { fail: 100 }, port: 993 })
@@ -89,7 +89,7 @@ describe('a password', () => {
     expect(await storedPasswords(body.id)).toEqual([password])
   })
 
-  test('must be given again where somebody else could read it', async () => {
+  test('must be entered again when the TLS settings are weakened', async () => {
     const withoutPassword = { ...mailbox, auth: { user: 'scout' } }
     const any = { verify_tls: false }
     const { body } = await create(mailbox)
@@ -109,7 +109,7 @@ describe('a password', () => {
     expect(await storedPasswords(body.id)).toEqual([password])
   })
 
-  test('of a mailbox goes to no submission server that its owner has not named', async () => {
+  test('of a mailbox is sent only to a submission server that its owner has specified', async () => {
     const target = (login: object, submission?: object) => ({
       address: 'scout@acme.example',
       mailbox: { protocol: 'imap', host: 'imap.acme.example', auth: login },
@@ -154,7 +154,7 @@ describe('a password', () => {
     expect(await countSecrets()).toBe(before)
   })
 
-  test('cannot be guessed from what is kept of a repeatable request', async () => {
+  test('cannot be guessed from the stored record of an idempotent request', async () => {
     const hashOf = (target: object) =>
       createHash('sha256')
         .update(`POST /v1/monitors\n${JSON.stringify({ name: 'Mailbox', kind: 'imap', target })}`)
@@ -168,7 +168,7 @@ describe('a password', () => {
     expect(kept[1]?.request_hash).not.toBe(hashOf(mailbox))
   })
 
-  test('is not quoted by the refusal of a body that is no JSON', async () => {
+  test('is not quoted in the error for a body that is not JSON', async () => {
     const { statusCode, body } = await api.app.inject({
       method: 'POST',
       url: '/v1/monitors',
@@ -230,7 +230,7 @@ describe('OAuth and TLS options', () => {
   const errorsOf = ({ body }: Answer) =>
     body.errors?.map(({ field, message }: Json) => `${field} ${message}`).join()
 
-  test('a tenant is enough for Microsoft 365, and what is shown can be sent back', async () => {
+  test('a tenant is enough for Microsoft 365, and the response can be sent back unchanged', async () => {
     const { body } = await create(byOAuth({ ...app, client_secret: ' s3cret-value ' }))
     expect(body.target.auth).toEqual({ user: 'scout', oauth: app })
     expect((await change(body.id, { ...body.target, messages: { fail: 9 } })).status).toBe(200)
@@ -244,7 +244,7 @@ describe('OAuth and TLS options', () => {
     expect(JSON.stringify(await api.operator('GET', '/v1/audit-log'))).not.toContain('s3cret')
   })
 
-  test('the secret is needed again for whatever could send it or its token elsewhere', async () => {
+  test('the secret must be entered again for any change that could send it or its token elsewhere', async () => {
     const { body } = await create(byOAuth({ ...app, client_secret: 's3cret' }))
     const changed = [
       byOAuth({ ...app, token_url: 'https://thief.example/token' }),
@@ -297,7 +297,7 @@ describe('OAuth and TLS options', () => {
       { ...mailbox, auth: { user: 'a', service_account: { client_email: 'a@b', private_key: 'x' } } },
       'complete key',
     ],
-  ])('a mistake is named: %#', async (target, text) => {
+  ])('the error names the mistake: %#', async (target, text) => {
     expect(errorsOf(await create(target))).toContain(text)
   })
 })

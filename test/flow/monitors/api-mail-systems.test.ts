@@ -1,4 +1,4 @@
-/** The monitors of one mail system are made, shown and named together. */
+/** The monitors of one mail system are created, shown and named together. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
 
@@ -8,7 +8,7 @@ beforeAll(async () => {
 })
 afterAll(() => api.stop())
 
-/** A customer whose policy calls Ann. */
+/** A customer whose policy alerts Ann. */
 async function customer(name: string) {
   const one = await api.customer(name)
   const { body: contact } = await one.ask('POST', '/v1/contacts', {
@@ -60,7 +60,7 @@ test('a customer sets up all four monitors in one request, with what they share 
   expect(await api.admin`select from secrets where customer_id = ${body.customer_id}`).toHaveLength(1)
 })
 
-describe('a request with a fault creates nothing, and names the place', () => {
+describe('an invalid request creates nothing, and names the field', () => {
   test.each([
     [
       'of the schema',
@@ -102,7 +102,7 @@ test('an existing monitor joins and leaves by its setting', async () => {
   expect((await ask('GET', `/v1/mail-systems/${system.id}`)).body.monitors).toEqual([])
 })
 
-test('a mail system is renamed, and its monitors outlive it', async () => {
+test('a mail system can be renamed, and its monitors survive its deletion', async () => {
   const { ask } = await customer('Moving')
   const { body: system } = await ask('POST', '/v1/mail-systems', { name: 'Old', monitors: all })
   const renamed = await ask('PATCH', `/v1/mail-systems/${system.id}`, { name: 'New' })
@@ -115,7 +115,7 @@ test('a mail system is renamed, and its monitors outlive it', async () => {
   expect(data.map(({ mail_system_id }: Json) => mail_system_id)).toEqual(all.map(() => null))
 })
 
-test("another customer's mail system is neither seen nor joined", async () => {
+test("another customer's mail system cannot be seen or joined", async () => {
   const [acme, other] = [await customer('Acme Two'), await customer('Other')]
   const { body: system } = await acme.ask('POST', '/v1/mail-systems', { name: 'Acme mail' })
   expect((await other.ask('GET', `/v1/mail-systems/${system.id}`)).status).toBe(404)

@@ -1,7 +1,4 @@
-/**
- * Maintenance windows by API: what is refused, what holds, and what stays; and availability as the API tells
- * it.
- */
+/** Maintenance windows in the API (validation, effect and history), and availability. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { dayMs, hourMs, isoTime } from '../../../common/durations.ts'
 import { insertIncident } from '../../../coordinator/store/incidents/incident-log.ts'
@@ -39,7 +36,7 @@ const now = () => ({ starts_at: fromNow(-hourMs), ends_at: fromNow(hourMs) })
 const shownMonitor = async () => (await ask('GET', `/v1/monitors/${monitor.id}`)).body
 
 describe('a window', () => {
-  test('is made, shown, changed and deleted, each with its line in the audit log', async () => {
+  test('is created, shown, changed and deleted, each recorded in the audit log', async () => {
     const made = await ask('POST', '/v1/maintenance-windows', { name: 'Patches', weekly })
     expect(made).toMatchObject({
       status: 201,
@@ -76,7 +73,7 @@ describe('a window', () => {
     ])
   })
 
-  test('is shown with the monitors that it is for, and with no others', async () => {
+  test('is shown only on the monitors that it covers', async () => {
     const other = await addMonitor('other')
     const { body: window } = await ask('POST', '/v1/maintenance-windows', {
       name: 'Move',
@@ -91,7 +88,7 @@ describe('a window', () => {
     expect((await shownMonitor()).maintenance).toBeNull()
   })
 
-  test('that others follow without a gap, all week round, has no end', async () => {
+  test('has no end if other windows follow it without a gap all week', async () => {
     const half = {
       days: ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'],
       duration_s: 43_200,
@@ -133,7 +130,7 @@ describe('a window', () => {
       ['monitor_ids.1'],
     ],
     ['with a member that is not known', () => ({ ...now(), every: 'week' }), ['every']],
-  ])('%s is refused by the name of its field', async (_, body, fields) => {
+  ])('%s is rejected with the name of its field', async (_, body, fields) => {
     const answer = await ask('POST', '/v1/maintenance-windows', { name: 'x', ...body() })
     expect(answer).toMatchObject({ status: 400, body: { code: 'REQUEST_INVALID' } })
     expect(answer.body.errors.map(({ field }: Json) => field)).toEqual(fields)
@@ -156,7 +153,7 @@ describe('a window', () => {
     await ask('DELETE', url)
   })
 
-  test('that is deleted wakes the incident that it held', async () => {
+  test('that is deleted triggers a review of the incident that it suppressed', async () => {
     const probe = await addProbe(api.admin, 'eu')
     const held = await addMonitor('held')
     const { body: window } = await ask('POST', '/v1/maintenance-windows', {
@@ -180,7 +177,7 @@ describe('availability', () => {
   let watched: Json
   const ask10Days = async (query = period) => ask('GET', `/v1/monitors/${watched.id}/availability?${query}`)
 
-  /** Hours; `heard`: where it was over before it was heard of. */
+  /** Times are in hours. `heard` is when the outage was reported, if it had already ended by then. */
   const add = async (
     code: string,
     good: number,
@@ -211,7 +208,7 @@ describe('availability', () => {
     await add('OUT3', 200, 201, 202, 204)
   })
 
-  test('is an interval, with what is left out', async () => {
+  test('is a range, with the excluded time', async () => {
     expect((await ask10Days()).body).toEqual({
       from: isoTime(at(0)),
       to: isoTime(at(240)),
@@ -230,7 +227,7 @@ describe('availability', () => {
     })
   })
 
-  test('counts an outage that began before the period, and leaves maintenance out, also that of a window since deleted', async () => {
+  test('counts an outage that began before the period, and excludes maintenance, even of a deleted window', async () => {
     await api.admin`
       insert into maintenance_windows (customer_id, id, name, schedule, valid_from, valid_until)
       values (${customerId}, ${newId()}, 'gone', ${api.admin.json({ kind: 'once', starts_ms: at(110), ends_ms: at(160) })},
@@ -244,7 +241,7 @@ describe('availability', () => {
     })
   })
 
-  test('counts what was heard of days after the period, and what was open as something older was heard of', async () => {
+  test('counts an outage reported days after the period, and one that was open when an older one was reported', async () => {
     await add('LONG', 300, 301, 340, 341)
     await add('PAST', 149, 150, 160, 161, 310)
     expect((await ask10Days(`from=${isoTime(at(155))}&to=${isoTime(at(170))}`)).body).toMatchObject({
@@ -257,7 +254,7 @@ describe('availability', () => {
     })
   })
 
-  test('says of what nobody could confirm whether every test failed, and so does the incident', async () => {
+  test('shows for unconfirmed time whether every test failed, and so does the incident', async () => {
     const doubtful = await addMonitor('doubtful')
     await api.admin`update monitor_states set watched_since = ${at(0)} where monitor_id = ${doubtful.id}`
     const vote = {
@@ -294,7 +291,7 @@ describe('availability', () => {
     expect((await ask('GET', `/v1/incidents/${names.id}`)).body.every_test_failed).toBe(true)
   })
 
-  test('of the last 30 days, where nothing else is asked for', async () => {
+  test('covers the last 30 days by default', async () => {
     const { from, to } = (await ask10Days('')).body
     expect(Date.parse(to) - Date.parse(from)).toBe(30 * dayMs)
   })
@@ -310,7 +307,7 @@ describe('availability', () => {
     })
   })
 
-  test('an incident tells between which tests its outage began and ended', async () => {
+  test('an incident shows between which tests its outage began and ended', async () => {
     const { data } = (await ask('GET', `/v1/incidents?monitor_id=${watched.id}`)).body
     expect(data.find(({ code }: Json) => code === 'OUT2').outage).toEqual({
       earliest_start_at: isoTime(at(100)),

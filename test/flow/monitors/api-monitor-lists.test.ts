@@ -1,7 +1,4 @@
-/**
- * What is said of all monitors, and found among them, however many there are: counts, search, and the worst
- * first.
- */
+/** Counts, search and worst-first order across any number of monitors. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { hourMs, isoTime } from '../../../common/durations.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
@@ -48,7 +45,7 @@ const list = async (query: Record<string, string>, ask = api.operator): Promise<
   named(await ask('GET', `/v1/monitors?${new URLSearchParams(query)}`))
 
 describe('the counts', () => {
-  test('are of all monitors that the key may see, by decision and by how they stand', async () => {
+  test('cover all monitors that the key may see, by decision and by standing', async () => {
     const { body } = await acme.ask('GET', '/v1/monitors/counts')
     expect(body).toEqual({
       monitors: 5,
@@ -65,7 +62,7 @@ describe('the counts', () => {
     expect((await api.operator('GET', `/v1/monitors/counts?customer_id=${acme.id}`)).body).toEqual(body)
   })
 
-  test('say of mail that is back that it recovers', async () => {
+  test('show a monitor whose tests pass again as recovering', async () => {
     const backMs = systemRuntime.wallMs()
     const set = (well: number | null) => api.admin`
       update monitor_states
@@ -81,7 +78,7 @@ describe('the counts', () => {
   })
 })
 
-describe('a search finds what has every word', () => {
+describe('a search finds monitors that match every word', () => {
   test.each([
     ['the name, in any case', 'PERTH', ['Perth']],
     ['the test address', 'scout@perth.example', ['Perth']],
@@ -114,12 +111,12 @@ describe('a search finds what has every word', () => {
 })
 
 describe('the order', () => {
-  test('is newest first, as long as nothing else is asked for', async () => {
+  test('is newest first by default', async () => {
     expect(await list({}, acme.ask)).toEqual(['Cairns', 'Darwin', 'Hobart', 'Sydney', 'Perth'])
     expect(await list({ decision: 'up' }, acme.ask)).toEqual(['Cairns', 'Hobart', 'Perth'])
   })
 
-  test('worst first: trouble, trouble that was announced, and then the others by customer, page by page', async () => {
+  test('worst first: problems, problems in maintenance, then the rest by customer, across pages', async () => {
     const expected = ['Sydney', 'Darwin', 'Cairns', 'Hobart', 'Perth', 'Bücher 100 %']
     expect(await list({ order: 'worst_first' })).toEqual(expected)
     for (const limit of [1, 2, 4, 5]) {
@@ -135,7 +132,7 @@ describe('the order', () => {
     }
   })
 
-  test('holds within a choice of decisions or standings', async () => {
+  test('also applies when filtering by decision or standing', async () => {
     const worst = { order: 'worst_first' }
     expect(await list({ ...worst, decision: 'down' })).toEqual(['Sydney', 'Darwin'])
     expect(await list({ ...worst, standing: 'maintenance' })).toEqual(['Darwin', 'Cairns'])

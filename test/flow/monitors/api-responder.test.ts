@@ -1,4 +1,4 @@
-/** What the coordinator gives to whoever installs the responder: the program, the script, and the steps. */
+/** What the coordinator serves for installing the responder: the program, the script and the guides. */
 import { createHash } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -91,13 +91,13 @@ sh install.sh --from ${from} \\
   },
 )
 
-test('the guide for a mail server of its own has commands that write its files', async () => {
+test('the guide for the sink has commands that write its files', async () => {
   const { install, files } = await guideFor('sink')
   expect(install).toContain(`echo '${hashOf(program).toString('hex')}  /usr/local/bin/mailscout-responder'`)
   for (const { content } of files) expect(install).toContain(content)
 })
 
-test('the return domains may be named before any probe has enrolled', async () => {
+test('the return domains can be configured before any probe has enrolled', async () => {
   const early = await startTestApi({
     responderPath,
     setup: testSetup({ returnDomains: ['eu.probe.example'] }),

@@ -1,6 +1,6 @@
 /**
- * Mail comes back, but into the folder for junk. That is a pass and nobody is paged, but a notice stays until
- * a mail comes back in its place.
+ * A reply arrives in the spam folder. The test passes and nobody is alerted, but a warning stays until a
+ * reply reaches the inbox.
  */
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { noteJunkReturns } from '../../../coordinator/flow/monitors/junk-returns.ts'
@@ -36,7 +36,7 @@ const sinceS = (agoS: number) => ({ since: new Date(monitor.startMs - agoS * 100
 const counted = async () =>
   (await readBacklog(api.database.system)).junk.find(({ probe }) => probe.endsWith(monitor.id.slice(-6)))
 
-test('mail that is filed as junk is a pass and a notice that says what to do', async () => {
+test('a reply in the spam folder is a pass, with a warning that says what to do', async () => {
   await monitor.report('eu', [asJunk(300)])
   await monitor.report('us', [returned(200)])
   await monitor.judge()
@@ -57,7 +57,7 @@ test('mail that is filed as junk is a pass and a notice that says what to do', a
   expect(await counted()).toEqual({ probe: `eu ${monitor.id.slice(-6)}`, count: 1 })
 })
 
-test('the notice stands since the first such mail, until one of the same probe comes back in its place', async () => {
+test("the warning dates from the first such reply, and stays until one reaches the same probe's inbox", async () => {
   await monitor.report('eu', [asJunk(300), asJunk(200)])
   await monitor.report('eu', [{ outcome: 'timeout', agoS: 190, tookS: 1, cause: 'open' }, asJunk(180)])
   await monitor.report('us', [returned(170)])
@@ -67,7 +67,7 @@ test('the notice stands since the first such mail, until one of the same probe c
   expect(await counted()).toBeUndefined()
 })
 
-test('what is told again, or late, changes nothing', async () => {
+test('repeated or delayed reports change nothing', async () => {
   const [junk, well] = [monitor.result(asJunk(300)), monitor.result(returned(200))]
   for (const result of [junk, well, junk]) await monitor.report('eu', [result])
   expect(await notices()).toEqual([])
@@ -76,7 +76,7 @@ test('what is told again, or late, changes nothing', async () => {
   expect(await notices()).toMatchObject([sinceS(100)])
 })
 
-test('the log says when it begins and when it ends, once each', async () => {
+test('its start and its end are each logged once', async () => {
   const { logger, lines } = recordingLogger()
   const context = { database: api.database, logger }
   for (const told of [asJunk(300), asJunk(200), returned(100), returned(50)])
@@ -89,7 +89,7 @@ test('the log says when it begins and when it ends, once each', async () => {
   ])
 })
 
-test('a target that is left, and a probe that tests the monitor no more, take the notice with them', async () => {
+test('the warning is cleared when the target changes, or the probe stops testing the monitor', async () => {
   await monitor.report('eu', [asJunk(300)])
   await leaveTarget(monitor.sql, { customer_id: monitor.customerId, monitor_id: monitor.id })
   expect(await notices()).toEqual([])

@@ -1,7 +1,4 @@
-/**
- * Routes are surveyed every hour, by one vantage after the other. They are shown and logged, but never
- * vote.
- */
+/** Routes are checked hourly, by each location in turn. The results are shown and logged, but never vote. */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import type { Outcome, ResultDetail, RouteTest } from '../../../common/wire/results.ts'
 import type { Refusal } from '../../../coordinator/core/fleet/admission.ts'
@@ -41,7 +38,7 @@ const orders = async (): Promise<Order[]> => [
       where j.monitor_id = ${monitor.id} order by j.created_at, j.id`),
 ]
 
-/** The survey that is due now; undefined if no probe is asked. */
+/** Runs the route check that is due. Returns undefined if no probe is asked. */
 async function routeCheck(): Promise<Order | undefined> {
   const before = await orders()
   await due()
@@ -78,7 +75,7 @@ const routeTest = (
   }
 }
 
-/** One more survey, with the report of its probe. */
+/** Runs another route check, and reports these results for it. */
 async function tell(...told: ResultSpec[]): Promise<Refusal[]> {
   const order = await routeCheck()
   if (order === undefined) throw new Error('nobody was asked')
@@ -97,8 +94,8 @@ const refused = (agoS: number): ResultSpec => ({
   detail: { server_words: words, mx: 'mx2.customer.example' },
 })
 
-describe('a survey', () => {
-  test('is ordered from one vantage, and the next, within the hour after, from another', async () => {
+describe('a route check', () => {
+  test('is requested from one location, and the next from another within the following hour', async () => {
     const [first, second, third] = [await routeCheck(), await routeCheck(), await routeCheck()]
     expect(first).toMatchObject({ cause: 'routes' })
     expect(new Set([first?.region, second?.region, third?.region])).toEqual(new Set(['eu', 'us', 'ap']))
@@ -106,13 +103,13 @@ describe('a survey', () => {
     expect(await nextDueS()).toBeLessThanOrEqual(3600)
   })
 
-  test('is ordered once, however many coordinators there are', async () => {
+  test('is requested once, however many coordinators there are', async () => {
     await due()
     await Promise.all([1, 2, 3].map(() => orderRouteChecks(monitor.context)))
     expect(await orders()).toHaveLength(1)
   })
 
-  test('reaches its probe as a job like others, with the plan', async () => {
+  test('reaches its probe as an ordinary job, with the plan', async () => {
     const order = await routeCheck()
     const probe = monitor.probe(order?.region ?? '')
     expect(await readJobsToSend(monitor.sql, probe.id)).toMatchObject([
@@ -139,7 +136,7 @@ describe('a survey', () => {
       () => monitor.sql`update probes set last_seen_at = now() - interval '2 minutes'`,
     ],
     ['that nobody could order for an hour', async () => {}],
-  ])('is not made %s', async (what, arrange) => {
+  ])('is not run %s', async (what, arrange) => {
     await arrange()
     const before = (await orders()).length
     await due()
@@ -151,14 +148,14 @@ describe('a survey', () => {
     expect(await nextDueS()).toBeGreaterThan(0)
   })
 
-  test('is not made of a monitor that is deleted', async () => {
+  test('is not run for a deleted monitor', async () => {
     await deleteMonitor(monitor.sql, monitor.customerId, monitor.id)
     expect(await nextDueS()).toBeUndefined()
   })
 })
 
-describe('what a survey finds', () => {
-  test('is shown by route; one that two surveys in a row find failing is a notice, and nobody is paged', async () => {
+describe('the result of a route check', () => {
+  test('is shown per route; two consecutive failures cause a warning, and nobody is alerted', async () => {
     const well: ResultSpec = { mx: 'mx1.customer.example', outcome: 'ok', agoS: 7200 }
     expect(await tell(well, refused(7200))).toEqual([])
     expect(await shown()).toMatchObject({
@@ -199,7 +196,7 @@ describe('what a survey finds', () => {
     })
   })
 
-  test('is told of in the log when a route begins to fail and when it works again, once each', async () => {
+  test('is logged once when a route starts failing, and once when it works again', async () => {
     const { logger, lines } = recordingLogger()
     const context = { database: monitor.context.database, logger }
     for (const outcome of ['ok', 'refused', 'refused', 'timeout', 'ok', 'ok'] as const) {
@@ -213,7 +210,7 @@ describe('what a survey finds', () => {
     ])
   })
 
-  test('counts once, however often it is told', async () => {
+  test('counts once, however often it is reported', async () => {
     const order = await routeCheck()
     const routes = [routeTest(order?.id ?? '', refused(60))]
     for (const _ of [1, 2, 3]) await monitor.report(order?.region ?? '', [], { routes, controls: [] })
@@ -221,14 +218,14 @@ describe('what a survey finds', () => {
     expect((await shown()).notices).toEqual([])
   })
 
-  test('is read in the order in which it was sent, however late it is told', async () => {
+  test('is ordered by send time, however late it is reported', async () => {
     await tell({ outcome: 'ok', agoS: 60 })
     await tell(refused(7200))
     await tell(refused(3600))
     expect((await shown()).routes).toMatchObject([{ standing: 'ok' }])
   })
 
-  test('is dated by our clock, where that of the probe is known to be wrong', async () => {
+  test("is dated by the coordinator's clock if the probe's is known to be wrong", async () => {
     const order = await routeCheck()
     const routes = [
       { ...routeTest(order?.id ?? '', { outcome: 'ok', agoS: 3600 }), clock_offset_ms: 600_000 },
@@ -238,7 +235,7 @@ describe('what a survey finds', () => {
     expect(Math.round(ageMs / 60_000)).toBe(50)
   })
 
-  test('is forgotten with the target, and what comes in of the old one afterwards is left out', async () => {
+  test('is discarded when the target changes, and later results for the old target are ignored', async () => {
     await tell({ outcome: 'ok' })
     const order = await routeCheck()
     await monitor.sql.begin(async (sql) => {
@@ -257,7 +254,7 @@ describe('what a survey finds', () => {
     expect((await shown()).routes).toEqual([])
   })
 
-  test('is gone after a day in which no survey has found the route', async () => {
+  test('is removed after a day in which no check has found the route', async () => {
     await tell({ outcome: 'ok' })
     await monitor.sql`update routes set tested_at = now() - interval '25 hours'
       where monitor_id = ${monitor.id}`
@@ -269,7 +266,7 @@ describe('what a survey finds', () => {
     expect(await tidyUp(monitor.sql)).toMatchObject({ routes: 1, route_tests: 1 })
   })
 
-  test('is seen by its customer alone', async () => {
+  test('is visible only to its customer', async () => {
     await tell({ outcome: 'ok' })
     const { database } = monitor.context
     const counted = (customerId: string) =>
@@ -279,8 +276,8 @@ describe('what a survey finds', () => {
   })
 })
 
-describe('a test of a route never votes', () => {
-  /** Everything that judgements, legs and availability are computed from. */
+describe('a route test never votes', () => {
+  /** Everything that evaluations, delivery times and availability are computed from. */
   const traces = async () => {
     const [row] = await monitor.sql`
       select (select count(*) from results where monitor_id = ${monitor.id}) as results,
@@ -320,7 +317,7 @@ describe('a test of a route never votes', () => {
     ])
   })
 
-  test('nor is one that passes a first return, or a proof of its probe', async () => {
+  test("and a passing one is neither a first reply nor evidence of its probe's health", async () => {
     monitor = await WatchedMonitor.create(api, { watched: false })
     await monitor.sql`delete from probe_proofs`
     const given = {
@@ -338,7 +335,7 @@ describe('a test of a route never votes', () => {
     expect((await shown()).routes).toMatchObject([{ standing: 'ok' }])
   })
 
-  test('nor does one end an incident', async () => {
+  test('and never ends an incident', async () => {
     const order = await routeCheck()
     await monitor.goDown()
     const routes = [routeTest(order?.id ?? '', { outcome: 'ok', agoS: 0 })]
@@ -347,7 +344,7 @@ describe('a test of a route never votes', () => {
     expect((await monitor.state()).decision).toBe('down')
   })
 
-  test('and is refused where a probe calls it a result', async () => {
+  test('and is rejected if a probe reports it as an ordinary result', async () => {
     const order = await routeCheck()
     const { id, region } = { id: '', region: 'eu', ...order }
     const claimed = { cause: 'job', job_id: id, generation: null } as const
@@ -357,7 +354,7 @@ describe('a test of a route never votes', () => {
     expect(await traces()).toMatchObject({ results: 0, failures: 0 })
   })
 
-  test('and is refused of a survey that another probe was given', async () => {
+  test('and is rejected if the route check was given to another probe', async () => {
     const order = await routeCheck()
     const other = order?.region === 'eu' ? 'us' : 'eu'
     const routes = [routeTest(order?.id ?? '', { outcome: 'ok' })]

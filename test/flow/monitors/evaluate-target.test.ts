@@ -1,5 +1,5 @@
 /**
- * A monitor with a new target starts anew: nothing known of the old target votes, passes or pages anybody
+ * A monitor with a new target starts afresh: no result for the old target votes, passes or causes an alert
  * for the new one.
  */
 
@@ -19,7 +19,7 @@ beforeAll(async () => {
   api = await startTestApi()
 })
 beforeEach(async () => {
-  // The probes and monitors of earlier tests are out of the way.
+  // Exclude the probes and monitors of earlier tests.
   await api.admin`update probes set retired_at = now()`
   await api.admin`update monitors set deleted_at = now(), assign_at = null`
   monitor = await WatchedMonitor.create(api)
@@ -30,7 +30,7 @@ const newId = () => uuidv7(systemRuntime)
 const shown = async () => (await api.operator('GET', `/v1/monitors/${monitor.id}`)).body
 const elsewhere = { address: 'scout@elsewhere.example' }
 
-/** Changes the target by the API. The probes are told, and each is asked to test at once. */
+/** Changes the target through the API. The probes are reassigned, and each is asked to test at once. */
 async function moveTo(target: object, stored = target): Promise<void> {
   const { status, body } = await api.operator('PATCH', `/v1/monitors/${monitor.id}`, { target })
   expect([status, body.target]).toEqual([200, stored])
@@ -38,7 +38,7 @@ async function moveTo(target: object, stored = target): Promise<void> {
   await reviewAlerts(monitor.context)
 }
 
-/** The answers to the last job of each of these probes. */
+/** Reports a result for the last job of each of these probes. */
 async function answer(told: Record<string, ResultSpec>): Promise<void> {
   for (const [region, result] of Object.entries(told))
     await monitor.report(region, [{ ...result, ...(await monitor.job(region)) }])
@@ -49,8 +49,8 @@ const askAgain = () => api.operator('POST', `/v1/monitors/${monitor.id}/test`, {
 const back: ResultSpec = { outcome: 'ok', agoS: 0, tookS: 0 }
 const lost: ResultSpec = { outcome: 'timeout', agoS: 60, tookS: 59 }
 
-describe('a monitor whose mail goes elsewhere', () => {
-  test('is pending again, and an address that was never proven pages nobody', async () => {
+describe('a monitor whose target changes', () => {
+  test('is pending again, and an address that has never passed alerts nobody', async () => {
     await moveTo(elsewhere)
     expect(await shown()).toMatchObject({
       decision: 'pending',
@@ -67,7 +67,8 @@ describe('a monitor whose mail goes elsewhere', () => {
     expect(await monitor.state()).toMatchObject({ decision: 'pending', state: { suspicion: null } })
     await askAgain()
     await answer({ eu: back })
-    // What the others lost before raises no suspicion: the responder has not answered them yet.
+    // The other locations' earlier losses start no confirmation, because the responder has not replied to
+    // them yet.
     expect(await monitor.state()).toMatchObject({
       decision: 'up',
       state: { watched: true, suspicion: null },
@@ -75,7 +76,7 @@ describe('a monitor whose mail goes elsewhere', () => {
     expect(await monitor.pages()).toEqual([])
   })
 
-  test('shows and counts no test of the old target, however late it is told of', async () => {
+  test('shows and counts no test of the old target, however late it is reported', async () => {
     await monitor.report('us', [{ outcome: 'timeout', agoS: 1230 }])
     await monitor.judge()
     const asked = await monitor.job('eu')
@@ -96,7 +97,7 @@ describe('a monitor whose mail goes elsewhere', () => {
     })
   })
 
-  test('an incident of the old target is closed, which is said to whoever was told of it', async () => {
+  test('an incident of the old target is closed, and those who were alerted are notified', async () => {
     const incidentId = await monitor.goDown()
     await api.admin`update pages set state = 'accepted' where incident_id = ${incidentId}`
     await moveTo(elsewhere)
@@ -116,7 +117,7 @@ describe('a monitor whose mail goes elsewhere', () => {
     expect(await monitor.incidents()).toHaveLength(1)
   })
 
-  test('of who was not told yet nobody hears, and nothing is sent any more', async () => {
+  test('unsent alerts about the old target are cancelled', async () => {
     await monitor.goDown()
     await moveTo(elsewhere)
     expect(await monitor.pages()).toMatchObject([{ kind: 'down', state: 'cancelled' }])
@@ -134,7 +135,7 @@ describe('a monitor whose mail goes elsewhere', () => {
     expect(await waiting()).toMatchObject([{ cause: 'test_now', plan: { target: elsewhere } }])
   })
 
-  test('the time until its first return is left out of the availability; what was before stays', async () => {
+  test('the time until its first reply is excluded from availability, and earlier time still counts', async () => {
     await api.admin`update monitor_states set watched_since = now() - interval '100 seconds'
       where monitor_id = ${monitor.id}`
     const pendingS = async () => {
@@ -162,7 +163,7 @@ describe('the same destination', () => {
       { address: 'scout@customer.example' },
     ],
     ['with the port that it had', { address: 'scout@customer.example', port: 25 }],
-  ])('%s is no other target', async (_, target, stored) => {
+  ])('%s is the same target', async (_, target, stored) => {
     await monitor.goDown()
     await moveTo(target, stored)
     expect(await shown()).toMatchObject({ decision: 'down', incident_id: expect.any(String) })
@@ -172,13 +173,13 @@ describe('the same destination', () => {
     ['another mailbox', { address: 'Scout@customer.example' }],
     ['another server', { address: 'scout@customer.example', host: 'mx2.customer.example' }],
     ['another port', { address: 'scout@customer.example', port: 2525 }],
-  ])('%s is another target', async (_, target) => {
+  ])('%s is a different target', async (_, target) => {
     await moveTo(target)
     expect(await shown()).toMatchObject({ decision: 'pending' })
   })
 })
 
-describe('a mail that is deferred until the deadline', () => {
+describe('a message that is deferred until the deadline', () => {
   const deferred: ResultSpec = { outcome: 'deferred', agoS: 0, tookS: 0 }
   const verdictOfEu = async () =>
     (await shown()).verdicts.find(({ region }: { region: string }) => region === 'eu')
@@ -190,7 +191,7 @@ describe('a mail that is deferred until the deadline', () => {
       where monitor_id = ${monitor.id} and outcome = 'ok'`
   }
 
-  test('counts where mail of the same vantage has passed within 30 days, and suspects', async () => {
+  test('counts, and starts a confirmation, if the same location has passed within 30 days', async () => {
     await passedDaysAgo(29.99)
     await askAgain()
     await answer({ eu: deferred })
@@ -198,7 +199,7 @@ describe('a mail that is deferred until the deadline', () => {
     expect((await monitor.state()).decision).toBe('suspected')
   })
 
-  test('is a first greylisting where the last pass is more than 30 days old', async () => {
+  test('is initial greylisting if the last pass is more than 30 days old', async () => {
     await passedDaysAgo(30.01)
     await askAgain()
     await answer({ eu: deferred })
@@ -206,7 +207,7 @@ describe('a mail that is deferred until the deadline', () => {
     expect((await monitor.state()).decision).toBe('up')
   })
 
-  test('is one where only the old target has let mail pass', async () => {
+  test('is initial greylisting if only the old target has passed', async () => {
     await passedDaysAgo(1)
     await moveTo(elsewhere)
     await answer({ us: back })

@@ -1,6 +1,5 @@
 /**
- * A coordinator, its probes and a mailbox that repeats whatever it is told: the password reaches the mailbox,
- * and no other place.
+ * A coordinator, its probes and a mailbox that echoes its input. The password must reach only the mailbox.
  */
 
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
@@ -47,7 +46,7 @@ let port: number
 let mailbox: ScriptServer
 let coordinator: RunningCoordinator
 let probe: RunningProbe
-/** What the coordinator prints, SMS among it. */
+/** The coordinator's output, including SMS. */
 let printed = ''
 
 const coordinatorOptions = (settings: Record<string, string> = {}) => ({
@@ -108,7 +107,7 @@ async function api(path: string, body?: object): Promise<Json> {
   return await (await fetch(`http://127.0.0.1:${port}/v1/${path}`, { headers, ...how })).json()
 }
 
-/** Everything that the event stream tells, and a way to wait for words in it. */
+/** Records the event stream, with a way to wait for text in it. */
 async function listen() {
   const abort = new AbortController()
   const response = await fetch(`http://127.0.0.1:${port}/v1/stream`, { headers, signal: abort.signal })
@@ -161,7 +160,7 @@ async function createMonitor(): Promise<Json> {
   })
 }
 
-test('a password reaches the mailbox and no other place, whatever the mailbox says', async () => {
+test('a password reaches only the mailbox, whatever the mailbox responds', async () => {
   const stream = await listen()
   const { enrolment_token } = await api('probes', { name: 'eu-1', region: 'eu' })
   await startOurProbe(enrolment_token)
@@ -197,7 +196,7 @@ const secretOf = async (): Promise<string> => {
   return row?.id ?? ''
 }
 
-test('a probe gets no password that its orders do not name', async () => {
+test('a probe gets only the passwords that its assignments name', async () => {
   const { enrolment_token: token } = await api('probes', { name: 'us-1', region: 'us' })
   const coordinators = [`ws://127.0.0.1:${port}/probe`]
   const dataDir = join(folder, 'curious')
@@ -226,7 +225,7 @@ test('a probe gets no password that its orders do not name', async () => {
   store.close()
 })
 
-test('a wrong key stops no coordinator: its log and the test say what is wrong; both keys mend it', async () => {
+test('a wrong key does not stop the coordinator: its log and the test show the error, and setting both keys fixes it', async () => {
   const { data } = await api('monitors')
   const testNow = async () => {
     const stream = await listen()

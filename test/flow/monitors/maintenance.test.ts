@@ -1,4 +1,4 @@
-/** In maintenance tests go on and nobody is paged. Escalations wait for its end. On a real database. */
+/** During maintenance, tests continue, nobody is alerted and escalations wait. Uses a real database. */
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { hourMs, isoTime } from '../../../common/durations.ts'
@@ -26,7 +26,7 @@ beforeAll(async () => {
 })
 afterAll(() => own?.drop())
 
-/** The settings of the monitors here that matter for the tests after maintenance. */
+/** The wait for fresh tests after maintenance, given the settings of these monitors. */
 const lookS = 300 + 120
 
 type Announced = { monitorIds?: string[] | null; beginsInMs?: number; endsInMs?: number }
@@ -57,7 +57,7 @@ async function inMaintenance(
   await own.admin`update maintenance_windows set valid_from = now() - interval '2 hours' where id = ${id}`
   return {
     monitor,
-    /** The window ends in this many ms, and what it holds is checked again. */
+    /** Makes the window end in this many ms, and reviews the incidents that it suppresses. */
     change: async (endsInMs: number) => {
       await replaceMaintenanceWindow(monitor.sql, settings(endsInMs))
       await reviewAfterEdit(monitor.sql, monitor.customerId)
@@ -66,7 +66,7 @@ async function inMaintenance(
       await endMaintenanceWindow(monitor.sql, monitor.customerId, id)
       await reviewAfterEdit(monitor.sql, monitor.customerId)
     },
-    /** As if the hour had passed, and the new tests after it. */
+    /** Skips to the end of the window, and past the wait for fresh tests. */
     end: async () => {
       await own.admin`
         update maintenance_windows
@@ -74,7 +74,7 @@ async function inMaintenance(
         where id = ${id}`
       await monitor.passTime(3600 + lookS)
     },
-    /** As if the window had been changed or removed long enough ago for new tests. */
+    /** Skips the wait for fresh tests after the window was changed or removed. */
     look: async () => {
       await own.admin`
         update maintenance_windows set valid_until = valid_until - ${lookS + 1} * interval '1 second'
@@ -84,26 +84,26 @@ async function inMaintenance(
   }
 }
 
-/** What is written once the engine has caught up. */
+/** The notifications written once the alerting engine has caught up. */
 async function kinds(monitor: WatchedMonitor): Promise<string[]> {
   await reviewAlerts(monitor.context)
   return (await monitor.pages()).map(({ kind, step }) => `${kind} ${step}`)
 }
 
-/** How many notices of the last hour the judgement counts. */
+/** How many notifications of the last hour count towards the flapping limit. */
 async function notices(monitor: WatchedMonitor): Promise<number> {
   const claimed = await lockMonitor(monitor.sql, monitor.customerId, monitor.id)
   if (claimed === null) throw new Error('the monitor has no state')
   return (await loadEvidence(monitor.sql, claimed)).told_ms.length
 }
 
-/** Every page of the monitor is with its phone. */
+/** Marks all of the monitor's notifications as sent. */
 const arrive = (monitor: WatchedMonitor) => own.admin`
   update pages set state = 'accepted'
   where incident_id in (select id from incidents where monitor_id = ${monitor.id})`
 
 describe('an incident that opens in maintenance', () => {
-  test('pages nobody before the window ends, and starts its escalation then', async () => {
+  test('alerts nobody before the window ends, and starts its escalation then', async () => {
     const { monitor, end } = await inMaintenance({ steps: [{ after_s: 0 }, { after_s: 300 }] })
     await monitor.goDown()
     expect(await monitor.escalations()).toMatchObject([{ held: true, progress: { next: { step: 0 } } }])
@@ -117,7 +117,7 @@ describe('an incident that opens in maintenance', () => {
     expect(await kinds(monitor)).toEqual(['down 0', 'down 1'])
   })
 
-  test('of which no end can be seen names none', async () => {
+  test('logs no end time if the maintenance has no foreseeable end', async () => {
     const { monitor } = await inMaintenance({}, { endsInMs: 60 * 24 * hourMs })
     await monitor.goDown()
     const said =
@@ -127,7 +127,7 @@ describe('an incident that opens in maintenance', () => {
     expect(said[0]?.detail).not.toHaveProperty('until')
   })
 
-  test('the wait of a first step begins when the window ends', async () => {
+  test('the delay of the first step begins when the window ends', async () => {
     const { monitor, end } = await inMaintenance({ steps: [{ after_s: 120 }] })
     await monitor.goDown()
     await end()
@@ -138,7 +138,7 @@ describe('an incident that opens in maintenance', () => {
     expect(await kinds(monitor)).toEqual(['down 0'])
   })
 
-  test('and ends in it: nobody hears of it', async () => {
+  test('and ends in it: nobody is notified', async () => {
     const { monitor, end } = await inMaintenance()
     await monitor.goDown()
     await monitor.recover()
@@ -148,7 +148,7 @@ describe('an incident that opens in maintenance', () => {
     expect(await monitor.events()).toEqual(['opened', 'page_suppressed_by_maintenance', 'resolved'])
   })
 
-  test('and ends in it is no notice: the next outage is told of as any other, and so is its end', async () => {
+  test('and ends in it does not count towards flapping: the next outage and its end are reported normally', async () => {
     const { monitor, end } = await inMaintenance()
     await monitor.goDown()
     await monitor.recover()
@@ -163,7 +163,7 @@ describe('an incident that opens in maintenance', () => {
     expect(await kinds(monitor)).toEqual(['down 0', 'resolved 0'])
   })
 
-  test('and outlasts it is a notice when its page goes out', async () => {
+  test('and outlasts it counts towards flapping when its alert is sent', async () => {
     const { monitor, end } = await inMaintenance()
     await monitor.goDown()
     expect(await notices(monitor)).toBe(0)
@@ -177,7 +177,7 @@ describe('an incident that opens in maintenance', () => {
     expect(await monitor.incidents()).toMatchObject([{ flapping: false }, { flapping: true }])
   })
 
-  test('and ends in it ends at once, also with two notices before it in the hour', async () => {
+  test('and ends in it closes at once, even after two notifications within the hour', async () => {
     const { monitor, end } = await inMaintenance({}, { beginsInMs: hourMs })
     await monitor.goDown()
     await arrive(monitor)
@@ -198,7 +198,7 @@ describe('an incident that opens in maintenance', () => {
     expect(await kinds(monitor)).toEqual(['down 0', 'resolved 0'])
   })
 
-  test('and outlasts it is one of a series no longer once the notices before it are an hour old', async () => {
+  test('and outlasts it stops counting as flapping once the earlier notifications are an hour old', async () => {
     const { monitor, end } = await inMaintenance({}, { beginsInMs: hourMs })
     await monitor.goDown()
     await arrive(monitor)
@@ -217,7 +217,7 @@ describe('an incident that opens in maintenance', () => {
     expect((await monitor.pages()).at(-1)?.text).not.toContain('UNSTABLE')
   })
 
-  test('and is acknowledged in it: nobody is paged afterwards', async () => {
+  test('and is acknowledged in it: nobody is alerted afterwards', async () => {
     const { monitor, end } = await inMaintenance()
     const id = await monitor.goDown()
     expect(await monitor.acknowledge(id, 'Alice')).toBe(true)
@@ -225,7 +225,7 @@ describe('an incident that opens in maintenance', () => {
     expect(await kinds(monitor)).toEqual([])
   })
 
-  test('the window is deleted: the escalation starts after a look', async () => {
+  test('the window is deleted: the escalation starts after the wait for fresh tests', async () => {
     const { monitor, remove, look } = await inMaintenance()
     await monitor.goDown()
     await remove()
@@ -234,7 +234,7 @@ describe('an incident that opens in maintenance', () => {
     expect(await kinds(monitor)).toEqual(['down 0'])
   })
 
-  test('and ends as the window does: the look after it finds so, and nobody hears of it', async () => {
+  test('and ends together with the window: the fresh tests pass, and nobody is notified', async () => {
     const { monitor, remove, look } = await inMaintenance()
     await monitor.goDown()
     await remove()
@@ -244,7 +244,7 @@ describe('an incident that opens in maintenance', () => {
     expect(await kinds(monitor)).toEqual([])
   })
 
-  test('the window is prolonged: so is the silence', async () => {
+  test('the window is extended: alerts stay suppressed', async () => {
     const { monitor, change, end } = await inMaintenance()
     await monitor.goDown()
     await change(3 * hourMs)
@@ -256,11 +256,11 @@ describe('an incident that opens in maintenance', () => {
   })
 })
 
-test('a window that is deleted at the very moment in which it holds an incident wakes it', async () => {
+test('deleting a window just as it suppresses an incident still triggers a review', async () => {
   const { monitor, remove, look } = await inMaintenance()
   await monitor.goDown()
   await reviewAfterEdit(monitor.sql, monitor.customerId)
-  // The lock stops the engine after it has read the window, and before it saves what follows from it.
+  // The lock stops the engine after it has read the window, and before it saves the result.
   const { looking } = await own.admin.begin(async (sql) => {
     await sql`lock table escalations in share mode`
     const looking = reviewAlertsNext(monitor.context)
@@ -275,7 +275,7 @@ test('a window that is deleted at the very moment in which it holds an incident 
 })
 
 describe('an incident that is older than the window', () => {
-  test('stops paging for so long, and goes on with the same step; the all-clear goes to who was told', async () => {
+  test('pauses its escalation, then resumes at the same step; the recovery notification goes to those who were alerted', async () => {
     const { monitor, end } = await inMaintenance(
       { steps: [{ after_s: 0 }, { after_s: 300 }] },
       { beginsInMs: hourMs },
@@ -298,14 +298,14 @@ describe('an incident that is older than the window', () => {
   })
 })
 
-test('a window for other monitors holds nothing', async () => {
+test('a window for other monitors suppresses nothing', async () => {
   const { monitor } = await inMaintenance({}, { monitorIds: [newId()] })
   await monitor.goDown()
   expect(await kinds(monitor)).toEqual(['down 0'])
   expect(await monitor.events()).not.toContain('page_suppressed_by_maintenance')
 })
 
-test('too few healthy vantages in maintenance: the operator is paged once it has ended', async () => {
+test('too few healthy locations in maintenance: the operator is alerted once it has ended', async () => {
   const { monitor, end } = await inMaintenance({ regions: ['eu', 'us'] })
   await monitor.report('eu', [{ outcome: 'timeout', agoS: 1260 }])
   await monitor.judge()
@@ -322,14 +322,14 @@ test('too few healthy vantages in maintenance: the operator is paged once it has
   expect(await kinds(monitor)).toEqual([])
   await end()
   expect(await kinds(monitor)).toEqual(['unconfirmed 0'])
-  // The incident is checked again, because the customer may have to be told. The operator has been.
+  // The incident is reviewed again, because the customer may need an alert. The operator already has one.
   await monitor.passTime(86_400)
   expect(await kinds(monitor)).toEqual(['unconfirmed 0'])
 })
 
-describe('an outage that is heard of when it is over', () => {
+describe('an outage that is reported after it has ended', () => {
   const minuteMs = 60_000
-  /** Mail was lost for 40 min in both regions, until this long ago. Later mail comes back. */
+  /** Messages were lost for 40 min in both regions, ending this many minutes ago. Later tests pass. */
   const wasDown = async (monitor: WatchedMonitor, ...untilMin: number[]) => {
     const lost = (agoMin: number) => ({
       outcome: 'timeout' as const,
@@ -347,7 +347,7 @@ describe('an outage that is heard of when it is over', () => {
     }
     await monitor.judge()
   }
-  /** A window of the monitor's customer that lasted these minutes ago, created long before. */
+  /** Adds a window for the monitor's customer between these minutes ago, created long before. */
   const announce = async (
     monitor: WatchedMonitor,
     fromMin: number,
@@ -388,7 +388,7 @@ describe('an outage that is heard of when it is over', () => {
     expect(await told(monitor)).toMatchObject({ pages: Array(notifications).fill('past 0'), suppressed })
   })
 
-  test('and outlasted a weekly window is told of', async () => {
+  test('and outlasted a weekly window sends a notification', async () => {
     const monitor = await WatchedMonitor.create(own, { regions: ['eu', 'us'] })
     const start_time = isoTime(Date.now() - 180 * minuteMs).slice(11, 16)
     const weekly = { days: [...weekdays], start_time, duration_s: 50 * 60, time_zone: 'UTC' }
@@ -400,14 +400,14 @@ describe('an outage that is heard of when it is over', () => {
     expect(await told(monitor)).toMatchObject({ pages: ['past 0'], suppressed: 0 })
   })
 
-  test('and was in a window that has been deleted since is told to nobody', async () => {
+  test('and was in a window that has since been deleted sends no notification', async () => {
     const monitor = await WatchedMonitor.create(own, { regions: ['eu', 'us'] })
     await announce(monitor, 180, -60, 30)
     await wasDown(monitor, 100)
     expect(await told(monitor)).toMatchObject({ pages: [], suppressed: 1 })
   })
 
-  test('in maintenance is told of when that ends', async () => {
+  test('during maintenance sends its notification when the maintenance ends', async () => {
     const { monitor, end } = await inMaintenance({ regions: ['eu', 'us'] })
     await wasDown(monitor, 100)
     expect(await told(monitor)).toEqual({ pages: [], suppressed: 1 })
@@ -421,7 +421,7 @@ describe('an outage that is heard of when it is over', () => {
     ['shortened', 0.5 * hourMs, []],
     ['prolonged', 3 * hourMs, []],
   ])(
-    'in maintenance whose window is %s meanwhile is told of when maintenance ends now',
+    'during maintenance whose window is then %s sends its notification at the new end',
     async (_, endsInMs, atOnce) => {
       const { monitor, change, remove, end } = await inMaintenance({ regions: ['eu', 'us'] })
       await wasDown(monitor, 100)
@@ -432,7 +432,7 @@ describe('an outage that is heard of when it is over', () => {
     },
   )
 
-  test('and waits for a gateway does not wait less because a window is changed', async () => {
+  test('keeps its gateway retry delay when a window is changed', async () => {
     const { monitor, remove } = await inMaintenance({ regions: ['eu', 'us'] }, { beginsInMs: hourMs / 2 })
     await wasDown(monitor, 100)
     await own.admin`update pages set attempts = 3, due_at = now() + interval '1 minute'
@@ -443,7 +443,7 @@ describe('an outage that is heard of when it is over', () => {
     expect(await monitor.pages()).toMatchObject([{ state: 'pending', due_at: before?.due_at }])
   })
 
-  test('is no notice where maintenance keeps it from the customer: the third rings', async () => {
+  test('does not count towards flapping if maintenance suppresses it: the third outage is notified', async () => {
     const monitor = await WatchedMonitor.create(own, { regions: ['eu', 'us'] })
     await announce(monitor, 400, 160)
     await wasDown(monitor, 330, 250, 100)
@@ -452,7 +452,7 @@ describe('an outage that is heard of when it is over', () => {
 })
 
 describe('the end of an outage', () => {
-  test('is between the last failing test and the first mail that is accepted in the recovery', async () => {
+  test('is between the last failing test and the first message accepted during the recovery', async () => {
     const monitor = await WatchedMonitor.create(own)
     await monitor.goDown()
     // First one region passes and fails again, and then both pass.
@@ -471,7 +471,7 @@ describe('the end of an outage', () => {
     expect(Number(incident?.first_pass_at)).toBe(monitor.startMs + 186_000)
   })
 
-  test('by hand: the first passing test is not known', async () => {
+  test('resolved manually: the first passing test is unknown', async () => {
     const monitor = await WatchedMonitor.create(own)
     const id = await monitor.goDown()
     const incident = { customer_id: monitor.customerId, id, monitor_id: monitor.id }

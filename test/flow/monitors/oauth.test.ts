@@ -1,4 +1,4 @@
-/** A coordinator, a probe and a real Dovecot that takes access tokens from a stand-in for the provider. */
+/** A coordinator, a probe and a real Dovecot that accepts access tokens from a fake provider. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
@@ -141,7 +141,7 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)(
       for (const secret of [client_secret, 'eyJ0eXAi.1']) expect(everything).not.toContain(secret)
     })
 
-    test("passes with Google's key file as it is", async () => {
+    test('passes with an unmodified Google key file', async () => {
       const monitor = await create({ service_account: provider.serviceAccount() })
       expect(JSON.stringify(monitor)).not.toContain('PRIVATE')
       expect(await result(monitor)).toMatchObject({ outcome: 'ok' })
@@ -162,7 +162,7 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)(
       )
     })
 
-    test('reports an expired client secret as that, and no outage', async () => {
+    test('reports an expired client secret as such, not as an outage', async () => {
       const error_description = `AADSTS7000222: The provided client secret keys for app 'x' are expired. ${client_secret}`
       provider.fault = [401, { error: 'invalid_client', error_description }]
       const monitor = await create(oauth())

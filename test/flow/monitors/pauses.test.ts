@@ -34,7 +34,7 @@ async function act(verb: string, body = {}, what = `monitors/${monitor.id}`) {
   return answer.body
 }
 
-test('a pause closes the incident as by hand, ends the tests, and promises nothing', async () => {
+test('a pause closes the incident like a manual resolution, stops the tests, and removes the maximum time to alert', async () => {
   await monitor.goDown()
   await api.admin`update pages set state = 'accepted'`
   await act('pause')
@@ -52,7 +52,7 @@ test('a pause closes the incident as by hand, ends the tests, and promises nothi
   expect(await get('metrics')).toMatch(/monitor_paused\{.*\} 1/)
 })
 
-test('what fails in a pause pages nobody, then or later; what fails after it does', async () => {
+test('failures during a pause never alert anybody, but failures after it do', async () => {
   await act('pause')
   for (const region of ['eu', 'us', 'ap'])
     expect(
@@ -69,7 +69,7 @@ test('what fails in a pause pages nobody, then or later; what fails after it doe
   expect(await monitor.pages()).toMatchObject([{ kind: 'down' }])
 })
 
-test('it ends at its time, once, and a new end keeps its beginning', async () => {
+test('a pause ends on time, once, and changing its end keeps its start', async () => {
   expect((await act('pause', { until: '2020-01-01T00:00Z' })).detail).toBe('until must be in the future')
   const { since } = (await act('pause')).pause
   const until = isoTime(Date.now() + hourMs)
@@ -82,7 +82,7 @@ test('it ends at its time, once, and a new end keeps its beginning', async () =>
   expect(await api.admin`select from pauses where monitor_id = ${monitor.id}`).toHaveLength(1)
 })
 
-test('paused time counts neither up nor down', async () => {
+test('paused time counts as neither up nor down', async () => {
   await act('pause')
   await api.admin`update monitor_states set watched_since = now() - interval '3 hours'`
   await addCoverage(api.admin, monitor.id, Date.now() - 3 * hourMs, Date.now() - hourMs)
@@ -95,7 +95,7 @@ test('paused time counts neither up nor down', async () => {
   expect(await shown('/availability')).toMatchObject(expected)
 })
 
-test('it is counted and found as paused, also in maintenance and with another target', async () => {
+test('a paused monitor is counted and found as paused, even in maintenance or with a new target', async () => {
   const customer_id = monitor.customerId
   await act('pause')
   await api.operator('POST', '/v1/maintenance-windows', {
@@ -126,7 +126,7 @@ test('a monitor with its own pause keeps it when its customer is paused and resu
   expect((await shown()).pause).not.toBeNull()
 })
 
-test('a deleted customer takes what was set up with it, and leaves its incidents', async () => {
+test('deleting a customer deletes its configuration, and keeps its incidents', async () => {
   const customer_id = monitor.customerId
   const incidentId = await monitor.goDown()
   const own = api.as(
@@ -166,7 +166,7 @@ describe('a customer with more monitors than one request handles', () => {
     expect((await get(`monitors/${added.id}`)).pause).toBeNull()
   }, 30_000)
 
-  test('is gone at once when deleted, and its monitors and open incidents follow', async () => {
+  test('disappears at once when deleted, and its monitors and open incidents follow', async () => {
     const incidentId = await monitor.goDown()
     expect((await api.operator('DELETE', `/v1/${customer()}`)).status).toBe(204)
     expect((await get(customer())).status).toBe(404)
@@ -177,7 +177,7 @@ describe('a customer with more monitors than one request handles', () => {
   }, 30_000)
 })
 
-test('no key is made for a customer who is just being deleted', async () => {
+test('no key is created for a customer that is being deleted', async () => {
   const { id } = await api.customer('Leaving')
   const { making } = await api.database.system.begin(async (sql) => {
     await lockCustomer(sql, id)

@@ -66,12 +66,12 @@ test('a service check has no follow-up tests, and a preset leaves it alone', asy
   ])
 })
 
-test('Quick keeps to the service level', async () => {
+test('Quick stays within the service level', async () => {
   await api.admin`update service_levels set period_min_s = 900`
   expect(await create('scout@acme.example', quick)).toMatchObject({ period_s: 900 })
 })
 
-test("Quick takes what is left of a mailbox's quota, and the usual interval if too little is", async () => {
+test("Quick uses what is left of a mailbox's quota, or the usual interval if too little is left", async () => {
   const periods = []
   for (const tag of ['a', 'b', 'c']) periods.push((await create(`scout+${tag}@gmail.com`, quick)).period_s)
   expect(periods).toEqual([300, 540, 1200])
@@ -111,7 +111,7 @@ test("in bulk, monitors share the relay's cap evenly, and can switch back", asyn
   expect(await apply('classic')).toEqual([9, '1200 false '])
 })
 
-test("a customer cannot switch another's monitor, and then none of its own changes", async () => {
+test("a bulk switch that includes another customer's monitor is rejected, and changes nothing", async () => {
   const other = await api.customer('Bolt')
   const own = await create('scout@acme.example')
   const foreign = (await other.ask('POST', '/v1/monitors', roundTrip('scout@bolt.example'))).body
@@ -123,7 +123,7 @@ test("a customer cannot switch another's monitor, and then none of its own chang
   expect(await api.admin`select from monitors where follow_up`).toHaveLength(0)
 })
 
-test('an existing monitor keeps its own times, unless follow-ups have no room in them', async () => {
+test('an existing monitor keeps its timings, unless they are too short for follow-ups', async () => {
   const patient = await create('a@acme.example', { timeout_s: 1800, open_period_s: 600 })
   const hasty = await create('b@acme.example', { timeout_s: 60, slow_s: 20 })
   const switched = async ({ id }: Json) => (await acme.ask('PATCH', `/v1/monitors/${id}`, quick)).body
@@ -136,7 +136,7 @@ test('an existing monitor keeps its own times, unless follow-ups have no room in
   expect(await switched(hasty)).toMatchObject({ timeout_s: 600, slow_s: 120, detection_bound_s: 510 })
 })
 
-test('with an older probe, the longer time is stated', async () => {
+test('with an older probe, the longer maximum time to alert is shown', async () => {
   const { id } = await create('scout@acme.example', quick)
   await addAssignment(api.admin, { id, customer_id: acme.id }, (await addProbe(api.admin, 'eu')).id)
   const bounds = async () => [

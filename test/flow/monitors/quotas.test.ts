@@ -85,7 +85,7 @@ test('per-MX checks count, and show where the mailbox is', async () => {
   await acme.ask('DELETE', `/v1/monitors/${id}`)
 })
 
-test("a relay's load is shown, and the monitor that would exceed its limit is warned of", async () => {
+test("a relay's load is shown, and the monitor that would exceed its limit gets a warning", async () => {
   const probe = await addProbe(api.admin, 'eu')
   const shown = async () => (await api.operator('GET', `/v1/probes/${probe.id}`)).body
   expect((await shown()).messages_per_day).toEqual({ relay: null, return_mailbox: null })
@@ -119,7 +119,7 @@ test("a relay's load is shown, and the monitor that would exceed its limit is wa
   expect(await steps('microsoft365')).not.toContain('envelope')
 })
 
-test('legacy TLS is warned of, wherever the target allows it', async () => {
+test('legacy TLS causes a warning wherever the target allows it', async () => {
   expect((await preview('kind=imap&legacy_tls=true')).warnings).toMatchObject([{ code: 'legacy_tls' }])
   const { id } = await create('old@own.example')
   await api.admin`update monitors set target = target || '{"legacy_tls": true}' where id = ${id}`

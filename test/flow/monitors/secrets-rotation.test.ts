@@ -1,4 +1,4 @@
-/** Stored passwords go over to a new key, whatever happens on the way. */
+/** Stored passwords are re-encrypted with a new key, even if the rotation is interrupted. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { rotateSecrets } from '../../../coordinator/flow/monitors/secrets.ts'
 import type { Database } from '../../../coordinator/store/db/database.ts'
@@ -24,7 +24,7 @@ afterAll(() => own?.drop())
 const stored = () => own.admin<EncryptedSecret[]>`select * from secrets order by customer_id, id`
 const passwords = Array.from({ length: count }, (_, n) => `password ${n}`)
 
-/** The database as it is for a program that is killed in its second transaction. */
+/** Simulates a process that is killed in its second transaction. */
 const killedInSecond = (): Database => {
   let begun = 0
   const begin = (work: never) => {
@@ -35,7 +35,7 @@ const killedInSecond = (): Database => {
   return { ...own.database, system: Object.assign(Object.create(own.database.system), { begin }) }
 }
 
-test('a rotation that was killed goes on where it ended; both keys read everything meanwhile', async () => {
+test('a killed rotation resumes where it stopped, and the two keys together decrypt everything meanwhile', async () => {
   await expect(rotateSecrets(killedInSecond(), both)).rejects.toThrow('killed')
   const half = await stored()
   const done = half.filter(({ key_id }) => key_id === both.current)
@@ -49,7 +49,7 @@ test('a rotation that was killed goes on where it ended; both keys read everythi
   expect(await rotateSecrets(own.database, both)).toBe(0)
 })
 
-test('what no key opens stays as it is, and is told of', async () => {
+test('a secret that no key decrypts is left unchanged, and is reported', async () => {
   const all = await stored()
   await expect(rotateSecrets(own.database, before)).rejects.toMatchObject({
     code: 'SECRET_UNREADABLE',

@@ -18,13 +18,13 @@ afterEach(() => endpoint.close())
 
 const id = '00001111-aaaa-2222-bbbb-3333cccc4444'
 const secret = 'let+me/in~'
-/** As the probe has them after a start. */
+/** The token source of a freshly started probe. */
 const tokensOf = (client: Partial<OAuthClient> = {}) =>
   createAccessTokens({ client: { tokenUrl: endpoint.tokenUrl, id, secret, ...client }, store, runtime })
 const used = () => endpoint.asked.map(({ refresh_token: token }) => token)
 
 describe('an access token', () => {
-  it("is asked for in the application's own name, as Microsoft documents it", async () => {
+  it('is requested with client credentials, as Microsoft documents it', async () => {
     endpoint = await tokenEndpoint('microsoft')
     const { text } = await tokensOf({ scope: 'https://outlook.office365.com/.default' }).current()
     expect(text).toBe('eyJ0eXAi.1')
@@ -38,7 +38,7 @@ describe('an access token', () => {
     ])
   })
 
-  it('is asked for by a refresh token, as Google documents it', async () => {
+  it('is requested with a refresh token, as Google documents it', async () => {
     endpoint = await tokenEndpoint('google')
     const { text } = await tokensOf({ refreshToken: '1//0g' }).current()
     expect(text).toBe('ya29.1')
@@ -47,7 +47,7 @@ describe('an access token', () => {
     ])
   })
 
-  it('serves every login until five minutes before its end', async () => {
+  it('is reused for every login until five minutes before it expires', async () => {
     endpoint = await tokenEndpoint('microsoft')
     const tokens = tokensOf()
     const first = await tokens.current()
@@ -78,14 +78,14 @@ describe('a refresh token', () => {
     expect(used()).toEqual(['given', 'refresh-1', 'refresh-2'])
   })
 
-  it('that the operator sets anew is used at once', async () => {
+  it('that the operator replaces is used at once', async () => {
     endpoint = await tokenEndpoint('microsoft')
     await tokensOf(refreshing).current()
     await tokensOf({ ...refreshing, refreshToken: 'another' }).current()
     expect(used()).toEqual(['given', 'another'])
   })
 
-  it('is kept while the provider refuses the secret of the application, as when that has ended', async () => {
+  it('is kept while the provider rejects the client secret, as when that has expired', async () => {
     endpoint = await tokenEndpoint('microsoft')
     await tokensOf(refreshing).current()
     await expect(tokensOf({ ...refreshing, secret: 'ended' }).current()).rejects.toThrow('invalid_client')
@@ -93,7 +93,7 @@ describe('a refresh token', () => {
     expect(used()).toEqual(['given', 'refresh-1', 'refresh-1'])
   })
 
-  it('that was given is tried again when the latest is refused', async () => {
+  it('from the configuration is tried again when the latest is rejected', async () => {
     endpoint = await tokenEndpoint('microsoft')
     const tokens = tokensOf(refreshing)
     await tokens.current()
@@ -117,7 +117,7 @@ describe('without an access token', () => {
       { refreshToken: 'revoked' },
       /invalid_grant: Token has been expired or/,
     ],
-  ])('the probe says why and does not insist when %s', async (_, client, why) => {
+  ])('the probe reports why, and treats it as a rejection, when %s', async (_, client, why) => {
     endpoint = await tokenEndpoint('microsoft')
     const fault = await tokensOf(client)
       .current()
@@ -127,7 +127,7 @@ describe('without an access token', () => {
     expect(isRefusal(fault)).toBe(true)
   })
 
-  it('the probe soon tries again when the provider is out of order, busy or away', async () => {
+  it('the probe retries soon when the provider is failing, busy or unreachable', async () => {
     endpoint = await tokenEndpoint('microsoft')
     const away = await tokenEndpoint('microsoft')
     await away.close()

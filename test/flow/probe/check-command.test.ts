@@ -94,7 +94,7 @@ test('an expired certificate on an MX is a warning', async () => {
   expect(output).toMatch(/^WARNING - .*The certificate expired on/)
 })
 
-test('tells a closed port from a silent one', async () => {
+test('distinguishes a closed port from an unresponsive one', async () => {
   expect((await check(`imap://127.0.0.1:${await freePort()}`)).output).toMatch(
     /^CRITICAL.*Connection refused/,
   )

@@ -1,4 +1,4 @@
-/** What a probe makes of services, spoken to over real sockets. */
+/** A probe's service checks, over real sockets. */
 
 import { createSecureContext } from 'node:tls'
 import { describe, expect, test } from 'vitest'
@@ -52,7 +52,7 @@ const imapMailbox: Step[] = [
 ]
 
 describe('an IMAP server', () => {
-  test('that greets is well, without a login', async () => {
+  test('that greets passes, without a login', async () => {
     await using server = await scriptServer([greeting])
     expect(await check('imap', access(server.port))).toMatchObject({
       kind: 'checked',
@@ -60,7 +60,7 @@ describe('an IMAP server', () => {
     })
   })
 
-  test('shows what its mailbox holds, against the limits', async () => {
+  test('reports its mailbox usage against the limits', async () => {
     const quota: Step = {
       expect: /^a4 GETQUOTAROOT/,
       say: '* QUOTAROOT "INBOX" ""\r\n* QUOTA "" (STORAGE 98 100)\r\na4 OK done',
@@ -93,7 +93,7 @@ describe('an IMAP server', () => {
     })
   })
 
-  test('says how old its oldest message is in words', async () => {
+  test('reports the age of its oldest message in readable form', async () => {
     const dates: Step = {
       expect: /^a3 FETCH 1/,
       say: '* 1 FETCH (INTERNALDATE "01-Jan-2026 00:00:00 +0000")\r\na3 OK done',
@@ -109,7 +109,7 @@ describe('an IMAP server', () => {
     })
   })
 
-  test('that refuses the password is not asked with it again, and its echo of it is taken out', async () => {
+  test('that rejects the password is not sent it again, and its echo of the password is redacted', async () => {
     const sent = Buffer.from(`\0scout\0${password}`).toString('base64')
     await using server = await scriptServer(
       [greeting, { expect: /^a1 AUTH/, say: `a1 NO [AUTHENTICATIONFAILED] ${password} ${sent} is wrong` }],
@@ -143,7 +143,7 @@ describe('an IMAP server', () => {
     '* BYE [ALERT] Fatal error: No such file or directory: No such file or directory',
     'a1 NO Server Unavailable. 15',
     'a1 NO Login failed: generic failure',
-  ])('in trouble is asked with the password again: %s', async (text) => {
+  ])('with a temporary error is sent the password again: %s', async (text) => {
     const login = (say: string): Step => ({ expect: /^a1 AUTH/, say })
     await using server = await scriptServer([greeting, login(text)], imapMailbox)
     const by = newChecker()
@@ -196,7 +196,7 @@ describe('an IMAP server', () => {
   })
 })
 
-describe('a server that repeats whatever it is told', () => {
+describe('a server that echoes its input', () => {
   const forms = [
     password,
     Buffer.from(password).toString('base64'),
@@ -216,7 +216,7 @@ describe('a server that repeats whatever it is told', () => {
   test.each([
     ['pop3', pop3],
     ['smtp', smtp],
-  ] as const)('tells no password by a failed login: %s', async (kind, script) => {
+  ] as const)('leaks no password through a failed login: %s', async (kind, script) => {
     await using server = await scriptServer(script)
     const outcome = await check(kind, { ...access(server.port), auth }, { by: newChecker() })
     expect(outcome).toMatchObject({ failure: { outcome: 'auth' } })
@@ -241,7 +241,7 @@ describe('a POP3 server', () => {
     "-ERR Can't get lock. Mailbox in use",
     '-ERR maildrop already locked',
     '-ERR Maximum number of connections from user+IP exceeded',
-  ])('in trouble is asked with the password again: %s', async (text) => {
+  ])('with a temporary error is sent the password again: %s', async (text) => {
     const well: Step[] = [...login('+OK in'), { expect: /^STAT$/, say: '+OK 0 0' }]
     await using server = await scriptServer([...login(text), noCapabilities], well)
     const by = newChecker()
@@ -255,7 +255,7 @@ describe('a POP3 server', () => {
     '-ERR [AUTH] Internal error: wrong password',
     '-ERR Account temporarily locked after too many failed attempts, try again later',
     '-ERR Logon failure: unknown user name or bad password.',
-  ])('that refuses the password is not asked with it again: %s', async (text) => {
+  ])('that rejects the password is not sent it again: %s', async (text) => {
     await using server = await scriptServer([...login(text), noCapabilities], [{ say: '+OK ready' }])
     const by = newChecker()
     const target = { ...access(server.port), auth }
@@ -264,7 +264,7 @@ describe('a POP3 server', () => {
     expect(server.received.filter((line) => line.startsWith('PASS'))).toHaveLength(1)
   })
 
-  test('tells how many messages it holds', async () => {
+  test('reports its message count', async () => {
     await using server = await scriptServer([
       { say: '+OK ready' },
       { expect: /^USER scout$/, say: '+OK' },
@@ -285,7 +285,7 @@ describe('an SMTP server', () => {
     '454 4.7.0 Temporary authentication failure: Connection lost to authentication server',
     '535 5.7.8 Error: authentication failed: Connection lost to authentication server',
     '535 5.7.8 Error: authentication failed: generic failure',
-  ])('in trouble is asked with the password again: %s', async (text) => {
+  ])('with a temporary error is sent the password again: %s', async (text) => {
     const login = (say: string): Step[] => [
       { say: '220 mx' },
       { expect: /^EHLO /, say: '250-mx\r\n250 AUTH PLAIN' },
@@ -298,7 +298,7 @@ describe('an SMTP server', () => {
     expect(await check('smtp', target, { by })).toMatchObject({ kind: 'checked' })
   })
 
-  test('is asked for an address, and gets no mail', async () => {
+  test('is checked up to RCPT, and gets no message', async () => {
     await using server = await scriptServer([
       ...ehlo,
       { expect: /^MAIL FROM:<rt@eu.probe.example>/, say: '250 ok' },
@@ -327,7 +327,7 @@ describe('an SMTP server', () => {
       return await check('smtp', { host: 'mail.acme.example', port: server.port, tls })
     }
 
-    test('is well for other mail servers, and the certificate is told', async () => {
+    test('passes as it would for other mail servers, and the certificate is reported', async () => {
       expect(await checkWith('opportunistic')).toMatchObject({
         kind: 'checked',
         sent: { detail: { certificate } },

@@ -1,4 +1,4 @@
-/** Servers that differ from the usual in how they log a client in, encrypt, or speak IMAP. Stand-ins. */
+/** Fake servers with unusual login, encryption or IMAP behavior. */
 import { ImapFlow } from 'imapflow'
 import { describe, expect, test } from 'vitest'
 import { base64, bearerResponse, xoauth2Response } from '../../../common/dialogue/credentials.ts'
@@ -12,7 +12,7 @@ import { type Step, scriptServer } from '../../support/smtp-script-server.ts'
 const login = { user: 'scout', password: 'secret' }
 const token = { user: 'scout', password: `eyJ0eXAi.${'x'.repeat(3000)}`, isToken: true }
 const exactly = (text: string) => new RegExp(`^${text.replace(/[^\w ]/g, '\\$&')}$`)
-/** The greeting, and then in turn what the client must say and what the server answers. */
+/** The greeting, then alternating client commands and server responses. */
 const script = (greeting: string, ...lines: string[]): Step[] => [
   { say: greeting },
   ...lines.flatMap((line, at) => (at % 2 === 0 ? { expect: exactly(line), say: lines[at + 1] ?? '' } : [])),
@@ -98,7 +98,7 @@ describe('a login', () => {
     expect([outcome, detail.server_words]).toEqual(['auth', '535 5.7.8 …'])
   })
 
-  test('names OAuth where the server has no other way, and sends no token to a server without it', async () => {
+  test('suggests OAuth if the server allows nothing else, and sends no token to a server without it', async () => {
     await using modern = await scriptServer(imap('AUTH=XOAUTH2 LOGINDISABLED'))
     expect((await checkAt('imap', { port: modern.port }, login)).verdict).toMatch(/^refused .*Use OAuth/)
     await using old = await scriptServer(smtp('PLAIN', 'AUTH XOAUTH2', '535 5.7.8 Invalid mechanism'))
@@ -136,14 +136,14 @@ describe('an IMAP check', () => {
     ['pads its responses with NUL', { padding: '\0\0' }],
     ['sends empty lines', { padding: '\r\n' }],
     ['offers QUOTA and rejects it', { capabilities: 'QUOTA', instead: when(/^GETQUOTA/, 'TAG NO none') }],
-  ])('passes at a server that %s', async (_, dialect) => {
+  ])('passes with a server that %s', async (_, dialect) => {
     const server = await imapDialectServer(dialect)
     server.deliver('Subject: one\r\n\r\n')
     const { verdict, measures } = await checkAt('imap', { port: server.port, quota_percent: {} }, login)
     expect([verdict, measures]).toEqual(['ok', { messages: 1 }])
   })
 
-  test('asks for the quota of a root that comes without it', async () => {
+  test('sends GETQUOTA if GETQUOTAROOT returns no quota', async () => {
     const { port } = await imapDialectServer({
       capabilities: 'QUOTA',
       instead: (command) =>
@@ -164,7 +164,7 @@ describe('an IMAP check', () => {
     expect((await checkAt('imap', { port }, login)).verdict).toMatch(verdict)
   })
 
-  test('does not let PREAUTH keep a session from STARTTLS', async () => {
+  test('does not let PREAUTH bypass STARTTLS', async () => {
     const { port } = await imapDialectServer({ greeting: '* PREAUTH in', capabilities: 'STARTTLS' })
     expect((await checkAt('imap', { port, tls: 'starttls' }, login)).outcome).toBe('tls')
   })
@@ -200,7 +200,7 @@ describe('deleting our message', () => {
     client.close()
   })
 
-  test('only marks it where an expunge would take the messages of others too', async () => {
+  test('only flags it if an expunge would remove other messages too', async () => {
     const server = await imapDialectServer()
     server.deliver('Subject: ours\r\n\r\n')
     expect(await look(server.port)).toBeDefined()
@@ -210,7 +210,7 @@ describe('deleting our message', () => {
   })
 })
 
-test('a greeting that has begun is waited for, although another address has its turn', async () => {
+test('a greeting that has begun is awaited, even when it is time to try the next address', async () => {
   // Two addresses get a second each. On this clock, a second is 50 ms.
   const real = loopbackOptions().runtime
   const runtime = { ...real, setTimer: (ms: number, then: () => void) => real.setTimer(ms / 20, then) }

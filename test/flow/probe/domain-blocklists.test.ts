@@ -6,7 +6,7 @@ import { type Table, testResolver } from '../../support/resolver.ts'
 
 let lists = 0
 
-/** A list of its own for each test, because the results of test points are cached. */
+/** Each test gets its own list, because the results of test points are cached. */
 async function blocklist(entries: Table, codes: 'standard' | 'spamhaus' = 'standard') {
   const zone = `secretkey.bl${++lists}.test`
   const resolver = await testResolver()
@@ -59,7 +59,7 @@ test.each([
   expect(await list.ask()).toMatch(expected)
 })
 
-test('a shared address has its own code, and a private one is not asked', async () => {
+test('a shared address has its own code, and a private one is not looked up', async () => {
   using list = await blocklist({ ...working, [ours]: answer('127.0.0.2') })
   expect(await list.ask('192.0.2.1', false, { policy: createAddressPolicy() })).toMatch(
     /^unknown.*not looked/,
@@ -69,7 +69,7 @@ test('a shared address has its own code, and a private one is not asked', async 
   expect(await list.ask('192.0.2.1', true)).toMatch(/^bad listed_shared/)
 })
 
-test('test points are cached, but asked again before a listing is believed', async () => {
+test('test points are cached, but queried again before a listing is trusted', async () => {
   using list = await blocklist(working)
   await list.ask()
   await list.ask()
@@ -78,7 +78,7 @@ test('test points are cached, but asked again before a listing is believed', asy
   expect(await list.ask()).toMatch(/^unknown blocklist_unusable/)
 })
 
-test('IPv6 goes by nibbles, on a list that has the IPv6 test entry', async () => {
+test('IPv6 is queried by nibbles, on a list that has the IPv6 test entry', async () => {
   const nibbles = (hex: string) => [...hex.padStart(32, '0')].reverse().join('.')
   const listing = { [nibbles(`20010db8${'1'.padStart(24, '0')}`)]: answer('127.0.0.2') }
   using both = await blocklist({ ...listing, [nibbles('ffff7f000002')]: answer('127.0.0.2') })

@@ -15,13 +15,13 @@ const times = <T>(count: number, make: (at: number) => T) =>
   Array.from({ length: count }, (_, at) => make(at))
 const apex = (entry: Table[string]): Table => ({ 'acme.test': { ...soundDomain()['acme.test'], ...entry } })
 const selectors = [{ domain: 'acme.test', selector: 's1' }]
-/** Skips the pause before a SERVFAIL is asked again, and leaves the time-outs as they are. */
+/** Skips the delay before a SERVFAIL is retried, and leaves the timeouts unchanged. */
 const withoutPause = {
   ...systemRuntime,
   setTimer: (ms: number, callback: () => void) => systemRuntime.setTimer(ms > 1000 ? ms : 0, callback),
 }
 
-test('a sound domain has nothing bad, and its records are reported', async () => {
+test('a healthy domain has no bad result, and its records are reported', async () => {
   const { having, records, said } = await check({})
   expect(having('good')).toEqual(['mx', 'spf', 'dmarc'])
   expect(having('absent')).toEqual(['dnssec', 'mta_sts', 'dane'])
@@ -50,7 +50,7 @@ test.each(['servfail', 'refused', 'silent'] as const)(
   },
 )
 
-test('at the time limit, what is unfinished is unknown and the rest stands', async () => {
+test('at the time limit, unfinished checks are unknown and the others keep their results', async () => {
   const includes = times(10, (at) => `include:${at}.slow.test`).join(' ')
   const table = { ...soundDomain(), ...apex({ TXT: [`v=spf1 ${includes}`] }) }
   await using resolver = await testResolver({ ...table, '*.slow.test': { fault: 'silent' } })
@@ -68,7 +68,7 @@ test('at the time limit, what is unfinished is unknown and the rest stands', asy
   expect(said('dmarc')).toMatch(/^good/)
 })
 
-test('broken signatures are bad for DNSSEC alone, and only through a validating resolver', async () => {
+test('broken signatures fail only the DNSSEC check, and only through a validating resolver', async () => {
   await using resolver = await testResolver({ ...soundDomain(), ...apex({ fault: 'bogus' }) })
   const { having, results, said } = await checkAcme(resolver, { selectors, runtime: withoutPause })
   expect(said('dnssec')).toMatch(/^bad dnssec_broken/)
@@ -77,7 +77,7 @@ test('broken signatures are bad for DNSSEC alone, and only through a validating 
   expect((await checkAcme(resolver)).having('unknown')).toEqual(['dnssec', 'dane'])
 })
 
-test('a SERVFAIL that passes is not broken DNSSEC', async () => {
+test('a transient SERVFAIL is not broken DNSSEC', async () => {
   await using resolver = await testResolver({ ...soundDomain(), ...apex({ fault: 'servfail' }) }, [
     'acme.test',
   ])
@@ -160,7 +160,7 @@ test.each([
   expect((await check({ '_dmarc.acme.test': { TXT: texts.split('|') } })).said('dmarc')).toMatch(expected)
 })
 
-test('a subdomain inherits DMARC, and a failure on the way up is not a missing record', async () => {
+test('a subdomain inherits DMARC, and a failed look-up of a parent is not a missing record', async () => {
   const eu = async (parent: Table[string]) =>
     await check({ 'eu.acme.test': {}, '_dmarc.acme.test': parent }, { domain: 'eu.acme.test' })
   const { said, records } = await eu({ TXT: ['v=DMARC1; p=reject; sp=quarantine'] })
@@ -191,7 +191,7 @@ test.each([
   expect(results.map(({ subject }) => subject)).toContain('s1._domainkey.acme.test')
 })
 
-test('order, case and blanks are no change, unless they change the meaning', async () => {
+test('order, case and whitespace do not count as a change unless they change the meaning', async () => {
   const recordsOf = async (MX: string[], spf: string, dmarc: string) =>
     (await check({ ...apex({ MX, TXT: [spf] }), '_dmarc.acme.test': { TXT: [dmarc] } })).records
   const [mx, dmarc] = [['10 a.test', '20 b.test'], 'v=DMARC1; p=none; adkim=s']

@@ -69,11 +69,11 @@ describe.skipIf(chain === undefined)('MTA-STS and DANE', () => {
   beforeAll(() => setDefaultCACertificates([root]))
   afterAll(() => setDefaultCACertificates(authorities))
 
-  test('without a policy or TLSA records, nobody is contacted', async () => {
+  test('without a policy or TLSA records, no host is contacted', async () => {
     expect(await check({})).toMatchObject({ visits: 0, fetches: 0 })
   })
 
-  test('both checks share one polite visit', async () => {
+  test('both checks share one SMTP session, which ends with QUIT', async () => {
     const { having, visits, commands, records } = await check({
       table: { ...sts, ...tlsa(stale, `3 1 1 ${keyHash(leaf)}`) },
     })
@@ -105,7 +105,7 @@ describe.skipIf(chain === undefined)('MTA-STS and DANE', () => {
     expect((await check({ table: gone })).having('bad')).toEqual(['mx'])
   })
 
-  test('at most five hosts are visited', async () => {
+  test('at most five hosts are contacted', async () => {
     const MX = Array.from({ length: 9 }, (_, at) => `${at} mx${at}.acme.test`)
     const table = { ...sts, 'acme.test': { MX }, '*.acme.test': { A: ['127.0.0.1'] } }
     expect((await check({ table, smtp: withoutTls })).visits).toBe(5)

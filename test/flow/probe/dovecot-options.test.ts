@@ -57,7 +57,7 @@ describe.skipIf(whyNoDovecot() !== undefined || !hasPop3() || certificate === un
     expect(results.map(({ verdict }) => verdict)).toEqual(['ok', 'ok', 'ok'])
   })
 
-  test('accepts CRAM-MD5 from a return mailbox, and a wrong password is a refusal', async () => {
+  test('accepts CRAM-MD5 for a return mailbox, and rejects a wrong password', async () => {
     const clientWith = (password: string) => {
       const account = { host: 'localhost', port: other.imapsPort, secure: true, ca, user: 'scout', password }
       const client = createClient(account).on('error', () => {})
@@ -109,7 +109,7 @@ describe.skipIf(whyNoDovecot() !== undefined || !hasPop3() || certificate === un
     const banner = `${'This message came from outside.\r\n'.repeat(400)}`
     const inBase64 = Buffer.from(banner + block).toString('base64')
 
-    /** The login before the test's message is sent, and the reader that then looks for it. */
+    /** Logs in as before a test message is sent, and returns the reader that then looks for it. */
     async function mailbox(name: string, older: string[]) {
       const user = `${protocol}-${name}`
       const credentials = { user, password: 'Mailscout-2026' }
@@ -137,7 +137,7 @@ describe.skipIf(whyNoDovecot() !== undefined || !hasPop3() || certificate === un
       return { reader, deliver, read, left }
     }
 
-    test('finds a message that resembles the password, without reading those of others', async () => {
+    test('finds a message that resembles the password, without reading other messages', async () => {
       const { reader, deliver, read } = await mailbox('password', [])
       deliver('Subject: Lunch\r\n\r\nAt noon\r\n')
       deliver(`Subject: Mailscout test\r\n\r\n${block}\r\n`)

@@ -1,4 +1,4 @@
-/** The first start of a probe, against a coordinator that the test plays. */
+/** The first start of a probe, against a fake coordinator. */
 
 import { existsSync, statSync } from 'node:fs'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
@@ -47,13 +47,13 @@ function start(coordinators = [coordinator.url]) {
     logger,
   }
   const enrolled = enrol({ ...base, token: home.enrolmentToken, signal: stop.signal })
-  // Handled here, so that a rejection that the test looks at later is not an unhandled one.
+  // Prevents an unhandled rejection before the test inspects the promise.
   enrolled.catch(() => {})
   runtime.advance(0)
   return { keyPair, logged, enrolled }
 }
 
-/** What an honest coordinator answers, except for the changes. */
+/** A valid response from the coordinator, with these changes applied. */
 function answer(
   x: string,
   changes: { installation?: Installation; ret?: string; x?: string; said?: string } = {},
@@ -80,8 +80,8 @@ const readRequest = async (frame: Extract<ProbeFrame, { type: 'enrol' }>, kid: s
     maxAgeMs: minuteMs,
   })
 
-describe('the enrolment', () => {
-  it('tells the token and the new key, proves that it holds it, and writes down who it is', async () => {
+describe('enrollment', () => {
+  it('sends the token and the new key, proves possession of the key, and saves its identity', async () => {
     const { keyPair, enrolled } = start()
     const request = await coordinator.take('enrol')
     const { body } = await readRequest(request, keyPair.kid)
@@ -104,7 +104,7 @@ describe('the enrolment', () => {
       'CERTIFICATE_INVALID',
     ],
     ['that speaks of another return address', () => ({ said: 'rt@us.probe.example' }), 'CERTIFICATE_INVALID'],
-  ])('refuses an answer %s, and keeps nothing of it', async (_, changes, code) => {
+  ])('rejects a response %s, and saves nothing from it', async (_, changes, code) => {
     const { keyPair, enrolled } = start()
     await coordinator.take('enrol')
     answer(keyPair.x, changes())
@@ -112,7 +112,7 @@ describe('the enrolment', () => {
     expect(existsSync(`${directory.path}/identity.json`)).toBe(false)
   })
 
-  it('ends with advice when the coordinator refuses the token', async () => {
+  it('fails with advice when the coordinator rejects the token', async () => {
     const { enrolled } = start()
     await coordinator.take('enrol')
     coordinator.send({ v: 1, type: 'error', code: 'ENROLMENT_REFUSED', detail: 'The token has been used' })
@@ -122,7 +122,7 @@ describe('the enrolment', () => {
   })
 
   it.each(['DOCUMENT_NOT_YET_VALID', 'DOCUMENT_EXPIRED'])(
-    'speaks of the clocks where it is refused as %s',
+    'suggests checking the clocks when it is rejected with %s',
     async (code) => {
       const { enrolled } = start()
       await coordinator.take('enrol')
@@ -131,7 +131,7 @@ describe('the enrolment', () => {
     },
   )
 
-  it('asks again, with the same key, when the answer was lost', async () => {
+  it('retries with the same key when the response was lost', async () => {
     const { keyPair, enrolled, logged } = start()
     const first = await coordinator.take('enrol')
     coordinator.drop()
@@ -142,7 +142,7 @@ describe('the enrolment', () => {
     expect((await enrolled).probeId).toBe(probeId)
   })
 
-  it('goes from one coordinator to the next until one answers', async () => {
+  it('tries each coordinator until one responds', async () => {
     const other = await FakeCoordinator.listen(home, runtime.wallMs)
     await other.close()
     const { keyPair, enrolled, logged } = start([other.url, coordinator.url])

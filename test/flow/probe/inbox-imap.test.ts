@@ -16,7 +16,7 @@ const certificate = makeCertificate('localhost')
 const obstacle = whyNoDovecot() ?? (certificate === undefined ? 'there is no openssl command' : undefined)
 if (obstacle !== undefined) console.warn(`skipped, return mailbox on a real Dovecot: ${obstacle}`)
 
-/** Mails as the inbox hands them on, to be awaited one by one. */
+/** Records the messages that the inbox passes on, so that tests can await them one by one. */
 function recorder(fate: (subject: string) => Promise<'recorded' | 'not_ours'>) {
   const waiting: ((mail: ReturnedMail) => void)[] = []
   const seen: ReturnedMail[] = []
@@ -81,7 +81,7 @@ describe.skipIf(obstacle !== undefined)('a return mailbox on a real Dovecot', ()
     await inbox.start()
     return inbox
   }
-  /** What a person with a mail program does to the same mailbox. */
+  /** Accesses the same mailbox as its owner would with a mail client. */
   const owner = async <T>(work: (client: ImapFlow) => Promise<T>): Promise<T> => {
     const auth = { user, pass: dovecot.password }
     const client = new ImapFlow({
@@ -113,7 +113,7 @@ describe.skipIf(obstacle !== undefined)('a return mailbox on a real Dovecot', ()
     while (!(await condition())) await new Promise((resolve) => setTimeout(resolve, 10))
   }
 
-  it('hears of mail by IDLE, hands it on, and purges its own alone', async () => {
+  it('detects messages by IDLE, passes them on, and purges only its own', async () => {
     newUser()
     await deliver('ours before')
     const { onMail, next } = recorder(ours)
@@ -150,7 +150,7 @@ describe.skipIf(obstacle !== undefined)('a return mailbox on a real Dovecot', ()
     expect(await subjects()).toEqual(['kept for a while \\Deleted'])
   })
 
-  it('finds by its poll what IDLE kept to itself', async () => {
+  it('finds by polling what IDLE did not announce', async () => {
     newUser()
     const { onMail, next } = recorder(ours)
     // Polls so often that it nearly always comes before Dovecot's announcement, which takes half a second.
@@ -165,7 +165,7 @@ describe.skipIf(obstacle !== undefined)('a return mailbox on a real Dovecot', ()
     expect(inbox.counters()).toMatchObject({ received: delivered, idle_deaf: 1 })
   })
 
-  it('tries a mail again that could not be recorded', async () => {
+  it('retries a message that could not be recorded', async () => {
     newUser()
     let failures = 2
     const { onMail, next } = recorder((subject) => {
@@ -179,7 +179,7 @@ describe.skipIf(obstacle !== undefined)('a return mailbox on a real Dovecot', ()
     expect(inbox.counters()).toMatchObject({ failed: 2, recorded: 1, given_up: 0 })
   })
 
-  it('reads anew when the mailbox was made anew', async () => {
+  it('reads from the start when the mailbox was recreated', async () => {
     newUser()
     await owner((client) => client.mailboxCreate('Returns'))
     const { onMail, next } = recorder(async () => 'not_ours')
@@ -197,7 +197,7 @@ describe.skipIf(obstacle !== undefined)('a return mailbox on a real Dovecot', ()
     expect(inbox.counters()).toMatchObject({ uidvalidity_changes: 1 })
   })
 
-  it('finds what was filed as junk, says so, and purges its own there too', async () => {
+  it('finds messages in the spam folder, reports that, and purges its own there too', async () => {
     newUser()
     await deliver('ours before', 'Quarantine')
     const { onMail, next } = recorder(ours)
@@ -214,7 +214,7 @@ describe.skipIf(obstacle !== undefined)('a return mailbox on a real Dovecot', ()
     expect(inbox.state()).toMatchObject({ ok: true, detail: 'reading INBOX at localhost' })
   })
 
-  it('reads the folder for junk that it is told to, or none', async () => {
+  it('reads the configured spam folder, or none', async () => {
     newUser()
     await owner((client) => client.mailboxCreate('Spam'))
     await deliver('ours in the marked one', 'Quarantine')
@@ -230,7 +230,7 @@ describe.skipIf(obstacle !== undefined)('a return mailbox on a real Dovecot', ()
     expect(await subjects('Quarantine')).toEqual(['ours in the marked one'])
   })
 
-  it('goes on without a folder for junk that does not exist, says so, and finds it once it does', async () => {
+  it('reports a missing spam folder, continues without it, and finds it once it exists', async () => {
     newUser()
     const { logger, logged } = recordingLogger()
     const { onMail, next } = recorder(ours)
@@ -243,7 +243,7 @@ describe.skipIf(obstacle !== undefined)('a return mailbox on a real Dovecot', ()
     expect(await next()).toMatchObject({ filedAsJunk: true })
   })
 
-  it('says so where the folder for junk holds only other folders', async () => {
+  it('reports a spam folder that can contain only other folders', async () => {
     newUser()
     await owner((client) => client.mailboxCreate('Parent.child'))
     const { logger, logged } = recordingLogger()
@@ -264,7 +264,7 @@ describe.skipIf(obstacle !== undefined)('a return mailbox on a real Dovecot', ()
       })
     }
 
-    it('logs in by XOAUTH2, and again with a new token before the old one ends', async () => {
+    it('logs in by XOAUTH2, and again with a new token before the old one expires', async () => {
       provider.lifetimeS = 2
       const { onMail, next } = recorder(ours)
       const inbox = await tokenInbox(onMail)
@@ -299,7 +299,7 @@ describe.skipIf(obstacle !== undefined)('a return mailbox on a real Dovecot', ()
     })
   })
 
-  it('goes over to TLS on the plain port where STARTTLS is offered', async () => {
+  it('upgrades to TLS on the plain port if STARTTLS is offered', async () => {
     newUser()
     await deliver('ours')
     const { onMail, next } = recorder(ours)
@@ -320,7 +320,7 @@ describe.skipIf(obstacle !== undefined)('a return mailbox on a real Dovecot', ()
     expect(inbox.state().detail).not.toContain('guess')
   })
 
-  it('comes back when the server does, and finds what arrived meanwhile', async () => {
+  it('reconnects when the server is back, and finds what arrived meanwhile', async () => {
     newUser()
     const { onMail, next } = recorder(ours)
     const inbox = await inboxFor(onMail)
@@ -343,7 +343,7 @@ describe.skipIf(obstacle !== undefined)('a return mailbox on a real Dovecot', ()
     expect(inbox.state()).toMatchObject({ ok: false, detail: 'stopped' })
   })
 
-  it('stops while the server is silent', async () => {
+  it('stops while the server does not respond', async () => {
     newUser()
     await using silent = await scriptServer([{ stall: true }])
     const inbox = await inboxFor(async () => 'not_ours', {

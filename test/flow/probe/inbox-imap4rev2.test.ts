@@ -4,7 +4,7 @@ import { systemRuntime } from '../../../common/runtime.ts'
 import { createImapInbox } from '../../../probe/inbox/imap.ts'
 import { imap4rev2Server } from '../../support/imap4rev2-server.ts'
 
-it('a return mailbox that speaks IMAP4rev2 alone announces mail, and ours is purged by its UID', async () => {
+it('an IMAP4rev2-only return mailbox announces messages, and ours is purged by its UID', async () => {
   await using server = await imap4rev2Server()
   const seen: string[] = []
   const inbox = createImapInbox({

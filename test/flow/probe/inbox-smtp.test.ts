@@ -49,7 +49,7 @@ async function inboxWith(onMail: OnMail, changes: Partial<SmtpInboxOptions> = {}
   return { inbox, port, send }
 }
 
-/** Says each line once the last is answered, then leaves. Gives the last answer. */
+/** Sends each line after the previous reply, then disconnects. Returns the last reply. */
 async function dialogue(port: number, lines: readonly string[]): Promise<string> {
   const socket = connect(port, '127.0.0.1').on('error', () => {})
   const closed = once(socket, 'close')
@@ -65,7 +65,7 @@ async function dialogue(port: number, lines: readonly string[]): Promise<string>
 }
 
 describe("the probe's own inbox", () => {
-  it('says 250 only after the mail is recorded, and notes when it came', async () => {
+  it('replies 250 only after the message is recorded, and records its arrival time', async () => {
     const order: string[] = []
     const mails: ReturnedMail[] = []
     const { inbox, send } = await inboxWith(async (mail) => {
@@ -93,7 +93,7 @@ describe("the probe's own inbox", () => {
     })
   })
 
-  it('answers without a pause before its banner', async () => {
+  it('sends its banner without delay', async () => {
     const { send } = await inboxWith(async () => 'recorded')
     const banners: number[] = []
     for (let run = 0; run < 5; run += 1)
@@ -101,7 +101,7 @@ describe("the probe's own inbox", () => {
     expect(Math.min(...banners)).toBeLessThan(50)
   })
 
-  it('greets once, although the timer of the library calls again', async () => {
+  it("greets once, although the library's timer fires again", async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
     const { port } = await inboxWith(async () => 'recorded')
     const socket = connect(port, '127.0.0.1')
@@ -117,7 +117,7 @@ describe("the probe's own inbox", () => {
     expect(heard).toMatch(/^220 [^\n]*\r\n250 [^\n]*\r\n$/)
   })
 
-  it('takes mail for its return address alone, whatever the case', async () => {
+  it('accepts mail only for its return address, ignoring case', async () => {
     const { inbox, send } = await inboxWith(async () => 'recorded')
     await expect(send({ envelope: { from: '', to: 'other@eu.probe.example' } })).rejects.toMatchObject({
       stage: 'rcpt',
@@ -127,7 +127,7 @@ describe("the probe's own inbox", () => {
     expect(inbox.counters()).toMatchObject({ refused_recipients: 1, recorded: 1 })
   })
 
-  it('knows its return address by its international domain too', async () => {
+  it('recognizes a return address with an internationalized domain', async () => {
     const { inbox, send } = await inboxWith(async () => 'recorded', {
       returnAddress: 'rt@xn--zrich-kva.example',
     })
@@ -136,7 +136,7 @@ describe("the probe's own inbox", () => {
   })
 
   it.each(['postmaster', 'Postmaster', 'POSTMASTER@EU.probe.example'])(
-    'takes a mail to %s, names it in the log and drops it',
+    'accepts a message to %s, logs it and drops it',
     async (to) => {
       const { logger, logged } = recordingLogger()
       const onMail = vi.fn<OnMail>()
@@ -158,20 +158,20 @@ describe("the probe's own inbox", () => {
     },
   )
 
-  it('is no postmaster of other domains', async () => {
+  it('rejects the postmaster of other domains', async () => {
     const { send } = await inboxWith(async () => 'recorded')
     await expect(send({ envelope: { from: '', to: 'postmaster@probe.example' } })).rejects.toMatchObject({
       reply: { code: 550 },
     })
   })
 
-  it('takes and drops what is not ours', async () => {
+  it('accepts and drops unrelated messages', async () => {
     const { inbox, send } = await inboxWith(async () => 'not_ours')
     expect((await send()).reply.code).toBe(250)
     expect(inbox.counters()).toMatchObject({ not_ours: 1, recorded: 0 })
   })
 
-  it('asks the sender to come again when recording fails', async () => {
+  it('defers the message when recording fails', async () => {
     const { inbox, send } = await inboxWith(() => Promise.reject(new Error('disk full: /secret/path')))
     await expect(send()).rejects.toMatchObject({
       stage: 'accept',
@@ -181,7 +181,7 @@ describe("the probe's own inbox", () => {
     expect(inbox.counters()).toMatchObject({ failed: 1 })
   })
 
-  it('refuses what is too large, declared or not', async () => {
+  it('rejects oversized messages, whether or not the size is declared', async () => {
     const seen: ReturnedMail[] = []
     const { send } = await inboxWith(async (mail) => {
       seen.push(mail)
@@ -192,7 +192,7 @@ describe("the probe's own inbox", () => {
     expect(seen).toEqual([])
   })
 
-  it('bounds the connections of one address', async () => {
+  it('limits the connections per address', async () => {
     const { inbox, port, send } = await inboxWith(async () => 'recorded', { connectionsPerAddressMax: 1 })
     const first = connect(port, '127.0.0.1')
     await once(first, 'data')
@@ -209,7 +209,7 @@ describe("the probe's own inbox", () => {
     await send()
   })
 
-  it('cannot start where the port is taken, and says so', async () => {
+  it('fails to start with an explanation if the port is in use', async () => {
     const { port } = await inboxWith(async () => 'recorded')
     const second = createSmtpInbox({
       host: '127.0.0.1',
@@ -242,7 +242,7 @@ describe("the probe's own inbox", () => {
     expect((await send()).tls).toMatchObject({ certificate: { subject: 'rt.probe.example' } })
   })
 
-  it('takes mail from a server that insists on TLS, by a certificate of its own making', async () => {
+  it('accepts mail from a server that requires TLS, using a self-signed certificate', async () => {
     const tls = selfSigned('eu.probe.example', systemRuntime)
     const { inbox, send } = await inboxWith(async () => 'recorded', { tls })
     const tlsContext = createSecureContext({ ca: tls.cert })
@@ -262,7 +262,7 @@ describe("the probe's own inbox", () => {
       return { inbox, send }
     }
 
-    it('offers it no TLS, and others still', async () => {
+    it('offers no TLS to that server, but still does to others', async () => {
       const { inbox, send } = await afterFailure()
       expect((await send()).tls).toBeUndefined()
       expect((await send()).tls).toBeUndefined()
@@ -270,14 +270,14 @@ describe("the probe's own inbox", () => {
       expect(inbox.counters()).toMatchObject({ recorded: 3 })
     })
 
-    it('offers TLS again once it has left without a mail, because it insists', async () => {
+    it('offers TLS again once that server has disconnected without a message because it requires TLS', async () => {
       const { send } = await afterFailure()
       await expect(send({ tls: 'required' })).rejects.toMatchObject({ stage: 'starttls' })
       await expect.poll(async () => (await send()).tls).toBeDefined()
     })
   })
 
-  it('reads its certificate again each day, and keeps the last where it cannot', async () => {
+  it('reloads its certificate daily, and keeps the previous one if that fails', async () => {
     const days: (() => void)[] = []
     const setTimer = (_: number, callback: () => void) => {
       days.push(callback)
@@ -303,7 +303,7 @@ describe("the probe's own inbox", () => {
     expect(await subject()).toBe('new.example')
   })
 
-  it('cannot start with a key of another certificate', async () => {
+  it('cannot start with a key that does not match the certificate', async () => {
     const [one, other] = [selfSigned('a.example', systemRuntime), selfSigned('a.example', systemRuntime)]
     await expect(
       inboxWith(async () => 'recorded', { tls: { cert: one.cert, key: other.key } }),

@@ -1,4 +1,4 @@
-/** The probe's half of the link against a coordinator that the test plays, over a real WebSocket. */
+/** The probe's side of the link against a fake coordinator, over a real WebSocket. */
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { minuteMs, secondMs } from '../../../common/durations.ts'
@@ -49,7 +49,7 @@ afterEach(async () => {
   directory.remove()
 })
 
-/** The coordination of a probe that was enrolled before; a second call starts it again on the same disk. */
+/** Starts the link of an enrolled probe. A second call restarts it with the same files. */
 async function startProbe(coordinators = [coordinator.url]) {
   const recording = recordingLogger()
   const keyPair = loadProbeKey(directory.path)
@@ -96,7 +96,7 @@ async function readBatch(frame: Frame<'batch'>, keyPair = loadProbeKey(directory
 const acknowledge = (batch: Frame<'batch'>): void =>
   coordinator.send({ v: 1, type: 'ack', batch_id: batch.id, refused: [] })
 
-/** A session is open, and its first batch, which only tells the probe's health, is acknowledged. */
+/** Opens a session and acknowledges its first batch, which reports only the probe's health. */
 async function startOpenProbe(coordinators = [coordinator.url]) {
   const probe = await startProbe(coordinators)
   acknowledge(await coordinator.take('batch'))
@@ -125,7 +125,7 @@ async function sendAssignments(
 const ids = ({ orders }: Coordination): string[] => orders.current().assignments.map(({ id }) => id)
 
 describe('a session', () => {
-  it('opens once both sides have proved themselves, and the first word is how the probe is', async () => {
+  it("opens once both sides have authenticated, and starts with the probe's health", async () => {
     const { coordination } = await startProbe()
     const hello = await coordinator.take('hello')
     expect(hello).toMatchObject({ probe_id: probeId, version: 'test', boot_id: 'boot-1' })
@@ -158,7 +158,7 @@ describe('a session', () => {
       }),
       'DOCUMENT_REPLAYED',
     ],
-  ])('is refused to a coordinator %s, and it is left alone for ten minutes', async (_, lie, code) => {
+  ])('is refused to a coordinator %s, which is not retried for ten minutes', async (_, lie, code) => {
     coordinator.greeting = async (hello) =>
       ({ ...(await coordinator.challenge(hello)), ...(await lie(hello)) }) as CoordinatorFrame
     const { coordination, logged, lines } = await startProbe()
@@ -181,7 +181,7 @@ describe('a session', () => {
     await coordinator.take('batch')
   })
 
-  it('leaves a coordinator that does not know this probe alone, and says what to do', async () => {
+  it('backs off from a coordinator that does not know this probe, and says what to do', async () => {
     coordinator.greeting = async () => ({
       v: 1,
       type: 'error',
@@ -194,7 +194,7 @@ describe('a session', () => {
     expect(coordinator.connections).toBe(1)
   })
 
-  it('refused because of its clock says what to do, in its log and on its state page, and asks again soon', async () => {
+  it('rejected because of the clock explains the fix in the log and on the state page, and is retried soon', async () => {
     const detail = 'The document is dated 90 s in the future'
     coordinator.greeting = async () => ({ v: 1, type: 'error', code: 'DOCUMENT_NOT_YET_VALID', detail })
     const { coordination, logged } = await startProbe()
@@ -209,7 +209,7 @@ describe('a session', () => {
     expect(coordination.trouble()).toBeUndefined()
   })
 
-  it('survives frames that nobody can read: they are answered with a code', async () => {
+  it('survives malformed frames, and answers them with an error code', async () => {
     const { coordination, jobs } = await startOpenProbe()
     const nonsense = [
       ['nonsense', 'FRAME_MALFORMED'],
@@ -228,7 +228,7 @@ describe('a session', () => {
     expect(coordination.isConnected()).toBe(true)
   })
 
-  it('ends when nothing has been heard for 45 s, and a new one begins', async () => {
+  it('ends after 45 s without a frame, and a new one begins', async () => {
     const { logged } = await startOpenProbe()
     runtime.advance(45 * secondMs)
     await logged('nothing received for 45 s')
@@ -248,7 +248,7 @@ describe('a session', () => {
     await coordinator.take('batch')
   })
 
-  it('brings a renewed certificate, which is kept on disk; one for another key is refused', async () => {
+  it('delivers a renewed certificate, which is saved to disk; one for another key is rejected', async () => {
     const { identity, logged } = await startOpenProbe()
     const [x, later] = [identity.keyPair.x, runtime.wallMs() + 7 * 24 * 60 * minuteMs]
     const renewed = home.probeCertificate(probeId, x, returnAddress, later)
@@ -273,8 +273,8 @@ describe('a session', () => {
   })
 })
 
-describe('orders over the link', () => {
-  it('are followed, and after a restart without any coordinator followed still', async () => {
+describe('assignments and jobs over the link', () => {
+  it('assignments are applied, and still apply after a restart without any coordinator', async () => {
     const { coordination, store } = await startOpenProbe()
     await sendAssignments(1, [101, 102])
     expect(ids(coordination)).toEqual([uuidOf(101), uuidOf(102)])
@@ -285,7 +285,7 @@ describe('orders over the link', () => {
     expect(ids(again.coordination)).toEqual([uuidOf(101), uuidOf(102)])
   })
 
-  it('are refused with a code when outdated, foreign or with a page of the wrong hash, and the old ones stay', async () => {
+  it('outdated or foreign assignments, or a chunk with a wrong hash, are rejected with a code, and the old ones stay', async () => {
     const { coordination, lines } = await startOpenProbe()
     await sendAssignments(5, [101])
     const nowMs = runtime.wallMs()
@@ -309,7 +309,7 @@ describe('orders over the link', () => {
     expect(lines.filter(({ msg }) => msg.startsWith('rejected a frame from the coordinator'))).toHaveLength(4)
   })
 
-  it('that ask for a job again, late or of somebody else are refused with a code', async () => {
+  it('a replayed, expired or foreign job is rejected with a code', async () => {
     const { jobs } = await startOpenProbe()
     const nowMs = runtime.wallMs()
     const good = await home.job(jobOf(50), probeId, nowMs)
@@ -328,7 +328,7 @@ describe('orders over the link', () => {
     expect(jobs).toEqual([jobOf(50)])
   })
 
-  it('refuse a job that was taken before the restart', async () => {
+  it('a job that was accepted before a restart is rejected as a replay', async () => {
     const first = await startOpenProbe()
     const job = await home.job(jobOf(50), probeId, runtime.wallMs())
     coordinator.send({ v: 1, type: 'job', job })
@@ -362,7 +362,7 @@ describe('results over the link', () => {
     expect(coordination.spool.depth()).toBe(0)
   })
 
-  it('survive the probe: what was not acknowledged is told after its restart', async () => {
+  it('survive a restart: unacknowledged ones are sent again', async () => {
     const first = await startOpenProbe()
     first.put(1)
     await coordinator.take('batch')
@@ -381,7 +381,7 @@ describe('the password of a login', () => {
     target: { host: 'imap.acme.example', port: 993, tls: 'implicit', auth },
   }
 
-  /** Takes the next request, and answers it. */
+  /** Waits for the next request, and answers it. */
   async function give(password: string): Promise<void> {
     const { request } = await coordinator.take('want_secrets')
     const { keyPair } = loadIdentity(directory.path, loadProbeKey(directory.path)) ?? {}
@@ -396,7 +396,7 @@ describe('the password of a login', () => {
     coordinator.send({ v: 1, type: 'secrets', secrets })
   }
 
-  it('is asked for once orders name it, and again after a restart: it is in memory alone', async () => {
+  it('is requested once an assignment names it, and again after a restart, because it is kept only in memory', async () => {
     coordinator.version = '0.2.0'
     const { coordination, store, lines } = await startOpenProbe()
     await sendAssignments(1, [1, 2], login)
@@ -413,7 +413,7 @@ describe('the password of a login', () => {
     expect(await waitingAgain).toBe('hunter2')
   })
 
-  it('that did not come is asked for again in the next session', async () => {
+  it('that did not arrive is requested again in the next session', async () => {
     coordinator.version = '0.2.0'
     const { coordination, logged } = await startOpenProbe()
     await sendAssignments(1, [1], login)
@@ -426,7 +426,7 @@ describe('the password of a login', () => {
     expect(await waiting).toBe('hunter2')
   })
 
-  it('is not asked for at a coordinator that does not know how to give it', async () => {
+  it('is not requested from a coordinator that does not support it', async () => {
     const { coordination } = await startOpenProbe()
     await sendAssignments(1, [1], login)
     const refused = expect(coordination.passwordOf(secret, secondMs)).rejects.toMatchObject({
@@ -435,7 +435,7 @@ describe('the password of a login', () => {
     })
     runtime.advance(secondMs)
     await refused
-    // Frames come in order: one that asks would be there before the answer to this job.
+    // Frames arrive in order, so a password request would precede the response to this job.
     coordinator.send({ v: 1, type: 'job', job: await home.job(jobOf(1), probeId, runtime.wallMs()) })
     await coordinator.take('job_taken')
     expect(coordinator.untaken()).not.toContain('want_secrets')

@@ -55,7 +55,7 @@ describe('after a failed login', () => {
     expect(server.attempts).toBe(4)
   })
 
-  test('two tests that start together have one retry between them', async () => {
+  test('two tests that start together share one retry', async () => {
     await using server = await pop3Server({ rejection: '-ERR Login failed.' })
     const [{ outcome, pass }, plan] = [newProbe(), planOf('pop3', server.port)]
     await outcome(plan)
@@ -63,7 +63,7 @@ describe('after a failed login', () => {
     expect(await Promise.all([outcome(plan), outcome(plan)])).toEqual(['auth', 'not_run'])
   })
 
-  test('a fault of a few seconds is over at the retry', async () => {
+  test('a failure of a few seconds is over at the retry', async () => {
     await using server = await pop3Server({ rejection: '-ERR Login failed.' })
     const [{ outcome, pass }, plan] = [newProbe(), planOf('pop3', server.port)]
     await outcome(plan)
@@ -72,7 +72,7 @@ describe('after a failed login', () => {
     expect([await outcome(plan), await outcome(plan)]).toEqual(['ok', 'ok'])
   })
 
-  test('"Test now" logs in, and leaves the retry for its time', async () => {
+  test('"Test now" logs in without using up the scheduled retry', async () => {
     await using server = await pop3Server({ rejection: '-ERR Login failed.' })
     const [{ outcome, pass }, plan] = [newProbe(), planOf('pop3', server.port)]
     await outcome(plan)
@@ -107,7 +107,7 @@ describe('after a failed login', () => {
   })
 })
 
-describe('a server without a login method of ours is named as that, and asked again at once', () => {
+describe('a server without a supported login method is reported as such, and retried without back-off', () => {
   const ehlo = (auth: string): Step[] => [
     { say: '220 mx' },
     { expect: /^EHLO/, say: `250-mx\r\n250 ${auth}` },
@@ -160,14 +160,14 @@ describe('a server without a login method of ours is named as that, and asked ag
 })
 
 describe('a POP3 server that locks the mailbox', () => {
-  test('sees the monitors of one probe one after the other', async () => {
+  test("is checked by one probe's monitors in sequence", async () => {
     await using server = await pop3Server({ locked: '-ERR not now' })
     const { outcome } = newProbe()
     const outcomes = await Promise.all([1, 2, 3].map((id) => outcome(planOf('pop3', server.port, id))))
     expect(outcomes).toEqual(['ok', 'ok', 'ok'])
   })
 
-  test('fails none of two locations that start together', async () => {
+  test('fails neither of two locations that start together', async () => {
     await using server = await pop3Server({ locked: '-ERR [IN-USE] maildrop locked' })
     const plan = planOf('pop3', server.port)
     const outcomes = await Promise.all(
@@ -176,7 +176,7 @@ describe('a POP3 server that locks the mailbox', () => {
     expect(outcomes).toEqual(['ok', 'ok'])
   })
 
-  test('for good is a failure', async () => {
+  test('permanently is a failure', async () => {
     await using server = await pop3Server({ rejection: '-ERR [IN-USE] maildrop locked' })
     expect(await newProbe().outcome(planOf('pop3', server.port), { budgetMs: 1500 })).toBe('deferred')
   })
@@ -213,7 +213,7 @@ describe('a POP3 server with a LOGIN-DELAY', () => {
     expect(await newProbe().check(planOf('pop3', server.port))).toMatchObject({ outcome, detail })
   })
 
-  test('is understood although the password resembles its response code', async () => {
+  test('is recognized even if the password resembles its response code', async () => {
     await using server = await pop3Server({ rejection: '-ERR [LOGIN-DELAY] too early' })
     expect(await newProbe('Login-2026').outcome(planOf('pop3', server.port))).toBe('not_run')
   })

@@ -1,4 +1,4 @@
-/** A test mail that is sent to an address and found in its mailbox, over real sockets. */
+/** A test message that is sent to an address and found in its mailbox, over real sockets. */
 
 import { ImapFlow } from 'imapflow'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
@@ -35,7 +35,7 @@ const hour = 3_600_000
 const day = 24 * hour
 
 describe('a test with a mailbox', () => {
-  /** One probe's way to its mails and mailboxes, and a test of this mailbox. */
+  /** Sets up one probe's sender and mailbox reader, and a test of this mailbox. */
   function testOf(
     mailbox: Pick<TargetOf<'mailbox'>['mailbox'], 'protocol' | 'port'> &
       Partial<TargetOf<'mailbox'>['mailbox']>,
@@ -72,7 +72,7 @@ describe('a test with a mailbox', () => {
     }
   }
 
-  test('sends nothing while the login is refused, and tries that once', async () => {
+  test('sends nothing while the login is rejected, and tries the login only once', async () => {
     const greeting: Step = { say: '* OK [CAPABILITY IMAP4rev1] ready' }
     await using mailServer = await scriptServer(acceptingScript())
     await using server = await scriptServer(
@@ -92,7 +92,7 @@ describe('a test with a mailbox', () => {
     expect(mailServer.connections()).toBe(0)
   })
 
-  test('keeps to the LOGIN-DELAY of a POP3 server, and still looks at the end', async () => {
+  test('respects the LOGIN-DELAY of a POP3 server, and still checks at the end', async () => {
     await using mailServer = await scriptServer(acceptingScript(), acceptingScript())
     await using server = await pop3Server({ loginDelayS: 1 })
     const { send, look } = testOf({ protocol: 'pop3', port: server.port }, mailServer.port)
@@ -102,14 +102,14 @@ describe('a test with a mailbox', () => {
     expect(server.attempts).toBe(2)
   })
 
-  test('does not blame the mailbox where the last attempt has no time left to log in', async () => {
+  test('does not blame the mailbox if the last attempt has no time left to log in', async () => {
     await using server = await scriptServer([])
     const { send } = testOf({ protocol: 'imap', port: server.port }, 1)
-    // So what an earlier attempt met is the outcome.
+    // The outcome is therefore that of an earlier attempt.
     expect(await send(300)).toMatchObject({ kind: 'failed', failure: { cutOff: true, permanent: false } })
   })
 
-  test('logs in with the newest access token at each look', async () => {
+  test('logs in with the newest access token at each poll', async () => {
     await using server = await scriptServer([
       { say: '* OK [CAPABILITY IMAP4rev1 AUTH=XOAUTH2] ready' },
       { expect: /AUTHENTICATE XOAUTH2/, say: '+ ' },
@@ -131,7 +131,7 @@ describe('a test with a mailbox', () => {
     expect(new Set(logins.filter((login) => login.includes('Bearer'))).size).toBe(2)
   })
 
-  test('says that the mailbox cannot be read, where that is so at the end', async () => {
+  test('reports an unreadable mailbox if it is still unreadable at the end', async () => {
     await using server = await scriptServer([{ say: '-ERR [SYS/TEMP] closed' }])
     const { look } = testOf({ protocol: 'pop3', port: server.port }, 1)
     expect(await look(2000)).toMatchObject({
@@ -140,7 +140,7 @@ describe('a test with a mailbox', () => {
     })
   })
 
-  test('leaves the mail of others alone by POP3, and reads none of them whole', async () => {
+  test('leaves other messages alone over POP3, and reads none of them in full', async () => {
     const begin: Step[] = [
       { say: '+OK ready' },
       { expect: /^USER/, say: '+OK' },
@@ -175,7 +175,7 @@ describe('a test with a mailbox', () => {
     ],
     ['it cannot be deleted', [{ expect: /^DELE 2$/, say: '-ERR read only' }]],
     ['the connection ends', [{ expect: /^DELE 2$/, say: '+OK', close: 'reset' }]],
-  ])('finds its mail by POP3 although %s', async (_, end) => {
+  ])('finds its message over POP3 although %s', async (_, end) => {
     const ours = 'Subject: Mailscout\r\n\r\n.'
     await using server = await scriptServer([
       { say: '+OK ready' },
@@ -204,7 +204,7 @@ describe('a test with a mailbox', () => {
   })
 })
 
-describe.skipIf(obstacle !== undefined)('a mail that must arrive in its mailbox', () => {
+describe.skipIf(obstacle !== undefined)('a message that must arrive in its mailbox', () => {
   let dovecot: Dovecot
   let users = 0
   beforeAll(async () => {
@@ -284,7 +284,7 @@ describe.skipIf(obstacle !== undefined)('a mail that must arrive in its mailbox'
           await probe.nextRecord()
         }
       },
-      /** Subject and flags of each mail. */
+      /** The subject and flags of each message. */
       mails: () =>
         owner(async (client) => {
           const { exists } = await client.mailboxOpen('INBOX', { readOnly: true })
@@ -407,11 +407,11 @@ describe.skipIf(obstacle !== undefined)('a mail that must arrive in its mailbox'
     })
   })
 
-  test('has not run where the probe stops while it looks', async () => {
+  test('is not_run if the probe stops while it polls the mailbox', async () => {
     const { probe, restart, result, run, server } = await world('imap')
     server.mode = 'swallow'
     run({ slow_s: 20 })
-    // It is overdue, so it is out.
+    // The overdue record shows that the message has been sent.
     await probe.nextRecord()
     await restart()
     const broken = await result()

@@ -1,6 +1,6 @@
 /**
- * The probe as operators run it: a process, its settings, its signals. The coordinator and the mail server
- * are played by the test.
+ * The probe as operators run it: a process with settings and signals. The coordinator and mail server are
+ * fakes.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -25,7 +25,7 @@ import { scriptServer } from '../../support/smtp-script-server.ts'
 const home = new Installation()
 const { wallMs } = systemRuntime
 
-/** A coordinator that is played, and the folder and the processes of its probe. */
+/** A fake coordinator, and the folder and processes of its probe. */
 class Stage {
   readonly coordinator: FakeCoordinator
   readonly #directory = temporaryDirectory()
@@ -107,7 +107,7 @@ class Stage {
     return (await open(kind, jws, { trustedKey, issuer: probeId, audience: home.name, nowMs: wallMs() })).body
   }
 
-  /** Acknowledges batch after batch until one brings a result. */
+  /** Acknowledges batches until one contains a result. */
   firstResult = async (): Promise<TestResult> => {
     for (;;) {
       const frame = await this.coordinator.take('batch')
@@ -125,9 +125,9 @@ const it = base.extend('stage', async ({}, { onCleanup }) => {
   return stage
 })
 
-// Side by side: each is mostly the start of a process.
+// Concurrent, because each test mostly waits for a process to start.
 describe.concurrent('the probe process', () => {
-  it('enrols, follows its orders, reports, stops on SIGTERM, and needs no token at the next start', async ({
+  it('enrolls, runs its assignments, reports, stops on SIGTERM, and needs no token at the next start', async ({
     stage: { coordinator, enrolProbe, firstResult, run },
   }) => {
     await using mailServer = await scriptServer([
@@ -166,7 +166,7 @@ describe.concurrent('the probe process', () => {
     expect(await again.ended).toBe(0)
   })
 
-  it('starts a thread for deliverability only on request, and keeps mailauth out of its own', async ({
+  it('starts a deliverability thread only on request, and keeps mailauth out of the main thread', async ({
     stage: { coordinator, enrolProbe, firstResult, read, run },
     onTestFinished,
   }) => {
@@ -241,13 +241,13 @@ describe.concurrent('the probe process', () => {
       ['MAILSCOUT_COORDINATORS is missing', 'MAILSCOUT_INBOX must be'],
     ],
     ['no token and no identity', {}, ['MAILSCOUT_ENROLMENT_TOKEN is missing']],
-  ])('ends with status 1 and says what to mend: %s', async ([, environment, text], { stage: { run } }) => {
+  ])('exits with status 1 and says what to fix: %s', async ([, environment, text], { stage: { run } }) => {
     const { ended, output } = run(environment)
     expect(await ended).toBe(1)
     for (const word of text) expect(output.join('\n')).toContain(word)
   })
 
-  it('ends with status 1 when its token is refused', async ({ stage: { coordinator, run } }) => {
+  it('exits with status 1 when its token is rejected', async ({ stage: { coordinator, run } }) => {
     const { ended, output } = run({ MAILSCOUT_ENROLMENT_TOKEN: home.enrolmentToken })
     await coordinator.take('enrol')
     coordinator.send({ v: 1, type: 'error', code: 'ENROLMENT_REFUSED', detail: 'The token has been used' })

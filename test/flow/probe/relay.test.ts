@@ -1,4 +1,4 @@
-/** Test messages through a relay that wants TLS and a login, over real sockets. */
+/** Test messages through a relay that requires TLS and a login, over real sockets. */
 
 import { describe, expect, onTestFinished, test } from 'vitest'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
@@ -67,14 +67,14 @@ describe.skipIf(certificate === undefined)('a probe with a relay', () => {
     expect(relay.recipients()).toEqual(['scout@customer.example'])
   })
 
-  test('reports a bounce once a control message has got through', async () => {
+  test('reports a bounce once a self-check has passed', async () => {
     const { run, relay, customer } = await world()
     customer.mode = 'bounce'
     expect(await run()).toMatchObject({ outcome: 'bounced', detail: { relay: '127.0.0.1' } })
     expect(relay.recipients()).toEqual(['scout@customer.example', returnAddress])
   })
 
-  test('reports a lost message only if the control messages are not lost too', async () => {
+  test('reports a lost message only if the self-checks are not lost too', async () => {
     const [working, stuck] = [await world(), await world()]
     working.customer.mode = 'swallow'
     stuck.relay.trouble.isStuck = true
@@ -120,7 +120,7 @@ describe.skipIf(certificate === undefined)('a probe with a relay', () => {
     expect(provider.asked).toHaveLength(1)
   })
 
-  test('speaks TLS 1.0 only if that is allowed', async () => {
+  test('uses TLS 1.0 only if that is allowed', async () => {
     const old = { minVersion: 'TLSv1', maxVersion: 'TLSv1', ciphers: 'DEFAULT:@SECLEVEL=0' }
     const [strict, lenient] = [await world({}, old), await world({ legacy_tls: true }, old)]
     expect([await strict.run(), await lenient.run()]).toMatchObject([
@@ -129,14 +129,14 @@ describe.skipIf(certificate === undefined)('a probe with a relay', () => {
     ])
   })
 
-  test('goes straight to a target with a fixed host', async () => {
+  test('bypasses the relay for a target with a fixed host', async () => {
     const { run, relay, customer } = await world()
     const target = { address: 'scout@customer.example', host: '127.0.0.1', port: customer.port }
     expect(await run({ target })).toMatchObject({ outcome: 'ok', detail: { mx: '127.0.0.1' } })
     expect(relay.recipients()).toEqual([])
   })
 
-  test('stops at the limit of one customer, and goes on for the others', async () => {
+  test('stops at the limit of one customer, and continues for the others', async () => {
     const { run, relay } = await world({ perHour: 3 })
     const results = [await run(), await run(), await run(), await run(), await run({}, uuidOf(2))]
     expect(results.map(({ outcome }) => outcome)).toEqual(['ok', 'ok', 'ok', 'not_run', 'ok'])

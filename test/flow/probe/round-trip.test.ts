@@ -14,7 +14,7 @@ const checkResult = checker(TestResult, 'RESULT_MALFORMED')
 /** All clocks of this machine are behind by this much. */
 const utcAheadMs = 94_000
 
-/** A probe with its own inbox, a time server, a customer and a reference. */
+/** A probe with its own inbox, a time server, a customer's server and a reference server. */
 async function world(order: (plan: TestPlan, nowMs: number) => Assignment[] = () => []) {
   const probe = loopbackProbe()
   const time = await ntpServer({ runtime: probe.runtime, aheadMs: utcAheadMs })
@@ -70,7 +70,7 @@ async function world(order: (plan: TestPlan, nowMs: number) => Assignment[] = ()
     health: () => machinery.health(),
     runJob: (changes: Partial<TestPlan> = {}) =>
       machinery.startJob({ id: uuidOf(77), cause: 'test_now', plan: { ...plan, ...changes } }),
-    /** The process ends and another begins. */
+    /** Simulates a process restart. */
     restart: async () => {
       await probe.stop()
       machinery = await probe.start(options)
@@ -87,7 +87,7 @@ const slotNow = (plan: TestPlan, nowMs: number): Assignment[] => [
 ]
 
 describe('a round trip through real sockets', () => {
-  it('is ok, with every stage timed, and the mail is what the responder needs', async () => {
+  it('passes with every stage timed, and sends a message that the responder accepts', async () => {
     const { customer, identity, record, runJob } = await world()
     runJob()
     const result = await record('result')
@@ -107,7 +107,7 @@ describe('a round trip through real sockets', () => {
     })
   })
 
-  it('tells the clock of the responder, by what time servers say of its own', async () => {
+  it("measures the responder's clock offset, after correcting its own clock by NTP", async () => {
     const { health, record, runJob } = await world()
     await expect.poll(() => health().clock_offset_ms, { timeout: 30_000 }).not.toBeNull()
     runJob()
@@ -122,27 +122,27 @@ describe('a round trip through real sockets', () => {
     )
   })
 
-  it('is lost, proves the probe healthy meanwhile, and is tested again by itself', async () => {
+  it('is lost, passes a self-check meanwhile, and is re-tested automatically', async () => {
     const { customer, record, records } = await world(slotNow)
     customer.mode = 'swallow'
     const first = await record('result')
     expect(first).toMatchObject({ outcome: 'timeout', cause: 'slot', attempt: 1, slot: 0, rtt_ms: null })
     expect(records('overdue')).toMatchObject([{ test_id: first.id }])
-    // The timeout is short: one control trip starts with the test, and a later one proves what was sent
-    // before.
+    // The timeout is short: one self-check starts with the test, and a later one covers what was sent before
+    // it.
     const [along, later] = [await record('control'), await record('control', 1)]
     expect([along, later]).toMatchObject([{ outcome: 'ok' }, { outcome: 'ok' }])
     expect(along.started_at).toBeLessThanOrEqual(first.sent_at)
     expect(later.started_at).toBeGreaterThan(first.sent_at)
     customer.mode = 'answer'
     const second = await record('result', 1)
-    // A busy machine may need more than the 400 ms that are slow here.
+    // A busy machine may exceed the latency threshold, which is 400 ms here.
     expect(second.outcome).toBeOneOf(['ok', 'slow'])
     expect(second).toMatchObject({ cause: 'retest', attempt: 2, first_test_id: first.id, slot: null })
     expect(second.started_at - first.finished_at).toBeGreaterThanOrEqual(3990)
   })
 
-  it('is slow when the mail is held', async () => {
+  it('is slow when the message is held', async () => {
     const { customer, record, runJob } = await world()
     customer.mode = 'hold'
     runJob(short)
@@ -151,7 +151,7 @@ describe('a round trip through real sockets', () => {
     expect(await record('result')).toMatchObject({ outcome: 'slow' })
   })
 
-  it('is refused with the words of the server, and proved', async () => {
+  it("is rejected with the server's response, and triggers a self-check", async () => {
     const { customer, record, runJob } = await world()
     customer.mode = 'refuse'
     runJob()
@@ -171,7 +171,7 @@ describe('a round trip through real sockets', () => {
     expect(result.rtt_ms).toBeGreaterThanOrEqual(2990)
   })
 
-  it('is sent once when the answer to the final dot is lost', async () => {
+  it('is sent once when the reply to the final dot is lost', async () => {
     const { customer, record, runJob } = await world()
     customer.mode = 'drop after dot'
     runJob()
@@ -186,7 +186,7 @@ describe('a round trip through real sockets', () => {
     expect(await record('result')).toMatchObject({ outcome: 'bounced', detail: { dsn_status: '5.1.1' } })
   })
 
-  it('is an echo without a stamp, and a pass only where the monitor says so', async () => {
+  it('is an echo without a responder timestamp, and passes only if the monitor allows that', async () => {
     const { customer, record, runJob } = await world()
     customer.mode = 'echo'
     runJob(short)
@@ -204,7 +204,7 @@ describe('a round trip through real sockets', () => {
     expect(result.detail.attempts).toBeGreaterThan(1)
   })
 
-  it('has not run against an address that is no target', async () => {
+  it('is not_run for a disallowed target address', async () => {
     const { record, runJob } = await world()
     runJob({ target: { address: 'scout@customer.example', host: '10.0.0.1', port: 25 } })
     const result = await record('result')
@@ -212,7 +212,7 @@ describe('a round trip through real sockets', () => {
     expect(result.detail.reason).toContain('private network')
   })
 
-  it('notes a mail that comes after the end, once', async () => {
+  it('records a reply that arrives after the timeout, once', async () => {
     const { customer, counts, record, records, runJob } = await world()
     customer.mode = 'hold'
     runJob(short)
@@ -224,7 +224,7 @@ describe('a round trip through real sockets', () => {
     expect(records('result')).toHaveLength(1)
   })
 
-  it('takes a mail that is returned twice as one', async () => {
+  it('counts a duplicate reply once', async () => {
     const { customer, record, records, runJob } = await world()
     customer.mode = 'answer twice'
     runJob()
@@ -236,7 +236,7 @@ describe('a round trip through real sockets', () => {
     expect(records('late')).toEqual([])
   })
 
-  it('goes on after a restart in the middle', async () => {
+  it('continues after a restart in the middle', async () => {
     const { customer, record, records, restart } = await world(slotNow)
     customer.mode = 'hold'
     await record('overdue')

@@ -1,6 +1,4 @@
-/**
- * A survey through real sockets: each mail server of a domain gets its own mail, and none covers for another.
- */
+/** A route check over real sockets: each mail server of a domain gets its own message, with no fallback. */
 import { describe, expect, it } from 'vitest'
 import { createAddressPolicy } from '../../../common/smtp/address-policy.ts'
 import type { MailResolver } from '../../../common/smtp/mx.ts'
@@ -19,7 +17,7 @@ const servers: Record<string, string> = {
   'mx1.customer.example': '127.0.0.2',
   'mx2.customer.example': '127.0.0.3',
 }
-/** Two mail servers, of which the second has an IPv6 address too, where nobody is. */
+/** Two mail servers. The second also has an IPv6 address on which nothing listens. */
 const zone: MailResolver = {
   resolveMx: async () => [
     { exchange: 'mx1.customer.example', priority: 10 },
@@ -84,8 +82,8 @@ async function world() {
   }
 }
 
-describe('a survey of two mail servers', () => {
-  it('tells that the backup refuses what the first one takes; an address family that the probe has not says nothing', async () => {
+describe('a route check of two mail servers', () => {
+  it('reports that the backup rejects what the first accepts; an address family that the probe lacks is inconclusive', async () => {
     const { first, second, survey, told, spooled } = await world()
     second.mode = 'refuse'
     survey()
@@ -110,7 +108,7 @@ describe('a survey of two mail servers', () => {
     expect([body.routes?.length, body.results, malformed]).toEqual([3, [], []])
   })
 
-  it('falls back to no other server: one that is gone is unreachable', async () => {
+  it('does not fall back to another server: a stopped one is unreachable', async () => {
     const { first, second, survey, told } = await world()
     await second.close()
     survey(60)
@@ -128,7 +126,7 @@ describe('a survey of two mail servers', () => {
     expect((await told())['mx2 ipv4']).toMatchObject({ outcome: 'ok', detail: { attempts: 2 } })
   })
 
-  it('tells of a lost mail once: nothing overdue, no re-test, no control trip, and nothing when it comes late', async () => {
+  it('reports a lost message once, with no overdue record, re-test, self-check or late reply', async () => {
     const { second, survey, told, spooled } = await world()
     second.mode = 'hold'
     survey(60)
@@ -137,7 +135,7 @@ describe('a survey of two mail servers', () => {
     expect(spooled().map(({ kind }) => kind)).toEqual(['route', 'route', 'route'])
   })
 
-  it('goes on after a restart of the probe while a mail is out', async () => {
+  it('continues after a restart of the probe while a message is in flight', async () => {
     const { second, survey, told, restart } = await world()
     second.mode = 'hold'
     survey()

@@ -25,7 +25,7 @@ const zone: MailResolver = {
 
 type Options = { resolver?: MailResolver; allowed?: string[]; budgetMs?: number; sign?: Sign }
 
-/** One probe's way to send, for any number of tests. */
+/** One probe's sender, for any number of tests. */
 function sender(options: Options = {}): (target: TargetOf<'roundtrip'>) => PromiseLike<AttemptOutcome> {
   const directory = temporaryDirectory()
   onTestFinished(directory.remove)
@@ -87,14 +87,14 @@ describe('an attempt to send', () => {
     ['a greeting of 421', [{ say: '421 4.3.2 shutting down' }], 'deferred', false],
     ['a server that hangs up', [{ say: '220 mx', close: 'end' }], 'unreachable', false],
     ['a server that speaks something else', [{ raw: 'SSH-2.0-OpenSSH_9.2\r\n' }], 'unreachable', false],
-  ])('fails by %s', async (_, script, outcome, permanent) => {
+  ])('fails because of %s', async (_, script, outcome, permanent) => {
     await using server = await scriptServer(script)
     const failure = failureOf(await send({ address, port: server.port }))
     expect(failure).toMatchObject({ outcome, permanent, detail: { address: loopback } })
     expect(failure?.detail.reason).not.toBe('')
   })
 
-  it('fails by TLS where TLS is required and not offered', async () => {
+  it('fails with a TLS error if TLS is required and not offered', async () => {
     await using server = await scriptServer(acceptingScript())
     expect(failureOf(await send({ address, port: server.port, tls: 'required' }))).toMatchObject({
       outcome: 'tls',
@@ -113,7 +113,7 @@ describe('an attempt to send', () => {
     ]
     const certificate = { subject: 'mx.customer.example', problem: expect.stringMatching(/^expired on /) }
 
-    it('passes, as between mail servers, and tells of the certificate', async () => {
+    it('passes, as between mail servers, and reports the certificate', async () => {
       await using server = await scriptServer(script)
       expect(await send({ address, port: server.port })).toMatchObject({
         kind: 'sent',
@@ -121,7 +121,7 @@ describe('an attempt to send', () => {
       })
     })
 
-    it('fails where TLS is required', async () => {
+    it('fails if TLS is required', async () => {
       await using server = await scriptServer(script)
       expect(failureOf(await send({ address, port: server.port, tls: 'required' }))).toMatchObject({
         outcome: 'tls',
@@ -130,7 +130,7 @@ describe('an attempt to send', () => {
     })
   })
 
-  it('offers plain text from the start to a server that failed at TLS the last time', async () => {
+  it('skips TLS for a server that failed at TLS last time', async () => {
     const ehlo = { expect: /^EHLO/, say: '250-mx\r\n250 STARTTLS' }
     const broken: Step[] = [{ say: '220 mx' }, ehlo, { expect: /^STARTTLS/, close: 'end' }]
     await using server = await scriptServer(broken, acceptingScript({ ehlo }))
@@ -142,13 +142,13 @@ describe('an attempt to send', () => {
     expect(server.received.filter((line) => line === 'STARTTLS')).toHaveLength(1)
   })
 
-  it('ends with its budget when the server says nothing', async () => {
+  it('ends at its time limit when the server does not respond', async () => {
     await using server = await scriptServer([{ stall: true }])
     const failure = failureOf(await send({ address, port: server.port }, { budgetMs: 1000 }))
     expect(failure).toMatchObject({ outcome: 'unreachable', detail: { stage: 'banner' } })
   })
 
-  it('counts as sent when the answer to the final dot is lost', async () => {
+  it('counts as sent when the reply to the final dot is lost', async () => {
     await using server = await scriptServer(acceptingScript({ accept: { expect: /^/, close: 'end' } }))
     expect(await send({ address, port: server.port })).toMatchObject({
       kind: 'sent',
@@ -161,12 +161,12 @@ describe('an attempt to send', () => {
     ['the domain takes no mail', { resolveMx: async () => [{ exchange: '', priority: 0 }] }, true],
     ['no mail server has an address', { resolve4: () => fault('ENODATA') }, true],
     ['DNS does not answer', { resolveMx: () => fault('ETIMEOUT') }, false],
-  ])('fails by DNS when %s', async (_, changes, permanent) => {
+  ])('fails with a DNS error when %s', async (_, changes, permanent) => {
     const failure = failureOf(await send({ address }, { resolver: { ...zone, ...changes } }))
     expect(failure).toMatchObject({ outcome: 'dns', permanent })
   })
 
-  it('is not made to an address that is no target', async () => {
+  it('is not made to a disallowed target address', async () => {
     const failure = failureOf(await send({ address }, { allowed: [] }))
     expect(failure).toMatchObject({ outcome: 'not_run', permanent: true })
     expect(failure?.detail.reason).toContain('this machine itself')

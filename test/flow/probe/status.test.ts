@@ -1,4 +1,4 @@
-/** The probe's state page, as a supervisor and a metrics server ask for it. */
+/** The probe's state page, as a supervisor and a metrics server request it. */
 import { connect } from 'node:net'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { type Status, type StatusServer, startStatusServer } from '../../../probe/status-server.ts'
@@ -20,7 +20,7 @@ beforeEach(async () => {
 afterEach(() => server.close())
 
 describe("the probe's state page", () => {
-  it('is healthy while it answers, and ready while nothing speaks against it', async () => {
+  it('is healthy while it responds, and ready while there is no problem', async () => {
     expect((await get('/healthz')).status).toBe(200)
     expect(await (await get('/readyz')).json()).toEqual({ status: 'ready', reasons: [] })
     status = { ...status, reasons: ['the inbox: cannot listen'] }
@@ -32,7 +32,7 @@ describe("the probe's state page", () => {
     expect((await get('/healthz')).status).toBe(200)
   })
 
-  it('tells its figures as they are now, and none that is unknown', async () => {
+  it('serves current metrics, and omits unknown ones', async () => {
     status = { ...status, figures: { ...status.figures, spool_records: { value: 5, help: 'Records' } } }
     const text = await (await get('/metrics')).text()
     expect(text).toMatch(/^mailscout_probe_spool_records 5$/m)
@@ -40,7 +40,7 @@ describe("the probe's state page", () => {
     expect(text).toContain('process_cpu_seconds_total')
   })
 
-  it('has nothing else, and survives an address that is none', async () => {
+  it('returns 404 for other paths, even a malformed one', async () => {
     expect((await get('/v1/monitors')).status).toBe(404)
     const socket = connect(server.address.port, '127.0.0.1')
     const answer = await new Promise<string>((resolve) => {
@@ -51,7 +51,7 @@ describe("the probe's state page", () => {
     expect(answer).toMatch(/^HTTP\/1\.1 404 /)
   })
 
-  it('says which setting to change when the port is taken', async () => {
+  it('says which setting to change when the port is in use', async () => {
     await expect(startStatusServer(server.address, () => status)).rejects.toThrow(
       /^PORT: cannot listen on 127\.0\.0\.1 port \d+/,
     )

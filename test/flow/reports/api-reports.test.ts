@@ -136,7 +136,7 @@ test('the CSV of all customers goes beyond one page, with one header', async () 
   expect(rows.filter((row) => row.customer_id === 'customer_id')).toEqual([])
 })
 
-test('a period that cannot be reported is refused by name', async () => {
+test('an invalid period is rejected with the name of the parameter', async () => {
   const { report, monitor } = await watched('Large')
   for (const [query, detail] of Object.entries({
     'month=November': 'month must be a year and a month, like 2026-11',
@@ -165,7 +165,7 @@ test("a customer's reports are limited, and the operator's are not", async () =>
   expect((await api.operator('GET', `/v1/reports/${id}`)).status).toBe(200)
 })
 
-test('a time zone and recipients are checked', async () => {
+test('the time zone and recipients are validated', async () => {
   const path = `/v1/customers/${(await api.customer('Zoned')).id}`
   const change = async (body: object) => (await api.operator('PATCH', path, body)).body
   expect(

@@ -1,4 +1,4 @@
-/** One month with everything in it gives the same figures everywhere, however its past is stored. */
+/** A month with every kind of event gives the same figures everywhere, however its history is stored. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { dayMs, isoTime } from '../../../common/durations.ts'
 import { readStatus } from '../../../coordinator/api/status/read-status.ts'
@@ -57,7 +57,7 @@ async function daysOnStatusPage() {
   return status?.monitors[0]?.days.filter(({ date }) => date.startsWith(month)) ?? []
 }
 
-test('the model has the story that it was meant to have', () => {
+test('the model contains the intended events', () => {
   expect(expected).toMatchObject({ down_s: 200 * 60, paused_s: 12 * 3600, unobserved_s: 338 * 60 })
 })
 
@@ -82,7 +82,7 @@ test('from roll-ups, after the results have expired', async () => {
   await agreesEverywhere()
 })
 
-test('after the roll-ups of hours have expired too', async () => {
+test('after the hourly roll-ups have expired too', async () => {
   await api.admin`delete from rollups where period = 'hour'`
   await agreesEverywhere()
 })

@@ -61,7 +61,7 @@ const endMonth = () =>
 const passTime = () => api.admin`update report_mails set due_at = now() where customer_id = ${id}`
 const shown = async () => (await api.operator('GET', `/v1/reports?month=${month}&limit=1`)).body.data[0]
 
-test('nothing is sent before the month has ended, and then one message by three coordinators', async () => {
+test('nothing is sent before the month has ended, and then three coordinators send one message', async () => {
   await work()
   expect([messages, (await shown()).mail_state]).toEqual([[], null])
   for (let round = 0; round < 2; round++) {

@@ -37,7 +37,7 @@ const deliver = (n: number, folder = 'inbox') => graph.deliver(folder, testMailO
 const answered = (...tests: number[]) =>
   expect(graph.sent.map(asReturned)).toMatchObject(tests.map((n) => ({ token: { tid: uuidOf(n) } })))
 
-test('among 10,000 mails of others, ours are answered once and removed with their sent copies', async () => {
+test('among 10,000 other messages, test messages are answered once and removed with their sent copies', async () => {
   for (const mail of [...letters(10_000), ...lookAlikes]) graph.deliver('inbox', mail, receivedAtMs)
   for (const mail of lookAlikes) graph.deliver('sentitems', mail, receivedAtMs)
   const before = JSON.stringify([...graph.mails])
@@ -59,13 +59,13 @@ test('among 10,000 mails of others, ours are answered once and removed with thei
   expect(graph.asked).toEqual(Array(3).fill(expect.stringContaining('$deltatoken')))
 })
 
-test('the stamp is the time of receipt, and the wait for the agent is told apart', async () => {
+test('the timestamp is the time of receipt, and the wait for the agent is reported separately', async () => {
   deliver(0)
   await start().agent.look()
   expect(graph.sent.map(asReturned)).toMatchObject([{ stampMs: receivedAtMs, mailboxWaitMs: 7123 }])
 })
 
-test('a mail that could not be removed is not answered again, after a 410 or a restart', async () => {
+test('a message that could not be removed is not answered again, after a 410 or a restart', async () => {
   deliver(1)
   const broken = refusal(500, 'InternalServerError')
   graph.faults.push([/permanentDelete/, broken], [/permanentDelete/, broken])
@@ -80,7 +80,7 @@ test('a mail that could not be removed is not answered again, after a 410 or a r
   expect(graph.mails.size).toBe(0)
 })
 
-test('an answer that is refused holds up no other, and is sent later', async () => {
+test('a rejected reply delays no other, and is sent later', async () => {
   deliver(1)
   deliver(2)
   graph.faults.push([/sendMail/, refusal(403, 'ErrorAccessDenied')])
@@ -100,7 +100,7 @@ test.each([
   [429, /delta/],
   [429, /sendMail/],
   [503, /value/],
-])('after a %i at %s nothing is asked until Retry-After is over', async (status, where) => {
+])('after a %i at %s, no request is made until Retry-After has passed', async (status, where) => {
   deliver(1)
   deliver(2)
   graph.faults.push([where, refusal(status, 'ApplicationThrottled', { 'retry-after': '90' })])
@@ -118,13 +118,13 @@ test.each([
   answered(2, 1)
 })
 
-test('a test mail for which no probe waits any more is removed without an answer', async () => {
+test('an expired test message is removed without a reply', async () => {
   graph.deliver('inbox', testMailOf(1), nowMs - 2 * dayMs)
   await start().agent.look()
   expect([graph.sent.length, graph.mails.size]).toEqual([0, 0])
 })
 
-test('a mail that has waited for hours counts against the budget of this hour', async () => {
+test("a message that has waited for hours counts against the current hour's budget", async () => {
   graph.deliver('inbox', testMailOf(1), nowMs - dayMs / 2)
   await start().agent.look()
   expect(readdirSync(`${state.path}/budget`)).toEqual([new Date(nowMs).toISOString().slice(0, 13)])
@@ -135,7 +135,7 @@ test('a link to another server is not followed', async () => {
   await expect(start().agent.look()).rejects.toThrow(`does not point to ${graph.url}`)
 })
 
-test('the built program names a wrong secret, answers with the right one, and ends at SIGTERM', async () => {
+test('the built program reports a wrong secret, replies with the right one, and exits on SIGTERM', async () => {
   const built = new BuiltResponder()
   onTestFinished(() => built.remove())
   await built.build()
@@ -164,7 +164,7 @@ test.each([
   [400, 'BadRequest'],
   [404, 'ResourceNotFound'],
   [501, 'NotImplemented'],
-])('where permanentDelete gives %i, messages are deleted in the ordinary way', async (status, code) => {
+])('if permanentDelete returns %i, messages are deleted in the ordinary way', async (status, code) => {
   deliver(1)
   graph.faults.push([/permanentDelete/, refusal(status, code)])
   const { agent } = start()

@@ -78,7 +78,7 @@ describe.skipIf(obstacle !== undefined)('the agent by IMAP', () => {
     }
     execFileSync('chown', ['-R', String(statSync(dovecot.mailDirectory).uid), join(home, folder)])
   }
-  /** The name of a file has the marks of its mail. */
+  /** A Maildir file name includes the message's flags. */
   const files = () =>
     globSync('*/{,.*/}{cur,new}/*', { cwd: dovecot.mailDirectory })
       .sort()
@@ -97,7 +97,7 @@ describe.skipIf(obstacle !== undefined)('the agent by IMAP', () => {
     )
   const password = 'secret'
 
-  test('logs in by OAuth2, and leaves 10,000 mails of others bit for bit as they were', async () => {
+  test('logs in by OAuth2, and leaves 10,000 other messages unchanged bit for bit', async () => {
     await start()
     put([...letters(10_000), ...lookAlikes])
     put(letters(1), { marks: 'T' })
@@ -139,7 +139,7 @@ describe.skipIf(obstacle !== undefined)('the agent by IMAP', () => {
     expect(sent).toMatchObject([{ login: `PLAIN ${target}` }])
   })
 
-  test('logs in by a refresh token, and keeps the one that replaces it over a restart', async () => {
+  test('logs in by a refresh token, and keeps its replacement across a restart', async () => {
     const microsoft = await tokenEndpoint('microsoft', target)
     onTestFinished(() => microsoft.close())
     await start('', microsoft)
@@ -150,7 +150,7 @@ describe.skipIf(obstacle !== undefined)('the agent by IMAP', () => {
     expect(microsoft.asked.map(({ refresh_token }) => refresh_token)).toEqual(['given', 'refresh-1'])
   })
 
-  test('reaches a server with old TLS only by legacy_tls, and takes its CA on one line', async () => {
+  test('reaches a server with old TLS only with legacy_tls, and accepts its CA on one line', async () => {
     await start()
     const old = createServer({
       ...certificate,
@@ -171,7 +171,7 @@ describe.skipIf(obstacle !== undefined)('the agent by IMAP', () => {
     expect(sent).toHaveLength(1)
   })
 
-  test('only marks its mail where the server cannot expunge one alone', async () => {
+  test('only flags its message if the server cannot expunge a single message', async () => {
     await start('\nimap_capability = IMAP4rev1')
     put(letters(1), { marks: 'T' })
     put([testMailOf(1)])
@@ -190,7 +190,7 @@ describe.skipIf(obstacle !== undefined)('the agent by IMAP', () => {
     expect(sent).toHaveLength(1)
   })
 
-  test('rests after a wrong password, and gives none to a server that it cannot trust', async () => {
+  test('backs off after a wrong password, and sends none to an untrusted server', async () => {
     await start()
     await expect(agentWith({ password: 'wrong' }).agent.look()).rejects.toMatchObject({
       restMs: 180_000,

@@ -1,6 +1,6 @@
 /**
- * Mail that goes round in circles: the responder's answer is refused, the report about it goes to the
- * envelope sender of answers, and somebody has forwarded that mailbox to the test address.
+ * Mail loops: the responder's reply is rejected, the bounce goes to the reply's envelope sender, and that
+ * mailbox is forwarded to the test address.
  */
 import { expect, test } from 'vitest'
 import { hopHeaderName } from '../../../common/mail/loop-guard.ts'
@@ -21,7 +21,7 @@ const lines = (...all: string[]) => all.join('\r\n')
 const withoutLoopHeaders = (text: string) =>
   text.replace(/^(Auto-Submitted|X-Auto-Response-Suppress):.*\r\n/gm, '')
 
-/** What becomes of an answer that the return address does not take. */
+/** What happens to a reply that the return address does not accept. */
 const fates: Record<string, Turn> = {
   'reported with the whole mail': ({ text }) => report('message/rfc822', text),
   'reported with its headers': ({ text }) => report('text/rfc822-headers', split(text).head),
@@ -101,7 +101,7 @@ function report(type: string, quoted: string): Mail {
 
 const circles = Object.keys(fates).flatMap((fate) => Object.keys(forwarders).map((by) => [fate, by] as const))
 
-test.each(circles)('an answer %s and forwarded by %s is answered by nobody', async (fate, by) => {
+test.each(circles)('a reply %s and forwarded by %s is not answered', async (fate, by) => {
   await using relay = await scriptServer(
     acceptingScript({ mail: { expect: /^MAIL FROM:<[^>]/, say: '250 ok' } }),
   )
@@ -129,7 +129,7 @@ test.each(circles)('an answer %s and forwarded by %s is answered by nobody', asy
         runtime: systemRuntime,
       })
     await deliver({ from: returnAddress, text: makeTestMail() })
-    // The sink answers before it acknowledges: whatever it sends has reached the relay by then.
+    // The sink replies before it acknowledges, so anything that it sends has reached the relay by then.
     for (let answers = 1; relay.connections() === answers && answers < 5; answers += 1) {
       const answer = relay.received.findLast((text) => text.includes(hopHeaderName)) ?? ''
       const refused = fates[fate]?.({ from: bounces, text: answer.replace(/^\.\./gm, '.') })

@@ -49,7 +49,7 @@ async function run(args: string[], input = ''): Promise<Ended> {
       output[name] += text
     })
   }
-  // Most commands read nothing, and may have ended already.
+  // Most commands read no input, and may have exited already.
   child.stdin.on('error', () => {})
   child.stdin.end(input)
   const [status] = await once(child, 'close')
@@ -57,7 +57,7 @@ async function run(args: string[], input = ''): Promise<Ended> {
 }
 
 describe('explain', () => {
-  test('says that a test mail would be answered, sends nothing and leaves no trace', async () => {
+  test('says that a test message would be answered, sends nothing and leaves no trace', async () => {
     const before = readdirSync(directory)
     const { status, stdout, stderr } = await run(['explain'], makeTestMail())
     expect({ status, stderr }).toEqual({ status: 0, stderr: '' })
@@ -67,7 +67,7 @@ describe('explain', () => {
     expect(readdirSync(directory)).toEqual(before)
   })
 
-  test('says why another mail would not', async () => {
+  test('says why another message would not be answered', async () => {
     const { status, stdout } = await run(['explain'], 'Subject: hello\n\nhello\n')
     expect(status).toBe(0)
     expect(stdout).toMatch(
@@ -75,7 +75,7 @@ describe('explain', () => {
     )
   })
 
-  test('names every fault of the configuration, and defers a mail that an alias sends there', async () => {
+  test('lists every configuration error, and exits with 75 so that a message from an alias is deferred', async () => {
     writeConfig({ adresses: [], from: 'x' })
     const { status, stdout } = await run(['explain'], makeTestMail())
     expect(status).toBe(75)
@@ -90,7 +90,7 @@ describe('doctor', () => {
   }
   const submitBy = (port: number) => writeConfig({ sendmail: undefined, submit: { host: '127.0.0.1', port } })
 
-  test('finds no fault in what is in order, and leaves no trace', async () => {
+  test('finds no problem in a correct setup, and leaves no trace', async () => {
     sendmail()
     const before = readdirSync(directory)
     const { status, stdout, stderr } = await run(['doctor', '--here'])
@@ -106,7 +106,7 @@ describe('doctor', () => {
     expect(readdirSync(directory)).toEqual(before)
   })
 
-  test('tells how the last test mail went', async () => {
+  test('shows the outcome of the last test message', async () => {
     sendmail()
     await run([], makeTestMail())
     expect((await run(['doctor', '--here'])).stdout).toMatch(
@@ -134,14 +134,14 @@ describe('doctor', () => {
       async () => submitBy(await freePort()),
       /cannot be sent through 127\.0\.0\.1, port \d+: .*\n +→ Check "submit"/,
     ],
-  ])('%s is a fault, with its remedy', async (_, spoil, text) => {
+  ])('%s is reported with its fix', async (_, spoil, text) => {
     await spoil()
     const { status, stdout } = await run(['doctor', '--here'])
     expect(status).toBe(1)
     expect(stdout).toMatch(text)
   })
 
-  test('a relay is asked whether it takes mail from the null sender, and given none', async () => {
+  test('checks whether a relay accepts the null sender, without sending a message', async () => {
     await using relay = await scriptServer(acceptingScript())
     submitBy(relay.port)
     expect((await run(['doctor', '--here'])).stdout).toMatch(
@@ -156,7 +156,7 @@ describe('doctor', () => {
     expect(stdout).toMatch(/FAULT .*501 5\.1\.7.*\n +→ .*set "envelope_from"/)
   })
 
-  test('return domains without a mail server of their own are no fault', async () => {
+  test('return domains without their own mail server are not a problem', async () => {
     const dns = createSocket('udp4')
     dns.on('message', (query, from) => {
       const answer = Buffer.from(query)
@@ -171,7 +171,7 @@ describe('doctor', () => {
     expect(status).toBe(0)
   })
 
-  test('looks as the user that runs the pipe, without our own environment', async () => {
+  test("runs as the user of the pipe, without the caller's environment", async () => {
     const me = userInfo().username
     const user = me === 'root' ? 'nobody' : me
     chmodSync(directory, 0o755)
@@ -181,15 +181,15 @@ describe('doctor', () => {
     expect(stdout).not.toContain(at('responder.json'))
   })
 
-  describe('with --send, a mail of its own', () => {
+  describe("with --send, the doctor's own message", () => {
     const deliver = (script: string) => {
       writeFileSync(at('sendmail'), `#!/bin/sh\n${script}\n`)
       chmodSync(at('sendmail'), 0o755)
     }
     const trip = async () => (await run(['doctor', '--send'])).stdout.split('End-to-end test\n')[1]
 
-    test('leaves as answers do, and is answered by nobody when it comes in', async () => {
-      // The mail server of this story: whatever leaves comes in, with the sender in its environment.
+    test('is sent like a reply, and is not answered when it arrives', async () => {
+      // The fake mail server pipes every outgoing message back in, with the sender in its environment.
       const pipe = `SENDER= '${process.execPath}' '${bundle}'`
       deliver(`printf '%s ' "$@" >> ${at('sent')}; ${pipe}`)
       expect(await trip()).toMatch(
@@ -198,7 +198,7 @@ describe('doctor', () => {
       expect(readFileSync(at('sent'), 'utf8')).toBe(`-i -f <> -- ${target} `)
     })
 
-    test('that cannot leave is a fault', async () => {
+    test('is reported as a problem if it cannot be sent', async () => {
       deliver('echo queue full; exit 75')
       expect(await trip()).toMatch(/^FAULT .*could not be sent: .*queue full\n +→ /)
     })

@@ -1,4 +1,4 @@
-/** Mails that others write into a folder: a process that looks into it, and answers by real SMTP. */
+/** A process that polls a folder for messages written by other programs, and replies over real SMTP. */
 import {
   appendFileSync,
   existsSync,
@@ -43,7 +43,7 @@ describe('the process', () => {
       .filter((line) => line.includes('X-Mailscout-Stamp'))
       .map((mail) => readReturnedMail(mail, reader))
 
-  test('answers a mail, removes its file, and ends at SIGTERM', async () => {
+  test('answers a message, removes its file, and exits on SIGTERM', async () => {
     await using server = await scriptServer(acceptingScript())
     const { child, ended, told } = start(server)
     await told('looking')
@@ -54,13 +54,13 @@ describe('the process', () => {
     expect([answersTo(server).length, files()]).toEqual([1, []])
   })
 
-  test('killed between answering and removing, answers again with the first stamp', async () => {
+  test('killed between replying and removing, replies again with the first timestamp', async () => {
     await using server = await scriptServer(
       acceptingScript({ accept: { expect: /^/, stall: true } }),
       acceptingScript(),
     )
     write('one.eml', makeTestMail())
-    // So old a time is not believed: the mail is stamped when it is read, each time anew.
+    // A file time this old is ignored, so the message gets a new timestamp each time it is read.
     utimesSync(join(folder, 'one.eml'), 0, 0)
     const first = start(server)
     await server.stalled
@@ -77,7 +77,7 @@ describe('the process', () => {
     expect(after.firstStampMs).toBe(before.stampMs)
   })
 
-  test('a folder that is away is looked for until it is there', async () => {
+  test('a missing folder is polled until it exists', async () => {
     rmSync(folder, { recursive: true })
     await using server = await scriptServer(acceptingScript())
     const { child, ended, told } = start(server)
@@ -97,7 +97,7 @@ describe('the process', () => {
   )
 })
 
-describe('by a clock that the test moves', () => {
+describe('with a fake clock', () => {
   let runtime: FakeRuntime
   let journal: Entry[]
   let sent: string[]
@@ -131,10 +131,10 @@ describe('by a clock that the test moves', () => {
       return inbound.kind === 'returned' ? new Date(inbound.stampMs).toISOString() : inbound.kind
     })
 
-  test('a mail that is still being written is left alone', async () => {
+  test('a message that is still being written is left alone', async () => {
     const dropFolder = open()
     const mail = makeTestMail()
-    // The signed header is there, the end is not.
+    // The signed header is present, but the end is missing.
     const half = mail.indexOf('-----END')
     write('slow.eml', mail.slice(0, half))
     for (let looks = 0; looks < 5; looks++) {
@@ -147,7 +147,7 @@ describe('by a clock that the test moves', () => {
     expect([sent.length, files()]).toEqual([1, []])
   })
 
-  test('a file under a temporary name is left to whoever will rename it', async () => {
+  test('a file with a temporary name is left for its writer to rename', async () => {
     const dropFolder = open()
     write('one.tmp', makeTestMail())
     await dropFolder.look()
@@ -163,7 +163,7 @@ describe('by a clock that the test moves', () => {
     ['in UTF-16', (mail) => Buffer.from(`\ufeff${mail}`, 'utf16le')],
     ['with a byte-order mark', (mail) => `\ufeff${mail}`],
     ['with only its header left', (mail) => withoutTokenBlock(mail)],
-  ])('a mail %s is answered', async (_, change) => {
+  ])('a message %s is answered', async (_, change) => {
     const dropFolder = open()
     write('one.eml', change(makeTestMail()))
     await dropFolder.look()
@@ -172,7 +172,7 @@ describe('by a clock that the test moves', () => {
     expect([sent.length, files()]).toEqual([1, []])
   })
 
-  test('mail of others is set aside, and none of it is lost', async () => {
+  test('unrelated messages are set aside, and none is lost', async () => {
     const dropFolder = open()
     for (const text of ['first', 'second']) {
       write('letter.eml', `Subject: hello\n\n${text}\n`)
@@ -189,7 +189,7 @@ describe('by a clock that the test moves', () => {
     ])
   })
 
-  test('an answer that cannot leave is tried ever more rarely, for a day', async () => {
+  test('a reply that cannot be sent is retried with backoff for a day', async () => {
     const dropFolder = open()
     isAway = true
     write('one.eml', makeTestMail())
@@ -245,7 +245,7 @@ describe('by a clock that the test moves', () => {
       '2026-11-23T15:33:45.000Z',
       { time_from: 'file' },
     ],
-  ])('a mail is stamped %s, and the journal says so', async (_, header, utcOffset, stamp, told) => {
+  ])('a message is timestamped %s, and the journal says so', async (_, header, utcOffset, stamp, told) => {
     const dropFolder = open(utcOffset)
     write('one.eml', `${header}\r\n${makeTestMail()}`)
     const fileTime = new Date('2026-11-23T15:33:45Z')

@@ -1,4 +1,7 @@
-/** The program of an alias in IMail: each form of its command line, as a process, answering by real SMTP. */
+/**
+ * The program for an IMail alias: each form of its command line, run as a process and replying over real
+ * SMTP.
+ */
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { readReturnedMail } from '../../../common/mail/inbound-mail.ts'
@@ -35,7 +38,7 @@ test.each<[string, (port: number) => string[], string]>([
   ],
   ['a path in pieces', (port) => [`127.0.0.1:${port}`, ...file.split(' ')], ''],
   ['quotes that came along', (port) => [`"127.0.0.1:${port}"`, `"${file}"`], ''],
-])('with %s before the file, the mail is answered and its file removed', async (_, text, sender) => {
+])('with %s before the file, the message is answered and its file removed', async (_, text, sender) => {
   await using server = await scriptServer(acceptingScript())
   expect(await run(...text(server.port))).toEqual(done)
   expect(answerIn(server)).toMatchObject({ kind: 'returned', token: { tid } })
@@ -43,14 +46,14 @@ test.each<[string, (port: number) => string[], string]>([
   expect(existsSync(file)).toBe(false)
 })
 
-test('with the file alone, the answer goes where the configuration says, even if that is UTF-16', async () => {
+test('with only the file, the reply goes where the configuration says, even if that is UTF-16', async () => {
   await using server = await scriptServer(acceptingScript())
   responder.configure({ submit: { host: '127.0.0.1', port: server.port } }, 'utf16le')
   expect(await run(file)).toEqual(done)
   expect(answerIn(server)).toMatchObject({ kind: 'returned' })
 })
 
-test('a sender that would make reports come back as tests is not used, and the journal says why', async () => {
+test('a sender that would route bounces to the test address is not used, and the journal says why', async () => {
   await using server = await scriptServer(acceptingScript())
   expect(await run(`127.0.0.1:${server.port}`, 'scout@customer.example', file)).toEqual(done)
   expect(server.received).toContainEqual(expect.stringContaining('MAIL FROM:<>'))
@@ -60,7 +63,7 @@ test('a sender that would make reports come back as tests is not used, and the j
   ])
 })
 
-test('a mail server that is away for a moment gets the answer when it is back', async () => {
+test('a briefly unavailable mail server gets the reply when it is back', async () => {
   await using server = await scriptServer([{ close: 'reset' }], [{ close: 'reset' }], acceptingScript())
   expect(await run(`127.0.0.1:${server.port}`, file)).toEqual(done)
   expect(answerIn(server)).toMatchObject({ kind: 'returned' })
@@ -70,7 +73,7 @@ test('a mail server that is away for a moment gets the answer when it is back', 
 test.each<[string, () => string]>([
   ['a letter', () => 'From: a@b.example\r\nSubject: hello\r\n\r\nHello!\r\n'],
   ['a forged test', () => makeTestMail(makeToken({ rootKey: makeKeys() }))],
-])('%s gets no answer, and its file stays', async (_, mail) => {
+])('%s gets no reply, and its file stays', async (_, mail) => {
   writeFileSync(file, mail())
   await using server = await scriptServer(acceptingScript())
   expect(await run(`127.0.0.1:${server.port}`, file)).toEqual(done)
@@ -84,7 +87,7 @@ test.each<[string, string[], string]>([
   ['no words at all', [], 'Usage in the alias: imail'],
   ['too many words', ['127.0.0.1', 'a@b.example', 'more', file], 'Usage in the alias: imail'],
   ['a mail server that is none', ['mx:25:25', file], 'must be HOST:PORT'],
-])('%s is told in the journal, as IMail reads nothing', async (_, text, why) => {
+])('%s is logged in the journal, because IMail ignores the output', async (_, text, why) => {
   expect(await run(...text)).toMatchObject({ status: 75, stderr: expect.stringContaining(why) })
   expect(responder.journal()).toMatchObject([{ msg: 'given up', error: expect.stringContaining(why) }])
 })

@@ -1,6 +1,6 @@
 /**
- * install.sh on a mail server made of folders: it works below MAILSCOUT_PREFIX, and the tools of the mail
- * server and of the user database are stand-ins. What it installs is run as the mail server would run it.
+ * install.sh on a fake mail server: it works below MAILSCOUT_PREFIX, and the tools of the mail server and the
+ * user database are stubs. The installed responder is run as the mail server would run it.
  */
 import { execFile, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
@@ -37,7 +37,7 @@ const forwardFile = 'home/scout/.forward'
 const pipeLine = `"|${command} || exit 75"`
 const eximLine = `"|/bin/sh -c '${command} 2>/dev/null || exit 75'"`
 
-/** The mail server's own PATH, for what it runs. */
+/** The PATH that the mail server gives to the programs it runs. */
 const path = [tools, dirname(process.execPath), '/usr/bin', '/bin'].join(':')
 const run = (file: string, args: string[], input = '', env: Record<string, string> = {}) => {
   const { status, stdout, stderr } = spawnSync(file, args, {
@@ -78,7 +78,7 @@ const installed = (...options: string[]) => {
   return stdout
 }
 
-/** Runs the pipe of the .forward: Exim splits the words itself, the others ask a shell. */
+/** Runs the pipe of the .forward. Exim splits the arguments itself; the others use a shell. */
 function deliver(mail: string, forward = forwardFile) {
   const line = /"\|(.*)"/.exec(read(forward))?.[1] ?? ''
   return run('/bin/sh', ['-c', /^\/bin\/sh -c '(.*)'$/.exec(line)?.[1] ?? line], mail)
@@ -96,7 +96,7 @@ beforeEach(() => {
   write('etc/passwd', 'root:x:0:0:root:/root:/bin/bash\n')
   write('etc/shells', '/bin/sh\n')
   write('etc/aliases', 'postmaster: root\n')
-  // The answers go to a file.
+  // The replies go to a file.
   write(configFile, JSON.stringify({ sendmail: join(tools, 'answers'), addresses: ['old@customer.example'] }))
   tool('answers', `cat >${join(server, 'answer')}`)
   tool('sendmail', 'exit 1')
@@ -122,7 +122,7 @@ const addUser = (shell = '/bin/sh') => {
   mkdirSync(join(server, 'home/scout'), { recursive: true })
   write('etc/passwd', `scout:x:1000:1000:Scout:${join(server, 'home/scout')}:${shell}\n`)
 }
-/** Exim and others bring a sendmail of their own. */
+/** Exim and others provide their own sendmail. */
 const beServer = (program: string) => {
   rmSync(join(tools, 'sendmail'))
   tool(program, 'exit 1')
@@ -135,7 +135,7 @@ describe('after the installation', () => {
     ['exim', eximLine, () => beServer('exim4')],
     ['opensmtpd', pipeLine, () => beServer('smtpctl')],
     ['sendmail', pipeLine, () => beServer('sendmail.sendmail')],
-  ])('%s returns a genuine mail and leaves others alone, without a word', (system, line, prepare) => {
+  ])('%s answers a genuine message and ignores others, without output', (system, line, prepare) => {
     prepare()
     expect(installed()).toContain(`mail server: ${system}\n`)
     expect(read(forwardFile)).toBe(`${line}\n`)
@@ -146,7 +146,7 @@ describe('after the installation', () => {
     expect(answer.kind).toBe('returned')
   })
 
-  test('the settings that were there are kept and extended', () => {
+  test('existing settings are kept and extended', () => {
     installed()
     expect(JSON.parse(read(configFile))).toEqual({
       root_keys: [root.x],
@@ -157,7 +157,7 @@ describe('after the installation', () => {
     })
   })
 
-  test('settings without addresses go on meaning all of them', () => {
+  test('settings without addresses still apply to all addresses', () => {
     write(configFile, '{"addresses": []}')
     installed()
     expect(JSON.parse(read(configFile)).addresses).toEqual([])
@@ -172,7 +172,7 @@ describe('after the installation', () => {
   test.each([
     ['procmail', 'home/scout/.procmailrc'],
     ['maildrop', 'home/scout/.mailfilter'],
-  ])("our rules for %s stand once before the user's, until they are uninstalled", (system, file) => {
+  ])("our rules for %s appear once, before the user's, until they are uninstalled", (system, file) => {
     addUser()
     write(file, 'MINE=1\n')
     installed('--system', system)
@@ -205,8 +205,8 @@ describe('after the installation', () => {
   })
 })
 
-describe('it waits for the first test mail', () => {
-  /** Instead of time passing, a mail arrives. */
+describe('it waits for the first test message', () => {
+  /** Makes a message arrive instead of waiting. */
   const meanwhile = (mail: string) => {
     writeFileSync(join(folder, 'mail'), mail)
     tool('sleep', `'${command}' <'${join(folder, 'mail')}'`)
@@ -251,7 +251,7 @@ test('the program is downloaded from the coordinator', async () => {
 })
 
 describe('a mailbox that is in use', () => {
-  // Postfix stops at a line that must wait, so ours stands before each mailbox that would get one more copy.
+  // Postfix stops at a line that defers, so ours comes before any mailbox that would get a duplicate.
   const comment = '# mine\n\nal@b.example,\n'
   test.each([
     ['without .forward keeps its mail', undefined, `${pipeLine}\n\\scout\n`],
@@ -277,7 +277,7 @@ describe('a mailbox that is in use', () => {
     expect(read(forwardFile)).toBe(after)
   })
 
-  test('and whose address is an alias: whoever got the mail still does', () => {
+  test('and whose address is an alias keeps its existing recipients', () => {
     write('etc/aliases', '# scout: nobody\npostmaster: root\nScout: bob,\n\tal\n')
     installed()
     expect(read('etc/aliases')).toBe('# scout: nobody\npostmaster: root\nScout: mailscout, bob,\n\tal\n')
@@ -302,7 +302,7 @@ describe('when Node is gone or broken', () => {
     ['gone', ''],
     ['broken', 'echo "cannot load libnode.so" >&2; exit 127'],
     ['killed', 'kill -9 $$'],
-  ])('%s: a genuine mail waits, and that of others does not', (_, text) => {
+  ])('%s: a genuine message is deferred, and others are not', (_, text) => {
     installed()
     spoilNode(text)
     expect(deliver(makeTestMail())).toEqual({
@@ -314,20 +314,20 @@ describe('when Node is gone or broken', () => {
     expect(read('var/lib/mailscout-responder/pipe.log')).toMatch(/status \d+: /)
   })
 
-  test('a crash after the mail was read lets it wait', () => {
+  test('a crash after the message was read defers it', () => {
     installed()
     spoilNode('cat >/dev/null; exit 1')
     expect(deliver(letter).status).toBe(75)
   })
 
-  test('Exim gets status 75 and no word, even if everything is missing', () => {
+  test('Exim gets status 75 and no output, even if everything is missing', () => {
     beServer('exim4')
     installed()
     rmSync(command)
     expect(deliver(makeTestMail())).toEqual({ ...done, status: 75 })
   })
 
-  test('the reason of the program reaches Postfix, whatever Node warns of before', () => {
+  test("the program's error reaches Postfix, whatever warnings Node prints first", () => {
     installed()
     write(configFile, '{')
     expect(deliver(makeTestMail())).toMatchObject({
@@ -392,7 +392,7 @@ test('sendmail gets a user with a shell, and the program where smrsh looks', () 
   symlinkSync(command, join(server, 'etc/mail/smrsh/mailscout-responder'))
   installed()
   expect(read('etc/passwd')).toMatch(/^scout:.*:\/bin\/sh$/m)
-  // A link would bounce mail as soon as it leads nowhere.
+  // A symlink would bounce mail as soon as it dangles.
   rmSync(command)
   rmSync(join(server, 'usr/local/lib/mailscout'), { recursive: true })
   const inFolder = join(server, 'etc/mail/smrsh/mailscout-responder')
@@ -402,7 +402,7 @@ test('sendmail gets a user with a shell, and the program where smrsh looks', () 
   expect(install()).toMatchObject({ status: 1, stderr: expect.stringContaining('usermod -s /bin/sh scout') })
 })
 
-test('the files can be read by the user who runs the pipe, whatever the umask of root', () => {
+test("the user who runs the pipe can read the files, whatever root's umask", () => {
   run('/bin/sh', ['-c', `umask 077; sh ${scriptPath} "$@"`, 'sh', '--program', bundle, ...settings], '', {
     MAILSCOUT_PREFIX: server,
   })
@@ -424,7 +424,7 @@ describe('on other systems', () => {
     expect(existsSync(join(server, forwardFile))).toBe(false)
   })
 
-  test('Dovecot 2.4 gets settings in its own syntax, and must be seen to read them', () => {
+  test('Dovecot 2.4 gets settings in its own syntax, and the script verifies that it reads them', () => {
     const settingsFile = 'etc/dovecot/conf.d/99-mailscout.conf'
     const doveconf = (more: string) => tool('doveconf', `[ "$1" != -n ] || { echo '  sieve = yes'; ${more} }`)
     tool('dovecot', 'echo "2.4.1 (7d8c0e5759)"')

@@ -25,10 +25,10 @@ import { acceptingScript, scriptServer } from '../../support/smtp-script-server.
 
 let directory: string
 let bundle: string
-/** Begins with the first test and is checked in the last, so that nobody waits for its 8 s. */
+/** Started with the first test and checked in the last, so that no test waits for its 8 s. */
 let endless: ReturnType<typeof start>
 const at = (name: string) => join(directory, name)
-// Mail servers give commands a short PATH. If it holds no Node, that of this test stands in.
+// Mail servers give commands a short PATH. If it contains no Node, this test's Node is used.
 const systemPath = ['/usr/local/bin', '/usr/bin', '/bin']
 const hasSystemNode = systemPath.some((path) => existsSync(join(path, 'node')))
 const path = [...systemPath, ...(hasSystemNode ? [] : [join(process.execPath, '..')])].join(':')
@@ -109,15 +109,15 @@ describe('the bundle', () => {
     expect(required.filter((name) => !name.startsWith('node:'))).toEqual([])
   })
 
-  test('is built under the version of the package', async () => {
+  test('is built with the version of the package', async () => {
     const { version } = JSON.parse(readFileSync(new URL('../../../package.json', import.meta.url), 'utf8'))
     expect((await pipe('', {}, ['--version'])).stdout).toContain(`mailscout-responder ${version}`)
   })
 })
 
-describe('a genuine mail', () => {
+describe('a genuine message', () => {
   test.each(Object.entries(relayed).filter(([how]) => /sent|mbox|base64, headers|disclaimer/.test(how)))(
-    '%s is returned, status 0 and no word',
+    '%s is answered, with status 0 and no output',
     async (_, relay) => {
       expect(await pipe(Buffer.from(relay(makeTestMail()), 'latin1'))).toEqual(silent)
       expect(readSent()).toMatchObject({
@@ -137,7 +137,7 @@ describe('a genuine mail', () => {
     },
   )
 
-  test('is returned again with the first stamp', async () => {
+  test('is answered again with the first timestamp', async () => {
     await pipe(makeTestMail())
     const first = readSent()
     await pipe(makeTestMail())
@@ -147,21 +147,21 @@ describe('a genuine mail', () => {
     ).toBe(true)
   })
 
-  test('is returned where no state can be kept', async () => {
+  test('is answered even if no state can be saved', async () => {
     writeFileSync(at('state'), 'a file, not a directory')
     writeFileSync(at('home'), 'a file, not a directory')
     expect(await pipe(makeTestMail())).toEqual(silent)
     expect(readSent().kind).toBe('returned')
   })
 
-  test('is returned through an SMTP host', async () => {
+  test('is answered through an SMTP host', async () => {
     await using server = await scriptServer(acceptingScript())
     writeConfig({ submit: { host: '127.0.0.1', port: server.port } })
     expect(await pipe(makeTestMail())).toEqual(silent)
     expect(server.received.join('\n')).toMatch(/MAIL FROM:<>[\s\S]*X-Mailscout-Stamp/)
   })
 
-  describe('is returned from the configured envelope sender', () => {
+  describe('is answered from the configured envelope sender', () => {
     const envelope_from = 'bounces@customer.example'
 
     test('by sendmail', async () => {
@@ -182,7 +182,7 @@ describe('a genuine mail', () => {
     })
   })
 
-  test('is noted in the journal', async () => {
+  test('is logged in the journal', async () => {
     await pipe(makeTestMail())
     expect(JSON.parse(readFileSync(at('state/responder.log'), 'utf8'))).toMatchObject({
       msg: 'answered',
@@ -192,7 +192,7 @@ describe('a genuine mail', () => {
   })
 })
 
-describe('a mail that is not to be answered', () => {
+describe('a message that must not be answered', () => {
   test.each<[string, () => string, Record<string, string>]>([
     ['a letter', () => 'From: a@b.example\nSubject: hello\n\nHello!\n', {}],
     ['nothing', () => '', {}],
@@ -202,12 +202,12 @@ describe('a mail that is not to be answered', () => {
     ['the null sender', () => makeTestMail(), { SENDER: '' }],
     ['an answer', () => `X-Mailscout-Hop: 1\n${makeTestMail()}`, {}],
     ['10 MiB of somebody else', () => `Subject: big\n\n${'x'.repeat(10 * 1024 * 1024)}`, {}],
-  ])('%s: status 0, no word, nothing sent', async (_, mail, environment) => {
+  ])('%s: status 0, no output, nothing sent', async (_, mail, environment) => {
     expect(await pipe(mail(), environment)).toEqual(silent)
     expect(sent()).toBeUndefined()
   })
 
-  test('costs no configuration and no state', async () => {
+  test('needs no configuration and creates no state', async () => {
     rmSync(at('responder.json'))
     expect(await pipe('Subject: hello\n\nHello!\n')).toEqual(silent)
     expect(readdirSync(directory).sort()).toEqual(['mailscout-responder.cjs', 'sendmail'])
@@ -253,7 +253,7 @@ describe('status 75 and a reason that mail servers understand', () => {
     expect(await pipe(makeTestMail())).toEqual(temporary(text))
   })
 
-  test('when it is asked to end', async () => {
+  test('when it is told to terminate', async () => {
     writeSendmail('kill -TERM $PPID; exec sleep 1')
     expect(await pipe(makeTestMail())).toEqual(temporary('SIGTERM'))
   })
@@ -277,14 +277,14 @@ describe('the command line', () => {
     })
   })
 
-  test('a mode that there is not defers the mail, as it may stand in an alias', async () => {
+  test('an unknown mode defers the message, because the command may be in an alias', async () => {
     expect(await pipe('', {}, ['sing'])).toMatchObject({
       status: 75,
       stderr: expect.stringContaining('mailscout-responder [pipe]'),
     })
   })
 
-  test('sink listens, says so, and ends with status 0 at SIGTERM', async () => {
+  test('sink listens, logs that, and exits with status 0 on SIGTERM', async () => {
     const { child, ended } = start(['sink', '--listen', `127.0.0.1:${await freePort()}`])
     await once(child.stdout ?? child, 'data')
     child.kill('SIGTERM')

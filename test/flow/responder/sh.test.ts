@@ -1,4 +1,4 @@
-/** The responder for hosts without Node, held to the vectors of the other form. */
+/** The shell responder for hosts without Node, checked against the test vectors of the Node responder. */
 import { spawnSync } from 'node:child_process'
 import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -67,9 +67,9 @@ test('an administrator can read it: 250 lines at most', () => {
   expect(readFileSync(script, 'utf8').trimEnd().split('\n').length).toBeLessThanOrEqual(250)
 })
 
-describe.skipIf(!hasOpenSsl3)('the form for sh', () => {
+describe.skipIf(!hasOpenSsl3)('the shell responder', () => {
   test.each(Object.entries(relayed).filter(([how]) => !how.includes('attachment')))(
-    'answers a test mail, and never its answer: %s',
+    'answers a test message, and never its own reply: %s',
     (_, relay) => {
       const { answer, ...rest } = pipe(relay(testMail))
       expect(rest).toEqual(answered)
@@ -105,7 +105,7 @@ describe.skipIf(!hasOpenSsl3)('the form for sh', () => {
     expect(pipe(testMail)).toMatchObject(answered)
   })
 
-  test('keeps the first stamp, and marks a clock that is off', () => {
+  test('keeps the first timestamp, and flags a wrong clock', () => {
     setClock(nowS, '123456789')
     expect(asReturned(pipe(testMail).answer)).toMatchObject({ stampMs: nowMs, clockSuspect: false })
     const laterS = nowS + 2 * 86_400
@@ -117,7 +117,7 @@ describe.skipIf(!hasOpenSsl3)('the form for sh', () => {
     })
   })
 
-  test('keeps to the budget of the hour', () => {
+  test('stays within the hourly budget', () => {
     setClock(nowS, 'N')
     pipe(testMail)
     for (const counter of globSync(site.at(`state/sh/*/*.${probeId}.*`)))
@@ -126,7 +126,7 @@ describe.skipIf(!hasOpenSsl3)('the form for sh', () => {
     expectIgnored('over_budget', testMail)
   })
 
-  test('takes the words of a mail for text', () => {
+  test('never interprets message content as shell code', () => {
     const subject = `$(touch ${site.at('ran')}) \`id\` %s \\n *`
     expect(pipe(`Subject: ${subject}\r\n${testMail}`).answer).toContain(`Subject: ${subject} @`)
     expect(existsSync(site.at('ran'))).toBe(false)
@@ -140,7 +140,7 @@ describe.skipIf(!hasOpenSsl3)('the form for sh', () => {
     ['has no setting adresses', () => configure({ adresses: ['a@b.example'] })],
     ['at least two labels', () => configure({ return_domains: ['example'] })],
     ['needs JSON', () => writeFileSync(site.at('responder.json'), '{')],
-  ])('lets a test mail wait, and no other: %s', (text, spoil) => {
+  ])('defers a test message, and no other: %s', (text, spoil) => {
     spoil()
     expect(pipe(testMail)).toEqual({
       ...silent,
@@ -150,7 +150,7 @@ describe.skipIf(!hasOpenSsl3)('the form for sh', () => {
     expect(pipe(`Subject: a long letter\n\n${`${'Hello! '.repeat(10)}\n`.repeat(5000)}`)).toEqual(silent)
   })
 
-  test('answers of mutated mails only those that still have their genuine token', () => {
+  test('answers mutated messages only if they still have their genuine token', () => {
     for (const { mail, token } of mutatedMails(1, 60)) {
       const { answer, ...rest } = pipe(mail)
       expect(rest).toEqual(answer === '' ? { ...answered, envelope: '' } : answered)

@@ -55,11 +55,11 @@ async function dial(port: number): Promise<{ socket: Socket; closed: Promise<str
   return { socket, closed }
 }
 
-/** The mail among the lines that a script server has received, as it stood on the wire. */
+/** Extracts the raw message from the lines that a script server has received. */
 const mailIn = (received: readonly string[]) =>
   received.find((line) => line.includes('X-Mailscout-Stamp')) ?? ''
 
-test('a genuine mail is answered before it is acknowledged, to the null sender’s peer and with the hop that took it', async () => {
+test('a genuine message is answered before it is acknowledged, from the null sender and quoting the sink’s Received header', async () => {
   await using returnServer = await scriptServer(acceptingScript())
   await using running = await startTestSink(returnServer.port)
   const delivered = await send(running.port, makeTestMail())
@@ -72,7 +72,7 @@ test('a genuine mail is answered before it is acknowledged, to the null sender�
   expect(running.journal).toMatchObject([{ msg: 'answered', repeated: false }])
 })
 
-test('a return server that failed at TLS gets the next answer in plain text from the start', async () => {
+test('a return server that failed at TLS gets the next reply without a TLS attempt', async () => {
   const ehlo = { expect: /^EHLO/, say: '250-eu.probe.example\r\n250 STARTTLS' }
   const broken: Step[] = [{ say: '220 probe' }, ehlo, { expect: /^STARTTLS/, close: 'end' }]
   await using returnServer = await scriptServer(broken, acceptingScript({ ehlo }))
@@ -84,7 +84,7 @@ test('a return server that failed at TLS gets the next answer in plain text from
   expect(running.journal).toMatchObject([{ msg: 'answered' }, { msg: 'answered' }])
 })
 
-test('a forged mail is taken and answered by nobody', async () => {
+test('a forged message is accepted but not answered', async () => {
   await using returnServer = await scriptServer(acceptingScript())
   await using running = await startTestSink(returnServer.port)
   const delivered = await send(running.port, makeTestMail(makeToken({ rootKey: makeKeys() })))
@@ -93,7 +93,7 @@ test('a forged mail is taken and answered by nobody', async () => {
   expect(running.journal).toMatchObject([{ msg: 'ignored', reason: 'not_genuine', detail: 'ISSUER_UNKNOWN' }])
 })
 
-test('while the return server is down the mail stays with whoever sent it', async () => {
+test('while the return server is down, the message stays with its sender', async () => {
   const gone = await scriptServer(acceptingScript())
   await gone[Symbol.asyncDispose]()
   await using running = await startTestSink(gone.port)
@@ -104,7 +104,7 @@ test('while the return server is down the mail stays with whoever sent it', asyn
   expect(running.journal).toMatchObject([{ msg: 'not sent' }])
 })
 
-test('on SIGTERM a mail being answered is answered first, and an idle session is told', async () => {
+test('on SIGTERM, a reply in progress is finished first, and an idle session is notified', async () => {
   const submitting = Promise.withResolvers<void>()
   const release = Promise.withResolvers<void>()
   const submit = async () => {
@@ -122,7 +122,7 @@ test('on SIGTERM a mail being answered is answered first, and an idle session is
   await closing
 })
 
-test('a client that says nothing is dismissed after a minute', async () => {
+test('an idle client is disconnected after a minute', async () => {
   const runtime = new FakeRuntime()
   await using running = await startTestSink(1, { runtime })
   const silent = await dial(running.port)
@@ -130,7 +130,7 @@ test('a client that says nothing is dismissed after a minute', async () => {
   expect(await silent.closed).toMatch(/421 4\.3\.2 Closing/)
 })
 
-test('a client that never hangs up after its last word is hung up on', async () => {
+test('a client that does not close after QUIT is disconnected', async () => {
   const runtime = new FakeRuntime()
   await using running = await startTestSink(1, { runtime })
   const socket = connect({ port: running.port, host: '127.0.0.1', allowHalfOpen: true })
@@ -145,7 +145,7 @@ test('a client that never hangs up after its last word is hung up on', async () 
   socket.destroy()
 })
 
-test('the 101st connection is turned away', async () => {
+test('the 101st connection is rejected', async () => {
   await using running = await startTestSink(1)
   const clients = await Promise.all(Array.from({ length: 100 }, () => dial(running.port)))
   const one = await dial(running.port)
@@ -153,7 +153,7 @@ test('the 101st connection is turned away', async () => {
   for (const { socket } of clients) socket.destroy()
 })
 
-test('by LMTP each recipient gets an answer of the server, and the probe one mail', async () => {
+test('over LMTP, each recipient gets a status, and the probe gets one reply', async () => {
   await using returnServer = await scriptServer(acceptingScript())
   await using running = await startTestSink(returnServer.port)
   const { socket, closed } = await dial(running.port)
@@ -164,7 +164,7 @@ test('by LMTP each recipient gets an answer of the server, and the probe one mai
   expect(returnServer.connections()).toBe(1)
 })
 
-test('an address that is taken already is told', async () => {
+test('an address that is already in use is reported', async () => {
   await using running = await startTestSink(1)
   await expect(startTestSink(1, { listen: { host: '127.0.0.1', port: running.port } })).rejects.toThrow(
     /EADDRINUSE/,

@@ -4,7 +4,7 @@ import { Branding } from '../../../coordinator/contract/access/branding.ts'
 import { updatesKeptMax } from '../../../coordinator/store/status/updates.ts'
 import { type Answer, type Ask, type Json, startTestApi, type TestApi } from '../../support/api.ts'
 
-/** Changes reach the public side by notification. */
+/** Changes reach the public pages asynchronously, by NOTIFY. */
 const soon = { interval: 5, timeout: 10_000 }
 
 let api: TestApi
@@ -34,7 +34,7 @@ test('each monitor needs a public name, and is listed once', async () => {
   )
 })
 
-test('a slug is taken once, a public page has no link to renew, and a customer has ten pages', async () => {
+test('a slug is unique, a public page has no link to renew, and a customer has at most ten pages', async () => {
   const create = (more = {}) =>
     ask('POST', '/v1/status-pages', { title: 'x', monitors: page.monitors, ...more })
   expect(errorOf(await create({ slug: 'acme' }))).toBe('409 slug is taken by another status page')
@@ -55,7 +55,7 @@ test.each([
   expect(errorOf(await api.operator('PATCH', path, { host }))).toMatch(/^400 host /),
 )
 
-test('only the operator gives or takes a host', async () => {
+test('only the operator sets or removes a host', async () => {
   const host = 'status.acme.example'
   expect((await ask('PATCH', path, { host })).status).toBe(403)
   expect((await api.operator('PATCH', path, { host: 'https://Status.Acme.example/' })).body.host).toBe(host)
@@ -89,7 +89,7 @@ test('an update needs a subject and plain text, can be corrected, and displaces 
   )
 })
 
-test('the logo may fill its limit, is served beside the page, and stays out of the audit log', async () => {
+test('the logo may be as large as its limit, is served with the page, and stays out of the audit log', async () => {
   const small = Buffer.from((Branding.properties.logo as Json).examples[0].split(',')[1], 'base64')
   const logoOf = (bytes: number) =>
     `data:image/png;base64,${Buffer.concat([small], bytes).toString('base64')}`

@@ -1,4 +1,4 @@
-/** What visitors of a status page get, and what they cost. */
+/** What visitors of a status page get, and the load that they cause. */
 
 import { once } from 'node:events'
 import { get } from 'node:http'
@@ -17,7 +17,7 @@ import { unpackResults } from '../../support/records.ts'
 import { testSettings } from '../../support/settings.ts'
 import { addOutage, addStatusStory, addWatched } from '../../support/status-story.ts'
 
-/** Changes reach the public side by notification. */
+/** Changes reach the public pages asynchronously, by NOTIFY. */
 const soon = { interval: 5, timeout: 10_000 }
 
 let api: TestApi
@@ -37,7 +37,7 @@ const answers = (url: string, status: number, headers = {}) =>
   expect.poll(async () => (await visit(url, headers)).status, soon).toBe(status)
 const files = ['', 'status.json', 'feed.atom', 'badge.svg']
 
-/** After so long that the cached copy is not used. */
+/** Reads the page after the cached copy has expired. */
 async function readAfresh(path = '/status/acme/'): Promise<Json> {
   skippedMs += trustedMs
   return (await visit(`${path}status.json`)).body
@@ -172,7 +172,7 @@ test('many visitors cause one read, and unknown addresses none', async () => {
   expect(reads - readsBefore).toBe(1)
 })
 
-test('it is compressed for those who ask, reloads itself, and can be revalidated', async () => {
+test('it is compressed on request, reloads itself, and can be revalidated', async () => {
   const { body, headers } = await visit('/status/acme/')
   expect(headers.refresh).toBe('60')
   const packed = await other.app.inject({ url: '/status/acme/', headers: { 'accept-encoding': 'br, gzip' } })
@@ -181,7 +181,7 @@ test('it is compressed for those who ask, reloads itself, and can be revalidated
   expect((await visit('/status/acme/', { 'if-none-match': headers.etag })).status).toBe(304)
 })
 
-test('what people write stays text, and appears and disappears at once', async () => {
+test('user input is escaped, and appears and disappears at once', async () => {
   const { page } = await publishOne('text')
   const text = '<b>&"\uffff'
   await change({ title: text, monitors: [{ ...page.monitors[0], name: text }] }, page)
@@ -212,7 +212,7 @@ test('a link replaces the slug, can be renewed, and is kept from search engines'
   )
 })
 
-test('its own host serves nothing else, also while the page is not published', async () => {
+test('its own host serves nothing else, even while the page is not published', async () => {
   const { page } = await publishOne('hosted')
   const headers = { host: 'Status.Acme.example.:443', authorization: `Bearer ${api.operatorKey}` }
   expect((await change({ host: 'status.acme.example' }, page)).body.url).toBe('https://status.acme.example/')
@@ -264,7 +264,7 @@ test('its own host serves nothing else, also while the page is not published', a
   expect((await visit('/v1/me', headers)).status).toBe(404)
 })
 
-test('a deleted monitor leaves its page, and a deleted customer takes the page along', async () => {
+test('a deleted monitor is removed from its page, and deleting a customer deletes the page', async () => {
   const { page, monitor } = await publishOne('gone')
   await api.operator('DELETE', `/v1/monitors/${monitor.id}`)
   expect(await readAfresh(pathOf(page))).toMatchObject({ status: 'unknown', monitors: [] })

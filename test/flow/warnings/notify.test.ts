@@ -57,7 +57,7 @@ test('a warning is sent once when it opens and once when it clears, by the free 
   expect(await sent()).toEqual(both)
 })
 
-test('the policy chooses the channels, also for a warning that is open already', async () => {
+test('the policy chooses the channels, even for a warning that is already open', async () => {
   const { monitor, see, sent } = await watch()
   expect(await setPolicy(monitor, { warnings: 'none' })).toMatchObject({ warnings: 'none' })
   await see(withQuota(81))
@@ -70,7 +70,7 @@ test('the policy chooses the channels, also for a warning that is open already',
   expect((await sent()).slice(2)).toEqual(['warning_cleared ntfy'])
 })
 
-test('a condition that comes and goes with every test is cleared again only once it stays away', async () => {
+test('a condition that flaps with every test is reported as cleared again only once it stays clear', async () => {
   const { monitor, see, sent } = await watch()
   for (let turn = 0; turn < 8; turn++) await see(turn % 2 === 0 ? withQuota(81) : server)
   expect(await sent()).toEqual([...both, 'warning ntfy'])
@@ -82,7 +82,7 @@ test('a condition that comes and goes with every test is cleared again only once
   expect(await sent()).toEqual([...both, ...both])
 })
 
-test('muting cancels what is queued and the clearing, and unmuting sends what was never sent', async () => {
+test('muting cancels queued notifications and the one for clearing, and unmuting sends what was never sent', async () => {
   const { monitor, see, sent, findings } = await watch()
   await see(withQuota(81))
   const [{ id }] = await findings()
@@ -116,7 +116,7 @@ test('maintenance delays a warning, and drops one that clears meanwhile', async 
   expect([...(await pages())]).toMatchObject([{ facts: { finding_kind: 'certificate_expires' } }])
 })
 
-test('one certificate on two monitors is sent for one, and for the other if only that stays', async () => {
+test('a certificate shared by two monitors is reported for one, and for the other if only that one keeps it', async () => {
   const first = await watch()
   const second = await watchService(api, first.monitor)
   for (const { report } of [first, second]) await report(withCertificate(10))
@@ -127,7 +127,7 @@ test('one certificate on two monitors is sent for one, and for the other if only
   expect(await first.sent()).toEqual([...both, 'warning ntfy'])
 })
 
-test('the clearing says so if the monitor was only deleted', async () => {
+test('the cleared notification says so if the monitor was only deleted', async () => {
   const { monitor, see, pages } = await watch()
   await see(withQuota(81))
   await api.operator('DELETE', `/v1/monitors/${monitor.id}`)

@@ -99,7 +99,7 @@ describe('the review', () => {
     expect(await reviewsOf(monitor)).toEqual([Number(detail.certificate?.valid_until) - 21 * dayMs])
   })
 
-  test('by one coordinator keeps out another, but not a new result, which is reviewed next', async () => {
+  test('by one coordinator blocks another, but not a new result, which is reviewed next', async () => {
     const { monitor, report, findings } = await watchService(api)
     await report(withQuota(81))
     await monitor.sql.begin(async (sql) => {
@@ -134,7 +134,7 @@ describe('the review', () => {
   })
 })
 
-test('the API filters, pages, mutes and unmutes', async () => {
+test('the API filters, paginates, mutes and unmutes', async () => {
   const { monitor, see, findings } = await watchService(api)
   await see(withQuota(81))
   await see(withCertificate(10))

@@ -159,7 +159,7 @@ describe('deliverability', () => {
     const shown = async () => (await mailscout.api.get<ProbeDns>(`/v1/probes/${id}/dns`)).dkim ?? undefined
     const { name, value } = await until("the probe's DKIM record", shown, { withinMs: 60_000, everyMs: 300 })
     hosting.root.records.push(`${name}. TXT ${value}`)
-    // It looks for the record at its start, and otherwise only every few minutes.
+    // The probe looks up the record at startup, and otherwise only every few minutes.
     await Promise.all([hosting.apply(domains), program.stop()])
     await program.start().awaitLog(/probe ready/, 60_000)
   }
@@ -170,7 +170,7 @@ describe('deliverability', () => {
       blocklists.working,
     )
 
-  test('domains that both locations find good, with their messages, have no finding', async () => {
+  test('domains whose records and messages are good at both locations have no warning', async () => {
     const good = { north: 'good', south: 'good' }
     assert.deepEqual(statusesOf(await viewOf(healthy), 'mta_sts'), good)
     assert.deepEqual(statusesOf(await observations.view('stale.test'), 'dane'), good)
@@ -188,7 +188,7 @@ describe('deliverability', () => {
   describe('with the faults', () => {
     before(async () => {
       await hosting.apply(domainsWith(({ fault }) => fault))
-      // Twice, because that is what it takes for one location alone to confirm a problem.
+      // Twice, because a single location needs two checks to confirm a problem.
       const mailAt = ({ noMailAt = [] }: Story) => regions.filter((region) => !noMailAt.includes(region))
       const expected = new Map(stories.map((story) => [`${story.name}.test`, mailAt(story)]))
       await observations.awaitRound(expected)
@@ -213,7 +213,7 @@ describe('deliverability', () => {
         )
       })
 
-    test('mailscout check shows the same, and warns only of what is bad', async () => {
+    test('mailscout check shows the same results, and warns only of bad ones', async () => {
       const cli = join(import.meta.dirname, '../../../bin/cli.ts')
       const env = { NODE_EXTRA_CA_CERTS: lab.authority.certificateFile }
       const check = (domain: string) =>
@@ -243,7 +243,7 @@ describe('deliverability', () => {
         assert.match(view.checks.find(({ subject }) => subject.endsWith(zone))?.detail ?? '', detail)
       })
 
-    test('the history has the removed record, and no change for a zone that was only signed again', async () => {
+    test('the history has the removed record, and no change for a zone that was only re-signed', async () => {
       type Changed = { kind: string; before: string[]; after: string[] }
       const changesOf = async (name: string) => {
         const { id } = await observations.view(name)
@@ -272,12 +272,12 @@ describe('deliverability', () => {
         )
       })
 
-    test('the healthy domain and the one with SERVFAIL at one location never had a finding', async () => {
+    test('the healthy domain and the one with SERVFAIL at one location never had a warning', async () => {
       for (const story of [healthy, oneSided]) assert.deepEqual(await findingsOf(story), [], story.name)
       assert.deepEqual(monitorOf(healthy).sms(), [])
     })
 
-    test('where mail still flowed, there was no incident and uptime is whole', async () => {
+    test('domains whose mail still flowed had no incident and have full uptime', async () => {
       for (const story of stories.filter(({ noMailAt = [] }) => noMailAt.length < regions.length)) {
         const monitor = monitorOf(story)
         assert.deepEqual(await monitor.incidents(), [], story.name)

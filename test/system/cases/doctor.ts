@@ -35,7 +35,7 @@ describe('the doctor', () => {
     return await runInside(lab.customer.host, [lab.userNode, bundle, 'doctor', ...text], { env })
   }
 
-  test('finds the line of a healthy installation in order, and sends a mail through it', async () => {
+  test('finds the pipe of a healthy installation correct, and sends a message through it', async () => {
     const { code, stdout } = await doctor('--send')
     assert.match(stdout, /^ok .*The mail server is Postfix\.$/m)
     assert.match(stdout, new RegExp(`^ok .* as ${user}; PATH is /usr/bin:/bin\\.$`, 'm'))
@@ -48,7 +48,7 @@ describe('the doctor', () => {
     assert.match(journal, /"msg":"ignored","reason":"null_sender"/)
   })
 
-  test('names a Node that is not there, and a configuration that the user may not read', async () => {
+  test('reports a missing Node, and a configuration that the user cannot read', async () => {
     setCommand(`/nowhere/node ${bundle}`)
     assert.match(
       (await doctor()).stdout,

@@ -1,6 +1,6 @@
 /**
- * The event sink for old Exchange servers: its scripts under wine, with stand-ins for the objects of the SMTP
- * service, and what it writes on to an answer in a real mailbox.
+ * The event sink for old Exchange servers: its scripts run under wine with fake SMTP service objects, and the
+ * files that it writes are followed through to a reply in a real mailbox.
  */
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
@@ -43,14 +43,14 @@ describe('the event sink', () => {
     for (const file of written()) rmSync(file)
   })
 
-  /** VBScript cannot make a list that is more than an array, as that of Event.Manager is. */
+  /** The script is patched because VBScript cannot fake a collection like that of Event.Manager. */
   const runInstaller = (...text: string[]) => {
     const script = readFileSync(downloadPath(eventSinkScriptName), 'utf8')
       .replace('CreateObject("Event.Manager")', 'New EventManager')
       .replace('For Each binding In bindings', 'For Each binding In bindings.All')
     return wine.script(`sink/${eventSinkScriptName}`, script + standIn('event-manager.vbs'), ...text)
   }
-  /** Lets a mail arrive, and says what becomes of it. */
+  /** Delivers a message, and returns what the sink does with it. */
   const arrive = async (file: string, recipients = `SMTP:${address};`, ...trouble: string[]) => {
     const sink = readFileSync(wine.path(`sink/${eventSinkName}`), 'utf8').replace(/^<\/?SCRIPT.*$/gm, '')
     const script = sink + standIn('smtp-service.vbs')
@@ -58,7 +58,7 @@ describe('the event sink', () => {
   }
   const setBias = (data?: readonly [string, string]) => wine.setRegistry(timeZone, 'ActiveTimeBias', data)
 
-  test('is registered for mail to the test address alone, in place of an older one', async () => {
+  test('is registered only for mail to the test address, replacing an older registration', async () => {
     assert.equal(
       await runInstaller(address.toUpperCase(), 'C:\\mails'),
       `  removed {1}
@@ -112,7 +112,7 @@ smtpsvc 1: test messages to ${address} go to C:\\mails
   for (const [what, letArrive] of others)
     test(`leaves alone ${what}`, async () => assert.equal(await letArrive(), 'delivered'))
 
-  test('leads to an answer with the time of arrival, by way of drop-folder', async (t) => {
+  test('leads to a reply with the arrival time, via drop-folder', async (t) => {
     await setBias(['REG_DWORD', String(2 ** 32 - 60)])
     assert.equal(await arrive('test.txt'), 'taken')
     const header = readFileSync(written()[0] ?? '', 'latin1').split('\r\n')[0] ?? ''

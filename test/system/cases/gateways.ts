@@ -1,6 +1,5 @@
 /**
- * Real gateways that operators run themselves, used through the product's own code: what they take, what they
- * refuse, and what they only queue.
+ * Real self-hosted gateways, used through the product's own code: what they accept, reject, or only queue.
  */
 import assert from 'node:assert/strict'
 import { utimesSync } from 'node:fs'
@@ -39,7 +38,7 @@ describe('Kannel', () => {
     kannel = await startKannel('kannel', 'fake')
   })
 
-  test('with its link up: the SMS centre has the text in every alphabet, whole', async () => {
+  test('with its link up: the SMS centre gets the complete text in every alphabet', async () => {
     await kannel.linkUp()
     const latin = 'DOWN Grün €5 {1}. Code K7QX'
     for (const text of [latin, cyrillic]) {
@@ -60,7 +59,7 @@ describe('Kannel', () => {
     assert.equal(Buffer.from(unescapeBytes(bytes), 'latin1').swap16().toString('utf16le'), cyrillic)
   })
 
-  test('with its link down: it keeps the SMS, which is no acceptance, and sends it when the link is back', async () => {
+  test('with its link down: it queues the SMS, which does not count as accepted, and sends it when the link is back', async () => {
     await kannel.centre.kill()
     await until('Kannel to notice', async () => (await send(settings())).outcome === 'queued', {
       withinMs: arrivesWithinMs,
@@ -78,7 +77,7 @@ describe('Kannel', () => {
     )
   })
 
-  test('with a wrong secret: it refuses, and the next gateway has the SMS', async () => {
+  test('with a wrong secret: it rejects the SMS, and the next gateway gets it', async () => {
     const next = { name: 'next', kind: 'http', url: lab.sms.url }
     const delivery = await send([...settings({ secret: 'wr0ng' }), next])
     assert.deepEqual([delivery.outcome, delivery.attempts[0]?.outcome], ['accepted', 'refused'])
@@ -86,7 +85,7 @@ describe('Kannel', () => {
     assert.equal(lab.sms.received(to).length, 1)
   })
 
-  test('stopped: it surely has nothing', async () => {
+  test('stopped: the SMS counts as certainly not sent', async () => {
     await kannel.stop()
     assert.deepEqual(pick((await send(settings())).attempts[0]), { outcome: 'unavailable' })
   })
@@ -120,13 +119,13 @@ describe('SMS Server Tools', () => {
   })
   after(() => smsd.program.kill())
 
-  test('not running: the message is had back', async () => {
+  test('not running: the message is withdrawn', async () => {
     const [attempt] = (await send(settings())).attempts
     assert.deepEqual(pick(attempt), { outcome: 'unavailable' })
     assert.deepEqual(smsd.files('outgoing'), [])
   })
 
-  test('running: the modem sends the text in every alphabet, whole', async () => {
+  test('running: the modem sends the complete text in every alphabet', async () => {
     smsd.program.start()
     assert.equal((await send(settings(), 'hello')).outcome, 'accepted')
     assert.equal((await send(settings(), cyrillic)).outcome, 'accepted')
@@ -140,13 +139,13 @@ describe('SMS Server Tools', () => {
     assert.ok(sent.some((message) => message.endsWith(utf16)))
   })
 
-  test('a number that it must not ring: refused, with its reason', async () => {
+  test('a forbidden number: rejected, with its reason', async () => {
     const [attempt] = (await send(settings(), 'hello', '+61400000666')).attempts
     assert.equal(attempt?.outcome, 'refused')
     assert.match(attempt.error ?? '', /blacklisted/)
   })
 
-  test('with a modem that is gone: it keeps the SMS, which is no acceptance once others have waited for long', async () => {
+  test('without a modem: it queues the SMS, which does not count as accepted once others have waited for long', async () => {
     await smsd.modem.kill()
     assert.equal((await send(settings(), 'waits')).outcome, 'accepted')
     const [name = ''] = smsd.files('checked').filter((file) => !file.endsWith('.LOCK'))
@@ -163,7 +162,7 @@ function pick(told: { outcome: string; said?: string } | undefined) {
   return { outcome, ...(said === undefined ? {} : { said }) }
 }
 
-/** Kannel's fake writes bytes as in a URL. */
+/** Kannel's fake SMS centre URL-encodes bytes. */
 const unescapeBytes = (text: string): string =>
   text
     .replaceAll('+', ' ')

@@ -1,4 +1,4 @@
-/** The responder under Node.js for Windows, as an alias of IMail runs it. IMail itself is not there. */
+/** The responder under Node.js for Windows, run as an IMail alias runs it. IMail itself is not installed. */
 import assert from 'node:assert/strict'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -21,7 +21,7 @@ describe('the responder on Windows', () => {
   })
   after(() => wine.stop())
 
-  test('answers a mail that IMail gives it, and removes its file', async () => {
+  test('answers a message from IMail, and removes its file', async () => {
     await using server = await scriptServer(acceptingScript())
     const config = { root_keys: [root.x], return_domains: ['probe.example'], addresses: [target] }
     // As Notepad saves it.

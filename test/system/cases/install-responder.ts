@@ -1,13 +1,13 @@
 /**
- * install.sh on real mail servers, each in a copy of this machine: whatever breaks there, no mail bounces, and
- * none stays unanswered once it is mended.
+ * install.sh on real mail servers, each in a copy of this machine. Whatever breaks there, no message bounces,
+ * and all are answered after the repair.
  */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { Box, genuineMail } from '../lab/box.ts'
 import { useLab } from '../lab/current.ts'
 
-/** The story, the page that it follows, and the packages beside Postfix and Dovecot. */
+/** The scenario, the guide that it follows, and the packages that it needs besides Postfix and Dovecot. */
 const systems = [
   ['postfix', 'postfix'],
   ['postfix-virtual', 'postfix'],
@@ -32,7 +32,7 @@ bounces: 0
 uninstalled: 2 test mails in the mailbox
 `
 
-describe('the responder, installed by the commands of its page', { concurrency: 3 }, () => {
+describe('the responder, installed with the commands from its guide', { concurrency: 3 }, () => {
   for (const [kind, system, ...packages] of systems)
     test(`on ${kind}`, async () => {
       const box = new Box(useLab(), kind)

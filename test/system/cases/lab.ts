@@ -1,6 +1,6 @@
 /**
- * Proves the lab itself: what the other cases take for granted is tested with real mail and without
- * Mailscout. It needs the ports of probes and coordinator, so cases that start Mailscout must sort after it.
+ * Tests the lab itself: what the other cases rely on is checked with real mail and without Mailscout. It
+ * needs the ports of probes and coordinator, so cases that start Mailscout must sort after it.
  */
 import assert from 'node:assert/strict'
 import { existsSync, readFileSync, statSync } from 'node:fs'
@@ -17,12 +17,12 @@ const lab = useLab()
 const arrivesWithinMs = 20_000
 const sender = 'rt@eu.probe.test'
 
-/** Sends a plain mail from a region and returns what the server said. */
+/** Sends a plain message from a region and returns the server's response. */
 function send(region: string, to: string, subject: string) {
   return sendMail(lab.host(region), { from: sender, to, raw: plainMail(sender, to, subject) })
 }
 
-/** A pipe program as a mail administrator would install one: it notes who ran it, and keeps the mail. */
+/** A pipe program as a mail administrator would install one. It records who ran it, and saves the message. */
 function installNote(user: string): { command: string; noted: () => string } {
   const note = join(lab.customer.home(user), 'noted')
   const script = `#!/bin/sh
@@ -33,7 +33,7 @@ function installNote(user: string): { command: string; noted: () => string } {
 }
 
 describe('the lab: mail', { concurrency: true }, () => {
-  test('a .forward to a program gets the mail, as its user, and keeps no copy', async () => {
+  test('a .forward to a program passes it the message, runs it as the user, and keeps no copy', async () => {
     const address = lab.customer.addUser('piped')
     const { command, noted } = installNote('piped')
     lab.customer.setForward('piped', `"|env NOTE_CONFIG=/a/file ${command}"`)
@@ -49,7 +49,7 @@ describe('the lab: mail', { concurrency: true }, () => {
     assert.deepEqual(lab.customer.mails('piped'), [])
   })
 
-  test('a .forward that keeps a copy gives it to the program and to the mailbox', async () => {
+  test('a .forward that keeps a copy delivers to the program and to the mailbox', async () => {
     const address = lab.customer.addUser('kept')
     const { command, noted } = installNote('kept')
     lab.customer.setForward('kept', `\\kept, "|${command}"`)
@@ -134,7 +134,7 @@ describe('the lab: the customer’s mail system misbehaves, for one user only', 
     assert.deepEqual(more, [])
   })
 
-  test('it holds mail back and releases it', async () => {
+  test('it holds messages and releases them', async () => {
     const address = lab.customer.addUser('held')
     lab.customer.hold('held')
     assert.match((await send('eu', address, 'slow')).reply, /^250 /)
@@ -147,7 +147,7 @@ describe('the lab: the customer’s mail system misbehaves, for one user only', 
 })
 
 describe('the lab: network', () => {
-  test('the regions are differently far away', async () => {
+  test('the regions have different latencies', async () => {
     const address = lab.customer.addUser('measured')
     const expected = { infra: 0, eu: 20, us: 90, ap: 180 }
     for (const [name, roundTripMs] of Object.entries(expected)) {
@@ -160,7 +160,7 @@ describe('the lab: network', () => {
     }
   })
 
-  test('a region that is cut off from the customer fails silently, the others go on, and it heals', async () => {
+  test('a region that is cut off from the customer fails silently, the others still work, and it can be restored', async () => {
     const address = lab.customer.addUser('cut-off')
     const undo = lab.network.faults.cut(lab.host('us'), lab.customer.host)
     const [us, eu] = await Promise.all([send('us', address, 'cut'), send('eu', address, 'not cut')])
@@ -171,7 +171,7 @@ describe('the lab: network', () => {
     assert.equal((await send('us', address, 'healed')).ok, true)
   })
 
-  test('a dropped port is silent, while other ports of the host answer', async () => {
+  test('a dropped port times out, while other ports of the host respond', async () => {
     const undo = lab.network.faults.dropPort(lab.returns.host, 25)
     const dropped = await send('ap', 'rt@ap.probe.test', 'dropped')
     assert.equal(dropped.connectMs, undefined)
@@ -181,7 +181,7 @@ describe('the lab: network', () => {
     assert.equal((await send('ap', 'rt@ap.probe.test', 'not dropped')).ok, true)
   })
 
-  test('an isolated host reaches nobody, and heal ends every fault', async () => {
+  test('an isolated host reaches no other, and heal ends every fault', async () => {
     const address = lab.customer.addUser('isolated')
     lab.network.faults.isolate(lab.host('ap'))
     lab.network.faults.dropPort(lab.customer.host, 25)
@@ -200,7 +200,7 @@ describe('the lab: servers', () => {
     assert.equal((await send('eu', address, 'back')).ok, true)
   })
 
-  test('one more customer has a mail system of its own', async () => {
+  test('an additional customer has its own mail system', async () => {
     const second = await lab.addCustomer('second')
     const address = second.addUser('scout')
     await lab.customer.stop()
@@ -217,7 +217,7 @@ describe('the lab: servers', () => {
     assert.equal(changed(), before)
   })
 
-  test('the database takes the connection that its URL describes, inside the coordinator’s host only', async () => {
+  test('the database accepts connections to its URL, and only inside the coordinator’s host', async () => {
     const program = `import postgres from 'postgres'
       const sql = postgres(process.argv[1], { connect_timeout: 2 })
       console.log((await sql\`select current_user as who\`)[0].who)
@@ -256,7 +256,7 @@ describe('the lab: SMS gateway', { concurrency: true }, () => {
     assert.equal(request?.text, 'mail is down')
   })
 
-  test('it refuses, hangs, and loses its answer, each for the number that it was told', async () => {
+  test('it rejects, hangs, or loses its response, each only for the configured number', async () => {
     lab.sms.behave('refuse', '+61400000002')
     lab.sms.behave('hang', '+61400000003')
     lab.sms.behave('accept-then-hang', '+61400000004')

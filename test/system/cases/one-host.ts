@@ -1,4 +1,4 @@
-/** From the installed package to three locations, as the README tells it: one command, then the browser. */
+/** From the installed package to three locations, following the README: one command, then the browser. */
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { noNtfy, ntfyPath } from '../../by-hand/ntfy.ts'
@@ -18,7 +18,7 @@ const names = {
   roundTrip: 'Round trip own.test',
   delivery: 'Mail to and from anna@own.test',
 }
-/** Short times that keep the order of the defaults: a service check fails long before a message is missed. */
+/** Short timings in the same order as the defaults: a service check fails long before a message times out. */
 const serviceTimes = {
   Interval: '5 s',
   Timeout: '4 s',
@@ -40,7 +40,7 @@ describe('one host without port 25', { skip }, () => {
   after(() => world?.stop())
 
   let hasFailed = false
-  /** Each step builds on the one before, so nothing is waited for after a failure. */
+  /** Each step builds on the previous one, so the rest do not run after a failure. */
   const step = (name: string, work: () => Promise<void>) =>
     test(name, async () => {
       assert.ok(!hasFailed, 'an earlier step has failed')
@@ -183,7 +183,7 @@ describe('one host without port 25', { skip }, () => {
     const { anna, own, provider } = world
     await own.stop()
     await allAre('down', [names.submission, names.roundTrip, names.delivery])
-    // What failed later is named in one update, two minutes after the first alert.
+    // Later failures are reported in one update, two minutes after the first alert.
     const withinRateLimit = { withinMs: 150_000, everyMs: 5000 }
     const update = await until('the update', async () => (await world.pushes())[1], withinRateLimit)
     assert.match(update.title, /^DOWN/)

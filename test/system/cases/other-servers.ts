@@ -1,6 +1,6 @@
 /**
- * Mail servers other than Postfix and Dovecot: while they are well, nobody is woken. How long that is watched
- * says CALM_MINUTES, by default half a minute.
+ * Mail servers other than Postfix and Dovecot cause no alerts while they are healthy. CALM_MINUTES sets how
+ * long that is observed, by default half a minute.
  */
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
@@ -11,7 +11,7 @@ import { never } from '../lab/until.ts'
 import type { Watched } from '../lab/watched.ts'
 
 const calmMs = Number(process.env.CALM_MINUTES ?? 0.5) * 60_000
-/** Of the whole case, which the runner would end sooner. */
+/** The timeout of the whole case, because the runner's default is too short. */
 const timeout = calmMs + 10 * 60_000
 const recoveryWithinMs = 90_000
 
@@ -80,7 +80,7 @@ describe('other servers', { timeout }, () => {
     for (const { name } of monitors) test(name, () => monitorOf(name).awaitUp())
   })
 
-  test('wake nobody while they are well', { timeout }, async (t) => {
+  test('cause no alerts while they are healthy', { timeout }, async (t) => {
     await never('an SMS', () => [...watched.values()].some((monitor) => monitor.sms().length > 0), calmMs)
     for (const [name, monitor] of watched) assert.deepEqual(await monitor.incidents(), [], name)
     assert.deepEqual(lab.sms.received(operatorPhone), [])
@@ -90,7 +90,7 @@ describe('other servers', { timeout }, () => {
     t.diagnostic((await lab.database.query(outcomes, 'mailscout')).replaceAll('\n', ', '))
   })
 
-  test('that cannot check passwords wake people, who hear when they can again', { timeout }, async () => {
+  test('that cannot check passwords cause alerts, and recovery notifications when they can again', { timeout }, async () => {
     await servers.runner.authdaemon.stop()
     await Promise.all(
       runner.map(async ({ name }) => {

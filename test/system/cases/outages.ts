@@ -1,4 +1,6 @@
-/** What can go wrong with a customer's mail, and who is woken: seen through the API and on the phone. */
+/**
+ * Failures of a customer's mail system and the resulting alerts, observed through the API and on the phone.
+ */
 import assert from 'node:assert/strict'
 import { before, describe, type TestContext, test } from 'node:test'
 import type { Incident } from '../lab/api.ts'
@@ -8,31 +10,31 @@ import { never } from '../lab/until.ts'
 import type { MonitorOptions, Watched } from '../lab/watched.ts'
 
 const lab = useLab()
-/** One period and a test: by then the next slots have had their effect. */
+/** One interval plus one test, so that the next scheduled tests have been evaluated. */
 const calmMs = 30_000
 const recoveryWithinMs = 90_000
 /**
- * A failing monitor is tested every few seconds, and each mail starts programs. More at once would overload a
- * small machine.
+ * A failing monitor is tested every few seconds, and each message starts processes. More concurrency would
+ * overload a small machine.
  */
 const atOnce = { concurrency: 3 }
 
 type Outage = { outcome: string; begin: () => unknown; end: () => unknown }
 
-describe('troubles', () => {
+describe('failures', () => {
   let mailscout: Mailscout
   before(async () => {
     mailscout = await useMailscout()
   })
 
-  /** For the duration of a case. */
+  /** Creates a monitor for the duration of a case. */
   const watch = async (t: TestContext, user: string, options?: MonitorOptions): Promise<Watched> => {
     const watched = await mailscout.watch(user, options)
     t.after(() => mailscout.unwatch(watched))
     return watched
   }
 
-  describe('that are outages: one incident, one SMS, one all-clear', atOnce, () => {
+  describe('that are outages: one incident, one SMS, one recovery notification', atOnce, () => {
     test('the customer’s mail server is stopped', async (t) => {
       const { stopped } = mailscout.parts.customers
       const watched = await watch(t, 'scout', { on: stopped })
@@ -44,7 +46,7 @@ describe('troubles', () => {
       assert.match(incident.cause.text, /no connection to mail\.stopped\.test/)
     })
 
-    test('port 25 of the customer’s mail server is silent', async (t) => {
+    test('port 25 of the customer’s mail server does not respond', async (t) => {
       const { dropped } = mailscout.parts.customers
       const watched = await watch(t, 'scout', { on: dropped })
       let undo = () => {}
@@ -80,7 +82,7 @@ describe('troubles', () => {
       })
     })
 
-    test('the mail server refuses: the incident quotes it', async (t) => {
+    test('the mail server rejects messages: the incident quotes its response', async (t) => {
       const user = 'dismissed'
       const text = 'The mailbox of the scout is closed'
       const watched = await watch(t, user)
@@ -109,8 +111,8 @@ describe('troubles', () => {
     })
   })
 
-  describe('while the SMS gateway has its own', atOnce, () => {
-    test('it takes the SMS and its answer is lost: the SMS comes once more, marked, because a doubled page beats silence', async (t) => {
+  describe('while the SMS gateway fails too', atOnce, () => {
+    test('it accepts the SMS but its response is lost: the SMS is resent as a repeat, because a duplicate is better than no alert', async (t) => {
       const user = 'doubtful'
       const watched = await watch(t, user)
       await watched.awaitUp()
@@ -127,7 +129,7 @@ describe('troubles', () => {
       await never('a fourth SMS', () => watched.sms().length > 3, calmMs)
     })
 
-    test('it is out of order for a while: the SMS comes when it works again, once', async (t) => {
+    test('it is down for a while: the SMS is sent once when it works again', async (t) => {
       const user = 'delayed'
       const watched = await watch(t, user)
       await watched.awaitUp()
@@ -144,8 +146,8 @@ describe('troubles', () => {
     })
   })
 
-  describe('that wake nobody', atOnce, () => {
-    test('a refusal for a moment', async (t) => {
+  describe('that cause no alert', atOnce, () => {
+    test('a brief rejection', async (t) => {
       const user = 'slipped'
       const watched = await watch(t, user, { settings: { hard_confirm_s: 25 } })
       await watched.awaitUp()
@@ -188,7 +190,7 @@ describe('troubles', () => {
       await assertCalm(watched)
     })
 
-    test('mail that comes after its time: it is noted, and rewrites nothing', async (t) => {
+    test('a reply after the timeout: it is recorded, and does not change the result', async (t) => {
       const user = 'late'
       const watched = await watch(t, user)
       await watched.awaitUp()
@@ -212,7 +214,7 @@ describe('troubles', () => {
       await assertCalm(watched)
     })
 
-    test('one region that cannot reach the customer: the decision is partial', async (t) => {
+    test('one region that cannot reach the customer: the status is partial', async (t) => {
       const { partial } = mailscout.parts.customers
       const watched = await watch(t, 'scout', { on: partial })
       await watched.awaitUp()
@@ -232,8 +234,8 @@ describe('troubles', () => {
 })
 
 /**
- * Checks an outage from beginning to end: one incident with this outcome, one SMS within the bound, one
- * all-clear.
+ * Checks an outage from beginning to end: one incident with this outcome, one SMS within the maximum time to
+ * alert, and one recovery notification.
  */
 async function assertOneIncident(watched: Watched, { outcome, begin, end }: Outage): Promise<Incident> {
   await watched.awaitUp()
@@ -273,7 +275,7 @@ async function assertOneIncident(watched: Watched, { outcome, begin, end }: Outa
   return incident ?? open
 }
 
-/** Asserts that nobody is woken for a while, and that nothing earlier has opened an incident. */
+/** Asserts that nobody is alerted for a while, and that no incident was opened earlier. */
 async function assertCalm(watched: Watched): Promise<void> {
   await never(`${watched.user}: an SMS`, () => watched.sms().length > 0, calmMs)
   assert.deepEqual(await watched.incidents(), [])

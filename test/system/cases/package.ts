@@ -1,4 +1,4 @@
-/** The packed package, far from its checkout: installed, started, backed up, restored and moved. */
+/** The packed package, outside its checkout: installed, started, backed up, restored and moved. */
 
 import assert from 'node:assert/strict'
 import { globSync, readFileSync } from 'node:fs'
@@ -53,7 +53,7 @@ describe('the package', () => {
     packed = await installPackage(useLab(), box.folder)
   })
 
-  test('the guide names the packed file, and installing it brings Node', () => {
+  test('the guide names the packed file, and installing it includes Node', () => {
     const guide = readFileSync(join(checkout, 'docs/getting-started/install.md'), 'utf8')
     assert.ok(guide.includes(`npm install -g ${packed}`), `the guide does not install ${packed}`)
     const cwd = join(box.folder, 'prefix/lib/node_modules/mailscout/node_modules')

@@ -17,7 +17,7 @@ const ports = { oldTls: 2510, cramOnly: 2511, postscreen: 2512 }
 const greetWaitMs = 2000
 const ca = readFileSync(lab.authority.certificateFile, 'utf8')
 const login = { user: 'ann', password: 'Grüße-2026' }
-/** Dovecot checks a token like a password. It is as long as those of Microsoft. */
+/** Dovecot checks a token like a password. This one is as long as Microsoft's. */
 const token = { user: 'bob', password: `eyJ0eXAi.${'x'.repeat(2500)}`, isToken: true }
 
 const smtp = (port: number, more = {}): CheckOrder => ({
@@ -49,7 +49,7 @@ describe('our sessions', () => {
   let postfix: MailHost
   let dovecot: Dovecot
 
-  /** What the server logs from now on, once it has logged the end of so many sessions. */
+  /** Captures the server's log from here on, until it has logged the end of a given number of sessions. */
   function watch(server: MailHost | Dovecot) {
     const from = server.log().length
     const end = server === postfix ? / disconnect from /g : /: Disconnected: /g
@@ -98,7 +98,7 @@ service auth {
     await awaitPort(postfix.host, ports.postscreen)
   })
 
-  test("at Postfix escape fail2ban's aggressive filter, also after a rejected certificate", async () => {
+  test("at Postfix do not match fail2ban's aggressive filter, even after a rejected certificate", async () => {
     const logged = watch(postfix)
     const passing = [
       smtp(25, { ca, address: 'ann@polite.test' }),
@@ -117,7 +117,7 @@ service auth {
     assert.equal(log.match(/ auth=/g)?.length, 3)
   })
 
-  test('are counted by that filter where no handshake is possible, which is explained', async () => {
+  test('match that filter if no handshake is possible, and the result explains why', async () => {
     const logged = watch(postfix)
     const [result = ''] = await outcomes([smtp(ports.oldTls, { ca })])
     assert.match(result, /^tls .*older than 1\.2.*set legacy_tls/)
@@ -127,7 +127,7 @@ service auth {
     )
   })
 
-  test("at Dovecot escape fail2ban's aggressive filter if they log in, and the normal one anyway", async () => {
+  test("at Dovecot never match fail2ban's normal filter, nor its aggressive one if they log in", async () => {
     let logged = watch(dovecot)
     const loggingIn = [login, token].flatMap((login) => mailboxes({ ca }).map((one) => ({ ...one, login })))
     assert.deepEqual(await outcomes(loggingIn), ['ok', 'ok', 'ok', 'ok'])
@@ -141,7 +141,7 @@ service auth {
     assert.equal(counted(log, 'dovecot[mode=aggressive]').length, 4)
   })
 
-  test('wait for postscreen, or say that the timeout is too short and pass the next time', async () => {
+  test('wait for postscreen, or report that the timeout is too short and pass the next time', async () => {
     const logged = watch(postfix)
     const screened = smtp(ports.postscreen, { ca })
     const [[patient], [hasty, next]] = await Promise.all([

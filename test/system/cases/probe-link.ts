@@ -1,4 +1,4 @@
-/** The probe link, with an impostor at either end: every refusal has its code, on the wire and in the log. */
+/** The probe link with an impostor at either end: every rejection has a code, on the wire and in the log. */
 import assert from 'node:assert/strict'
 import { randomBytes, randomUUID } from 'node:crypto'
 import { after, afterEach, before, describe, test } from 'node:test'
@@ -20,9 +20,9 @@ const returnAddress = 'rt@stray.probe.test'
 
 describe('the probe link of the coordinator', () => {
   let mailscout: Mailscout
-  /** A probe that an operator has created, and that this test plays. */
+  /** A probe that an operator has created, and that this test impersonates. */
   let stray: Probe & { enrolment_token: string }
-  /** This monitor was given to its probes before the stray one enrolled. */
+  /** This monitor was assigned to its probes before the stray probe enrolled. */
   let watched: Watched
   let installation: string
   const key = createKeyPair()
@@ -49,7 +49,7 @@ describe('the probe link of the coordinator', () => {
     return link
   }
 
-  /** The code of the refusal, which must also be in the log. */
+  /** Asserts the rejection's code, which must also be in the log. */
   const refusedWith = async (link: ProbeLink, code: string): Promise<void> => {
     assert.equal(await link.refusal(), code)
     await until(`${code} in the log`, () => mailscout.coordinator.log().includes(`"code":"${code}"`), {
@@ -87,7 +87,7 @@ describe('the probe link of the coordinator', () => {
       { key, issuer: stray.id, audience: installation, issuedAtMs: Date.now(), ...changes },
     )
 
-  /** Says hello as this probe, and returns the nonce that it must sign. */
+  /** Sends hello as this probe, and returns the nonce that it must sign. */
   const greet = async (link: ProbeLink, probeId: string): Promise<string> => {
     link.send(hello(probeId))
     return (await link.take<{ type: string; nonce: string }>('challenge')).nonce
@@ -125,7 +125,7 @@ describe('the probe link of the coordinator', () => {
     })
   }
 
-  test('a frame beyond all bounds ends the connection', async () => {
+  test('an oversized frame ends the connection', async () => {
     const link = await open()
     link.send(' '.repeat(1024 * 1024 + 1))
     // Normally the close code 1009 gives the reason, but a reset may overtake it, because the rest of the
@@ -133,7 +133,7 @@ describe('the probe link of the coordinator', () => {
     assert.ok([1009, 1006].includes(await link.awaitClosed()))
   })
 
-  test('an enrolment for another installation, an old one, one with a token of nobody', async () => {
+  test('an enrollment for another installation, an expired one, and one with an unknown token are rejected', async () => {
     const madeUp = writeEnrolmentToken(randomBytes(32), readEnrolmentToken(stray.enrolment_token).rootKid)
     const token = stray.enrolment_token
     const attempts = [
@@ -153,7 +153,7 @@ describe('the probe link of the coordinator', () => {
     assert.equal((await mailscout.api.get<Probe>(`/v1/probes/${stray.id}`)).state, 'pending')
   })
 
-  test('an enrolment token serves one key', async () => {
+  test('an enrollment token works for only one key', async () => {
     const first = await open()
     first.send(await enrolment(key, stray.enrolment_token))
     assert.equal((await first.take<{ type: string; probe_id: string }>('enrolled')).probe_id, stray.id)
@@ -162,7 +162,7 @@ describe('the probe link of the coordinator', () => {
     await refusedWith(second, 'ENROLMENT_REFUSED')
   })
 
-  test('a proof by the key of somebody else, for somebody else, or of another session', async () => {
+  test('a handshake proof with another key, for another audience, or from another session is rejected', async () => {
     const eu = await mailscout.probeOf('eu')
     const asEu = await open()
     const nonce = await greet(asEu, eu.id)
@@ -185,7 +185,7 @@ describe('the probe link of the coordinator', () => {
     assert.equal((await mailscout.probeOf('eu')).state, 'connected')
   })
 
-  test('reports that are forged, foreign, old, replayed or of another kind, in a session that goes on', async () => {
+  test('forged, foreign, expired, replayed or wrongly typed reports are rejected, and the session continues', async () => {
     const link = await openSession()
     const id = randomUUID()
     const options = { key, issuer: stray.id, audience: installation, issuedAtMs: Date.now(), id }
@@ -209,7 +209,7 @@ describe('the probe link of the coordinator', () => {
     assert.equal((await link.take<{ type: string; batch_id: string }>('ack')).batch_id, id)
   })
 
-  test('a result of a monitor that it was never given: refused by name, and the monitor does not know of it', async () => {
+  test('a result for a monitor that was never assigned to the probe is rejected by id, and does not reach the monitor', async () => {
     const link = await openSession()
     const result = resultOf(watched.id)
     const id = randomUUID()

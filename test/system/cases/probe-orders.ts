@@ -1,6 +1,6 @@
 /**
- * A probe whose coordinator is played by the test. Before the probe obeys an order, it checks who gave it,
- * for whom, and when.
+ * A probe against a fake coordinator. Before it runs an assignment or job, the probe checks its issuer,
+ * audience and time.
  */
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
@@ -22,12 +22,12 @@ const probeId = uuidv7(systemRuntime)
 const returnAddress = 'rt@guest.probe.test'
 const port = 9090
 
-describe('a probe and its orders', { timeout: 120_000 }, () => {
+describe("a probe's assignments and jobs", { timeout: 120_000 }, () => {
   const home = new Installation()
   const stranger = new Installation()
   let coordinator: FakeCoordinator
   let probe: Program
-  /** Where a mail would go if the probe followed an order that it must refuse. */
+  /** Where a message would go if the probe ran an assignment or job that it must reject. */
   let victim = ''
   let ordered = ''
 
@@ -72,7 +72,7 @@ describe('a probe and its orders', { timeout: 120_000 }, () => {
     assert.ok(!lab.customer.log().includes(victim), 'nor tried to')
   })
 
-  /** The code of the refusal, which must also be in the probe's log. */
+  /** Asserts the rejection's code, which must also be in the probe's log. */
   const refusedWith = async (code: string): Promise<void> => {
     assert.equal((await coordinator.take('error')).code, code)
     await until(`${code} in the log`, () => probe.log().includes(`"code":"${code}"`), { withinMs: 5_000 })
@@ -90,7 +90,7 @@ describe('a probe and its orders', { timeout: 120_000 }, () => {
     plan: testPlan({ target: { address } }),
   })
 
-  test('assignments that are forged, foreign, ended, outdated or exchanged are not followed', async () => {
+  test('forged, foreign, expired, outdated or swapped assignments are not applied', async () => {
     const now = Date.now()
     coordinator.send({ v, type: 'manifest', manifest: await home.manifest({ version: 5 }, probeId, now) })
     assert.equal((await coordinator.take('applied')).manifest_version, 5)
@@ -128,7 +128,7 @@ describe('a probe and its orders', { timeout: 120_000 }, () => {
     await refusedWith('SIGNATURE_INVALID')
   })
 
-  test('jobs that are forged, foreign, late or repeated are not done', async () => {
+  test('forged, foreign, expired or replayed jobs are not run', async () => {
     const now = Date.now()
     const genuine = await home.job(job(ordered), probeId, now)
     coordinator.send({ v, type: 'job', job: genuine })

@@ -1,6 +1,6 @@
 /**
- * The preset Quick at full length, with Postfix on its default retry times, directly and through a relay. It
- * takes a quarter of an hour, so it runs only by name.
+ * The Quick preset with real timings, and Postfix with its default retry times, directly and through a relay.
+ * It takes a quarter of an hour, so it runs only when named.
  */
 import assert from 'node:assert/strict'
 import { after, before, describe, type TestContext, test } from 'node:test'

@@ -15,7 +15,7 @@ const lab = useLab()
 const attacker = `mallory@${attackerDomain}`
 const arrivesWithinMs = 60_000
 
-/** Sends as anybody on the Internet can: to the customer's mail server, under any name. */
+/** Sends as anybody on the Internet can: to the customer's mail server, with any sender. */
 async function deliver(to: string, raw: string): Promise<void> {
   const { ok, reply } = await sendMail(lab.host('infra'), { from: attacker, to, raw })
   assert.ok(ok, reply)
@@ -34,7 +34,7 @@ describe('mail that is not genuine', { concurrency: true }, () => {
     await mailscout.unwatchAll()
   })
 
-  test('a test mail under a root key of somebody else gets no answer', async () => {
+  test('a test message under a foreign root key gets no reply', async () => {
     const guarded = await mailscout.watch('forged-root')
     await deliver(
       guarded.address,
@@ -43,14 +43,14 @@ describe('mail that is not genuine', { concurrency: true }, () => {
     assert.equal((await ignored(guarded)).reason, 'not_genuine')
   })
 
-  test('a genuine chain of keys whose return address is not pinned gets no answer', async () => {
+  test('a genuine key chain whose return address is not pinned gets no reply', async () => {
     const guarded = await mailscout.watch('unpinned')
     const { tid, raw } = forgeTestMail({ root, from: attacker, to: guarded.address })
     await deliver(guarded.address, raw)
     assert.equal((await ignored(guarded, tid)).reason, 'return_domain_not_pinned')
   })
 
-  test('a token that was changed gets no answer', async () => {
+  test('a modified token gets no reply', async () => {
     const guarded = await mailscout.watch('changed')
     const { token, raw } = forgeTestMail({ root, from: returnAddress('eu'), to: guarded.address })
     const [certificate = '', text = ''] = token.split('~')
@@ -62,7 +62,7 @@ describe('mail that is not genuine', { concurrency: true }, () => {
     assert.equal((await ignored(guarded)).reason, 'not_genuine')
   })
 
-  test('a plain mail gets no answer, and is not even noted', async () => {
+  test('a plain message gets no reply, and is not logged', async () => {
     const guarded = await mailscout.watch('plain', { forward: 'keep' })
     await guarded.awaitUp()
     const noted = guarded.journal().length
@@ -77,7 +77,7 @@ describe('mail that is not genuine', { concurrency: true }, () => {
     )
   })
 
-  test('a genuine mail that comes again is answered with its first stamp to its own probe, and changes nothing', async () => {
+  test('a replayed genuine message is answered to its own probe with its first timestamp, and changes nothing', async () => {
     const guarded = await mailscout.watch('replayed', { forward: 'keep' })
     const other = await mailscout.watch('elsewhere', {
       responder: { addresses: ['elsewhere@customer.test'] },
@@ -88,8 +88,8 @@ describe('mail that is not genuine', { concurrency: true }, () => {
     const before = await guarded.until('its result', arrivesWithinMs, async () =>
       (await guarded.results()).find(({ id, outcome }) => id === tid && outcome === 'ok'),
     )
-    // Postfix refuses a mail that it has already delivered to this address (Delivered-To), so whoever replays
-    // one removes that header.
+    // Postfix rejects a message that it has already delivered to this address (Delivered-To), so an attacker
+    // would remove that header.
     const captured = raw.replace(/^(Delivered-To|X-Original-To|Return-Path): .*\n/gm, '')
     await deliver(guarded.address, captured)
     await deliver(other.address, captured)
@@ -109,7 +109,7 @@ describe('mail that is not genuine', { concurrency: true }, () => {
     assert.deepEqual(await guarded.incidents(), [])
   })
 
-  test('a genuine mail out of its time is answered to its pinned return address, and its clock is named suspect', async () => {
+  test('an outdated genuine message is answered to its pinned return address, and the clock is flagged as suspect', async () => {
     const guarded = await mailscout.watch('expired')
     const yesterday = Date.now() - 86_400_000
     const { tid, raw } = forgeTestMail({
@@ -125,7 +125,7 @@ describe('mail that is not genuine', { concurrency: true }, () => {
     assert.deepEqual([entry.msg, entry.clock_suspect], ['answered', true])
   })
 
-  test('returned mails that a probe did not get from a responder prove nothing', async () => {
+  test('replies that do not come from a responder do not pass a test', async () => {
     const user = 'expectant'
     const guarded = await mailscout.watch(user)
     await guarded.awaitUp()
@@ -243,13 +243,13 @@ describe('requests to the API', { concurrency: true }, () => {
     })
   }
 
-  test('a target without an address is answered 400 and names target.address', async () => {
+  test('a target without an address gets a 400 that names target.address', async () => {
     const body = { ...monitor, customer_id: mailscout.parts.customerId, target: {} }
     const answer = await mailscout.api.call('/v1/monitors', { method: 'POST', body })
     assertProblem(answer, 400, 'REQUEST_INVALID', 'target.address')
   })
 
-  test('a phone that is none is answered 400 and names methods.0.address', async () => {
+  test('an invalid phone number gets a 400 that names methods.0.address', async () => {
     const { id: customer_id } = await mailscout.api.post<{ id: string }>('/v1/customers', {
       name: 'c',
       service_level: 'standard',
@@ -259,7 +259,7 @@ describe('requests to the API', { concurrency: true }, () => {
     assertProblem(answer, 400, 'REQUEST_INVALID', 'methods.0.address')
   })
 
-  test('a key that is not known is answered 401', async () => {
+  test('an unknown key gets a 401', async () => {
     const answer = await mailscout.api.call('/v1/customers', {
       headers: { authorization: `Bearer ${'x'.repeat(43)}` },
     })
@@ -276,13 +276,13 @@ function assertProblem(answer: Answer, status: number, code: string, field?: str
   if (field !== undefined) assert.equal(problem.errors?.[0]?.field, field, answer.text)
 }
 
-/** The responder's log entry for a mail that it left unanswered. */
+/** The responder's log entry for a message that it did not answer. */
 async function ignored(watched: Watched, tid?: string) {
   const find = () => watched.journal().find((entry) => entry.msg === 'ignored' && entry.tid === tid)
   return await until(`the responder of ${watched.user} to ignore a mail`, find, { withinMs: arrivesWithinMs })
 }
 
-/** The mail without the header and the block that carry the token. */
+/** The message without the header and the block that carry the token. */
 const withoutTokens = (raw: string): string =>
   raw
     .replace(/^X-Mailscout-Token:.*\r\n([ \t].*\r\n)*/gm, '')

@@ -1,4 +1,4 @@
-/** The responder as a service, installed by the commands of its page, under a real systemd. */
+/** The responder as a service under a real systemd, installed with the commands from its guide. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Box, genuineMail } from '../lab/box.ts'
@@ -19,7 +19,7 @@ async function story(system: 'sink' | 'mailbox'): Promise<string> {
   return await box.run('responder-units.sh', { words: [system], systemd: true })
 }
 
-test('a mail server of its own answers by SMTP and LMTP', async () => {
+test('the sink answers messages received by SMTP and LMTP', async () => {
   assert.equal(
     await story('sink'),
     'by SMTP: 1\nby LMTP: 2\nmailscout-responder keeps /var/lib/mailscout-responder/seen\n',

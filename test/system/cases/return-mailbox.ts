@@ -1,4 +1,4 @@
-/** A return mailbox that takes our mail for junk. The case runs alone, because every monitor notices. */
+/** A return mailbox that files replies as spam. The case runs alone, because it affects every monitor. */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { before, describe, test } from 'node:test'
@@ -6,7 +6,7 @@ import { useLab, useMailscout } from '../lab/current.ts'
 import type { Mailscout } from '../lab/mailscout.ts'
 
 const lab = useLab()
-/** Junk is found by the poll, every 30 s. */
+/** The spam folder is polled every 30 s. */
 const settings = { period_s: 20, timeout_s: 90, slow_s: 60 }
 
 describe('the return mailbox of a probe', () => {
@@ -15,7 +15,7 @@ describe('the return mailbox of a probe', () => {
     mailscout = await useMailscout()
   })
 
-  test('mail that it files as junk passes; the monitor says so until one comes back in its place', async (t) => {
+  test('a reply that it files as spam passes, and the monitor warns until one reaches the inbox', async (t) => {
     const { user } = lab.returnMailbox
     const fileInto = (folder?: string) =>
       lab.returns.setForward(user, folder && `${join(lab.returns.home(user), 'Maildir', folder)}/`)

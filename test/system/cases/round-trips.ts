@@ -1,4 +1,4 @@
-/** Mail goes out from three regions, comes back, and leaves behind only what it should. */
+/** Round trips from three regions, and what they leave in mailboxes. */
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import type { Result } from '../lab/api.ts'
@@ -15,7 +15,7 @@ describe('round trips', { concurrency: true }, () => {
   })
   after(() => mailscout.unwatchAll())
 
-  test('mail returns to three regions, each measured by its own distance, and the monitor is up', async () => {
+  test('replies reach three regions, each with its own latency, and the monitor is up', async () => {
     const scout = await mailscout.watch('scout')
     await scout.awaitUp()
     const fastest = await scout.until('two returns to each region', 60_000, async () => {
@@ -30,13 +30,13 @@ describe('round trips', { concurrency: true }, () => {
     assert.deepEqual(scout.sms(), [])
   })
 
-  test('a .forward that drops leaves no mail behind', async () => {
+  test('a .forward without a copy leaves no message behind', async () => {
     const dropping = await mailscout.watch('dropping')
     await dropping.awaitUp()
     assert.deepEqual(dropping.on.mails('dropping'), [])
   })
 
-  test('a .forward that keeps leaves a copy of each test mail', async () => {
+  test('a .forward with a copy keeps each test message', async () => {
     const keeping = await mailscout.watch('keeping', { forward: 'keep' })
     await keeping.awaitUp()
     const results = (await keeping.results()).filter(({ outcome }) => outcome === 'ok')
@@ -47,7 +47,7 @@ describe('round trips', { concurrency: true }, () => {
     assert.ok(mails.every((mail) => /^X-Mailscout-Token:/m.test(mail)))
   })
 
-  test('the probe clears its own mails from the return mailbox and leaves those of others', async () => {
+  test('the probe removes its own messages from the return mailbox and leaves the others', async () => {
     const subject = 'to the owner of the mailbox'
     await sendMail(lab.host('infra'), {
       from: 'a@b.test',
@@ -69,7 +69,7 @@ describe('round trips', { concurrency: true }, () => {
     assert.equal(left.filter((mail) => mail.includes(`Subject: ${subject}`)).length, 1)
   })
 
-  test('a monitor whose mail has never returned is pending and wakes nobody', async () => {
+  test('a monitor that has never had a reply is pending and alerts nobody', async () => {
     const silent = await mailscout.watch('silent', { forward: 'none' })
     await silent.until('every region to fail', 90_000, async () => {
       const lost = (await silent.results()).filter(({ outcome }) => outcome === 'timeout')
@@ -87,14 +87,14 @@ function fastestOf(results: Result[]): Result {
   return first
 }
 
-/** All hosts of the lab share one clock, so the legs of a test can be compared directly. */
+/** All hosts of the lab share one clock, so delivery and return times can be compared directly. */
 function assertPlausible(result: Result, region: string): void {
   const { rtt_ms, stages, started_at, sent_at, stamp_at, returned_at } = result
   const delayMs = lab.host(region).delayMs
   const text = `${region}: ${JSON.stringify(result)}`
   assert.ok(rtt_ms !== null && sent_at !== null && stamp_at !== null && returned_at !== null, text)
   assert.ok(started_at <= sent_at && sent_at <= stamp_at && stamp_at <= returned_at, text)
-  // Connect, greeting, EHLO, MAIL, RCPT, DATA and the end: at least six times there and back.
+  // Connect, greeting, EHLO, MAIL, RCPT, DATA and the final dot take at least six network round trips.
   assert.ok(rtt_ms > 12 * delayMs && rtt_ms < 6000, text)
   const connect = stages.find(({ name }) => name === 'connect')?.ms ?? -1
   assert.ok(connect >= 2 * delayMs && connect < 2 * delayMs + 300, text)

@@ -1,6 +1,5 @@
 /**
- * One of several mail servers fails: ordinary mails never notice, because they have a choice, but the monitor
- * shows it.
+ * One of several mail servers fails. Ordinary mail falls back to another, but the monitor shows the failure.
  */
 import assert from 'node:assert/strict'
 import { before, describe, test } from 'node:test'
@@ -10,7 +9,7 @@ import type { Mailscout } from '../lab/mailscout.ts'
 import type { Watched } from '../lab/watched.ts'
 
 const lab = useLab()
-/** A refused test ends at once, a passing one within seconds. */
+/** A rejected test ends at once, and a passing one within seconds. */
 const checkedWithinMs = 60_000
 
 describe('the routes to a domain with a backup mail server', { concurrency: true }, () => {
@@ -19,7 +18,7 @@ describe('the routes to a domain with a backup mail server', { concurrency: true
     mailscout = await useMailscout()
   })
 
-  test('one that refuses mail is a notice with its words; mail arrives by the other, and nobody is woken', async (t) => {
+  test('a server that rejects mail causes a warning with its response; mail arrives via the other, and nobody is alerted', async (t) => {
     const { routed } = mailscout.parts.customers
     const watched = await mailscout.watch('scout', { on: routed })
     t.after(() => mailscout.unwatch(watched))
@@ -51,10 +50,10 @@ describe('the routes to a domain with a backup mail server', { concurrency: true
     assert.deepEqual([await watched.incidents(), watched.sms()], [[], []])
   })
 
-  test('a first server that takes connections and says nothing is a notice; mail arrives by the second', async (t) => {
+  test('a first server that accepts connections but never responds causes a warning; mail arrives via the second', async (t) => {
     const { silent } = mailscout.parts.customers
     t.after(lab.network.faults.dropLonger(60, { address: silent.host.otherAddress }, 25))
-    // Half of a test's 18 s go to the first server.
+    // Half of a test's 18 s is spent on the first server.
     const watched = await mailscout.watch('scout', { on: silent, settings: { slow_s: 15 } })
     t.after(() => mailscout.unwatch(watched))
     await watched.awaitUp()
@@ -72,12 +71,12 @@ describe('the routes to a domain with a backup mail server', { concurrency: true
     assert.deepEqual([await watched.incidents(), watched.sms()], [[], []])
   })
 
-  test('a first server that hangs in TLS gets the mail in plain text, and the next mails at once', async (t) => {
+  test('a first server that hangs in TLS gets the message in plain text, and later messages without delay', async (t) => {
     const { hanging } = mailscout.parts.customers
     t.after(lab.network.faults.dropLonger(500, { address: hanging.host.otherAddress }, 25))
     const watched = await mailscout.watch('scout', { on: hanging })
     t.after(() => mailscout.unwatch(watched))
-    // The handshake of the first test from each region takes it beyond the slow mark.
+    // The handshake pushes each region's first test past the latency threshold.
     await watched.awaitUp()
     const results = await watched.results()
     assert.deepEqual(new Set(results.map(({ detail }) => detail.mx)), new Set(['mx1.hanging.test']))
@@ -85,7 +84,7 @@ describe('the routes to a domain with a backup mail server', { concurrency: true
   })
 })
 
-/** Brings the next survey, due within the hour, forward, and returns what the monitor then shows. */
+/** Runs the next hourly route check early, and returns what the monitor then shows. */
 async function routeCheck(
   watched: Watched,
   what: string,

@@ -1,4 +1,4 @@
-/** Services that are asked whether they are well: what goes wrong with them, and what the SMS says of it. */
+/** Service checks: how services fail, and what the SMS says about it. */
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { useLab, useMailscout } from '../lab/current.ts'
@@ -19,9 +19,9 @@ import type { Watched } from '../lab/watched.ts'
 
 const lab = useLab()
 const recoveryWithinMs = 90_000
-/** Two periods: by then the next slots have had their effect. */
+/** Two intervals, so that the next scheduled tests have been evaluated. */
 const calmMs = 30_000
-/** Longer than the slow mark, and shorter than the timeout. */
+/** Longer than the latency threshold, and shorter than the timeout. */
 const holdMs = 6000
 const atOnce = { concurrency: true }
 
@@ -60,7 +60,7 @@ const outages = [
 const failing = outages.map(({ name }) => name)
 const eachOf = (site: Trouble) => services.map((service) => `${service}-${site}`)
 
-/** `auth`: as an account that has this password. */
+/** A target that logs in as this account with this password. */
 const accountTarget = (service: Service, user: Account, host: string, password: string) => ({
   host,
   port: ports[service],
@@ -87,14 +87,14 @@ describe('services', () => {
     mailscout = await useMailscout()
     sites = await MailServices.start(lab, holdMs)
     for (const site of troubles) {
-      // Probes are believed of bad TLS once they have met good TLS elsewhere on that port.
+      // A probe's TLS failures count only after it has seen working TLS elsewhere on that port.
       const more = site === 'neighbour' ? { period_s: 3, open_period_s: 3 } : {}
       for (const kind of services) {
         const target = { host: sites.hostname(site), port: ports[kind], tls: 'starttls' }
         await watch(`${kind}-${site}`, { kind, target, ...more })
       }
     }
-    // More often than a probe checks itself, so that the newest failure always awaits its proof.
+    // Tested more often than a probe runs self-checks, so that the newest failure always awaits one.
     for (const kind of services) {
       const target = { host: sites.hostname('stopped'), port: ports[kind], tls: 'starttls' }
       await watch(`${kind}-often`, { kind, target, ...{ period_s: 6, open_period_s: 6 } })
@@ -112,7 +112,7 @@ describe('services', () => {
   })
   after(() => mailscout.unwatchAll())
 
-  describe('in trouble: one SMS says which', atOnce, () => {
+  describe('that fail: one SMS names the failure', atOnce, () => {
     for (const { name, outcome, words } of outages) {
       test(name, async () => {
         const watched = monitorOf(name)
@@ -126,7 +126,7 @@ describe('services', () => {
     }
   })
 
-  describe('that wake nobody', atOnce, () => {
+  describe('that cause no alert', atOnce, () => {
     for (const name of eachOf('cut')) {
       test(`${name}: one region cannot reach it`, async () => {
         await monitorOf(name).awaitDecision('partial', 60_000)
@@ -138,7 +138,8 @@ describe('services', () => {
       })
     }
     for (const kind of ['imap', 'pop3'] as const) {
-      // Only for a while: a change of Dovecot's settings cuts off who waits for his login.
+      // Monitored only briefly, because changing Dovecot's settings disconnects clients that are waiting to
+      // log in.
       test(`${kind}-late: it lets people wait at the login`, async () => {
         const target = accountTarget(kind, 'late', sites.hostname('accounts'), password)
         const watched = await mailscout.watchService(`${kind}-late`, sites.mailHost, { kind, target })
@@ -149,7 +150,7 @@ describe('services', () => {
     }
   })
 
-  test('well again: one all-clear each', async () => {
+  test('that recover: one recovery notification each', async () => {
     await sites.recover()
     // A rejected password is tried again only after 30 minutes, but a new one at once.
     for (const service of services) {
@@ -170,8 +171,8 @@ describe('services', () => {
     assert.deepEqual(lab.sms.received(operatorPhone), [])
   })
 
-  // Last, because a recovery is no UP while other monitors at its server are down.
-  test('logins that fail briefly alert nobody, and those that keep failing do until "Test now"', async () => {
+  // Runs last, because a recovery is not reported as UP while other monitors at its server are down.
+  test('logins that fail briefly alert nobody, and those that keep failing alert and stay down until "Test now"', async () => {
     const target = accountTarget('imap', 'unsteady', sites.hostname('accounts'), password)
     const settings = { kind: 'imap' as const, target, hard_confirm_s: 20 }
     const watched = await mailscout.watchService('imap-unsteady', sites.mailHost, settings)

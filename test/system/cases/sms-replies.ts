@@ -11,7 +11,7 @@ const soon = { withinMs: 20_000 }
 
 type Notification = { incident_id: string; address: string; delivery: string | null }
 
-test('Kannel reports the delivery of an alert, and passes on the reply', async (context) => {
+test('Kannel reports the delivery of an alert, and forwards the reply', async (context) => {
   const mailscout = await useMailscout()
   const { api, coordinator } = mailscout
   const restart = async (changes?: Record<string, string>) => {

@@ -1,4 +1,7 @@
-/** Relays with demands, and a server that asks a blocklist: no outage, unless it rejects every location. */
+/**
+ * Relays with requirements, and a server that uses a blocklist: not an outage, unless every location is
+ * rejected.
+ */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -9,7 +12,7 @@ import { relayPorts } from '../lab/postfix.ts'
 import { never } from '../lab/until.ts'
 
 const lab = useLab()
-/** One period and a test: by then the next slots have had their effect. */
+/** One interval plus one test, so that the next scheduled tests have been evaluated. */
 const calmMs = 30_000
 
 describe('strict mail systems', { concurrency: true }, () => {
@@ -19,13 +22,13 @@ describe('strict mail systems', { concurrency: true }, () => {
   })
   after(() => mailscout.unwatchAll())
 
-  test('a relay that demands TLS takes the answers', async () => {
+  test('a relay that requires TLS accepts the replies', async () => {
     const submit = { host: '127.0.0.1', port: relayPorts.demandsTls }
     const watched = await mailscout.watch('encrypted', { responder: { submit } })
     await watched.awaitUp()
   })
 
-  test('a relay that refuses the null sender is named, and takes the answers from an address of ours', async () => {
+  test('a relay that rejects the null sender is reported, and accepts replies from a configured sender', async () => {
     const user = 'enveloped'
     const submit = { host: '127.0.0.1', port: relayPorts.demandsSender }
     const watched = await mailscout.watch(user, { responder: { submit } })
@@ -59,7 +62,7 @@ describe('strict mail systems', { concurrency: true }, () => {
     await never('an SMS', () => watched.sms().length > 0, calmMs)
     assert.deepEqual([await watched.incidents(), lab.sms.received(operatorPhone)], [[], []])
 
-    // Later the last location is rejected too, in words that blame its address.
+    // Later the last location is rejected too, with a response that blames its address.
     lab.customer.refuse('554 5.7.1 Your address is on a blocklist', user)
     const [alert] = await watched.awaitSms(1, (await watched.monitor()).detection_bound_s * 1000)
     assert.match(alert?.text ?? '', /^DOWN listed .*all our locations are rejected/)

@@ -1,4 +1,6 @@
-/** Parts that die or lose one another. The cases run one after the other, because every monitor notices. */
+/**
+ * Processes that die or lose their connection. The cases run in sequence, because they affect every monitor.
+ */
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import type { Result } from '../lab/api.ts'
@@ -16,7 +18,7 @@ describe('survival', () => {
   })
   after(() => mailscout.unwatchAll())
 
-  test('a probe that is cut off from the coordinator goes on testing, and its results arrive later, all of them', async () => {
+  test('a probe that is cut off from the coordinator keeps testing, and all its results arrive later', async () => {
     const watched = await mailscout.watch('unheard')
     await watched.awaitUp()
     const cutMs = Date.now()
@@ -41,14 +43,14 @@ describe('survival', () => {
     await assertUndisturbed(watched)
   })
 
-  test('a probe that is killed while a mail is out recognises it after the restart, and tests no slot twice', async () => {
+  test('a probe that is killed with a message in flight recognizes the reply after the restart, and tests no slot twice', async () => {
     const user = 'orphaned'
     const watched = await mailscout.watch(user)
     await watched.awaitUp()
     const sinceMs = Date.now()
     const earlier = await watched.results()
     lab.customer.hold(user)
-    // The probe counts the mail as sent once it has heard so: a moment after the mail server has it.
+    // The probe counts the message as sent only on the server's reply, a moment after the server has it.
     const isOut = ({ sender, arrivedMs }: { sender: string; arrivedMs: number }) =>
       sender === returnAddress('us') && Date.now() - arrivedMs > 3_000
     await watched.until('a mail from us to be out', 60_000, async () =>
@@ -79,8 +81,8 @@ describe('survival', () => {
     const { detection_bound_s } = await watched.monitor()
     lab.customer.discard(user)
     await watched.awaitSms(1, detection_bound_s * 1000)
-    // If the coordinator dies before it has noted the gateway's answer, it sends once more, marked as a
-    // repeat. That is another case.
+    // If the coordinator dies before it has recorded the gateway's response, it resends the SMS as a repeat.
+    // That is a different case.
     await watched.until('the first page to be noted as accepted', 10_000, async () => {
       const [incident] = await watched.incidents()
       const [notification] = incident === undefined ? [] : await watched.pages(incident.id)
@@ -120,7 +122,7 @@ describe('survival', () => {
   })
 })
 
-/** How many mails the customer's mail system has thrown away for this user. */
+/** How many messages the customer's mail system has discarded for this user. */
 function discarded(user: string): number {
   return (
     lab.customer.log().split(`<${user}@customer.test>: Recipient address triggers DISCARD action`).length - 1

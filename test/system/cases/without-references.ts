@@ -1,6 +1,6 @@
 /**
- * An operator's first evening: no reference mail system answers, and the operator's phone is not set.
- * Whatever happens to the customers' mail, somebody must get an SMS.
+ * A fresh installation: no reference server replies, and the operator's phone is not set. Whatever happens to
+ * the customers' mail, somebody must get an SMS.
  */
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
@@ -10,10 +10,13 @@ import { never } from '../lab/until.ts'
 import type { MonitorOptions } from '../lab/watched.ts'
 
 const lab = useLab()
-/** How long after the bound the question is given up: a second timeout, and time for the answer. */
+/**
+ * How long after the maximum time to alert the confirmation is abandoned: a second timeout, plus time for the
+ * result.
+ */
 const givenUpMs = 60_000
 
-describe('without references, and without a phone of the operator', { concurrency: 3 }, () => {
+describe('without reference servers, and without an operator phone', { concurrency: 3 }, () => {
   let mailscout: Mailscout
   const restart = async (changes?: Record<string, string>) => {
     await mailscout.coordinator.stop()

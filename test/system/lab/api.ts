@@ -76,7 +76,7 @@ export class Api {
     this.#key = key
   }
 
-  /** Returns whatever the status is. Headers given here take precedence. */
+  /** Returns the response whatever its status. Headers given here take precedence. */
   call(path: string, call: HttpCall = {}): Promise<HttpAnswer> {
     return this.#client.call(path, {
       ...call,

@@ -1,4 +1,4 @@
-/** A story in a copy of this machine, where the responder is installed as its page says. */
+/** Runs a scenario in a copy of this machine, where the responder is installed as its guide says. */
 import { execFile } from 'node:child_process'
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -34,7 +34,7 @@ export class Box {
     mkdirSync(join(this.folder, 'partial'), { recursive: true })
   }
 
-  /** The story serves the downloads from its folder, on port 8080. */
+  /** The scenario serves the downloads from its folder, on port 8080. */
   async page(system: Parameters<typeof responderGuide>[0], address: string) {
     const downloads = join(this.folder, 'responder')
     const program = await buildResponder(join(downloads, programName))
@@ -48,7 +48,7 @@ export class Box {
       sha256: await hashOf(program),
       shSha256: await hashOf(shProgramPath),
     })
-    /** What a step says after these words. */
+    /** The rest of the step that contains this text. */
     const after = (text: string) => steps.find((step) => step.includes(text))?.split(text)[1] ?? 'false'
     return { install: install ?? 'false', after }
   }

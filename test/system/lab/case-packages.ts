@@ -7,7 +7,7 @@ import { winePackages } from './wine.ts'
 
 const systemd: Wanted = ['systemd', '/lib/systemd/systemd']
 
-/** By the name of the case's file. */
+/** Keyed by the case's file name. */
 export const casePackages: Readonly<Record<string, readonly Wanted[]>> = {
   'deliverability.ts': [
     ['nsd', '/usr/sbin/nsd'],

@@ -15,7 +15,7 @@ const listeners = [
 ]
 
 export class Runner {
-  /** Knows the passwords. */
+  /** Verifies the passwords. */
   readonly authdaemon: Program
   readonly #site: Site
   readonly #listeners: Program[]

@@ -1,11 +1,14 @@
-/** Cyrus IMAP and POP3, which take a password only over TLS and make a mailbox with the first mail or login. */
+/**
+ * Cyrus IMAP and POP3, which accept a password only over TLS and create a mailbox on the first message or
+ * login.
+ */
 import { awaitPort, mustRunInside, type Program, type Programs } from './processes.ts'
 import type { Site } from './site.ts'
 
 const userId = 904
 
 export class Cyrus {
-  /** Where it takes mail by LMTP. */
+  /** The socket on which it accepts mail by LMTP. */
   static readonly lmtpSocket = '/run/cyrus/lmtp'
   readonly #program: Program
   readonly #site: Site

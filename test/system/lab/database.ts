@@ -79,8 +79,8 @@ export class Database {
   }
 
   /**
-   * kill -9 of the server, like a crash. Returns once its children have noticed: it cannot start again
-   * before.
+   * Simulates a crash with kill -9. Returns once the server's children have exited, because it cannot restart
+   * earlier.
    */
   async kill(): Promise<void> {
     await this.#program.kill()

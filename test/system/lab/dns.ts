@@ -27,7 +27,7 @@ export class Dns {
   readonly #domains: MailDomain[] = []
   readonly #blocked: readonly Host[]
 
-  /** `blocked`: who stands on the block list. */
+  /** `blocked` lists who is on the block list. */
   constructor(programs: Programs, host: Host, directory: string, blocked: readonly Host[]) {
     this.#blocked = blocked
     this.#file = join(directory, 'dnsmasq.conf')
@@ -38,7 +38,7 @@ export class Dns {
     })
   }
 
-  /** Adds mail domains. The server restarts for this, so questions stay unanswered for some milliseconds. */
+  /** Adds mail domains. This restarts the server, so queries go unanswered for a few milliseconds. */
   async add(...domains: readonly MailDomain[]): Promise<void> {
     this.#domains.push(...domains)
     writeFileSync(this.#file, dnsmasqConfiguration(this.#domains, this.#blocked))

@@ -29,14 +29,14 @@ export class Dovecot {
     })
   }
 
-  /** Further settings, which take the place of those above, and of those that were given here before. */
+  /** Sets extra settings, which override the defaults above and replace any earlier extra settings. */
   async configure(settings: string): Promise<void> {
     writeFileSync(this.#file, this.#settings + settings)
     if (this.#program.alive)
       await mustRunInside(this.#mailHost.host, ['/usr/sbin/dovecot', '-c', this.#file, 'reload'])
   }
 
-  /** Gives a user of the mail host a password, instead of any before. */
+  /** Sets or replaces the password of a user of the mail host. */
   setPassword(user: string, password: string): void {
     const lines = readFileSync(this.#passwords, 'utf8').split('\n')
     const others = lines.filter((line) => line !== '' && !line.startsWith(`${user}:`))

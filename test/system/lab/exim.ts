@@ -1,4 +1,7 @@
-/** Exim, set up like Debian's, but with one file: mail for the site's users, and a login that knows only LOGIN. */
+/**
+ * Exim, set up like Debian's but in one file. It accepts mail for the site's users, and only the LOGIN
+ * mechanism.
+ */
 import { awaitPort, type Program, type Programs } from './processes.ts'
 import type { Site } from './site.ts'
 

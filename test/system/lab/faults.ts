@@ -1,11 +1,11 @@
-/** Network faults: packets that the router drops silently. Each call returns how to undo it. */
+/** Network faults: packets that the router drops silently. Each call returns a function that undoes it. */
 import { execFileSync } from 'node:child_process'
 
 export type Undo = () => void
 type Rules = readonly string[]
 type Addressed = { address: string }
 
-/** Each change rewrites the whole chain in one transaction, so that no packet meets half a fault. */
+/** Each change rewrites the whole chain in one transaction, so that no packet sees a partly applied fault. */
 export class Faults {
   readonly #namespace: string
   readonly #active = new Set<Rules>()
@@ -17,7 +17,7 @@ export class Faults {
     )
   }
 
-  /** Nobody reaches this port any longer, and existing connections fall silent too. */
+  /** Drops all traffic to this port, including that of existing connections. */
   dropPort(host: Addressed, port: number): Undo {
     return this.#add([`ip daddr ${host.address} meta l4proto { tcp, udp } th dport ${port} drop`])
   }
@@ -28,8 +28,8 @@ export class Faults {
   }
 
   /**
-   * Longer packets from this port are lost, as behind a tunnel that is narrower than it says. A mail server
-   * that can send 60 bytes takes connections and never greets; with 500 bytes it greets and hangs in TLS.
+   * Drops longer packets from this port, as behind a tunnel with an MTU black hole. A mail server that can
+   * send 60 bytes accepts connections and never greets; with 500 bytes it greets and hangs in TLS.
    */
   dropLonger(bytes: number, host: Addressed, port: number): Undo {
     return this.#add([`ip saddr ${host.address} tcp sport ${port} ip length > ${bytes} drop`])

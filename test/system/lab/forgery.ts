@@ -1,5 +1,6 @@
 /**
- * Mails as an attacker would make them: with the product's own code, and with whatever keys the attacker has.
+ * Messages as an attacker would make them: with the product's own code, and with whatever keys the attacker
+ * has.
  */
 import { buildReturnedMail } from '../../../common/mail/returned-mail.ts'
 import { buildTestMail } from '../../../common/mail/test-mail.ts'
@@ -16,7 +17,7 @@ import { createKeyPair, type KeyPair } from '../../../common/wire/keys.ts'
 export type ForgedTestMail = {
   /** Signs the certificate of the forger's probe. */
   root: KeyPair
-  /** Where the answer is to go. */
+  /** The address that the reply should go to. */
   from: string
   to: string
   /** The recipient that the token is made for; default: `to`. */
@@ -28,7 +29,7 @@ export type ForgedTestMail = {
 
 export type Forged = { tid: string; token: string; raw: string }
 
-/** A test mail of a probe that the forger has invented. */
+/** A test message from a probe that the forger has invented. */
 export function forgeTestMail(forged: ForgedTestMail): Forged {
   const { root, from, to } = forged
   const nowS = Math.floor((forged.atMs ?? Date.now()) / 1000)
@@ -56,7 +57,9 @@ export function forgeTestMail(forged: ForgedTestMail): Forged {
   return { tid, token, raw: buildTestMail({ token, from, to, messageId: mid, dateMs: nowS * 1000, tid }) }
 }
 
-/** The answer that a responder would give to that test. Only the forger's root key vouches for its token. */
+/**
+ * The reply that a responder would give to that test. Its token is valid only under the forger's root key.
+ */
 export function forgeReturnedMail({
   root,
   from,

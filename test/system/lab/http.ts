@@ -40,8 +40,8 @@ export class HttpClient {
   }
 
   /**
-   * A body that is not a string is sent as JSON. Rejects if the server is away, or silent for `timeoutMs` (10
-   * s).
+   * A body that is not a string is sent as JSON. Rejects if the server is down, or does not respond for
+   * `timeoutMs` (10 s).
    */
   call(
     path: string,

@@ -63,8 +63,8 @@ export function apt(args: readonly string[], cwd = '/'): { status: number | null
 }
 
 /**
- * Debian asks /usr/sbin/policy-rc.d before it starts a package's daemon. If a container image brings one, it
- * stays.
+ * Debian asks /usr/sbin/policy-rc.d before it starts a package's daemon. An existing one, as in container
+ * images, is kept.
  */
 function withoutStartingDaemons(act: () => void): void {
   const ours = !existsSync(policy)

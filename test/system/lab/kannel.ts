@@ -52,7 +52,7 @@ export class Kannel {
     this.#boxes = ['bearerbox', 'smsbox'].map((box) => prepare(box, [`/usr/sbin/${box}`, '-v', '0', file]))
   }
 
-  /** `replyUrl`: where it passes on the SMS that phones send. */
+  /** `replyUrl`: where Kannel forwards incoming SMS. */
   async start(replyUrl?: string): Promise<void> {
     this.#configure(replyUrl)
     const [bearerbox, smsbox] = this.#boxes

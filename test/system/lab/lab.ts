@@ -45,11 +45,11 @@ export class Lab {
   readonly dns: Dns
   readonly database: Database
   readonly sms: SmsGateway
-  /** customer.test; runs. */
+  /** customer.test, which is started with the lab. */
   readonly customer: MailHost
   /** reference.test; prepared but not started, so port 25 is free for another server. */
   readonly reference: MailHost
-  /** ap.probe.test; runs, with the user `rt` and Dovecot. */
+  /** ap.probe.test, which is started with the lab and has the user `rt` and Dovecot. */
   readonly returns: MailHost
   readonly dovecot: Dovecot
   /** How to read `returns`: user, password, and the name in the certificate. */
@@ -100,8 +100,8 @@ export class Lab {
   }
 
   /**
-   * Adds a customer, NAME.test, with its own host and a running Postfix, for faults that others must not
-   * notice.
+   * Adds a customer, NAME.test, with its own host and a running Postfix, for faults that must not affect
+   * others.
    */
   async addCustomer(name: string): Promise<MailHost> {
     this.network.addHost({ name })

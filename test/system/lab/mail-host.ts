@@ -107,7 +107,7 @@ export class MailHost {
 
   /** Like `systemctl stop postfix`: connections are refused from now on. */
   async stop(): Promise<void> {
-    // By Postfix's own command, because the program that was started is a shell around the master process.
+    // Use Postfix's own command, because the started program is a shell around the master process.
     await mustRunInside(this.host, ['postfix', 'stop'])
     await until(`${this.hostname} to be free of Postfix`, async () => !(await isListening(this.host, 25)), {
       withinMs: 5_000,
@@ -166,7 +166,7 @@ export class MailHost {
     return file
   }
 
-  /** The mails in the user's Maildir, oldest first. */
+  /** The messages in the user's Maildir, oldest first. */
   mails(user: string): string[] {
     const files = ['new', 'cur'].flatMap((folder) => {
       const path = join(this.home(user), 'Maildir', folder)
@@ -185,7 +185,7 @@ export class MailHost {
     this.#answer(reply, user)
   }
 
-  /** Mail for this user is refused where the sending server stands on the lab's block list. */
+  /** Mail for this user is rejected if the sending server is on the lab's block list. */
   refuseBlocked(user: string): void {
     this.#answer(`reject_rbl_client ${blockList}`, user)
   }
@@ -214,7 +214,7 @@ export class MailHost {
     await this.flush()
   }
 
-  /** The held mail for this user. A mail that has only just arrived may still be missing. */
+  /** The held messages for this user. One that has only just arrived may still be missing. */
   async held(user: string): Promise<QueuedMail[]> {
     const address = `${user}@${this.domain}`
     const isTheirs = ({ recipients }: QueuedMail) =>
@@ -263,7 +263,9 @@ function readQueueLine(line: string): QueuedMail {
   }
 }
 
-/** The machine's system users, without its people, whose names could clash with those of the lab. */
+/**
+ * The machine's system users. Its regular users are omitted, because their names could clash with the lab's.
+ */
 function systemUsers(): string {
   const lines = readFileSync('/etc/passwd', 'utf8').split('\n')
   const kept = lines.filter((line) => Number(line.split(':')[2]) < 1000 || line.startsWith('nobody:'))

@@ -1,4 +1,6 @@
-/** A mail domain as its users know it: MX, submission on port 587 and IMAP on 993, with full addresses as logins. */
+/**
+ * A typical hosted mail domain: MX, submission on port 587 and IMAP on 993, with full addresses as logins.
+ */
 import { join } from 'node:path'
 import { Dovecot } from './dovecot.ts'
 import type { Lab } from './lab.ts'

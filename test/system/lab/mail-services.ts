@@ -1,7 +1,6 @@
 /**
- * Submission, IMAP and POP3 of one mail host, with STARTTLS, at an address and name for each trouble that they
- * can have. Postfix and Dovecot are real, and so are the troubles: they lie in their settings, or in the
- * network before them.
+ * Submission, IMAP and POP3 on one mail host, with STARTTLS, and a separate address and name for each kind of
+ * failure. Postfix and Dovecot are real, and the failures are caused by their settings or by the network.
  */
 import { readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -11,8 +10,8 @@ import type { MailHost } from './mail-host.ts'
 import { awaitPort, mustRunInside } from './processes.ts'
 
 /**
- * `cut`: for one region alone · `tarpit`: greets late, from the beginning · `accounts`: well, but its
- * mailboxes are not · `neighbour`: always well, and for who looks at it another mail system.
+ * `cut`: unreachable from one region · `tarpit`: always greets late · `accounts`: healthy, but its mailboxes
+ * are not · `neighbour`: always healthy, and counts as another mail system.
  */
 export const troubles = [
   'stopped',
@@ -31,18 +30,18 @@ export type Service = keyof typeof ports
 export const services = Object.keys(ports) as Service[]
 
 /**
- * `locked`: the password is changed · `full`: of mail · `late`: lets people wait at the login, always ·
+ * `locked`: the password is changed · `full`: the mailbox is full · `late`: logins are always delayed ·
  * `unsteady`: a case changes its password.
  */
 const accounts = ['locked', 'full', 'late', 'unsteady'] as const
 export type Account = (typeof accounts)[number]
 export const password = 'ask-how-you-are'
 export const changedPassword = 'ask-me-something-else'
-/** So many mails, of so many bytes, are in the mailbox that is full. */
+/** The number and size of the messages in the full mailbox. */
 const [mails, mailBytes] = [4, 25_000]
 
 type Site = { address: string; hostname: string; certificateFile: string }
-/** What the site of a trouble lacks while it has it. */
+/** What is wrong with a site during its failure. */
 type Fault = { certificateFile?: string; withoutTls?: true; stopped?: true }
 
 export class MailServices {
@@ -63,7 +62,7 @@ export class MailServices {
     >
   }
 
-  /** All are well, but the tarpit holds back each greeting for `holdMs`, and the late account each login. */
+  /** All start healthy, but the tarpit delays each greeting by `holdMs`, and the late account each login. */
   static async start(lab: Lab, holdMs: number): Promise<MailServices> {
     const mailHost = await lab.addCustomer('services')
     const sites = troubles.map((name, at): Site => {
@@ -93,7 +92,7 @@ export class MailServices {
       },
     )
     const login = ['smtpd_sasl_type=dovecot', `smtpd_sasl_path=${started.#directory}/run/auth-for-postfix`]
-    // While Dovecot reads its settings anew, Postfix finds nobody to ask for logins, and would pause for a minute.
+    // While Dovecot reloads its settings, Postfix cannot verify logins, and would pause for a minute.
     const patience = ['service_throttle_time=1s']
     await mustRunInside(mailHost.host, ['postconf', ...login, ...patience, 'smtpd_sasl_auth_enable=yes'])
     await started.#configure({})
@@ -106,7 +105,7 @@ export class MailServices {
     return this.#sites[trouble].hostname
   }
 
-  /** Every trouble begins. */
+  /** Starts every failure. */
   async fall(): Promise<void> {
     const { authority, network } = this.#lab
     const { expired, hanging, cut } = this.#sites
@@ -133,7 +132,7 @@ export class MailServices {
     this.#dovecot.setPassword(user, text)
   }
 
-  /** Every trouble ends. The changed password stays. */
+  /** Ends every failure. The changed password stays. */
   async recover(): Promise<void> {
     this.#lab.network.faults.heal()
     this.mailHost.accept('full')
@@ -152,7 +151,7 @@ export class MailServices {
     ])
   }
 
-  /** The program that Dovecot runs between a login and its answer. */
+  /** The program that Dovecot runs between a login and its response. */
   get #afterLogin(): string {
     return join(this.#directory, 'after-login.sh')
   }
@@ -171,7 +170,7 @@ export class MailServices {
     await mustRunInside(host, ['postfix', 'reload'])
   }
 
-  /** Between the tarpit's name and its servers. */
+  /** Starts a delaying relay between the tarpit's address and the real servers. */
   async #startTarpit(port: number, holdMs: number): Promise<void> {
     const { host } = this.mailHost
     const script = join(import.meta.dirname, 'inside/relay.ts')
@@ -184,7 +183,7 @@ export class MailServices {
 
 function dovecotSettings(sites: readonly (Site & Fault)[], afterLogin: string): string {
   const listening = sites.filter(({ stopped }) => !stopped).map(({ address }) => address)
-  // One process for many connections: many monitors ask at once.
+  // One process for many connections, because many monitors connect at once.
   const listener = (service: 'imap' | 'pop3') => `service ${service}-login {
   service_count = 0
   inet_listener ${service} {

@@ -1,4 +1,4 @@
-/** Sends single mails from any host of the lab, and reads mailboxes. */
+/** Sends single messages from any host of the lab, and reads mailboxes. */
 import { join } from 'node:path'
 import { mustRunInside, type Place } from './processes.ts'
 
@@ -24,7 +24,7 @@ export async function sendMail(from: Place, order: MailOrder): Promise<Delivery>
   ) as Delivery
 }
 
-/** A small plain mail with this subject. */
+/** A small plain message with this subject. */
 export function plainMail(from: string, to: string, subject: string): string {
   const headers = [`From: ${from}`, `To: ${to}`, `Subject: ${subject}`, `Date: ${new Date().toUTCString()}`]
   return [...headers, `Message-ID: <${crypto.randomUUID()}@lab.test>`, '', 'Hello from the lab.', ''].join(
@@ -32,7 +32,7 @@ export function plainMail(from: string, to: string, subject: string): string {
   )
 }
 
-/** The raw mails in a mailbox, which that host reads over IMAPS. */
+/** The raw messages in a mailbox, which that host reads over IMAPS. */
 export async function readMailbox(
   from: Place,
   mailbox: { host: string; user: string; password: string; authorityFile: string },

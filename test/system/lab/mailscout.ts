@@ -22,7 +22,7 @@ export const regions = ['eu', 'us', 'ap'] as const
 export type Region = (typeof regions)[number]
 export const returnAddress = (region: Region): string => `rt@${region}.probe.test`
 
-/** The operator, who is paged when nobody can decide. No case may make this phone ring. */
+/** The operator is alerted when a monitor cannot be evaluated. No case may cause an SMS to this phone. */
 export const operatorPhone = '+61400000999'
 /** Somebody else's mail domain, whose server accepts and keeps everything. */
 export const attackerDomain = 'attacker.test'
@@ -50,7 +50,7 @@ const timing = {
   open_period_s: 8,
 }
 
-/** A service answers at once. From a distant region each question takes a fifth of a second. */
+/** A service responds at once. From a distant region, each command takes 200 ms. */
 const serviceTiming = {
   period_s: 15,
   timeout_s: 12,
@@ -70,7 +70,7 @@ type Parts = {
   api: Api
   /** For WebSocket clients outside the lab's network: `ws+unix:`, then this path, then `:/probe`. */
   socketPath: string
-  /** Separate mail systems, for faults that other monitors must not notice. */
+  /** Separate mail systems, for faults that must not affect other monitors. */
   customers: Readonly<Record<'stopped' | 'dropped' | 'partial' | 'routed' | 'silent' | 'hanging', MailHost>>
   attacker: Sink
   /** The responder of the reference mail system. */
@@ -92,7 +92,7 @@ export class Mailscout {
   }
 
   static async start(lab: Lab): Promise<Mailscout> {
-    // Each of these restarts the DNS, so all come before the first test mail.
+    // Each of these restarts the DNS, so all come before the first test message.
     const stopped = await lab.addCustomer('stopped')
     const dropped = await lab.addCustomer('dropped')
     const partial = await lab.addCustomer('partial')
@@ -106,7 +106,7 @@ export class Mailscout {
     })
     const silent = await lab.addCustomer('silent')
     const hanging = await lab.addCustomer('hanging')
-    // Their first mail server is another address of the same Postfix, for faults of that one alone.
+    // Their first mail server is another address of the same Postfix, so that it can fail on its own.
     const firstServers = [silent, hanging].map(({ domain, host }) => ({
       domain,
       exchanger: `mx1.${domain}`,
@@ -175,7 +175,7 @@ export class Mailscout {
   async watch(user: string, options: MonitorOptions = {}): Promise<Watched> {
     const on = options.on ?? this.parts.lab.customer
     const address = on.addUser(user)
-    // Before the monitor, which sends its first mail at once.
+    // Before creating the monitor, which sends its first message at once.
     if (options.forward !== 'none') this.#installResponder(user, on, options)
     const settings = { kind: 'roundtrip', target: { address }, ...timing, ...options.settings }
     return await this.#monitor(user, { on, address }, settings, options.escalation)
@@ -205,7 +205,7 @@ export class Mailscout {
     return watched
   }
 
-  /** Deletes the monitor of a case that has ended, so that its mail burdens no other case. */
+  /** Deletes the monitor of a finished case, so that its messages add no load to other cases. */
   async unwatch(watched: Watched): Promise<void> {
     if (this.#watched.delete(watched)) await this.api.delete(`/v1/monitors/${watched.id}`)
   }
@@ -309,8 +309,8 @@ async function startProbe(lab: Lab, api: Api, region: Region): Promise<Program> 
 }
 
 /**
- * Whom responders trust, and where answers may go. The API says so only for a monitor, so one is created for
- * this and removed again.
+ * The root keys that responders trust, and the allowed return domains. The API returns them only for a
+ * monitor, so a temporary one is created.
  */
 export async function fetchResponderConfig(api: Api, customer_id: string): Promise<ResponderConfig> {
   const body = {

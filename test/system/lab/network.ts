@@ -16,7 +16,7 @@ import type { Programs } from './processes.ts'
 export type Host = {
   name: string
   address: string
-  /** Also this host, for a mail server that is to fail alone. */
+  /** A second address of this host, for a mail server that must fail on its own. */
   otherAddress: string
   /** Every packet from and to this host is delayed this long, each way. */
   delayMs: number
@@ -58,7 +58,7 @@ export class Network {
     return `${this.prefix}net`
   }
 
-  /** Delays are fixed when the lab starts; a host added later is near. */
+  /** Delays are fixed when the lab starts, so a host added later has none. */
   async startDelays(programs: Programs): Promise<void> {
     const far = [...this.#hosts.values()].filter((host) => host.delayMs > 0)
     const delay = programs.start({
@@ -110,7 +110,7 @@ export class Network {
     return host
   }
 
-  /** Gives a host one more address, and returns it. `last`: its last number, from 4 on. */
+  /** Adds an address to a host, and returns it. `last` is its last octet, 4 or higher. */
   addAddress(host: Host, last: number): string {
     const address = host.address.replace(/\d+$/, String(last))
     ip(host.namespace, [`address add ${address}/24 dev eth0`])
@@ -160,7 +160,7 @@ export function killAllIn(namespace: string): number {
     try {
       process.kill(pid, 'SIGKILL')
     } catch {
-      // It has ended by itself in the meantime.
+      // The process has already exited.
     }
   }
   return pids.length

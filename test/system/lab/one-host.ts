@@ -66,7 +66,7 @@ export async function startOneHostWorld(lab: Lab, programs: { chromium: string; 
     topicUrl: `http://${push.domain}/${topic}`,
     pushAddress: push.host.address,
     responder: join(folder, 'prefix/lib/node_modules/mailscout/dist/lib/dist/mailscout-responder.cjs'),
-    /** Runs a shell command with the installed package. The settings added here only stand in for the world. */
+    /** Runs a shell command with the installed package. The settings added here only adapt it to the lab. */
     run(host: Host, command: string): Program {
       const program = lab.programs.start({
         name: `mailscout-${host.name}`,

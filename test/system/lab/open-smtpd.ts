@@ -1,6 +1,6 @@
 /**
- * OpenSMTPD, which gives mail for the site's users to an IMAP server over LMTP. The one of Debian 12 offers
- * STARTTLS, but fails each handshake with its OpenSSL 3. So it can take no login.
+ * OpenSMTPD, which delivers mail for the site's users to an IMAP server over LMTP. Debian 12's build offers
+ * STARTTLS but fails every handshake with OpenSSL 3, so it cannot accept logins.
  */
 import { awaitPort, type Program, type Programs } from './processes.ts'
 import type { Site } from './site.ts'

@@ -14,7 +14,7 @@ import { OpenSmtpd } from './open-smtpd.ts'
 import { Site } from './site.ts'
 import { unpack } from './unpack.ts'
 
-/** With the libraries that no package of the lab brings. */
+/** Includes the libraries that none of the lab's packages installs. */
 const packages = [
   ...['exim4-daemon-light', 'libgnutls-dane0', 'libidn12', 'libunbound8'],
   ...['opensmtpd', 'libevent-2.1-7'],
@@ -25,7 +25,7 @@ const packages = [
   ...['courier-authdaemon', 'courier-authlib', 'libltdl7'],
 ]
 
-/** `imap` and `pop3` get test mails, which are read that way. */
+/** `imap` and `pop3` get test messages, which are read with that protocol. */
 const users = ['scout', 'imap', 'pop3'] as const
 const firstUserId = 47_001
 /** With characters that IMAP has to quote. */

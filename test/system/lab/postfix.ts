@@ -10,7 +10,7 @@ export type PostfixSettings = {
   directory: string
   /** PEM with key and certificate. */
   certificateFile: string
-  /** A command that answers Postfix's policy questions over its standard input and output. */
+  /** A command that answers Postfix's policy queries over its standard input and output. */
   answerCommand: string
 }
 
@@ -51,8 +51,8 @@ smtp_connect_timeout = 10s
 }
 
 /**
- * Ports on which each of these Postfixes is a relay for its own host, with a demand that relays may have: TLS,
- * or a sender that is not `<>`.
+ * Ports on which each Postfix acts as a relay for its own host, with a requirement that relays may have: TLS,
+ * or a sender other than `<>`.
  */
 export const relayPorts = { demandsTls: 2501, demandsSender: 2502 }
 const relay = 'smtpd -o smtpd_recipient_restrictions=permit_mynetworks,reject'

@@ -1,4 +1,4 @@
-/** The probe link, used by hand: one frame out, one frame in. */
+/** A low-level client for the probe link that sends and receives single frames. */
 import { WebSocket } from 'ws'
 import { writeFrame } from '../../../common/wire/frames.ts'
 import { until } from './until.ts'
@@ -48,7 +48,7 @@ export class ProbeLink {
     )
   }
 
-  /** What an error frame says is wrong. */
+  /** The problem that an error frame reports. */
   async refusal(): Promise<string> {
     return (await this.take<{ type: string; code: string }>('error')).code
   }

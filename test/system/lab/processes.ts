@@ -58,8 +58,7 @@ export class Program {
       ...(this.spec.cwd === undefined ? {} : { cwd: this.spec.cwd }),
     })
     closeSync(log)
-    // The test runner waits until nothing is left to wait for, and the lab's servers must not keep it
-    // waiting.
+    // The test runner exits only when the event loop is empty, so the lab's servers must not keep it alive.
     child.unref()
     this.#child = child
     this.#exited = new Promise((resolve) => {
@@ -115,7 +114,7 @@ export class Program {
     await this.#ended(5_000)
   }
 
-  /** SIGSTOP and SIGCONT: the program is there, but does not answer. */
+  /** SIGSTOP and SIGCONT: the process exists, but does not respond. */
   freeze(): void {
     this.#signal('SIGSTOP')
   }

@@ -1,5 +1,5 @@
 /**
- * Postfix's smtp-sink on port 25 of a host without Postfix: it accepts everything and keeps each mail in a
+ * Postfix's smtp-sink on port 25 of a host without Postfix: it accepts everything and saves each message in a
  * file.
  */
 import { chmodSync, mkdirSync, readdirSync, readFileSync } from 'node:fs'
@@ -34,7 +34,7 @@ export class Sink {
     await this.#program.kill()
   }
 
-  /** Each mail, with the envelope in smtp-sink's headers X-Mail-Args and X-Rcpt-Args. */
+  /** Each message, with the envelope in smtp-sink's headers X-Mail-Args and X-Rcpt-Args. */
   mails(): string[] {
     return readdirSync(this.#directory).map((file) => readFileSync(join(this.#directory, file), 'utf8'))
   }

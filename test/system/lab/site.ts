@@ -1,6 +1,6 @@
 /**
- * A host for unpacked programs: they see their packages laid over the machine's files, and an /etc, /run and
- * /var of their own, with users that nobody else knows.
+ * A host for unpacked programs. They see their packages overlaid on the machine's files, and a private /etc,
+ * /run and /var with their own users.
  */
 import { chownSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -39,7 +39,7 @@ export class Site {
     this.#write(name, text, userId, 0o644)
   }
 
-  /** Writes key and certificate into one file, which only this user may read: servers insist on that. */
+  /** Writes key and certificate into one file that only this user can read, as the servers require. */
   writeCertificate(name: string, userId: number): void {
     this.#write(name, readFileSync(this.#plan.certificateFile, 'utf8'), userId, 0o600)
   }
@@ -52,12 +52,12 @@ export class Site {
   /** Adds a system user, who can log in if there is a hash of a password. */
   addUser(name: string, id: number, hash = '*'): void {
     this.makeFolder(`home/${name}`, id)
-    // Before the machine's own, which may have another user of that name.
+    // Prepend, because the machine may have another user with that name.
     this.#prepend('etc/passwd', `${name}:${hash}:${id}:${id}::${this.#path(`home/${name}`)}:/bin/sh\n`)
     this.#prepend('etc/group', `${name}:x:${id}:\n`)
   }
 
-  /** A command for the host that sees all this. */
+  /** Wraps a command so that it runs with this site's view of the files. */
   command(...command: readonly string[]): string[] {
     const script = join(import.meta.dirname, 'inside/unpacked.sh')
     return ['/bin/sh', '-e', script, this.#plan.directory, this.#plan.packages, ...command]

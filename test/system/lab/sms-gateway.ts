@@ -18,7 +18,7 @@ export type SmsRequest = {
   to: string
   text: string
   behaviour: Behaviour
-  /** Whether a phone would have rung. */
+  /** Whether the SMS would have reached the phone. */
   sent: boolean
 }
 

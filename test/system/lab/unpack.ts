@@ -1,6 +1,6 @@
 /**
- * Unpacks Debian packages that cannot be installed beside those of the lab, as two mail servers cannot. The
- * machine keeps nothing of them.
+ * Unpacks Debian packages that conflict with the lab's, such as a second mail server, without installing
+ * them.
  */
 import { execFileSync } from 'node:child_process'
 import { globSync, mkdirSync } from 'node:fs'

@@ -61,7 +61,7 @@ export class Watched {
     this.phones = phones
   }
 
-  /** What the responder logged about each mail with a token, oldest first. */
+  /** What the responder logged about each message with a token, oldest first. */
   journal(): {
     msg: string
     tid?: string
@@ -102,7 +102,7 @@ export class Watched {
     return this.#sms.received(this.phones[step] ?? 'no such phone')
   }
 
-  /** Waits until every vantage has seen mail come back, so that whatever follows is a change. */
+  /** Waits until every location has received a reply, so that any later failure is a change. */
   async awaitUp(withinMs = upWithinMs): Promise<void> {
     await this.until('mail to return from every region', withinMs, async () => {
       const { decision, verdicts } = await this.monitor()

@@ -19,7 +19,7 @@ import { Unbound } from './unbound.ts'
 
 export const exchanger = 'mail.hosting.test'
 
-/** Postfix transports. `footer` sends from the usual address, and the other two from one of their own. */
+/** Postfix transports. `footer` sends from the usual address; `second` and `third` each have their own. */
 type Transport = 'smtp' | 'footer' | 'second' | 'third'
 
 export type DomainSetup = {
@@ -90,7 +90,8 @@ export class Hosting {
 
   async start(domains: Domains): Promise<void> {
     const { smtp, second, third } = this.#addresses
-    // After the milter has signed. The reply's stamp stays whole, so that the round trip passes.
+    // Applied after the milter has signed. The reply's timestamp block stays intact, so that the round trip
+    // passes.
     const footer = 'smtp_body_checks=regexp:{{/BEGIN.*STAMP/ PREPEND This message is confidential.}}'
     const transports = {
       footer: `-o {${footer}} -o smtp_bind_address=${smtp}`,

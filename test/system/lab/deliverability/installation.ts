@@ -1,6 +1,6 @@
 /**
- * A second installation of Mailscout, with two probes. The shared one cannot serve here: its probes use the
- * lab's DNS, and its other cases must not meet blocklists.
+ * A second installation of Mailscout, with two probes. The shared one is unsuitable: its probes use the lab's
+ * DNS, and its other cases must not be affected by blocklists.
  */
 import { randomBytes } from 'node:crypto'
 import { join, resolve } from 'node:path'

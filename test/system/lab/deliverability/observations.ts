@@ -1,4 +1,4 @@
-/** Has domains checked at once, and waits until the API shows what the locations have observed. */
+/** Triggers domain checks, and waits until the API shows what the locations have observed. */
 import { until } from '../until.ts'
 import type { Installation } from './installation.ts'
 
@@ -32,7 +32,9 @@ export class Observations {
     return await api.get(`/v1/domains/${this.#ids.get(domain)}`)
   }
 
-  /** Until every location finds all that is set up good, including the key in use and this blocklist. */
+  /**
+   * Waits until every location finds everything configured good, including the key in use and this blocklist.
+   */
   async awaitGood(domains: readonly string[], blocklist: string): Promise<void> {
     await this.#await(domains, ({ checks, monitors }) => {
       const ofMessages = monitors.flatMap((monitor) => monitor.checks)
@@ -54,7 +56,10 @@ export class Observations {
     })
   }
 
-  /** Until every location has checked the records anew. `mailAt`: by domain, those that also get a message. */
+  /**
+   * Waits until every location has checked the records again. `mailAt` lists by domain the locations that
+   * must also check a message.
+   */
   async awaitRound(mailAt: ReadonlyMap<string, readonly string[]>): Promise<void> {
     const sinceMs = Date.now()
     const missing = (what: string, [check]: readonly Check[], regions: readonly string[]) => {
@@ -81,7 +86,7 @@ export class Observations {
       const lacks = await Promise.all(waiting.map(async (name) => lacking(await this.view(name), name)))
       const report = waiting.flatMap((name, at) => lacks[at]?.map((lack) => `${name}: ${lack}`) ?? [])
       waiting = waiting.filter((_, at) => lacks[at]?.length !== 0)
-      // `until` goes on after an error, and shows the last one if the time runs out.
+      // `until` continues after an error, and shows the last one if the time runs out.
       if (report.length > 0) throw new Error(report.join('\n'))
       return true
     }

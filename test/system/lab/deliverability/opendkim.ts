@@ -1,4 +1,4 @@
-/** OpenDKIM: a milter that signs what its own host sends, and a judge of other signatures. */
+/** OpenDKIM: a milter that signs its host's outgoing mail, and a verifier for other signatures. */
 import { generateKeyPairSync } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -14,7 +14,7 @@ export class OpenDkim {
   readonly #host: Host
   readonly #directory: string
   readonly #program: Program
-  /** By selector. All domains share them, because making a key takes long. */
+  /** Keyed by selector. All domains share the keys, because generating one is slow. */
   readonly #publicKeys = new Map<string, string>()
 
   constructor(programs: Programs, host: Host, directory: string, selectors: readonly string[]) {
@@ -33,12 +33,14 @@ export class OpenDkim {
     this.#program = programs.prepare({ name: 'opendkim', at: host, command })
   }
 
-  /** For the zone of a domain that signs with this selector. */
+  /** The DNS record for a domain that signs with this selector. */
   record(selector: string): string {
     return txt(`${selector}._domainkey`, `v=DKIM1; k=rsa; p=${this.#publicKeys.get(selector)}`)
   }
 
-  /** `selectors`: by domain. A running OpenDKIM reads them in the background, and defers no mail for it. */
+  /**
+   * `selectors` is keyed by domain. A running OpenDKIM reloads them in the background without deferring mail.
+   */
   async signWith(selectors: ReadonlyMap<string, string>): Promise<void> {
     const keys = [...this.#publicKeys.keys()].map(
       (name) => `${name} %:${name}:${this.#directory}/${name}.pem`,
@@ -51,8 +53,8 @@ export class OpenDkim {
   }
 
   /**
-   * What OpenDKIM says about a message, with the key from DNS. Not in the milter, which crashes when two
-   * threads read the resolver's configuration at once.
+   * OpenDKIM's verdict on a message, with the key from DNS. The milter is not used for this, because it
+   * crashes when two threads read the resolver's configuration at once.
    */
   async verify(message: string): Promise<string> {
     const [file, configuration] = [join(this.#directory, 'message'), join(this.#directory, 'verify.conf')]

@@ -61,7 +61,7 @@ export class SignedZones {
       `@ SOA ns.test. admin.test. ${this.#serial} 60 60 3600 0`,
       '@ NS ns.test.',
     ]
-    // On each line, because ldns reads "$TTL 0" as no default.
+    // The TTL is on each line, because ldns treats "$TTL 0" as no default.
     const lines = [...start, ...zone.records, ...more].map((line) =>
       line.replace(/^([^$\s]+)\s+(IN\s+)?/, '$1 0 '),
     )

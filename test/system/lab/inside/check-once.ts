@@ -1,6 +1,6 @@
 /**
- * Checks services one after the other as a probe does, and prints the results. Argument: the orders as JSON.
- * It runs within a host of the lab.
+ * Runs on a lab host: checks services in sequence as a probe does, and prints the results. Argument: the
+ * checks as JSON.
  */
 import type { Credentials } from '../../../../common/dialogue/credentials.ts'
 import { systemRuntime as runtime, sleep } from '../../../../common/runtime.ts'
@@ -8,7 +8,7 @@ import { checkTarget, createAddressPolicy } from '../../../../common/smtp/addres
 import { createResolver } from '../../../../common/smtp/mx.ts'
 import { checkService, type Service } from '../../../../probe/checks/service.ts'
 
-/** `stayMs`: how long the process lives on after the check, as a probe would. */
+/** `stayMs`: how long the process keeps running after the check, as a probe would. */
 export type CheckOrder = Service & { login?: Credentials; deadlineMs?: number; stayMs?: number }
 
 const policy = createAddressPolicy(['10.77.0.0/16'])

@@ -1,6 +1,6 @@
 /**
- * Reads a mailbox over IMAPS, verifying the server's certificate (NODE_EXTRA_CA_CERTS).
- * Arguments: host, user, password. Prints the raw mails as an array of JSON.
+ * Reads a mailbox over IMAPS, verifying the server's certificate (NODE_EXTRA_CA_CERTS), and prints the raw
+ * messages as a JSON array. Arguments: host, user, password.
  */
 import { ImapFlow } from 'imapflow'
 

@@ -1,7 +1,4 @@
-/**
- * An operator's SMS centre that refuses everybody: it answers each SMPP request with this status. Arguments:
- * port, status.
- */
+/** A carrier's SMS centre that rejects every SMPP request with the given status. Arguments: port, status. */
 import { createServer } from 'node:net'
 
 const [port, status] = process.argv.slice(2).map(Number) as [number, number]
