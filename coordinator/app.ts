@@ -44,7 +44,7 @@ import { startEmbeddedPostgres } from './store/embedded/embedded.ts'
 import { startWorkerPools } from './worker-pool/start.ts'
 
 export type RunningCoordinator = {
-  /** Finishes what is under way and closes everything. */
+  /** Finishes work in progress and closes everything. */
   stop: Stop
   /** The token of a sign-in link; null if none was made. */
   signInToken: string | null
@@ -55,16 +55,16 @@ export type CoordinatorOptions = {
   config: CoordinatorConfig
   runtime: Runtime
   logger: Logger
-  /** Prints for people: a new operator's key, and the SMS of the `console` gateway. */
+  /** Prints output meant for people: a new operator's key, and the SMS of the `console` gateway. */
   write: (text: string) => void
-  /** Called when the coordinator cannot go on. */
+  /** Called when the coordinator cannot continue. */
   onFatal: (error: Error) => void
-  /** For `mailscout serve`. `isWatched`: a person reads the output, which is then not a lasting log. */
+  /** For `mailscout serve`. `isInteractive`: the output goes to a person, not to a persistent log. */
   oneHost?: { probe: ProbeHost; isWatched: boolean; backups?: DailyBackup | undefined }
 }
 
 const startPauseMs = 500
-/** Short, so that the watchdog soon learns why the start takes so long. */
+/** Short, so that the watchdog can soon report why startup is slow. */
 const databaseWaitMs = 10_000
 
 export async function startCoordinator(options: CoordinatorOptions): Promise<RunningCoordinator> {
@@ -102,7 +102,7 @@ export async function startCoordinator(options: CoordinatorOptions): Promise<Run
       stop: async () => void (await Promise.all([watchdog.stop(), started.stop()])),
     }
   } catch (error) {
-    // If the port or the data are taken, another coordinator is most likely doing the work.
+    // If the port or the data folder is in use, another coordinator is most likely running.
     if (isMailscoutError(error, 'CONFLICT')) await watchdog.stop()
     else await watchdog.stopWith({ kind: 'not_started', since_ms: startedMs })
     throw error
@@ -134,8 +134,8 @@ function createSettings(
 type Started = RunningCoordinator & { findProblem: () => Problem | null }
 
 /**
- * Waits for an external database however long it takes, because a process that has ended reports no recovery.
- * A start that is interrupted begins again; nothing done so far is lost.
+ * Waits indefinitely for an external database, because a process that has exited cannot report the recovery.
+ * An interrupted startup is retried, and nothing done so far is lost.
  */
 async function startWhenDatabaseWorks(
   options: CoordinatorOptions,
@@ -157,7 +157,7 @@ async function startWhenDatabaseWorks(
 
 async function startOnce(options: CoordinatorOptions, settings: InstallationSettings): Promise<Started> {
   const { config, runtime, logger } = options
-  /** One for each part that has started; each step below adds its own. */
+  /** Each step below adds the stop function of the part that it starts. */
   const stops: Stop[] = []
   const stop = async () => {
     for (const stopPart of stops.splice(0).reverse()) {
@@ -248,7 +248,7 @@ const createContext = (
   publicUrl: config.publicUrl,
 })
 
-/** What every installation has from its first start: the operator's key and the service levels. */
+/** Creates the operator's key and the service levels on the first start. */
 async function ensureBasics(context: DatabaseContext, { config, write }: CoordinatorOptions): Promise<void> {
   const { created } = await ensureOperatorKey(context, config.operatorKey ?? undefined)
   if (created !== undefined) write(`\n  The operator's key, shown only this once:\n\n    ${created}\n\n`)
@@ -256,8 +256,8 @@ async function ensureBasics(context: DatabaseContext, { config, write }: Coordin
 }
 
 /**
- * Returns the token of a sign-in link, whose key spares the installation a printed one. Once somebody has
- * signed in, no link goes into a log: whoever can read that is not therefore an operator.
+ * Returns the token of a sign-in link, whose key replaces a printed operator's key. After the first sign-in,
+ * no link is written to a log, because access to the log must not grant operator access.
  */
 async function setUpOneHost(context: ManageContext, { oneHost }: CoordinatorOptions): Promise<string | null> {
   if (oneHost === undefined) return null

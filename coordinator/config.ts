@@ -1,4 +1,4 @@
-/** The coordinator's settings: read once, with all faults reported together. */
+/** The coordinator's settings. They are read once, and all errors are reported together. */
 import { resolve } from 'node:path'
 import {
   type Environment,
@@ -31,7 +31,7 @@ export type CoordinatorConfig = {
   databaseUrl: string | null
   /** A standby for charts and reports. */
   databaseReadUrl: string | null
-  /** As the shell has it: where a PostgreSQL may be installed. */
+  /** The value of PATH, used to find an installed PostgreSQL. */
   programPath: string
   /** Without a trailing slash. */
   publicUrl: string
@@ -39,9 +39,9 @@ export type CoordinatorConfig = {
   hasPublicUrl: boolean
   operatorKey: string | null
   singleSignOn: SingleSignOn | null
-  /** They encrypt the passwords of monitors (keys/secret-keys.ts). Null: a file holds them. */
+  /** Keys that encrypt the passwords of monitors (keys/secret-keys.ts). Null: they are read from a file. */
   secretKeys: [string, ...string[]] | null
-  /** Null: the one in `dataDir`. */
+  /** Null: the key file in `dataDir`. */
   secretKeyFile: string | null
   references: Reference[]
   returnDomains: string[]
@@ -53,14 +53,19 @@ export type CoordinatorConfig = {
   allowTargets: string[] | null
   operatorPhone: string | null
   operatorWaitMs: number
-  /** Requested every minute while alerts could be sent. A secret: whoever has it can fake the heartbeat. */
+  /**
+   * Requested every minute while alerts can be sent. It is a secret, because anyone who has it can fake the
+   * heartbeat.
+   */
   heartbeatUrl: URL | null
-  /** For how long results are kept; null: the installation's default. */
+  /** How long results are kept. Null: the installation's default. */
   retentionDays: number | null
   backups: BackupSettings
   /** The limits of one task in a worker process, and the variables that such a process starts with. */
   workers: { timeoutMs: number; heapMb: number; environment: Environment }
-  /** Somebody watches the terminal, as with `npm start`, so SMS that the console prints reach a person. */
+  /**
+   * A person is watching the terminal, as with `npm start`, so SMS printed there count as reaching someone.
+   */
   trial: boolean
   unread: UnreadSetting[]
 }
@@ -147,7 +152,10 @@ function parseDatabaseUrl(text: string, environment: Environment): string {
   return url
 }
 
-/** Late results are taken for a week, and their roll-ups are made anew from the others. */
+/**
+ * At least 14 days: delayed results are accepted for a week, and roll-ups are then rebuilt from the stored
+ * results.
+ */
 function parseRetention(text: string): number {
   if (/^for ?ever$/i.test(text)) return Number.POSITIVE_INFINITY
   const days = Number(/^(\d{1,5}) ?(d|days)?$/i.exec(text)?.[1])
@@ -165,14 +173,14 @@ function parseOperatorKey(text: string): string {
   throw new Error(`must have at least ${operatorKeyLengthMin} characters; try openssl rand -base64 32`)
 }
 
-/** One key, or several with commas or line ends between them. */
+/** One key, or several separated by commas or line breaks. */
 export function parseSecretKeys(text: string): [string, ...string[]] {
   const [first = '', ...others] = text.split(/[\s,]+/).filter((key) => key !== '')
   if ([first, ...others].every((key) => key.length >= secretKeyLengthMin)) return [first, ...others]
   throw new Error(`must have keys of at least ${secretKeyLengthMin} characters; try openssl rand -base64 32`)
 }
 
-/** Any number in the stored form is accepted: an impossible one must not prevent the start. */
+/** Accepts any number in E.164 format, so that a nonexistent number does not prevent startup. */
 const parsePhone = (text: string): string => (/^\+[1-9]\d{6,14}$/.test(text) ? text : readPhone(text))
 
 const listed = (text: string): string[] => text.split(/[,;]/).filter((item) => item.trim() !== '')

@@ -23,13 +23,15 @@ const written = (part: Part): string => {
   if (typeof part === 'object') return part.map(written).join('')
   return String(part).replaceAll(/[&<>"']/g, (character) => entities[character] ?? '')
 }
-/** Escapes whatever is put in, unless it was made by this function. */
+/** Template tag that escapes every interpolated value, unless it is already `Html`. */
 export const html = (strings: TemplateStringsArray, ...parts: Part[]): Html =>
   new Html(String.raw({ raw: strings }, ...parts.map(written)))
 
-/** The `style` element of a page, and the policy that allows it. `more`: the policy's other sources. */
+/**
+ * A page's `style` element, and the Content-Security-Policy that allows it. `more`: additional directives.
+ */
 export function inlineStyle(files: string | string[], ...more: string[]): { style: Html; policy: string } {
-  // Browsers hash it with plain line ends, but a checkout may have changed them.
+  // Browsers hash the text with LF line endings, but a checkout may have converted them.
   const text = [files]
     .flat()
     .map((file) => readFileSync(file, 'utf8').replaceAll('\r\n', '\n'))

@@ -1,6 +1,6 @@
 /**
- * `npm run coordinator`: reads the settings, starts, stops on SIGTERM or SIGINT. With a command after
- * it, does only that.
+ * `npm run coordinator`: reads the settings, starts, and stops on SIGTERM or SIGINT. If a command is given,
+ * runs only that command.
  */
 import { createLogger } from '../common/log.ts'
 import { systemRuntime } from '../common/runtime.ts'

@@ -1,6 +1,6 @@
 /**
- * responder.json, as the onboarding page writes it: whom to trust, where answers may go, and how they are
- * sent. It holds no secret.
+ * responder.json, as the onboarding page writes it: which keys to trust, where replies may go, and how they
+ * are sent. It contains no secret.
  */
 
 import { isIP } from 'node:net'
@@ -22,19 +22,19 @@ export type Submission =
   | { kind: 'sendmail'; paths: readonly string[] }
   | ({ kind: 'host'; tls: TlsMode } & HostPort)
   | { kind: 'mx' }
-  /** A fixed host for each return domain and what lies below it. */
+  /** A fixed host for each return domain and its subdomains. */
   | { kind: 'routes'; routes: ReadonlyMap<string, HostPort> }
 
 export type ResponderConfig = {
   /** Public root keys, base64url. */
   rootKeysX: readonly string[]
-  /** Answers go only to addresses in these domains and below them. */
+  /** Replies go only to addresses in these domains and their subdomains. */
   returnDomains: readonly string[]
-  /** The test addresses of this mail system; empty: whatever the delivery names. */
+  /** The test addresses of this mail system. If empty, any recipient of the delivery is accepted. */
   addresses: readonly string[]
-  /** The sender of answers; undefined: the test address itself. */
+  /** The From address of replies. Defaults to the test address. */
   from: string | undefined
-  /** The envelope sender of answers; undefined: the null sender. */
+  /** The envelope sender of replies. Defaults to the null sender. */
   envelopeFrom: string | undefined
   submission: Submission
   stateDir: string | undefined
@@ -62,21 +62,22 @@ export const responderConfigPath = (environment: Environment, platform = process
   environment.MAILSCOUT_RESPONDER_CONFIG?.trim() ||
   (platform === 'win32' ? inProgramData(environment, 'responder.json') : configPathDefault)
 
-/** Undefined where the default of `stateDirs` will do. */
+/** Undefined on platforms where the default of `stateDirs` works. */
 export const defaultStateDir = (environment: Environment, platform = process.platform): string | undefined =>
   platform === 'win32' ? inProgramData(environment, 'state') : undefined
 
 const inProgramData = (environment: Environment, name: string): string =>
   win32.join(environment.ProgramData ?? 'C:\\ProgramData', 'Mailscout', name)
 
-/** By the mail server of this machine, where there is no sendmail and nothing else is configured. */
+/** Replaces the default sendmail with SMTP to the local mail server, for systems without sendmail. */
 export const overSmtp = (submission: Submission): Submission =>
   submission.kind === 'sendmail' && submission.paths === sendmailPaths
     ? { kind: 'host', host: '127.0.0.1', port: 25, tls: 'opportunistic' }
     : submission
 
 /**
- * Reads the file that the environment names. Throws CONFIG_INVALID, and names variables that look misspelt.
+ * Reads the configuration file. Throws CONFIG_INVALID, which also lists environment variables that look
+ * misspelt.
  */
 export function readResponderConfig(environment: Environment): ResponderConfig {
   try {
@@ -90,11 +91,11 @@ export function readResponderConfig(environment: Environment): ResponderConfig {
   }
 }
 
-/** Throws CONFIG_INVALID with every fault found. */
+/** Throws CONFIG_INVALID with every error found. */
 export const loadResponderConfig = (path: string): ResponderConfig =>
   parseResponderConfig(readSettingsText(path), path)
 
-/** Throws CONFIG_INVALID with every fault found, one a line. */
+/** Throws CONFIG_INVALID with every error found, one per line. */
 export function parseResponderConfig(text: string, path = 'responder.json'): ResponderConfig {
   const settings = readObject(text, path)
   const errors: string[] = []
@@ -106,7 +107,7 @@ export function parseResponderConfig(text: string, path = 'responder.json'): Res
     return optional(read, isMailAddress, `${name}: must be a mail address, like ${example}`, errors)
   }
 
-  // If a misspelt "adresses" were ignored, the responder would answer more than it should.
+  // If a misspelt "adresses" were ignored, the responder would reply to more messages than it should.
   for (const name of Object.keys(settings))
     if (!settingNames.has(name)) errors.push(`${name}: unknown setting`)
   const config: ResponderConfig = {
@@ -135,7 +136,7 @@ export function parseResponderConfig(text: string, path = 'responder.json'): Res
       meaning: 'IP addresses, optionally with a port (default 53), like 192.0.2.53',
     }),
   }
-  // Only judged beside sound settings: a fault in "addresses" would look like one of its own.
+  // Checked only if the other settings are valid, because an error in "addresses" would be blamed on it.
   const { envelopeFrom } = config
   const error =
     envelopeFrom === undefined || errors.length > 0 ? undefined : envelopeSenderError(envelopeFrom, config)
@@ -146,7 +147,7 @@ export function parseResponderConfig(text: string, path = 'responder.json'): Res
 
 type ListRule = {
   name: string
-  /** Cleans up an item as somebody typed it. */
+  /** Normalizes an item as the user typed it. */
   read: (text: string) => string
   isValid: (value: unknown) => boolean
   meaning: string

@@ -1,10 +1,10 @@
 /**
- * loop guard → tokens → signatures → recipient → return domain → budget → first stamp → answer.
+ * Decides whether to reply to a message:
  *
- * A mail that is not genuine never gets an answer. A genuine one always does, whatever this machine's clock
- * says.
+ *   loop guard → tokens → signatures → recipient → return domain → budget → first timestamp → reply
  *
- * `decisionSteps` tells what each of these checks looks at, and `decide` runs it to its end.
+ * A message that is not authentic never gets a reply. An authentic one does, regardless of this machine's
+ * clock. `decisionSteps` yields the input of each check, and `decide` runs it to completion.
  */
 import { isMailscoutError, type MailscoutError } from '../common/errors.ts'
 import { isRecipient } from '../common/mail/headers.ts'
@@ -30,16 +30,16 @@ import {
 import type { ResponderConfig } from './config.ts'
 import { isEnvelopeSender } from './envelope-sender.ts'
 
-/** What is known of the delivery apart from the mail itself. */
+/** The envelope of the message, as far as it is known. */
 export type Delivery = { sender?: string; recipients: readonly string[] }
 
-/** What outlives one mail. If it cannot remember, every mail counts as the first. */
+/** State kept between messages. If it cannot be stored, every message counts as the first. */
 export type Memory = {
-  /** The stamp of the first copy of this test; claims `stampMs` where there is none yet. */
+  /** Returns the timestamp of the first copy of this test. Stores `stampMs` if there is none yet. */
   firstStamp(tid: string, stampMs: number): number
   /**
-   * Counts an answer against this budget and returns how many there are in the hour, this one included. The
-   * name of the budget may become the name of a file.
+   * Counts a reply against this budget, and returns the hour's total including this one. The budget's name
+   * may be used as a file name.
    */
   countAnswer(budget: string, nowMs: number): number
 }
@@ -67,7 +67,7 @@ export type Decision =
     }
 
 /**
- * A check and what it looks at, told before its verdict. If another step or an answer follows, the mail has
+ * A check and its input, yielded before the check runs. If another step or a reply follows, the check has
  * passed.
  */
 export type DecisionStep =
@@ -80,26 +80,26 @@ export type DecisionStep =
   | { check: 'return_domain'; returnAddress: string }
   | { check: 'budget' }
 
-/** Answers to one probe for one tested address, so that monitors do not use up each other's answers. */
+/** Replies to one probe for one tested address, so that monitors do not use up each other's budget. */
 export const answersPerHourMax = 600
 /**
- * Answers to one probe in all. If a probe is stolen, and a domain takes mail for any address, this much mail
- * can be sent to the probe's own return address. An honest probe needs no more, even if all of its 10,000
- * monitors, each tested every 20 min, stand behind this responder.
+ * Total replies to one probe. If a probe is stolen and a domain accepts mail for any address, this limits how
+ * much mail can be sent to the probe's own return address. A legitimate probe needs no more, even if all its
+ * 10,000 monitors, each tested every 20 min, use this responder.
  */
 export const probeAnswersPerHourMax = 30_000
 const recipientsMax = 50
-/** Where delivery agents note the address that a mail was for; the sender's own To and Cc come last. */
+/** Headers in which delivery agents record the recipient. The sender's own To and Cc come last. */
 const recipientHeaders = ['delivered-to', 'x-original-to', 'envelope-to', 'x-envelope-to', 'to', 'cc']
 
 export type Question = {
   raw: Uint8Array
   delivery: Delivery
-  /** When the mail reached this machine; UTC, milliseconds since the epoch. */
+  /** When the message reached this machine, in milliseconds since the epoch. */
   receivedAtMs: number
   /** When a mailbox agent read it. */
   readAtMs?: number
-  /** A fresh id for the answer's Message-ID. */
+  /** A new id for the reply's Message-ID. */
   answerId: string
   config: Pick<ResponderConfig, 'rootKeysX' | 'returnDomains' | 'addresses' | 'from' | 'envelopeFrom'>
   memory: Memory
@@ -136,7 +136,7 @@ export function* decisionSteps(question: Question): Generator<DecisionStep, Deci
   const { token, certificate } = verified
   const { tid } = token
   yield { check: 'own_stamp', verified }
-  // A gateway may have dropped the headers that mark our own answer. Its stamp still stands in the text.
+  // A gateway may have dropped the headers that mark our own reply, but its timestamp is still in the body.
   if (findStamp(message, texts(message), tid) !== undefined)
     return { action: 'ignore', reason: 'own_answer', tid }
   const named = recipientsNamed(message, delivery, config.addresses)
@@ -177,21 +177,21 @@ export function* decisionSteps(question: Question): Generator<DecisionStep, Deci
   }
 }
 
-/** What a genuine mail is stamped with; `firstStampMs` where an earlier copy of it has been answered. */
+/** The timestamps for an authentic message. `firstStampMs` is set if an earlier copy has had a reply. */
 export type Stamping = Pick<ReturnedMail, 'stampMs' | 'firstStampMs' | 'clockSuspect'>
-/** As much of a verified token as its stamp needs. */
+/** The parts of a verified token that `stampFor` needs. */
 export type Genuine = TimedToken & {
   certificate: Pick<VerifiedToken['certificate'], 'sub'>
   token: Pick<VerifiedToken['token'], 'tid' | 'rcpt'>
 }
 
 /**
- * budget → first stamp → the token's times. Undefined if this probe has used up its answers, but never
- * because of a clock.
+ * Checks the budget, the first timestamp and the token's validity period. Returns undefined if the probe has
+ * used up its budget, but never because of a clock.
  */
 export function stampFor(genuine: Genuine, receivedAtMs: number, memory: Memory): Stamping | undefined {
   const { certificate, token } = genuine
-  // The probe's own budget first: once that is used up, further addresses leave no trace in the memory.
+  // Check the probe's total first. Once that is used up, further addresses create no new counters.
   if (memory.countAnswer(certificate.sub, receivedAtMs) > probeAnswersPerHourMax) return undefined
   if (memory.countAnswer(`${certificate.sub}.${token.rcpt}`, receivedAtMs) > answersPerHourMax)
     return undefined
@@ -223,9 +223,9 @@ export function firstGenuine(
 
 /**
  * The addresses that a token may be minted for. If `addresses` is configured, only these count, so that a
- * test mail captured on its way to another customer gets no answer here. Otherwise any address that the
- * delivery or the mail names will do: aliases rewrite the envelope, and whoever can read the token could
- * forge its return without us.
+ * test message intercepted on its way to another customer gets no reply here. Otherwise any address in the
+ * envelope or the headers is accepted: aliases rewrite the envelope, and anyone who can read the token could
+ * forge the reply anyway.
  */
 function recipientsNamed(message: Message, delivery: Delivery, addresses: readonly string[]): string[] {
   const named =

@@ -1,11 +1,11 @@
 /**
- * The envelope sender of answers, for relays that refuse the null sender. Reports about answers go to it, so
- * it must be a mailbox of the customer's own, and no test address.
+ * The envelope sender of replies, for relays that reject the null sender. Bounces of replies go to it, so it
+ * must be one of the customer's own mailboxes, and not a test address.
  */
 import { domainOf } from '../common/mail/headers.ts'
 import { returnDomainPinned } from '../common/mail/token.ts'
 
-/** The settings that decide whether an address will do. */
+/** The settings that determine whether an address is acceptable. */
 type Settings = { addresses: readonly string[]; from: string | undefined; returnDomains: readonly string[] }
 
 /** Why this address cannot be the envelope sender, to complete "SETTING: …"; undefined if it can. */
@@ -29,15 +29,15 @@ export function envelopeSenderError(
     : `must be in your own domain, like bounces@${own[0]}: bounces of replies go to it`
 }
 
-/** The same domain, or one of them below the other. */
+/** Whether the domains are equal, or one is a subdomain of the other. */
 const areRelated = (one: string, other: string): boolean =>
   one === other || isBelow(one, other) || isBelow(other, one)
-/** Everybody is below a top-level domain. */
+/** A top-level domain does not count as a parent. */
 const isBelow = (one: string, other: string): boolean => other.includes('.') && one.endsWith(`.${other}`)
 
 /**
- * Whether a mail comes from the envelope sender of answers. That sends no tests, so it is as good a brake as
- * the null sender. Servers on the way may have wrapped the address, by BATV as in
+ * Whether a message comes from the envelope sender of replies. That address sends no tests, so it stops loops
+ * as well as the null sender does. Servers on the way may have wrapped the address, by BATV as in
  * `prvs=tag=bounces@acme.example` or by SRS as in `SRS0=hash=tt=acme.example=bounces@forwarder.example`.
  */
 export function isEnvelopeSender(sender: string, own: string): boolean {

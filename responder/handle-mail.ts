@@ -1,4 +1,4 @@
-/** decide → submit → journal: what every mode does with a mail that has arrived. */
+/** How every mode handles an incoming message: decide → submit → journal. */
 import { errorMessage } from '../common/errors.ts'
 import { type Runtime, uuidv7 } from '../common/runtime.ts'
 import type { ResponderConfig } from './config.ts'
@@ -18,12 +18,12 @@ export type RespondParts = {
   runtime: Runtime
 }
 
-/** Resolves when the mail needs nothing more; throws if an answer is due and could not leave. */
+/** Resolves when the message is fully handled. Throws if a reply is due and could not be sent. */
 export async function respond(
   mail: ArrivedMail,
   { config, memory: kept, submit, submitMsMax, journal, runtime }: RespondParts,
 ): Promise<Decision['action']> {
-  // The hour of a budget is ours: a mail may have waited long, or its time may be made up.
+  // Count budgets by the current time, because a message may have waited long or have a forged arrival time.
   const memory: Memory = {
     firstStamp: (test, stampMs) => kept.firstStamp(test, stampMs),
     countAnswer: (budget) => kept.countAnswer(budget, runtime.wallMs()),

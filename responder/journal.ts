@@ -1,6 +1,4 @@
-/**
- * One JSON object a line about every mail that carried a token, in a file of limited size beside the state.
- */
+/** Logs every message that carried a token as a JSON line, in a size-limited file in the state directory. */
 import { appendFileSync, renameSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 
@@ -23,7 +21,7 @@ export function createFileJournal(stateDir: string | undefined, wallMs: () => nu
         renameSync(path, `${path}.1`)
       appendFileSync(path, journalLine(wallMs(), entry), { mode: 0o600 })
     } catch {
-      // A full disk must not cost an answer.
+      // A full disk must not prevent a reply.
     }
   }
 }

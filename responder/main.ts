@@ -1,5 +1,8 @@
 #!/usr/bin/env node
-/** The responder's modes. `pipe` is the default and runs for every mail, so the rest is loaded on demand. */
+/**
+ * Entry point for all modes. `pipe` is the default and runs for every message, so the rest is loaded on
+ * demand.
+ */
 import { errorMessage } from '../common/errors.ts'
 import { systemRuntime as runtime } from '../common/runtime.ts'
 import { complaint, runPipe, watchdogMs } from './pipe.ts'
@@ -33,13 +36,13 @@ else if (mode === 'drop-folder') void dropFolder(options)
 else if (mode === 'imail') void imail(options)
 else if (mode === 'explain' && options.length === 0) void explain()
 else if (mode === 'doctor') void doctor(options)
-// A typing error in an alias ends up here too. Any other status would bounce mails until somebody notices.
+// A typo in an alias also ends up here. Any status other than 75 would bounce messages until someone notices.
 else end(mode === '--help' || mode === '--version' ? 0 : 75, usage)
 
 async function pipe(): Promise<void> {
   const fail = (args: string) => end(75, `${complaint(args)}\n`)
-  // An answer may or may not have left by then. The mail server tries again, and the probe ignores a second
-  // answer.
+  // The reply may already have been sent by then. The mail server retries, and the probe ignores a second
+  // reply.
   runtime.setTimer(watchdogMs, () => fail(`timed out after ${watchdogMs / 1000} s`))
   process.on('uncaughtException', (error) => fail(errorMessage(error)))
   process.on('unhandledRejection', (error) => fail(errorMessage(error)))

@@ -1,11 +1,11 @@
 /**
- * What the responder remembers, on disk, shared by many short-lived processes without a lock: one line per
- * test in folders by day, and one counter per budget and hour. Every failure fails open: an answer matters
- * more than a memory.
+ * The responder's state on disk, shared by many short-lived processes without a lock: one line per test in
+ * folders by day, and one counter per budget and hour. Every operation fails open, because sending the reply
+ * matters more than the state.
  *
- *   seen/2026-11-23/<end of test id>  a line for each test: its id and its first stamp, in milliseconds
- *   budget/2026-11-23T15/<budget>     as many bytes as answers
- *   answered/2026-11-23/<end of id>   like `seen`: the tests whose answer a mailbox agent has sent
+ *   seen/2026-11-23/<end of test id>  a line for each test: its id and first timestamp, in milliseconds
+ *   budget/2026-11-23T15/<budget>     one byte per reply
+ *   answered/2026-11-23/<end of id>   like `seen`: the tests that a mailbox agent has replied to
  */
 import {
   accessSync,
@@ -22,11 +22,11 @@ import { join } from 'node:path'
 import { dayMs, hourMs } from '../common/durations.ts'
 import { type Memory, probeAnswersPerHourMax } from './decide.ts'
 
-/** A mail server gives up on a mail after days; by then the test has long been judged. */
+/** A mail server gives up on a message after some days. By then the test has long been evaluated. */
 const rememberMs = 3 * dayMs
 /**
- * Ten times what 10,000 monitors leave in one file. Each mail reads the whole file, and a stolen probe could
- * make ids that all belong to the same one.
+ * Ten times what 10,000 monitors write to one file. The limit is needed because each message reads the whole
+ * file, and a stolen probe could choose ids that all map to the same one.
  */
 const bucketBytesMax = 100_000
 const stateDirDefault = '/var/lib/mailscout-responder'
@@ -37,9 +37,7 @@ export const stateDirs = (configured: string | undefined, home = homedir()): str
   join(home, '.mailscout-responder'),
 ]
 
-/**
- * The first of these directories that can be written, created if it is missing; undefined if there is none.
- */
+/** Returns the first writable directory, creating it if needed, or undefined if there is none. */
 export function openStateDir(directories: readonly string[]): string | undefined {
   return directories.find((directory) => {
     try {
@@ -47,7 +45,7 @@ export function openStateDir(directories: readonly string[]): string | undefined
       accessSync(directory, constants.W_OK | constants.X_OK)
       return true
     } catch {
-      // The next one may do; without any the responder works from mail to mail.
+      // Try the next one. Without any, the responder works statelessly.
       return false
     }
   })
@@ -62,7 +60,7 @@ export function createDiskMemory(stateDir: string | undefined): Memory {
   }
 }
 
-/** Says what `createDiskMemory` would, and leaves everything as it is. */
+/** A read-only variant of `createDiskMemory` that returns the same results. */
 export function createReadingMemory(stateDir: string | undefined): Memory {
   return {
     firstStamp: (tid, stampMs) =>
@@ -74,7 +72,7 @@ export function createReadingMemory(stateDir: string | undefined): Memory {
 
 export type AnsweredTests = { has(tid: string): boolean; add(tid: string, nowMs: number): void }
 
-/** A mailbox shows a mail again and again, until it is removed. */
+/** Records which tests have had a reply, because a mailbox lists a message until it is removed. */
 export const createAnsweredTests = (stateDir: string | undefined): AnsweredTests => ({
   has: (tid) => failOpen(stateDir, (directory) => knownStamp(join(directory, 'answered'), tid)) !== undefined,
   add: (tid, nowMs) => failOpen(stateDir, (directory) => claimStamp(join(directory, 'answered'), tid, nowMs)),
@@ -89,7 +87,7 @@ function failOpen<T>(stateDir: string | undefined, act: (directory: string) => T
   }
 }
 
-/** If two processes write the same test down at once, the first line counts for both. */
+/** If two processes record the same test at once, both use the first line. */
 function claimStamp(seenDir: string, tid: string, stampMs: number): number {
   const today = new Date(stampMs).toISOString().slice(0, 10)
   makeFolder(seenDir, today, (name) => Math.abs(Date.parse(name) - Date.parse(today)) > rememberMs)
@@ -136,7 +134,7 @@ function count(budgetDir: string, budget: string, nowMs: number): number {
     (name) => Math.abs(Date.parse(`${name}:00Z`) - Date.parse(`${hour}:00Z`)) > hourMs,
   )
   const path = join(budgetDir, hour, budget)
-  // Appends of one byte do not get lost between processes, as rewriting a number would.
+  // Unlike rewriting a number, appending one byte loses no update between processes.
   if (sizeOf(path) <= probeAnswersPerHourMax) appendFileSync(path, '.', { mode: 0o600 })
   return sizeOf(path)
 }
@@ -144,12 +142,12 @@ function count(budgetDir: string, budget: string, nowMs: number): number {
 const hourOf = (nowMs: number): string => new Date(nowMs).toISOString().slice(0, 13)
 const sizeOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0
 
-/** Whoever makes the folder of a new day or hour removes the old ones, so that the state stays small. */
+/** Creating the folder for a new day or hour also removes the old ones, so that the state stays small. */
 function makeFolder(parent: string, name: string, isOld: (name: string) => boolean): void {
   const made = mkdirSync(join(parent, name), { recursive: true, mode: 0o700 })
   if (made === undefined) return
   for (const other of readdirSync(parent)) {
-    // A name that is no time compares as false, and stays: it is not ours.
+    // A name that is not a time parses as NaN, so entries that are not ours are kept.
     if (isOld(other)) rmSync(join(parent, other), { recursive: true, force: true })
   }
 }

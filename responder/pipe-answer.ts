@@ -1,4 +1,4 @@
-/** What the pipe does with a mail that carries a token: configuration → state → respond. */
+/** How the pipe handles a message that carries a token: configuration → state → respond. */
 import type { Environment } from '../common/config.ts'
 import type { Runtime } from '../common/runtime.ts'
 import { readResponderConfig } from './config.ts'
@@ -8,19 +8,19 @@ import { createFileJournal } from './journal.ts'
 import { createDiskMemory, openStateDir, stateDirs } from './memory.ts'
 import { createSubmit } from './submit.ts'
 
-/** Well within the watchdog, so that a failure can still be told in words. */
+/** Well below the watchdog's timeout, so that the actual error can still be reported. */
 const submitMsMax = 6500
 
 export type AnswerOptions = {
   environment: Environment
-  /** When the process began; UTC, milliseconds since 1970. */
+  /** When the process started, in milliseconds since the epoch. */
   receivedAtMs: number
   runtime: Runtime
 }
 
 /**
- * Resolves when the mail needs nothing more; throws CONFIG_INVALID, SUBMISSION_FAILED and the like where an
- * answer must wait.
+ * Resolves when the message is fully handled. Throws CONFIG_INVALID, SUBMISSION_FAILED or similar if the
+ * reply must be retried.
  */
 export async function answer(
   raw: Uint8Array,
@@ -41,7 +41,7 @@ export async function answer(
   )
 }
 
-/** What the mail server says of the delivery, in the variables of Postfix, Exim, OpenSMTPD and qmail. */
+/** Reads the envelope from the environment variables of Postfix, Exim, OpenSMTPD and qmail. */
 export function deliveryOf(environment: Environment): Delivery {
   const { SENDER, RECIPIENT, ORIGINAL_RECIPIENT, LOCAL_PART, DOMAIN } = environment
   const local = LOCAL_PART === undefined || DOMAIN === undefined ? undefined : `${LOCAL_PART}@${DOMAIN}`

@@ -1,8 +1,8 @@
 /**
- * standard input → a token in it? → answer → 0 or 75.
+ * standard input → find a token → reply → exit with 0 or 75.
  *
- * Mail servers treat every other status differently, mostly as a bounce to whoever wrote the mail. 75 means
- * "again later": a genuine mail whose answer could not leave stays in the queue of the mail server.
+ * Mail servers differ on every other status, and mostly bounce the message to its sender. 75 means "try again
+ * later", so an authentic message whose reply could not be sent stays in the mail server's queue.
  */
 import { errorMessage } from '../common/errors.ts'
 import { findTokens, messageBytesMax, readMessage } from '../common/mail/message.ts'
@@ -11,9 +11,9 @@ export type PipeStatus = 0 | 75
 
 export type PipeParts = {
   input: AsyncIterable<Uint8Array>
-  /** Throws where an answer is due and could not leave. */
+  /** Throws if a reply is due and could not be sent. */
   answer(raw: Uint8Array): Promise<void>
-  /** One line for the mail server's log and queue listing; only ever with status 75. */
+  /** Writes one line for the mail server's log and queue listing. Used only with status 75. */
   complain(line: string): void
 }
 
@@ -23,8 +23,8 @@ export const watchdogMs = 8000
 export async function runPipe({ input, answer, complain }: PipeParts): Promise<PipeStatus> {
   try {
     const raw = await drain(input)
-    // Most mail in a person's mailbox is not ours. For that we read no configuration or state, print nothing
-    // and load no further module.
+    // Most messages in a person's mailbox are not ours. For those, read no configuration or state, print
+    // nothing and load no further module.
     if (findTokens(readMessage(raw)).length > 0) await answer(raw)
     return 0
   } catch (error) {
@@ -33,11 +33,11 @@ export async function runPipe({ input, answer, complain }: PipeParts): Promise<P
   }
 }
 
-/** Postfix and others take a leading status as the status of the delivery: it must be temporary too. */
+/** Postfix and others use a leading status code as the delivery status, so it must be a temporary one too. */
 export const complaint = (text: string): string =>
   `4.3.0 mailscout-responder: ${text.replace(/\s+/g, ' ').slice(0, 800)}`
 
-/** Reads to the end, even what is not kept: a mail server takes a broken pipe for a failure. */
+/** Reads to the end even beyond the size limit, because a mail server treats a broken pipe as a failure. */
 export async function drain(input: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
   const kept: Uint8Array[] = []
   let bytes = 0

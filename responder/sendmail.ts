@@ -1,5 +1,6 @@
 /**
- * The local `sendmail`: it is always there, it queues, and it is allowed where own sockets are not (SELinux).
+ * Sends through the local `sendmail`, which is always available, queues messages, and works where SELinux
+ * forbids sockets.
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -11,7 +12,7 @@ const outputCharsMax = 500
 /** The first of these programs that this user may run. */
 export const findSendmail = (paths: readonly string[]): string | undefined => paths.find(isExecutable)
 
-/** Resolves when sendmail has taken the answer; throws SUBMISSION_FAILED with its words otherwise. */
+/** Resolves when sendmail has accepted the reply. Otherwise throws SUBMISSION_FAILED with its output. */
 export async function handToSendmail(
   paths: readonly string[],
   answer: { mail: string; from: string; to: string },
@@ -32,9 +33,9 @@ export async function handToSendmail(
       if (output.length < outputCharsMax) output += chunk.toString('latin1')
     })
   }
-  // A sendmail that ends early closes the pipe; its status tells more than EPIPE.
+  // A sendmail that exits early closes the pipe. Its exit status is more informative than EPIPE.
   child.stdin.on('error', () => {})
-  // sendmail takes lines as this system writes them and makes CRLF of them itself.
+  // sendmail expects native line endings, and converts them to CRLF itself.
   child.stdin.end(answer.mail.replace(/\r\n/g, '\n'), 'latin1')
   const [status, signal] = await ended(child, path)
   if (status === 0) return

@@ -1,4 +1,4 @@
-/** What the modes share that run for long: settings, state, a journal on standard output, and their end. */
+/** Shared by the long-running modes: settings, state, a journal on standard output, and shutdown. */
 import type { Environment } from '../common/config.ts'
 import type { Runtime } from '../common/runtime.ts'
 import { unreadSettings, unreadText } from '../common/setting-names.ts'
@@ -21,9 +21,9 @@ export type Service = {
 export function openService({ environment, runtime }: Surroundings): Service {
   const config = readResponderConfig(environment)
   const stateDir = openStateDir(stateDirs(config.stateDir))
-  // On Windows nobody reads the output of a task.
+  // Also log to a file, because on Windows a task's output is discarded.
   const toFile = createFileJournal(stateDir, runtime.wallMs)
-  // The reader of the log may be gone; without this listener the failed write would end us.
+  // The log's reader may have exited. Without this listener, a failed write would crash the process.
   process.stdout.on('error', () => {})
   const journal: Journal = (entry) => {
     process.stdout.write(journalLine(runtime.wallMs(), entry))

@@ -1,4 +1,4 @@
-/** A file of settings in JSON, as editors save it. Everything here throws CONFIG_INVALID. */
+/** Reads a JSON settings file, in the encodings that editors use. All errors are CONFIG_INVALID. */
 
 import { readFileSync } from 'node:fs'
 import { decodeJson } from '../common/encoding.ts'

@@ -1,4 +1,4 @@
-/** Sends an answer: by the local sendmail, a named host, fixed routes, or the return domain's MX. */
+/** Sends a reply through the local sendmail, a configured host, fixed routes, or the return domain's MX. */
 import { hostname } from 'node:os'
 import { MailscoutError } from '../common/errors.ts'
 import { domainOf } from '../common/mail/headers.ts'
@@ -7,17 +7,20 @@ import { BrokenTls } from '../common/smtp/broken-tls.ts'
 import type { HostPort, ResponderConfig } from './config.ts'
 import { handToSendmail } from './sendmail.ts'
 
-/** `from`: the envelope sender; the empty string is the null sender, which nothing ever answers. */
+/**
+ * `from` is the envelope sender. The empty string is the null sender, which never gets a bounce or
+ * auto-reply.
+ */
 export type Answer = { mail: string; from: string; to: string }
 export type Submit = (answer: Answer, deadlineMs: number) => Promise<void>
 
-/** The returned function resolves when somebody has taken the answer over, and throws if nobody does. */
+/** The returned function resolves when sendmail or a server has accepted the reply, and throws otherwise. */
 export function createSubmit(config: Pick<ResponderConfig, 'submission' | 'dns'>, runtime: Runtime): Submit {
   const { submission } = config
   if (submission.kind === 'sendmail') return (answer) => handToSendmail(submission.paths, answer)
   const brokenTls = new BrokenTls(runtime)
   return async (answer, deadlineMs) => {
-    // Loaded only when needed: most pipes hand over to sendmail, and each mail is a process of its own.
+    // Loaded on demand, because most pipes use sendmail and each message starts a new process.
     const { submitByMx, submitMail } = await import('../common/smtp/submit.ts')
     const { createResolver } = await import('../common/smtp/mx.ts')
     const common = {

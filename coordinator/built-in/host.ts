@@ -1,4 +1,7 @@
-/** What the coordinator needs to run a probe of its own. bin/serve supplies it: the parts share no code. */
+/**
+ * What the coordinator needs to run its built-in probe. bin/serve implements it, because the coordinator may
+ * not import the probe.
+ */
 import type { Stop } from '../process/background.ts'
 import type { MailAccount, MailServer } from '../settings/mail-account.ts'
 
@@ -12,15 +15,18 @@ export type AccountTest = {
 export type KnownProvider = { provider: string; smtp: MailServer; imap: MailServer }
 
 export type ProbeRun = {
-  /** Resolves once the probe runs tests, and never if it ends before that. */
+  /** Resolves once the probe runs tests. Stays pending if the probe exits before that. */
   ready: Promise<void>
-  /** Resolves with the reason when the probe has ended, asked to or not. */
+  /** Resolves with the reason when the probe exits, on request or not. */
   ended: Promise<string>
   stop: Stop
 }
 
 export type ProbeHost = {
-  /** The variable that sets how the probe sends and receives mail; null: the stored account does. */
+  /**
+   * The environment variable that sets how the probe sends and receives mail. Null if the stored account is
+   * used.
+   */
   readonly mailVariable: string | null
   /** Whether the probe's folder has an identity for this plan, with the keys that the coordinator knows. */
   isEnrolled(plan: ProbePlan, known: { rootX: string; probeX: string }): boolean
@@ -28,6 +34,6 @@ export type ProbeHost = {
   start(plan: ProbePlan, enrollment: { token: string; rootX: string } | null): ProbeRun
   /** Never rejects. */
   testAccount(account: MailAccount): Promise<AccountTest>
-  /** Null if the domain of the address is not at a provider that we know. */
+  /** Null if the address's domain is not hosted by a known provider. */
   findProvider(address: string): Promise<KnownProvider | null>
 }

@@ -32,7 +32,7 @@ export class BuiltInProbe {
     return this.#status
   }
 
-  /** Call it once the probe link listens. */
+  /** Call this once the probe link is listening. */
   start(): Stop {
     const { settings } = this.#context
     this.#isActive = true
@@ -48,7 +48,7 @@ export class BuiltInProbe {
     }
   }
 
-  /** One at a time, so that two probes never share the folder. */
+  /** Reviews run one at a time, so that two probes never share the folder. */
   review(): Promise<void> {
     this.#reviews = this.#reviews
       .then(() => (this.#isActive ? this.#reconcile() : undefined))
@@ -68,14 +68,14 @@ export class BuiltInProbe {
     if (row.is_elsewhere && !isEnrolled)
       return await this.#standDown('elsewhere', 'is run by another coordinator on this database')
     if (this.#failure?.plan === text && runtime.monotonicMs() < this.#failure.retryAtMs) return
-    // After a failure the reason stays until a start succeeds.
+    // After a failure, keep showing the reason until a start succeeds.
     if (this.#failure?.plan !== text) this.#status = { state: 'starting', problem: null }
     await this.#stopRun()
     const enrollment = isEnrolled ? null : { token: await this.#newToken(), rootX: keys.rootX }
     this.#watch(this.host.start(plan, enrollment), text)
   }
 
-  /** For the same row, so that the probe keeps its id and its history. */
+  /** Re-enrolls the existing row, so that the probe keeps its id and its history. */
   async #newToken(): Promise<string> {
     const { token } = await this.#context.database.system.begin((sql) =>
       renewEnrollment({ ...this.#context, sql }, systemActor, { id: builtInProbeId, reset: true }),

@@ -4,7 +4,7 @@
  */
 import { createHmac } from 'node:crypto'
 
-/** Short, because Vonage takes no callback URL over 100 characters. */
+/** Short, because Vonage rejects callback URLs over 100 characters. */
 export const callbackPath = '/r'
 /** 96 bits. */
 const tokenLength = 16
@@ -25,7 +25,7 @@ export class CallbackUrls {
     return this.#publicUrl()
   }
 
-  /** `source`: the name of a gateway, or `voiceSource`. `id`: of the notification or the test. */
+  /** `source` is the name of a gateway, or `voiceSource`. `id` identifies the notification or the test. */
   receiptToken(source: string, id: string): string {
     return this.#token('receipt', source, id)
   }

@@ -1,4 +1,4 @@
-/** What a channel consists of. Each has a folder of its own, and a line in `kinds.ts`. */
+/** The channel interface. Each channel has its own folder and a line in `kinds.ts`. */
 
 import type { Runtime } from '../../common/runtime.ts'
 import type { Alert } from '../core/alerts/alert.ts'
@@ -15,7 +15,7 @@ import type { VoiceAccount } from './voice/account.ts'
 
 export type FieldName = 'address' | 'token' | 'url' | 'secret'
 
-/** Where a notification goes, with its secrets in the clear. Which members it has depends on the channel. */
+/** Where a notification goes, with its secrets decrypted. The fields depend on the channel. */
 export type Destination = { kind: ChannelKind; address: string } & Partial<Record<FieldName, string>>
 
 export type Field = {
@@ -34,7 +34,7 @@ export type OutgoingMessage = {
   id: string
   created_ms: number
   alert: Alert
-  /** The alert in words. */
+  /** The alert rendered as text. */
   message: Message
   customer: { id: string; name: string } | null
   incident: { id: string; monitor_id: string } | null
@@ -42,9 +42,12 @@ export type OutgoingMessage = {
   link: string | null
   /** The destination was alerted in an earlier step or round of this incident. */
   escalated: boolean
-  /** For a call: where the provider shall report back. */
+  /** For a call: the URL for the provider's status callbacks. */
   receiptUrl?: string | undefined
-  /** For an SMS: what earlier attempts have left at the gateways, and how to note more of that. */
+  /**
+   * For an SMS: what earlier attempts may have left at the gateways, and a callback to record another queued
+   * copy.
+   */
   earlier?: {
     doubts: number
     queued_by?: readonly string[]
@@ -53,7 +56,7 @@ export type OutgoingMessage = {
   }
 }
 
-/** The operator's accounts, and the way out to the network. */
+/** The operator's provider accounts and the settings for outgoing connections. */
 export type Outlets = {
   /** In the order of failover. */
   readonly gateways: readonly Gateway[]
@@ -72,8 +75,8 @@ export type Way = {
 
 export type Sent = {
   /**
-   * `unavailable`: not taken, but it may be later. `unknown`: it may have arrived. `refused`: this message
-   * will never be taken. `gone`: no message will.
+   * `unavailable`: not accepted, but a retry may succeed. `unknown`: the message may have arrived. `refused`:
+   * this message is permanently rejected. `gone`: the destination will never accept any message.
    */
   outcome: 'accepted' | 'unavailable' | 'unknown' | 'refused' | 'gone'
   /** The provider's response or what went wrong, without secrets. */
@@ -82,7 +85,9 @@ export type Sent = {
   /** The provider has agreed to report the delivery. */
   givesReceipt?: boolean | undefined
   retryAfterMs?: number | null | undefined
-  /** Of an SMS: the gateway that took it, those that were tried, and the text without its link. */
+  /**
+   * For an SMS: the gateway that accepted it, the gateways that were tried, and the text without its link.
+   */
   gateway?: string
   attempts?: Attempt[]
   text?: string

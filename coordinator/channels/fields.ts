@@ -2,7 +2,7 @@
 import { unquoted } from '../../common/typed.ts'
 import type { Field } from './channel.ts'
 
-/** Mail programs and chats put angle brackets around a copied URL. */
+/** Strips the angle brackets that mail and chat clients put around a copied URL. */
 export function readUrl(typed: string): URL {
   const text = unquoted(typed).replace(/^<(.*)>$/, '$1')
   if (!/^https?:\/\/[^\s/]\S*$/i.test(text) || !URL.canParse(text))
@@ -12,7 +12,7 @@ export function readUrl(typed: string): URL {
   return url
 }
 
-/** Whoever has such a URL can post there. */
+/** A URL that is itself a credential: anyone who has it can post. */
 export const secretUrl = (title: string, description: string, example: string): Field => ({
   ...{ title, description, example },
   secret: true,
@@ -25,7 +25,7 @@ export function readServerUrl(typed: string): string {
   return origin + pathname.replace(/\/+$/, '')
 }
 
-/** Another server than the provider's usual one. */
+/** Overrides the provider's default server. */
 export const serverUrl = (description: string, example: string): Field => ({
   ...{ title: 'API server', description, example },
   optional: true,

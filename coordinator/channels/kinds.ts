@@ -51,7 +51,7 @@ export async function sendTo(destination: Destination, outgoing: OutgoingMessage
 export const fitToStore = (said: string): string =>
   storableText(printable(said.slice(0, saidLengthMax)).trim())
 
-/** For what is sent without the outbox, and belongs to no incident. */
+/** Builds a message that bypasses the outbox and belongs to no incident. */
 export const outgoingOfOwn = (
   id: string,
   alert: Alert,

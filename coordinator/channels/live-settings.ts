@@ -1,5 +1,6 @@
 /**
- * What the operator can change while a coordinator runs. Read a member when it is needed, and keep no copy.
+ * Settings that the operator can change while a coordinator runs. Read a field when it is needed, and keep no
+ * copy.
  */
 
 import type { BlocklistSetting } from '../../common/deliverability/blocklists.ts'
@@ -7,17 +8,17 @@ import type { Reference } from '../../common/wire/assignment.ts'
 import type { ChannelKind } from '../core/alerts/channels.ts'
 import type { Destination, Outlets } from './channel.ts'
 
-/** `address`: as it may be shown. */
+/** `address` is safe to display. */
 export type OperatorDestination = { address: string; destination: Destination }
 
 export type LiveSettings = Outlets & {
-  /** Who is told of our own trouble. If nobody is, it is only logged. */
+  /** Recipients of alerts about Mailscout itself. If there are none, these alerts are only logged. */
   readonly operator: readonly OperatorDestination[]
   readonly references: readonly Reference[]
   readonly blocklists: readonly BlocklistSetting[]
-  /** Null: none is set. */
+  /** Null if not set. */
   readonly publicUrl: string | null
-  /** Calls `listener` after each change. Returns how to stop that. */
+  /** Calls `listener` after each change. Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void
 }
 
@@ -25,7 +26,7 @@ export type LiveSettings = Outlets & {
 export const operatorPhoneOf = ({ operator }: Pick<LiveSettings, 'operator'>): string | null =>
   operator.find(({ destination }) => destination.kind === 'sms')?.address ?? null
 
-/** Channels that need an account of the operator, and have none. */
+/** Channels that need an operator account which has not been set up. */
 export const channelsWithoutAccount = ({ smtp, voice }: Outlets): ChannelKind[] => [
   ...(smtp === null ? (['email'] as const) : []),
   ...(voice === null ? (['voice'] as const) : []),

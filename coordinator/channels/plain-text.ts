@@ -1,4 +1,4 @@
-/** Names and SMTP responses come from strangers, and must stay text in every chat. */
+/** Names and SMTP responses are untrusted, so no chat service may interpret them as markup. */
 import { cutTo, detailLines } from '../core/alerts/message.ts'
 import type { OutgoingMessage } from './channel.ts'
 
@@ -14,5 +14,5 @@ export const withLink = (text: string, { link }: OutgoingMessage): string =>
 /** A zero-width space keeps `@channel` from being a mention. Mail addresses stay as they are. */
 export const withoutMentions = (text: string): string => text.replace(/(?<![A-Za-z0-9])@/g, '@\u200b')
 
-/** Every line starts with a label of ours, so only inline markup needs escaping. */
+/** Every line starts with one of our labels, so only inline markup needs escaping. */
 export const escapeMarkdown = (text: string): string => text.replace(/[\\`*_~|[\]]/g, '\\$&')

@@ -3,7 +3,7 @@ import type { ChannelForm, Destination, FieldName, OutgoingMessage, Outlets } fr
 
 /** Shorter pieces would also remove parts of ordinary words. */
 const pieceLengthMin = 4
-/** Also one that was cut off. */
+/** Also matches a truncated link. */
 const quotedLink = /(\/a\/|%2Fa%2F)[\w-]+/gi
 
 export function hideSecrets(
@@ -24,7 +24,7 @@ export function hideSecrets(
   return pieces.reduce((rest, piece) => rest.replaceAll(piece, '…'), text).replaceAll(quotedLink, '$1…')
 }
 
-/** Of a URL, any part after the host may be the secret one. Plain words such as `hooks` are not. */
+/** Any part of a URL after the host may be the secret, except plain words such as `hooks`. */
 function piecesOf(secret: string): string[] {
   if (!/^https?:/.test(secret)) return [secret]
   const { pathname, searchParams, password, search } = new URL(secret)

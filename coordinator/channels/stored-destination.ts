@@ -1,6 +1,6 @@
 /**
- * A destination as it is stored and shown. Its `address` says who gets a notification, in the API, the outbox
- * and the logs, so a secret one is replaced by a mask that is the same for the same secret.
+ * A destination as it is stored and shown. Its `address` identifies the recipient in the API, the outbox and
+ * the logs, so a secret address is replaced by a mask that is stable for the same secret.
  */
 import type { ChannelKind } from '../core/alerts/channels.ts'
 import type { Destination, FieldName } from './channel.ts'
@@ -9,11 +9,11 @@ import { channels } from './kinds.ts'
 export type ShownDestination = {
   kind: ChannelKind
   address: string
-  /** Its other fields, with secret ones masked. */
+  /** The other fields, with secrets masked. */
   options: Partial<Record<'token' | 'url', string>>
 }
 
-/** Stands for a stored secret. A client that sends it back keeps that secret. */
+/** Placeholder for a stored secret. If a client sends it back, the secret is kept. */
 export const mask = '********'
 
 export const isMasked = (text: string): boolean => /\*{8}|\*{3}[0-9a-f]{12}/.test(text)
@@ -32,7 +32,10 @@ export function shownOf(destination: Destination, fingerprint: (text: string) =>
   return { kind, address: `${host}***${fingerprint(`${kind} ${address}`)}`, options }
 }
 
-/** Where its secrets are sent to; null for the provider's usual server, or the operator's account. */
+/**
+ * The URL that receives the destination's secrets. Null for the provider's default server or the operator's
+ * account.
+ */
 export const urlOf = ({ kind, address, url }: Destination): URL | null =>
   url !== undefined
     ? new URL(url)

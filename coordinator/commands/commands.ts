@@ -1,4 +1,4 @@
-/** What is done once, with a coordinator's settings, in the place of running it. */
+/** One-off commands that use the coordinator's settings and run instead of it. */
 import { resolve } from 'node:path'
 import { MailscoutError } from '../../common/errors.ts'
 import type { CoordinatorOptions } from '../app.ts'
@@ -8,7 +8,7 @@ import { printSignInLink } from './sign-in.ts'
 
 type Command = (options: CoordinatorOptions) => Promise<void>
 
-/** Undefined without words. Throws CONFIG_INVALID. */
+/** Returns undefined if there are no arguments. Throws CONFIG_INVALID. */
 export function readCommand(args: readonly string[]): Command | undefined {
   const [name, file = ''] = args
   const hasFile = args.length === 2 && /^[^-]/.test(file)

@@ -1,4 +1,7 @@
-/** `mailscout doctor coordinator`: its machine, its database, the ways to it, and its readiness list. */
+/**
+ * `mailscout doctor coordinator`: checks the machine, the database, the local and public URLs, and the
+ * readiness list.
+ */
 
 import { accessSync, constants } from 'node:fs'
 import { isIPv6 } from 'node:net'
@@ -74,7 +77,10 @@ async function storedUrl(url: string): Promise<string | undefined> {
   return (session as { public_url?: string } | undefined)?.public_url
 }
 
-/** The operator of `mailscout serve` has no key, so the doctor signs in by a link, and out again. */
+/**
+ * The operator of `mailscout serve` has no key, so this signs in with a link, makes the request and signs
+ * out.
+ */
 async function askSignedIn(url: string, path: string, config: CoordinatorConfig, runtime: Runtime) {
   const address =
     config.databaseUrl ?? (await runningConnection({ dataDir: config.dataDir, logger, runtime }))
@@ -98,7 +104,9 @@ async function askSignedIn(url: string, path: string, config: CoordinatorConfig,
 
 const kinds = { ok: 'ok', warning: 'note', failing: 'fault' } as const
 
-/** It tells of the probes, their clocks and inboxes, the references and the way to the phones. */
+/**
+ * The readiness list covers the probes, their clocks and inboxes, the reference servers and alert delivery.
+ */
 async function readiness(url: string, config: CoordinatorConfig, runtime: Runtime): Promise<Finding[]> {
   const path = '/v1/readiness'
   const answer = await (config.operatorKey === null

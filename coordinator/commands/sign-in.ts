@@ -15,7 +15,7 @@ const waitMs = 5000
 
 export async function printSignInLink(options: CoordinatorOptions): Promise<void> {
   const { config, runtime, write } = options
-  // The link is all that a person wants to see.
+  // Log only errors, so that the output is just the link.
   const logger = options.logger.child({}, { level: 'error' })
   if (!existsSync(join(config.dataDir, 'keys/coordinator.pem')))
     throw new MailscoutError(

@@ -1,4 +1,3 @@
-/** What the flows work with. */
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { CallbackUrls } from '../channels/callback-urls.ts'
@@ -11,22 +10,21 @@ export type DatabaseContext = {
   runtime: Runtime
   logger: Logger
   settings: LiveSettings
-  /** This coordinator among those that share the database. */
+  /** Identifies this coordinator among those that share the database. */
   coordinatorId: string
-  /** How long the operator has an outage that nobody can confirm to himself, before its customer is told. */
+  /** How long only the operator is alerted about an unconfirmed outage, before the customer is notified. */
   operatorWaitMs: number
-  /** The base of acknowledge links while the settings have no public URL; null: there are none. */
+  /** The base of acknowledgement links if the settings have no public URL. Null: no links are sent. */
   publicUrl: string | null
-  /** Without them no provider is asked to report back. */
+  /** If missing, providers are not asked for callbacks. */
   callbackUrls?: CallbackUrls
-  /** MAILSCOUT_RETURN_DOMAINS: responders are given these before any probe has them. */
+  /** MAILSCOUT_RETURN_DOMAINS. Responders are given these domains even before a probe uses them. */
   returnDomains?: readonly string[]
 }
 
-/** The context with an open transaction. */
 export type Transaction = DatabaseContext & { sql: Sql }
 
-/** Runs `work` in a transaction that sees all customers: all of it is committed, or none if it throws. */
+/** Runs `work` in a transaction that sees all customers. */
 export const inTransaction = <T>(
   context: DatabaseContext,
   work: (tx: Transaction) => Promise<T>,

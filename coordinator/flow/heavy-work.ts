@@ -1,6 +1,6 @@
 /**
- * Work that grows with a customer's data runs in worker processes, where a deadline and a memory limit can
- * end it. The process that alerts only passes on its input and its result. See worker-pool/.
+ * Work that grows with a customer's data runs in worker processes, which have a deadline and a memory limit.
+ * The alerting process only passes on the input and the result. See worker-pool/.
  */
 
 import type { ReadSecretKeys } from '../keys/secret-keys.ts'
@@ -9,7 +9,7 @@ import type { Replica } from '../store/db/replica.ts'
 import type { DatabaseContext } from './context.ts'
 import type { SetupFacts } from './monitors/backing.ts'
 
-/** What a task can use. Nothing that the coordinator holds only in memory is among it. */
+/** What a task can use. It includes none of the coordinator's in-memory state. */
 export type TaskContext = DatabaseContext & {
   keys: Pick<CoordinatorKeys, 'rootX' | 'rootKid'>
   secretKeys: ReadSecretKeys
@@ -24,19 +24,19 @@ export type Task<Input, Output> = {
 }
 
 export type Turn = {
-  /** Who shares the workers with the others: a customer's id, or a name for work that has no customer. */
+  /** The key for sharing the workers fairly: a customer's id, or a name for work that has no customer. */
   owner: string
   /** For the metric and the log. */
   name: string
-  /** Gives up the place in the queue. A task that has started is not ended by it. */
+  /** Removes the task from the queue. It does not stop a task that has started. */
   signal?: AbortSignal
 }
 
 export type HeavyWork = {
   /**
-   * `input` is called when the task's turn has come, so that waiting tasks hold little memory.
+   * `input` is called only when the task starts, so that waiting tasks use little memory.
    *
-   * @throws MailscoutError RESOURCE_LIMIT if the task was ended, NOT_READY or RATE_LIMITED if it did not
+   * @throws MailscoutError RESOURCE_LIMIT if the task was killed, NOT_READY or RATE_LIMITED if it did not
    * start.
    */
   run<Input, Output>(

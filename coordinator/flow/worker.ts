@@ -1,6 +1,6 @@
 /**
- * A loop over due work. The work is rows in the database. A notification or the next due time only shortens
- * the wait for the next poll, so a lost notification costs a second at most.
+ * A loop that polls the database for due work. A database notification or the next due time only shortens the
+ * wait for the next poll, so a lost notification costs a second at most.
  */
 
 import type { Logger } from '../../common/log.ts'
@@ -33,8 +33,8 @@ const pollMs = 1_000
 const pauseAfterErrorMs = 500
 
 /**
- * The lanes are independent, so slow work, such as a page at a gateway that does not answer, blocks only
- * one.
+ * The lanes are independent, so slow work, such as a request to an unresponsive gateway, blocks only one
+ * lane.
  */
 export function startWorker(options: WorkerOptions): Worker {
   const lanes = Array.from({ length: options.concurrency }, () => startLane(options))
@@ -71,7 +71,8 @@ function startLane({ name, runtime, logger, runOne, nextDue }: WorkerOptions): W
       try {
         while (!stopping && (await runOne())) progressMs = runtime.monotonicMs()
         const due = await nextDue()
-        // Work that is due but cannot be claimed is no progress: somebody holds its lock.
+        // Work that is due but cannot be claimed does not count as progress: another transaction holds its
+        // lock.
         if (due === null || due.due_ms > due.now_ms) progressMs = runtime.monotonicMs()
         await pause(due === null ? pollMs : Math.min(pollMs, Math.max(5, due.due_ms - due.now_ms)))
       } catch (error) {

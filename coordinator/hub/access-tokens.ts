@@ -1,6 +1,6 @@
 /**
- * Gives a probe the access token for a login that its orders or jobs name, encrypted to a key that only it
- * has.
+ * Sends a probe the access token for a login in its assignments or jobs, encrypted to a key that only the
+ * probe has.
  */
 import type { TokenAnswer } from '../../common/wire/access-token.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'

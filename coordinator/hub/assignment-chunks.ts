@@ -1,6 +1,6 @@
 /**
- * The signed pages of a probe's orders. Each assignment has a random spot, and a shelf holds a range of
- * spots, so that one change touches one shelf, and only that is read and signed again.
+ * The signed chunks of a probe's assignments. Each assignment has a random `spot`, and a bucket covers a
+ * range of spots. A change therefore affects one bucket, and only that bucket is read and signed again.
  */
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
 import { assignmentsPerChunkMax, frameBytesMax } from '../../common/limits.ts'
@@ -14,9 +14,9 @@ import type { Bucket, HubContext, Session } from './context.ts'
 import { inTurn } from './in-turn.ts'
 
 const spots = 2 ** 16
-/** Half of what a page takes, because shelves fill unevenly. One that is fuller gets a second page. */
+/** Half a chunk's capacity, because buckets fill unevenly. A bucket that overflows gets a second chunk. */
 const assignmentsPerBucket = assignmentsPerChunkMax / 2
-/** Few, so that other work has its turn in between. */
+/** Small, so that other work can run in between. */
 const bucketsAtOnce = 4
 
 /** A power of two, so that growth rarely moves assignments. */
@@ -62,16 +62,17 @@ async function refill(
       buckets[shelf / width] = { size, mark, pages: await sign(context, session, assignments) }
     }
   }
-  // After a start all probes want their orders at once, and would take every connection to the database.
+  // One query at a time. After a restart all probes request their assignments at once, which would use up the
+  // database connections.
   while (places.length > 0) await inTurn(context, refillNext)
   return buckets
 }
 
-/** An older probe would refuse the whole document. It tests without follow-ups. */
+/** An older probe would reject the whole document, so it gets the plan without follow-ups. */
 export const planFor = ({ capabilities }: Session, plan: TestPlan): TestPlan =>
   capabilities.includes('follow_ups') ? plan : withoutFollowUps(plan)
 
-/** Leaves room for the frame around a page. */
+/** Leaves room for the frame around a chunk. */
 const chunkBytesMax = frameBytesMax - 1024
 
 async function sign({ keys }: HubContext, session: Session, assignments: Assignment[]) {
@@ -85,7 +86,7 @@ async function sign({ keys }: HubContext, session: Session, assignments: Assignm
   const chunks: Bucket['pages'] = []
   for (let count = assignmentsPerChunkMax; left.length > 0; ) {
     const chunk = await seal('page', { assignments: left.slice(0, count) }, signer)
-    // Long targets can make a page too large, and a probe that lacks one page applies none.
+    // Long targets can make a chunk too large, and a probe that lacks one chunk applies none.
     if (chunk.length > chunkBytesMax && count > 1) count = Math.ceil(count / 2)
     else {
       chunks.push([sha256(chunk), deflateRawSync(chunk, { level: 1 })])
@@ -98,7 +99,7 @@ async function sign({ keys }: HubContext, session: Session, assignments: Assignm
 export const hashesOn = (buckets: readonly Bucket[]): string[] =>
   buckets.flatMap(({ pages }) => pages.map(([hash]) => hash))
 
-/** Those of the pages that are still there. */
+/** Yields the requested chunks that still exist. */
 export function* chunksOn(
   buckets: readonly Bucket[],
   hashes: string[],

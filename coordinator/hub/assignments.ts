@@ -1,4 +1,4 @@
-/** The orders that a connected probe is sent: its manifest and pages, and its jobs. */
+/** Sends a connected probe its manifest, assignment chunks and jobs. */
 
 import { setImmediate } from 'node:timers/promises'
 import { errorMessage } from '../../common/errors.ts'
@@ -21,11 +21,11 @@ import type { HubContext, Session } from './context.ts'
 import { inTurn } from './in-turn.ts'
 
 /**
- * Sends the manifest: a new version if the orders have changed, else the old one with a later end. With
- * `changed`, only those spots are looked at, and only a new version is sent.
+ * Sends the manifest: a new version if the assignments have changed, otherwise the same version with a later
+ * expiry. With `changed`, only those spots are checked, and nothing is sent unless the version is new.
  */
 export function sendManifest(context: HubContext, session: Session, changed?: Spots): Promise<void> {
-  // Each starts from the shelves of the one before.
+  // Build manifests in order, because each reuses the previous buckets.
   return inTurn(session, () => makeManifest(context, session, changed))
 }
 
@@ -61,7 +61,7 @@ async function makeManifest(
 export async function sendChunks(session: Session, hashes: string[]): Promise<void> {
   for (const chunk of chunksOn(session.shelves, hashes)) {
     session.socket.sendFrame({ v: wireVersion, type: 'page', ...chunk })
-    // There may be thousands, and others are waiting.
+    // Yield to the event loop, because there may be thousands of chunks.
     await setImmediate()
   }
 }
@@ -75,7 +75,7 @@ export async function sendJobs(context: HubContext, session: Session): Promise<v
   const jobs = waiting.filter((job) => job.wait_ms === 0 && !session.jobsSent?.has(job.id))
   if (jobs.length === 0) return
   session.jobsSent ??= new Map()
-  // Before the first await: otherwise a second call could send them again.
+  // Record them before the first await, or a concurrent call could send them again.
   for (const { id, expires_at } of jobs) session.jobsSent.set(id, expires_at)
   const newestMs = Math.max(...jobs.map(({ created_at }) => created_at))
   for (const [id, expiresMs] of session.jobsSent) {
@@ -105,25 +105,30 @@ export async function sendJobs(context: HubContext, session: Session): Promise<v
   )
 }
 
-/** The look-up by customer reads the whole backlog, so it rests this many times as long as it took. */
+/**
+ * The query by customer reads the whole backlog, so it runs only once per this multiple of its own duration.
+ */
 const fairReadRestFactor = 20
 
-/** The oldest jobs. Jobs expire, so in a backlog each customer's first ones are sent along with them. */
+/** Reads the oldest jobs. Jobs expire, so during a backlog each customer's first jobs are added as well. */
 async function readWaitingJobs({ database, runtime }: HubContext, session: Session): Promise<JobToSend[]> {
   const oldest = await readJobsToSend(database.system, session.probe.id)
   const startedMs = runtime.monotonicMs()
   if (oldest.length < testsNowAtOnce || startedMs < (session.nextFairReadMs ?? startedMs)) return oldest
-  // Until the duration is known, so that calls in the meantime do not start the same look-up.
+  // Provisional value until the duration is known, so that concurrent calls do not start the same query.
   session.nextFairReadMs = startedMs + jobStartMsMax / fairReadRestFactor
   const firsts = await readJobsByCustomer(database.system, session.probe.id)
   session.nextFairReadMs = startedMs + fairReadRestFactor * (runtime.monotonicMs() - startedMs)
   return [...new Map([...oldest, ...firsts].map((job) => [job.id, job])).values()]
 }
 
-/** Turns that are this close together are served by one query. */
+/** Jobs that become due this close together are read by one query. */
 const turnGatherMs = 100
 
-/** The job itself is a row: if this timer is lost with its session, the next session sends it. */
+/**
+ * Sets a timer for the next delayed job. The job is a row, so if the timer is lost with its session, the next
+ * session sends it.
+ */
 function sendAtNextTurn(context: HubContext, session: Session, waiting: readonly JobToSend[]): void {
   const waits = waiting.flatMap(({ wait_ms }) => (wait_ms > 0 ? wait_ms : []))
   if (waits.length === 0) return

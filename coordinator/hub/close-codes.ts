@@ -1,9 +1,9 @@
-/** Why the coordinator closes a probe's connection, as a WebSocket tells it. */
+/** WebSocket close codes with which the coordinator ends a probe's connection. */
 export const closeCodes = {
   goingAway: 1001,
-  /** The probe broke a rule, or has no rights here. */
+  /** The probe violated the protocol or is not authorized. */
   policy: 1008,
-  /** The fault is ours: the probe sends again over a new session. */
+  /** An internal error. The probe resends over a new session. */
   fault: 1011,
   superseded: 4001,
 } as const

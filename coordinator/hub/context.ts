@@ -1,5 +1,3 @@
-/** What the probe link works with, and the session of a probe. */
-
 import type { WebSocket } from 'ws'
 import type { Capabilities } from '../../common/wire/capabilities.ts'
 import type { CoordinatorFrame } from '../../common/wire/frames.ts'
@@ -14,32 +12,32 @@ export type HubContext = DatabaseContext & {
   secretKeys: ReadSecretKeys
 }
 
-/** With what a running hub counts for the metrics, and the access tokens that it holds. */
+/** Adds a running hub's counters for the metrics, and its cache of access tokens. */
 export type LinkContext = HubContext & { counts: { setAside: number }; tokens: Pick<MonitorTokens, 'of'> }
 
-/** Its signed pages are deflated: those of a million monitors would take 2 GB. */
+/** The signed chunks (`pages`) are deflated, because those of a million monitors would take 2 GB. */
 export type Bucket = { size: number; mark: string | null; pages: [hash: string, page: Buffer][] }
 
 export type Session = {
   id: string
   probe: LinkedProbe
-  /** Of its program. */
+  /** The probe's software version. */
   version: string
-  /** Those that both sides understand. */
+  /** The capabilities that both sides support. */
   capabilities: Capabilities
   socket: Pick<WebSocket, 'close'> & { sendFrame(frame: CoordinatorFrame): void }
-  /** Of the last manifest. The probe asks for the pages that it lacks. */
+  /** The buckets of the last manifest. The probe requests the chunks that it lacks. */
   shelves: readonly Bucket[]
   /** The version of the manifest last sent. */
   manifestVersion: number
-  /** Jobs sent of late, with their expiry, so that none is sent twice before the probe answers. */
+  /** Recently sent jobs with their expiry, so that none is sent twice before the probe responds. */
   jobsSent?: Map<string, number>
-  /** Where more jobs wait than are sent at once: how many the probe must take before the next follow. */
+  /** If more jobs are waiting than are sent at once: how many the probe must accept before the next batch. */
   takenUntilMore: number
-  /** In a backlog of jobs: when, on the monotonic clock, each customer's first ones are looked up again. */
+  /** During a backlog of jobs: the monotonic time of the next query for each customer's first jobs. */
   nextFairReadMs?: number
   /** The deliverability reports that wait to be stored. */
   checkReports?: { waiting: number }
-  /** Of the timer for the next job that waits for its turn. */
+  /** Cancels the timer for the next delayed job. */
   cancelNextTurn?: () => void
 }

@@ -5,7 +5,7 @@ import { readDiscoveriesToSend, saveDiscoveryReport } from '../store/monitors/di
 import type { HubContext, Session } from './context.ts'
 import { signedBy } from './handshake.ts'
 
-/** A request may be sent again while it runs: the probe knows it by its id. */
+/** A request may be resent while it is running. The probe recognizes it by its id. */
 export async function sendDiscoveries({ database, keys }: HubContext, session: Session): Promise<void> {
   if (!session.capabilities.includes('discovery')) return
   for (const { answer_by, ...body } of await readDiscoveriesToSend(database.system, session.probe.id)) {

@@ -36,8 +36,8 @@ export async function sendDomainChecks(context: HubContext, session: Session): P
 type CheckFrame = Extract<ProbeFrame, { type: 'domain_checked' | 'sample' }>
 
 /**
- * In a queue of their own, so that they neither delay the results behind them nor end the session if they
- * fail. What is lost is made up for by the next check.
+ * These frames have their own queue, so that they do not delay results and a failure does not end the
+ * session. The next check replaces a dropped report.
  */
 export function receiveCheckFrame(context: HubContext, session: Session, frame: CheckFrame): void {
   const { probe } = session

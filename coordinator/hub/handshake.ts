@@ -1,6 +1,5 @@
 /**
- * Who is at the other end: new probes enrol, and both sides prove their identity. common/wire/frames.ts shows
- * the order of the frames.
+ * Enrollment of new probes, and mutual authentication. common/wire/frames.ts shows the order of the frames.
  */
 import { MailscoutError } from '../../common/errors.ts'
 import { batchAgeMsMax, certificateRenewMs, clockToleranceMs } from '../../common/limits.ts'
@@ -27,8 +26,8 @@ import type { HubContext } from './context.ts'
 type Frame<T extends ProbeFrame['type']> = Extract<ProbeFrame, { type: T }>
 
 /**
- * Binds the key of a new probe to the record that its token was made for. The same key may use the token
- * again, in case our answer was lost. No other key may.
+ * Binds a new probe's key to the record that its token was created for. Only the same key may reuse the
+ * token, in case our response was lost.
  */
 export async function enrol(context: HubContext, frame: Frame<'enrol'>): Promise<CoordinatorFrame> {
   const { keys, database, runtime, logger } = context
@@ -82,7 +81,7 @@ export async function enrol(context: HubContext, frame: Frame<'enrol'>): Promise
 
 export type Challenged = { probe: LinkedProbe; nonce: string; version: string }
 
-/** Answers a hello with our proof of identity over the probe's nonce, and with a nonce for its own proof. */
+/** Answers a hello by signing the probe's nonce, and sends a nonce for the probe to sign. */
 export async function challenge(
   context: HubContext,
   frame: Frame<'hello'>,
@@ -98,8 +97,8 @@ export async function challenge(
   const proof = await seal(
     'coordinator_proof',
     { nonce: frame.nonce },
-    // No expiry: the nonce shows that it is fresh. Even a probe with a wrong clock must get as far as its own
-    // proof, which tells us by how much its clock is wrong.
+    // No expiry, because the nonce proves freshness. Even a probe with a wrong clock must get to send its own
+    // proof, which reveals its clock offset.
     { key: keys.signing, issuer: keys.installation, audience: probe.id, issuedAtMs: runtime.wallMs() },
   )
   return {
@@ -115,7 +114,9 @@ export async function challenge(
   }
 }
 
-/** Checks that the probe holds its key, and that its clock is near ours; throws a coded refusal. */
+/**
+ * Checks that the probe holds its key and that its clock is close to ours. Otherwise throws a MailscoutError.
+ */
 export async function checkProof(
   context: HubContext,
   challenged: Challenged,
@@ -125,7 +126,7 @@ export async function checkProof(
   const nowMs = context.runtime.wallMs()
   const { body, issuedAtMs = nowMs } = await open('probe_proof', frame.proof, {
     ...signedBy(context, probe),
-    // The nonce shows that it is fresh. Its date only tells how far the probe's clock is behind.
+    // The nonce proves freshness. The timestamp only shows how far the probe's clock is behind.
     maxAgeMs: anyAgeMs,
   }).catch(async (error: unknown) => {
     const aheadMs = datedAheadMs(error, nowMs)
@@ -145,7 +146,7 @@ export async function checkProof(
 
 const anyAgeMs = Number.MAX_SAFE_INTEGER
 
-/** How to open what the probe has signed for us just now. */
+/** Options for verifying a document that the probe has just signed for this installation. */
 export const signedBy = ({ keys, runtime }: HubContext, probe: LinkedProbe): OpenOptions => ({
   trustedKey: (kid) => (kid === probe.key_id ? publicKeyFromX(probe.public_key) : undefined),
   issuer: probe.id,
@@ -155,8 +156,8 @@ export const signedBy = ({ keys, runtime }: HubContext, probe: LinkedProbe): Ope
 })
 
 /**
- * A probe is cut off while its clock is ahead, or so far behind that its batches look old. The log and the
- * list of probes tell the operator why. `lackMs`: what must be added to its clock.
+ * A probe is rejected while its clock is ahead, or so far behind that its batches look expired. This records
+ * the reason in the log and the list of probes. `offsetMs` is what must be added to the probe's clock.
  */
 async function reportClock(
   { database, logger }: HubContext,

@@ -10,7 +10,7 @@ import type { ProbeSocket } from './socket.ts'
 
 const lookMs = 250
 
-/** Each socket beats at its own time. Returns how to stop it. */
+/** Sends heartbeats, each socket on its own schedule. Returns a function that stops them. */
 export function keepAlive(context: HubContext, sockets: ReadonlySet<ProbeSocket>): () => void {
   const { logger, runtime } = context
   const look = () => {
@@ -25,12 +25,14 @@ export function keepAlive(context: HubContext, sockets: ReadonlySet<ProbeSocket>
   return () => cancel()
 }
 
-/** One statement for all of them: one each would crowd out other work where there are thousands. */
+/**
+ * Updates all due sessions in one statement. With thousands of probes, one each would crowd out other work.
+ */
 async function beat(context: HubContext, due: ProbeSocket[], nowMs: number): Promise<void> {
   const alive: [ProbeSocket, Session][] = []
   for (const socket of due) {
     socket.beatMs = nowMs
-    // Whoever has not proved its identity by its first beat is cut off.
+    // A connection that has not authenticated by its first heartbeat is dropped.
     if (socket.session === null || nowMs - socket.heardMs > linkSilenceMsMax) socket.terminate()
     else alive.push([socket, socket.session])
   }

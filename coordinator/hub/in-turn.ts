@@ -1,7 +1,7 @@
-/** The end of each queue that has work in it. */
+/** The tail of each non-empty queue. */
 const lasts = new Map<object, Promise<void>>()
 
-/** Does the work after all that was given before for the same `queue`, however that ended. */
+/** Runs `work` after all earlier work for the same `queue` has settled. */
 export function inTurn(queue: object, work: () => Promise<void>): Promise<void> {
   const turn = Promise.resolve(lasts.get(queue))
     .then(work, work)

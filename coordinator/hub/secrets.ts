@@ -1,4 +1,4 @@
-/** Gives a probe the passwords that its orders and jobs name, encrypted to a key that only it has. */
+/** Sends a probe the passwords for its assignments and jobs, encrypted to a key that only the probe has. */
 import { isMailscoutError, type MailscoutError } from '../../common/errors.ts'
 import type { Secrets } from '../../common/wire/documents.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
@@ -42,7 +42,9 @@ export async function sendSecrets(
   session.socket.sendFrame({ v: wireVersion, type: 'secrets', secrets })
 }
 
-/** By secret. What cannot be decrypted is left out, and the log says why. */
+/**
+ * Returns the passwords by secret id. Those that cannot be decrypted are left out, and the reason is logged.
+ */
 function readPasswords(
   { secretKeys, logger }: HubContext,
   probe: string,

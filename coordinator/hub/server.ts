@@ -1,4 +1,4 @@
-/** Accepts probes as WebSockets on `/probe`, and knows the session of each. */
+/** Accepts probes' WebSocket connections on `/probe`, and tracks their sessions. */
 
 import type { IncomingMessage, Server } from 'node:http'
 import type { Duplex } from 'node:stream'
@@ -19,9 +19,9 @@ export type Hub = {
   close(): Promise<void>
 }
 
-/** More connections without a proved identity are refused, so that strangers cannot crowd out probes. */
+/** Limit on unauthenticated connections, so that they cannot crowd out probes. */
 const strangersMax = 500
-/** A stopping coordinator waits no longer for a probe to close its side: the host may be gone. */
+/** How long a stopping coordinator waits for a probe to close its side. The host may be offline. */
 const goodbyeMsMax = 2_000
 
 /** `isForOtherHost`: the request names a host that does not offer the probe link. */
@@ -48,13 +48,14 @@ export async function startHub(
 
   const note = (error: Error) => logger.debug({ reason: error.message }, 'probe link')
   const onUpgrade = (request: IncomingMessage, socket: Duplex, head: Buffer) => {
-    // Node leaves this socket to us. Without a listener, a reset by a stranger would end the coordinator.
+    // Node removes its own listeners from an upgraded socket. Without this one, a reset would crash the
+    // coordinator.
     socket.on('error', note)
     if (request.url?.split('?', 1)[0] !== '/probe' || isForOtherHost(request))
       return dismiss(socket, '404 Not Found')
     if (open.strangers.size >= strangersMax)
       return dismiss(socket, '503 Service Unavailable\r\nRetry-After: 10')
-    // From here on `ws` listens.
+    // From here on, `ws` handles errors.
     socket.off('error', note)
     sockets.handleUpgrade(request, socket, head, (webSocket) => webSocket.serve(open))
   }

@@ -1,4 +1,7 @@
-/** The frames of one connection: first the handshake, then reports. Each handler checks who may send it. */
+/**
+ * Handles the frames of one connection: first the handshake, then reports. Each handler checks the sender's
+ * authority.
+ */
 
 import { MailscoutError } from '../../common/errors.ts'
 import { uuidv7 } from '../../common/runtime.ts'
@@ -28,7 +31,7 @@ export type Connection = Session['socket'] & {
   opened(session: Session): void
 }
 
-/** Handles one frame. Throws a coded error for the other side. */
+/** Handles one frame. Throws a MailscoutError, which is sent to the probe. */
 export async function receive(
   context: LinkContext,
   connection: Connection,

@@ -1,6 +1,6 @@
 /**
- * One connection to a probe: reads its frames in order, and refuses bad ones. There may be thousands, so they
- * share their functions and have no timer of their own.
+ * One connection to a probe. Reads its frames in order and rejects bad ones. There may be thousands of
+ * connections, so they have no closures or timers of their own.
  */
 import { type RawData, WebSocket } from 'ws'
 import { errorMessage, isMailscoutError } from '../../common/errors.ts'
@@ -12,10 +12,13 @@ import type { Challenged } from './handshake.ts'
 import { inTurn } from './in-turn.ts'
 import { type Connection, receive } from './session.ts'
 
-/** Frames that may wait while one is handled. Beyond that a probe has to wait, and a stranger to go. */
+/**
+ * Frames that may be queued while one is handled. Beyond that, an authenticated connection is paused, and any
+ * other is closed.
+ */
 const framesQueuedMax = 200
 
-/** The open connections: sessions by probe, and those who have not proved who they are. */
+/** The open connections. `sessions` is keyed by probe id, and `strangers` are not yet authenticated. */
 export type Open = {
   context: LinkContext
   all: Set<ProbeSocket>
@@ -26,7 +29,7 @@ export type Open = {
 export class ProbeSocket extends WebSocket implements Connection {
   challenged: Challenged | null = null
   session: Session | null = null
-  /** On the monotonic clock, for heartbeat.ts. */
+  /** Monotonic times, for heartbeat.ts. */
   heardMs = 0
   beatMs = 0
   renewedMs = 0
@@ -42,7 +45,7 @@ export class ProbeSocket extends WebSocket implements Connection {
     this.renewedMs = this.heardMs
   }
 
-  /** In the place of four listeners on each socket. */
+  /** Overriding `emit` saves four listeners on each socket. */
   override emit(event: string | symbol, ...values: unknown[]): boolean {
     if (event === 'message') this.#read(values[0] as RawData, values[1] === true)
     if (event === 'pong') this.#hear()
@@ -56,7 +59,7 @@ export class ProbeSocket extends WebSocket implements Connection {
     if (this.readyState === this.OPEN) this.send(writeFrame(frame))
   }
 
-  /** A probe has one session: a new one ends the one before. */
+  /** A probe has only one session, so a new one closes the previous one. */
   opened(session: Session): void {
     if (this.readyState === this.CLOSED) return
     const { context, sessions, strangers } = this.#open
@@ -64,7 +67,8 @@ export class ProbeSocket extends WebSocket implements Connection {
     sessions.get(session.probe.id)?.socket.close(closeCodes.superseded, 'a newer session has taken over')
     sessions.set(session.probe.id, session)
     context.logger.info({ probe: session.probe.id, name: session.probe.name }, 'probe connected')
-    // Beside the frames: large orders take longer to sign than a batch may wait for its answer.
+    // Outside the frame queue, because signing many assignments takes longer than a batch may wait for its
+    // acknowledgement.
     sendManifest(context, session).catch((error: unknown) => this.#refuse(error))
   }
 
@@ -83,7 +87,7 @@ export class ProbeSocket extends WebSocket implements Connection {
     context.logger.info({ probe: probe.id, name: probe.name }, 'probe disconnected')
   }
 
-  /** Handles one frame after the other, so that no acknowledgement overtakes what it acknowledges. */
+  /** Handles frames one at a time, so that no acknowledgement overtakes what it acknowledges. */
   #read(data: RawData, isBinary: boolean): void {
     this.#hear()
     const isFull = ++this.#waiting > framesQueuedMax
@@ -92,7 +96,7 @@ export class ProbeSocket extends WebSocket implements Connection {
       return
     }
     if (isFull) this.pause()
-    // Frames that a stranger sent before it was refused are not handled any more.
+    // Skip the queued frames of an unauthenticated connection that has been closed.
     const isHeard = () => this.session !== null || this.readyState === this.OPEN
     void inTurn(this, async () => {
       try {
@@ -113,8 +117,8 @@ export class ProbeSocket extends WebSocket implements Connection {
     )
     const detail = known ? error.message.slice(0, 1000) : 'The coordinator failed; send it again'
     this.sendFrame({ v: wireVersion, type: 'error', code, detail })
-    // An open session survives a bad frame. It ends if the fault is ours, and the probe sends again over a
-    // new one. A stranger that fails to prove itself gets no second try.
+    // An open session survives a bad frame. After an internal error it is closed, and the probe resends over
+    // a new one. A connection that fails to authenticate is closed at once.
     if (this.session === null || !known) this.close(known ? closeCodes.policy : closeCodes.fault, code)
   }
 }

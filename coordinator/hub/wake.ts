@@ -1,4 +1,4 @@
-/** Tells a probe of its new orders as soon as the database says that something changed for it. */
+/** Sends a probe its new assignments and jobs as soon as the database announces a change for it. */
 import { errorMessage } from '../../common/errors.ts'
 import { sleep } from '../../common/runtime.ts'
 import type { Channels, Spots } from '../store/db/announce.ts'
@@ -13,7 +13,7 @@ type Also = Pick<Channels['probe'], 'discoveries' | 'domains'>
 
 const retryMs = 2_000
 
-/** Returns how to stop it. */
+/** Returns a function that stops listening. */
 export async function wakeSessions(
   context: HubContext,
   sessions: ReadonlyMap<string, Session>,
@@ -34,7 +34,7 @@ export async function wakeSessions(
     wakeOrRetry(session, also)
   }
   const wake = async (session: Session, also: Also) => {
-    // The probe was retired, or its key was taken away so that it can enrol again.
+    // The probe was retired, or its key was removed so that it can enroll again.
     if ((await findProbe(database.system, session.probe.id))?.key_id !== session.probe.key_id)
       return session.socket.close(closeCodes.policy, 'PROBE_UNKNOWN')
     await sendJobs(context, session)
@@ -42,7 +42,7 @@ export async function wakeSessions(
     if (also.domains) await sendDomainChecks(context, session)
     await updateManifest(session)
   }
-  // No second notification comes, and the manifest is renewed only once an hour.
+  // Retry on failure, because the notification is not repeated and the manifest is renewed only once an hour.
   const wakeOrRetry = (session: Session, also: Also = {}) =>
     void wake(session, also).catch(async (error: unknown) => {
       fail(error)
@@ -56,7 +56,7 @@ export async function wakeSessions(
     stale.set(session, 'all')
     wakeOrRetry(session, { discoveries: true, domains: true })
   }
-  // Notifications may have been missed before the connection that listens was made.
+  // Notifications may have been missed before the listening connection was established.
   const onListening = () => {
     for (const session of sessions.values()) catchUp(session)
   }
@@ -79,17 +79,17 @@ export async function wakeSessions(
   }
 }
 
-/** Beyond this nearly every shelf is touched. */
+/** With more changed spots than this, nearly every bucket is affected. */
 const spotsMax = 10_000
 
 const joined = (some: Spots, more: Spots): Spots =>
   typeof some !== 'object' || typeof more !== 'object' || some.length > spotsMax ? 'all' : [...some, ...more]
 
-/** After an update, changes gather for this many times as long as it took. */
+/** After an update, changes accumulate for this multiple of its duration. */
 const restFactor = 10
 const restMsMax = 30_000
 
-/** A session stays stale until its update has succeeded, so that the next notice of any kind tries again. */
+/** A session stays stale until its update succeeds, so that the next notification of any kind retries it. */
 function manifestUpdates(
   context: HubContext,
   stale: WeakMap<Session, Spots>,

@@ -1,6 +1,6 @@
 /**
- * The keys that encrypt passwords, destinations and stored settings. The first one encrypts, and all of them
- * decrypt: so a new key takes over while secrets are still under the old one.
+ * The keys that encrypt passwords, destinations and stored settings. The first one encrypts and all of them
+ * decrypt, so a new key can be introduced while some secrets still use the old one.
  */
 import { createHmac, hkdfSync } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
@@ -13,19 +13,19 @@ import { type CoordinatorConfig, parseSecretKeys } from '../config.ts'
 import type { EncryptedSecret, SecretName } from '../store/monitors/secrets.ts'
 
 export type SecretKeys = {
-  /** The name of the key that encrypts. */
+  /** The id of the key that encrypts. */
   current: string
   ids: string[]
-  /** A short name for a secret. The same secret gives the same name for as long as the key is current. */
+  /** A short identifier for a secret. It is stable as long as the current key does not change. */
   fingerprint(secret: string): string
   encrypt(secret: SecretName, password: string): EncryptedSecret
-  /** @throws MailscoutError SECRET_UNREADABLE where its key is not here. */
+  /** @throws MailscoutError SECRET_UNREADABLE if its key is missing. */
   decrypt(secret: EncryptedSecret): string
 }
 
 /**
- * From the setting, the file that is named there, or a file in DATA_DIR that is made at the first start. Call
- * it for each use: a file is read anew, so that another key needs no restart.
+ * Reads the keys from the setting, the configured file, or a file in DATA_DIR that is created at the first
+ * start. Call it for each use: the file is reread, so that changing keys needs no restart.
  *
  * @throws MailscoutError KEY_UNREADABLE
  */
@@ -61,7 +61,7 @@ export const whereKeysAre =
   'Add the key from your backup or another coordinator below the current key. If it is lost, enter the ' +
   'passwords, destinations and settings again'
 
-/** The id follows from the key, and says nothing of it. */
+/** The id is derived from the key and reveals nothing about it. */
 function keyOf(text: string): { id: string; key: Uint8Array; fingerprintKey: Uint8Array } {
   const derive = (purpose: string, bytes: number) =>
     Buffer.from(hkdfSync('sha256', text, '', `mailscout secrets: ${purpose}`, bytes))
@@ -78,7 +78,8 @@ function keysInFile(
 ): [string, ...string[]] {
   const own = join(dataDir, 'keys', 'secrets.key')
   try {
-    // Whoever names a file sees to its rights: Docker shows secrets to all users of a container.
+    // The permissions of a configured file are not checked, because Docker makes secrets readable by all
+    // users of a container.
     if (secretKeyFile !== null) return parseSecretKeys(readFileSync(secretKeyFile, 'utf8'))
     if (!existsSync(own))
       writePrivateFile(own, `${Buffer.from(runtime.randomBytes(32)).toString('base64')}\n`)

@@ -21,7 +21,7 @@ export type CoordinatorKeys = {
   installation: string
   /** Signs assignments and jobs. */
   signing: KeyPair
-  /** For the tokens in the URLs at which providers report back. */
+  /** Derives the tokens in providers' callback URLs. */
   callbackKey: Uint8Array
   /** The root key's certificate for `signing`. */
   certificate(): Promise<string>

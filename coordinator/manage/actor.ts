@@ -1,6 +1,6 @@
 /**
- * What every change works with. A change is a function of (transaction, actor, input): it checks the rules,
- * writes the rows and its line in the audit log, and knows nothing of HTTP. The input has passed its schema
+ * Shared types and helpers for changes. A change is a function of (transaction, actor, input): it checks the
+ * rules, writes the rows and an audit log entry, and knows nothing of HTTP. The input has passed its schema
  * in `contract`, and the caller has checked that the actor may use the operation at all.
  */
 
@@ -21,10 +21,12 @@ export type ManageContext = DatabaseContext & {
   setup?: Pick<Setup, 'dnsServers'>
 }
 
-/** An open transaction. Whoever opened it commits it, or rolls it back for a dry run. */
+/** An open transaction. The caller commits it, or rolls it back for a dry run. */
 export type Tx = ManageContext & {
   sql: Sql
-  /** The caller checks the customer's limits after all its changes, so that one thing can replace another. */
+  /**
+   * The caller checks the customer's limits after all its changes, so that one object can replace another.
+   */
   countsAtEnd?: true
 }
 
@@ -33,7 +35,7 @@ export type Actor = {
   scope: KeyScope
   /** Null for an operator, who sees all customers. */
   customer_id: string | null
-  /** As the audit log and incidents name the actor. */
+  /** The name shown in the audit log and in incidents. */
   name: string
 }
 
@@ -42,7 +44,9 @@ export const systemActor: Actor = { key_id: '', scope: 'operator', customer_id: 
 
 export type ById = { id: string }
 
-/** For whom something is created: an operator names the customer, a customer's key implies it. */
+/**
+ * The customer for whom something is created. An operator must specify it, and a customer's key implies it.
+ */
 export function customerOf({ customer_id: own }: Actor, named: string | undefined): string {
   const field = 'customer_id'
   if (own !== null && named !== undefined && named !== own)

@@ -3,7 +3,7 @@ import { isDuplicate } from '../store/db/errors.ts'
 
 export type FieldError = { field: string; message: string }
 
-/** A request with faults in one or more fields. It names them all at once. */
+/** Reports all invalid fields of a request at once. */
 export class RequestError extends MailscoutError {
   readonly errors: FieldError[]
 
@@ -24,13 +24,13 @@ export const fieldError = (
 export const notFound = (what: string): MailscoutError =>
   new MailscoutError('NOT_FOUND', `No ${what} with this id exists, or your key has no access to it`)
 
-/** The row that was looked for, or the refusal that there is none. */
+/** Returns the row, or throws NOT_FOUND. */
 export function found<Row>(row: Row | undefined, what: string): Row {
   if (row === undefined) throw notFound(what)
   return row
 }
 
-/** Runs a change that the database refuses where `what` of this name exists. */
+/** Runs `work`, and reports a duplicate key as a conflict on the field `name`. */
 export async function withFreeName<T>(what: string, work: () => Promise<T>): Promise<T> {
   try {
     return await work()

@@ -1,7 +1,7 @@
-/** A time in a query, in milliseconds. */
+/** Parses a time from a request into milliseconds. */
 import { fieldError } from './errors.ts'
 
-/** The schema lets a leap second pass, which no clock here knows. Nothing was tested before 1970. */
+/** The schema allows leap seconds, but Date.parse does not. Times before 1970 are clamped to 0. */
 export function readTime(field: string, text: string): number {
   const timeMs = Date.parse(text)
   if (Number.isNaN(timeMs))

@@ -1,13 +1,13 @@
 /**
- * The supervisor of background jobs. A failure is logged and counted, and the job runs again: it never ends
- * the process. Jobs run on a timer (`repeat`) or whenever work is due (flow/worker.ts).
+ * Supervises background jobs. A failure is logged and counted, and the job runs again. It never ends the
+ * process. Jobs run on a timer (`repeat`) or whenever work is due (flow/worker.ts).
  */
 import { Counter } from 'prom-client'
 import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
 
-/** Ends what was started, and resolves once it is over. */
+/** Stops something that was started, and resolves once it has stopped. */
 export type Stop = () => Promise<void>
 
 export const backgroundFailures = new Counter({
@@ -22,7 +22,7 @@ export function reportFailure(logger: Logger, name: string, error: unknown, fact
   logger.error({ worker: name, err: error, ...facts }, `${name}: ${errorMessage(error)}; trying again`)
 }
 
-/** Runs `work` again and again, `pauseMs` apart. The first run comes within a minute. */
+/** Runs `work` repeatedly, with `pauseMs` between runs. The first run starts within a minute. */
 export function repeat(
   { runtime, logger }: { runtime: Runtime; logger: Logger },
   name: string,

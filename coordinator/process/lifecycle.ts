@@ -1,4 +1,4 @@
-/** The life of a process that runs a coordinator: signals, unexpected errors and the exit status. */
+/** The lifecycle of a coordinator process: signals, unexpected errors and the exit status. */
 import { mkdirSync } from 'node:fs'
 import { setFlagsFromString } from 'node:v8'
 import { errorMessage, isMailscoutError } from '../../common/errors.ts'
@@ -10,12 +10,12 @@ import type { CoordinatorConfig } from '../config.ts'
 import { isUnhandledDriverError } from '../store/db/errors.ts'
 import { reportFailure, type Stop } from './background.ts'
 
-/** Whoever waits for us to stop is given up on after this. */
+/** The process exits after this long, even if shutdown has not finished. */
 const stopMsMax = 20_000
 
 type Prepare = (config: CoordinatorConfig, logger: Logger) => CoordinatorOptions
 
-/** `start` returns what keeps running, or nothing if its work is done. */
+/** `start` returns the running service, or undefined if its work is done. */
 export async function runProcess(
   { isCommand }: { isCommand: boolean },
   start: (prepare: Prepare) => Promise<{ stop: Stop } | undefined>,
@@ -43,8 +43,7 @@ export async function runProcess(
     log = logger
     for (const setting of config.unread) logger.warn(unreadText(setting))
     for (const warning of config.network.proxies.warnings) logger.warn(warning)
-    // Readable by others, because the embedded server runs as another user; the keys are in a folder of their
-    // own.
+    // World-readable, because the embedded PostgreSQL runs as another user. The keys have their own folder.
     mkdirSync(config.dataDir, { recursive: true, mode: 0o755 })
     return {
       config,
@@ -59,13 +58,13 @@ export async function runProcess(
   }
 
   process.on('uncaughtException', fail)
-  // Nobody waits for that work, and all that is due is in the database, so alerting can go on.
+  // Alerting can continue, because nothing awaits that promise and all due work is in the database.
   process.on('unhandledRejection', (error) => {
     if (isUnhandledDriverError(error)) return
     if (log === undefined || isCommand) fail(error)
     else reportFailure(log, 'unexpected error', error)
   })
-  // A command that is cut short has not done its work.
+  // An interrupted command has not done its work, so it exits with 1.
   for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => void end(isCommand ? 1 : 0))
   try {
     running = await start(prepare)

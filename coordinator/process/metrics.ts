@@ -47,7 +47,7 @@ export function createMetrics(
     labelNames: ['item'],
     registers: [registry],
     async collect() {
-      // Scrapes share one reading. If it is late or fails, they get the values of the one before.
+      // Concurrent scrapes share one read. If it is slow or fails, they get the previous values.
       reading ??= readReadiness()
         .then(({ items }) => {
           for (const { id, status } of items) this.set({ item: id }, unreadiness[status])
@@ -69,7 +69,7 @@ export function createMetrics(
   }
 }
 
-/** The gauges of a scrape are collected side by side, and all wait for the same reading. */
+/** A scrape collects these gauges concurrently, and they share one query. */
 function addBacklog(registry: Registry, database: Database): void {
   let reading: Promise<Backlog> | undefined
   const read = () => {

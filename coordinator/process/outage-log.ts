@@ -1,4 +1,7 @@
-/** When the database goes away, everything fails at once. The log says so in one line a minute. */
+/**
+ * When the database is unavailable, everything fails at once. This filter reduces those errors to one line a
+ * minute.
+ */
 import { minuteMs } from '../../common/durations.ts'
 import { errorMessage } from '../../common/errors.ts'
 import type { LogFilter } from '../../common/log.ts'

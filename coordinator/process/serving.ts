@@ -22,7 +22,7 @@ type Parts = {
 }
 
 export function setupOf(config: CoordinatorConfig, { publicUrl, builtIn, backups, replica }: Parts): Setup {
-  // Field by field: the other settings hold secrets, and API answers are made of this.
+  // Pick the fields explicitly, because other settings contain secrets and this object feeds API responses.
   const { returnDomains, dnsServers, trial, unread, dataDir, retentionDays } = config
   return {
     get publicUrl() {
@@ -68,7 +68,7 @@ export async function serve(context: Serving, config: CoordinatorConfig, stops: 
     { port: config.port, url: setup.publicUrl, version, root_key: keys.rootX },
     'coordinator ready',
   )
-  // `mailscout serve` leads to the dashboard, which has the list.
+  // `mailscout serve` points the user to the dashboard, which shows the readiness list.
   if (setup.builtIn) return
   const stopLogging = logReadiness(context, heavyWork)
   stops.push(async () => stopLogging())

@@ -1,4 +1,4 @@
-/** What a coordinator does by itself: the heartbeat, the workers for due work, and regular reviews. */
+/** A coordinator's background work: the heartbeat, the workers for due work, and periodic reviews. */
 
 import { continueCustomerAction } from '../flow/access/customer-actions.ts'
 import { startDispatcher } from '../flow/alerts/dispatcher.ts'
@@ -32,14 +32,14 @@ import { nextEvaluationDue } from '../store/incidents/evaluation.ts'
 import { repeat, type Stop } from './background.ts'
 
 /**
- * A silent coordinator counts as gone after 5 s (store/alerts/claim.ts) and 10 s
+ * A coordinator without a heartbeat counts as dead after 5 s (store/alerts/claim.ts) and 10 s
  * (store/incidents/evidence.ts).
  */
 const beatMs = 1_000
 const reviewMs = 10_000
 const tidyMs = 3_600_000
 
-/** Tells the other coordinators, and our successor, that we are alive. */
+/** Records in the database that this coordinator is alive, for the other coordinators and its successor. */
 export async function startHeartbeat(context: DatabaseContext): Promise<Stop> {
   const { database, coordinatorId, logger } = context
   await beat(database.system, coordinatorId)
@@ -127,7 +127,7 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
     ),
   )
   const unlisten = await listening.catch(async (error: unknown) => {
-    // The start is tried again and then has workers of its own.
+    // Startup is retried, and then creates new workers.
     await stopWorkers()
     throw error
   })

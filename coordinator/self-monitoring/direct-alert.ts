@@ -11,7 +11,7 @@ type Context = { runtime: Runtime; logger: Logger; settings: LiveSettings }
 type Outcome = 'taken' | 'unknown' | 'failed'
 
 const retryMs = 30_000
-/** After so many rounds in which it may have arrived, more would only be duplicates. */
+/** Stop after this many rounds with an unknown outcome, because more would only be duplicates. */
 const doubtfulRoundsMax = 3
 
 export class DirectAlert {
@@ -31,7 +31,9 @@ export class DirectAlert {
     return this.#doubtfulRounds > 0
   }
 
-  /** Tries all destinations, unless it is too early to retry. True: one has it, so do not call it again. */
+  /**
+   * Tries all destinations, unless it is too early to retry. Returns true once it must not be called again.
+   */
   async send(): Promise<boolean> {
     const { runtime, settings } = this.#context
     if (runtime.monotonicMs() < this.#retryAtMs) return false
@@ -48,7 +50,8 @@ export class DirectAlert {
 
   async #sendTo(address: string, destination: Destination): Promise<Outcome> {
     const { runtime, logger, settings: outlets } = this.#context
-    // A gateway that has queued it will send it, and nothing here remembers not to ask that one again.
+    // Treat a queued message as accepted. The gateway will send it, and a retry would give it to that gateway
+    // again.
     let isQueued = false
     const noteQueued = async () => {
       isQueued = true

@@ -1,10 +1,12 @@
-/** Whether the SMS gateways can be reached, as far as this process has seen when it used them. */
+/** Tracks whether the SMS gateways are reachable, based on this process's attempts to send. */
 import { minuteMs } from '../../common/durations.ts'
 import { isMailscoutError } from '../../common/errors.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { Gateway } from '../channels/sms/gateways/gateway.ts'
 
-/** An alert that no gateway took is retried every minute, so a lasting failure is seen again within this. */
+/**
+ * An alert that no gateway accepted is retried every minute, so a lasting failure recurs within this time.
+ */
 const failureValidMs = 2 * minuteMs
 
 export class GatewayReach {
@@ -15,7 +17,7 @@ export class GatewayReach {
     this.#runtime = runtime
   }
 
-  /** Send through the returned gateway. */
+  /** Wraps a gateway to record its failures. Send through the returned gateway. */
   watch(gateway: Gateway): Gateway {
     return {
       ...gateway,
@@ -25,7 +27,7 @@ export class GatewayReach {
           this.#failedAtMs.delete(gateway.name)
           return acceptance
         } catch (error) {
-          // A rejection may be about one customer's wrong number.
+          // A rejection does not count as unreachable, because the cause may be one customer's wrong number.
           if (isMailscoutError(error, 'GATEWAY_REFUSED')) this.#failedAtMs.delete(gateway.name)
           else this.#failedAtMs.set(gateway.name, this.#runtime.monotonicMs())
           throw error

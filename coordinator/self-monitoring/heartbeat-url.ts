@@ -9,14 +9,17 @@ export function heartbeatTo(url: URL, options: ExchangeOptions, logger: Logger):
   return async () => {
     const nowMs = options.runtime.monotonicMs()
     if (nowMs < dueMs) return
-    // From the due time, so that the interval does not drift beyond what the service expects.
+    // Count from the due time, so that the interval does not drift beyond what the service expects.
     dueMs = (nowMs - dueMs < minuteMs / 2 ? dueMs : nowMs) + minuteMs
     const reason = await request(url, options)
     if (reason !== null) logger.warn({ reason }, 'the request to MAILSCOUT_HEARTBEAT_URL failed')
   }
 }
 
-/** Why it failed, or null. The URL is a secret, and error messages and answers may quote parts of it. */
+/**
+ * Returns the reason for a failure, or null. It omits error messages and responses, which may quote the
+ * secret URL.
+ */
 async function request(url: URL, options: ExchangeOptions): Promise<string | null> {
   try {
     const { status } = await exchange('heartbeat', { url, method: 'GET', headers: {} }, options)

@@ -1,6 +1,6 @@
 /**
- * Keeps a coordinator's own outage across restarts, so that a restart loop alerts once and the process that
- * comes up again reports the recovery. Times are wall-clock times.
+ * Persists a coordinator's own outage across restarts, so that a restart loop alerts only once and the next
+ * healthy process reports the recovery. Times are wall-clock times.
  */
 import { constants, readFileSync, writeFileSync } from 'node:fs'
 import { Type } from 'typebox'

@@ -1,4 +1,6 @@
-/** Tells the operator when this coordinator cannot send alerts, and when it can again. Uses no database. */
+/**
+ * Notifies the operator when this coordinator cannot send alerts, and when it can again. Uses no database.
+ */
 
 import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
@@ -19,14 +21,14 @@ export type SelfAlertOptions = {
   runtime: Runtime
   logger: Logger
   settings: LiveSettings
-  /** Names this coordinator among several. */
+  /** Identifies this coordinator among several. */
   host: string
   outageFile: string
 }
 
 export class SelfAlerts {
   readonly #options: SelfAlertOptions
-  /** What an earlier process left, until this one has been healthy. */
+  /** The outage saved by an earlier process. Cleared once this process is healthy. */
   #inherited: SelfOutage | null
   #outage: SelfOutage | null
   #unsent: { kind: 'alert' | 'recovery'; alert: DirectAlert } | null = null
@@ -38,17 +40,18 @@ export class SelfAlerts {
     const saved = readOutage(options.outageFile)
     const since_ms = Math.min((saved?.since_ms ?? 0) - this.#wallOffsetMs(), options.runtime.monotonicMs())
     this.#inherited = saved && { since_ms, alerted: saved.alerted, healthy_since_ms: null }
-    // A start that follows a failed one gets its own minute, unless it fails too.
+    // If the saved outage was not alerted, this start gets a new one-minute grace period, unless it fails
+    // too.
     this.#outage = saved?.alerted ? this.#inherited : null
   }
 
-  /** Takes the present state, and resolves once any notification that is due has been tried. */
+  /** Records the current state, and resolves once any due notification has been attempted. */
   observe(problem: Problem | null): Promise<void> {
     this.#turn = this.#turn.then(() => this.#step(problem))
     return this.#turn
   }
 
-  /** As `observe`, for a process that is about to end with this problem. */
+  /** Like `observe`, for a process that is about to exit because of this problem. */
   async observeFatal(problem: Problem): Promise<void> {
     await this.#turn
     if (!this.#outage?.alerted) this.#outage = this.#inherited ?? this.#outage
@@ -86,7 +89,7 @@ export class SelfAlerts {
     return isSent
   }
 
-  /** Also writes that all is well, so that the file has its space before a disk fills up. */
+  /** Also writes the healthy state, so that the file's space is allocated before the disk fills up. */
   #save(): void {
     const state = JSON.stringify([this.#outage?.since_ms, this.#outage?.alerted])
     if (state === this.#written) return

@@ -5,16 +5,18 @@ import { heartbeatTo } from './heartbeat-url.ts'
 import { type SelfAlertOptions, SelfAlerts } from './self-alerts.ts'
 
 export type Watchdog = {
-  /** Stops, because the process is about to end with this problem, and alerts if that is due. */
+  /**
+   * Stops the watchdog before the process exits because of this problem, and sends an alert if one is due.
+   */
   stopWith(problem: Problem): Promise<void>
   stop: Stop
 }
 
 const lookMs = 1_000
 
-/** `findProblem`: what keeps this coordinator from sending alerts now. */
+/** `findProblem` returns what currently prevents this coordinator from sending alerts. */
 export function startWatchdog(
-  /** The heartbeat stops while `reach` knows of no gateway that can be reached. */
+  /** The heartbeat is suspended while `reach` considers all gateways unreachable. */
   options: SelfAlertOptions & { heartbeatUrl: URL | null; reach: GatewayReach },
   findProblem: () => Problem | null,
 ): Watchdog {

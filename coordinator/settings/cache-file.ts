@@ -12,7 +12,7 @@ export const textOfRows = (rows: readonly SettingRow[]): string =>
 export const writeCache = (path: string, rows: readonly SettingRow[]): void =>
   writePrivateFile(path, textOfRows(rows))
 
-/** Empty if the file is missing or damaged: the database has the same. */
+/** Empty if the file is missing or damaged. The database has the same rows. */
 export function readCache(path: string): SettingRow[] {
   try {
     const rows: (Omit<SettingRow, 'box'> & { box: string })[] = JSON.parse(readFileSync(path, 'utf8'))

@@ -4,7 +4,7 @@ import { repeat, reportFailure, type Stop } from '../process/background.ts'
 import type { Database } from '../store/db/database.ts'
 import type { InstallationSettings } from './installation-settings.ts'
 
-/** In case a notification is lost, or a missing key has arrived. */
+/** Polls in case a notification is lost, or a missing key has been added. */
 const pollMs = 10_000
 const jobName = 'reading the settings'
 

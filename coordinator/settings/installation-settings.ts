@@ -1,4 +1,4 @@
-/** The settings in force: what the environment sets, and otherwise what is stored. */
+/** The effective settings. The environment takes precedence over what is stored. */
 import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import { createAddressPolicy } from '../../common/smtp/address-policy.ts'
@@ -20,7 +20,7 @@ export type FromEnvironment = {
   references: Reference[] | null
   operator_phone: string | null
   public_url: string | null
-  /** MAILSCOUT_ALLOW_TARGETS, which `network` has as its policy. */
+  /** MAILSCOUT_ALLOW_TARGETS, which is also the address policy of `network`. */
   destination_networks: string[] | null
 }
 
@@ -41,7 +41,7 @@ export class InstallationSettings implements LiveSettings {
   readonly #listeners = new Set<() => void>()
   #stored: StoredSettings = noSettings
   #gateways: readonly Gateway[]
-  /** The rows that are in force, and those in the cache file. */
+  /** The serialized rows that are applied, and those in the cache file. */
   #applied = textOfRows([])
   #cached: string
   #loading: Promise<unknown> = Promise.resolve()
@@ -72,7 +72,7 @@ export class InstallationSettings implements LiveSettings {
     return this.#stored.mail_account
   }
 
-  /** The built-in probe reads MAILSCOUT_ALLOW_TARGETS like any other, so the two add up. */
+  /** The built-in probe reads MAILSCOUT_ALLOW_TARGETS like any other probe, so both lists apply. */
   get probeNetworks(): readonly string[] {
     return [...(this.environment.destination_networks ?? []), ...(this.#stored.monitored_networks ?? [])]
   }
@@ -109,7 +109,7 @@ export class InstallationSettings implements LiveSettings {
     return () => this.#listeners.delete(listener)
   }
 
-  /** One at a time, so that an older reading never replaces a newer one. */
+  /** Loads run one at a time, so that older rows never replace newer ones. */
   load(sql: Sql): Promise<void> {
     const loaded = this.#loading.then(async () => {
       const rows = await readSettingRows(sql)
@@ -126,7 +126,7 @@ export class InstallationSettings implements LiveSettings {
     const before = this.#stored
     try {
       const opened = rows.length === 0 ? {} : openSettings(this.#options.secretKeys(), rows)
-      // What cannot be opened stays as it was, and is tried again: its key may be on its way.
+      // A setting that cannot be decrypted keeps its value and is retried, because its key may be added soon.
       const kept = rows.flatMap(({ name }) =>
         name in before ? [[name, before[name as keyof StoredSettings]]] : [],
       )

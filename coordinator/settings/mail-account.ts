@@ -1,4 +1,7 @@
-/** An account at an outside provider. The built-in probe sends test messages and receives replies by it. */
+/**
+ * An account at an outside provider, through which the built-in probe sends test messages and receives
+ * replies.
+ */
 export type MailServer = { host: string; port: number; tls: 'implicit' | 'starttls' }
 
 export type MailAccount = {

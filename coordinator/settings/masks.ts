@@ -1,4 +1,4 @@
-/** Masking the secrets of an account or a gateway, and putting them back when a client returns the mask. */
+/** Masks the secrets of an account or a gateway, and restores them when a client sends the mask back. */
 import { isDeepStrictEqual } from 'node:util'
 import { isMasked, mask } from '../channels/stored-destination.ts'
 
@@ -27,8 +27,8 @@ const hostOf = ({ kind, host, url }: Entry): string =>
 export type MaskError = { field: string; message: string }
 
 /**
- * `typed` with the secrets of `stored` in place of their masks. A secret goes only to the host that it was
- * for.
+ * Replaces the masks in `typed` with the secrets from `stored`. A secret is restored only if the host is
+ * unchanged.
  */
 export function withoutMasks<E extends object>(
   typed: E,

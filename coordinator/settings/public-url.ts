@@ -5,7 +5,7 @@ export function parsePublicUrl(text: string): string {
   throw new Error(`must be an http:// or https:// address, not ${JSON.stringify(text)}`)
 }
 
-/** As people paste it: a bare host name, or the address of some page of the dashboard. */
+/** Also accepts what people tend to paste: a bare host name, or the URL of a dashboard page. */
 export function readPublicUrl(text: string): string {
   const url = new URL(parsePublicUrl(text.includes('://') ? text : `https://${text}`))
   if (url.username + url.password !== '') throw new Error('must not contain a user name or password')

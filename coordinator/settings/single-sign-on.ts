@@ -1,4 +1,7 @@
-/** The settings of single sign-on. They are not stored, so that nobody can give themselves a role by API. */
+/**
+ * Single sign-on settings. They come only from the environment, so that nobody can grant themselves a role
+ * through the API.
+ */
 import type { SettingsReader } from '../../common/config.ts'
 import { parseRoleRules, type RoleRule } from '../core/access/role-rules.ts'
 

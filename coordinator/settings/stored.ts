@@ -22,7 +22,10 @@ export type StoredSettings = {
   references: Reference[]
   blocklists: BlocklistSetting[]
   operator_destinations: StoredDestination[]
-  /** The contact whose methods the operator's destinations are a copy of. `none`: the operator chose them. */
+  /**
+   * The contact whose methods were copied to the operator's destinations. `none`: the operator chose the
+   * destinations.
+   */
   operator_contact_id: string | null
   public_url: string | null
   /** Null until the operator has been asked. */
@@ -45,7 +48,7 @@ export const noSettings: StoredSettings = {
   mail_account: null,
 }
 
-/** Binds a box to its name, as a password is bound to its customer. */
+/** Stands in for the customer id, which binds a ciphertext to its owner and name. */
 const owner = 'settings'
 
 export function sealSetting(keys: SecretKeys, name: string, value: unknown): SettingRow {
@@ -57,7 +60,7 @@ export function sealSetting(keys: SecretKeys, name: string, value: unknown): Set
 export const openSetting = (keys: SecretKeys, { name, key_id, box }: SettingRow): unknown =>
   JSON.parse(keys.decrypt({ customer_id: owner, id: name, key_id, box }))
 
-/** Without the documents whose key is missing, which readiness reports. */
+/** Skips documents whose key is missing. The readiness list reports those. */
 export const openSettings = (keys: SecretKeys, rows: readonly SettingRow[]): Partial<StoredSettings> =>
   Object.fromEntries(
     rows.filter(({ key_id }) => keys.ids.includes(key_id)).map((row) => [row.name, openSetting(keys, row)]),

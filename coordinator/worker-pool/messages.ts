@@ -31,7 +31,7 @@ export type TaskMessage = {
 export type ResultMessage = {
   output?: unknown
   error?: { code: unknown; message: string; stack: string }
-  /** The deadline kept a transaction from being committed. */
+  /** A transaction was not committed because the deadline had passed. */
   isLate: boolean
   /** JSON lines, which the coordinator writes in its own format. */
   log: string[]

@@ -22,17 +22,17 @@ export const heavyTasks = new Counter({
 export type PoolOptions = CoordinatorConfig['workers'] & {
   workers: number
   settings: WorkerSettings
-  /** As it is when a task starts. */
+  /** Called when a task starts. */
   setup: () => SetupFacts
   runtime: Runtime
   logger: Logger
 }
 
-/** Longer than the minute after which a status page reloads and Prometheus scrapes. */
+/** Longer than the one-minute interval of status page reloads and Prometheus scrapes. */
 const idleMs = 90_000
 /** A worker is killed this long after its deadline, so that a commit that began in time is also reported. */
 const graceMsMax = 5_000
-/** V8 is slow to give memory back, so a worker that has used more ends after its task. */
+/** V8 is slow to release memory, so a worker whose heap exceeds this exits after its task. */
 const keptHeapBytesMax = 128 * 2 ** 20
 
 export class WorkerPool implements HeavyWork {

@@ -1,6 +1,6 @@
 /**
- * Decides who gets a worker next. Owners take turns. An owner gets a second worker only if its first is slow
- * and one more stays free, so one owner never makes another wait.
+ * Hands out workers to owners in round-robin order. An owner gets a second worker only if its first is slow
+ * and another stays free, so one owner never makes another wait.
  */
 import { MailscoutError } from '../../common/errors.ts'
 import type { Runtime } from '../../common/runtime.ts'
@@ -8,7 +8,7 @@ import type { Runtime } from '../../common/runtime.ts'
 export const queueLimits = {
   waitingPerOwner: 200,
   waitMs: 60_000,
-  /** Starting a worker takes about a second and 100 MB, which is not worth it behind a short task. */
+  /** Starting a worker takes about a second and 100 MB, so it is cheaper to wait for a short task. */
   secondAfterMs: 2_000,
 }
 
@@ -16,7 +16,7 @@ type Waiter = { start: () => void; isOverdue: boolean }
 type Line = { running: number; waiting: Set<Waiter> }
 
 export class FairQueue {
-  /** The owner whose turn was longest ago comes first. */
+  /** Ordered with the least recently served owner first. */
   readonly #lines = new Map<string, Line>()
   readonly #runtime: Runtime
   #free: number
@@ -26,7 +26,7 @@ export class FairQueue {
     this.#runtime = runtime
   }
 
-  /** Resolves with how to give the worker back. */
+  /** Resolves with a function that releases the worker. */
   async take(owner: string, signal?: AbortSignal): Promise<() => void> {
     signal?.throwIfAborted()
     const line = this.#lines.get(owner) ?? { running: 0, waiting: new Set() }

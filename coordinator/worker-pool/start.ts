@@ -24,7 +24,7 @@ export function startWorkerPools(
     proxyVariables: proxyVariablesOf(config.workers.environment),
     logLevel: logger.level,
   }
-  // Copying reads the getters, and leaves out the functions.
+  // Copying evaluates the getters, and omits `builtIn`'s methods, which cannot be sent to a worker.
   const setup = () => {
     const { builtIn, ...rest } = context.setup
     return { ...rest, ...(builtIn && { builtIn: { status: builtIn.status } }) }

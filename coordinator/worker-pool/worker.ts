@@ -1,4 +1,4 @@
-/** The program of a worker process. It runs one task at a time, on database connections of its own. */
+/** The entry point of a worker process. It runs one task at a time, on its own database connections. */
 import { errorMessage } from '../../common/errors.ts'
 import { readProxies } from '../../common/http/proxies.ts'
 import { createLogger } from '../../common/log.ts'
@@ -12,9 +12,9 @@ import { isUnhandledDriverError } from '../store/db/errors.ts'
 import { openForTasks } from '../store/db/task-database.ts'
 import type { ResultMessage, TaskMessage } from './messages.ts'
 
-// Without its coordinator, nobody would learn of the result.
+// Exit if the coordinator is gone, because the result could not be delivered.
 process.on('disconnect', () => process.exit(0))
-// Ctrl-C reaches all processes of the terminal, and the coordinator ends this one.
+// Ctrl-C reaches all processes of the terminal. Ignore it, because the coordinator stops this one.
 process.on('SIGINT', () => {})
 process.on('unhandledRejection', (error) => {
   if (!isUnhandledDriverError(error)) throw error
@@ -68,7 +68,8 @@ function open({ settings: given }: TaskMessage) {
     operatorWaitMs: config.operatorWaitMs,
     publicUrl: config.publicUrl,
     returnDomains: current.setup.returnDomains,
-    // Routes keep the context that they were registered with, so this one object follows the current task.
+    // Routes keep the context that they were registered with, so this proxy always reads from the current
+    // task.
     setup: new Proxy(current.setup, { get: (_, name) => Reflect.get(current.setup, name) }),
     replica: onReplica && { asCustomer: onReplica, problem: () => current.setup.replica?.problem ?? null },
   }

@@ -1,4 +1,4 @@
-/** agent.json: the mailboxes to read, and their credentials. It is the only secret that a responder has. */
+/** agent.json: the mailboxes to read, and their credentials. These are a responder's only secrets. */
 
 import { createPrivateKey } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
@@ -24,7 +24,7 @@ export type ImapAccount = Polled & {
   user: string
   imap: Server
   smtp: Server | undefined
-  /** A password, or who gives out tokens. */
+  /** A password, or the OAuth client that obtains tokens. */
   secret: string | OAuthClient
   /** For both servers. */
   tlsChoices: TlsChoices
@@ -39,7 +39,7 @@ const ports = {
   smtp: { usual: 587, implicit: 465, plain: 587 },
 }
 
-/** Throws CONFIG_INVALID with every fault found. */
+/** Throws CONFIG_INVALID with every error found. */
 export function loadAccounts(path: string): Account[] {
   const settings = readObject(readSettingsText(path), path)
   if (process.platform !== 'win32' && (statSync(path).mode & 0o077) !== 0)
@@ -101,7 +101,7 @@ function readSecret(fields: Fields, user: string, imap: Server): ImapAccount['se
     fields.fault(secrets.join(', '), 'use only one login method')
   if (fields.has('oauth')) return readOAuth(fields.object('oauth'), imap)
   if (!fields.has('service_account')) return fields.text('password')
-  // The key file as Google gives it, with members that we do not need.
+  // Google's key file is accepted as it is, so unknown fields are allowed.
   const account = fields.object('service_account')
   const key = account.made(
     'private_key',
@@ -116,15 +116,15 @@ function readSecret(fields: Fields, user: string, imap: Server): ImapAccount['se
   }
 }
 
-/** `tenant` chooses the preset for Microsoft 365, and a server of Gmail that for Google. */
+/** `tenant` selects the Microsoft 365 preset, and a Gmail server selects the Google preset. */
 function readOAuth(oauth: Fields, imap: Server): OAuthClient {
   oauth.only('tenant', 'token_url', 'client_id', 'client_secret', 'refresh_token', 'scope')
   const given = (name: string) => (oauth.has(name) ? oauth.word(name) : undefined)
   const [tenant, refreshToken] = [given('tenant'), given('refresh_token')]
-  // Google opens no mailbox to a client secret alone, so its preset needs a refresh token.
+  // Google grants no mailbox access with a client secret alone, so its preset needs a refresh token.
   const preset = oauthPreset(tenant, refreshToken === undefined ? '' : imap.host, refreshToken !== undefined)
   const scope = given('scope') ?? preset.scope
-  // An application on a user's device has a refresh token and no secret.
+  // A public client has a refresh token but no secret.
   const secret = refreshToken === undefined ? oauth.word('client_secret') : given('client_secret')
   return {
     tokenUrl: readUrl(oauth, 'token_url', preset.tokenUrl),
@@ -135,7 +135,7 @@ function readOAuth(oauth: Fields, imap: Server): OAuthClient {
   }
 }
 
-/** Port and TLS follow from each other, where only one is given. */
+/** If only the port or the TLS mode is given, the other is derived from it. */
 function readServerOf(account: Fields, protocol: 'imap' | 'smtp'): Server {
   const fields = account.object(protocol).only('host', 'port', 'tls')
   const { usual, implicit, plain } = ports[protocol]

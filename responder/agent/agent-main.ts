@@ -1,4 +1,4 @@
-/** Puts an agent together for each mailbox of agent.json, and runs them side by side until SIGTERM. */
+/** Creates an agent for each mailbox in agent.json, and runs them concurrently until SIGTERM. */
 import { setMaxListeners } from 'node:events'
 import { dirname, join } from 'node:path'
 import { errorMessage } from '../../common/errors.ts'
@@ -13,7 +13,7 @@ import { requestMsMax } from './mailbox.ts'
 
 type Options = { file: string | undefined; once: boolean }
 
-/** The words behind `agent` on the command line. */
+/** Parses the command-line arguments after `agent`. */
 export function readAgentOptions(args: readonly string[]): Options | { fault: string } {
   const [file, ...rest] = args.filter((word) => word !== '--once')
   return rest.length > 0 || file?.startsWith('-')
@@ -21,7 +21,7 @@ export function readAgentOptions(args: readonly string[]): Options | { fault: st
     : { file, once: args.includes('--once') }
 }
 
-/** Throws CONFIG_INVALID, and with `once` whatever kept a mail from being answered. */
+/** Throws CONFIG_INVALID. With `once`, also throws if a message could not be processed. */
 export async function runAgents({ file, once }: Options, surroundings: Surroundings): Promise<void> {
   const accounts = loadAccounts(
     file ?? join(dirname(responderConfigPath(surroundings.environment)), 'agent.json'),

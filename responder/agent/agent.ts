@@ -1,4 +1,4 @@
-/** One mailbox: list → read → whose is it? → answer → note it → remove. */
+/** Processes one mailbox: list → read → classify → reply → record → remove. */
 import { minuteMs, secondMs } from '../../common/durations.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { sleep } from '../../common/runtime.ts'
@@ -10,12 +10,12 @@ import { type ListedMail, type Mailbox, Rest } from './mailbox.ts'
 
 export type AgentOptions = RespondParts & { address: string; mailbox: Mailbox; answered: AnsweredTests }
 
-/** What is still to be done with a mail, and from when on, by the monotonic clock. */
+/** The next action for a message, and when it is due on the monotonic clock. */
 type Work = { next: 'read' | 'remove' | 'nothing'; failures: number; dueMs: number }
 
 const mailPauseMsMax = 5 * minuteMs
 const lookPauseMsMax = minuteMs
-/** Then the mailbox is listed again, so that a fresh test never waits behind a backlog. */
+/** After this long the mailbox is listed again, so that a new test never waits behind a backlog. */
 const lookMsMax = 30 * secondMs
 
 export class Agent {
@@ -26,7 +26,7 @@ export class Agent {
     this.#options = options
   }
 
-  /** Looks again and again, whatever fails. */
+  /** Polls until stopped, and continues after any error. */
   async run(pollMs: number, stopping: AbortSignal): Promise<void> {
     const { journal, runtime } = this.#options
     let failures = 0
@@ -41,7 +41,7 @@ export class Agent {
         error = errorMessage(fault)
         pauseMs = fault instanceof Rest ? fault.restMs : growingPauseMs(++failures, lookPauseMsMax)
       }
-      // A fault may last for days: it is said once.
+      // An error may last for days, so log it only when it changes.
       if (error !== told)
         journal(error === null ? { msg: 'reading' } : { msg: 'waiting', error, wait_s: pauseMs / secondMs })
       told = error
@@ -49,7 +49,9 @@ export class Agent {
     }
   }
 
-  /** Returns how many mails must be tried again. Throws if the mailbox cannot be listed, or needs a rest. */
+  /**
+   * Returns how many messages must be retried. Throws if the mailbox cannot be listed, or requires a backoff.
+   */
   async look(stopping?: AbortSignal): Promise<number> {
     const { mailbox, journal, runtime } = this.#options
     const listed = (await mailbox.list()).map((mail): [ListedMail, Work] => [

@@ -1,4 +1,4 @@
-/** What the agent may do with a mail in a mailbox that people use too. Pure. */
+/** Decides what the agent may do with a message in a mailbox that people also use. Pure. */
 import { lateMailMsMax } from '../../common/limits.ts'
 import { findTokens, headerValue, readMessage, texts, tokenHeaderName } from '../../common/mail/message.ts'
 import { findStamp } from '../../common/mail/stamp.ts'
@@ -9,7 +9,10 @@ import type { Place } from './mailbox.ts'
 export type Fate =
   | { action: 'leave'; reason: 'no_token' | 'not_genuine' | 'other_recipient' | 'only_quoted' }
   | { action: 'remove'; reason: 'sent_copy' | 'too_old'; tid: string }
-  /** `isOurs`: the test mail itself, to be removed once it is answered, and not a letter that quotes it. */
+  /**
+   * `isOurs`: this is the test message itself, which is removed after the reply, and not a message that
+   * quotes it.
+   */
   | { action: 'answer'; tid: string; isOurs: boolean }
 
 export function fateOf(
@@ -33,6 +36,6 @@ export function fateOf(
   const isOurs =
     headerValue(message, 'message-id') === mid || headerValue(message, tokenHeaderName) !== undefined
   if (mail.ageMs <= lateMailMsMax) return { action: 'answer', tid, isOurs }
-  // No probe waits for it any more.
+  // No probe is still waiting for the reply.
   return isOurs ? { action: 'remove', reason: 'too_old', tid } : quoted
 }

@@ -1,4 +1,4 @@
-/** Reads the members of one object in agent.json, and gathers faults. No fault quotes a value. */
+/** Reads the fields of one object in agent.json, and collects errors. No error quotes a value. */
 import { unstringed } from '../../common/json.ts'
 import { isObject } from '../settings-file.ts'
 
@@ -7,11 +7,11 @@ export class Fields {
   readonly #path: string
   readonly #errors: string[]
 
-  /** `path`: what stands before the name of each member in a fault, like `mailboxes[0].` */
+  /** `path`: the prefix of field names in errors, like `mailboxes[0].` */
   constructor(value: unknown, path: string, errors: string[]) {
     this.#members = isObject(value) ? value : {}
     this.#path = path
-    // What is missing in something that is no object needs no word of its own.
+    // If the value is not an object, do not also report its missing fields.
     this.#errors = isObject(value) ? errors : []
     if (!isObject(value)) errors.push(`${path.slice(0, -1)}: must be an object, {…}`)
   }
@@ -30,7 +30,7 @@ export class Fields {
     return new Fields(this.#members[name], `${this.#path}${name}.`, this.#errors)
   }
 
-  /** Empty after a fault. */
+  /** Returns an empty string after an error. */
   text(name: string, fallback?: string): string {
     const value = this.#members[name] ?? fallback ?? ''
     if (typeof value === 'string' && /^[^\0\r\n]+$/.test(value)) return value
@@ -38,7 +38,7 @@ export class Fields {
     return ''
   }
 
-  /** Without the blanks that come with copying. */
+  /** Like `text`, but trims whitespace left over from copying. */
   word(name: string, fallback?: string): string {
     return this.text(name, fallback).trim()
   }
@@ -49,14 +49,14 @@ export class Fields {
     return value
   }
 
-  /** False if it is left out. */
+  /** Defaults to false. */
   truth(name: string): boolean {
     const value = unstringed(this.#members[name] ?? false, 'boolean')
     if (typeof value !== 'boolean') this.fault(name, 'must be true or false')
     return value === true
   }
 
-  /** What `read` makes of the member; undefined where it throws. */
+  /** Parses the field with `read`. If that throws, records `error` and returns undefined. */
   made<T>(name: string, error: string, read: (text: string) => T): T | undefined {
     try {
       return read(String(this.#members[name]))

@@ -1,6 +1,6 @@
 /**
- * A mailbox of Microsoft 365, by Graph. Each folder is followed by its delta, so that a look costs three
- * requests however full the mailbox is. They go one after the other: Graph allows four at once.
+ * A Microsoft 365 mailbox, through Graph. Each folder is tracked with a delta query, so a poll costs three
+ * requests however full the mailbox is. They are sent one at a time, because Graph allows only four at once.
  */
 
 import { hourMs, secondMs } from '../../common/durations.ts'
@@ -21,7 +21,7 @@ import {
   subjectMark,
 } from './mailbox.ts'
 
-/** `link`: where its delta goes on. `mails`: when each of ours was received, by id. */
+/** `link`: where the delta query continues. `mails`: the receive time of each of our messages, by id. */
 type Folder = { place: Place; name: string; link?: string | undefined; mails: Map<string, number> }
 type Delta = {
   value: { id: string; subject?: string | null; receivedDateTime?: string; '@removed'?: object }[]
@@ -30,7 +30,7 @@ type Delta = {
 }
 
 const pageSize = 200
-/** A longer delta goes on with the next look. */
+/** A longer delta continues in the next poll. */
 const pagesMax = 100
 const restMsDefault = 30 * secondMs
 
@@ -51,7 +51,7 @@ export class GraphMailbox implements Mailbox {
   readonly #folders: readonly Folder[] = [
     { place: 'inbox', name: 'inbox', mails: new Map() },
     { place: 'junk', name: 'junkemail', mails: new Map() },
-    // For MIME there is no way to send without a copy.
+    // Graph always saves a copy of a message that is sent as MIME.
     { place: 'sent', name: 'sentitems', mails: new Map() },
   ]
   #lacksPermanentDelete = false
@@ -63,7 +63,7 @@ export class GraphMailbox implements Mailbox {
     this.#tokens = accessTokensOf({ client, runtime })
   }
 
-  /** As MIME, because a mail in JSON may have no headers like Auto-Submitted. */
+  /** Sends MIME, because a message in JSON cannot have headers like Auto-Submitted. */
   submit: Submit = async ({ mail }) => {
     await this.#send('POST', `${this.#user}/sendMail`, Buffer.from(mail, 'latin1').toString('base64'))
   }
@@ -115,13 +115,13 @@ export class GraphMailbox implements Mailbox {
   async #follow(folder: Folder): Promise<void> {
     for (let page = 0; page < pagesMax; page++) {
       const delta = (await (await this.#request(folder.link ?? this.#firstLink(folder))).json()) as Delta
-      // A change may be told more than once, and one of a mark comes without the subject.
+      // A change may be reported more than once, and a flag change comes without the subject.
       for (const { id, subject, receivedDateTime = '', '@removed': removed } of delta.value) {
         if (removed !== undefined) folder.mails.delete(id)
         else if (subject?.includes(subjectMark)) folder.mails.set(id, Date.parse(receivedDateTime))
       }
       const link = delta['@odata.nextLink'] ?? delta['@odata.deltaLink']
-      // Our token would go with the next request.
+      // Check the origin, because the next request carries our access token.
       if (!link?.startsWith(`${this.#origin}/`))
         throw new Error(`Graph's next link does not point to ${this.#origin}.`)
       folder.link = link
@@ -143,7 +143,7 @@ export class GraphMailbox implements Mailbox {
 
   async #request(url: string, method = 'GET', body?: string): Promise<Response> {
     let response = await this.#fetch(url, method, body)
-    // A token may be revoked before its end.
+    // A token may be revoked before it expires.
     if (response.status === 401) {
       await response.arrayBuffer()
       this.#tokens.forget()
@@ -173,11 +173,14 @@ export class GraphMailbox implements Mailbox {
   }
 }
 
-/** Graph forgets a delta after a while. Then the folder is read from its start. */
+/** Graph expires a delta link after a while. The folder is then read from the start. */
 const hasLostTrack = (error: unknown): boolean =>
   error instanceof GraphRefusal && (error.status === 410 || /syncState|resync/i.test(error.message))
 
-/** Microsoft does not document the answer there. A 404 may also mean that the message is gone. */
+/**
+ * Microsoft does not document the response where permanentDelete is unsupported. A 404 may also mean that the
+ * message is gone.
+ */
 const isUnknownAction = (error: unknown): boolean =>
   error instanceof GraphRefusal &&
   [400, 403, 404, 405, 501].includes(error.status) &&

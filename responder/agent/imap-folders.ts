@@ -2,7 +2,10 @@
 import { listedFolders } from '../../common/imap/folders.ts'
 import type { ImapData } from '../../common/imap/reply.ts'
 
-/** By the mark of its use (RFC 6154), or else by its usual name. Names stay as the server writes them. */
+/**
+ * Uses the special-use attribute (RFC 6154), or else the usual name. Names are returned as the server lists
+ * them.
+ */
 export function foldersIn(data: readonly ImapData[]): Record<'junk' | 'sent', string | undefined> {
   const folders = listedFolders(data)
   const find = (mark: RegExp, usual: RegExp) =>

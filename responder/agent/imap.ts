@@ -1,6 +1,6 @@
 /**
- * A mailbox by IMAP, whose answers leave by SMTP with the same login. One connection stays open, because
- * providers throttle logins. Each look is a search, so there is no position that could be lost.
+ * An IMAP mailbox, whose replies are sent by SMTP with the same login. One connection stays open, because
+ * providers throttle logins. Each poll is a search, so there is no cursor to lose.
  */
 
 import type { Credentials } from '../../common/dialogue/credentials.ts'
@@ -32,11 +32,11 @@ import {
 } from './mailbox.ts'
 import { keptRefreshToken } from './refresh-token.ts'
 
-/** The default of `hard_confirm_s`: a shorter fault delays a test message, but does not lose it. */
+/** The default of `hard_confirm_s`. A shorter failure delays a test message, but does not lose it. */
 const confirmAfterMs = 3 * minuteMs
 const smtpTls = { implicit: 'implicit', starttls: 'required', none: 'never' } as const
 
-/** A UID names a mail only as long as its folder keeps its UIDVALIDITY. */
+/** A UID identifies a message only while its folder keeps the same UIDVALIDITY. */
 type Where = { folder: string; validity: string | undefined; uid: number }
 
 export class ImapMailbox implements Mailbox {
@@ -45,7 +45,7 @@ export class ImapMailbox implements Mailbox {
   readonly #runtime: Runtime
   readonly #secret: string | AccessTokens
   #session: ImapSession | undefined
-  /** By server: one may accept a password that the other rejects. */
+  /** One per server, because one may accept a password that the other rejects. */
   readonly #backoffs = new Map<Server, LoginBackoff>()
 
   constructor(account: ImapAccount, runtime: Runtime, stateDir: string | undefined) {
@@ -60,11 +60,11 @@ export class ImapMailbox implements Mailbox {
   }
 
   async list(): Promise<ListedMail[]> {
-    // Servers end a session with its token, or when they please.
+    // A server may end the session when its token expires, or at any other time.
     if (this.#session !== undefined) await this.#ask('NOOP').catch(() => this.close())
     try {
       this.#session ??= await this.#logIn()
-      // Some servers make a folder only with its first mail.
+      // Some servers create a folder only when its first message arrives.
       const { junk, sent } = foldersIn(await this.#ask('LIST "" "*"'))
       const mails = await this.#search('inbox', 'INBOX')
       if (junk !== undefined) mails.push(...(await this.#search('junk', junk).catch(unlessRefused)))
@@ -155,7 +155,7 @@ export class ImapMailbox implements Mailbox {
       ...tlsChoices,
       auth: await this.#credentials(),
       heloName: heloName(),
-      // A server that knows who is sending takes no null sender from him.
+      // Servers reject the null sender from an authenticated client.
       envelope: { from: from || address, to },
       message: Buffer.from(mail, 'latin1'),
       deadlineMs,
@@ -184,7 +184,7 @@ export class ImapMailbox implements Mailbox {
   }
 }
 
-/** A folder that we may not open must not keep the inbox from being answered. */
+/** A folder that we may not open must not block replies to the inbox. */
 function unlessRefused(error: unknown): [] {
   if (error instanceof DialogueError && error.category === 'permanent') return []
   throw error

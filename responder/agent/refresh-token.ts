@@ -1,6 +1,6 @@
 /**
- * Microsoft sends a new refresh token with each access token, and ends one that is not replaced for 90 days.
- * So the latest is kept in the state directory, under the hash of the one in agent.json.
+ * Microsoft sends a new refresh token with each access token, and expires one that is not replaced for 90
+ * days. So the latest is kept in the state directory, under the hash of the one in agent.json.
  */
 import { createHash } from 'node:crypto'
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
@@ -9,7 +9,7 @@ import type { RefreshToken } from '../../common/oauth.ts'
 
 export function keptRefreshToken(given: string, stateDir: string | undefined): RefreshToken {
   const name = `refresh-token-${createHash('sha256').update(given).digest('hex').slice(0, 32)}`
-  /** A full disk must not stop the logins: the token in memory lasts as long as the process. */
+  /** Ignores errors, so that a full disk does not stop logins. The token is also kept in memory. */
   const onDisk = <T>(act: (path: string) => T): T | undefined => {
     try {
       return stateDir === undefined ? undefined : act(join(stateDir, name))

@@ -1,4 +1,4 @@
-/** Puts the doctor together: real files, real processes, and words for a terminal. */
+/** Connects the doctor to the real files and processes, and formats its output for a terminal. */
 import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
@@ -15,12 +15,12 @@ import { readPlainFile } from './read-plain-file.ts'
 import { selfCheck } from './self-check.ts'
 import { makeTrip } from './trip.ts'
 
-/** `program`: the words that started this process, Node first. */
+/** `program`: the command that started this process, beginning with Node. */
 export type DoctorOptions = { environment: Environment; runtime: Runtime; program: readonly string[] }
 
 const runMsMax = 30_000
 
-/** `args`: behind `doctor` on the command line. Status 1: there is a fault. */
+/** `args`: the arguments after `doctor`. Status 1 means that a problem was found. */
 export async function runDoctor(
   args: readonly string[],
   { environment, runtime, program }: DoctorOptions,
@@ -54,7 +54,7 @@ async function tripSection(environment: Environment, runtime: Runtime): Promise<
   const title = 'End-to-end test'
   const config = tried(() => readResponderConfig(environment))
   if (config === undefined) return { title, findings: [remark('Not sent: the configuration has an error.')] }
-  // Whoever runs the pipe, it remembers in one of these.
+  // The pipe keeps its state in one of these, whichever user runs it.
   const homes = new Set([homedir(), ...readUsers(files).map(({ home }) => home)])
   const folders = new Set([...homes].flatMap((home) => stateDirs(config.stateDir, home)))
   const journals = [...folders].map(journalPath)
@@ -89,7 +89,7 @@ const files: HostFiles = {
 function runAs(command: string, { name, uid, gid, home, shell }: User, path: string): Ended {
   const own = process.getuid?.() === uid
   const { status, stdout, stderr, error } = spawnSync('/bin/sh', ['-c', command], {
-    // Node drops our further groups with them, as mail servers do.
+    // With uid and gid set, Node also drops supplementary groups, as mail servers do.
     ...(own ? {} : { uid, gid }),
     cwd: existsSync(home) ? home : '/',
     env: { PATH: path, HOME: home, USER: name, LOGNAME: name, SHELL: shell },

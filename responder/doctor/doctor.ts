@@ -1,6 +1,6 @@
 /**
- * mail server → lines that pipe mail into the responder → each line run as the server would, where the
- * responder looks at itself.
+ * Finds the mail server and the lines that pipe mail into the responder. Then runs each line as the server
+ * would, with the responder in self-check mode.
  */
 
 import { type Finding, failed, passed, remark } from '../../common/doctor/finding.ts'
@@ -18,16 +18,16 @@ export type Ended = { status: number | null; stdout: string; stderr: string }
 
 export type DoctorParts = {
   files: HostFiles
-  /** Who asks; undefined where users have no numbers. */
+  /** The user who runs the doctor. Undefined on platforms without user ids. */
   uid: number | undefined
-  /** Runs a shell command as this user, with nothing of our own environment. */
+  /** Runs a shell command as this user, without inheriting our environment. */
   runAs(command: string, user: User, path: string): Ended
 }
 
-/** `checked`: the output of a responder that looked at itself. */
+/** `checked`: the output of the responder's self-check. */
 export type Section = { title: string; findings: Finding[]; checked?: string }
 
-/** The words that make the responder look at itself. */
+/** The arguments that start the responder's self-check. */
 export const selfCheckText = 'doctor --here'
 
 export function examine({ files, uid, runAs }: DoctorParts, named?: Pipe): Section[] {
@@ -56,7 +56,7 @@ function serverFinding(server: MailServer | undefined): Finding {
     : failed(`${server.name} is installed, but is not running.`, 'Start it and check its log.')
 }
 
-/** A command that we run is in another domain than one that the mail server runs. */
+/** A command that we run has a different SELinux domain from one that the mail server runs. */
 const seLinux = (files: HostFiles): Finding[] =>
   files.read('/sys/fs/selinux/enforce')?.trim() === '1'
     ? [
@@ -95,7 +95,10 @@ function examinePipe(pipe: Pipe, server: MailServer | undefined, parts: DoctorPa
   return section
 }
 
-/** The word that names the program, with or without its path; no setting before it, and no log behind it. */
+/**
+ * Matches the program name, with or without its path, but not a variable assignment before it or a log file
+ * after it.
+ */
 const program = /(?<![^\s'"])(?:[^\s'"=<>|;&]*\/)?mailscout-responder[^\s'"/|;&]*(?=$|[\s'"|;&])/
 
 /** `… mailscout-responder || exit 75` → `… mailscout-responder doctor --here || exit 75` */
@@ -104,7 +107,7 @@ export function asSelfCheck(command: string): string {
   return command.replace(program, `$& ${selfCheckText}`).replace(/(--here)\s+pipe\b/, '$1')
 }
 
-/** What this mail server asks of a pipe before it runs it. */
+/** Checks the conditions under which this mail server runs a pipe. */
 function ruleFindings(
   { file, command }: Pipe,
   user: User,
@@ -143,7 +146,7 @@ function ruleFindings(
   return findings
 }
 
-/** Whether a mail waits where the responder, or Node, cannot do its work for a while. */
+/** Checks that messages are deferred while the responder or Node is temporarily unable to run. */
 function statusFindings(file: string, command: string, files: HostFiles): Finding[] {
   if (file.endsWith('/.procmailrc')) {
     const recipe = /^:0([^:\n]*).*\n(?:\s*\*.*\n)*\s*\|.*mailscout-responder/m.exec(files.read(file) ?? '')
@@ -164,7 +167,7 @@ function statusFindings(file: string, command: string, files: HostFiles): Findin
 
 const smrshFolders = ['/etc/mail/smrsh', '/etc/smrsh', '/usr/libexec/sm.bin', '/usr/lib/sm.bin']
 
-/** Under smrsh, Sendmail runs programs of one folder only, whatever path stands before their names. */
+/** With smrsh, Sendmail runs only programs in one folder, and ignores the path before their names. */
 function smrshOf(
   server: MailServer | undefined,
   files: HostFiles,

@@ -1,4 +1,7 @@
-/** What `explain` does with a mail: configuration → memory, only read → explain → words. It sends nothing. */
+/**
+ * The `explain` command: prints how the responder would handle a message. It sends nothing and changes no
+ * state.
+ */
 import { existsSync } from 'node:fs'
 import { failed, findingLines } from '../../common/doctor/finding.ts'
 import { errorMessage } from '../../common/errors.ts'
@@ -10,7 +13,9 @@ import { type AnswerOptions, deliveryOf } from '../pipe-answer.ts'
 import { responderVersion } from '../version.ts'
 import { explain } from './explain.ts'
 
-/** `status`: 0 with an explanation, else 75. Somebody may try this in an alias, and no mail may bounce. */
+/**
+ * `status` is 0 with an explanation, otherwise 75, so that no message bounces if this is used in an alias.
+ */
 export type Explained = { words: string; status: 0 | 75 }
 
 export async function runExplain(

@@ -1,4 +1,4 @@
-/** The decision about a mail in words for its administrator: every check in its order, and what to do. */
+/** Explains the decision about a message to an administrator: every check in order, and what to do. */
 
 import { type Finding, failed, passed, remark } from '../../common/doctor/finding.ts'
 import { plainText } from '../../common/mail/headers.ts'
@@ -12,7 +12,7 @@ import {
   type Question,
 } from '../decide.ts'
 
-/** `answered`: whether the responder would answer this mail. */
+/** `answered`: whether the responder would reply to this message. */
 export type Explanation = { answered: boolean; findings: readonly Finding[] }
 
 type Refusal = Extract<Decision, { action: 'ignore' }>

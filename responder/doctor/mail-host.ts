@@ -1,9 +1,9 @@
 /**
- * What the files of a mail host say: which mail server runs there, which lines pipe mail into the responder,
- * and as whom the server runs them.
+ * Reads a mail host's files to find which mail server runs there, which lines pipe mail into the responder,
+ * and as which user the server runs them.
  */
 
-/** Undefined or empty: there is none, or we may not read it. */
+/** Each method returns undefined or an empty list if the path is missing or unreadable. */
 export type HostFiles = {
   read(path: string): string | undefined
   list(path: string): readonly string[]
@@ -16,16 +16,16 @@ type ServerName = 'Postfix' | 'Exim' | 'OpenSMTPD' | 'Sendmail'
 export type MailServer = {
   name: ServerName
   running: boolean
-  /** The PATH that it gives to the commands it runs. */
+  /** The PATH that the server sets for the commands it runs. */
   path: string
 }
 
-/** `user`: undefined if only the configuration of the mail server could tell. */
+/** `user` is undefined if it depends on the mail server's configuration. */
 export type Pipe = { file: string; command: string; user: User | undefined }
 
 type Known = { name: ServerName; path: string; files: readonly string[]; processes: readonly string[] }
 
-/** Postfix and OpenSMTPD set the default of the system, whatever PATH they were started with. */
+/** Postfix and OpenSMTPD use the system's default PATH, regardless of the one they were started with. */
 const shortPath = '/usr/bin:/bin'
 /** Postfix first: one of its processes is called `smtpd` too. */
 const knownServers: readonly Known[] = [
@@ -55,7 +55,7 @@ const knownServers: readonly Known[] = [
   },
 ]
 
-/** One that runs, otherwise one that is installed. */
+/** Returns a running mail server, or else an installed one. */
 export function findMailServer(files: HostFiles): MailServer | undefined {
   const running = new Set(
     files
@@ -68,7 +68,7 @@ export function findMailServer(files: HostFiles): MailServer | undefined {
     .map(({ name, path, processes }) => ({
       name,
       path,
-      // Where there is no /proc, as on FreeBSD, nothing speaks against it.
+      // Without /proc, as on FreeBSD, assume that it is running.
       running: running.size === 0 || processes.some((process) => running.has(process)),
     }))
   return installed.find((server) => server.running) ?? installed[0]
@@ -111,7 +111,7 @@ function pipesIn(files: HostFiles, path: string, user: User | undefined): Pipe[]
   }))
 }
 
-/** Whom the server takes for the pipes of an alias, which belongs to nobody; by name or number. */
+/** The users, by name or uid, as which the server may run the pipes in an alias file. */
 function aliasUsers(files: HostFiles, server: MailServer | undefined): string[] {
   const setting = (path: string, pattern: RegExp) => pattern.exec(files.read(path) ?? '')?.[1]
   switch (server?.name) {
@@ -128,7 +128,7 @@ function aliasUsers(files: HostFiles, server: MailServer | undefined): string[] 
   }
 }
 
-/** Transports of Postfix for pipe(8), such as `user=scout argv=/usr/local/bin/mailscout-responder`. */
+/** Postfix pipe(8) transports, such as `user=scout argv=/usr/local/bin/mailscout-responder`. */
 function transportsOf(files: HostFiles, users: readonly User[]): Pipe[] {
   const file = '/etc/postfix/master.cf'
   const services = (files.read(file) ?? '').replace(/^#.*$/gm, '').replace(/\n[ \t]+/g, ' ')
@@ -136,7 +136,7 @@ function transportsOf(files: HostFiles, users: readonly User[]): Pipe[] {
     services.matchAll(/\buser=([^:\s]+).*?\bargv=(.*mailscout-responder.*)/g),
     ([, name, command = '']) => ({
       file,
-      // Its macros mean nothing to a shell.
+      // Remove Postfix's macros, which mean nothing to a shell.
       command: command.replace(/\s\$\{?\w+\}?/g, '').trim(),
       user: users.find((user) => user.name === name),
     }),

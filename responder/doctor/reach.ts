@@ -1,4 +1,4 @@
-/** Greets the servers by which answers leave, as an answer would, and hands no mail over. */
+/** Checks the servers that replies are sent through, up to MAIL FROM. It sends no message. */
 import { DialogueFailure, formatResponse } from '../../common/dialogue/failure.ts'
 import { type Finding, failed, passed, remark } from '../../common/doctor/finding.ts'
 import { errorMessage, isMailscoutError } from '../../common/errors.ts'
@@ -74,7 +74,7 @@ async function greet(
       const dialogue = new SmtpDialogue({ ...options, ...turn })
       return await dialogue.talk.run(async () => {
         const { greeting, capabilities } = await dialogue.open()
-        // Some relays refuse the null sender, and say so only here.
+        // Some relays reject the null sender, which shows only at this stage.
         await dialogue.mailFrom(envelope, noMail, capabilities)
         return { words: formatResponse(greeting) }
       })

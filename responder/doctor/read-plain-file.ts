@@ -1,12 +1,12 @@
-/** Reads files of other users for root. */
+/** Safely reads other users' files as root. */
 import { readFileSync, statSync } from 'node:fs'
 
-/** More than a journal ever has. */
+/** Larger than any journal. */
 const bytesMax = 4 * 1024 * 1024
 
 /**
- * Undefined if there is none, or we may not read it. A user may have put a device or a pipe in the place of a
- * file, and root would read for ever.
+ * Undefined if the file is missing or unreadable. Reads only regular files, because a user may have replaced
+ * one with a device or a pipe, which root would read forever.
  */
 export function readPlainFile(path: string): string | undefined {
   try {

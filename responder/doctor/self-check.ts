@@ -1,6 +1,6 @@
 /**
- * What the responder finds of itself as this user, with this environment: Node, configuration, state, and the
- * way out. Nothing is changed.
+ * The responder's self-check for the current user and environment: Node, configuration, state and outgoing
+ * mail. It changes nothing.
  */
 import { accessSync, constants, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { userInfo } from 'node:os'
@@ -72,16 +72,16 @@ export function stateFindings(directories: readonly string[]): Finding[] {
   return [failed(`State cannot be stored, so duplicates get new timestamps (${reasons}).`, advice)]
 }
 
-/** Why nothing can be kept there; undefined if it can. */
+/** Why state cannot be stored in this directory, or undefined if it can. */
 function stateError(directory: string): string | undefined {
   try {
     if (existsSync(directory)) {
-      // Only writing shows a full disk.
+      // Only a write reveals a full disk.
       const trial = join(directory, `.doctor-${process.pid}`)
       writeFileSync(trial, 'trial', { flag: 'wx', mode: 0o600 })
       rmSync(trial)
     } else {
-      // The first test mail makes it.
+      // The first test message will create the directory.
       let above = dirname(directory)
       while (!existsSync(above)) above = dirname(above)
       accessSync(above, constants.W_OK | constants.X_OK)
@@ -92,7 +92,7 @@ function stateError(directory: string): string | undefined {
   }
 }
 
-/** The end of the journal says how it went last. */
+/** Reports the outcome of the last message, from the journal's last line. */
 function lastMail(stateDir: string): Finding[] {
   try {
     const line = readFileSync(journalPath(stateDir), 'utf8').trimEnd().split('\n').at(-1) ?? ''

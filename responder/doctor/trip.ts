@@ -1,6 +1,6 @@
 /**
- * A mail of our own: out as answers go, in by the mail server, and through the pipe. Its token is signed by
- * nobody and its sender is that of answers, so no responder answers it and nobody gets a bounce.
+ * End-to-end test: sends a message the same way as replies, to arrive through the mail server and the pipe.
+ * Its token is unsigned and it uses the envelope sender of replies, so it causes no reply and no bounce.
  */
 
 import { type Finding, failed, passed, remark } from '../../common/doctor/finding.ts'
@@ -14,7 +14,7 @@ import { readPlainFile } from './read-plain-file.ts'
 
 export type TripParts = {
   config: Pick<ResponderConfig, 'addresses' | 'from' | 'envelopeFrom' | 'submission'>
-  /** Wherever the responder may write down that it has seen the mail. */
+  /** Every journal in which the responder may log the message. */
   journals: readonly string[]
   submit: Submit
   runtime: Runtime
@@ -23,7 +23,7 @@ export type TripParts = {
 
 const submitMsMax = 10_000
 const lookEveryMs = 200
-/** Has the shape of a token, and no more. */
+/** Has the format of a token, but is not valid. */
 const noToken = 'trial.of.doctor~trial.of.doctor'
 
 export async function makeTrip(parts: TripParts): Promise<Finding> {
@@ -47,7 +47,7 @@ export async function makeTrip(parts: TripParts): Promise<Finding> {
   }
   for (;;) {
     const tookMs = runtime.monotonicMs() - startMs
-    // A journal that was begun anew is shorter, and then all of it is new.
+    // If the journal is shorter than before, it was rotated and all of it is new.
     const isThere = journals.some((path, index) => {
       const text = read(path)
       const from = before[index] ?? 0

@@ -1,22 +1,25 @@
-/** When a mail in a file arrived: by the mail server that wrote it, by the file, or when it was read. */
+/**
+ * Determines when a message in a file arrived: from the mail server's header, the file's time, or the time of
+ * reading.
+ */
 import { dayMs } from '../../common/durations.ts'
 import { headerValue, type Message } from '../../common/mail/message.ts'
 
-/** All but the time itself is for the journal. */
+/** All fields except the time are only for the journal. */
 export type Arrival = {
   receivedAtMs: number
   time_from: 'mail server' | 'file' | 'reading'
-  /** What was taken off the mail server's local time, like `+01:00`; null if that is not known. */
+  /** The offset that was subtracted from the mail server's local time, like `+01:00`. Null if unknown. */
   utc_offset?: string | null
   utc_offset_from?: 'mail server' | 'option'
 }
 
-/** Written above the mail by event-sink.vbs, as `2026-11-23T16:33:48.12+01:00`, or without the offset. */
+/** Prepended to the message by event-sink.vbs, as `2026-11-23T16:33:48.12+01:00` or without the offset. */
 const arrivedHeader = 'x-mailscout-arrived'
 const arrivedPattern = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,3})?)([+-]\d\d:\d\d)?(?:\s|$)/
 /**
- * A clock that is further off did not stamp this mail: the file was copied, or somebody made the time up. The
- * responder's memory reaches back for three days.
+ * A time that is further off is implausible: the file was copied, or the time is forged. The responder's
+ * state goes back three days.
  */
 const offMsMax = dayMs
 
@@ -43,7 +46,7 @@ export function arrivalOf(
   }
 }
 
-/** `+1`, `-0330` or `UTC`, as `+01:00` and so on; undefined if it is no offset. */
+/** Normalizes `+1`, `-0330` or `UTC` to the form `+01:00`. Undefined if the text is not an offset. */
 export function readUtcOffset(text: string): string | undefined {
   if (/^(z|utc|gmt)$/i.test(text)) return '+00:00'
   const [, sign, hours = '', minutes = '00'] =

@@ -1,4 +1,4 @@
-/** Puts the drop folder together and looks into it until SIGTERM. */
+/** Sets up the drop folder and polls it until SIGTERM. */
 import { errorMessage } from '../../common/errors.ts'
 import { sleep } from '../../common/runtime.ts'
 import { unquoted } from '../../common/typed.ts'
@@ -13,7 +13,7 @@ const lookEveryMs = 1000
 const pauseMsMax = 60_000
 const submitMsMax = 20_000
 
-/** The words behind `drop-folder` on the command line. */
+/** Parses the command-line arguments after `drop-folder`. */
 export function readDropFolderOptions(args: readonly string[]): DropFolderOptions | { fault: string } {
   const at = args.indexOf('--utc-offset')
   const written = at < 0 ? undefined : (args[at + 1] ?? '')
@@ -21,14 +21,14 @@ export function readDropFolderOptions(args: readonly string[]): DropFolderOption
   if (written !== undefined && utcOffset === undefined)
     return { fault: `--utc-offset must be like +01:00, not ${JSON.stringify(written)}` }
   const [folder, ...rest] = args.filter((_, index) => at < 0 || index < at || index > at + 1)
-  // In "C:\My mails\" Windows takes the last quote for a part of the name.
+  // In "C:\My mails\", Windows treats the closing quote as part of the name.
   const name = unquoted(folder ?? '').replace(/"$/, '')
   if (name === '' || name.startsWith('-') || rest.length > 0)
     return { fault: 'drop-folder needs one FOLDER; put it in quotes if its name has spaces' }
   return { folder: name, utcOffset }
 }
 
-/** Throws CONFIG_INVALID; resolves after SIGTERM, when the answers under way have left. */
+/** Throws CONFIG_INVALID. Resolves after SIGTERM, once the replies in progress have been sent. */
 export async function runDropFolder(
   { folder, utcOffset }: DropFolderOptions,
   surroundings: Surroundings,
@@ -44,7 +44,7 @@ export async function runDropFolder(
       if (failures > 0) journal({ msg: 'the folder can be read again', folder })
       failures = 0
     } catch (error) {
-      // A share may be away for days: that is said once.
+      // A network share may be unavailable for days, so log this only once.
       if (failures++ === 0) journal({ msg: 'the folder cannot be read', folder, error: errorMessage(error) })
     }
     const pauseMs = failures === 0 ? lookEveryMs : growingPauseMs(failures, pauseMsMax)

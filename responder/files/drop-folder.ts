@@ -1,8 +1,8 @@
 /**
- * A folder into which anything may write mails: look → a whole mail? → respond → remove, or set aside.
+ * A folder into which any program may write messages: poll → complete? → respond → remove or set aside.
  *
- * What has been answered is removed last. After a crash in between, the mail is answered again, with the
- * stamp that the memory has of it.
+ * A file is removed only after the reply. After a crash in between, the reply is sent again, with the stored
+ * first timestamp.
  */
 import { lstat, mkdir, readdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -18,27 +18,27 @@ import { readMailFile } from './mail-file.ts'
 
 export type DropFolderParts = RespondParts & {
   folder: string
-  /** Of the mail server, for local times that come without one. */
+  /** The mail server's offset, for local times that have none. */
   utcOffset: string | undefined
 }
 
-/** What is neither answered nor to be lost. */
+/** The subfolder for messages that get no reply but must be kept. */
 export const notAnswered = 'not-answered'
 
-/** How long a file must stay as it is where its text does not show that it is whole. */
+/** How long a file must stay unchanged if its content does not show that it is complete. */
 const settledMs = 10 * secondMs
 const pauseMsMax = 5 * minuteMs
 const atOnceMax = 20
 
 type Seen = {
-  /** Size and time: another version is another mail. */
+  /** Size and modification time. A different version counts as a different message. */
   version: string
   fileMs: number
-  /** Since when it is as it is, and when it is looked at next; by the monotonic clock. */
+  /** When the file last changed, and when it is checked next, on the monotonic clock. */
   sinceMs: number
   dueMs: number
   failures: number
-  /** Only its file is still there. */
+  /** The reply has been sent, but the file has not been removed yet. */
   isAnswered: boolean
 }
 
@@ -50,7 +50,7 @@ export class DropFolder {
     this.#parts = parts
   }
 
-  /** Deals with all that is due. Throws if the folder cannot be read. */
+  /** Processes all files that are due. Throws if the folder cannot be read. */
   async look(): Promise<void> {
     const names = (await readdir(this.#parts.folder)).filter((name) => !name.startsWith('.'))
     const there = new Set(names)
@@ -72,7 +72,10 @@ export class DropFolder {
     }
   }
 
-  /** What is known of a file; undefined if it is none, or gone. A file that changed starts anew. */
+  /**
+   * The state of a file, which is reset if the file has changed. Undefined if it is missing or not a regular
+   * file.
+   */
   async #current(name: string): Promise<Seen | undefined> {
     const stat = await lstat(join(this.#parts.folder, name)).catch(() => undefined)
     if (!stat?.isFile()) return undefined
@@ -95,7 +98,7 @@ export class DropFolder {
       seen.dueMs = seen.sinceMs + settledMs
       return
     }
-    // What went wrong is in the journal already.
+    // The error is already in the journal.
     const action = await this.#respond(name, { raw, message, fileMs: seen.fileMs }).catch(() => undefined)
     if (action === 'answer') seen.isAnswered = true
     else if (action === 'ignore') await this.#setAside(name)
@@ -129,7 +132,7 @@ export class DropFolder {
   async #setAside(name: string): Promise<void> {
     const aside = join(this.#parts.folder, notAnswered)
     await mkdir(aside, { recursive: true })
-    // Renaming onto another mail would lose that one. On Windows, capitals make no difference.
+    // Renaming onto an existing file would overwrite that message. On Windows, names are case-insensitive.
     const isTaken = (await readdir(aside)).some((other) => other.toLowerCase() === name.toLowerCase())
     const free = isTaken ? `${uuidv7(this.#parts.runtime)} ${name}` : name
     await rename(join(this.#parts.folder, name), join(aside, free))
@@ -137,8 +140,8 @@ export class DropFolder {
 }
 
 /**
- * The signed text stands at the end of a test mail. A file that is called temporary will be renamed by
- * whoever writes it.
+ * A test message ends with its token block. A file with a temporary name is still to be renamed by its
+ * writer.
  */
 const isWhole = (name: string, message: Message): boolean =>
   !/\.(tmp|part)$/i.test(name) && texts(message).some((text) => blocks(text, 'TOKEN').length > 0)

@@ -1,7 +1,8 @@
 /**
- * The program of an IMail alias: file → a token in it? → answer, again if need be → the file goes.
+ * The program for an IMail alias: read the file → find a token → reply, with retries → remove the file.
  *
- * IMail neither reads the status nor calls again, so all patience is here, and all words are in the journal.
+ * IMail neither checks the exit status nor retries, so all retries happen here and all errors go to the
+ * journal.
  */
 import { rm } from 'node:fs/promises'
 import { minuteMs, secondMs } from '../../common/durations.ts'
@@ -20,10 +21,10 @@ import { readMailFile } from './mail-file.ts'
 
 const submitMsMax = 20 * secondMs
 const pauseMsMax = minuteMs
-/** A mail counts as lost after that time, unless the monitor has another `timeout_s`. */
+/** A test counts as lost after this long, unless the monitor has another `timeout_s`. */
 const patienceMs = 10 * minuteMs
 
-/** Resolves when the mail needs nothing more. What it throws is in the journal too. */
+/** Resolves when the message is fully handled. Any error that it throws is also in the journal. */
 export async function runImail(args: readonly string[], options: AnswerOptions): Promise<void> {
   const { receivedAtMs, runtime } = options
   const written = readConfig(options)
@@ -41,7 +42,7 @@ export async function runImail(args: readonly string[], options: AnswerOptions):
       { raw, delivery: { recipients: [] }, receivedAtMs },
       { config, memory, submit, submitMsMax, journal, runtime },
     )
-    // IMail leaves the file in its spool. A genuine test mail is ours to remove, any other file is not.
+    // IMail leaves the file in its spool. Remove it only if it is an authentic test message.
     if (action === 'answer') await rm(named.file, { force: true })
   } catch (error) {
     journal({ msg: 'given up', error: errorMessage(error) })
@@ -49,7 +50,7 @@ export async function runImail(args: readonly string[], options: AnswerOptions):
   }
 }
 
-/** A fault in the configuration goes into the journal where that is by default. */
+/** A configuration error is written to the journal in the default state directory. */
 function readConfig({ environment, runtime }: AnswerOptions): ResponderConfig {
   try {
     return readResponderConfig(environment)

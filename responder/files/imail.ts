@@ -1,6 +1,6 @@
 /**
- * What IMail says to the program of an alias: `[mail_server] [from_address] file`. A mail may have a say in
- * these words, so none of them decides whether or to whom there is an answer.
+ * The arguments that IMail passes to an alias program: `[mail_server] [from_address] file`. A message may
+ * influence them, so they never determine whether a reply is sent, or to whom.
  */
 import { parseHostPort } from '../../common/config.ts'
 import { errorMessage, MailscoutError } from '../../common/errors.ts'
@@ -14,9 +14,9 @@ export type ImailArguments = { file: string; server: string | undefined; from: s
 /** `C:\…`, `\\server\share\…` or `/…`, at the beginning of a word. */
 const absolutePath = /(?<!\S)["']?(?:[a-z]:[\\/]|\\\\|\/)/i
 
-/** Throws CONFIG_INVALID if there is no file among the words, or too much before it. */
+/** Throws CONFIG_INVALID if the file is missing from the arguments, or too many precede it. */
 export function readImailArguments(text: readonly string[]): ImailArguments {
-  // A path with blanks and without quotes comes in pieces.
+  // An unquoted path with spaces arrives as several arguments.
   const line = text.join(' ')
   const fileAt = line.search(absolutePath)
   const file = fileAt < 0 ? text[text.length - 1] : line.slice(fileAt)
@@ -27,7 +27,10 @@ export function readImailArguments(text: readonly string[]): ImailArguments {
   return { file: unquoted(file), server, from }
 }
 
-/** The configuration with the mail server and the envelope sender that IMail named, and what was not used. */
+/**
+ * Applies the mail server and envelope sender from IMail's arguments. `remark` explains why a sender was
+ * ignored.
+ */
 export function configFor(
   { server, from }: ImailArguments,
   config: ResponderConfig,

@@ -1,17 +1,20 @@
-/** A mail in a file, as a mail server, a script or a person has left it there. */
+/** Reads a message from a file written by a mail server, a script or a person. */
 import { open, stat } from 'node:fs/promises'
 import { MailscoutError } from '../../common/errors.ts'
 import { messageBytesMax } from '../../common/mail/message.ts'
 
-/** The beginning of the mail, which is all that a decision needs. Throws if this is no file to be read. */
+/**
+ * Returns the beginning of the message, which is all that a decision needs. Throws unless the path is a
+ * readable regular file.
+ */
 export async function readMailFile(path: string): Promise<Buffer> {
-  // A device or a pipe in the place of a file could be read for ever.
+  // Reading a device or a pipe might never end.
   if (!(await stat(path)).isFile()) throw new MailscoutError('MAIL_MALFORMED', `${path} is not a file`)
   const file = await open(path, 'r')
   try {
     const bytes = Buffer.alloc(messageBytesMax)
     let length = 0
-    // A network share may give less than it is asked for.
+    // A network share may return fewer bytes than requested.
     while (length < bytes.length) {
       const { bytesRead } = await file.read(bytes, length, bytes.length - length)
       if (bytesRead === 0) break

@@ -1,4 +1,4 @@
-/** Puts the sink together and runs it until SIGTERM. */
+/** Sets up the sink and runs it until SIGTERM. */
 import { once } from 'node:events'
 import { parseHostPort } from '../../common/config.ts'
 import { errorMessage } from '../../common/errors.ts'
@@ -7,9 +7,10 @@ import { startSink } from './sink.ts'
 
 export type SinkOptions = { listen: { host: string; port: number } }
 
-/** The words behind `sink` on the command line. */
+/** Parses the command-line arguments after `sink`. */
 export function readSinkOptions(args: readonly string[]): SinkOptions | { fault: string } {
-  // The client's first word tells LMTP from SMTP. The flag for it still stands in some units.
+  // The client's greeting distinguishes LMTP from SMTP, so `--lmtp` is ignored. Some service units still pass
+  // it.
   const [flag, address, ...rest] = args.filter((word) => word !== '--lmtp')
   if (flag !== '--listen' || address === undefined || rest.length > 0)
     return { fault: 'sink needs --listen HOST:PORT' }
@@ -20,13 +21,13 @@ export function readSinkOptions(args: readonly string[]): SinkOptions | { fault:
   }
 }
 
-/** Throws CONFIG_INVALID, or what listening throws. */
+/** Throws CONFIG_INVALID, or the error from listening. */
 export async function runSink({ listen }: SinkOptions, surroundings: Surroundings): Promise<void> {
   const { parts, stopping } = openService(surroundings)
   const { journal } = parts
   const stopped = once(stopping, 'abort')
   const sink = await startSink({ listen, ...parts })
-  // A fault in one connection must not take the mail system of a customer down with it.
+  // An error in one connection must not disrupt the customer's mail system.
   process.on('uncaughtException', (error) => journal({ msg: 'unexpected fault', error: errorMessage(error) }))
   journal({ msg: 'listening', ...sink.address })
   await stopped

@@ -1,6 +1,6 @@
 /**
- * The responder as a small mail server of its own: connections → sessions → decide → submit → 250, or 451 so
- * that the mail stays in the queue of whoever sent it.
+ * The responder as a small standalone mail server: connections → sessions → decide → submit → 250, or 451 so
+ * that the message stays in the sender's queue.
  */
 import { createServer, type Server, type Socket } from 'node:net'
 import { hostname } from 'node:os'
@@ -26,7 +26,8 @@ export type SinkParts = {
 export type Sink = {
   address: { host: string; port: number }
   /**
-   * Takes no new mail and gives open sessions at most 10 s to end. Resolves when all connections are closed.
+   * Stops accepting messages and gives open sessions at most 10 s to end. Resolves when all connections are
+   * closed.
    */
   close(): Promise<void>
 }
@@ -36,7 +37,10 @@ const idleMsMax = 60_000
 const sessionMsMax = 10 * 60_000
 const drainMsMax = 10_000
 const lingerMsMax = 2000
-/** Below the 10 min that RFC 5321 §4.5.3.2.6 gives a client, and short enough to count within a test. */
+/**
+ * Below the client's 10 min timeout (RFC 5321 §4.5.3.2.6), and short enough for the reply to count in its
+ * test.
+ */
 const submitMsMax = 20_000
 
 /** Rejects if it cannot listen on the address. */
@@ -93,7 +97,7 @@ class Connection {
   readonly #session: SmtpSession
   readonly #timers: { idle: () => void; session: () => void }
   #draining = false
-  /** A mail is being dealt with. The socket is paused meanwhile, so that a client cannot fill the memory. */
+  /** A message is being processed. The socket is paused meanwhile, so that a client cannot exhaust memory. */
   #busy = false
   #over = false
 
@@ -168,13 +172,13 @@ class Connection {
     this.#timers.idle = this.#parts.runtime.setTimer(idleMsMax, () => this.#giveUp())
   }
 
-  /** A mail that is being answered is answered first; the session ends after it. */
+  /** If a message is being processed, the session ends only after that. */
   #giveUp(): void {
     if (this.#busy) this.#draining = true
     else this.#end('421 4.3.2 Closing\r\n')
   }
 
-  /** Says the last words. If the client does not hang up then, we do. */
+  /** Writes the final output, and destroys the socket if the client does not close it in time. */
   #end(lastOutput = ''): void {
     if (this.#over) return
     this.#over = true
@@ -184,7 +188,7 @@ class Connection {
   }
 }
 
-/** RFC 5321 §4.4: a server that takes a mail over says so; here it also closes the outbound leg. */
+/** The Received header that RFC 5321 §4.4 requires. Its time also marks the end of the outbound delivery. */
 function traceHeader(mail: ReceivedMail, at: { remoteAddress: string; receivedAtMs: number }): Buffer {
   const protocol = mail.lmtp ? 'LMTP' : 'ESMTP'
   const from = mail.heloName.replace(/[^\w.:[\]-]/g, '')

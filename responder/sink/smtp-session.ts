@@ -1,7 +1,7 @@
 /**
- * One SMTP (RFC 5321) or LMTP (RFC 2033) session as a pure protocol: bytes in, a reply and perhaps a mail
- * out. While a mail is being dealt with, input waits. `settle` gives the verdict and goes on with what the
- * client has sent ahead.
+ * One SMTP (RFC 5321) or LMTP (RFC 2033) session, without I/O: bytes go in, and a response and possibly a
+ * message come out. Input is buffered while a message is processed. `settle` supplies the outcome and
+ * continues with any pipelined input.
  */
 import { isRecipient } from '../../common/mail/headers.ts'
 import { messageBytesMax } from '../../common/mail/message.ts'
@@ -16,7 +16,7 @@ export type ReceivedMail = {
 export type Step = { reply: string; mail?: ReceivedMail; close: boolean }
 export type SessionOptions = { hostName: string; accepts(recipient: string): boolean }
 
-/** The limit that we announce. Only the beginning of a large mail is kept, but its sender need not know. */
+/** The advertised size limit. Only the beginning of a large message is kept. */
 export const sizeBytesMax = 10 * 1024 * 1024
 /** RFC 5321 §4.5.3.1.4 asks for 512 octets; extensions add some. */
 const commandBytesMax = 1024
@@ -52,7 +52,7 @@ export class SmtpSession {
     return `220 ${this.#options.hostName} ESMTP Mailscout responder\r\n`
   }
 
-  /** True between mails: the connection may be ended without cutting anything off. */
+  /** True between messages, when the connection can be closed without interrupting one. */
   get isIdle(): boolean {
     return this.#transaction === undefined && this.#incoming === undefined && this.#awaiting === undefined
   }
@@ -62,7 +62,7 @@ export class SmtpSession {
     return this.#run()
   }
 
-  /** The verdict on the mail of the last step, such as `250 2.0.0 Ok`. */
+  /** Supplies the response to the last step's message, such as `250 2.0.0 Ok`. */
   settle(verdict: string): Step {
     const { recipients } = this.#awaiting ?? { recipients: [] }
     this.#awaiting = undefined
@@ -90,7 +90,7 @@ export class SmtpSession {
     if (end < 0) return false
     const line = this.#input.toString('latin1', 0, end)
     this.#input = this.#input.subarray(end + 2)
-    // A bare CR or LF may be a line end to somebody else, and what follows it a command (SMTP smuggling).
+    // Another server may treat a bare CR or LF as a line end, and what follows as a command (SMTP smuggling).
     if (!/^[\x20-\x7e\t]*$/.test(line)) return this.#end('500 5.5.2 Only printable ASCII and CRLF')
     const reply = this.#command(line)
     this.#say(reply)
@@ -99,7 +99,7 @@ export class SmtpSession {
     return true
   }
 
-  /** Carries one command out and returns the reply to it. */
+  /** Executes one command and returns the response. */
   #command(line: string): string {
     const [verb = '', ...rest] = line.trim().split(/[ \t]+/)
     const argument = rest.join(' ')
@@ -133,8 +133,8 @@ export class SmtpSession {
     const { hostName } = this.#options
     if (!/^\S{1,255}$/.test(name)) return '501 5.5.4 Host name required'
     this.#heloName = name
-    // A server of one protocol alone refuses the other's hello for good (RFC 2033 §4.1). The client would
-    // bounce its mail because somebody has forgotten a flag.
+    // Accept both protocols. A server for only one permanently rejects the other's greeting (RFC 2033 §4.1),
+    // so a forgotten flag would bounce messages.
     this.#lmtp = verb === 'LHLO'
     this.#transaction = undefined
     if (verb === 'HELO') return `250 ${hostName}`
@@ -166,7 +166,7 @@ export class SmtpSession {
     if (this.#transaction === undefined) return '503 5.5.1 MAIL first'
     const recipient = /^TO: ?<(?:@[^<>\s:]{1,253}:)?([^<>\s]{1,254})>$/i.exec(argument)?.[1]
     if (recipient === undefined) return '501 5.1.3 RCPT TO:<address>'
-    // RFC 5321 §4.5.1: every host must take mail for its postmaster. That mail is not ours to answer.
+    // RFC 5321 §4.5.1: every host must accept mail for its postmaster. Such mail gets no reply.
     const known =
       recipient.toLowerCase() === 'postmaster' || (isRecipient(recipient) && this.#options.accepts(recipient))
     if (!known) return '550 5.1.1 No such address here'
@@ -179,14 +179,17 @@ export class SmtpSession {
     if (argument !== '') return '501 5.5.4 DATA takes no argument'
     if (this.#transaction === undefined) return '503 5.5.1 MAIL first'
     if (this.#transaction.recipients.length === 0) return '554 5.5.1 No valid recipients'
-    // The line end of DATA itself belongs to the end mark of an empty mail. It is cut off from the content
+    // For an empty message, the CRLF after DATA is part of the terminator. It is removed from the content
     // later.
     this.#input = Buffer.concat([lineEnd, this.#input])
     this.#incoming = { kept: [], keptBytes: 0, bytes: 0 }
     return '354 End with <CRLF>.<CRLF>'
   }
 
-  /** Only CRLF.CRLF ends a mail. A bare CR or LF cannot smuggle anything: no content is ever sent on. */
+  /**
+   * Only CRLF.CRLF ends a message. A bare CR or LF cannot smuggle anything, because content is never
+   * forwarded.
+   */
   #readData(incoming: Incoming): boolean {
     const end = this.#input.indexOf(endOfData)
     if (end < 0) {

@@ -1,4 +1,3 @@
-/** A Discord webhook. */
 import { Type } from 'typebox'
 import type { Channel } from '../channel.ts'
 import { secretUrl } from '../fields.ts'
@@ -20,10 +19,10 @@ export const discord: Channel = {
   },
   send({ address }, outgoing, way) {
     const url = new URL(address)
-    // Without it, Discord answers 204 even if it has not saved the message.
+    // Without `wait`, Discord answers 204 even if it has not saved the message.
     url.searchParams.set('wait', 'true')
     return post('discord', postJson(url, messageOf(outgoing)), way, (answer) => {
-      // Discord bans an IP address that keeps causing these, which would hit every customer.
+      // Discord bans an IP address that keeps causing these statuses, which would affect every customer.
       if (answer.status === 401 || answer.status === 404) return { outcome: 'gone' }
       if (answer.status === 403) return { outcome: 'refused' }
       const limited = parsed(Limited, answer)

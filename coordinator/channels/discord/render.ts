@@ -3,10 +3,10 @@ import type { OutgoingMessage } from '../channel.ts'
 import { detailsOf, escapeMarkdown, withLink, withoutMentions } from '../plain-text.ts'
 
 const suppressEmbeds = 4
-/** Of Discord's 2,000 characters, the rest is for the link. */
+/** Discord allows 2,000 characters. The rest is reserved for the link. */
 const textLengthMax = 1700
 
-/** Angle brackets make mentions, timestamps and custom emoji. */
+/** Discord uses angle brackets for mentions, timestamps and custom emoji. */
 const literal = (text: string): string => escapeMarkdown(withoutMentions(text)).replaceAll('<', '\\<')
 
 export function messageOf(outgoing: OutgoingMessage) {

@@ -14,7 +14,7 @@ import { mailOf } from './render.ts'
 
 /** For the connection, the greeting and TLS. */
 const openingMs = 20_000
-/** A content filter may take its time after the message. */
+/** A content filter may delay the response to the message. */
 const deadlineMs = 50_000
 const tlsModes = { implicit: 'implicit', starttls: 'required', none: 'never' } as const
 
@@ -65,8 +65,8 @@ export async function sendMail(smtp: SmtpAccount, mail: SendMailOptions, runtime
 }
 
 /**
- * Only an unknown mailbox or a rejected message is final. A rejected login, sender or relay is a fault of the
- * account, which may be corrected during the outage. A repeat has the same Message-ID.
+ * Only an unknown mailbox or a rejected message is final. A rejected login, sender or relay is a problem with
+ * the account, which may be corrected during the outage. A retry has the same Message-ID.
  */
 function outcomeOf(error: unknown): Sent['outcome'] {
   if (!(error instanceof DialogueFailure)) return 'unavailable'

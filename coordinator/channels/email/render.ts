@@ -2,10 +2,10 @@ import { domainOf } from '../../../common/mail/headers.ts'
 import { detailLines } from '../../core/alerts/message.ts'
 import type { OutgoingMessage } from '../channel.ts'
 
-/** No out-of-office replies. */
+/** Suppresses out-of-office replies. */
 export const automaticHeaders = { 'Auto-Submitted': 'auto-generated', 'X-Auto-Response-Suppress': 'All' }
 
-/** For a header: a mail program would decode `=?utf-8?…?=` in a name. */
+/** Escapes header text, because a mail client would decode `=?utf-8?…?=` in a name. */
 export const literal = (text: string): string => text.replaceAll('=?', '=\u200b?')
 
 export function mailOf(from: string, to: string, { id, alert, message, incident, link }: OutgoingMessage) {

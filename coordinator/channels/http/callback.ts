@@ -2,7 +2,7 @@
 import { createHash, timingSafeEqual } from 'node:crypto'
 
 export type Callback = {
-  /** As the provider requested it: PUBLIC_URL, path and query. */
+  /** The URL that the provider requested: PUBLIC_URL, path and query. */
   url: string
   headers: Readonly<Record<string, string | string[] | undefined>>
   query: URLSearchParams
@@ -12,11 +12,11 @@ export type Callback = {
 
 export type CallbackAnswer = { status: number; xml?: string }
 
-/** Wherever the provider has put them. */
+/** Merges query and body, because providers use either. */
 export const fieldsOf = ({ query, body }: Callback): Partial<Record<string, string>> =>
   Object.fromEntries([...query, ...body])
 
 const digest = (text: string) => createHash('sha256').update(text).digest()
 
-/** In constant time, whatever the lengths. */
+/** Compares in constant time, even if the lengths differ. */
 export const isSameSecret = (a: string, b: string): boolean => timingSafeEqual(digest(a), digest(b))

@@ -1,6 +1,6 @@
 /**
- * One HTTP request to a provider, and its answer. A failure says whether the request may have arrived: if it
- * cannot have, the next gateway is tried. Otherwise the message may be on its way.
+ * One HTTP request to a provider. An error says whether the request may have arrived. If it cannot have, the
+ * next gateway is tried. Otherwise the message may be on its way.
  */
 import { errorMessage, isMailscoutError, MailscoutError } from '../../../common/errors.ts'
 import { ProxyError } from '../../../common/http/connect.ts'
@@ -12,9 +12,9 @@ import { addressError, type Network } from './network.ts'
 import type { HttpRequest } from './request.ts'
 import { retryAfterMs } from './retry-after.ts'
 
-/** Two gateways that hang take 20 s, which is all that the promised time leaves for failover. */
+/** Two gateways that hang take 20 s, which is all that the maximum time to alert allows for failover. */
 export const gatewayMsMax = 10_000
-/** Answers are a line or a small JSON object. Longer ones are cut off. */
+/** Responses are a line or a small JSON object. Longer ones are truncated. */
 const bodyBytesMax = 64 * 1024
 
 export type Answer = {
@@ -57,7 +57,7 @@ export async function exchange(
     const waitMs = retryAfterMs(headers['retry-after'], runtime.wallMs())
     return { ...response, location: headers.location ?? '', retryAfterMs: waitMs }
   } catch (error) {
-    // The URL may hold a password, so only its origin is named.
+    // The URL may contain a password, so the error quotes only its origin.
     const text = errorMessage(error) || (error as NodeJS.ErrnoException).code
     const message = `${name} (${request.url.origin}): ${text}`
     throw new MailscoutError(codeOf(error, isSent), message, { cause: error })
@@ -78,7 +78,7 @@ async function permittedAddresses(url: URL, network: Network, signal: AbortSigna
   const errors = addresses.map((address) => addressError(address, portOf(url), network))
   const permitted = addresses.filter((_, index) => errors[index] === null)
   const error = errors.find((one) => one !== null)
-  // `localhost` has an address in each family, and whoever allows one of them means the name to work.
+  // `localhost` has an IPv4 and an IPv6 address. Allowing either one is enough for the name to work.
   if (error === undefined || (isLocalhost(host) && permitted.length > 0)) return permitted
   throw new MailscoutError('GATEWAY_REFUSED', error)
 }

@@ -13,7 +13,7 @@ export type Network = {
   readonly proxies: Proxies
   /** The coordinator's MAILSCOUT_ALLOW_TARGETS, or the stored networks for destinations. */
   readonly targets: AddressPolicy
-  /** They resolve the host names of customers. By default those of the system. */
+  /** Resolvers for customers' host names. Defaults to the system's. */
   readonly nameServers?: readonly string[]
 }
 
@@ -32,7 +32,7 @@ export function addressError(address: string, port: number, { targets }: Network
   return mailPorts.has(port) ? `port ${port} is a mail port; ${remedy}` : null
 }
 
-/** The fault that shows without DNS, for the moment when a URL is saved. Sending checks again. */
+/** Checks the host without DNS, when a URL is saved. The address is checked again on sending. */
 export function literalHostError(url: URL | string, network: Network): string | null {
   const parsed = new URL(url)
   const host = hostOf(parsed)

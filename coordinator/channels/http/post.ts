@@ -4,7 +4,7 @@ import type { Sent, Way } from '../channel.ts'
 import { type Answer, exchange } from './exchange.ts'
 import type { HttpRequest } from './request.ts'
 
-/** What the provider's response says beyond its status. */
+/** Extracts provider-specific details from a response. They override the defaults for its status. */
 export type Reading = (answer: Answer) => Partial<Sent> | undefined
 
 export const postJson = (url: URL | string, value: unknown, headers = {}): HttpRequest => ({
@@ -33,7 +33,7 @@ export async function post(
   }
 }
 
-/** Also 401, 403 and 404: a token or a proxy may be corrected during the outage. */
+/** Includes 401, 403 and 404, because a token or a proxy may be corrected during the outage. */
 const statusesToRetry: readonly number[] = [401, 403, 404, 407, 408, 425, 429, 502, 503]
 
 function outcomeOf(status: number): Sent['outcome'] {

@@ -1,4 +1,4 @@
-/** Whether a provider can be expected to reach PUBLIC_URL, judged by the two host names alone. */
+/** Estimates from the two host names alone whether a provider can reach PUBLIC_URL. */
 import { isIP } from 'node:net'
 import { hostOf } from '../../../common/http/proxies.ts'
 import { isLocalhost } from '../../../common/http/resolve.ts'
@@ -17,7 +17,7 @@ function scopeOf(url: string): number {
   return isInside ? scopes.site : scopes.internet
 }
 
-/** `isOwn`: the operator runs the provider, so it is on their network whatever its name. */
+/** `isSelfHosted`: the operator runs the provider, so it is on their network regardless of its name. */
 export function canCallBack(providerUrl: string, publicUrl: string, isOwn = false): boolean {
   return scopeOf(publicUrl) >= Math.min(scopeOf(providerUrl), isOwn ? scopes.site : scopes.internet)
 }

@@ -3,7 +3,7 @@ export function retryAfterMs(header: string | undefined, nowMs: number): number 
   const text = header?.trim() ?? ''
   // Discord sends fractions of a second.
   if (/^\d{1,10}(\.\d+)?$/.test(text)) return Math.ceil(Number(text) * 1000)
-  // Date.parse reads almost anything as a date, and takes one without a zone as local time.
+  // Date.parse accepts almost anything as a date, and treats a date without a zone as local time.
   if (!/^[a-z]{3,9},? .* \d\d:\d\d:\d\d /i.test(text)) return null
   const untilMs = Date.parse(/ \d{4}$/.test(text) ? `${text} GMT` : text)
   return Number.isNaN(untilMs) ? null : Math.max(0, untilMs - nowMs)

@@ -1,10 +1,10 @@
-/** Removes secrets from the answers of gateways: these may quote our request, and customers read them. */
+/** Removes secrets from gateway responses, which may quote our request and are shown to customers. */
 
 const secretName = /pass|pwd|secret|key|token|auth/i
 /** Shorter secrets would also remove parts of ordinary words. */
 const lengthMin = 4
 
-/** Replaces every secret of these settings in a text. */
+/** Returns a function that masks every secret of these settings in a text. */
 export function withoutSecrets(settings: object): (text: string) => string {
   const isSecret = (text: string) => text.length >= lengthMin && !text.includes('{')
   const secrets = new Set(secretsIn(settings).filter(isSecret))

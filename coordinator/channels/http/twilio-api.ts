@@ -1,4 +1,4 @@
-/** What SMS and phone calls share of Twilio's REST API. */
+/** The parts of Twilio's REST API that SMS and phone calls share. */
 import { Type } from 'typebox'
 import { basicLogin, formRequest, type HttpRequest } from './request.ts'
 

@@ -1,4 +1,4 @@
-/** X-Twilio-Signature, which Twilio puts on its requests about SMS and calls alike. */
+/** Verifies X-Twilio-Signature, which Twilio sends with callbacks for both SMS and calls. */
 import { createHmac } from 'node:crypto'
 import { type Callback, isSameSecret } from './callback.ts'
 

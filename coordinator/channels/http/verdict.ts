@@ -1,4 +1,4 @@
-/** What a provider's answer means, and how we report it. */
+/** Classifies a provider's response and turns it into an acceptance or an error. */
 import type { Static, TSchema } from 'typebox'
 import { Value } from 'typebox/value'
 import { type ErrorCode, MailscoutError } from '../../../common/errors.ts'
@@ -7,24 +7,27 @@ import type { Answer } from './exchange.ts'
 
 export type Verdict = {
   outcome: 'accepted' | 'refused' | 'unavailable' | 'queued' | 'unknown'
-  /** The provider's own words; by default, the body of its answer. */
+  /** The provider's response text. Defaults to the response body. */
   words?: string | undefined
-  /** Our remark on it. */
+  /** Our explanation, appended to the error message. */
   note?: string | undefined
   providerId?: string | undefined
 }
 
-/** It has taken nothing and may later: Request Timeout, Too Early, Too Many Requests. */
+/** Not accepted, but a retry may succeed: Request Timeout, Too Early, Too Many Requests. */
 const statusesToRetry: readonly number[] = [408, 425, 429]
 
-/** What a status means by itself. A 5xx leaves the outcome open: a proxy may have lost only the answer. */
+/** Classifies by HTTP status alone. A 5xx is `unknown`, because a proxy may have lost only the response. */
 export function outcomeOf(status: number): Verdict['outcome'] {
   if (status >= 200 && status < 300) return 'accepted'
   if (status >= 500) return 'unknown'
   return statusesToRetry.includes(status) ? 'unavailable' : 'refused'
 }
 
-/** The answer, if it is as the provider documents it, and not half a body or the page of a proxy. */
+/**
+ * Parses the body. Returns undefined if it does not match the schema, like a truncated body or a proxy's
+ * error page.
+ */
 export function parsed<S extends TSchema>(schema: S, { body }: Answer): Static<S> | undefined {
   try {
     const value: unknown = JSON.parse(body)
@@ -34,13 +37,13 @@ export function parsed<S extends TSchema>(schema: S, { body }: Answer): Static<S
   }
 }
 
-/** A good status with an answer that we cannot read: the message may be on its way. */
+/** For a success status with an unparsable body. The message may be on its way. */
 export const unreadable: Verdict = {
   outcome: 'unknown',
   note: "the response does not match the provider's documented format",
 }
 
-/** How much of the answer is quoted in messages. */
+/** How much of the response is quoted in messages. */
 const quotedCharactersMax = 200
 
 const codes = {
@@ -68,8 +71,8 @@ export function conclude(
 export type Acceptance = {
   /** The provider's id of the message, if it gave one. */
   providerId?: string
-  /** What the gateway answered, in a few printable words. */
+  /** The gateway's response, shortened and printable. */
   said?: string
-  /** It has agreed to report the delivery. */
+  /** The gateway has agreed to report the delivery. */
   givesReceipt?: true
 }

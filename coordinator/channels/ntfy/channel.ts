@@ -1,4 +1,7 @@
-/** ntfy. JSON goes to the server's root: at the topic's URL it would become the text of the message. */
+/**
+ * Publishes to ntfy. JSON is posted to the server's root, because at the topic's URL it would become the
+ * message text.
+ */
 import { Type } from 'typebox'
 import type { Channel } from '../channel.ts'
 import { matching, readUrl } from '../fields.ts'

@@ -28,7 +28,9 @@ function dedupKeyOf({ id, alert, incident }: OutgoingMessage): string {
   return 'cause' in alert ? incident.id : id
 }
 
-/** What is over already is opened and resolved at once, so that it leaves a record and no open alert. */
+/**
+ * A past outage or a test is triggered and resolved at once, so that it leaves a record but no open alert.
+ */
 export function eventsOf(outgoing: OutgoingMessage): [object, object?] {
   const { alert, message, link } = outgoing
   const event = (event_action: string) => ({ event_action, dedup_key: dedupKeyOf(outgoing) })

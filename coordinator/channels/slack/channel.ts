@@ -4,7 +4,7 @@ import { secretUrl } from '../fields.ts'
 import { post, postJson } from '../http/post.ts'
 import { postOf } from './render.ts'
 
-/** Slack's words for a webhook, channel or workspace that no longer exists. Their statuses vary. */
+/** Slack's error codes for a webhook, channel or workspace that no longer exists. The HTTP status varies. */
 const gone =
   /^(invalid_token|no_service|no_service_id|no_team|team_disabled|channel_not_found|channel_is_archived)$/
 

@@ -7,7 +7,7 @@ import { detailsOf, escapeMarkdown, withLink, withoutMentions } from '../plain-t
 const escapeControls = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;')
 
-/** Cut again after escaping, which makes one character up to five. Slack rejects a longer text. */
+/** Truncates again after escaping, which expands a character to up to five. Slack rejects a longer text. */
 const plain = (text: string, lengthMax: number) => ({
   type: 'plain_text',
   text: cutTo(escapeControls(withoutMentions(text)), lengthMax),

@@ -41,17 +41,17 @@ export const sms: Channel = {
       )
       attempts.push(...delivery.attempts)
       if (delivery.outcome !== 'queued' || outgoing.alert.type === 'test') return delivery
-      // Stored first: whoever sends this message after us must not hand it to that gateway again.
+      // Record this first, so that a later attempt does not give the message to that gateway again.
       holders.push(delivery.gateway)
       await earlier?.noteQueued(delivery.gateway)
       return await tryAll(left.slice(delivery.attempts.length))
     }
-    // After doubtful attempts start with another gateway each time, so that one that loses messages does not
-    // always come first.
+    // After each attempt with an unknown outcome, start with another gateway, so that one that loses messages
+    // is not always first.
     const first = await tryAll(inTurn(gateways, doubts))
-    // A gateway that gave no answer may have it, and cannot be asked. So send it once more, with that gateway
-    // last. Do so too if the next attempt is far off, or will never come. A test that arrives twice proves
-    // nothing.
+    // A gateway that did not respond may have the message, and cannot be queried. Send it once more with that
+    // gateway last, on the first such attempt and when the next attempt is far off or will never come. Tests
+    // are not repeated, because a duplicate proves nothing.
     const repeats =
       first.outcome === 'unknown' &&
       outgoing.alert.type !== 'test' &&
@@ -66,17 +66,17 @@ export const sms: Channel = {
       ...before,
       ...attempts.map(({ gateway, error, outcome }) => `${gateway}: ${error ?? outcome}`),
     ]
-    // A refusal is no reason to give up. It may be an empty account or a wrong password, which can be fixed
-    // during the outage, and gateways do not tell these from a number that does not exist.
+    // Retry even after a rejection. The cause may be lack of credit or a wrong password, which can be fixed
+    // during the outage, and gateways do not distinguish these from a nonexistent number.
     const isUnknown = last.outcome !== 'failed'
     const inDoubt = isUnknown || first.outcome === 'unknown'
     return { outcome: isUnknown ? 'unknown' : 'unavailable', inDoubt, said: said.join('; '), attempts }
   },
 }
 
-/** Without the link itself, which is never stored. */
+/** The text without the link, which is never stored. */
 function textOf({ alert, link }: OutgoingMessage, withLink: boolean, isRepeat: boolean): string {
-  // Room for the longest token, so that every attempt has the same text.
+  // Reserve room for the longest token, so that every attempt has the same text.
   const room = withLink && link !== null ? link.lastIndexOf('/') + 15 : 0
   const written = smsText(alert, room)
   return isRepeat ? markRepeat(written) : written

@@ -1,4 +1,4 @@
-/** An Adaptive Card. A TextBlock or FactSet would read Markdown; a TextRun does not. */
+/** Renders an Adaptive Card. It uses TextRun, because TextBlock and FactSet interpret Markdown. */
 import type { Level } from '../../core/alerts/alert.ts'
 import type { OutgoingMessage } from '../channel.ts'
 

@@ -12,7 +12,7 @@ export type VoiceAccount = {
   url?: string
 }
 
-/** Why this number may not be called; null if it may. Toll fraud lives on expensive numbers. */
+/** Why this number may not be called, or null if it may. Guards against toll fraud with expensive numbers. */
 export function callError({ countries }: Pick<VoiceAccount, 'countries'>, number: string): string | null {
   const phone = parsePhoneNumberFromString(number)
   if (phone?.country === undefined || !countries.includes(phone.country))
@@ -23,5 +23,7 @@ export function callError({ countries }: Pick<VoiceAccount, 'countries'>, number
     : null
 }
 
-/** A number that gets both calls and SMS is two destinations, so the one for calls is stored as a URI. */
+/**
+ * Voice addresses are stored as `tel:` URIs, so that calls and SMS to one number are separate destinations.
+ */
 export const numberOf = (address: string): string => address.replace(/^tel:/, '')

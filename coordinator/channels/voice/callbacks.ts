@@ -2,10 +2,10 @@
 import type { Receipt } from '../../core/alerts/receipts.ts'
 import type { Callback } from '../http/callback.ts'
 
-/** Follows the URL for the call's status. */
+/** Appended to the call's status callback URL. */
 export const keyPath = '/key'
 
-/** Voicemail also completes a call, so only a key acknowledges. */
+/** Voicemail also completes a call, so only a key press acknowledges the alert. */
 const endings = new Map<unknown, Receipt['delivery']>([
   ['completed', 'delivered'],
   ['no-answer', 'unanswered'],

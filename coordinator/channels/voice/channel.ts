@@ -9,7 +9,7 @@ import { callError, numberOf, type VoiceAccount } from './account.ts'
 import { keyPath } from './callbacks.ts'
 import { twimlOf } from './render.ts'
 
-/** Twilio rejects the whole call if it does not like the URL for its status. */
+/** Twilio rejects the whole call if it considers the status callback URL invalid. */
 const invalidCallback = /^400 21609 /
 
 export const voice: Channel = {

@@ -1,4 +1,4 @@
-/** What a call says, as TwiML. */
+/** Renders the speech of a call as TwiML. */
 import { cutTo, type Detail } from '../../core/alerts/message.ts'
 import type { OutgoingMessage } from '../channel.ts'
 
@@ -18,7 +18,7 @@ const spokenLabels = [
   'What to do',
 ]
 const sentenceLengthMax = 200
-/** Twilio takes 4,000 characters of TwiML. That is for two readings, their markup and a URL. */
+/** Twilio accepts 4,000 characters of TwiML, which must hold the text twice, its markup and a URL. */
 const readingLengthMax = 1400
 
 const spellingAlphabet = (
@@ -27,7 +27,7 @@ const spellingAlphabet = (
 ).split(' ')
 
 const entities: Record<string, string> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' }
-/** XML has no way to write control characters and the last two of the basic plane. */
+/** XML cannot represent control characters, U+FFFE or U+FFFF. */
 const escapeXml = (text: string): string =>
   text.replace(/[&<>"\p{Cc}\ufffe\uffff]/gu, (character) => entities[character] ?? ' ')
 
@@ -40,7 +40,9 @@ const gather = (keyUrl: string, xml: string): string =>
   `<Gather numDigits="1" timeout="10" action="${escapeXml(keyUrl)}">${xml}</Gather>` +
   say('The alert has not been acknowledged. Goodbye.')
 
-/** Everything is said twice. `keyUrl`: where a pressed key is reported; null if there is nothing to ask. */
+/**
+ * The text is spoken twice. `keyUrl` receives the key press, and is null if there is nothing to acknowledge.
+ */
 export function twimlOf({ message }: Pick<OutgoingMessage, 'message'>, keyUrl: string | null): string {
   const reading = say(readingOf(message.title, message.details)) + (keyUrl === null ? '' : prompt)
   const twice = pause + reading + pause + reading
@@ -54,7 +56,7 @@ export const afterKey = {
 }
 
 function readingOf(title: string, details: readonly Detail[]): string {
-  // Speech engines spell words in capitals.
+  // Speech engines spell out uppercase words.
   const headline = title.replace(/^[A-Z ]+/, (text) => text.toLowerCase())
   const facts = details.filter(([label]) => spokenLabels.includes(label)).map(sentenceOf)
   const sentences = ['This is Mailscout', headline, ...facts].map((text) =>
@@ -67,7 +69,7 @@ function readingOf(title: string, details: readonly Detail[]): string {
     .join(' ')
 }
 
-/** Short names of locations, such as `us`, are letters and not words. */
+/** Short location names such as `us` are spelled out, not read as words. */
 function sentenceOf([label, value]: Detail): string {
   const letters = (name: string) => [...name.toUpperCase()].join(' ')
   return `${label}: ${label === 'Failing from' ? value.replace(/\b[a-z]{2}\b/g, letters) : value}`
@@ -76,7 +78,7 @@ function sentenceOf([label, value]: Detail): string {
 const spell = (character: string): string =>
   spellingAlphabet.find((word) => word[0] === character) ?? character
 
-/** Escaping can make a sentence six times as long. The longest go first. */
+/** Drops the longest sentences until the text fits. Escaping can make a sentence six times as long. */
 function fitting(sentences: string[]): string[] {
   if (sentences.join('. ').length < readingLengthMax) return sentences
   const longest = Math.max(...sentences.map(({ length }) => length))

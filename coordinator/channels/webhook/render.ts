@@ -1,4 +1,4 @@
-/** The body of a webhook. Programs rely on it, and docs/reference/webhooks.md describes it. */
+/** The webhook body. It is a public interface, described in docs/reference/webhooks.md. */
 import { isoTime } from '../../../common/durations.ts'
 import type { Alert, IncidentAlert } from '../../core/alerts/alert.ts'
 import { detailLines } from '../../core/alerts/message.ts'

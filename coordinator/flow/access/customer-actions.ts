@@ -1,6 +1,6 @@
 /**
- * Pausing, resuming or deleting all monitors of a customer. The request is stored first and then carried out
- * in short transactions: a result batch holds many customers' results, and waits for any locked monitor.
+ * Pauses, resumes or deletes all monitors of a customer. The request is stored first and then carried out in
+ * short transactions, because a result batch covers many customers and would wait for any locked monitor.
  */
 
 import {
@@ -22,18 +22,18 @@ const monitorsPerStep = 25
 /** A request waits for this many monitors. A worker handles the rest. */
 const monitorsPerRequest = 500
 
-/** Starts on an action that was just committed, so that it is complete at once for most customers. */
+/** Starts an action that was just committed, so that for most customers it completes within the request. */
 export async function startCustomerAction(context: DatabaseContext, customerId: string): Promise<void> {
   try {
     for (let done = 0; done < monitorsPerRequest; done += monitorsPerStep)
       if (!(await continueCustomerAction(context, customerId))) return
   } catch (error) {
-    // The request has succeeded all the same: the action is stored.
+    // The action is stored, so the request has still succeeded.
     context.logger.warn({ err: error, customer: customerId }, 'a customer action was left to the worker')
   }
 }
 
-/** One step of this customer's action, or of the one that has waited longest; false if there is none. */
+/** Runs one step of this customer's action, or of the longest-waiting action. False if there is none. */
 export const continueCustomerAction = (
   context: DatabaseContext,
   customerId: string | null = null,
@@ -48,7 +48,7 @@ export const continueCustomerAction = (
 
 async function takeStep(context: DatabaseContext, sql: Sql, pending: CustomerAction): Promise<void> {
   const { customer_id, action, actor, until_at } = pending
-  // One more than a step handles, which tells whether this step is the last.
+  // Fetch one extra monitor to learn whether this step is the last.
   const found = await lockRemainingMonitors(sql, pending, monitorsPerStep + 1)
   const monitors = found.slice(0, monitorsPerStep)
   for (const monitor of monitors) {

@@ -1,4 +1,4 @@
-/** Acknowledging an incident. It stops one owner's escalation, and the engine does the rest. */
+/** Acknowledging an incident stops one owner's escalation. The alerting engine does the rest. */
 import { teamId } from '../../core/access/team.ts'
 import { acknowledgeEscalation, findEscalation, readOwners } from '../../store/alerts/escalations.ts'
 import { countQueued } from '../../store/alerts/outbox.ts'
@@ -14,8 +14,8 @@ type Key = { customer_id: string; id: string; monitor_id: string }
 type Named = Key & { kind: 'down' | 'unconfirmed' }
 
 /**
- * `team`: a contact of the team or an operator's key, who acts as the `operator` where the team is not
- * involved. For both, the transaction must see all customers. False if it changed nothing.
+ * `team` means a contact of the team or an operator's key, and acts as `operator` if the team is not involved
+ * in the incident. For both roles, the transaction must see all customers. Returns false if nothing changed.
  */
 export async function acknowledge(
   tx: Transaction,
@@ -27,7 +27,8 @@ export async function acknowledge(
   const owners = as === 'team' ? await readOwners(tx.sql, monitor_id) : undefined
   if (owners?.team && (kind === 'down' || (await findEscalation(tx.sql, teamId, id))?.progress.last)) {
     const isNew = await stop(tx, incident, teamId, by)
-    // Nobody else will, and customers do not learn the names of the team.
+    // The customer is not alerted and so cannot acknowledge. Record `operator`, to hide the team's names from
+    // customers.
     if (isNew && !owners.own) await stop(tx, incident, customer_id, 'operator')
     return isNew
   }
@@ -43,7 +44,7 @@ async function stop(tx: Transaction, incident: Key, ownerId: string, by: string)
   return true
 }
 
-/** `by` null: the team. */
+/** `by` is null if the team acknowledged. */
 async function note(tx: Transaction, incident: Key, by: string | null): Promise<void> {
   const { customer_id, id, monitor_id } = incident
   const detail = by === null ? {} : { by, pages_cancelled: await countQueued(tx.sql, incident) }
@@ -59,8 +60,8 @@ async function note(tx: Transaction, incident: Key, by: string | null): Promise<
 }
 
 /**
- * The operator's acknowledgement of an unconfirmed incident only delays the alert to the customer. That of a
- * monitoring outage counts for all its incidents.
+ * When the operator acknowledges an unconfirmed incident, the customer's alert is only postponed.
+ * Acknowledging a monitoring outage applies to all its incidents.
  */
 async function putOff(tx: Transaction, incident: Key, by: string): Promise<boolean> {
   const { spell } = await lockMonitoringOutage(tx.sql)

@@ -1,7 +1,7 @@
 /**
- * Claims due notifications and does not wait for their responses, so a destination that hangs
- * costs a connection and no worker. After a crash between claim and outcome, another coordinator finds the
- * abandoned claim and sends it again: two alerts are better than none.
+ * Claims due notifications and sends them without waiting for the responses, so a destination that hangs
+ * occupies a connection but no worker. After a crash between claim and outcome, another coordinator finds the
+ * abandoned claim and sends the notification again. A duplicate alert is better than none.
  */
 
 import { type Saturated, saturatedBy } from '../../core/alerts/capacity.ts'
@@ -13,10 +13,10 @@ import type { DatabaseContext } from '../context.ts'
 import { startWorker, type Worker } from '../worker.ts'
 import { type ChannelContext, sendNotification } from './send.ts'
 
-/** Longer than the time-outs of all gateways together. A claim that is held longer is abandoned. */
+/** Longer than the timeouts of all gateways together. An older claim counts as abandoned. */
 const leaseMs = 120_000
 
-/** `inHand`: those that this process is sending. It must make only one claim at a time. */
+/** `inHand`: the notifications that this process is sending. A process must not make concurrent claims. */
 export const takeNotifications = (
   { database, coordinatorId }: DatabaseContext,
   inHand: readonly ClaimedNotification[],
@@ -37,7 +37,7 @@ export function startDispatcher(context: ChannelContext): Worker {
   const finish = async (notification: ClaimedNotification): Promise<void> => {
     try {
       await sendNotification(context, notification)
-      // There is room for the next one. After an error, the poll paces the retry.
+      // A sending slot is free. After an error the worker is not woken, so the poll interval paces the retry.
       queueMicrotask(worker.wake)
     } catch (error) {
       reportFailure(logger, name, error, { page: notification.id })

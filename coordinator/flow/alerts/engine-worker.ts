@@ -1,4 +1,4 @@
-/** Runs the engine. A large look goes to a worker process, and the other owners do not wait for it. */
+/** Runs the alerting engine. Large runs go to a worker process, so that other owners do not wait for them. */
 import { reportFailure } from '../../process/background.ts'
 import { nextReviewDue } from '../../store/alerts/reviews.ts'
 import { shares, Turns } from '../../store/db/turns.ts'
@@ -7,7 +7,7 @@ import type { HeavyWork } from '../heavy-work.ts'
 import { startWorker, type Worker } from '../worker.ts'
 import { type LargeLooks, lookTask, postponeAfter, reviewAlertsNext } from './engine.ts'
 
-/** Finding out that a look is large takes time from the other owners, so it is remembered for this long. */
+/** Detecting a large run delays the other owners, so the result is cached for this long. */
 const rememberMs = 30_000
 
 export function startEngine(context: DatabaseContext & { heavyWork: HeavyWork }): Worker {

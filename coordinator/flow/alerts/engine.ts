@@ -1,7 +1,7 @@
 /**
- * One look of the alerting engine, in one transaction:
+ * One run of the alerting engine, in one transaction:
  *
- *   lock an owner ─► read its due groups ─► core/alerting decides ─► messages, log, next look ─► commit
+ *   lock an owner ─► read its due groups ─► core/alerting decides ─► messages, log, next run ─► commit
  */
 import { uuidv7 } from '../../../common/runtime.ts'
 import { teamId } from '../../core/access/team.ts'
@@ -24,19 +24,19 @@ import { pageOf } from './write-notifications.ts'
 
 const pauseAfterErrorMsMax = 30_000
 
-/** A look of this size takes some tens of milliseconds. */
+/** A run of this size takes some tens of milliseconds. */
 const sizeMax = 2000
-/** One of this size takes a few seconds and fits into a worker's memory. Larger groups are split. */
+/** A run of this size takes a few seconds and fits into a worker's memory. Larger groups are split. */
 const workerSizeMax = 100_000
 
-/** Takes over looks that are too large for this process. `isLikely`: this owner has just had one. */
+/** Takes over runs that are too large for this process. `isLikely`: this owner recently had a large run. */
 export type LargeLooks = {
   owners(): string[]
   isLikely(ownerId: string): boolean
   start(ownerId: string): void
 }
 
-/** False if nothing is due. Without `large`, a look may have any size. */
+/** Returns false if nothing is due. Without `large`, the size of a run is unlimited. */
 export async function reviewAlertsNext(
   context: DatabaseContext,
   turns?: Turns,
@@ -61,7 +61,7 @@ export async function reviewAlertsNext(
   }
 }
 
-/** One look in a worker. */
+/** One run of the engine in a worker process. */
 export const reviewOwner = (context: DatabaseContext, ownerId: string): Promise<void> =>
   inTransaction(context, async (tx) => {
     await lockOwner(tx.sql, ownerId)
@@ -72,7 +72,7 @@ export const reviewOwner = (context: DatabaseContext, ownerId: string): Promise<
 
 export const lookTask = { module: import.meta.url, run: reviewOwner }
 
-/** Throws the error again. */
+/** Always rethrows the error. */
 export async function postponeAfter(
   error: unknown,
   { database }: DatabaseContext,
@@ -90,7 +90,7 @@ async function save(tx: Transaction, ownerId: string, look: LoadedLook, plan: Pl
   const withdrawn = subjects.flatMap((subject) =>
     subject.log.flatMap((entry) => (plan.cancelled.has(entry.message_id) ? { subject, ...entry } : [])),
   )
-  // A message that was claimed meanwhile goes out after all. Its outcome causes another look.
+  // A message that was claimed in the meantime is still sent. Its outcome triggers another run.
   const busy = new Set(
     withdrawn.flatMap(({ message_id, address }) => (cancelled.has(message_id) ? [] : address)),
   )
@@ -124,7 +124,8 @@ async function save(tx: Transaction, ownerId: string, look: LoadedLook, plan: Pl
     ...{ id: uuidv7(runtime), customer_id: subject.customer.id, incident_id: subject.id },
     ...{ at_ms: look.now_ms, type, detail },
   }))
-  // An unconfirmed incident shows the operator's acknowledgement only until its customer has to give one.
+  // An unconfirmed incident shows the operator's acknowledgement only until the customer has to acknowledge
+  // it.
   const unacknowledged = subjects.filter(
     ({ id, incident, end, acknowledged, progress }) =>
       look.shownAcknowledged.has(id) &&
@@ -174,7 +175,7 @@ async function save(tx: Transaction, ownerId: string, look: LoadedLook, plan: Pl
     )
 }
 
-/** A customer's message about one monitor also says how the rest of its mail system stands. */
+/** Adds the status of the rest of the mail system to a customer's message about one monitor. */
 async function withMailSystems(
   { sql }: Transaction,
   { is_team }: Look,

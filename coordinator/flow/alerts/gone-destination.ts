@@ -1,4 +1,4 @@
-/** Disables a destination that is gone for good, and says so through another. */
+/** Disables a permanently unreachable destination, and reports that through another destination. */
 import { chooseFallbacks } from '../../core/alerts/fallbacks.ts'
 import {
   contactNameOf,

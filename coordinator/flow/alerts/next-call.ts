@@ -14,12 +14,12 @@ import type { Transaction } from '../context.ts'
 import { readPeople } from './people.ts'
 import { logIncidentEvent } from './write-notifications.ts'
 
-/** `due_ms`: when the step is due anyway. `held`: maintenance holds it. */
+/** `due_ms`: when the step is due by itself. `held`: the escalation is on hold for maintenance. */
 export type NextCall = StepCursor & { names: string[]; held: boolean }
 
 const ownerOf = ({ is_team, customer_id }: PhoneLink): string => (is_team ? teamId : customer_id)
 
-/** The next step that alerts another destination than the link's; null if nobody is left. */
+/** The next step that alerts a destination other than the link's, or null if there is none. */
 export async function findNextCall(sql: Sql, link: PhoneLink): Promise<NextCall | null> {
   const escalation = await findEscalation(sql, ownerOf(link), link.incident_id)
   const [policy] = await readPolicies(sql, ownerOf(link), [link.incident_id])
@@ -28,7 +28,7 @@ export async function findNextCall(sql: Sql, link: PhoneLink): Promise<NextCall 
   const people = await readPeople(sql, ownerOf(link), [policy])
   const recipients = new Recipients({ ...people, now_ms: await databaseNowMs(sql) })
   let next = escalation.progress.next ?? null
-  // After one pass through the steps, the same people come again.
+  // One pass through the steps is enough, because later rounds alert the same people.
   for (let left = policy.steps.length; next !== null && left > 0; left--) {
     const others = recipients
       .methodsOf(policy.steps[next.step])
@@ -40,7 +40,8 @@ export async function findNextCall(sql: Sql, link: PhoneLink): Promise<NextCall 
 }
 
 /**
- * `shown`: the step that the person saw. False if it is due or taken by now, or the escalation has stopped.
+ * `shown` is the step that the person saw. Returns false if that step is already due or done, or the
+ * escalation has stopped.
  */
 export async function callNext(tx: Transaction, link: PhoneLink, shown: Pick<StepCursor, 'step' | 'round'>) {
   const { sql } = tx

@@ -1,4 +1,4 @@
-/** The contacts and schedules that policies name. */
+/** Loads the contacts and schedules that policies refer to. */
 
 import type { EscalationPolicy } from '../../core/alerting/escalation.ts'
 import type { Look } from '../../core/alerting/inputs.ts'
@@ -6,7 +6,7 @@ import { readSchedules } from '../../store/alerts/schedules.ts'
 import { readContacts } from '../../store/alerts/subjects.ts'
 import type { Sql } from '../../store/db/connection.ts'
 
-/** `methodIds`: their contacts are read too. */
+/** Also loads the contacts that own the methods in `methodIds`. */
 export async function readPeople(
   sql: Sql,
   ownerId: string,

@@ -1,4 +1,4 @@
-/** The link in an alert about open trouble, by which its reader can answer without a key. */
+/** The link in an alert about an open problem, which lets the recipient respond without an API key. */
 
 import { createHash } from 'node:crypto'
 import type { Runtime } from '../../../common/runtime.ts'
@@ -10,7 +10,10 @@ import type { DatabaseContext } from '../context.ts'
 export const phonePath = '/a'
 export const linkedKinds: readonly NotificationKind[] = ['down', 'unconfirmed', 'fleet', 'blind']
 
-/** Asks for an answer. A customer need not answer the message that his mail is not watched. */
+/**
+ * Whether the notification asks for an acknowledgement. For an unconfirmed incident, only the operator's
+ * does.
+ */
 const isQuestion = ({ kind, recipient, listed }: ClaimedNotification): boolean =>
   (listed ?? []).length > 0 ||
   (linkedKinds.includes(kind) && (kind !== 'unconfirmed' || recipient === 'operator'))
@@ -25,7 +28,7 @@ const baseOfLinks = ({ publicUrl, settings }: Linking): string | null => setting
 const thisMachine = /^(localhost|.+\.localhost|127(\.\d+){3}|\[::1\])$/
 
 /**
- * No phone can open an address of this machine, so it is used only if every SMS is read in a terminal here.
+ * A phone cannot open a loopback URL, so such a URL is used only if every SMS is printed on this terminal.
  */
 export function urlForPhones(context: Linking): string | null {
   const publicUrl = baseOfLinks(context)
@@ -38,7 +41,7 @@ export function urlForPhones(context: Linking): string | null {
 const tokenBytes = 9
 const tokenLengthMax = 13
 
-/** Some phones cut a dash off the end of a link. */
+/** Never ends with `-` or `_`, because some phones cut a dash off the end of a link. */
 function makeToken(runtime: Runtime): string {
   const token = Buffer.from(runtime.randomBytes(tokenBytes)).toString('base64url')
   return /[-_]$/.test(token) ? `${token}0` : token
@@ -54,7 +57,7 @@ export function linkRoom(context: Linking): number {
   return url === null ? 0 : ` ${linkOf(url, 'x'.repeat(tokenLengthMax))}`.length
 }
 
-/** Stored before the page is sent, so that every link that arrives works. */
+/** The link is stored before the notification is sent, so that it works as soon as it arrives. */
 export async function giveLink(
   context: DatabaseContext,
   notification: ClaimedNotification,

@@ -1,4 +1,4 @@
-/** Gathers the inputs of one look. */
+/** Loads the inputs for one run of the alerting engine. */
 
 import { teamId } from '../../core/access/team.ts'
 import { targetIdsOf } from '../../core/alerting/escalation.ts'
@@ -31,21 +31,21 @@ export type LoadedLook = Look & { shownAcknowledged: Set<string> }
 /** Reading and saving a subject costs as much as this many of its notifications. */
 const subjectSize = 4
 
-/** The same for a schedule, with its overrides. */
+/** Reading a schedule with its overrides costs as much as this many notifications. */
 const scheduleSize = 50
 
 export class LookTooLarge extends Error {}
 
-/** A look beyond `sizeMax` is refused. What is beyond `subjectsMax` is left to the next looks. */
+/** A run that reaches `sizeMax` throws. Subjects beyond `subjectsMax` are left for later runs. */
 export type LookLimits = { sizeMax?: number; subjectsMax?: number }
 
-/** How many of the owner's subjects fit into a look of this size, if all of their steps are taken. */
+/** How many of the owner's subjects fit into a run of this size, assuming that every step is executed. */
 export const subjectsIn = async (sql: Sql, ownerId: string, size: number): Promise<number> =>
   Math.ceil(size / (subjectSize + (await countDestinationsMax(sql, ownerId))))
 
 /**
- * Its size is that of its longest list, or its subjects times their destinations and windows.
- * @throws LookTooLarge
+ * The size of a run is the length of its longest list, or its subjects times their destinations and windows.
+ * @throws ReviewTooLarge
  */
 export async function readLook(
   tx: Transaction,

@@ -1,6 +1,6 @@
 /**
- * Delivery receipts. One is stored when it comes, and evaluated once its page is accepted: it may overtake
- * the provider's response to the send.
+ * Delivery receipts. A receipt may arrive before the provider's response to the send, so it is stored on
+ * arrival and evaluated once its notification is accepted.
  */
 
 import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
@@ -21,7 +21,7 @@ const events = {
 
 const saidLengthMax = 100
 
-/** `id`: of a page or of a test SMS. `gateway`: as the page names it. */
+/** `id` identifies a notification or a test SMS. `gateway` is the name recorded in the notification. */
 export function takeReceipt(
   context: DatabaseContext,
   id: string,
@@ -36,7 +36,7 @@ export function takeReceipt(
   })
 }
 
-/** For receipts that came early, and those that never come. False if none is due. */
+/** Handles receipts that arrived early or never arrive. Returns false if none is due. */
 export const evaluateNextReceipt = (context: DatabaseContext): Promise<boolean> =>
   context.database.system.begin((sql) => evaluateDue(context, sql))
 

@@ -1,4 +1,4 @@
-/** Shows new incidents to the safeguards, which may alert the operator and hold the alerts of customers. */
+/** Passes new incidents to the safeguards, which may alert the operator and hold customers' alerts. */
 
 import { teamId } from '../../core/access/team.ts'
 import { byAge } from '../../core/alerting/groups.ts'
@@ -12,12 +12,12 @@ import type { Transaction } from '../context.ts'
 import { massOutageHold } from '../fleet/fleet.ts'
 import { notifyUnevaluated } from '../incidents/monitoring-outage.ts'
 
-/** By then all gateways in a row have answered, or timed out. */
+/** Long enough for each gateway in turn to respond or time out. */
 const sendingMsMax = 45_000
 
 /**
- * The mass-outage hold and the monitoring outage ask whether the fault is ours. They count across all owners,
- * and see each incident once per status, as soon as maintenance lets it through.
+ * The mass-outage hold and the monitoring outage detect whether the problem is on our side. They count across
+ * all owners, and see each incident once per status, as soon as maintenance no longer holds it.
  */
 export async function screen(
   tx: Transaction,
@@ -46,7 +46,8 @@ export async function screen(
   )
   for (const { progress, incident } of free) progress.screened = incident.status
   const isCustomers = ownerId !== teamId
-  // At a relay's cap a monitor comes and goes. The operator has had one alert about the cap itself.
+  // At a relay's cap, a monitor keeps alternating in and out of this status. The operator has already had one
+  // alert about the cap.
   const unknown = (fresh.get('unconfirmed') ?? []).filter(({ incident }) => !isRelayCap(incident.cause))
   await notifyUnevaluated(tx, isCustomers ? unknown : [], nowMs)
   const waiting = free.filter(({ progress }) => progress.last === undefined)
@@ -61,7 +62,7 @@ export async function screen(
     notification !== null && notification.state !== 'accepted' && notification.state !== 'cancelled'
   if (settings.operator.length > 0)
     operator.hears_until_ms = isOut ? notification.created_ms + sendingMsMax : Number.POSITIVE_INFINITY
-  // If the trouble is ours, customers are spared the alert, but our own team is not.
+  // If the problem is on our side, customers are not alerted, but our own team still is.
   if (isCustomers) operator.unjudged_systems = await countUnevaluatedSystems(sql, ownerId)
   return { mass_outage, operator }
 }

@@ -1,4 +1,4 @@
-/** One attempt to send a claimed notification on any channel, and its record. */
+/** Makes one attempt to send a claimed notification on any channel, and records the outcome. */
 
 import { errorMessage } from '../../../common/errors.ts'
 import { voiceSource } from '../../channels/callback-urls.ts'
@@ -67,7 +67,7 @@ function outgoingOf(
 ): OutgoingMessage {
   const { id, created_ms, customer_id, incident_id } = notification
   const alert = notification.facts ?? { type: 'text', text: notification.text }
-  // These merely borrow the incident of one customer.
+  // These alerts concern many customers, and are merely attached to the incident of one.
   const isOfMany = ['fleet', 'blind', 'blind_over'].includes(alert.type)
   const owner =
     customer_id === null || customer_id === teamId || customer_name === null || isOfMany
@@ -76,7 +76,7 @@ function outgoingOf(
   const customer = ('customer' in alert ? alert.customer : undefined) ?? owner
   return {
     ...{ id, created_ms, alert, customer, link, escalated },
-    // Somebody who monitors their own mail has never heard of this customer.
+    // Omit the implicit customer's name, which means nothing to people who monitor their own mail.
     message: describeAlert(alert, customer?.id === ownCustomerId ? null : (customer?.name ?? null)),
     incident: incident_id === null || monitor_id === null ? null : { id: incident_id, monitor_id },
   }
@@ -112,7 +112,7 @@ async function attempt(
   })
 }
 
-/** Read for each attempt, so that a token that is corrected during an outage is used. */
+/** Reads the destination for each attempt, so that a token corrected during an outage takes effect. */
 async function destinationOf(
   { database, settings, secretKeys }: ChannelContext,
   { channel, address, contact_method_id }: ClaimedNotification,
@@ -169,7 +169,7 @@ function recordSent(
   })
 }
 
-/** The customer reads the incident's log, so the team's notifications are not in it. */
+/** The team's notifications are left out, because the customer can read the incident's log. */
 export async function logOutcome(
   tx: Transaction,
   notification: Pick<

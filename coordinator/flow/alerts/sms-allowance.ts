@@ -1,6 +1,6 @@
 /**
- * Tells the operator, once a day, if a customer had more SMS than its service level grants. No page is held
- * back.
+ * Notifies the operator, once a day, if a customer got more SMS than its service level allows. No alert is
+ * withheld.
  */
 
 import { dayMs } from '../../../common/durations.ts'
@@ -14,7 +14,7 @@ export async function reviewSmsAllowances(context: DatabaseContext): Promise<voi
     const overdrafts = await claimOverdrafts(sql)
     const tx = { ...context, sql }
     const nowMs = await databaseNowMs(tx.sql)
-    // The incident may last for days, and each page is unique by its round.
+    // Notifications are unique per round, and the incident may last for days, so use the day as the round.
     const round = Math.floor(nowMs / dayMs)
     for (const { customer_id, incident_id: id, code, ...overdraft } of overdrafts) {
       const alert = { type: 'sms_exceeded', ...overdraft, code } as const

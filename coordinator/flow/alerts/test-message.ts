@@ -1,6 +1,6 @@
 /**
- * Sending a stored test message on any channel, once. After a crash in between it is shown as `unknown`, and
- * is not sent again.
+ * Sends a stored test message once, on any channel. If the coordinator crashes while sending, the test is
+ * shown as `unknown` and is not repeated.
  */
 import type { Destination, OutgoingMessage, Sent } from '../../channels/channel.ts'
 import { outgoingOfOwn, sendTo } from '../../channels/kinds.ts'
@@ -14,7 +14,7 @@ import { makeLink, urlForPhones } from './phone-link.ts'
 
 export type Tested = { customer: OutgoingMessage['customer']; address: string; destination: Destination }
 
-/** `gateways`: for an SMS, if not all are to be tried. */
+/** `gateways` restricts which gateways are tried for an SMS. */
 export async function sendTest(
   context: DatabaseContext,
   test: TestRow,

@@ -1,4 +1,4 @@
-/** Tells the operator of alerts that do not reach those who are due. */
+/** Notifies the operator of alerts that do not reach their recipients. */
 import { unreachedNotice } from '../../core/alerting/unreached.ts'
 import { listUnreached, lockLastUnreached } from '../../store/alerts/escalations.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'

@@ -1,4 +1,4 @@
-/** Writing notifications and entries of an incident's log, in the caller's transaction. */
+/** Writes notifications and incident log entries, in the caller's transaction. */
 import { uuidv7 } from '../../../common/runtime.ts'
 import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
 import type { Destination } from '../../core/alerting/inputs.ts'
@@ -12,7 +12,7 @@ import { insertIncidentEvents } from '../../store/incidents/incident-log.ts'
 import type { Transaction } from '../context.ts'
 import { linkRoom } from './phone-link.ts'
 
-/** Whose notification it is, and about which incident. */
+/** The owner of a notification, and the id of its incident. */
 type Filed = { customer_id: string | null; id: string | null }
 type Draft = { kind: NotificationKind; alert: Alert; round?: number }
 
@@ -40,14 +40,14 @@ export function pageOf(
   }
 }
 
-/** For what the engine does not send. The caller makes sure that it is written only once. */
+/** For notifications that do not come from the alerting engine. The caller must prevent duplicates. */
 export async function writeNotifications(
   tx: Transaction,
   filed: Filed,
   draft: Draft,
   to: readonly Destination[],
 ) {
-  // Several contacts may share a destination, for example a phone that is handed over with the duty.
+  // Several contacts may share a destination, such as an on-call phone.
   const distinct = [...new Map(to.map((one) => [one.address, one])).values()]
   const notifications = distinct
     .filter(({ channel }) => carries(channel, draft.alert))
@@ -55,7 +55,7 @@ export async function writeNotifications(
   await insertNotifications(tx.sql, notifications, await databaseNowMs(tx.sql))
 }
 
-/** A notification that belongs to no incident. */
+/** Writes a notification that belongs to no incident. */
 export const writeNotices = (
   tx: Transaction,
   customer_id: string | null,
@@ -63,7 +63,7 @@ export const writeNotices = (
   to: readonly Destination[] = operatorsOf(tx),
 ): Promise<void> => writeNotifications(tx, { customer_id, id: null }, { kind: alert.type, alert }, to)
 
-/** About trouble of our own, or if nobody can tell whether a customer's mail works. */
+/** For problems on our side, or when it is unknown whether a customer's mail works. */
 export async function notifyOperator(
   tx: Transaction,
   incident: { customer_id: string; id: string; code: string },

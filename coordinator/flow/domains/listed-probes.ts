@@ -1,4 +1,6 @@
-/** Has the probes' addresses looked up in the blocklists, and tells the operator once a day of a listing. */
+/**
+ * Schedules blocklist lookups for the probes' addresses, and notifies the operator of a listing once a day.
+ */
 import { addProbeChecks, claimListedProbes } from '../../store/domains/listed-probes.ts'
 import { writeNotices } from '../alerts/write-notifications.ts'
 import type { DatabaseContext } from '../context.ts'

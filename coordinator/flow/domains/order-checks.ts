@@ -15,10 +15,10 @@ import {
 } from '../../store/domains/schedule.ts'
 import type { DatabaseContext } from '../context.ts'
 
-/** For each poll, which is a second: an import or a restart must not flood the probes. */
+/** Limit per poll (one second), so that an import or a restart does not flood the probes. */
 const domainsAtOnce = 100
 
-/** Always false, so that the next ones wait for the next poll. */
+/** Always returns false, so that the remaining domains wait for the next poll. */
 export async function orderDomainChecks(
   { database, runtime }: DatabaseContext,
   turns?: Turns,

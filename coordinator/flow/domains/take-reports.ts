@@ -1,7 +1,7 @@
 /**
- * A probe's report about a domain or a message:
+ * Processes a probe's report about a domain or a message:
  *
- *   lock ─► core tallies it ─► store, with the changes ─► ask the others, review the findings ─► commit
+ *   lock ─► tally in core ─► store, with changes ─► ask other probes, review warnings ─► commit
  */
 
 import { isDeepStrictEqual } from 'node:util'
@@ -32,7 +32,7 @@ import { requestReview } from '../../store/warnings/reviews.ts'
 import type { DatabaseContext } from '../context.ts'
 import { testEarly } from '../monitors/follow-ups.ts'
 
-/** Undefined if the probe is not one of the locations: it may have lost the monitor in the meantime. */
+/** Undefined if the probe is not among the locations, because the monitor may have been reassigned. */
 function observerAmong(probeId: string, { locations, now_ms }: Omit<Observer, 'by'>): Observer | undefined {
   const own = locations.find(({ probe_id }: Location) => probe_id === probeId)
   return own && { by: { probe_id: probeId, region: own.region }, locations, now_ms }
@@ -76,7 +76,7 @@ export async function takeSample(
   await database.system.begin(async (sql) => {
     const link = await lockLink(sql, monitor_id)
     const observer = link?.domain === domain ? observerAmong(probeId, link) : undefined
-    // One message is one observation, however often it is reported.
+    // A message counts once, even if it is reported repeatedly.
     if (link === undefined || observer === undefined || link.sample?.test_id === message.test_id) return
     const { by, now_ms } = observer
     const tallies = withResults(link.tallies, among(messageChecks, results), observer)
@@ -89,7 +89,10 @@ export async function takeSample(
   })
 }
 
-/** An address to look up in the blocklists, or a key to watch. A provider's address is new every time. */
+/**
+ * Whether there is a new address to look up in the blocklists, or a new key to watch. Shared provider
+ * addresses are ignored, because they change with every message.
+ */
 function hasNewsForDomain(
   { senders, sample }: LockedLink,
   { sender, selectors }: Pick<MessageSample, 'sender' | 'selectors'>,

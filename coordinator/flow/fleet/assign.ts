@@ -1,4 +1,4 @@
-/** Giving monitors to their probes (core/fleet/succession.ts), many in each statement. */
+/** Assigns monitors to probes (core/fleet/succession.ts), in batches. */
 import { jobStartMsMax } from '../../../common/limits.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { succession } from '../../core/fleet/succession.ts'
@@ -20,12 +20,12 @@ import {
 import { insertJobs } from '../../store/incidents/evaluation.ts'
 import type { DatabaseContext } from '../context.ts'
 
-/** Enough to share a commit, and few enough that nobody waits long for their locks. */
+/** Large enough to amortize the commit, and small enough that locks are held only briefly. */
 const monitorsAtOnce = 100
-/** More do not fit into a notification. */
+/** More do not fit into a database notification. */
 const spotsMax = 1000
 
-/** Brings the assignments of the next monitors up to date; false where none is waiting. */
+/** Updates the assignments of the next batch of monitors. Returns false if none is waiting. */
 export async function assignNext(
   { database, runtime, logger }: DatabaseContext,
   turns?: Turns,
@@ -84,7 +84,7 @@ async function announceAssignments(sql: Sql, changed: readonly ChangedOrder[]): 
     })
 }
 
-/** Looks for monitors that should be assigned anew: too few vantages, or a lost one that can be replaced. */
+/** Marks monitors for reassignment if they have too few locations, or an offline one that can be replaced. */
 export async function reviewAssignments({ database: { system } }: DatabaseContext): Promise<void> {
   const waiting = (await reassignShort(system)) + (await reassignLost(system))
   if (waiting > 0) await announce(system, 'assign')

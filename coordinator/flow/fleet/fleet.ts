@@ -1,6 +1,6 @@
 /**
- * The fleet as a whole: holding pages while many mail systems fail at once, and finding probes that fail
- * widely.
+ * Fleet-wide checks: holds alerts while many mail systems fail at once, and finds probes that fail for many
+ * domains.
  */
 
 import { isoTime } from '../../../common/durations.ts'
@@ -21,7 +21,10 @@ import {
 import { notifyOperator } from '../alerts/write-notifications.ts'
 import type { DatabaseContext, Transaction } from '../context.ts'
 
-/** Runs every few seconds, so that a probe that fails for many monitors is found before its votes decide. */
+/**
+ * Runs every few seconds, so that a probe that fails for many monitors is found before its votes cause an
+ * alert.
+ */
 export async function reviewFleet({ database, logger }: DatabaseContext): Promise<void> {
   const { system } = database
   await countWatchedDomains(system)
@@ -53,8 +56,8 @@ export async function reviewFleet({ database, logger }: DatabaseContext): Promis
 const recountMs = 10_000
 
 /**
- * The hold that is in force. `fresh`: an outage that has not been counted yet. If it begins a hold, the
- * operator is alerted.
+ * Returns the active hold, if any. `fresh` is an outage that has not been counted yet. If it starts a hold,
+ * the operator is alerted.
  */
 export async function massOutageHold(
   tx: Transaction,

@@ -6,7 +6,8 @@ import { saveHealth } from '../../store/fleet/probe-link.ts'
 import { reassignMonitorsOf } from '../../store/fleet/probes.ts'
 
 /**
- * If its abilities have changed, its monitors are placed anew. Those that lack a location follow by review.
+ * If the probe's abilities have changed, its monitors are reassigned. Other monitors that lack a location are
+ * left to the periodic review.
  */
 export async function takeHealthReport(sql: Sql, probeId: string, health: Health): Promise<void> {
   if (!(await saveHealth(sql, probeId, health))) return

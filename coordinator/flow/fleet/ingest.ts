@@ -1,7 +1,7 @@
 /**
- * A batch of results: admit, write, mark for judging, commit, and only then acknowledge.
+ * Ingests a batch of results. It is acknowledged only after the commit.
  *
- *   signed batch ─► admit ─► insert (each once) ─► proofs of health ─► mark ─► commit ─► ack
+ *   signed batch ─► admit ─► insert (each once) ─► health evidence ─► mark for evaluation ─► commit ─► ack
  */
 
 import { domainOf } from '../../../common/mail/headers.ts'
@@ -38,7 +38,7 @@ import { noteJunkReturns } from '../monitors/junk-returns.ts'
 import { ingestRouteTests } from '../monitors/route-tests.ts'
 import { noteRelayCaps } from './relay-caps.ts'
 
-/** `isLateNews`: a failure that was reported late (core/evaluation/past-outage.ts). */
+/** `isDelayedFailure`: a failure that was reported late (core/evaluation/past-outage.ts). */
 type Admitted = AdmittedResult & {
   target_domain: string | null
   port: ServicePort
@@ -46,8 +46,8 @@ type Admitted = AdmittedResult & {
 }
 
 /**
- * Fills in the error of the probe's clock if the probe did not know it. Judging, slots and legs then all
- * use the same figure. An estimate has no `clock_error_ms`, which tells it from a reading of NTP.
+ * Estimates the probe's clock offset if the probe did not report one, so that evaluation, slots and delivery
+ * times all use the same value. Unlike an NTP reading, an estimate has no `clock_error_ms`.
  */
 export async function withClockKnown(sql: Sql, batch: ResultBatch, sealedAtMs: number): Promise<ResultBatch> {
   const { health, results } = batch
@@ -75,7 +75,7 @@ const withMailSystem = (result: Admitted) => ({
   mail_system: result.target_domain === null ? null : mailSystemOf(result.target_domain, result.detail.mx),
 })
 
-/** Commits the batch, and returns the records that were refused. All others are durable when it resolves. */
+/** Commits the batch and returns the rejected records. All others are durable when it resolves. */
 export async function ingestBatch(
   context: DatabaseContext,
   probe: ReportingProbe,
@@ -86,17 +86,17 @@ export async function ingestBatch(
   const admitted: Admitted[] = []
   await system.begin(async (sql) => {
     admitted.push(...(await admitResults(sql, probe, batch.results, refused)))
-    // Sent together, though the database runs them one by one: that saves waiting for the network.
+    // Pipelined to save network round trips. The database still runs them in order.
     const [told, notes, proved] = await Promise.all([
       insertResults(sql, probe, admitted),
       writeNotes(sql, probe, batch, refused),
       prove(sql, probe, admitted, batch),
     ])
     const failures = admitted.filter(({ outcome }) => mayFail(outcome))
-    // After the others, so that rows are always locked in the same order.
+    // After the statements above, so that rows are always locked in the same order.
     await recordFailures(sql, probe.id, failures.map(withMailSystem))
-    // Put right as for the votes. By a clock that is ahead, the other vantages' tests of that time would be
-    // missed.
+    // Correct for the clock offset, as votes do. If the clock is ahead, the other locations' tests from that
+    // time would otherwise be missed.
     const late = failures
       .filter((failure) => failure.isLateNews)
       .map(({ monitor_id, started_at, clock_offset_ms }) => ({
@@ -114,13 +114,13 @@ export async function ingestBatch(
     })
     if (marked > 0) await announce(sql, 'judge')
   })
-  // Outside the transaction, because commits that notify wait for each other. If this fails, the probe
-  // sends the batch again, and the dashboards are told then.
+  // Outside the transaction, because commits with NOTIFY wait for each other. If this fails, the probe
+  // resends the batch, and the dashboards are updated then.
   await announceResults(system, admitted)
   const ofPresentTarget = admitted.filter(({ target_domain }) => target_domain !== null)
   await noteJunkReturns(context, probe, ofPresentTarget)
   await noteRelayCaps(context, probe.id, admitted)
-  // After the junk returns, which the review reads.
+  // Must follow `noteJunkReturns`, because the review reads what it stores.
   const suspected = ofPresentTarget.filter((result) =>
     suggestsWarning(result, result.finished_at + (result.clock_offset_ms ?? 0)),
   )
@@ -158,7 +158,7 @@ async function admitResults(
 const isAboutPast = ({ outcome, finished_at, clock_offset_ms }: TestResult, nowMs: number): boolean =>
   mayFail(outcome) && isLateNews(finished_at + (clock_offset_ms ?? 0), nowMs)
 
-/** Writes late returns and overdue mails. Returns the overdue ones, and the late returns that are new. */
+/** Stores late replies and overdue messages. Returns the overdue ones, and the late replies that are new. */
 async function writeNotes(sql: Sql, probe: ReportingProbe, batch: ResultBatch, refused: Refusal[]) {
   const monitorIds = unique([...batch.lates, ...batch.overdues].map((note) => note.monitor_id))
   const owners = await findMonitorOwners(sql, probe.id, monitorIds)
@@ -180,8 +180,8 @@ async function writeNotes(sql: Sql, probe: ReportingProbe, batch: ResultBatch, r
 }
 
 /**
- * Stores verified returns, which prove the probe's health when mail fails elsewhere. The newest that prove
- * the most are enough. True if this may settle votes that wait for a proof.
+ * Stores verified replies as evidence that the probe is healthy when other tests fail. Only the newest and
+ * strongest are kept. Returns true if this may settle votes that are waiting for such evidence.
  */
 async function prove(
   sql: Sql,
@@ -195,7 +195,7 @@ async function prove(
       .flatMap((result) => proofOf(result, result.target_domain, false)),
     ...batch.controls.flatMap((selfCheck) => proofOf(selfCheck, domainOf(selfCheck.reference), true)),
   ]
-  // A return from before a reboot cannot vouch for tests after it.
+  // A reply from before a reboot says nothing about tests after it.
   const ofThisBoot = proofs.filter(({ boot_id }) => boot_id === batch.boot_id)
   const newest = ofThisBoot.toSorted((a, b) => b.started_uptime_ms - a.started_uptime_ms)
   const telling = [newest, newest.filter(({ reached }) => reached?.includes('verified_tls'))].flatMap(
@@ -204,7 +204,8 @@ async function prove(
   await recordHealthEvidence(sql, probe.id, [...new Set(telling)])
   const greetings = greetingsIn(admitted, batch.boot_id)
   await recordGreetings(sql, probe.id, greetings)
-  // After the proofs, because a lost trip is stored with what came back at that time.
+  // After the health evidence, because a lost self-check is stored with the replies that arrived at that
+  // time.
   await insertSelfChecks(sql, probe.id, batch.controls)
   return (
     newest.length > 0 ||
@@ -214,8 +215,8 @@ async function prove(
 }
 
 /**
- * The newest answer of a service for each port, and the newest of another mail system, however the check
- * ended.
+ * For each port, the newest check that a service answered and the newest one from another mail system,
+ * regardless of their outcome.
  */
 function greetingsIn(admitted: Admitted[], bootId: string): Answered[] {
   const ofServices = admitted.filter(({ port }) => port !== null)
@@ -228,9 +229,7 @@ function greetingsIn(admitted: Admitted[], bootId: string): Answered[] {
   return [...Map.groupBy(newest, ({ port }) => port).values()].flatMap(ofTwoDomains)
 }
 
-/**
- * What a mail that came back from this domain proves; nothing if it did not, or if the domain is not known.
- */
+/** The health evidence from a test of this domain. Empty if no reply arrived or the domain is unknown. */
 function proofOf(test: Admitted | SelfCheck, domain: string | null, control: boolean): HealthEvidence[] {
   const { outcome, started_at, returned_at, boot_id, started_uptime_ms, reached = null } = test
   if (!isPass(outcome) || returned_at === null || domain === null) return []
@@ -238,8 +237,8 @@ function proofOf(test: Admitted | SelfCheck, domain: string | null, control: boo
 }
 
 /**
- * The newest, and the newest of another domain: for any target, at least one of them is of another mail
- * system.
+ * The newest entry and the newest from another domain, so that for any target at least one comes from a
+ * different mail system.
  */
 const ofTwoDomains = <T extends { domain: string }>([first, ...others]: T[]): T[] =>
   first === undefined ? [] : [first, ...others.filter(({ domain }) => domain !== first.domain).slice(0, 1)]

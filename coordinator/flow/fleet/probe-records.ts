@@ -1,4 +1,4 @@
-/** Asks DNS about the records of a probe (core/fleet/probe-records.ts). It connects to no host in them. */
+/** Looks up a probe's DNS records (core/fleet/probe-records.ts). It never connects to the hosts in them. */
 import { Resolver } from 'node:dns/promises'
 import { isIPv6 } from 'node:net'
 import { checkSenderSpf } from '../../../common/deliverability/sender-spf.ts'
@@ -18,7 +18,7 @@ export async function lookUpRecords(
   const resolver = new Resolver({ timeout: 2000, tries: 1 })
   if (servers.length > 0) resolver.setServers(servers)
   const deadline = AbortSignal.timeout(lookupsMsMax)
-  /** Empty where DNS has no such record. Rejects where it does not answer. */
+  /** Returns an empty list if there is no such record. Rejects if DNS does not answer. */
   const ask = async <T>(lookUp: () => Promise<T[]>): Promise<T[]> => {
     deadline.throwIfAborted()
     return await lookUp().catch((error: unknown) => (isAnswer(error) ? [] : Promise.reject(error)))
@@ -41,7 +41,7 @@ export async function lookUpRecords(
   const address = given ?? addresses?.[0] ?? null
   const [exchangers, spf, pointers] = await Promise.all([
     orNull(dns.exchangers(domain).then(withAddresses)),
-    // Any address shows whether there is a valid record.
+    // Any address is enough to check that a valid record exists.
     orNull(checkSenderSpf(domain, address ?? '0.0.0.0', resolver)),
     address === null
       ? null

@@ -66,14 +66,14 @@ export const readinessFrom = (heavyWork: HeavyWork): Promise<Readiness> =>
     () => null,
   )
 
-/** Within this, probes reconnect after a restart of the coordinator. */
+/** Probes reconnect within this time after a coordinator restart. */
 const reconnectMs = 60_000
 const ofProbes: readonly string[] = ['independent_probes', 'references', 'inboxes', 'clocks']
 
 /**
  * Logs what is not ready, one line per item. Items about probes wait until known probes have had time to
- * reconnect. Unread settings and passwords were logged at the start already. The returned function cancels
- * the second look.
+ * reconnect. Unread settings and passwords were already logged at startup. The returned function cancels the
+ * second check.
  */
 export function logReadiness(
   { logger, runtime, setup }: { runtime: Runtime; logger: Logger; setup: SetupFacts },
@@ -100,7 +100,7 @@ export function logReadiness(
     void tell(isAtStart).catch((error: unknown) =>
       logger.warn({ reason: errorMessage(error) }, 'could not check whether this installation is ready'),
     )
-  // A trial is only set up after the coordinator has started.
+  // The demo is set up only after the coordinator has started.
   if (!setup.trial) look(true)
   return runtime.setTimer(reconnectMs, () => look(false))
 }

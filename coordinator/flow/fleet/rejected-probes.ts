@@ -1,4 +1,4 @@
-/** Tells the operator, once a day, of a probe that many mail systems reject. */
+/** Notifies the operator, once a day, of a probe that many mail systems reject. */
 import { dayMs } from '../../../common/durations.ts'
 import { isRejectedWidely } from '../../core/evaluation/verdict.ts'
 import { claimRejectionAlert, listRejectedProbes } from '../../store/fleet/rejected-probes.ts'

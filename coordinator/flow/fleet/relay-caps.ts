@@ -1,4 +1,4 @@
-/** Tells the operator once that a probe skips tests at its relay's cap, however long that lasts. */
+/** Notifies the operator when a probe skips tests at its relay's cap, once for as long as that lasts. */
 import { dayMs } from '../../../common/durations.ts'
 import { relayCapOf } from '../../../common/wire/relay-cap.ts'
 import { noteCapped } from '../../store/fleet/relay-caps.ts'
@@ -6,7 +6,7 @@ import type { AdmittedResult } from '../../store/history/compact-form.ts'
 import { writeNotices } from '../alerts/write-notifications.ts'
 import { type DatabaseContext, inTransaction } from '../context.ts'
 
-/** After this long without a skipped test, the next one is news again. */
+/** After this long without a skipped test, the next one is reported again. */
 const quietMs = dayMs
 
 export async function noteRelayCaps(

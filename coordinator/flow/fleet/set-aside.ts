@@ -1,6 +1,6 @@
 /**
  * Stores a batch even if the database rejects some of its records. A probe resends a batch until it is
- * acknowledged, so one such record would otherwise stop all of its reports for good.
+ * acknowledged, so one such record would otherwise block all its reports forever.
  */
 
 import { errorMessage } from '../../../common/errors.ts'
@@ -11,11 +11,14 @@ import { ingestBatch } from './ingest.ts'
 
 type Context = DatabaseContext & { counts: { setAside: number } }
 
-/** Self-checks first: the failures that they vouch for are evaluated as soon as they are committed. */
+/**
+ * Self-checks come first, because the failures that depend on them are evaluated as soon as they are
+ * committed.
+ */
 const kinds = ['controls', 'results', 'overdues', 'lates', 'routes'] as const
 type BatchRecord = NonNullable<ResultBatch[(typeof kinds)[number]]>[number]
 
-/** Halves a rejected batch until the record at fault is alone. A record that is stored twice counts once. */
+/** Bisects a rejected batch until the bad record is isolated. A record that is stored twice counts once. */
 export async function ingestOrSetAside(
   context: Context,
   probe: ReportingProbe,

@@ -1,4 +1,4 @@
-/** Keeping the past: results become roll-ups hour by hour, and old weeks of results go. */
+/** Maintains the history: rolls up results hour by hour, and drops old weeks of results. */
 import { dayMs, hourMs } from '../../../common/durations.ts'
 import { addComingWeeks, defaultRetentionDays, dropOldestWeek } from '../../store/history/result-weeks.ts'
 import {
@@ -17,7 +17,7 @@ type Context = Pick<DatabaseContext, 'database' | 'logger'>
 const customersAtOnce = 50
 const staleDaysAtOnce = 50
 
-/** Does the next piece; false if there is none. */
+/** Processes the next batch. Returns false if there is nothing to do. */
 export const rollUpNext = ({ database }: Context): Promise<boolean> =>
   database.system.begin(async (sql) => {
     const progress = await lockProgress(sql)
@@ -37,7 +37,7 @@ export const rollUpNext = ({ database }: Context): Promise<boolean> =>
     return true
   })
 
-/** `retentionDays`: null where the operator has not said. */
+/** `retentionDays` is null if the operator has not set it. */
 export async function turnWeeks({ database, logger }: Context, retentionDays: number | null): Promise<void> {
   const { system } = database
   await addComingWeeks(system)

@@ -1,4 +1,4 @@
-/** What is wrong with the mail, from all that is known about the tests behind an incident. */
+/** Determines the cause of an incident from the tests behind it. */
 
 import { type Cause, describeCause, leadingFailures } from '../../core/alerts/cause.ts'
 import type { TestEvidence } from '../../core/alerts/diagnosis.ts'
@@ -9,7 +9,7 @@ import { readTestEvidence } from '../../store/history/results.ts'
 import type { ClaimedMonitor } from '../../store/incidents/evaluation.ts'
 import type { Transaction } from '../context.ts'
 
-/** The failure that most vantages report, in words, with what the mail server answered one of them. */
+/** Describes the failure that most locations report, with the mail server's response to one of them. */
 export async function findCause(tx: Transaction, monitor: ClaimedMonitor, votes: VoteView[]): Promise<Cause> {
   const failures = leadingFailures(votes)
   const passing = votes.flatMap(({ vote, region }) => (vote === 'pass' ? [region] : []))
@@ -18,7 +18,10 @@ export async function findCause(tx: Transaction, monitor: ClaimedMonitor, votes:
   ])
 }
 
-/** By test id. The legs are computed only if a mail came back late, as nothing else depends on them. */
+/**
+ * Returns the evidence by test id. Delivery and return times are computed only if a reply arrived late,
+ * because nothing else needs them.
+ */
 export async function readEvidence(
   tx: Transaction,
   { customer_id, monitor_id, now_ms }: ClaimedMonitor,

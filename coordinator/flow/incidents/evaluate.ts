@@ -1,5 +1,5 @@
 /**
- * Judging one monitor, in one transaction:
+ * Evaluates one monitor, in one transaction:
  *
  *   claim and lock ─► read all votes ─► core decides ─► incident and jobs ─► commit
  */
@@ -34,10 +34,10 @@ import {
 } from './incident.ts'
 import { noteLateReturns } from './late-returns.ts'
 
-/** After a judgement has failed, so that the monitor does not hold up the others. */
+/** Delay after an evaluation has thrown, so that the monitor does not block the others. */
 const pauseAfterErrorMs = 60_000
 
-/** Judges the monitor that has been due longest; false if none is due. */
+/** Evaluates the monitor that has been due longest. Returns false if none is due. */
 export async function evaluateNext(context: DatabaseContext, turns?: Turns): Promise<boolean> {
   let claimed: ClaimedMonitor | null = null
   try {
@@ -49,7 +49,7 @@ export async function evaluateNext(context: DatabaseContext, turns?: Turns): Pro
     })
   } catch (error) {
     const monitor: ClaimedMonitor | null = claimed
-    // If the database went away or another transaction was faster, the monitor is fine and stays due.
+    // After a connection error or a lost race, the monitor is not the problem and stays due.
     const itsOwn = !isConnectionError(error) && !isLostRace(error)
     if (monitor !== null && itsOwn)
       await inTransaction(context, (tx) => postponeEvaluation(tx.sql, monitor, pauseAfterErrorMs))
@@ -99,21 +99,24 @@ export async function evaluateMonitor(tx: Transaction, monitor: ClaimedMonitor):
   return evaluation
 }
 
-/** A failure that may be the probe's own does not count, or one broken probe would have all mail tested. */
+/**
+ * Ignores failures that may be the probe's own. Otherwise one broken probe would trigger early tests of all
+ * mail systems.
+ */
 const serviceBeginsToFail = ({ port, state }: ClaimedMonitor, evaluation: Evaluation): boolean =>
   port !== null &&
   ['up', 'slow', 'suspected'].includes(state.decision) &&
   decidingVotes(evaluation).some(({ reason }) => reason === 'failed' || reason === 'retest_awaited')
 
 /**
- * The votes that opened or ended an incident. After that `votes` may be empty, as they belong to the next
- * question.
+ * The votes that opened or resolved an incident. By then `votes` may be empty, because it belongs to the next
+ * confirmation round.
  */
 const decidingVotes = ({ effects, votes }: Evaluation): VoteView[] =>
   effects.flatMap((effect) => ('votes' in effect && effect.votes.length > 0 ? [effect.votes] : [])).at(-1) ??
   votes
 
-/** Carries out the effects in order, and returns the id of the incident that is open afterwards. */
+/** Applies the effects in order, and returns the id of the incident that is open afterwards. */
 async function carryOut(
   tx: Transaction,
   monitor: ClaimedMonitor,
@@ -169,7 +172,7 @@ async function carryOut(
   return incidentId
 }
 
-/** Nobody is paged, but somebody must let the probe through: the log and the monitor's notice say so. */
+/** Sends no alert. The log and the monitor's `notice` say that the probe needs to be allowed. */
 async function logBlocked(
   tx: Transaction,
   { customer_id, monitor_id }: ClaimedMonitor,

@@ -1,6 +1,6 @@
 /**
- * Opening, confirming and ending incidents, each with its event, in the transaction of the caller. The
- * alerting engine is only asked to look at them.
+ * Opens, confirms and ends incidents and logs their events, in the caller's transaction. It sends nothing,
+ * and only requests a run of the alerting engine.
  */
 
 import { isoTime } from '../../../common/durations.ts'
@@ -39,7 +39,7 @@ type IncidentEnd = NonNullable<Parameters<typeof insertIncident>[1]['end']>
 export const openIncident = (tx: Transaction, monitor: ClaimedMonitor, effect: Opening): Promise<string> =>
   writeIncident(tx, monitor, effect.incident_kind, effect)
 
-/** An outage that was over before we heard of it: opened and resolved at once. */
+/** Records an outage that ended before its results arrived. The incident is opened and resolved at once. */
 export async function recordPastIncident(
   tx: Transaction,
   monitor: ClaimedMonitor,
@@ -110,7 +110,7 @@ async function noteChange(tx: Transaction, customer_id: string, id: string): Pro
   await announce(tx.sql, 'live', { kind: 'incident', customer_id, id })
 }
 
-/** A quorum of witnesses has begun to see mail fail, or no longer does. */
+/** Records that a quorum of independent locations has started or stopped seeing failures. */
 export async function noteCorroboration(
   tx: Transaction,
   monitor: ClaimedMonitor,
@@ -127,15 +127,15 @@ export async function noteCorroboration(
   await noteChange(tx, customer_id, id)
 }
 
-/** From now on the incident is paged like any single outage. */
+/** Ends the flapping series. The incident is then alerted like any single outage. */
 export async function endSeries(tx: Transaction, { customer_id }: ClaimedMonitor, id: string): Promise<void> {
   await endIncidentSeries(tx.sql, customer_id, id)
   await announce(tx.sql, 'live', { kind: 'incident', customer_id, id })
 }
 
 /**
- * Logs that mail is back while the all-clear waits (core/evaluation/flapping.ts), or that it fails again. In
- * between no step of the escalation is taken.
+ * Logs that tests pass again while the recovery notification is delayed (core/evaluation/flapping.ts), or
+ * that they fail again. The escalation is paused in between.
  */
 export async function noteReturn(
   tx: Transaction,
@@ -177,7 +177,10 @@ export async function resolveOpenIncident(
   await noteChange(tx, customer_id, incidentId)
 }
 
-/** What failed with it in its mail system is probably back too. Knowing that soon saves a message. */
+/**
+ * Monitors that failed together with this one in its mail system have probably recovered too. Testing them
+ * now saves a separate notification.
+ */
 async function testJoined(tx: Transaction, customer_id: string, incidentId: string): Promise<void> {
   for (const monitor_id of await joinedMonitors(tx.sql, customer_id, incidentId)) {
     for (const probe_id of await assignedProbes(tx.sql, customer_id, monitor_id)) {
@@ -188,7 +191,7 @@ async function testJoined(tx: Transaction, customer_id: string, incidentId: stri
   }
 }
 
-/** Letters and digits that are not mistaken for one another on the phone. */
+/** Letters and digits that are hard to confuse on the phone. */
 const codeAlphabet = 'ABCDEFGHJKLMNPQRTUVWXYZ2346789'
 
 async function freeCode(tx: Transaction): Promise<string> {
@@ -202,8 +205,8 @@ async function freeCode(tx: Transaction): Promise<string> {
 }
 
 /**
- * Ends the open incident of a monitor that is deleted or paused. The lock comes first: a judgement may just
- * be opening one.
+ * Ends the open incident of a deleted or paused monitor. Locks first, because an evaluation may be opening an
+ * incident.
  */
 export async function endOpenIncident(
   tx: Transaction,
@@ -216,8 +219,8 @@ export async function endOpenIncident(
 }
 
 /**
- * Ends an open incident because a person says so, or because its monitor is deleted. The tests known so far
- * open no new incident, but the next failure does. False if it had ended before.
+ * Ends an open incident at a person's request, or because its monitor is deleted. Existing results open no
+ * new incident, but the next failure does. Returns false if it had already ended.
  */
 export async function endIncidentByHand(
   tx: Transaction,
@@ -238,7 +241,7 @@ export async function endIncidentByHand(
   return true
 }
 
-/** Replaces the state of the monitor by one without an incident, and has it judged at once. */
+/** Replaces the monitor's state with one that has no incident, and schedules an immediate evaluation. */
 export const startAfresh = (tx: Transaction, monitor: ClaimedMonitor, state: MonitorState): Promise<void> =>
   saveEvaluation(tx.sql, monitor, {
     state,

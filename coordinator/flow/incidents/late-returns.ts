@@ -1,6 +1,6 @@
 /**
- * A mail behind an open incident has come back late. That changes no verdict and ends no incident, but it
- * shows where the mail was held. So it is added to the incident's log and to its cause.
+ * Handles a late reply to a test behind an open incident. It changes no vote and ends no incident, but it
+ * shows where the message was delayed, so it is added to the incident's log and cause.
  */
 
 import { isoTime } from '../../../common/durations.ts'
@@ -15,7 +15,7 @@ import { logIncidentEvent } from '../alerts/write-notifications.ts'
 import type { Transaction } from '../context.ts'
 import { readEvidence } from './cause.ts'
 
-/** Needs the lock on the monitor's state, so that each late return is logged once. */
+/** Needs the lock on the monitor's state, so that each late reply is logged once. */
 export async function noteLateReturns(
   tx: Transaction,
   monitor: ClaimedMonitor,
@@ -40,8 +40,8 @@ export async function noteLateReturns(
 }
 
 /**
- * `late_ms`: how long after the deadline. The stamp is by the responder's clock. Legs are intervals, if
- * known.
+ * `late_ms` is the time past the deadline. `stamp_at` is by the responder's clock. `outbound_ms` and
+ * `return_ms` are ranges, or null if unknown.
  */
 function describeReturn(
   late: LateReturnRow,

@@ -1,4 +1,7 @@
-/** Pages to the operator about monitors that cannot be judged: one page each, or one for many at once. */
+/**
+ * Alerts the operator about monitors that cannot be evaluated: individually, or once for many in a monitoring
+ * outage.
+ */
 import type { IncidentSubject } from '../../core/alerting/inputs.ts'
 import { factsOf } from '../../core/alerting/wording.ts'
 import { isMonitoringOutageOver, reportUnevaluated } from '../../core/fleet/monitoring-outage.ts'
@@ -7,7 +10,10 @@ import { lockMonitoringOutage, saveMonitoringOutage } from '../../store/fleet/fl
 import { logIncidentEvent, notifyOperator, writeNotifications } from '../alerts/write-notifications.ts'
 import type { Transaction } from '../context.ts'
 
-/** For unconfirmed incidents that nothing holds, oldest first. The count includes all of them already. */
+/**
+ * `subjects`: unconfirmed incidents that are not on hold, oldest first. The stored count already includes all
+ * of them.
+ */
 export async function notifyUnevaluated(
   tx: Transaction,
   subjects: readonly IncidentSubject[],
@@ -43,8 +49,8 @@ export async function notifyUnevaluated(
 }
 
 /**
- * Called after an unconfirmed incident has ended or was confirmed. If that ends the blind spell, whoever
- * was told of it is told so.
+ * Called after an unconfirmed incident has ended or been confirmed. If that ends the monitoring outage,
+ * everyone who was alerted about it is notified.
  */
 export async function endMonitoringOutage(tx: Transaction, nowMs: number): Promise<void> {
   const { spell, unjudged } = await lockMonitoringOutage(tx.sql)

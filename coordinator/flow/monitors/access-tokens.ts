@@ -1,7 +1,7 @@
 /**
- * Access tokens for monitors that log in by OAuth. The credentials stay here, because a service account or an
- * application may open every mailbox of a domain. Tokens are kept in memory, and shared by a monitor's
- * probes.
+ * Access tokens for monitors that log in with OAuth. The credentials never leave the coordinator, because a
+ * service account or an application may have access to every mailbox of a domain. Tokens are kept in memory
+ * and shared by a monitor's probes.
  */
 import { createPrivateKey } from 'node:crypto'
 import { redactor } from '../../../common/dialogue/credentials.ts'
@@ -16,10 +16,13 @@ import { type EncryptedSecret, replaceSecret } from '../../store/monitors/secret
 import type { DatabaseContext } from '../context.ts'
 
 export type OAuthSecrets = { client_secret?: string; refresh_token?: string; private_key?: string }
-/** The stored secret holds all of it, so that it can only ever go to the URL that it was entered for. */
+/**
+ * The grant is stored inside the secret, so that the credentials can only go to the URL they were entered
+ * for.
+ */
 export type StoredOAuth = OAuthGrant & OAuthSecrets & { user: string }
 
-/** Times are monotonic. Nothing new is asked for before `renewAtMs`. */
+/** Times are monotonic. No new token is requested before `renewAtMs`. */
 export type Issued = { renewAtMs: number } & (
   | { token: string; endsAtMs: number }
   | { reason: string; rejected: boolean }
@@ -77,8 +80,8 @@ export class MonitorTokens {
       )
       if (!/^[!-~]+$/.test(accessToken) || accessToken.length > accessTokenCharsMax)
         throw new Error('the token URL returned something that is not an access token')
-      // Microsoft replaces the refresh token each time, and lets one end that has not been replaced for 90
-      // days.
+      // Microsoft rotates the refresh token on each request, and expires one that has not been replaced for
+      // 90 days.
       if (
         stored.refresh_token !== undefined &&
         refreshToken !== undefined &&
@@ -87,7 +90,7 @@ export class MonitorTokens {
         const renewed = JSON.stringify({ ...stored, refresh_token: refreshToken })
         await replaceSecret(database.system, secretKeys().encrypt(secret, renewed))
       }
-      // Renewed half way, so that a token outlasts a long test and a restart of the coordinator.
+      // Renew at half the lifetime, so that a token outlasts a long test and a coordinator restart.
       const lastsMs = Math.min(lifetimeMs, 24 * hourMs)
       return { token: accessToken, renewAtMs: nowMs + lastsMs / 2, endsAtMs: nowMs + lastsMs }
     } catch (error) {
@@ -134,7 +137,7 @@ const isRejection = (error: unknown): boolean =>
   (('authenticationFailed' in error && error.authenticationFailed === true) ||
     isMailscoutError(error.cause, 'GATEWAY_REFUSED'))
 
-/** A provider may quote what it was sent. */
+/** A provider's error may quote the request. */
 const withoutSecrets = (text: string, stored: StoredOAuth | undefined): string =>
   [stored?.client_secret, stored?.refresh_token].reduce<string>(
     (rest, password) => (password === undefined ? rest : redactor({ user: '', password })(rest)),

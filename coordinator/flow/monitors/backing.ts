@@ -1,6 +1,6 @@
 /**
- * What the promises of all monitors rest on. Every view of a monitor needs it, so it is kept for a few
- * seconds.
+ * Installation-wide facts on which every monitor's maximum time to alert depends. Every view of a monitor
+ * needs them, so they are cached for a few seconds.
  */
 
 import type { Runtime } from '../../../common/runtime.ts'
@@ -19,26 +19,26 @@ import {
 } from '../../store/alerts/sms-way.ts'
 import type { Database } from '../../store/db/database.ts'
 
-/** The settings of the environment that decide whether anybody is told of an outage. */
+/** The settings from the environment that determine whether an outage is reported to anyone. */
 export type SetupFacts = {
-  /** It may change: read it when it is needed. */
+  /** May change at run time, so do not keep a copy. */
   readonly publicUrl: string
   /** Only under `mailscout serve`. */
   builtIn?: { readonly status: BuiltInStatus }
   readonly replica?: { problem: string | null } | undefined
   backups?: Readonly<DailyBackups>
-  /** Where test mails return to, named before the probes are there. */
+  /** The domains that receive replies. They may be configured before the probes exist. */
   returnDomains: readonly string[]
-  /** MAILSCOUT_DNS; without any, the system's are asked. */
+  /** MAILSCOUT_DNS. If empty, the system's resolvers are used. */
   dnsServers?: readonly string[]
-  /** Somebody is watching the terminal, so an SMS printed there has arrived. */
+  /** A person is watching the terminal, so an SMS printed there counts as delivered. */
   trial: boolean
   unread: readonly UnreadSetting[]
-  /** Only with the embedded database. `retentionDays`: null where the operator has not said. */
+  /** Only with the embedded database. `retentionDays` is null if the operator has not set it. */
   embedded?: { dataDir: string; retentionDays: number | null }
 }
 
-/** In the coordinator itself, where the built-in probe can also be operated. */
+/** The setup in the coordinator's main process, which can also control the built-in probe. */
 export type Setup = SetupFacts & { builtIn?: { readonly host: ProbeHost } }
 
 const freshMs = 5_000

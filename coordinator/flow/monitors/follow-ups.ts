@@ -26,7 +26,7 @@ export async function learnOverdue(
 /** A service check that flaps must not use up a mailbox's quota. */
 const restMs = 10 * minuteMs
 
-/** After a sign of trouble that the next scheduled message would show only later. */
+/** Starts tests now, after a sign of trouble that the next scheduled test would reveal only later. */
 export async function testEarly(
   { sql, runtime }: { sql: Sql; runtime: Runtime },
   related: Related,

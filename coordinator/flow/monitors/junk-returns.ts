@@ -1,4 +1,4 @@
-/** Returned mail that was filed as junk: stored as evidence for a finding, and logged. */
+/** Stores replies that landed in the spam folder as evidence for a warning, and logs them. */
 import type { Logger } from '../../../common/log.ts'
 import type { ReportingProbe } from '../../core/fleet/admission.ts'
 import { type Filing, filingOf } from '../../core/monitors/junk-returns.ts'
@@ -6,7 +6,7 @@ import type { Database } from '../../store/db/database.ts'
 import type { AdmittedResult } from '../../store/history/compact-form.ts'
 import { endJunkReturns, insertJunkReturns } from '../../store/monitors/junk-returns.ts'
 
-/** `results`: committed ones of the monitors' present targets. They may be told again. */
+/** `results`: committed results for the monitors' current targets. The same result may be passed again. */
 export async function noteJunkReturns(
   { database, logger }: { database: Database; logger: Logger },
   probe: ReportingProbe,

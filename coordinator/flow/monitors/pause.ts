@@ -1,4 +1,4 @@
-/** Pausing a monitor and letting it run again. The caller holds the lock of its row. */
+/** Pauses and resumes a monitor. The caller holds the lock on its row. */
 
 import { paused, resumed } from '../../core/evaluation/evaluate.ts'
 import { announce } from '../../store/db/announce.ts'

@@ -1,4 +1,4 @@
-/** The messages that a monitor would cause, and the quotas that they would exceed, before it is saved. */
+/** Previews how many messages a monitor would send and which quotas it would exceed, before it is saved. */
 
 import { routesMax } from '../../../common/limits.ts'
 import { domainOf, isMailAddress } from '../../../common/mail/headers.ts'
@@ -21,7 +21,7 @@ type Context = { database: Database; runtime: Runtime; setup: Setup }
 /** `id`: null for a new monitor. */
 type Draft = Parameters<typeof mailboxUseOf>[0] & { customer_id: string; id: string | null }
 
-/** For each of two tries. Somebody is waiting at a form. */
+/** Timeout for each of two tries. Short, because a user is waiting at a form. */
 const lookupMsMax = 750
 const probesNamedMax = 3
 
@@ -59,7 +59,7 @@ export async function previewWarnings(
   }
 }
 
-/** DNS is asked only where its answer could change the warnings. */
+/** Whether a quota could be exceeded in the worst case. Only then is a DNS lookup needed. */
 function mayExceed(use: MailboxUse, others: readonly Traffic[]): boolean {
   const most = [{ ...use, routes: routesMax }, ...others].reduce(
     (sum, one) => sum + volumeOf(one).received,
@@ -68,7 +68,7 @@ function mayExceed(use: MailboxUse, others: readonly Traffic[]): boolean {
   return most > Math.min(lowestHiddenQuota, ...quotasOf(use).map(({ per_day }) => per_day))
 }
 
-/** Counts routes as probe/runner/find-routes.ts does. Without an answer, the names in the target must do. */
+/** Counts routes as probe/runner/find-routes.ts does. If DNS fails, only the names in the target are used. */
 export async function withRoutes(
   { setup, runtime }: { runtime: Runtime; setup?: Pick<Setup, 'dnsServers'> },
   monitor: Parameters<typeof mailboxUseOf>[0],

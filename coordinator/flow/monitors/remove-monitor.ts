@@ -8,7 +8,9 @@ import { deleteSecrets } from '../../store/monitors/secrets.ts'
 import type { DatabaseContext } from '../context.ts'
 import { endOpenIncident } from '../incidents/incident.ts'
 
-/** Ends its tests and its open incident, and forgets its password. The caller holds the lock of its row. */
+/**
+ * Ends the monitor's tests and open incident, and deletes its password. The caller holds the lock on its row.
+ */
 export async function removeMonitor(
   context: DatabaseContext,
   sql: Sql,

@@ -1,7 +1,4 @@
-/**
- * Ordering the hourly survey of each monitor's routes, as a job for one vantage
- * (core/monitors/route-checks.ts).
- */
+/** Requests each monitor's hourly route check, as a job for one location (core/monitors/route-checks.ts). */
 import { jobStartMsMax } from '../../../common/limits.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { nextRouteCheckMs, planRouteCheck } from '../../core/monitors/route-checks.ts'
@@ -14,7 +11,7 @@ import {
 } from '../../store/monitors/route-checks.ts'
 import type { DatabaseContext } from '../context.ts'
 
-/** Orders a number of due surveys; true if more are waiting. */
+/** Requests one batch of due route checks. Returns true if more may be waiting. */
 export async function orderRouteChecks({ database, runtime, logger }: DatabaseContext): Promise<boolean> {
   return await database.system.begin(async (sql) => {
     const due = await claimDueRouteChecks(sql)

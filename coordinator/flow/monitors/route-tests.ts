@@ -1,8 +1,8 @@
 /**
- * Route tests that a probe reports. They have their own tables and their own transaction, because they never
- * count as votes, proofs of health or legs, and mark no monitor for judging.
+ * Ingests the route tests that a probe reports. They have their own tables and transaction, because they
+ * never count as votes, health evidence or delivery times, and trigger no evaluation.
  *
- *   admit ─► insert (each once) ─► how the route stands by all its tests ─► commit ─► log, dashboards
+ *   admit ─► insert (each once) ─► route status from all its tests ─► commit ─► log, dashboards
  */
 
 import type { Logger } from '../../../common/log.ts'
@@ -30,7 +30,7 @@ import { requestReviews } from '../../store/warnings/reviews.ts'
 
 type Change = { test: RouteTestRow; before: RouteStatus; after: RouteStatus }
 
-/** Commits the tests, and returns those that were refused. */
+/** Commits the tests, and returns those that were rejected. */
 export async function ingestRouteTests(
   { database, logger }: { database: Database; logger: Logger },
   probe: ReportingProbe,
@@ -73,7 +73,7 @@ async function admitTests(
       refused.push({ id: test.id, ...admission })
       return []
     }
-    // The monitor has another target by now.
+    // The monitor's target has changed since the test.
     if (admission.target_domain === null) return []
     const { id, monitor_id, job_id, route, outcome, rtt_ms, detail } = test
     const tookMs = test.finished_at - test.started_at
@@ -107,13 +107,13 @@ function oneOfEachRoute(tests: readonly RouteTestRow[]): RouteTestRow[] {
   return [...byName].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, test]) => test)
 }
 
-/** Works out how the route stands, now that there is a new test. */
+/** Recomputes the route's status after a new test. */
 async function review(sql: Sql, test: RouteTestRow): Promise<Change> {
   const nowMs = await databaseNowMs(sql)
   const before = await readRoute(sql, test)
   const [newest, ...older] = await readRouteFacts(sql, test)
   const status = { test, before: before === null ? 'unknown' : statusOf(before, nowMs) } as const
-  // The test is older than what is still remembered.
+  // The test is older than the retained history.
   if (newest === undefined) return { ...status, after: status.before }
   const facts: [RouteFact, ...RouteFact[]] = [newest, ...older]
   const deferred = facts.some(({ outcome }) => outcome === 'deferred')

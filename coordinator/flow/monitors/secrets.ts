@@ -1,4 +1,4 @@
-/** The stored passwords and their keys: which cannot be read, and what is still under an old key. */
+/** Finds stored passwords that cannot be decrypted, and re-encrypts those that use an old key. */
 
 import { isMailscoutError, MailscoutError } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/log.ts'
@@ -14,7 +14,7 @@ import {
   type SecretName,
 } from '../../store/monitors/secrets.ts'
 
-/** Only the monitors that log in suffer from a wrong key: the coordinator goes on without them. */
+/** Only logs the error, because a wrong key affects only the monitors that log in. */
 export async function logUnreadableSecrets(
   { database, logger }: { database: Database; logger: Logger },
   secretKeys: ReadSecretKeys,
@@ -23,7 +23,7 @@ export async function logUnreadableSecrets(
   if (error !== null) logger.error({ code: error.code }, `monitors cannot log in: ${error.message}`)
 }
 
-/** Why stored passwords cannot be read; null: all can. */
+/** Why stored passwords cannot be decrypted, or null if all can. */
 export async function errorOfSecrets(
   database: Database,
   secretKeys: ReadSecretKeys,
@@ -37,12 +37,12 @@ export async function errorOfSecrets(
   }
 }
 
-/** Few enough that a probe or a change of a monitor never waits long for one of them. */
+/** Small enough that a probe or a monitor edit never waits long for a locked secret. */
 const secretsAtOnce = 100
 
 /**
- * Encrypts each password anew that is not under the current key, and returns how many. It may be interrupted
- * at any moment and begun again. Throws SECRET_UNREADABLE at the end if some have none of the keys.
+ * Re-encrypts every password that does not use the current key, and returns how many. It is safe to interrupt
+ * and rerun. Throws SECRET_UNREADABLE at the end if some match none of the keys.
  */
 export async function rotateSecrets(database: Database, keys: SecretKeys): Promise<number> {
   let rotated = 0

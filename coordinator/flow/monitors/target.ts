@@ -1,7 +1,6 @@
 /**
- * The target of a monitor has changed. What was known of the old one says nothing about the new one, and no
- * mail has come back from there to prove that we may send to it. So the monitor is `pending` again, like a
- * new one.
+ * Handles a change of a monitor's target. Results for the old target say nothing about the new one, and no
+ * reply has yet proved that we may send to it. So the monitor becomes `pending` again, like a new one.
  */
 
 import { initialMonitorState, isPaused, paused } from '../../core/evaluation/evaluate.ts'
@@ -9,7 +8,7 @@ import { lockMonitor } from '../../store/incidents/evaluation.ts'
 import type { Transaction } from '../context.ts'
 import { resolveOpenIncident, startAfresh } from '../incidents/incident.ts'
 
-/** Ends the open incident about the old target, and tells whoever was paged about it. */
+/** Ends the open incident about the old target, and notifies everyone who was alerted about it. */
 export async function moveTarget(
   tx: Transaction,
   named: { customer_id: string; monitor_id: string },

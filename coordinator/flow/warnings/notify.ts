@@ -1,4 +1,7 @@
-/** Sends the opening or the clearing of a finding, or hands it to the alerting engine if it escalates. */
+/**
+ * Sends the notification that a warning has opened or cleared, or passes an escalating warning to the
+ * alerting engine.
+ */
 
 import { Recipients } from '../../core/alerting/recipients.ts'
 import type { WarningAlert } from '../../core/alerts/alert.ts'
@@ -13,7 +16,7 @@ import { readPeople } from '../alerts/people.ts'
 import { writeNotices } from '../alerts/write-notifications.ts'
 import type { DatabaseContext } from '../context.ts'
 
-/** What changes in the finding, and when to look again if a notification has to wait. */
+/** The changes to the warning, and when to review it again if a notification has to wait. */
 type Sent = Partial<Pick<Warning, 'notified' | 'escalates'>> & { wait_ms?: number | undefined }
 
 export async function notifyOf(

@@ -1,7 +1,7 @@
 /**
- * Reviewing the findings of due monitors, many in one transaction:
+ * Reviews the warnings of due monitors, many in one transaction:
  *
- *   claim and lock ─► load evidence ─► core reconciles ─► findings, notifications, next review ─► commit
+ *   claim and lock ─► load evidence ─► core reconciles ─► warnings, notifications, next review ─► commit
  */
 
 import { isDeepStrictEqual } from 'node:util'
@@ -22,7 +22,10 @@ import { announceWarnings, saveWarning, warningsToReview } from '../../store/war
 import type { DatabaseContext } from '../context.ts'
 import { notifyOf } from './notify.ts'
 
-/** Enough to share a commit, and few enough that a change to one of the monitors does not wait long. */
+/**
+ * Large enough to amortize the commit, and small enough that an edit to one of the monitors does not wait
+ * long.
+ */
 const reviewsAtOnce = 100
 const pauseAfterErrorMsMax = 60_000
 
@@ -40,7 +43,7 @@ export async function reviewWarningsNext(context: DatabaseContext, turns?: Turns
       await postponeReviews(system, claimed, pauseAfterErrorMsMax)
     throw error
   }
-  // Otherwise the next requests gather until the next poll, and share a transaction.
+  // After a partial batch, new requests accumulate until the next poll and share a transaction.
   return claimed.length === reviewsAtOnce
 }
 

@@ -24,7 +24,7 @@ export function makeApiKey(runtime: Runtime): { id: string; key: string; secret_
 
 export const hashKey = (key: string): string => createHash('sha256').update(key).digest('base64url')
 
-/** The customer of the key that is asked for; null: it sees all customers. */
+/** The customer that will own the requested key, or null if the key sees all customers. */
 export function ownerOfNewKey(
   actor: Actor,
   { scope, customer_id: named }: Static<typeof NewApiKey>,

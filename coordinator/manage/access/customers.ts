@@ -74,7 +74,7 @@ async function levelNamed(sql: Sql, name: string): Promise<ServiceLevelRow> {
   return level
 }
 
-/** Only a person can decide which monitors to delete. */
+/** Rejects the change, because only a person can decide which monitors to delete. */
 function refuseOverQuota({ monitors, service_level }: CustomerRow, level: ServiceLevelRow): void {
   if (level.name !== service_level && level.monitors_max !== null && monitors > level.monitors_max)
     throw new MailscoutError(

@@ -11,7 +11,7 @@ import { insertBuiltInProbe } from '../../store/fleet/built-in-probe.ts'
 import { audit, systemActor, type Tx } from '../actor.ts'
 import { found } from '../errors.ts'
 
-/** Monitors start with one location, and nothing that the operator may want later is out of bounds. */
+/** Monitors start with one location, and the limits allow anything that the operator may want later. */
 const ownLevel: ServiceLevel = {
   name: 'own',
   vantages: 5,
@@ -23,7 +23,10 @@ const ownLevel: ServiceLevel = {
   monitors_max: null,
 }
 
-/** Probes are never deleted, so the built-in one marks that this was done: a deleted customer stays so. */
+/**
+ * Probes are never deleted, so the built-in probe's row marks this as done, and a deleted customer is not
+ * recreated.
+ */
 export async function setUpFirstStart(tx: Tx): Promise<void> {
   const { sql, runtime } = tx
   if (!(await insertBuiltInProbe(sql, 'built-in', 'local'))) return

@@ -1,4 +1,3 @@
-/** A change for a customer that does not exist is refused, and says so. */
 import { MailscoutError } from '../../../common/errors.ts'
 import {
   type CustomerRow,
@@ -17,7 +16,6 @@ export async function requireCustomer(sql: Sql, customerId: string): Promise<voi
   if (!(await keepCustomer(sql, customerId))) throw noCustomer()
 }
 
-/** What the customer's contract grants. */
 export async function levelOf(sql: Sql, customerId: string): Promise<ServiceLevelRow> {
   await requireCustomer(sql, customerId)
   const level = await findLevelOfCustomer(sql, customerId)
@@ -25,7 +23,7 @@ export async function levelOf(sql: Sql, customerId: string): Promise<ServiceLeve
   return level
 }
 
-/** Waits for changes that add something to the customer, and holds off further ones. */
+/** Waits for transactions that add something to the customer, and blocks new ones. */
 export async function lockKnownCustomer(sql: Sql, id: string): Promise<CustomerRow> {
   await lockCustomer(sql, id)
   return found(await findCustomer(sql, null, id), 'customer')

@@ -8,10 +8,13 @@ import { findCustomerIds, lockPerson, putPersonKey, revokeOtherRoles } from '../
 import { audit, type Tx } from '../actor.ts'
 import { makeApiKey } from './api-keys.ts'
 
-/** `subject`: the issuer and its id of the person. Unlike a name or an address, it never changes. */
+/** `subject`: the issuer and its id for the person. Unlike a name or an address, it never changes. */
 export type Person = Membership & { subject: string; name: string }
 
-/** Null if the role names no customer, or several. `revoked`: the person's keys of an earlier role. */
+/**
+ * Returns null unless the role's customer name matches exactly one customer. `revoked`: the person's keys
+ * from an earlier role.
+ */
 export async function admitPerson(
   tx: Tx,
   { subject, name }: Person,

@@ -1,4 +1,4 @@
-/** Changing what the operator sets up in the dashboard: gateways, accounts, references, own destinations. */
+/** Changes the operator's settings: gateways, accounts, reference servers and the operator's destinations. */
 import { isDeepStrictEqual } from 'node:util'
 import type { Static } from 'typebox'
 import { type BlocklistSetting, withKeyApart, zoneError } from '../../../common/deliverability/blocklists.ts'
@@ -21,7 +21,7 @@ import { enableChanged, type ReadDestination, readDestinations } from '../alerts
 import { fieldError, RequestError } from '../errors.ts'
 
 type Change = Static<typeof SettingsChange>
-/** With the signing secrets that were generated just now. */
+/** Includes newly generated signing secrets. */
 export type SavedSettings = Omit<StoredSettings, 'operator_destinations'> & {
   operator_destinations: ReadDestination[]
 }

@@ -1,4 +1,4 @@
-/** Whoever can run commands on the coordinator's host can sign in, with no key to keep or to lose. */
+/** Sign-in links let anyone who can run commands on the coordinator's host sign in without a key. */
 import type { Runtime } from '../../../common/runtime.ts'
 import { deleteSignInLinks, insertSignInLink, putSignInKey } from '../../store/access/sign-in-links.ts'
 import type { Sql } from '../../store/db/connection.ts'
@@ -14,7 +14,7 @@ export async function createSignInLink(sql: Sql, runtime: Runtime): Promise<stri
   return await addSignInLink(sql, runtime)
 }
 
-/** It works only where a link has been created before, and its key is not revoked. */
+/** The link works only if `createSignInLink` has run before and its key is not revoked. */
 export async function addSignInLink(sql: Sql, runtime: Runtime): Promise<string> {
   // Not base64url: terminals cut a dash off the end of a link.
   const token = Buffer.from(runtime.randomBytes(16)).toString('hex')
@@ -22,5 +22,5 @@ export async function addSignInLink(sql: Sql, runtime: Runtime): Promise<string>
   return token
 }
 
-/** In the fragment, so that it reaches neither a proxy's log nor a chat's link preview. */
+/** The token is in the fragment, so that it reaches neither a proxy's log nor a chat's link preview. */
 export const signInUrl = (base: string, token: string): string => `${base}/#link=${token}`

@@ -1,4 +1,4 @@
-/** Giving the operator's team something to own, or a monitor to look after. */
+/** Objects that the operator's team owns, and assigning monitors to the team. */
 import { MailscoutError } from '../../../common/errors.ts'
 import { teamId } from '../../core/access/team.ts'
 import { asTeam, keepTeam, setTeamPolicy } from '../../store/access/team.ts'
@@ -8,7 +8,9 @@ import type { Actor } from '../actor.ts'
 import { fieldError } from '../errors.ts'
 import { requireCustomer } from './known-customer.ts'
 
-/** For what both a customer and the team can have. `customerOf` keeps customers from naming the team. */
+/**
+ * For objects that a customer or the team can own. `customerOf` prevents customers from specifying the team.
+ */
 export const requireOwner = (sql: Sql, ownerId: string): Promise<void> =>
   ownerId === teamId ? keepTeam(sql) : requireCustomer(sql, ownerId)
 

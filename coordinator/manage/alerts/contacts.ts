@@ -36,7 +36,7 @@ import {
 } from './destinations.ts'
 import { followOwnContact } from './own-contact.ts'
 
-/** With the signing secrets that were generated just now. */
+/** Includes newly generated signing secrets. */
 export type SavedContact = Omit<ContactRow, 'methods'> & {
   methods: (ContactMethod & { new_secret?: string })[]
 }
@@ -108,7 +108,7 @@ export async function readNumbers(sql: Sql, customerId: string, methods: TypedDe
     try {
       method.address = channels.sms.fields.address.read(method.address, country)
     } catch {
-      // Creating the contact reports it, together with the other faults.
+      // Creating the contact reports this error together with the others.
     }
 }
 
@@ -140,7 +140,7 @@ async function readMethods(
   return methods
 }
 
-/** The contact's methods with their secrets in the clear. */
+/** The contact's methods with their secrets decrypted. */
 export async function openMethods(tx: Tx, contact: ContactRow): Promise<KnownDestination[]> {
   const secrets = await readMethodSecrets(tx.sql, contact)
   return contact.methods.map((method) => {

@@ -1,4 +1,4 @@
-/** Reading the destinations of a request: those of a contact, or the operator's. */
+/** Parses and validates the destinations in a request, for a contact or for the operator. */
 import { isDeepStrictEqual } from 'node:util'
 import type { Static } from 'typebox'
 import { errorMessage } from '../../../common/errors.ts'
@@ -17,9 +17,9 @@ import type { ManageContext } from '../actor.ts'
 import { type FieldError, fieldError, RequestError } from '../errors.ts'
 
 export type TypedDestination = Static<typeof NewDestination>
-/** `destination` null: its secrets cannot be decrypted. */
+/** `destination` is null if its secrets cannot be decrypted. */
 export type KnownDestination = ShownDestination & { id: string; destination: Destination | null }
-/** `new_secret`: generated just now, and shown in this response only. */
+/** `new_secret` is newly generated, and shown only in this response. */
 export type ReadDestination = ShownDestination & { id: string; destination: Destination; new_secret?: string }
 
 type Reading = {
@@ -40,7 +40,7 @@ class DestinationError extends Error {
   }
 }
 
-/** @throws RequestError with the faults of all of them. */
+/** @throws RequestError with the errors of all destinations. */
 export function readDestinations(
   context: ManageContext,
   typed: readonly TypedDestination[],
@@ -63,7 +63,10 @@ export function readDestinations(
   return all
 }
 
-/** Whoever corrects a token expects the destination to work again, although its address is the same. */
+/**
+ * Re-enables destinations that changed in any field, so that correcting a token works even though the address
+ * is the same.
+ */
 export async function enableChanged(
   sql: Sql,
   customer_id: string | null,
@@ -90,7 +93,7 @@ function readOne(context: ManageContext, typed: TypedDestination, reading: Readi
   const shown = shownOf(destination, (text) => context.secretKeys().fingerprint(text))
   return {
     ...shown,
-    // Pages refer to both, so they stay even if the key has changed since.
+    // Notifications refer to the id and the address, so keep both, even if the fingerprint key has changed.
     ...(same === undefined ? { id: uuidv7(context.runtime) } : { id: same.id, address: same.address }),
     ...(generated === undefined
       ? { destination }
@@ -98,7 +101,7 @@ function readOne(context: ManageContext, typed: TypedDestination, reading: Readi
   }
 }
 
-/** An address that is stored already is kept as it is, even if it looks wrong today. */
+/** An already stored address is kept as it is, even if it would fail today's validation. */
 function readAddress(
   { kind, address }: TypedDestination,
   echoed: KnownDestination | undefined,
@@ -138,7 +141,7 @@ function withExtras(
   const isSameHost = before !== null && urlOf(before)?.origin === urlOf(destination)?.origin
   if (kept[0] !== undefined && !isSameHost)
     throw new DestinationError(kept[0], 'must be entered again, because the host has changed')
-  // Responses show it as null, so null keeps it.
+  // Responses show the signing secret as null, so sending null back keeps it.
   const isWrittenBack = same !== undefined || typed.id !== undefined || typed.secret === null
   if (isSameHost && isWrittenBack && before.secret !== undefined) destination.secret ??= before.secret
   return destination
@@ -152,7 +155,7 @@ function readField(name: FieldName, read: () => string): string {
   }
 }
 
-/** Says now what would otherwise show only in an outage. Sending checks again. */
+/** Reports on saving what would otherwise fail only during an outage. The check is repeated on sending. */
 function checkReach({ settings }: ManageContext, destination: Destination, { isCustomers }: Reading): void {
   const url = urlOf(destination)
   const hostError = isCustomers && url !== null ? literalHostError(url, settings.network) : null

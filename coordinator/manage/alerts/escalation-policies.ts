@@ -90,14 +90,14 @@ export async function removePolicy(tx: Tx, actor: Actor, { id }: ById): Promise<
   await audit(tx, actor, 'escalation_policy.delete', policy)
 }
 
-/** The lock also keeps monitors from taking up a policy while it is being deleted. */
+/** The lock also prevents monitors from being given a policy while it is being deleted. */
 const lockedPolicy = (sql: Sql, actor: Actor, id: string): Promise<EscalationPolicyRow> =>
   readLocked(
     async () => found(await findEscalationPolicy(sql, actor.customer_id, id), 'escalation policy'),
     ({ customer_id }) => lockEscalationPolicyForChange(sql, customer_id, id),
   )
 
-/** Without schedules, a step has the form that it had before there were any. */
+/** Omits an empty `schedule_ids`, so that the step matches the form stored by older versions. */
 const asStored = ({
   after_s,
   contact_ids = [],
@@ -108,7 +108,9 @@ const asStored = ({
   ...(schedule_ids.length > 0 && { schedule_ids }),
 })
 
-/** Throws unless every contact exists, belongs to this customer and has a phone. */
+/**
+ * Throws unless every contact and schedule belongs to this customer, and every contact has a contact method.
+ */
 async function checkSteps(sql: Sql, customerId: string, steps: PolicyStep[]): Promise<void> {
   const reachable = await lockContacts(sql, customerId, [
     ...new Set(steps.flatMap((step) => step.contact_ids)),

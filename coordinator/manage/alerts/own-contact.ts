@@ -1,7 +1,7 @@
 /**
- * Somebody who monitors only their own mail is also the operator. Until they choose other destinations,
- * alerts about Mailscout itself go to their first contact. Its methods are copied into the settings, which
- * work while the database is down.
+ * A user who monitors only their own mail is also the operator. Until they choose other destinations, alerts
+ * about Mailscout itself go to their first contact. Its methods are copied into the settings, which are
+ * available while the database is down.
  */
 import { ownCustomerId } from '../../core/operations/built-in.ts'
 import { type StoredSettings, sealSetting } from '../../settings/stored.ts'
@@ -11,14 +11,14 @@ import { readStored } from '../access/settings.ts'
 import type { Actor, Tx } from '../actor.ts'
 import { enableChanged, type ReadDestination } from './destinations.ts'
 
-/** Call it when a contact's methods are saved, and with none when it is deleted. */
+/** Call this when a contact's methods are saved, and with no methods when it is deleted. */
 export async function followOwnContact(
   tx: Tx,
   actor: Actor,
   contact: { id: string; customer_id: string },
   methods: readonly ReadDestination[],
 ): Promise<void> {
-  // The operator's destinations may be at any address, so a customer's key must not set them.
+  // The operator's destinations may point to any address, so a customer's key must not set them.
   if (contact.customer_id !== ownCustomerId || actor.scope !== 'operator') return
   await lockSettings(tx.sql)
   const before = await readStored(tx)

@@ -29,7 +29,7 @@ import { type Actor, audit, type ById, customerOf, readLocked, type Tx } from '.
 import { type FieldError, fieldError, found, RequestError } from '../errors.ts'
 import { readTime } from '../read-time.ts'
 
-/** How long an override that has ended stays, so that the calendar shows the last weeks as they were. */
+/** How long an ended override is kept, so that the calendar shows recent weeks correctly. */
 const endedOverrideMs = 62 * dayMs
 
 export async function createSchedule(
@@ -100,7 +100,9 @@ const lockedSchedule = ({ sql }: Tx, actor: Actor, id: string): Promise<Schedule
     (schedule) => lockScheduleForChange(sql, schedule),
   )
 
-/** Whoever takes over during an unacknowledged incident is alerted now. */
+/**
+ * Requests an alerting run, so that a person who takes over during an unacknowledged incident is alerted now.
+ */
 async function replace(tx: Tx, schedule: StoredSchedule): Promise<ScheduleRow> {
   await reviewAfterEdit(tx.sql, schedule.customer_id)
   return await save(tx, schedule)
@@ -140,7 +142,7 @@ async function save({ sql }: Tx, schedule: StoredSchedule): Promise<ScheduleRow>
 
 const noContact = 'is not a contact of the same customer or team'
 
-/** The contact of one that ended before `sinceMs` may have been deleted. */
+/** An override that ended before `sinceMs` may refer to a deleted contact. */
 function errorsOfOverride(
   override: Static<typeof Override>,
   usable: Set<string>,

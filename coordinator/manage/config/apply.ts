@@ -1,4 +1,4 @@
-/** Makes the stored configuration match a desired one. Both `mailscout apply` and imports end here. */
+/** Makes the stored configuration match a desired one. Used by both `mailscout apply` and imports. */
 
 import { teamId } from '../../core/access/team.ts'
 import type { Desired, FieldError, Stored } from '../../core/config/entries.ts'
@@ -13,7 +13,7 @@ import { loadOwned, loadSecrets, loadUnowned } from './stored.ts'
 
 export type Snapshot = { stored: Stored[]; owners: string[]; nowMs: number }
 
-/** Of the customers, only those that `desired` names are loaded with what they own. */
+/** Loads owned objects only for the customers that `desired` lists. */
 export async function loadSnapshot({ sql }: Tx, actor: Actor, desired: Desired): Promise<Snapshot> {
   const unowned = await loadUnowned(sql, actor.customer_id)
   const customers = (desired.customers ?? []).map((customer) => ({ ...customer, lists: {} }))
@@ -27,8 +27,8 @@ export async function loadSnapshot({ sql }: Tx, actor: Actor, desired: Desired):
 }
 
 /**
- * The caller holds `tryLockConfig`, and rolls back for a dry run. `errors`: those found while reading.
- * @throws RequestError with all faults; the caller must then roll back.
+ * The caller holds `tryLockConfig`, and rolls back for a dry run. `faults`: errors found while parsing.
+ * @throws RequestError with all errors; the caller must then roll back.
  */
 export async function applyConfig(
   tx: Tx,
@@ -39,7 +39,8 @@ export async function applyConfig(
 ): Promise<Plan> {
   const planning = { ...pruning, context: tx, actor, nowMs, openSecret: await loadSecrets(tx, owners) }
   const plan = planSteps(matchEntries(desired, stored), stored, planning)
-  // An entry with a fault may be unrecognized, and what it meant would be reported as being in use.
+  // Skip deletions after an error. An invalid entry may not match its object, and deleting that object would
+  // add a misleading "in use" error.
   const isSound = known.length + plan.faults.length === 0
   const steps = plan.steps.filter(({ action }) => isSound || action !== 'delete')
   const errors = await execute(tx, actor, { ...plan, steps }, [...known, ...plan.faults])

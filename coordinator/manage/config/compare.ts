@@ -1,6 +1,6 @@
 /**
- * Completes an entry with the API's defaults, and compares it with what is stored. No I/O. An entry that
- * changes nothing is not held to the rules again, which may have become stricter since it was stored.
+ * Completes an entry with the API's defaults, and compares it with what is stored. No I/O. An unchanged entry
+ * is not validated again, because the rules may have become stricter since it was stored.
  */
 import { isDeepStrictEqual } from 'node:util'
 import { isoTime } from '../../../common/durations.ts'
@@ -20,7 +20,7 @@ import { beyondLevel, completeMonitor, contradictions } from '../monitors/monito
 import type { NewMonitorRequest } from '../monitors/monitors.ts'
 import type { OpenSecret } from './stored.ts'
 
-/** `customer`: the entry's owner as it will be; null for the team. */
+/** `customer`: the entry's owner after the change, or null for the team. */
 export type Surroundings = {
   context: ManageContext
   openSecret: OpenSecret
@@ -64,8 +64,8 @@ export function compare(
 }
 
 /**
- * People swap shifts in the dashboard, so a file without overrides keeps them. They are written only if they
- * differ, which keeps the past ones in the calendar.
+ * People swap shifts in the dashboard, so a file without `overrides` keeps the stored ones. Overrides are
+ * written only if they differ, which keeps past ones in the calendar.
  */
 function compareSchedule(
   { overrides, ...given }: Fields,
@@ -83,7 +83,7 @@ const newSecret = (field: string): Difference => ({ field, from: '(secret)', to:
 
 export type StoredMethod = ShownDestination & { id: string }
 
-/** With masks in the place of secrets. Sent back, they keep the secrets. */
+/** The methods with their secrets masked. Sending a mask back keeps the secret. */
 export const shownMethods = (methods: readonly ShownDestination[]) =>
   methods
     .map(({ kind, address, options }) => ({ kind, address: numberOf(address), ...options }))
@@ -101,7 +101,7 @@ function compareContact(fields: Fields, before: Fields | undefined, around: Surr
     country: around.customer?.country ?? null,
     isCustomers: around.customer !== null,
   })
-  // The API would generate one and show it once, which here would put it into the log of a CI job.
+  // The API would generate a secret and show it once, which here would leak it into a CI log.
   const unsigned = methods.findIndex(({ new_secret }) => new_secret !== undefined)
   if (unsigned >= 0)
     throw fieldError(`methods.${unsigned}.secret`, 'is required for a new webhook: give its signing secret')
@@ -129,7 +129,7 @@ function compareMonitor(
   const found: Difference[] = []
   let written = given.target
   if (before !== undefined) {
-    // Read like the given one, because older versions stored targets without their defaults.
+    // Normalize it like the given target, because older versions stored targets without their defaults.
     const { target } = takeTarget(before.kind, showTarget(before.target), () => 'new', before.target)
     found.push(
       ...differences(
@@ -140,7 +140,7 @@ function compareMonitor(
     const [held] = secretsOf(before)
     if (taken.secret !== undefined && taken.secret.text !== (held && openSecret(held)))
       found.push(newSecret('mailbox' in given.target ? 'target.mailbox.auth' : 'target.auth'))
-    // Without its secret, the target keeps the stored one, which probes then need not fetch again.
+    // Omit the secret to keep the stored one, so that probes need not fetch it again.
     else if (!found.some(({ field }) => field.startsWith('target'))) written = showTarget(target)
   }
   const isUnchanged = before !== undefined && found.length === 0

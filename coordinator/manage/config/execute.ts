@@ -1,6 +1,6 @@
 /**
- * Runs the steps of a plan through the functions behind the API. The long part comes first and takes no lock
- * that results, evaluation or escalation wait for. What does take such locks comes last, and is short.
+ * Runs the steps of a plan through the same functions as the API. The long part comes first and takes no lock
+ * that results, evaluation or escalation wait for. The steps that take such locks come last, and are short.
  */
 import { isMailscoutError } from '../../../common/errors.ts'
 import { customerLimits, excessText, grownExcess, type Limited } from '../../core/access/customer-limits.ts'
@@ -49,13 +49,13 @@ const operations: Record<List, Operations> = {
   maintenance_windows: [createWindow, changeWindow, removeWindow],
 }
 
-/** Each holds up the results of its probes until the commit. */
+/** Each moved or deleted monitor blocks its probes' results until the commit. */
 export const movedOrDeletedMax = 200
 const manyCreated = 500
 
 /**
- * Goes on after a refusal, to find all faults at once. If it returns any, the caller must roll back.
- * `known`: the faults found so far.
+ * Continues after a rejected step, to find all errors at once. If it returns any, the caller must roll back.
+ * `known`: the errors found so far.
  */
 export async function execute(
   tx: Tx,
@@ -83,7 +83,8 @@ export async function execute(
   await run.each(of('create', 'customers'))
   await run.each(of('change', 'customers'), (step) => changeContractEarly(tx, step))
   await run.each(of('create', ...small).filter(({ owner }) => owner !== teamId))
-  // The plan has found all faults of these, so writing them would only delay the refusal.
+  // Planning has already found all errors in these monitors. After an error, writing them would only delay
+  // the rejection.
   const isWritten = run.faults.length === 0
   const written = isWritten ? await run.writeMonitors(monitors) : []
   await paceMonitors(tx, written)
@@ -118,8 +119,8 @@ const tooDisruptive = (count: number): FieldError => ({
 })
 
 /**
- * Contacts and monitors are checked against the new country and service level. `changeCustomer` follows once
- * the monitors are changed, and checks that they all fit.
+ * Sets the new country and service level early, so that contacts and monitors are checked against them.
+ * `changeCustomer` runs after the monitors are changed, and checks that they all fit.
  */
 async function changeContractEarly({ sql }: Tx, { id, fields }: Step): Promise<void> {
   const level = await findServiceLevelByName(sql, String(fields.service_level))
@@ -133,7 +134,7 @@ class Run {
   readonly faults: FieldError[]
   readonly #tx: Tx
   readonly #actor: Actor
-  /** By placeholder. */
+  /** Maps placeholders to real ids. */
   readonly #createdIds = new Map<string, string>()
 
   constructor(tx: Tx, actor: Actor, errors: FieldError[]) {
@@ -154,7 +155,10 @@ class Run {
     }
   }
 
-  /** Of the customers that these steps change, as far as they exist by now. */
+  /**
+   * The exceeded limits of the customers that these steps change. Customers that do not exist yet are
+   * skipped.
+   */
   excess(steps: readonly Step[]) {
     const owners = steps.flatMap(({ owner }) =>
       owner === null ? [] : (this.#createdIds.get(owner) ?? owner),
@@ -183,7 +187,10 @@ class Run {
     }
   }
 
-  /** Undefined if it needs something that could not be created. That fault is reported already. */
+  /**
+   * Replaces placeholders with real ids. Undefined if the step needs an object that could not be created,
+   * which has already been reported.
+   */
   #withIds(step: Step): Step | undefined {
     let isComplete = true
     const real = (id: string) => {

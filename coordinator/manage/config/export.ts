@@ -1,4 +1,6 @@
-/** The stored configuration as a file: without secrets, and without the settings that have their defaults. */
+/**
+ * Exports the stored configuration as a file, without secrets and without settings that equal their defaults.
+ */
 
 import { MailscoutError } from '../../../common/errors.ts'
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
@@ -50,7 +52,7 @@ export async function exportConfig(sql: Sql, whose: Whose, named?: string): Prom
     const members = withWrittenNames(mapReferences(fields, (id) => directory.referenceTo(id)))
     return { name, ...(needsId && { id: one.id }), ...members }
   }
-  // Empty lists too, so that pruning removes what is added to them later.
+  // Include empty lists, so that pruning removes objects that are added to them later.
   const listsOf = (owner: string, lists: readonly OwnedList[], level?: Fields) =>
     Object.fromEntries(lists.map((list) => [list, storedIn(list, owner).map((one) => written(one, level))]))
   return {
@@ -85,7 +87,10 @@ function withoutDefaults({ list, fields }: Stored, level: ServiceLevel): Fields 
   )
 }
 
-/** The default of a setting depends on others, so they are added one by one until the rest follows. */
+/**
+ * The non-default settings. Defaults depend on other settings, so settings are added one by one until the
+ * rest match their defaults.
+ */
 function ownSettings({ name, kind, target, ...settings }: MonitorSettings, level: ServiceLevel): Fields {
   const own: Fields = {}
   for (;;) {

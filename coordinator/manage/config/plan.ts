@@ -1,4 +1,4 @@
-/** From a desired and a stored configuration to the steps between them. No I/O. */
+/** Computes the steps that turn the stored configuration into the desired one. No I/O. */
 import { isDeepStrictEqual } from 'node:util'
 import { teamId } from '../../core/access/team.ts'
 import type { Difference } from '../../core/config/differences.ts'
@@ -17,13 +17,13 @@ import { compare, type Surroundings } from './compare.ts'
 export type Step = {
   action: 'create' | 'change' | 'delete'
   list: List
-  /** Ids, here and in `fields`, are placeholders where the thing is new. */
+  /** For new objects, ids here and in `fields` are placeholders. */
   id: string
   owner: string | null
   name: string
-  /** The name of the customer; null for the team's things, service levels and customers. */
+  /** The customer's name. Null for the team's objects, service levels and customers. */
   customer: string | null
-  /** Empty for a deletion, which has no place in the file. */
+  /** The entry's path in the file. Empty for a deletion. */
   path: string
   fields: Fields
   before?: Fields
@@ -31,7 +31,7 @@ export type Step = {
 }
 
 export type Pruning = { prune?: boolean; delete_customers?: boolean }
-/** `kept`: what is not in the file, and stays. */
+/** `kept`: objects that are not in the file and are not deleted. */
 export type Plan = { steps: Step[]; faults: FieldError[]; unchanged: number; kept: Stored[] }
 
 export type Planning = Omit<Surroundings, 'customer'> & Pruning & { actor: Actor; nowMs: number }
@@ -60,7 +60,7 @@ export function planSteps(matching: Matching, stored: readonly Stored[], plannin
     if (entry.fields === null || isOverAlready(match, planning.nowMs)) continue
     try {
       const customer = customers.get(owner ?? '') ?? null
-      // The fault of its customer or service level is reported.
+      // The error in its customer or service level has already been reported.
       if (customer === null && owner !== null && owner !== teamId) continue
       if (planning.actor.customer_id !== null && 'team_policy_id' in entry.fields)
         throw fieldError('team_policy_id', 'can only be set by the operator')
@@ -94,7 +94,7 @@ export function planSteps(matching: Matching, stored: readonly Stored[], plannin
 export const errorsAt = (path: string, errors: readonly FieldError[]): FieldError[] =>
   errors.map(({ field, message }) => ({ field: `${path}.${writtenPath(field)}`, message }))
 
-/** By name. Null: its entry is invalid. */
+/** Keyed by name. Null if the level's entry is invalid. */
 type Levels = Map<string, Fields | null>
 
 /** A file stays valid when a maintenance window in it has passed. */
@@ -113,7 +113,7 @@ function withIds(fields: Fields, owner: string | null, directory: Directory): Fi
   return resolved
 }
 
-/** A file may name a customer only to list its monitors, so what it leaves out is kept. */
+/** A file may include a customer only to list its monitors, so omitted fields keep their stored values. */
 function completeCustomer(given: Fields, before: Fields | undefined, levels: Levels): Fields {
   const fields: Fields = { country: null, time_zone: 'UTC', report_recipients: [], ...before, ...given }
   const asked = fields.service_level
@@ -125,7 +125,9 @@ function completeCustomer(given: Fields, before: Fields | undefined, levels: Lev
   return { ...fields, service_level }
 }
 
-/** What a customer's key may do: manage its own things, but neither its contract nor the team's policy. */
+/**
+ * A customer's key may manage its own objects, but not the customer's settings, service level or team policy.
+ */
 function withinRights(list: List, given: Fields, before: Fields | undefined): Fields {
   if (list === 'monitors') return { ...given, team_policy_id: before?.team_policy_id ?? null }
   if (list !== 'customers') return given

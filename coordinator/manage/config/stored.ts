@@ -51,7 +51,7 @@ export async function loadOwned(sql: Sql, owners: string[], nowMs: number): Prom
   )
 }
 
-/** A secret in the clear. Undefined: there is none. Null: its key is missing. */
+/** Returns a decrypted secret, undefined if there is none, or null if its key is missing. */
 export type OpenSecret = (id: string) => string | null | undefined
 
 export async function loadSecrets({ sql, secretKeys }: Tx, owners: string[]): Promise<OpenSecret> {

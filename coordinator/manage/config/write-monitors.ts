@@ -1,6 +1,6 @@
 /**
- * Creates and changes monitors by the thousand. The plan has checked their rules, so this leaves out what
- * `createMonitor` and `changeMonitor` read for each one, and sends the statements without waiting in turn.
+ * Creates and changes monitors in bulk. The plan has validated them, so this skips the per-monitor reads of
+ * `createMonitor` and `changeMonitor`, and pipelines the statements.
  */
 
 import { MailscoutError } from '../../../common/errors.ts'
@@ -30,14 +30,17 @@ type Before = MonitorSettings & WithTeam
 const atOnce = 50
 const perStatement = 500
 
-/** Waits for all of a group even if one fails: a statement sent after the rollback would be committed. */
+/**
+ * Waits for the whole group even if one item fails, because a statement sent after the rollback would be
+ * committed.
+ */
 export async function inGroups<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
   for (let first = 0; first < items.length; first += atOnce)
     for (const outcome of await Promise.allSettled(items.slice(first, first + atOnce).map(work)))
       if (outcome.status === 'rejected') throw outcome.reason
 }
 
-/** Whether it gets another target, which resets its state and closes its incident. */
+/** Whether the monitor gets another target, which resets its state and closes its incident. */
 export function isMoved({ fields, before }: Step): boolean {
   const { kind, target } = fields as Given
   return (
@@ -75,7 +78,7 @@ export async function writeNewMonitors(tx: Tx, actor: Actor, steps: readonly Ste
   return written
 }
 
-/** For a monitor that is not moved. `finishMonitors` must follow. */
+/** For a monitor that keeps its target. Call `finishMonitors` afterwards. */
 export async function writeChangedMonitor(tx: Tx, actor: Actor, step: Step): Promise<void> {
   const [given, before] = [step.fields as Given, step.before as Before]
   const key = keyOf(step)
@@ -100,7 +103,10 @@ export async function writeChangedMonitor(tx: Tx, actor: Actor, step: Step): Pro
   })
 }
 
-/** A new password is needed at once, because the old one is deleted. */
+/**
+ * Spreads the assignments over time, except for monitors with a new password. Probes need that at once,
+ * because the old one is deleted.
+ */
 export const paceMonitors = ({ sql }: Tx, steps: readonly Step[]): Promise<void> =>
   spreadAssignments(sql, steps.filter((step) => !hasNewSecret(step)).map(keyOf))
 

@@ -11,7 +11,7 @@ import { fieldError } from '../errors.ts'
 
 type TypedAccount = Static<typeof Typed>
 
-/** With the defaults filled in, and the stored password in place of its mask. */
+/** Fills in the defaults, and replaces a masked password with the stored one. */
 export function readMailAccount(typed: TypedAccount, stored: MailAccount | null): MailAccount {
   const { address, user = address } = typed
   const smtp = completeServer('smtp', typed.smtp, { implicit: 465, starttls: 587 }, 'starttls')
@@ -31,7 +31,7 @@ function completeServer(
 ): MailServer {
   const ofPort = (['implicit', 'starttls'] as const).find((way) => ports[way] === port)
   const way = tls ?? ofPort ?? usual
-  // The mix-up would only show as a timeout.
+  // This mismatch would otherwise show only as a timeout.
   if (ofPort !== undefined && way !== ofPort)
     throw fieldError(`${field}.tls`, `does not match port ${port}: leave it at its default`)
   return { host, port: port ?? ports[way], tls: way }

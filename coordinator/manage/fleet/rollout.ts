@@ -1,4 +1,4 @@
-/** The two steps that bring monitors to new locations: a test from there, then a quorum of two. */
+/** The two steps that extend monitors to new locations: a test from there, then a quorum of two. */
 import { jobStartMsMax } from '../../../common/limits.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { nextStep, rolloutQuorum } from '../../core/fleet/rollout.ts'
@@ -38,7 +38,9 @@ export async function testFromNewLocations(
   return tested
 }
 
-/** The target stays the same, so status and history do too. Returns the ids of the changed monitors. */
+/**
+ * Status and history are kept, because the target does not change. Returns the ids of the changed monitors.
+ */
 export async function raiseQuorum(tx: Tx, actor: Actor, monitors: readonly RolloutRow[]): Promise<string[]> {
   const changed: string[] = []
   for (const monitor of monitors) {

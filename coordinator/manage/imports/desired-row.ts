@@ -23,7 +23,7 @@ const entry = (path: string, fields: Fields & { name: string }): Entry => ({
   fields,
 })
 
-/** Enough to load what the row's customer has. */
+/** A configuration with only the row's customer, which is enough to load that customer's objects. */
 export const customerOnly = ({ customer: { name } }: RowRequest): Desired => ({
   customers: [{ ...entry('customer', { name }), lists: {} }],
 })
@@ -72,7 +72,7 @@ export function desiredOf(
   return { desired, existing, left_out }
 }
 
-/** By target and not by name, so that a monitor is recognized after it was renamed or given a login. */
+/** Compares targets, not names, so that a monitor is recognized after it was renamed or given a login. */
 function testsTheSame(one: RowMonitor, other: RowMonitor): boolean {
   const placeOf = ({ kind, target }: RowMonitor) => {
     const { auth: _, ...place } = target as { auth?: object }

@@ -32,7 +32,7 @@ export async function startImport(tx: Tx, actor: Actor, { id }: ById) {
   return await readImport(tx.sql, id)
 }
 
-/** What it has created stays. */
+/** The objects that the import has created are kept. */
 export async function removeImport(tx: Tx, actor: Actor, { id }: ById): Promise<void> {
   found(await findImport(tx.sql, id), 'import')
   await deleteImport(tx.sql, id)

@@ -1,6 +1,6 @@
 /**
- * Moves the rows of imports on. Each step is a transaction, so any coordinator continues where another one
- * stopped, and a row is imported completely or not at all.
+ * Processes the rows of imports. Each step is a transaction, so any coordinator can continue where another
+ * one stopped, and a row is imported completely or not at all.
  */
 
 import { isMailscoutError } from '../../../common/errors.ts'
@@ -81,7 +81,7 @@ async function takeReports(sql: Sql): Promise<boolean> {
     const { request, outcome } = row
     const { domain: subject = '', types = [], is_repeated } = request.discover ?? {}
     if (report === null || probe_id === null || report.refusal !== undefined) {
-      // Once more, because a restart of the probe or the coordinator can lose a report.
+      // Retry once, because a restart of the probe or the coordinator can lose a report.
       const again = { ...request, discover: { domain: subject, types, is_repeated: true } }
       if (is_repeated)
         await fail(sql, row, report?.refusal ?? 'The probe did not answer. Import the row again.')
@@ -159,7 +159,7 @@ export async function applyRow(context: ManageContext, row: DueRow): Promise<boo
     return outcome !== undefined
   } catch (error) {
     if (isConnectionError(error) || isLostRace(error)) throw error
-    // Whatever is wrong with this row must not hold up the others.
+    // An error in this row must not block the others.
     if (!(error instanceof RequestError)) context.logger.error({ err: error }, 'a row was not imported')
     const unexpected = 'The row could not be saved: import it again. The log has the details.'
     await fail(system, row, error instanceof RequestError ? error.errors.map(asText).join(' ') : unexpected)
@@ -167,7 +167,7 @@ export async function applyRow(context: ManageContext, row: DueRow): Promise<boo
   }
 }
 
-/** A row has columns, and not the fields and ids of a file. */
+/** Rewords an error for an import row, which has columns instead of a configuration file's fields and ids. */
 function asText({ field, message }: FieldError): string {
   const [owner = '', ...path] = field.split('.').filter((part) => !/^\d+$|^(target|methods)$/.test(part))
   const what = [owner.replace(/s$/, ''), ...path].join(' ').replace('customer service_level', 'service level')

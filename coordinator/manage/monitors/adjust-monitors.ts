@@ -50,8 +50,8 @@ export async function adjustMonitors(
 }
 
 /**
- * A monitor does not record which of its settings were chosen. One that equals the old level's default is
- * taken as inherited and gets the new default. Any other changes only as far as the new limits require.
+ * A monitor does not record which settings the user chose. A setting that equals the old level's default
+ * counts as inherited and gets the new default. Other settings change only as far as the new limits require.
  */
 function adjustedSettings(monitor: MonitorSettings, { from, to }: Move): LevelSettings {
   const { kind } = monitor

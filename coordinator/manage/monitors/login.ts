@@ -1,6 +1,6 @@
 /**
- * The secret of a monitor's login: taken out of a request, stored encrypted, and shown to nobody. The target
- * itself only names it.
+ * Extracts the secret of a monitor's login from a request. It is stored encrypted and never shown. The target
+ * contains only its id.
  */
 
 import { isDeepStrictEqual } from 'node:util'
@@ -15,7 +15,7 @@ import type { FieldError } from '../errors.ts'
 import { secretField, showOAuth, takeOAuth } from './oauth-login.ts'
 import { readCa } from './pem.ts'
 
-/** The target as it is stored, and what is to be stored beside it. */
+/** The target in its stored form, and the secret to store separately. */
 export type TakenTarget = {
   target: MonitorTarget
   secret?: { id: string; text: string; is_oauth: boolean }
@@ -23,8 +23,8 @@ export type TakenTarget = {
 }
 
 /**
- * Without a secret, the login keeps the one that it had `before`, if it goes to the same place, and just as
- * safely.
+ * If no secret is given, the login keeps the one from `before`, provided that it goes to the same server with
+ * at least the same protection.
  */
 export function takeTarget(
   kind: Kind,
@@ -64,7 +64,7 @@ function methodErrors(login: Login): FieldError[] {
   return others.map((field) => ({ field, message: `cannot be combined with ${first}: use one login method` }))
 }
 
-/** Why the secret of `before` may not serve `after`; undefined if it may. */
+/** Why the secret of `before` may not be reused for `after`, or undefined if it may. */
 function whyAgain(before: MonitorTarget, after: MonitorTarget): string | undefined {
   const [known, servers] = [serversOf(before), serversOf(after)]
   const [held, login] = [accessOf(before).auth, accessOf(after).auth]
@@ -81,13 +81,13 @@ function whyAgain(before: MonitorTarget, after: MonitorTarget): string | undefin
   return undefined
 }
 
-/** As answers and the audit log show it. */
+/** The target as API responses and the audit log show it. */
 export function showTarget(target: MonitorTarget): ApiTarget {
   const { auth } = accessOf(target)
   return withLogin(target, auth && { user: auth.user, ...(auth.oauth && showOAuth(auth.oauth)) }) as ApiTarget
 }
 
-/** The target with this login in the place of its own. */
+/** Returns the target with its login replaced by `auth`. */
 function withLogin(target: MonitorTarget | ApiTarget, auth: object | undefined): object {
   if ('mailbox' in target) return { ...target, mailbox: withLogin(target.mailbox as MonitorTarget, auth) }
   const { auth: _, ...rest } = target as { auth?: object }
@@ -96,7 +96,7 @@ function withLogin(target: MonitorTarget | ApiTarget, auth: object | undefined):
 
 type TlsPart = Pick<Access, 'ca' | 'legacy_tls'> & { mailbox?: TlsPart; submission?: TlsPart }
 
-/** `legacy_tls: false` is left out, because it would keep older probes from the monitor for nothing. */
+/** Omits `legacy_tls: false`, because the field would needlessly exclude older probes from the monitor. */
 function withTlsOptionsRead(part: TlsPart, path: string, errors: FieldError[]): TlsPart {
   const { ca, legacy_tls, ...rest } = part
   const read: TlsPart = { ...rest, ...(legacy_tls && { legacy_tls }) }
@@ -112,7 +112,9 @@ function withTlsOptionsRead(part: TlsPart, path: string, errors: FieldError[]): 
 
 type Server = Access & { name: string; safety: number }
 
-/** The servers that get the secret. One without a host is found by the domain of the address. */
+/**
+ * The servers that receive the secret. A server without a host is found through the domain of the address.
+ */
 function serversOf(target: MonitorTarget): Server[] {
   const domain = 'address' in target ? target.address?.split('@')[1] : undefined
   const submission = 'submission' in target && target.submission ? [target.submission] : []
@@ -124,8 +126,8 @@ function serversOf(target: MonitorTarget): Server[] {
 }
 
 /**
- * How well a secret is kept from others on its way: 2 by a certificate, 1 by any certificate, 0 perhaps not
- * at all.
+ * How well a secret is protected in transit: 2 with verified TLS, 1 with unverified TLS, 0 if it may be sent
+ * unencrypted.
  */
 function safetyOf({ tls, verify_tls }: Access): number {
   if (verify_tls !== false) return 2

@@ -71,14 +71,14 @@ export async function readMailSystem(sql: Sql, whose: Whose, id: string): Promis
 const known = async (sql: Sql, whose: Whose, id: string): Promise<MailSystemRow> =>
   found(await findMailSystem(sql, whose, id), 'mail system')
 
-/** Tells the dashboards that its monitors have changed, and returns their ids. */
+/** Notifies the dashboards that the system's monitors have changed, and returns their ids. */
 async function announceSystem(sql: Sql, system: MailSystemRow): Promise<string[]> {
   const ids = (await monitorsOfSystems(sql, [system])).map(({ id }) => id)
   for (const id of ids) await announce(sql, 'live', { kind: 'monitor', customer_id: system.customer_id, id })
   return ids
 }
 
-/** The monitors as they were asked for, with the shared settings. */
+/** The requested monitors, with the shared settings merged in. */
 function membersOf(
   { customer_id: _, name: systemName, monitors = [], ...common }: NewSystem,
   mail_system_id: string,
@@ -90,7 +90,7 @@ function membersOf(
   })
 }
 
-/** Throws the faults of all monitors at once, each with its place: `monitors.1.target.host`. */
+/** Throws the errors of all monitors at once, each with its path, like `monitors.1.target.host`. */
 async function prepareMembers(
   tx: Tx,
   customer_id: string,

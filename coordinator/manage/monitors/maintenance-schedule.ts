@@ -12,10 +12,10 @@ const permanent =
   'must end before the window begins again on the next of `days`. To switch off all alerts for a ' +
   'monitor, set its `escalation_policy_id` to null'
 
-/** A longer silence would be forgotten. */
+/** A longer window would suppress alerts until everyone has forgotten it. */
 const onceDaysMax = 31
 
-/** The requested schedule, or the faults of the request. `before`: the schedule that is to be changed. */
+/** Returns the requested schedule, or the request's errors. `before` is the schedule being changed. */
 export function scheduleOf(
   request: ScheduleRequest,
   before: Schedule | null,
@@ -43,7 +43,7 @@ function weeklySchedule(weekly: WeeklySchedule): Schedule | FieldError[] {
   return { kind: 'weekly', weekly }
 }
 
-/** A time is NaN for a leap second, which no clock here knows. */
+/** A leap second parses as NaN, and is rejected. */
 function onceSchedule(
   starts_ms: number | undefined,
   ends_ms: number | undefined,

@@ -21,7 +21,7 @@ import { type Actor, audit, type ById, customerOf, readLocked, type Tx } from '.
 import { fieldError, found, RequestError } from '../errors.ts'
 import { type ScheduleRequest, scheduleOf } from './maintenance-schedule.ts'
 
-/** A change counts too: it can bring a window that was over back into force. */
+/** These limits apply to changes too, because a change can reactivate a window that has ended. */
 const limits = ['maintenance_windows', 'window_changes'] as const
 
 export async function createWindow(

@@ -1,4 +1,4 @@
-/** The rules for a monitor's settings: defaults, contradictions, and what the contract grants. */
+/** The rules for a monitor's settings: defaults, contradictions, and the limits of the service level. */
 
 import { sendsMail } from '../../../common/monitor-types/kinds.ts'
 import { completeTarget } from '../../contract/monitors/complete-target.ts'
@@ -12,8 +12,8 @@ import { targetErrors } from './target-rules.ts'
 export type MonitorRequest = Partial<MonitorSettings> & Pick<MonitorSettings, 'name' | 'kind' | 'target'>
 
 /**
- * How often an open incident may be tested: as often as the contract allows, or by default if that is more
- * often. More would flood a mail system that is already in trouble.
+ * The shortest interval during an incident: the service level's minimum, or the default if that is shorter.
+ * More frequent tests would flood a mail system that is already in trouble.
  */
 export const openPeriodMinS = (level: Pick<ServiceLevel, 'period_min_s'>): number =>
   Math.min(level.period_min_s, openPeriodDefaultS)
@@ -30,7 +30,6 @@ export const completeMonitor = (request: MonitorRequest, level: ServiceLevel): M
   target: completeTarget(request.kind, request.target),
 })
 
-/** Faults where settings contradict each other. */
 export const contradictions = (monitor: MonitorSettings): FieldError[] => [
   ...timingErrors(monitor),
   ...targetErrors(monitor),
@@ -57,7 +56,7 @@ export function timingErrors(monitor: Timing): FieldError[] {
   return errors
 }
 
-/** Faults where settings ask for more than the contract grants. */
+/** Errors for settings that exceed the service level. */
 export function beyondLevel(monitor: Timing, level: ServiceLevel): FieldError[] {
   const errors: FieldError[] = []
   const error = (field: string, message: string) =>
@@ -71,13 +70,15 @@ export function beyondLevel(monitor: Timing, level: ServiceLevel): FieldError[] 
   return errors
 }
 
-/** Whether assignments must be made anew: probes need other orders, or other places in the timetable. */
+/**
+ * Whether the change requires new assignments, because the test plan or its slots in the timetable differ.
+ */
 export const needsReassignment = (before: MonitorSettings, after: MonitorSettings): boolean =>
   [...planSettings, 'vantages' as const, 'follow_up' as const].some(
     (name) => canonical(before[name]) !== canonical(after[name]),
   )
 
-/** jsonb returns the members of a target, and what is in them, in an order of its own. */
+/** Sorts keys at every depth, because jsonb does not preserve their order. */
 const canonical = (value: unknown): string =>
   JSON.stringify(value, (_, inner) =>
     typeof inner === 'object' && inner !== null ? Object.fromEntries(Object.entries(inner).sort()) : inner,

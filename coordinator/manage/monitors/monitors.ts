@@ -125,7 +125,9 @@ async function saveChange(
   })
 }
 
-/** The monitors share their sending limits evenly, which one change after the other would not. */
+/**
+ * Changes the monitors together, so that they share their sending limits evenly. Separate changes would not.
+ */
 export async function applyPreset(
   tx: Tx,
   actor: Actor,
@@ -133,7 +135,7 @@ export async function applyPreset(
   later?: Surroundings['later'],
 ): Promise<{ changed: number }> {
   const drafts: (Draft & ById)[] = []
-  // In one order, so that two requests cannot deadlock.
+  // Lock in a fixed order, so that two requests cannot deadlock.
   for (const id of [...new Set(monitor_ids)].toSorted())
     drafts.push(await draftOf(tx.sql, await monitorForChange(tx.sql, actor.customer_id, id)))
   const filled = await presetSettings(tx, preset, drafts, later)
@@ -149,7 +151,7 @@ const draftOf = async (sql: Sql, settings: Draft['settings'] & ById & { customer
   level: await levelOf(sql, settings.customer_id),
 })
 
-/** New monitors with the settings that their presets stand for. Settings that are given win. */
+/** Expands the presets of new monitors into settings. Explicit settings take precedence. */
 export async function withPresets<T extends NewMonitorRequest & { preset?: Preset }>(
   tx: Tx,
   customer_id: string,
@@ -200,7 +202,7 @@ export async function testMonitor(tx: Tx, actor: Actor, { id, customer_id }: Mon
   return { jobs }
 }
 
-/** Throws if the settings cannot be had. */
+/** Throws if the settings are invalid or exceed the service level. */
 export async function prepareMonitor(
   { sql, runtime }: Tx,
   customer_id: string,
@@ -212,7 +214,7 @@ export async function prepareMonitor(
   return { monitor, taken }
 }
 
-/** Adds a monitor that `prepareMonitor` gave, and returns its id. */
+/** Adds a monitor returned by `prepareMonitor`, and returns its id. */
 export async function addMonitor(
   tx: Tx,
   customer_id: string,
@@ -239,9 +241,9 @@ export const knownMonitor = async (sql: Sql, whose: Whose, id: string): Promise<
 export const monitorForChange = async (sql: Sql, whose: Whose, id: string) =>
   found(await lockMonitorForChange(sql, whose, id), 'monitor')
 
-/** As it was asked for: the target may hold a password. */
+/** The monitor as requested. Its target may contain a password. */
 export type NewMonitorRequest = Omit<MonitorRequest, 'target'> & { target: ApiTarget }
-/** A monitor with all its settings, and the password that is kept beside it. */
+/** A monitor with all its settings, and its separately stored password. */
 export type PreparedMonitor = { monitor: MonitorSettings; taken: TakenTarget }
 
 async function checkMonitor(

@@ -1,4 +1,4 @@
-/** The OAuth settings of a login, between the forms that the API takes and the one that is stored. Pure. */
+/** Converts a login's OAuth settings between the API's forms and the stored form. Pure. */
 import { isLocalhost } from '../../../common/http/resolve.ts'
 import { google, microsoft, oauthPreset, tenantOf } from '../../../common/oauth-presets.ts'
 import type { OAuthGrant } from '../../../common/wire/assignment.ts'
@@ -10,7 +10,10 @@ import { readRsaKey } from './pem.ts'
 /** `secrets` is absent if the request has none. The fields of `faults` are relative to the login. */
 export type TakenOAuth = { grant: OAuthGrant; secrets?: OAuthSecrets; faults: FieldError[] }
 
-/** `host`: of the mail server. `held`: what the login had before. Undefined for a login by password. */
+/**
+ * `host` is the mail server, and `held` is the login's previous grant. Returns undefined for a password
+ * login.
+ */
 export function takeOAuth(login: Login, host: string | undefined, held?: OAuthGrant): TakenOAuth | undefined {
   if (login.service_account !== undefined) return takeServiceAccount(login.service_account)
   if (login.oauth === undefined) return undefined
@@ -23,7 +26,7 @@ export function takeOAuth(login: Login, host: string | undefined, held?: OAuthGr
     token_url === ''
       ? [{ field: 'oauth.token_url', message: 'is missing: give it, or `tenant` for Microsoft 365' }]
       : urlErrors('oauth.token_url', token_url)
-  // Otherwise renewing an expired client secret would silently turn the user's login into the application's.
+  // Otherwise renewing an expired client secret would silently turn a user login into an application login.
   if (held?.grant === 'refresh_token' && held.client_id === client_id && hasSecrets && !byRefresh)
     faults.push({
       field: 'oauth.refresh_token',
@@ -70,7 +73,10 @@ function urlErrors(field: string, text: string): FieldError[] {
   return isSound ? [] : [{ field, message: 'must be an https:// address without a user name' }]
 }
 
-/** As it could be given again. What a tenant implies is left out, so that changing the tenant is enough. */
+/**
+ * The grant in the form that the API accepts. Values implied by the tenant are omitted, so that changing the
+ * tenant is enough.
+ */
 export function showOAuth({ grant, token_url, client_id, scope }: OAuthGrant): Omit<Login, 'user'> {
   if (grant === 'service_account')
     return { service_account: { client_email: client_id, token_uri: token_url } }
@@ -81,7 +87,7 @@ export function showOAuth({ grant, token_url, client_id, scope }: OAuthGrant): O
   }
 }
 
-/** The member that holds the secret of this kind of login. */
+/** The field that contains the secret for this kind of login. */
 export const secretField = (oauth: OAuthGrant | undefined): string =>
   ({
     password: 'password',

@@ -26,7 +26,10 @@ export async function pauseOrResumeMonitor(
   return await knownMonitor(sql, actor.customer_id, id)
 }
 
-/** Its monitors follow afterwards, in steps (flow/access/customer-actions.ts). Returns how many will. */
+/**
+ * The customer's monitors are changed afterwards, in steps (flow/access/customer-actions.ts). Returns their
+ * number.
+ */
 export async function pauseOrResumeCustomer(
   tx: Tx,
   actor: Actor,

@@ -4,7 +4,7 @@ import { createPrivateKey } from 'node:crypto'
 import { caCharsMax } from '../../../common/limits.ts'
 import { pemBlocks, readCertificates } from '../../../common/pem.ts'
 
-/** The certificates in their usual form. The error's message completes the sentence "ca …". */
+/** Returns the certificates as normalized PEM. The error's message completes the sentence "ca …". */
 export function readCa(pasted: string): string {
   if (pemBlocks(pasted).some(({ label }) => label.includes('PRIVATE KEY')))
     throw new Error('contains a private key: give only the certificate')
@@ -22,7 +22,7 @@ export function readCa(pasted: string): string {
   return pem
 }
 
-/** Undefined if it is no RSA key, which is what Google issues. */
+/** Returns undefined unless the text is an RSA key, which is the type that Google issues. */
 export function readRsaKey(pasted: string): string | undefined {
   const [block] = pemBlocks(pasted)
   try {

@@ -36,7 +36,10 @@ type Filled = Partial<
   Pick<MonitorSettings, 'follow_up' | 'period_s' | 'open_period_s' | 'timeout_s' | 'slow_s'>
 >
 
-/** In the order of the drafts, which share their limits evenly. A service check gets nothing. */
+/**
+ * Returns the settings in the order of the drafts, which share their sending limits evenly. Service checks
+ * get none.
+ */
 export async function presetSettings(
   tx: Tx,
   preset: Preset,
@@ -50,7 +53,8 @@ export async function presetSettings(
     const { id, level, settings } = draft
     if (!sendsMail(settings.kind)) return {}
     const period_s = Math.max(periodsS[mail.indexOf(draft)] ?? usualPeriodS(draft), level.period_min_s)
-    // A new monitor gets its other times by default. An existing one keeps them, as far as they fit.
+    // A new monitor gets the defaults for its other timings. An existing one keeps its own, as far as they
+    // fit.
     if (id === null) return { follow_up, period_s }
     const now = completeTiming(settings, level)
     const { timeout_s, slow_s } = monitorTypes[settings.kind].defaults
@@ -64,7 +68,7 @@ export async function presetSettings(
   })
 }
 
-/** What a new round trip gets at a service level, before its target and its sending limits are known. */
+/** The figures for a new round trip at a service level, before its target and sending limits are known. */
 export function presetFigures(level: ServiceLevel, preset: Preset) {
   const usual = completeTiming({ kind: 'roundtrip' }, level)
   const isShorter = preset === 'quick' && usual.vantages < quickLocationsEnough

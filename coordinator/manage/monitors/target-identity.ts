@@ -1,9 +1,9 @@
-/** Whether two targets are the same, however each is written. Pure. */
+/** Compares targets in canonical form. Pure. */
 import { isIP, SocketAddress } from 'node:net'
 import { readServer } from '../../../common/typed.ts'
 import type { MonitorTarget } from '../../../common/wire/assignment.ts'
 
-/** Whether something else is tested than before. How it is encrypted, and the limits, do not matter. */
+/** Whether `after` tests something other than `before`. Encryption settings and limits are ignored. */
 export const goesElsewhere = (before: MonitorTarget, after: MonitorTarget): boolean =>
   JSON.stringify(destination(before)) !== JSON.stringify(destination(after))
 

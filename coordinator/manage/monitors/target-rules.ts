@@ -1,4 +1,4 @@
-/** What the target of a monitor must and may have, by its kind. The schema has checked each member. */
+/** Required and allowed target fields for each kind of monitor. The schema has already checked each field. */
 
 import { isIP } from 'node:net'
 import { monitorTypes, sendsMail, serviceOnPort, tlsModesOf } from '../../../common/monitor-types/kinds.ts'
@@ -72,7 +72,7 @@ function addressError(address: string, host: string | undefined): string | undef
   const literal = /^\[(?:IPv6:)?(.*)\]$/.exec(domain)?.[1]
   if (literal !== undefined)
     return isIP(literal) === 0 ? 'has no IP address in its brackets, like scout@[192.0.2.1]' : undefined
-  // Where the server is named, nobody looks the domain up.
+  // If a host is given, the domain is never looked up.
   const bare = host === undefined ? bareAddressError(address) : undefined
   if (bare !== undefined) return bare
   if (!domain.split('.').every((label) => /^(?!-)[A-Za-z0-9-]{1,63}(?<!-)$/.test(label)))

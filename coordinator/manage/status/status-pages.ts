@@ -79,7 +79,7 @@ export const lockedStatusPage = (sql: Sql, actor: Actor, id: string): Promise<St
     (page) => lockStatusPage(sql, page),
   )
 
-/** 128 random bits. No slug has an underscore. */
+/** 128 random bits. It cannot collide with a slug, because slugs have no underscore. */
 const newToken = ({ runtime }: Tx): string => `p_${Buffer.from(runtime.randomBytes(16)).toString('hex')}`
 
 async function save(sql: Sql, actor: Actor, page: Omit<StatusPageRow, 'created_at'>): Promise<StatusPageRow> {

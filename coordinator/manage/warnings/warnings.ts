@@ -24,7 +24,7 @@ const auditedAs = ({ monitor_name, monitor_id, kind }: WarningRow) => ({
   kind,
 })
 
-/** Repeating a request changes nothing. */
+/** Idempotent. */
 export async function acknowledgeWarning(tx: Tx, actor: Actor, { id }: ById): Promise<WarningRow> {
   const warning = await lockedWarning(tx, actor, id)
   if (warning.acknowledged_ms !== null) return warning
@@ -35,7 +35,7 @@ export async function acknowledgeWarning(tx: Tx, actor: Actor, { id }: ById): Pr
   return found(await findWarning(tx.sql, actor.customer_id, id), 'warning')
 }
 
-/** Repeating a request changes nothing. */
+/** Idempotent. */
 export async function muteOrUnmuteWarning(
   tx: Tx,
   actor: Actor,

@@ -1,4 +1,4 @@
-/** 46elks. It chooses the alphabet and splits long texts itself. Its refusals are plain text. */
+/** 46elks chooses the alphabet and splits long texts itself. Its error responses are plain text. */
 import { Type } from 'typebox'
 import { fieldsOf } from '../../http/callback.ts'
 import { canCallBack } from '../../http/reach.ts'
@@ -38,7 +38,7 @@ export const elks46 = httpKind({
       const { id, from, message: text = '' } = fieldsOf(callback)
       return id && from ? { id, from, text } : null
     },
-    // 46elks would send the body of our answer as an SMS.
+    // 46elks would send the body of our response as an SMS.
     answer: { status: 204 },
   }),
 })

@@ -1,6 +1,6 @@
 /**
- * BulkSMS, JSON API. We do not use its `deduplication-id`: it has only 31 bits. A page with the id of another
- * one, or one that is sent again after it failed, would count as sent and go nowhere.
+ * BulkSMS, JSON API. We do not use its `deduplication-id`, which has only 31 bits. An SMS with a colliding
+ * id, or one that is retried after a failure, would count as sent and never be delivered.
  */
 import { Type } from 'typebox'
 import { basicLogin, jsonRequest } from '../../http/request.ts'

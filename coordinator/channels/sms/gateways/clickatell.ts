@@ -1,4 +1,4 @@
-/** Clickatell, One API. An answer with status 202 may still refuse the message, or the whole request. */
+/** Clickatell, One API. A response with status 202 may still reject the message or the whole request. */
 import { Type } from 'typebox'
 import { jsonRequest } from '../../http/request.ts'
 import { outcomeOf, parsed, unreadable, type Verdict } from '../../http/verdict.ts'
@@ -17,7 +17,7 @@ const Message = Type.Object({
 const MaybeMessages = Type.Optional(Type.Union([Type.Array(Message), Type.Null()]))
 const Messages = Type.Object({ messages: MaybeMessages, error: MaybeError })
 
-/** All other codes are refusals. 18, 19: internal errors. 43: too many requests. */
+/** 18, 19: internal errors. 43: too many requests. All other codes are rejections. */
 const outcomes: Record<string, Verdict['outcome']> = { 18: 'unknown', 19: 'unknown', 43: 'unavailable' }
 
 export const clickatell = httpKind({

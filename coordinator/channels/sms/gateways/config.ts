@@ -1,6 +1,6 @@
 /**
- * MAILSCOUT_SMS_GATEWAYS: a JSON array in the order of failover. It is checked strictly, so that a mistake
- * shows at the start and not at night.
+ * MAILSCOUT_SMS_GATEWAYS: a JSON array in failover order. It is validated strictly, so that a mistake shows
+ * at startup and not during an outage.
  */
 
 import { type TProperties, Type } from 'typebox'
@@ -13,16 +13,16 @@ import { kinds } from './kinds.ts'
 
 type KindName = keyof typeof kinds
 
-/** Each kind has more settings: its `fields`. */
+/** Each kind adds the settings in its `fields`. */
 export type GatewaySettings = { readonly kind: KindName; readonly name: string; readonly links?: boolean }
 
-/** The default: a trial shows its messages on the terminal. */
+/** By default, as in the demo, messages are printed on the terminal. */
 export const defaultGateways: GatewaySettings[] = [{ kind: 'console', name: 'console' }]
 
 const gatewaysMax = 10
 const nameRule = 'must be 1 to 32 lowercase letters, digits, - and _, starting with a letter or digit'
 const Name = Type.Optional(Type.String({ pattern: '^[a-z0-9][a-z0-9_-]{0,31}$', description: nameRule }))
-/** Pasted values often have blanks around them. */
+/** These fields are trimmed, because pasted values often have surrounding whitespace. */
 const pasted = ['name', 'account', 'secret', 'signature_secret', 'sender', 'url', 'folder']
 
 const isKind = (kind: unknown): kind is KindName => typeof kind === 'string' && Object.hasOwn(kinds, kind)
@@ -41,8 +41,8 @@ export const gatewaySchemas = Object.fromEntries(
 )
 
 /**
- * Throws an Error that lists every fault. Its message completes the sentence "MAILSCOUT_SMS_GATEWAYS …", and
- * quotes no values, because they may be passwords.
+ * Throws an Error that lists every problem. Its message completes the sentence "MAILSCOUT_SMS_GATEWAYS …",
+ * and quotes no values, because they may be passwords.
  */
 export function parseGateways(text: string): GatewaySettings[] {
   const value = readJson(text)
@@ -54,7 +54,9 @@ export function parseGateways(text: string): GatewaySettings[] {
   return settings
 }
 
-/** Each fault begins with its place, like `[0].url must …`. The settings are valid only if there is none. */
+/**
+ * Each error starts with its path, like `[0].url must …`. The settings are valid only if there are no errors.
+ */
 export function readGateways(value: readonly unknown[]): { settings: GatewaySettings[]; faults: string[] } {
   const items = value
     .map(tidied)
@@ -79,7 +81,7 @@ function readJson(text: string): unknown {
 
 type Shape = { type?: string; items?: Shape; properties?: Record<string, Shape> }
 
-/** With numbers and booleans where the schema wants them and strings stand for them. */
+/** Converts strings to numbers and booleans where the schema expects those. */
 function typed(value: unknown, { type, items, properties }: Shape = {}): unknown {
   if (Array.isArray(value)) return value.map((item) => typed(item, items))
   if (typeof value !== 'object' || value === null || properties === undefined) return unstringed(value, type)
@@ -116,7 +118,7 @@ function faultsOf(item: Item): string[] {
 
 type SchemaError = ReturnType<typeof Value.Errors>[number]
 
-/** Instead of quoting a pattern, it says in words what the field must be. */
+/** For a pattern mismatch, uses the field's description instead of quoting the pattern. */
 function describeError({ instancePath, keyword, message, params }: SchemaError, fields: TProperties): string {
   const path = instancePath.replaceAll('/', '.')
   const rule = (fields[path.slice(1)] as { description?: string } | undefined)?.description

@@ -1,6 +1,6 @@
 /**
- * Prints messages on the terminal instead of sending them. In a trial, where no other gateway is set, they
- * count as accepted. Beside a gateway that reaches phones they do not, so the page is tried again.
+ * Prints messages on the terminal instead of sending them. If no other gateway is set, as in the demo, they
+ * count as accepted. Next to a real gateway they count as rejected, so the notification is retried.
  */
 import { MailscoutError } from '../../../../common/errors.ts'
 import { printable } from '../../../../common/printable.ts'
@@ -8,7 +8,7 @@ import type { KindOf } from './kind.ts'
 
 /** Fits a terminal of 80 columns. */
 const lineWidth = 64
-/** Pages are tried again and again but printed once, so this many are remembered. */
+/** How many references are remembered, so that a retried notification is printed only once. */
 const printedMax = 10_000
 
 export const consoleKind: KindOf<Record<never, never>> = {

@@ -9,26 +9,26 @@ export type Attempt = {
   readonly gateway: string
   readonly outcome: 'accepted' | 'refused' | 'unavailable' | 'queued' | 'unknown'
   readonly durationMs: number
-  /** The gateway's words, or what went wrong. */
+  /** The gateway's response, or the error message. */
   readonly error?: string
 }
 
 export type Delivery =
   | (Acceptance & { readonly outcome: 'accepted'; readonly gateway: string; readonly attempts: Attempt[] })
-  /** No gateway has it: none could be reached, or all refused it. */
+  /** No gateway has the message: each was unreachable or rejected it. */
   | { readonly outcome: 'failed'; readonly attempts: Attempt[] }
   /**
-   * `gateway` has it but cannot send it, and nobody knows when it will. The caller goes on with the gateways
-   * after that one, marks the message "(repeat)", and never gives it to that one again.
+   * `gateway` has queued the message but cannot send it for an unknown time. The caller continues with the
+   * remaining gateways, marks the message "(repeat)", and never gives it to that gateway again.
    */
   | { readonly outcome: 'queued'; readonly gateway: string; readonly attempts: Attempt[] }
   /**
-   * `gateway` may or may not have it, and cannot be asked. The caller sends it once more, marked "(repeat)",
-   * with that gateway last (`unknownLast`): two pages are better than none.
+   * `gateway` may or may not have the message, and cannot be queried. The caller sends it once more, marked
+   * "(repeat)", with that gateway last (`unknownLast`). A duplicate alert is better than none.
    */
   | { readonly outcome: 'unknown'; readonly gateway: string; readonly attempts: Attempt[] }
 
-/** Never throws: whatever goes wrong is noted in `attempts`. */
+/** Never throws. Errors are recorded in `attempts`. */
 export async function sendThrough(
   gateways: readonly Gateway[],
   message: Sms | ((gateway: Gateway) => Sms),
@@ -56,7 +56,7 @@ export async function sendThrough(
   return { outcome: 'failed', attempts }
 }
 
-/** Any other error is a fault of ours at an unknown point, so the message may have gone out. */
+/** Any other error is an internal one at an unknown point, so the message may have been sent. */
 function outcomeOf(error: unknown): 'refused' | 'unavailable' | 'queued' | 'unknown' {
   if (isMailscoutError(error, 'GATEWAY_REFUSED')) return 'refused'
   if (isMailscoutError(error, 'GATEWAY_UNAVAILABLE')) return 'unavailable'
@@ -70,7 +70,7 @@ export const unknownLast = (gateways: readonly Gateway[], name: string): Gateway
   ...gateways.filter((gateway) => gateway.name === name),
 ]
 
-/** The order for the next try: each turn begins one gateway further down the list. */
+/** Rotates the list, so that each attempt starts one gateway further down. */
 export function inTurn(gateways: readonly Gateway[], turn: number): Gateway[] {
   const first = turn % Math.max(1, gateways.length)
   return [...gateways.slice(first), ...gateways.slice(0, first)]

@@ -1,4 +1,4 @@
-/** What every kind of gateway offers, and how its failures are told apart. */
+/** The interface of an SMS gateway, and the kinds of failure that it reports. */
 import type { Receipt } from '../../../core/alerts/receipts.ts'
 import type { Callback, CallbackAnswer } from '../../http/callback.ts'
 import type { Acceptance } from '../../http/verdict.ts'
@@ -9,25 +9,25 @@ export type Sms = {
   text: string
   /** Our id of the message, the same for every attempt: some providers recognise repeats by it. */
   reference: string
-  /** Where the provider shall report the delivery. */
+  /** The URL for the delivery receipt. */
   receiptUrl?: string | undefined
 }
 
-/** An SMS from a phone. `id`: the provider's. `from`: E.164. */
+/** An incoming SMS. `id` is the provider's, and `from` is in E.164 format. */
 export type Reply = { id: string; from: string; text: string }
 
 /** How a provider reports back. */
 export type Callbacks = {
   /** Whether to ask for receipts at this PUBLIC_URL. */
   givesReceipts(publicUrl: string): boolean
-  /** Checks the provider's signature, if it has one. The token in the URL has been checked before. */
+  /** Checks the provider's signature, if it sends one. The token in the URL has already been checked. */
   isAuthentic(callback: Callback): boolean
   /** Null: the status is not final. */
   readReceipt(callback: Callback): Receipt | null
   readReply(callback: Callback): Reply | null
-  /** To append to the URL for replies, if the provider has no fields of its own. */
+  /** Appended to the reply URL if the provider defines no fields of its own. */
   replyQuery?: string
-  /** Satisfies the provider, and makes it send no SMS. */
+  /** An HTTP response that the provider accepts and does not send on as an SMS. */
   answer: CallbackAnswer
 }
 
@@ -35,10 +35,10 @@ export type Callbacks = {
  * `send` resolves when the gateway has accepted the message, which does not mean that it was delivered.
  * Otherwise it throws a MailscoutError:
  *
- * - GATEWAY_REFUSED: it refused, and would refuse again (bad number, wrong password).
- * - GATEWAY_UNAVAILABLE: it has not taken the message, but may take it later (not reached, busy).
- * - GATEWAY_QUEUED: it has the message but cannot send it. It may go out at any time, or never.
- * - GATEWAY_OUTCOME_UNKNOWN: the request went out, but no answer says what became of the message.
+ * - GATEWAY_REFUSED: rejected, and a retry would be too (bad number, wrong password).
+ * - GATEWAY_UNAVAILABLE: not accepted, but a retry may succeed (unreachable, busy).
+ * - GATEWAY_QUEUED: the gateway has the message but cannot send it. It may go out at any time, or never.
+ * - GATEWAY_OUTCOME_UNKNOWN: the request was sent, but no response says what became of the message.
  */
 export type Gateway = {
   readonly name: string

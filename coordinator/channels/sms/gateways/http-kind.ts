@@ -1,4 +1,7 @@
-/** For kinds that send a message by one HTTP request: each builds the request and reads the answer. */
+/**
+ * Base for gateway kinds that send a message with one HTTP request. Each builds the request and parses the
+ * response.
+ */
 import type { TProperties } from 'typebox'
 import { isMailscoutError } from '../../../../common/errors.ts'
 import { type Answer, exchange } from '../../http/exchange.ts'
@@ -15,7 +18,7 @@ type Parts<P extends TProperties> = Pick<KindOf<P>, 'fields' | 'errorsOf'> & {
   callbacks?: (settings: SettingsOf<P>) => Callbacks
 }
 
-/** A provider may refuse the whole message because it dislikes the URL for the receipt. */
+/** Matches errors about the receipt URL, for which a provider may reject the whole message. */
 const aboutReceiptUrl = /\b21609\b|callback|whendelivered|\bdlr/i
 
 export const httpKind = <P extends TProperties>({

@@ -1,4 +1,4 @@
-/** Any provider that takes a message by one HTTP request, which the operator describes by templates. */
+/** A generic gateway that sends one HTTP request, which the operator describes with templates. */
 import { Type } from 'typebox'
 import type { Answer } from '../../http/exchange.ts'
 import type { HttpRequest } from '../../http/request.ts'
@@ -35,7 +35,7 @@ const fields = {
   body: Type.Optional(
     Type.Union([Type.String({ maxLength: 16_000 }), Type.Record(Type.String(), Type.Unknown())]),
   ),
-  /** What counts as accepted; by default any 2xx. `body`: a regular expression for the answer. */
+  /** What counts as accepted; by default any 2xx. `body` is a regular expression for the response. */
   success: Type.Optional(Success),
   /** A regular expression for the provider's message id: its first group, or the whole match. */
   provider_id: Type.Optional(Pattern),
@@ -73,7 +73,7 @@ function read({ status, location, body, complete }: Answer, { success, provider_
         : undefined
     return { outcome: outcome === 'accepted' ? 'refused' : outcome, note }
   }
-  // Many use this kind for a Kannel server, whose 202 does not always mean success.
+  // This kind is often used for a Kannel server, whose 202 does not always mean success.
   if (body.startsWith('3: Queued for later delivery')) return queuedByKannel
   if (success?.body !== undefined && !new RegExp(success.body).test(body)) {
     if (!complete) return { outcome: 'unknown', note: 'the response was truncated' }

@@ -1,6 +1,6 @@
 /**
- * Kannel, the operator's own server (sendsms of smsbox). Its status 202 has two meanings. `0:` the message
- * goes out. `3:` it is stored, because every link to an SMS centre is down, and nobody knows for how long.
+ * A self-hosted Kannel server (sendsms of smsbox). Its status 202 has two meanings. With `0:` the message is
+ * being sent. With `3:` it is queued indefinitely, because every link to an SMS centre is down.
  */
 
 import type { Receipt } from '../../../core/alerts/receipts.ts'
@@ -13,7 +13,7 @@ import { needsUnicode, plusNumber } from './numbers.ts'
 
 const path = '/cgi-bin/sendsms'
 
-/** The sum of the final reports 1, 2 and 16. */
+/** Bit mask of the final delivery reports: 1, 2 and 16. */
 const reportMask = '19'
 const reports = new Map<unknown, Receipt>([
   ['1', { delivery: 'delivered', said: 'delivered' }],
@@ -55,11 +55,13 @@ export const kannel = httpKind({
     readReceipt: (callback) => reports.get(fieldsOf(callback).status) ?? null,
     readReply(callback) {
       const { id, from, text = '' } = fieldsOf(callback)
-      // Without `mo-recode`, UCS-2 comes as its bytes, which for a command are ASCII between zeros.
+      // Without `mo-recode`, UCS-2 arrives as raw bytes. For a command, these are ASCII characters between
+      // NULs.
       return id && from ? { id, from: plusNumber(from), text: text.replaceAll('\0', '') } : null
     },
     replyQuery: '?from=%p&text=%b&id=%I',
-    // After an empty 200, `omit-empty` also keeps Kannel silent. After a 204 only `max-messages = 0` does.
+    // After an empty 200, `omit-empty` is enough to stop Kannel from replying. A 204 would need `max-messages
+    // = 0`.
     answer: { status: 200 },
   }),
 })

@@ -1,17 +1,16 @@
-/** What a kind of gateway consists of. Each has a file of its own, and a line in `kinds.ts`. */
+/** The interface of a gateway kind. Each kind has its own file and a line in `kinds.ts`. */
 import { type Static, type TObject, type TProperties, Type } from 'typebox'
 import type { Runtime } from '../../../../common/runtime.ts'
 import type { Network } from '../../http/network.ts'
 import type { Gateway } from './gateway.ts'
 
-/** What a gateway works with. */
 export type Surroundings = {
   runtime: Runtime
   /** By default `directNetwork`. */
   network?: Network
   /** Where the kind `console` prints. */
   write: (text: string) => void
-  /** No gateway of the list reaches phones. */
+  /** True if no configured gateway can reach a phone. */
   isDemo: boolean
 }
 
@@ -22,12 +21,12 @@ export type SettingsOf<P extends TProperties> = Static<TObject<P>> & Named
 export type KindOf<P extends TProperties> = {
   /** Its settings, apart from `name`, `kind` and `links`. */
   fields: P
-  /** Faults that the schemas of `fields` cannot find, like `.url must …`. They quote no values. */
+  /** Errors that the schemas in `fields` cannot detect, like `.url must …`. They quote no values. */
   errorsOf?: (settings: SettingsOf<P>) => string[]
   create: (settings: SettingsOf<P>, surroundings: Surroundings) => Gateway
 }
 
-/** A kind whose settings are not known by type: they must be checked before they are passed to it. */
+/** A kind with untyped settings, which the caller must validate first. */
 export type Kind = {
   fields: TProperties
   errorsOf?: (settings: never) => string[]
@@ -35,7 +34,7 @@ export type Kind = {
 }
 
 export const Secret = Type.String({ minLength: 1, maxLength: 1000 })
-/** A secret that is sent in a header as it is. */
+/** A secret that is sent verbatim in a header. */
 export const HeaderSecret = Type.String({
   pattern: '^[!-~]{1,1000}$',
   description: 'must be ASCII without spaces',

@@ -1,4 +1,4 @@
-/** MessageBird, SMS API at rest.messagebird.com. The body may hold errors whatever the status. */
+/** MessageBird, SMS API at rest.messagebird.com. The body may contain errors regardless of the status. */
 import { Type } from 'typebox'
 import { jsonRequest } from '../../http/request.ts'
 import { outcomeOf, parsed, unreadable } from '../../http/verdict.ts'

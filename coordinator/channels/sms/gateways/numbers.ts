@@ -1,16 +1,16 @@
-/** The forms of numbers and text that SMS providers want. */
+/** Number formats and text encodings that SMS providers expect. */
 import { septets } from '../../../core/sms/gsm7.ts'
 
 /** A number as people write it: `+61 400 000 000`, `0061-400-000-000`. Short codes do not match. */
 export const longNumber = /^(?:\+|00)?[\d\s()./-]{7,}$/
 
-/** `61400000000`. Names stay as they are. */
+/** Formats a number like `61400000000`. Sender names are unchanged. */
 export const bareNumber = (number: string): string =>
   longNumber.test(number) ? number.replace(/\D/g, '').replace(/^00/, '') : number
 
-/** `+61400000000`. Names stay as they are. */
+/** Formats a number like `+61400000000`. Sender names are unchanged. */
 export const plusNumber = (number: string): string =>
   longNumber.test(number) ? `+${bareNumber(number)}` : number
 
-/** Whether a character is missing in the alphabet of ordinary SMS: Cyrillic, most of Greek, Chinese. */
+/** Whether the text has a character outside the GSM alphabet: Cyrillic, most of Greek, Chinese. */
 export const needsUnicode = (text: string): boolean => septets(text) === null

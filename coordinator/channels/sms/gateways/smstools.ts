@@ -1,7 +1,7 @@
 /**
- * SMS Server Tools (smsd): a message is a file in its folder `outgoing`. smsd moves messages that it takes to
- * `checked`, where they wait for the modem, and those that it refuses to `failed`. A message that it has not
- * taken can be withdrawn, so the outcome is always known.
+ * SMS Server Tools (smsd): a message is a file in its `outgoing` folder. smsd moves accepted messages to
+ * `checked`, where they wait for the modem, and rejected ones to `failed`. A file that it has not picked up
+ * can be withdrawn, so the outcome is always known.
  */
 import { chmod, readdir, readFile, rename, stat, unlink, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
@@ -15,7 +15,7 @@ import type { KindOf } from './kind.ts'
 import { bareNumber, needsUnicode } from './numbers.ts'
 
 const lookMs = 250
-/** A modem needs ten seconds for a message. If one waits this long, the modem is gone. */
+/** A modem needs ten seconds per message. If a message waits this long, the modem is not working. */
 const stuckMs = 5 * 60_000
 
 const fields = { folder: Type.Optional(Type.String({ minLength: 1, maxLength: 1000 })) }
@@ -29,7 +29,7 @@ export const smstools: KindOf<typeof fields> = {
 
 async function send(folder: string, sms: Sms, runtime: Runtime): Promise<Acceptance> {
   const attempt = Buffer.from(runtime.randomBytes(4)).toString('hex')
-  // smsd stops for good if a file name comes twice.
+  // smsd exits if a file name is used twice.
   const name = `mailscout-${sms.reference.replace(/[^\w-]/g, '')}-${attempt}`
   const file = join(folder, name)
   await handOver(file, messageFile(sms))
@@ -51,7 +51,7 @@ async function send(folder: string, sms: Sms, runtime: Runtime): Promise<Accepta
 
 const unavailable = (text: string) => new MailscoutError('GATEWAY_UNAVAILABLE', text)
 
-/** The text goes as Latin-1 if it fits, else as UTF-16, big endian. The header is always 8-bit text. */
+/** Encodes the text as Latin-1 if possible, otherwise as UTF-16BE. The header is always 8-bit text. */
 export function messageFile({ to, text }: Pick<Sms, 'to' | 'text'>): Buffer {
   const isLatin = !needsUnicode(text) && /^[\n\x20-\x7e\xa1-\xff]*$/.test(text) && !text.includes('¤')
   const header = Buffer.from(`To: ${bareNumber(to)}\nAlphabet: ${isLatin ? 'ISO' : 'UCS'}\n\n`)
@@ -87,7 +87,7 @@ const refusalOf = (file: string): Promise<string | undefined> =>
     () => undefined,
   )
 
-/** smsd also takes messages while its modem is gone. They stay in `checked`. */
+/** smsd accepts messages even while its modem is not working. They stay in `checked`. */
 async function assertModemWorks(checked: string, runtime: Runtime): Promise<void> {
   const names = await readdir(checked).catch((): string[] => [])
   for (const name of names.filter((file) => !file.endsWith('.LOCK'))) {

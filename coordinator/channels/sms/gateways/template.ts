@@ -1,7 +1,7 @@
 import type { Sms } from './gateway.ts'
 import { bareNumber } from './numbers.ts'
 
-/** `digits`: the number without its plus sign, as many providers want it. */
+/** `digits`: the number without its plus sign, which many providers require. */
 const values = {
   to: ({ to }: Sms) => to,
   digits: ({ to }: Sms) => bareNumber(to),
@@ -13,7 +13,7 @@ type Placeholder = keyof typeof values
 const placeholder = /\{([a-z_]+)\}/g
 const isKnown = (name: string): name is Placeholder => Object.hasOwn(values, name)
 
-/** All placeholders, for messages. */
+/** All placeholders, for error messages. */
 export const placeholders = Object.keys(values)
   .map((name) => `{${name}}`)
   .join(', ')
@@ -35,7 +35,7 @@ export const escapeForUrl: Escape = encodeURIComponent
 
 export const verbatim: Escape = (value) => value
 
-/** A header must not hold line ends, and anything beyond ASCII is not safe there. */
+/** Line breaks and non-ASCII characters are not safe in a header. */
 export const escapeForHeader: Escape = (value) => value.replace(/[^\x20-\x7e]/g, '?')
 
 const escapeForJson: Escape = (value) => JSON.stringify(value).slice(1, -1)
@@ -49,7 +49,7 @@ const xmlEntities: Record<string, string> = {
 }
 const escapeForXml: Escape = (value) => value.replace(/[&<>"']/g, (character) => xmlEntities[character] ?? '')
 
-/** How to escape values in a text body; undefined: the rules of this type are not known here. */
+/** The escape function for a text body, or undefined for an unsupported content type. */
 export function escapeForContentType(contentType: string): Escape | undefined {
   const type = contentType.split(';', 1)[0]?.trim().toLowerCase() ?? ''
   if (type === 'application/x-www-form-urlencoded') return escapeForUrl

@@ -2,7 +2,7 @@
 import { createHash, createHmac } from 'node:crypto'
 import { isSameSecret } from '../../http/callback.ts'
 
-/** Accepts each method that an account can choose, so that the operator need not name it. */
+/** Accepts every signature method that an account can choose, so that the operator need not configure it. */
 export function isSignedByVonage(
   { sig = '', ...fields }: Partial<Record<string, string>>,
   key: string,

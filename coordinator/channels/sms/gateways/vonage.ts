@@ -16,12 +16,12 @@ const Part = Type.Object({
 })
 const Parts = Type.Object({ messages: Type.Array(Part, { minItems: 1 }) })
 
-/** All other codes are refusals. 1: too many requests. 5: an internal error at an unknown point. */
+/** 1: too many requests. 5: an internal error at an unknown point. All other error codes are rejections. */
 const outcomes: Record<string, Verdict['outcome']> = { 0: 'accepted', 1: 'unavailable', 5: 'unknown' }
 
 /** `accepted`, `buffered` and `unknown` are not final. */
 const lost: readonly string[] = ['failed', 'rejected', 'expired']
-/** Vonage takes callback URLs of up to 100 characters, and our path has 56. */
+/** Vonage accepts callback URLs of up to 100 characters, and our path has 56. */
 const publicUrlLengthMax = 44
 const urlDefault = 'https://rest.nexmo.com'
 
