@@ -7,9 +7,9 @@ import { runCheck } from '../probe/cli/run.ts'
 /** Time to send QUIT or LOGOUT. A server that never closes the connection must not delay the exit further. */
 const lingerMs = 50
 
-export async function check(text: readonly string[]): Promise<void> {
+export async function check(args: readonly string[]): Promise<void> {
   const machine = { runtime, environment: process.env, hostname: hostname(), promptPassword }
-  const { output, exitCode } = await runCheck(text, machine)
+  const { output, exitCode } = await runCheck(args, machine)
   process.exitCode = exitCode
   // A reader such as `head -1` may close the pipe early, which must not change the exit status.
   process.stdout.on('error', () => {})

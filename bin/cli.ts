@@ -20,7 +20,7 @@ type Command = {
 
 const [name = '--help', ...args] = process.argv.slice(2)
 /** The component that `mailscout doctor` checks. */
-const patient =
+const doctorTarget =
   ['probe', 'coordinator'].find((part) => part === args[0]) ??
   (process.env.MAILSCOUT_COORDINATORS ? 'probe' : 'coordinator')
 
@@ -92,7 +92,7 @@ ${databaseUrl}
 
 mailscout doctor probe ADDRESS …  also tests other probes' inboxes from here`,
     program: 'bin/doctor.ts',
-    data: patient,
+    data: doctorTarget,
   },
   export: { usage: '…', summary: 'prints customers, monitors and alerting as YAML', ...ofConfig },
   apply: { usage: 'FILE', summary: 'makes the configuration match a YAML file', ...ofConfig },
@@ -128,21 +128,21 @@ ${Object.entries(commands)
 
 mailscout COMMAND --help lists a command's settings. Documentation: ${manual('README.md')}`
 
-if (name === 'doctor' && args.length === 0) args.push(patient)
+if (name === 'doctor' && args.length === 0) args.push(doctorTarget)
 const command = Object.hasOwn(commands, name) ? commands[name] : undefined
 const isHelp = (word: string) => ['--help', '-h', 'help'].includes(word)
 if (name === '--version') console.log(version)
 else if (isHelp(name)) console.log(overview)
-else if (command === undefined) refuse(`unknown command ${name}\n\n${overview}`)
+else if (command === undefined) usageError(`unknown command ${name}\n\n${overview}`)
 // Imported, because starting Node a second time would take longer than the check of a nearby server.
 else if (name === 'check') await (await import(join(root, command.program))).check(args)
 // The responder, export and apply print their own help.
 else if (command.data !== undefined && args.some(isHelp)) console.log(helpOf(command))
 else if (command.usage === undefined && args.length > 0)
-  refuse(`${name} takes no options\n\n${helpOf(command)}`)
-else become(command)
+  usageError(`${name} takes no options\n\n${helpOf(command)}`)
+else execCommand(command)
 
-function become(command: Command): void {
+function execCommand(command: Command): void {
   const environment = {
     // Otherwise glibc keeps a separate pool of freed memory for each thread.
     ...(command.semiSpaceMb && { MALLOC_ARENA_MAX: '2' }),
@@ -155,7 +155,7 @@ function become(command: Command): void {
   ]
   const line = [...node, join(root, command.program), ...(command.named ? [name] : []), ...args]
   // execve keeps the process id, so that a service manager's signals reach the program itself.
-  if (process.execve === undefined) refuse('this command needs Linux or macOS')
+  if (process.execve === undefined) usageError('this command needs Linux or macOS')
   else process.execve(process.execPath, line, environment)
 }
 
@@ -179,7 +179,7 @@ function manual(page: string): string {
   return join(root.replace(/\/dist\/lib$/, ''), page)
 }
 
-function refuse(why: string): void {
+function usageError(why: string): void {
   console.error(`mailscout: ${why}`)
   process.exitCode = 64
 }

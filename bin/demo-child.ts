@@ -28,7 +28,7 @@ export type ChildOptions = {
 
 const killAfterMs = 15_000
 const linesKept = 8
-const leash = join(import.meta.dirname, 'trial-leash.ts')
+const leash = join(import.meta.dirname, 'demo-leash.ts')
 
 export function startChild({
   args,
@@ -41,10 +41,10 @@ export function startChild({
   const log = createWriteStream(logFile, { flags: 'a', mode: 0o600 })
   const watchers = new Set<(line: string) => void>()
   const last: string[] = []
-  let purpose = false
-  let tell: (how: string) => void = () => {}
+  let isStoppedOnPurpose = false
+  let resolveEnded: (how: string) => void = () => {}
   const ended = new Promise<string>((resolve) => {
-    tell = resolve
+    resolveEnded = resolve
   })
   let child = launch()
 
@@ -67,7 +67,7 @@ export function startChild({
       })
     }
     // Use `close` rather than `exit`, because only then has all output been read.
-    started.on('close', (code, signal) => tell(signal ?? `exit status ${code}`))
+    started.on('close', (code, signal) => resolveEnded(signal ?? `exit status ${code}`))
     return started
   }
 
@@ -75,7 +75,7 @@ export function startChild({
     logFile,
     ended,
     lastLines: () => last.join('\n'),
-    stoppedOnPurpose: () => purpose,
+    stoppedOnPurpose: () => isStoppedOnPurpose,
     async ready(text) {
       const lines: string[] = []
       await new Promise<void>((resolve, reject) => {
@@ -90,16 +90,16 @@ export function startChild({
       })
     },
     async stop() {
-      purpose = true
+      isStoppedOnPurpose = true
       if (child.exitCode !== null || child.signalCode !== null) return
-      const gone = new Promise<void>((resolve) => child.once('exit', () => resolve()))
+      const exited = new Promise<void>((resolve) => child.once('exit', () => resolve()))
       child.kill('SIGTERM')
       const hard = setTimeout(() => child.kill('SIGKILL'), killAfterMs)
-      await gone
+      await exited
       clearTimeout(hard)
     },
     restart() {
-      purpose = false
+      isStoppedOnPurpose = false
       child = launch()
     },
   }

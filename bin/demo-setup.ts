@@ -104,15 +104,15 @@ export async function setUpMonitor(api: Api, server: { host: string; port: numbe
 
 /** Publishes a status page with the demo monitor, and returns its URL. */
 export async function setUpStatusPage(api: Api, monitor_id: string): Promise<string> {
-  type Notification = { url: string }
+  type StatusPage = { url: string }
   // Accept any existing page, because the user may have edited the demo's.
-  const { data } = await api.get<{ data: Notification[] }>('/v1/status-pages?limit=500')
+  const { data } = await api.get<{ data: StatusPage[] }>('/v1/status-pages?limit=500')
   const known = data.at(-1)
   if (known !== undefined) return known.url
   const { customer_id } = await api.get<{ customer_id: string }>(`/v1/monitors/${monitor_id}`)
   const monitors = [{ monitor_id, name: 'Mail delivery' }]
-  const notification = { customer_id, title: 'Demo customer e-mail', slug: 'demo', published: true, monitors }
-  return (await api.post<Notification>('/v1/status-pages', notification)).url
+  const statusPage = { customer_id, title: 'Demo customer e-mail', slug: 'demo', published: true, monitors }
+  return (await api.post<StatusPage>('/v1/status-pages', statusPage)).url
 }
 
 /** The configuration of a responder that answers by SMTP; `inboxOf` says where each probe receives mail. */

@@ -32,13 +32,13 @@ const port = Number(process.env.PORT ?? 8080)
 const host = process.env.HOST ?? '127.0.0.1'
 const address = `http://localhost:${port}`
 const pidFile = join(dataDir, 'trial.pid')
-const orderFile = join(dataDir, 'trial.order')
+const commandFile = join(dataDir, 'trial.order')
 const children: Child[] = []
 
 let stopping = false
 let claimed = false
-let obey = (_order: string): void => {}
-process.on('SIGUSR2', () => obey(readFileSync(orderFile, 'utf8')))
+let handleCommand = (_command: string): void => {}
+process.on('SIGUSR2', () => handleCommand(readFileSync(commandFile, 'utf8')))
 for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.on(signal, () => void stop(0))
 
 try {
@@ -147,15 +147,15 @@ function run(name: string, args: string[], environment: Record<string, string>):
 
 /** Handles `npm run trial:break` and `trial:mend`, which write their command to a file and send a signal. */
 function controlCustomer(customer: Child): void {
-  obey = (order) => {
-    if (order === 'break' && !customer.stoppedOnPurpose()) {
+  handleCommand = (command) => {
+    if (command === 'break' && !customer.stoppedOnPurpose()) {
       console.log(
         "\n  The customer's mail server has been stopped. An incident should open in about half a " +
           'minute.\n  If one is already open, it continues without a new alert.',
       )
       void customer.stop()
     }
-    if (order === 'mend' && customer.stoppedOnPurpose()) {
+    if (command === 'mend' && customer.stoppedOnPurpose()) {
       console.log(
         "\n  The customer's mail server is running again. The incident should resolve within seconds.\n " +
           ' After a second outage within an hour, that takes 30 to 60 minutes.',
@@ -167,7 +167,7 @@ function controlCustomer(customer: Child): void {
 
 function greet(state: DemoState, regions: readonly DemoRegion[], statusUrl: string): void {
   // The other commands find the demo by its data folder.
-  const theSame = process.env.DATA_DIR === undefined ? '' : `DATA_DIR='${dataDir}' `
+  const dataDirPrefix = process.env.DATA_DIR === undefined ? '' : `DATA_DIR='${dataDir}' `
   console.log(`
   Mailscout is running.
 
@@ -180,8 +180,8 @@ function greet(state: DemoState, regions: readonly DemoRegion[], statusUrl: stri
   Every 10 s each probe (${regions.join(', ')}) sends a test message to scout@${demoDomains.customer}
   and waits for the reply.
 
-    Break the customer's mail    ${theSame}${commands.break}
-    Restore it                   ${theSame}${commands.mend}
+    Break the customer's mail    ${dataDirPrefix}${commands.break}
+    Restore it                   ${dataDirPrefix}${commands.mend}
 
   When two locations confirm an outage, the SMS alert appears here. Ctrl-C stops everything.
   To get it as a push message too, add an ntfy method under Alerting > Contacts > Night shift.

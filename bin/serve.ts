@@ -23,7 +23,7 @@ await runProcess({ isCommand: false }, async (prepare) => {
     config.backups.keep > 0 ? new DailyBackup(config.backups, { ...options, environment }) : undefined
   const running = await startCoordinator({
     ...options,
-    oneHost: { probe, isWatched: process.stdout.isTTY === true, backups },
+    oneHost: { probe, isInteractive: process.stdout.isTTY === true, backups },
   })
   options.write(greeting(config, running))
   return running

@@ -8,5 +8,5 @@ const warningShare = 1 / 4
 
 type Validity = { valid_from: number; valid_until: number }
 
-export const noticeFromMs = ({ valid_from, valid_until }: Validity): number =>
+export const warnFromMs = ({ valid_from, valid_until }: Validity): number =>
   valid_until - Math.min(warningMsMax, (valid_until - valid_from) * warningShare)

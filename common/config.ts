@@ -29,7 +29,7 @@ export class SettingsReader {
   /** `meaning` completes the error message "NAME is missing: …". */
   required(name: string, meaning: string): string {
     const value = this.text(name)
-    if (value === undefined) this.fault(name, `is missing: ${meaning}`)
+    if (value === undefined) this.addError(name, `is missing: ${meaning}`)
     return value ?? ''
   }
 
@@ -38,7 +38,10 @@ export class SettingsReader {
     if (value === undefined) return fallback
     const parsed = Number(value)
     if (Number.isInteger(parsed) && parsed >= range.min && parsed <= range.max) return parsed
-    this.fault(name, `must be a whole number from ${range.min} to ${range.max}, not ${JSON.stringify(value)}`)
+    this.addError(
+      name,
+      `must be a whole number from ${range.min} to ${range.max}, not ${JSON.stringify(value)}`,
+    )
     return fallback
   }
 
@@ -47,7 +50,7 @@ export class SettingsReader {
     if (value === undefined) return fallback
     const meant = allowed.find((one) => one.toLowerCase() === value.toLowerCase())
     if (meant !== undefined) return meant
-    this.fault(name, `must be one of ${allowed.join(', ')}, not ${JSON.stringify(value)}`)
+    this.addError(name, `must be one of ${allowed.join(', ')}, not ${JSON.stringify(value)}`)
     return fallback
   }
 
@@ -57,12 +60,12 @@ export class SettingsReader {
     try {
       return parse(value)
     } catch (error) {
-      this.fault(name, errorMessage(error))
+      this.addError(name, errorMessage(error))
       return fallback
     }
   }
 
-  fault(name: string, problem: string): void {
+  addError(name: string, problem: string): void {
     this.#errors.push(`${name} ${problem}`)
   }
 

@@ -105,7 +105,7 @@ function unexpected(next: string, expected: Expected, closer: string | undefined
 }
 
 /** Coerces a string to a number or boolean if the JSON Schema `type` calls for one. */
-export function unstringed(value: unknown, type: string | undefined): unknown {
+export function coerceString(value: unknown, type: string | undefined): unknown {
   if (typeof value !== 'string') return value
   const text = value.trim().toLowerCase()
   if (type === 'boolean' && (text === 'true' || text === 'false')) return text === 'true'

@@ -52,4 +52,4 @@ export const responseCharsMax = 1000
  * The minimum interval between a probe's self-checks. A responder replies to one address at most 600 times an
  * hour, and self-checks must not exhaust that during a long outage.
  */
-export const controlTurnMs = 7000
+export const selfCheckIntervalMsMin = 7000

@@ -165,8 +165,9 @@ function refusal(
 ) {
   const text = [error, String(description ?? '').split(/[\r\n]/, 1)[0]].filter(Boolean).join(': ')
   const meaning = meanings.find(([pattern]) => pattern.test(text))?.[1]
-  const said = printable(text) || `HTTP ${status}`
-  const message = `no access token from ${host}: ${meaning === undefined ? said : `${meaning} (${said})`}`
+  const providerError = printable(text) || `HTTP ${status}`
+  const reason = meaning === undefined ? providerError : `${meaning} (${providerError})`
+  const message = `no access token from ${host}: ${reason}`
   // imapflow's flag for a rejected login, which means that retrying soon is pointless.
   return Object.assign(new Error(message), {
     code: error,

@@ -57,7 +57,7 @@ const ofExamples: readonly string[] = ['MAILSCOUT_KEY', 'MAILSCOUT_URL']
 export type UnreadSetting = { name: string; meant: string | null }
 
 const prefix = 'MAILSCOUT_'
-const slipsMax = 2
+const typosMax = 2
 
 /** Kubernetes and Docker announce a service called `mailscout` to every process in variables like these. */
 const ofServices = /_SERVICE_(HOST|PORT\w*)$|_PORT_\d+_(TCP|UDP)\w*$|_ENV_\w+$/
@@ -81,7 +81,7 @@ export const unreadText = ({ name, meant }: UnreadSetting): string =>
 /** The typo may be in the prefix itself. */
 const looksLikeOurs = (name: string): boolean =>
   name.toUpperCase().startsWith(prefix) ||
-  prefixedSettings.some((known) => editDistance(name.toUpperCase(), known) <= slipsMax)
+  prefixedSettings.some((known) => editDistance(name.toUpperCase(), known) <= typosMax)
 
 function meantBy(name: string): string | null {
   const bare = (setting: string) => setting.replace(prefix, '')
@@ -92,7 +92,7 @@ function meantBy(name: string): string | null {
       slips: Math.min(editDistance(given, bare(setting)), editDistance(given, setting)),
     }))
     .sort((a, b) => a.slips - b.slips)
-  if (nearest !== undefined && nearest.slips <= Math.max(slipsMax, given.length / 3)) return nearest.setting
+  if (nearest !== undefined && nearest.slips <= Math.max(typosMax, given.length / 3)) return nearest.setting
   // A shortened name, such as only the last word of the setting for the operator's phone.
   return (
     prefixedSettings.find((setting) => given.split('_').every((word) => bare(setting).includes(word))) ?? null

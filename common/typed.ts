@@ -6,15 +6,15 @@ import { isIP } from 'node:net'
 import { domainToASCII } from 'node:url'
 
 /** Whitespace and invisible characters, which come with text pasted from a chat, address book or table. */
-const unseen = '\\s\\u00ad\\u200b-\\u200f\\u202a-\\u202e\\u2060-\\u2069\\ufeff'
+const invisible = '\\s\\u00ad\\u200b-\\u200f\\u202a-\\u202e\\u2060-\\u2069\\ufeff'
 /** The lookbehind starts a match only where a run begins; otherwise a long run would take quadratic time. */
-const unseenAround = new RegExp(`^[${unseen}]+|(?<![${unseen}])[${unseen}]+$`, 'g')
+const invisibleAtEnds = new RegExp(`^[${invisible}]+|(?<![${invisible}])[${invisible}]+$`, 'g')
 /** A tab, a line break or several spaces inside the text. A single space of any kind is kept. */
-const slips = /\s*[\t-\r\u0085\u2028\u2029]\s*|\s{2,}/g
+const innerBreaks = /\s*[\t-\r\u0085\u2028\u2029]\s*|\s{2,}/g
 
 /** Trims the text, joins it into one line, and normalizes it to NFC. */
 export const oneLine = (text: string): string =>
-  text.normalize('NFC').replace(unseenAround, '').replace(slips, ' ')
+  text.normalize('NFC').replace(invisibleAtEnds, '').replace(innerBreaks, ' ')
 
 /** Removes surrounding quotes, which some readers of .env files keep. */
 export const unquoted = (text: string): string =>

@@ -38,7 +38,7 @@ import { InstallationSettings } from './settings/installation-settings.ts'
 import { hasOperatorSignedIn } from './store/access/sign-in-links.ts'
 import type { DatabaseAddress } from './store/db/connection.ts'
 import { type Database, openDatabase } from './store/db/database.ts'
-import { isDatabaseAway, problemOf } from './store/db/errors.ts'
+import { isDatabaseUnavailable, problemOf } from './store/db/errors.ts'
 import { openReplica } from './store/db/replica.ts'
 import { startEmbeddedPostgres } from './store/embedded/embedded.ts'
 import { startWorkerPools } from './worker-pool/start.ts'
@@ -60,7 +60,7 @@ export type CoordinatorOptions = {
   /** Called when the coordinator cannot continue. */
   onFatal: (error: Error) => void
   /** For `mailscout serve`. `isInteractive`: the output goes to a person, not to a persistent log. */
-  oneHost?: { probe: ProbeHost; isWatched: boolean; backups?: DailyBackup | undefined }
+  oneHost?: { probe: ProbeHost; isInteractive: boolean; backups?: DailyBackup | undefined }
 }
 
 const startPauseMs = 500
@@ -147,7 +147,7 @@ async function startWhenDatabaseWorks(
     try {
       return await startOnce(options, settings)
     } catch (error) {
-      if (config.databaseUrl === null || !isDatabaseAway(error)) throw error
+      if (config.databaseUrl === null || !isDatabaseUnavailable(error)) throw error
       onDatabaseError(error)
       logger.warn({ err: error }, 'database error during startup; trying again')
       await sleep(runtime, startPauseMs)
@@ -210,10 +210,10 @@ async function startOnce(options: CoordinatorOptions, settings: InstallationSett
 export async function openCoordinatorDatabase(
   { config, runtime, logger, onFatal, oneHost }: CoordinatorOptions,
   stops: Stop[],
-  patience: { waitMs?: number } = {},
+  timeouts: { waitMs?: number } = {},
 ): Promise<Database> {
   const open = async (address: DatabaseAddress, limits: { systemConnectionsMax?: number } = {}) => {
-    const database = await openDatabase({ address, logger, runtime, ...patience, ...limits })
+    const database = await openDatabase({ address, logger, runtime, ...timeouts, ...limits })
     stops.push(() => database.close())
     return database
   }
@@ -263,7 +263,7 @@ async function setUpOneHost(context: ManageContext, { oneHost }: CoordinatorOpti
   if (oneHost === undefined) return null
   return await context.database.system.begin(async (sql) => {
     await setUpFirstStart({ ...context, sql })
-    const isWanted = oneHost.isWatched || !(await hasOperatorSignedIn(sql))
+    const isWanted = oneHost.isInteractive || !(await hasOperatorSignedIn(sql))
     return isWanted ? await createSignInLink(sql, context.runtime) : null
   })
 }

@@ -66,7 +66,7 @@ export type CoordinatorConfig = {
   /**
    * A person is watching the terminal, as with `npm start`, so SMS printed there count as reaching someone.
    */
-  trial: boolean
+  isDemo: boolean
   unread: UnreadSetting[]
 }
 
@@ -122,13 +122,16 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
       heapMb: settings.integer('MAILSCOUT_WORKER_HEAP_MB', 512, { min: 64, max: 65_536 }),
       environment,
     },
-    trial: settings.oneOf('MAILSCOUT_TRIAL', ['on', 'off'], 'off') === 'on',
+    isDemo: settings.oneOf('MAILSCOUT_TRIAL', ['on', 'off'], 'off') === 'on',
     unread: unreadSettings(environment),
   }
   if (config.secretKeys !== null && config.secretKeyFile !== null)
-    settings.fault('MAILSCOUT_SECRET_KEY_FILE', 'cannot be combined with MAILSCOUT_SECRET_KEY: set only one')
+    settings.addError(
+      'MAILSCOUT_SECRET_KEY_FILE',
+      'cannot be combined with MAILSCOUT_SECRET_KEY: set only one',
+    )
   if (config.databaseReadUrl !== null && settings.text('DATABASE_URL') === undefined)
-    settings.fault('DATABASE_READ_URL', 'needs DATABASE_URL: the embedded database has no standby')
+    settings.addError('DATABASE_READ_URL', 'needs DATABASE_URL: the embedded database has no standby')
   settings.finish()
   return config
 }

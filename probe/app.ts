@@ -31,7 +31,7 @@ import { openStore } from './store.ts'
 import { version } from './version.ts'
 
 /** How long shutdown waits for the last results to be sent, once the tests have ended. */
-const farewellMsMax = 3000
+const drainMsMax = 3000
 
 export type ProbeOptions = {
   config: ProbeConfig
@@ -88,7 +88,7 @@ async function startParts(options: ProbeOptions): Promise<RunningProbe> {
     version,
     logger,
   })
-  const { spool, orders, passwordOf, reportProgress, takesSamples, reportSample } = coordination
+  const { spool, assignments, passwordOf, reportProgress, takesSamples, reportSample } = coordination
   const { dnsServers, allowTargets, proxyVariables } = config
   const deliverability: Deliverability = new Deliverability({
     runtime,
@@ -105,7 +105,7 @@ async function startParts(options: ProbeOptions): Promise<RunningProbe> {
     identity,
     store,
     spool,
-    orders,
+    assignments,
     passwordOf,
     reportProgress,
     sign: sending.sign,
@@ -146,13 +146,13 @@ async function startParts(options: ProbeOptions): Promise<RunningProbe> {
       sending.stop()
       await inbox.stop()
       await tester.stop()
-      await Promise.race([coordination.drained(), sleep(runtime, farewellMsMax)])
-      const untold = spool.depth()
+      await Promise.race([coordination.drained(), sleep(runtime, drainMsMax)])
+      const unsent = spool.depth()
       coordination.stop()
       closeLocalStatus()
       await status?.close()
       store.close()
-      logger.info({ untold }, 'the probe has stopped')
+      logger.info({ untold: unsent }, 'the probe has stopped')
     },
   }
 }

@@ -23,22 +23,22 @@ const answerMs = 3000
 /** A pool name resolves to many servers. Only this many are queried. */
 const addressesPerServerMax = 3
 /** Each RATE code multiplies the query interval, initially one hour, by this factor. */
-const restFactor = 4
+const backoffFactor = 4
 
 /** The returned function queries every server that is not backed off. */
 export function createTimeAsker({ runtime, logger }: { runtime: Runtime; logger: Logger }) {
   /** Per address: the minimum interval between queries, and when the next one is allowed. */
-  const rests = new Map<string, { restMs: number; untilMs: number }>()
+  const backoffs = new Map<string, { restMs: number; untilMs: number }>()
 
   const mayBeAsked = (server: Address): boolean =>
-    runtime.monotonicMs() >= (rests.get(keyOf(server))?.untilMs ?? 0)
+    runtime.monotonicMs() >= (backoffs.get(keyOf(server))?.untilMs ?? 0)
 
   const askOne = async (server: Address): Promise<ClockSample | Kiss | undefined> => {
     const askedMs = runtime.monotonicMs()
     const answer = await ask(runtime, server)
     const kiss = typeof answer === 'string' ? answer : undefined
-    const restMs = restAfter(kiss, rests.get(keyOf(server))?.restMs ?? 0)
-    if (restMs > 0) rests.set(keyOf(server), { restMs, untilMs: askedMs + restMs })
+    const restMs = backoffAfter(kiss, backoffs.get(keyOf(server))?.restMs ?? 0)
+    if (restMs > 0) backoffs.set(keyOf(server), { restMs, untilMs: askedMs + restMs })
     if (kiss !== undefined) {
       const { host, address } = server
       const name = host === address ? host : `${host} (${address})`
@@ -66,9 +66,9 @@ export function createTimeAsker({ runtime, logger }: { runtime: Runtime; logger:
 
 const keyOf = ({ address, port }: Address): string => `${address} ${port}`
 
-function restAfter(kiss: Kiss | undefined, restMs: number): number {
+function backoffAfter(kiss: Kiss | undefined, restMs: number): number {
   if (kiss === undefined) return restMs
-  return kiss === 'RATE' ? restFactor * Math.max(restMs, hourMs) : Number.POSITIVE_INFINITY
+  return kiss === 'RATE' ? backoffFactor * Math.max(restMs, hourMs) : Number.POSITIVE_INFINITY
 }
 
 async function addressesOf(server: NtpServer): Promise<Address[]> {

@@ -44,18 +44,18 @@ const daemons: readonly Daemon[] = [
 
 /** The returned function rereads the servers, and logs them if they have changed. */
 export function machineTimeServers(logger: Logger, root = '/'): () => NtpServer[] {
-  let told: string | undefined
+  let loggedNames: string | undefined
   return () => {
     const servers = readTimeServers(root)
     const names = servers.map(({ host }) => host).join(', ')
-    if (names !== told)
+    if (names !== loggedNames)
       logger.info(
         names === ''
           ? 'this machine has no time server configured, so the coordinator estimates its clock offset: ' +
               'set MAILSCOUT_NTP for exact delivery and return times'
           : `checking the clock against this machine's time servers: ${names}`,
       )
-    told = names
+    loggedNames = names
     return servers
   }
 }

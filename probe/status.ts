@@ -25,8 +25,8 @@ export function readStatus({
   runtime,
 }: Parts): Status {
   const nowMs = runtime.wallMs()
-  const orders = coordination.orders.current()
-  const assignmentsHold = orders.validUntilMs > nowMs
+  const orders = coordination.assignments.current()
+  const assignmentsValid = orders.validUntilMs > nowMs
   const { ok, detail } = inbox.state()
   const trouble = coordination.trouble()
   const { relay_problem: relayProblem } = tester.abilities()
@@ -34,7 +34,7 @@ export function readStatus({
     trouble === undefined ? undefined : `the coordinator: ${trouble}`,
     ok ? undefined : `the inbox: ${detail}`,
     relayProblem ?? undefined,
-    assignmentsHold ? undefined : 'no assignments: the probe is waiting for its coordinator',
+    assignmentsValid ? undefined : 'no assignments: the probe is waiting for its coordinator',
     identity.certificateEndsMs() > nowMs
       ? undefined
       : "the probe certificate has expired: responders will not trust this probe's clock",

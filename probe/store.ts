@@ -17,7 +17,7 @@ export const storeRetryMs = 1000
 export type AfterCommit = (action: () => void) => void
 
 /** What a committed transaction survives: the end of this process, or also a power failure. */
-export type Lasting = 'process' | 'power'
+export type Durability = 'process' | 'power'
 
 export type Store = {
   readonly database: DatabaseSync
@@ -27,7 +27,7 @@ export type Store = {
    *
    * By default the commit survives a power failure. Waiting for the disk is 90% of its cost.
    */
-  transaction<T>(work: (afterCommit: AfterCommit) => T, through?: Lasting): T
+  transaction<T>(work: (afterCommit: AfterCommit) => T, through?: Durability): T
   close(): void
 }
 
@@ -36,7 +36,7 @@ export function openStore(path: string): Store {
   try {
     const database = openDatabase(path)
     checkVersion(database, path)
-    return storeOver(database)
+    return createStore(database)
   } catch (error) {
     if (error instanceof MailscoutError) throw error
     throw new MailscoutError(
@@ -73,7 +73,7 @@ function checkVersion(database: DatabaseSync, path: string): void {
   if (found < storeVersion) database.exec(`PRAGMA user_version = ${storeVersion}`)
 }
 
-function storeOver(database: DatabaseSync): Store {
+function createStore(database: DatabaseSync): Store {
   const actions: (() => void)[] = []
   const afterCommit: AfterCommit = (action) => void actions.push(action)
   return {
@@ -93,7 +93,7 @@ function storeOver(database: DatabaseSync): Store {
   }
 }
 
-function commit<T>(database: DatabaseSync, work: () => T, through: Lasting): T {
+function commit<T>(database: DatabaseSync, work: () => T, through: Durability): T {
   if (through === 'process') database.exec('PRAGMA synchronous = NORMAL')
   try {
     database.exec('BEGIN IMMEDIATE')

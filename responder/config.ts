@@ -7,7 +7,7 @@ import { isIP } from 'node:net'
 import { win32 } from 'node:path'
 import { type Environment, parseHostPort } from '../common/config.ts'
 import { errorMessage, MailscoutError } from '../common/errors.ts'
-import { unstringed } from '../common/json.ts'
+import { coerceString } from '../common/json.ts'
 import { isDomain, isMailAddress, isPinnableDomain, isRecipient } from '../common/mail/headers.ts'
 import { isPublicKeyX } from '../common/mail/jws.ts'
 import { unreadSettings, unreadText } from '../common/setting-names.ts'
@@ -86,8 +86,8 @@ export function readResponderConfig(environment: Environment): ResponderConfig {
     const { stateDir = defaultStateDir(environment), submission } = config
     return { ...config, stateDir, submission: overSmtp(submission) }
   } catch (error) {
-    const slips = unreadSettings(environment).map(unreadText)
-    throw new MailscoutError('CONFIG_INVALID', [errorMessage(error), ...slips].join('; '), { cause: error })
+    const hints = unreadSettings(environment).map(unreadText)
+    throw new MailscoutError('CONFIG_INVALID', [errorMessage(error), ...hints].join('; '), { cause: error })
   }
 }
 
@@ -197,7 +197,7 @@ function readSubmission({ submit, sendmail }: Record<string, unknown>, errors: s
 
 function readHost(submit: Record<string, unknown>, errors: string[]): Submission {
   const { host: written, port: writtenPort, tls = 'opportunistic', ...unknown } = submit
-  const ownPort = unstringed(writtenPort, 'integer')
+  const ownPort = coerceString(writtenPort, 'integer')
   const { host, port = ownPort ?? 25 } = typeof written === 'string' ? readServer(written) : { host: written }
   for (const name of Object.keys(unknown)) errors.push(`submit.${name}: unknown setting`)
   const isHost = isDomain(host) || (typeof host === 'string' && isIP(host) !== 0)

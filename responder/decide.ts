@@ -92,7 +92,7 @@ const recipientsMax = 50
 /** Headers in which delivery agents record the recipient. The sender's own To and Cc come last. */
 const recipientHeaders = ['delivered-to', 'x-original-to', 'envelope-to', 'x-envelope-to', 'to', 'cc']
 
-export type Question = {
+export type DecisionInput = {
   raw: Uint8Array
   delivery: Delivery
   /** When the message reached this machine, in milliseconds since the epoch. */
@@ -106,16 +106,16 @@ export type Question = {
   version: string
 }
 
-export function decide(question: Question): Decision {
-  const steps = decisionSteps(question)
+export function decide(input: DecisionInput): Decision {
+  const steps = decisionSteps(input)
   let step = steps.next()
   while (!step.done) step = steps.next()
   return step.value
 }
 
-export function* decisionSteps(question: Question): Generator<DecisionStep, Decision, void> {
-  const { delivery, receivedAtMs, config, memory } = question
-  const message = readMessage(question.raw)
+export function* decisionSteps(input: DecisionInput): Generator<DecisionStep, Decision, void> {
+  const { delivery, receivedAtMs, config, memory } = input
+  const message = readMessage(input.raw)
   const sender = delivery.sender ?? headerValue(message, 'return-path')
   yield { check: 'loop', sender, hops: headerValues(message, 'received').length }
   const guard = answerable(message, delivery)
@@ -157,11 +157,11 @@ export function* decisionSteps(question: Question): Generator<DecisionStep, Deci
     originalSubject: headerValue(message, 'subject') ?? '',
     receivedLines: headerValues(message, 'received'),
     ...stamping,
-    readMs: question.readAtMs,
-    responderVersion: question.version,
+    readMs: input.readAtMs,
+    responderVersion: input.version,
     from,
-    messageId: returnMessageId(question.answerId, from),
-    dateMs: question.readAtMs ?? receivedAtMs,
+    messageId: returnMessageId(input.answerId, from),
+    dateMs: input.readAtMs ?? receivedAtMs,
   })
   const { firstStampMs, clockSuspect } = stamping
   const repeated = firstStampMs !== undefined

@@ -2,12 +2,12 @@
 import { errorMessage } from '../common/errors.ts'
 import { type Runtime, uuidv7 } from '../common/runtime.ts'
 import type { ResponderConfig } from './config.ts'
-import { type Decision, decide, type Memory, type Question } from './decide.ts'
+import { type Decision, type DecisionInput, decide, type Memory } from './decide.ts'
 import type { Journal } from './journal.ts'
 import type { Submit } from './submit.ts'
 import { responderVersion } from './version.ts'
 
-export type ArrivedMail = Pick<Question, 'raw' | 'delivery' | 'receivedAtMs' | 'readAtMs'>
+export type ArrivedMail = Pick<DecisionInput, 'raw' | 'delivery' | 'receivedAtMs' | 'readAtMs'>
 
 export type RespondParts = {
   config: ResponderConfig

@@ -6,7 +6,7 @@
 import { errorMessage } from '../common/errors.ts'
 import { systemRuntime as runtime } from '../common/runtime.ts'
 import { complaint, runPipe, watchdogMs } from './pipe.ts'
-import type { Surroundings } from './service.ts'
+import type { ServiceOptions } from './service.ts'
 import { responderVersion } from './version.ts'
 
 const receivedAtMs = runtime.wallMs()
@@ -40,7 +40,7 @@ else if (mode === 'doctor') void doctor(options)
 else end(mode === '--help' || mode === '--version' ? 0 : 75, usage)
 
 async function pipe(): Promise<void> {
-  const fail = (args: string) => end(75, `${complaint(args)}\n`)
+  const fail = (text: string) => end(75, `${complaint(text)}\n`)
   // The reply may already have been sent by then. The mail server retries, and the probe ignores a second
   // reply.
   runtime.setTimer(watchdogMs, () => fail(`timed out after ${watchdogMs / 1000} s`))
@@ -76,10 +76,10 @@ async function dropFolder(args: readonly string[]): Promise<void> {
 
 /** For the modes that run until they are stopped. */
 async function serve<Options extends object>(
-  options: NoInfer<Options> | { fault: string },
-  run: (options: Options, surroundings: Surroundings) => Promise<void>,
+  options: NoInfer<Options> | { error: string },
+  run: (options: Options, surroundings: ServiceOptions) => Promise<void>,
 ): Promise<void> {
-  if ('fault' in options) end(64, `mailscout-responder: ${options.fault}\n\n${usage}`)
+  if ('error' in options) end(64, `mailscout-responder: ${options.error}\n\n${usage}`)
   try {
     await run(options, { environment: process.env, runtime })
     process.exit(0)
@@ -101,12 +101,12 @@ async function imail(args: readonly string[]): Promise<void> {
 async function explain(): Promise<void> {
   try {
     const { runExplain } = await import('./doctor/explain-main.ts')
-    const { words, status } = await runExplain(process.stdin, {
+    const { text, status } = await runExplain(process.stdin, {
       environment: process.env,
       receivedAtMs,
       runtime,
     })
-    process.stdout.write(words, () => process.exit(status))
+    process.stdout.write(text, () => process.exit(status))
   } catch (error) {
     end(75, `mailscout-responder: ${errorMessage(error)}\n`)
   }
@@ -117,14 +117,14 @@ async function doctor(args: readonly string[]): Promise<void> {
     const { runDoctor } = await import('./doctor/doctor-main.ts')
     const program = [process.execPath, ...process.execArgv, process.argv[1] ?? '']
     const found = await runDoctor(args, { environment: process.env, runtime, program })
-    process.stdout.write(found.words, () => process.exit(found.status))
+    process.stdout.write(found.text, () => process.exit(found.status))
   } catch (error) {
     end(1, `mailscout-responder: ${errorMessage(error)}\n`)
   }
 }
 
-function end(status: number, args: string): never {
+function end(status: number, text: string): never {
   const stream = status === 0 ? process.stdout : process.stderr
-  stream.write(args)
+  stream.write(text)
   process.exit(status)
 }

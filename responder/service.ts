@@ -8,7 +8,7 @@ import { createFileJournal, type Journal, journalLine } from './journal.ts'
 import { createDiskMemory, openStateDir, stateDirs } from './memory.ts'
 import { createSubmit } from './submit.ts'
 
-export type Surroundings = { environment: Environment; runtime: Runtime }
+export type ServiceOptions = { environment: Environment; runtime: Runtime }
 
 export type Service = {
   parts: Omit<RespondParts, 'submitMsMax'>
@@ -18,7 +18,7 @@ export type Service = {
 }
 
 /** Throws CONFIG_INVALID. */
-export function openService({ environment, runtime }: Surroundings): Service {
+export function openService({ environment, runtime }: ServiceOptions): Service {
   const config = readResponderConfig(environment)
   const stateDir = openStateDir(stateDirs(config.stateDir))
   // Also log to a file, because on Windows a task's output is discarded.

@@ -48,7 +48,7 @@ export async function runConfigCommand(
 
 async function exportFile(args: string[], environment: Environment): Promise<Outcome> {
   const { values } = parseArgs({ args, options: { customer: { type: 'string' } } })
-  const answer = await ask<object>(environment, `config?${new URLSearchParams({ ...values })}`)
+  const answer = await callApi<object>(environment, `config?${new URLSearchParams({ ...values })}`)
   if ('problem' in answer) throw new Error(answer.problem.detail)
   // `compat` quotes strings that other YAML tools would read as a boolean or a number.
   const text = stringify(answer.body, { compat: 'yaml-1.1', lineWidth: 0, aliasDuplicateObjects: false })
@@ -64,24 +64,24 @@ async function applyFile(args: string[], environment: Environment): Promise<Outc
   if (values['delete-customers'] && !values.prune) throw new UsageError('--delete-customers needs --prune')
   const file = readYaml(await readText(path), environment)
   const refused = (errors: LineError[]) => ({ code: 1, text: describeErrors(path, errors) })
-  if (file.config === undefined) return refused(file.faults)
+  if (file.config === undefined) return refused(file.errors)
   const query = new URLSearchParams({
     // If a variable is missing, still do a dry run, so that the other errors are reported too.
-    dry_run: String(values['dry-run'] || file.faults.length > 0),
+    dry_run: String(values['dry-run'] || file.errors.length > 0),
     prune: String(values.prune),
     delete_customers: String(values['delete-customers']),
   })
-  const answer = await ask<Applied>(environment, `config/apply?${query}`, JSON.stringify(file.config))
+  const answer = await callApi<Applied>(environment, `config/apply?${query}`, JSON.stringify(file.config))
   if ('body' in answer)
-    return file.faults.length > 0
-      ? refused(file.faults)
+    return file.errors.length > 0
+      ? refused(file.errors)
       : { code: 0, text: describeApplied(answer.body, values.prune) }
   const { errors, detail } = answer.problem
   if (errors === undefined) throw new Error(detail)
   const others = errors
     .map(({ field, message }) => ({ line: file.lineOf(field), message: `${shortField(field)} ${message}` }))
-    .filter(({ line }) => !file.faults.some((error) => error.line === line))
-  return refused([...file.faults, ...others])
+    .filter(({ line }) => !file.errors.some((error) => error.line === line))
+  return refused([...file.errors, ...others])
 }
 
 /** Reads at most one byte beyond the limit, whatever kind of file it is. */
@@ -95,7 +95,7 @@ async function readText(path: string): Promise<string> {
   }
 }
 
-async function ask<T>(
+async function callApi<T>(
   environment: Environment,
   path: string,
   body?: string,

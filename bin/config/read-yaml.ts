@@ -11,7 +11,7 @@ export type Environment = Record<string, string | undefined>
 export type ConfigFile = {
   /** Undefined if the file is not valid YAML. */
   config: unknown
-  faults: LineError[]
+  errors: LineError[]
   /** The line of a path like `customers.0.name`, or else of its nearest ancestor. 0 if there is none. */
   lineOf(path: string): number
 }
@@ -40,11 +40,11 @@ export function readYaml(text: string, environment: Environment): ConfigFile {
   const problems = [...document.errors, ...document.warnings]
   // One mistake often causes several errors on its line.
   const byLine = Map.groupBy(problems, ({ pos }) => lineAt(pos[0]))
-  const faults = [...byLine].map(([line, [first]]) => ({
+  const errors = [...byLine].map(([line, [first]]) => ({
     line,
     message: syntaxText[first?.code ?? ''] ?? first?.message ?? '',
   }))
-  if (faults.length > 0) return { config: undefined, faults, lineOf: () => 0 }
+  if (errors.length > 0) return { config: undefined, errors, lineOf: () => 0 }
   const reader = new Reader(environment, lineAt)
   try {
     const whole = reader.read(document.contents, 0).value
@@ -52,10 +52,10 @@ export function readYaml(text: string, environment: Environment): ConfigFile {
     // Top-level fields that begin with x- are a place for anchors.
     if (typeof whole === 'object')
       for (const name of Object.keys(whole)) if (name.startsWith('x-')) Reflect.deleteProperty(whole, name)
-    return { config: whole, faults: reader.faults, lineOf: (path) => reader.lineOf(whole, path) }
+    return { config: whole, errors: reader.errors, lineOf: (path) => reader.lineOf(whole, path) }
   } catch (error) {
     if (!(error instanceof Unreadable)) throw error
-    return { config: undefined, faults: [{ line: error.line, message: error.message }], lineOf: () => 0 }
+    return { config: undefined, errors: [{ line: error.line, message: error.message }], lineOf: () => 0 }
   }
 }
 
@@ -72,7 +72,7 @@ type Read = { value: unknown; size: number }
 
 /** Replaces the library's conversion, which has no line numbers and limits aliases by count, not size. */
 class Reader {
-  readonly faults: LineError[] = []
+  readonly errors: LineError[] = []
   readonly #environment: Environment
   readonly #lineAt: (offset: number) => number
   readonly #anchors = new Map<string, Read>()
@@ -165,13 +165,13 @@ class Reader {
       const found = Object.hasOwn(this.#environment, name) ? this.#environment[name] : undefined
       // CI systems set a secret that is not defined to the empty string.
       if (!found)
-        this.faults.push({ line, message: `the environment variable ${name} is not set, or is empty` })
+        this.errors.push({ line, message: `the environment variable ${name} is not set, or is empty` })
       return found || name
     }
     const variable =
       secretFields.includes(field) && /^\$\{(\w+)\}$|^\$([A-Z]+_[A-Z_\d]+)$/.exec(String(value))
     if (variable)
-      this.faults.push({
+      this.errors.push({
         line,
         message: `to read a variable, write ${field}: !env ${variable[1] ?? variable[2]}`,
       })

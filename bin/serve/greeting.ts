@@ -10,7 +10,7 @@ export function greeting(
   { port, dataDir }: CoordinatorConfig,
   { publicUrl, signInToken }: RunningCoordinator,
 ): string {
-  const entrance =
+  const urlLine =
     signInToken === null ? `Dashboard   ${publicUrl}` : `Sign in     ${signInUrl(publicUrl, signInToken)}`
   const notes = [
     signInToken === null
@@ -26,7 +26,7 @@ export function greeting(
   return `
   Mailscout is running.
 
-    ${entrance}
+    ${urlLine}
     Data        ${dataDir}
 
   ${notes.join('\n  ')}

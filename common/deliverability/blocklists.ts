@@ -14,7 +14,7 @@ export const blocklistOf = ({ zone, secret }: BlocklistSetting): Blocklist => ({
 })
 
 /** Splits off the key that Spamhaus prepends to its zones, because customers can see a zone's name. */
-export function withKeyApart(setting: BlocklistSetting): BlocklistSetting {
+export function splitAccessKey(setting: BlocklistSetting): BlocklistSetting {
   const typed = setting.zone.toLowerCase().replace(/\.$/, '')
   const [, secret, zone] = /^(.+)\.([^.]+\.dq\.spamhaus\.net)$/.exec(typed) ?? []
   return secret === undefined || zone === undefined ? { ...setting, zone: typed } : { zone, secret }

@@ -28,7 +28,7 @@ export type ReplyParser<Reply> = {
   /** The replies completed by `chunk`. */
   push(chunk: Uint8Array): Reply[]
   /** Set once the server has sent something that is not a valid reply. */
-  readonly fault: Error | undefined
+  readonly error: Error | undefined
   /** True while a reply has begun and not ended. */
   readonly inReply: boolean
 }
@@ -102,7 +102,7 @@ export class Channel<Reply> {
     socket.removeAllListeners('data')
     socket.on('data', (chunk: Buffer) => {
       if (this.#parser.push(chunk).length > 0) this.#sayGoodbye(socket)
-      else if (this.#parser.fault !== undefined) socket.destroy()
+      else if (this.#parser.error !== undefined) socket.destroy()
     })
   }
 
@@ -268,7 +268,7 @@ export class Channel<Reply> {
       if (give === undefined) this.#replies.push(reply)
       else give(reply)
     }
-    if (this.#parser.fault !== undefined) this.end(new DialogueError('protocol', this.#parser.fault.message))
+    if (this.#parser.error !== undefined) this.end(new DialogueError('protocol', this.#parser.error.message))
     if (this.#replies.length > queuedRepliesMax)
       this.end(new DialogueError('protocol', 'The server keeps sending unsolicited responses.'))
   }

@@ -86,14 +86,14 @@ export class Talk<Reply> {
    * Runs the session to its end, and closes the connection in the background.
    * @throws DialogueFailure for any network or protocol failure, and MailscoutError for a caller error.
    */
-  async run<T>(lead: () => Promise<T>): Promise<T> {
-    const result = await this.step(this.#options.deadlineMs, lead)
+  async run<T>(dialogue: () => Promise<T>): Promise<T> {
+    const result = await this.step(this.#options.deadlineMs, dialogue)
     this.channel.quit()
     return result
   }
 
   /** Like `run`, for part of a longer session: the connection stays open unless `dialogue` fails. */
-  async step<T>(deadlineMs: number, lead: () => Promise<T>): Promise<T> {
+  async step<T>(deadlineMs: number, dialogue: () => Promise<T>): Promise<T> {
     const { runtime, signal } = this.#options
     const cancelDeadline = runtime.setTimer(deadlineMs, () => this.#timeOut(deadlineMs))
     const aborted = () => new DialogueError('deadline', 'The attempt was aborted before its timeout.')
@@ -105,7 +105,7 @@ export class Talk<Reply> {
       abort()
     }
     try {
-      return await lead()
+      return await dialogue()
     } catch (error) {
       // Quit properly after a rejection too, as the protocols require. An ended channel ignores this.
       this.channel.quit()

@@ -25,9 +25,9 @@ export const notTls = 'the server did not answer in TLS'
  */
 export function explainTls(error: unknown, isLegacy = false, option = 'legacy_tls'): string | undefined {
   if (!(error instanceof Error)) return undefined
-  const said = `${codeOf(error)} ${error.message}`.toLowerCase().replaceAll('_', ' ')
-  if (/wrong version number|packet length too long/.test(said)) return notTls
-  const problem = outdated.find(([reason]) => reason.test(said))?.[1]
+  const errorText = `${codeOf(error)} ${error.message}`.toLowerCase().replaceAll('_', ' ')
+  if (/wrong version number|packet length too long/.test(errorText)) return notTls
+  const problem = outdated.find(([reason]) => reason.test(errorText))?.[1]
   if (problem === undefined) return undefined
   return isLegacy
     ? `the server has no TLS version, cipher or key that is accepted even with ${option}`

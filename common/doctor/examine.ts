@@ -13,9 +13,9 @@ const freeBytesMin = 1e9
 const clockErrorMsMax = 2000
 
 /** If `check` throws, its error is reported together with `advice`. */
-export async function examine(what: string, advice: string, look: () => Promise<string>): Promise<Finding> {
+export async function examine(what: string, advice: string, check: () => Promise<string>): Promise<Finding> {
   try {
-    return passed(`${what}: ${await look()}`)
+    return passed(`${what}: ${await check()}`)
   } catch (error) {
     return failed(`${what}: ${isMailscoutError(error) ? error.message : causeMessage(error)}`, advice)
   }

@@ -30,7 +30,7 @@ export class ImapParser implements ReplyParser<ImapReply> {
     this.#onData = onData
   }
 
-  get fault(): Error | undefined {
+  get error(): Error | undefined {
     return this.#bytes > replyBytesMax || this.#bytesToDrop > droppedBytesMax
       ? new Error('The server keeps sending data without completing its response.')
       : undefined

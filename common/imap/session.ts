@@ -8,7 +8,6 @@ import {
   redacted,
   responseIn,
 } from '../dialogue/failure.ts'
-import { isForNow } from '../dialogue/for-now.ts'
 import {
   asUnsupported,
   blamesMethod,
@@ -19,6 +18,7 @@ import {
   SaslExchange,
 } from '../dialogue/sasl.ts'
 import { Talk, type TalkOptions } from '../dialogue/talk.ts'
+import { isTemporaryLoginFailure } from '../dialogue/temporary-login-failure.ts'
 import { responseCharsMax } from '../limits.ts'
 import { type ImapData, ImapParser, type ImapReply, textIn } from './reply.ts'
 
@@ -196,14 +196,17 @@ export class ImapSession {
   }
 
   /** Sends a command and waits for its status. `onContinue` supplies the line for a continuation request. */
-  async #exchange(line: string, goOn: (prompt: string) => string | Promise<string>): Promise<ImapData[]> {
+  async #exchange(
+    line: string,
+    onContinue: (prompt: string) => string | Promise<string>,
+  ): Promise<ImapData[]> {
     const { channel } = this.talk
     this.#tag += 1
     const tag = `a${this.#tag} `
     channel.write(`${tag}${line}\r\n`)
     for (;;) {
       const { data, last } = await channel.reply()
-      if (last.startsWith('+')) channel.write(`${await goOn(last.slice(1).trim())}\r\n`)
+      if (last.startsWith('+')) channel.write(`${await onContinue(last.slice(1).trim())}\r\n`)
       // A server that closes the session has not rejected the login.
       else if (last.startsWith('* '))
         throw this.#error('The server ended the session:', last.slice(2), 'temporary')
@@ -220,9 +223,9 @@ export class ImapSession {
     }
   }
 
-  #noteCapabilities(told: string | undefined): void {
-    if (told === undefined) return
-    this.#capabilities = new Set(told.toUpperCase().split(' '))
+  #noteCapabilities(announced: string | undefined): void {
+    if (announced === undefined) return
+    this.#capabilities = new Set(announced.toUpperCase().split(' '))
     this.#knowsCapabilities = true
   }
 
@@ -257,6 +260,6 @@ function isAboutMethod(error: unknown): boolean {
 function categoryOf(text: string): FailureCategory {
   if (!/^(BYE|NO|BAD)\b/i.test(text)) return 'protocol'
   // Microsoft 365 throttles with BAD.
-  const isTemporary = /\bthrottled\b/i.test(text) || (!/^BAD/i.test(text) && isForNow(text))
+  const isTemporary = /\bthrottled\b/i.test(text) || (!/^BAD/i.test(text) && isTemporaryLoginFailure(text))
   return isTemporary ? 'temporary' : 'permanent'
 }

@@ -93,9 +93,9 @@ export function blocks(text: string, label: string): string[] {
   while (found.length < candidatesMax) {
     const endAt = text.indexOf(end, from)
     if (endAt < 0) break
-    const stretch = text.slice(from, endAt)
-    const beginAt = stretch.lastIndexOf(begin)
-    if (beginAt >= 0) found.push(joinLines(stretch.slice(beginAt + begin.length)))
+    const segment = text.slice(from, endAt)
+    const beginAt = segment.lastIndexOf(begin)
+    if (beginAt >= 0) found.push(joinLines(segment.slice(beginAt + begin.length)))
     from = endAt + end.length
   }
   return found

@@ -48,7 +48,7 @@ const failing = anyOf(
   'error|delayed|expired|duplicate',
 )
 
-export function findWords(raw: string): string | undefined {
+export function findReason(raw: string): string | undefined {
   const text = raw.slice(0, textMax).replace(/\r/g, '')
   const found = replyIn(text) ?? afterCue(text) ?? besideRecipient(text) ?? failingParagraph(text) ?? text
   const words = readable(found, wordsMax)
@@ -113,9 +113,9 @@ export const findStatus = (text: string): string | undefined =>
 /** Whether the text says that the server is still retrying. */
 export function isDelay(text: string): boolean {
   const flat = text.slice(0, textMax).replace(/\s+/g, ' ')
-  return goesOn.test(flat) && !givenUp.test(flat)
+  return stillRetrying.test(flat) && !givenUp.test(flat)
 }
-const goesOn = anyOf(
+const stillRetrying = anyOf(
   'will be retried|attempts will continue|will (keep|continue)( to)? (try|attempt)|still trying',
   '(is|has been) delayed|not yet been delivered|delivery delayed|could not send \\w+ for (the )?past',
   'warning message only|do not need to re-?send',

@@ -15,7 +15,7 @@ import {
   tokenHeaderName,
 } from './message.ts'
 import { ownText, type Part, readParts } from './parts.ts'
-import { findStatus, findWords, isDelay, saysFailure } from './report-text.ts'
+import { findReason, findStatus, isDelay, saysFailure } from './report-text.ts'
 import { stampHeaderName } from './stamp.ts'
 import { type TokenClaims, testOfEnvelopeId } from './token.ts'
 
@@ -37,7 +37,7 @@ export function readReport(message: Message, ours: Ours, depth = 0): Report | un
   if (isReceipt(message, parts)) return { kind: 'auto_reply', ...proved }
   const text = ownText(parts)
   if (dsn === undefined) {
-    const kind = kindByLooks(message, text, ours)
+    const kind = guessKind(message, text, ours)
     if (kind !== undefined) return { kind, ...proved, ...(kind === 'auto_reply' ? {} : completed({}, text)) }
     // A message without its own text only forwards its attachment, which may itself be a report.
     const attached = text.trim() === '' ? parts.find(({ type }) => type === 'message/rfc822') : undefined
@@ -71,7 +71,7 @@ function isReceipt(message: Message, parts: readonly Part[]): boolean {
  * our own message, unless the text above it reports a failure. One that only quotes or attaches ours, and has
  * its own text, is a report.
  */
-function kindByLooks(message: Message, text: string, { token, hasStamp }: Ours): Report['kind'] | undefined {
+function guessKind(message: Message, text: string, { token, hasStamp }: Ours): Report['kind'] | undefined {
   const hasHeader = (name: string) => headerValue(message, name) !== undefined
   if (hasHeader(stampHeaderName) || blocks(text, 'STAMP').length > 0) return undefined
   const subject = headerValue(message, 'subject') ?? ''
@@ -91,8 +91,9 @@ function kindByLooks(message: Message, text: string, { token, hasStamp }: Ours):
 
 /** Fills in details from the text if the fields have no diagnostic, or only an exit status. */
 function completed(fields: Partial<DsnRecipient>, text: string): Partial<DsnRecipient> {
-  const told = fields.diagnostic
-  const diagnostic = told !== undefined && /\p{L}{3}/u.test(told) ? told : (findWords(text) ?? told)
+  const fromFields = fields.diagnostic
+  const diagnostic =
+    fromFields !== undefined && /\p{L}{3}/u.test(fromFields) ? fromFields : (findReason(text) ?? fromFields)
   const status = fields.status ?? findStatus(diagnostic ?? '') ?? findStatus(text)
   return {
     ...fields,

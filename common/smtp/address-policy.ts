@@ -31,7 +31,7 @@ const metadata = networks([
 ])
 
 /** Special-purpose addresses (IANA registries, RFC 6890), which no public mail server has. */
-const closed: [network: string, name: string][] = [
+const reserved: [network: string, name: string][] = [
   ['0.0.0.0/8', '"this network"'],
   ['10.0.0.0/8', 'a private network'],
   ['100.64.0.0/10', 'carrier-grade NAT'],
@@ -55,7 +55,7 @@ const closed: [network: string, name: string][] = [
   ['2001:db8::/32', 'documentation'],
   ['3fff::/20', 'documentation'],
 ]
-const closedLists = closed.map(([network, name]) => ({ list: networks([network]), name }))
+const reservedLists = reserved.map(([network, name]) => ({ list: networks([network]), name }))
 
 /** Allowed in IPv6: global unicast, and NAT64, which is also checked as its embedded IPv4 address. */
 const open6 = networks(['2000::/3', '64:ff9b::/96'])
@@ -97,7 +97,7 @@ export function classifyAddress(address: string, policy: AddressPolicy): Address
   const forms = isIP(plain) === 6 && leadsToIpv4(plain) ? [plain, embeddedIpv4(plain)] : [plain]
   if (forms.some((form) => contains(metadata, form))) return { kind: 'forbidden', name: 'a metadata service' }
   if (contains(policy.allowed, plain)) return { kind: 'allowed' }
-  const name = forms.map(closedAs).find((found) => found !== undefined)
+  const name = forms.map(reservedAs).find((found) => found !== undefined)
   return name === undefined ? { kind: 'public' } : { kind: 'private', name }
 }
 
@@ -117,8 +117,8 @@ const refused = (reason: string): TargetVerdict => ({ allowed: false, reason })
 const contains = (list: Networks, address: string): boolean =>
   isIP(address) === 6 ? list.ipv6.check(address, 'ipv6') : list.ipv4.check(address, 'ipv4')
 
-function closedAs(address: string): string | undefined {
-  const found = closedLists.find(({ list }) => contains(list, address))
+function reservedAs(address: string): string | undefined {
+  const found = reservedLists.find(({ list }) => contains(list, address))
   if (found !== undefined) return found.name
   return isIP(address) === 4 || contains(open6, address) ? undefined : 'no global address'
 }

@@ -8,9 +8,9 @@ import {
   noLoginMethod,
   redacted,
 } from '../dialogue/failure.ts'
-import { isForNow } from '../dialogue/for-now.ts'
 import { asUnsupported, logInByFirst, type Mechanism, mechanismsFor, SaslExchange } from '../dialogue/sasl.ts'
 import { Talk, type TalkOptions } from '../dialogue/talk.ts'
+import { isTemporaryLoginFailure } from '../dialogue/temporary-login-failure.ts'
 import { MailscoutError } from '../errors.ts'
 import {
   type Body,
@@ -239,6 +239,6 @@ function categoryOf({ code }: SmtpResponse): FailureCategory {
 const unsupportedCodes = [500, 502, 503, 504, 530, 538]
 
 function loginCategoryOf(response: SmtpResponse): FailureCategory {
-  if (isForNow(response.text)) return 'temporary'
+  if (isTemporaryLoginFailure(response.text)) return 'temporary'
   return unsupportedCodes.includes(response.code) ? 'unsupported' : categoryOf(response)
 }

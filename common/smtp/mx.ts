@@ -47,7 +47,7 @@ export function createResolver(servers?: readonly string[], timeoutMs = 3000): M
     try {
       return await ask(asked)
     } catch (error) {
-      if (!own && asked === resolver && !isAnswer(error)) resolver = create()
+      if (!own && asked === resolver && !isNegativeAnswer(error)) resolver = create()
       throw error
     }
   }
@@ -63,7 +63,8 @@ export function createResolver(servers?: readonly string[], timeoutMs = 3000): M
 }
 
 /** True if the error is a definite negative answer from DNS. */
-export const isAnswer = (error: unknown): boolean => ['ENOTFOUND', 'ENODATA'].includes(String(codeOf(error)))
+export const isNegativeAnswer = (error: unknown): boolean =>
+  ['ENOTFOUND', 'ENODATA'].includes(String(codeOf(error)))
 
 /**
  * The mail hosts of `domain`, best first, each with its addresses. Never empty.

@@ -38,7 +38,7 @@ export class SmtpReplyParser {
   }
 
   /** Set once the server has sent something that is not a valid reply. Nothing is parsed after that. */
-  get fault(): MailscoutError | undefined {
+  get error(): MailscoutError | undefined {
     return this.#error
   }
 

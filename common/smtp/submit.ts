@@ -14,10 +14,12 @@ import {
   resolveMailHosts,
   smtpPort,
 } from './mx.ts'
-import { type HostsOptions, type Tried, type Turn, tryHosts } from './try-hosts.ts'
+import { type HostAttempt, type HostsOptions, type Tried, tryHosts } from './try-hosts.ts'
 
 /** As for one attempt. `deadlineMs` covers the look-up and all addresses together. */
-export type DeliveryOptions = Omit<SendOptions, keyof Turn> & HostsOptions & Pick<Turn, 'openingMs'>
+export type DeliveryOptions = Omit<SendOptions, keyof HostAttempt> &
+  HostsOptions &
+  Pick<HostAttempt, 'openingMs'>
 
 export type SubmitOptions = DeliveryOptions & { host: string; resolver?: MailResolver | undefined }
 
@@ -67,7 +69,7 @@ const deliver = (options: DeliveryOptions, findHosts: () => Promise<MailHost[]>)
 export async function atHosts<T>(
   options: HostsOptions & { signal?: AbortSignal | undefined },
   findHosts: () => Promise<MailHost[]>,
-  attempt: (turn: Turn) => Promise<T>,
+  attempt: (turn: HostAttempt) => Promise<T>,
 ): Promise<Tried<T>> {
   const { runtime, deadlineMs } = options
   const endMs = runtime.monotonicMs() + deadlineMs
@@ -86,14 +88,14 @@ function within<T>(
     deadlineMs,
     signal,
   }: Pick<HostsOptions, 'runtime' | 'deadlineMs'> & { signal?: AbortSignal | undefined },
-  looking: Promise<T>,
+  pending: Promise<T>,
 ): Promise<T> {
   return new Promise((resolve, reject) => {
     const giveUp = () =>
       reject(new MailscoutError('DNS_UNAVAILABLE', `DNS did not answer within ${deadlineMs / 1000} s.`))
     const cancel = runtime.setTimer(deadlineMs, giveUp)
     signal?.addEventListener('abort', giveUp, { once: true })
-    looking.then(resolve, reject).finally(() => {
+    pending.then(resolve, reject).finally(() => {
       cancel()
       signal?.removeEventListener('abort', giveUp)
     })

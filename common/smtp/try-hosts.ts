@@ -27,7 +27,7 @@ export type NotePort25 = (address: string, what: 'answered' | 'timed_out') => vo
 /** One address to try. `tls` is `never` when falling back to plain text after broken TLS. */
 export type Route = { host: string; address: string; tls: TlsMode }
 /** The parameters of one attempt: its address and its share of the time. */
-export type Turn = Route & Pick<TalkOptions, 'deadlineMs' | 'connectMs' | 'openingMs' | 'handshakeMs'>
+export type HostAttempt = Route & Pick<TalkOptions, 'deadlineMs' | 'connectMs' | 'openingMs' | 'handshakeMs'>
 
 /** The result of the successful attempt, and the server that it reached. */
 export type Tried<T> = T & {
@@ -53,7 +53,7 @@ const shareMsMin = 1000
 export async function tryHosts<T>(
   hosts: readonly MailHost[],
   options: HostsOptions,
-  attempt: (turn: Turn) => Promise<T>,
+  attempt: (turn: HostAttempt) => Promise<T>,
 ): Promise<Tried<T>> {
   const { runtime, port } = options
   const notePort25 = port === 25 ? options.notePort25 : undefined
@@ -109,7 +109,7 @@ export async function tryHosts<T>(
  * Splits the remaining time. A server that drops packets or never greets must leave time for the next ones,
  * and a hanging handshake must leave time for the plain text fallback.
  */
-function timesFor(tls: TlsMode, leftMs: number, others: number): Omit<Turn, keyof Route> {
+function timesFor(tls: TlsMode, leftMs: number, others: number): Omit<HostAttempt, keyof Route> {
   const shareMs = Math.max(shareMsMin, leftMs / (others + 1))
   return {
     deadlineMs: Math.max(0, leftMs),

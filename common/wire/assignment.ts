@@ -119,7 +119,7 @@ const PlanRules = strict({
   /** Turns follow-up tests on (common/follow-up.ts). Capability `follow_ups`. */
   overdue_s: Type.Optional(Seconds),
 })
-export const planMembers = [...Object.keys(PlanRules.properties), 'kind', 'target']
+export const planFields = [...Object.keys(PlanRules.properties), 'kind', 'target']
 
 export type PlanOf<K extends Kind> = Static<typeof PlanRules> & { kind: K; target: TargetOf<K> }
 export type TestPlan = Static<typeof PlanRules> & { kind: Kind; target: MonitorTarget }

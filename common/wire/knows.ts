@@ -17,7 +17,7 @@ const isFrom = (version: string | undefined, [major, minor]: readonly [number, n
  * The additions of 0.2: `reached` in results; `filed_as_junk`, `certificate` and `mailbox_wait_ms` in their
  * detail; `version` in the welcome; and the frame `job_progress`.
  */
-export const knowsMembersOf02 = (version: string | undefined): boolean => isFrom(version, [0, 2])
+export const knowsFieldsOf02 = (version: string | undefined): boolean => isFrom(version, [0, 2])
 
 /** Whether a coordinator of this version supports the frame `want_secrets`, and so provides passwords. */
 export const knowsSecrets = (version: string | undefined): boolean => isFrom(version, [0, 2])

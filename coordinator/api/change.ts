@@ -7,7 +7,11 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { MailscoutError } from '../../common/errors.ts'
 import type { Tx } from '../manage/actor.ts'
 import { fieldError } from '../manage/errors.ts'
-import { claimIdempotencyKey, type IdempotencyKey, keepAnswer } from '../store/access/idempotency.ts'
+import {
+  claimIdempotencyKey,
+  type IdempotencyKey,
+  saveIdempotentResponse,
+} from '../store/access/idempotency.ts'
 import type { Sql } from '../store/db/connection.ts'
 import type { Whose } from '../store/db/listing.ts'
 import { withRetry } from '../store/db/retry.ts'
@@ -44,7 +48,8 @@ export async function change<T>(
       }
     }
     const answer = await work({ ...context, sql })
-    if (claim !== undefined) await keepAnswer(sql, claim, reply.statusCode, withoutSecrets(answer, secret))
+    if (claim !== undefined)
+      await saveIdempotentResponse(sql, claim, reply.statusCode, withoutSecrets(answer, secret))
     return answer
   }
   return withRetry(runtime, async () => {

@@ -7,22 +7,22 @@ const connectionsPerCustomer = 2
 /** Larger than the rate limit's burst, so it is reached only if a customer's requests are stuck. */
 const waitingMax = 2000
 
-type Line = { running: number; waiting: (() => void)[] }
+type Queue = { running: number; waiting: (() => void)[] }
 
 export function withConnectionShares<D extends Pick<Database, 'asCustomer'>>(database: D): D {
-  const lines = new Map<string, Line>()
+  const queues = new Map<string, Queue>()
   const asCustomer: Database['asCustomer'] = async (customerId, work) => {
-    const line = lines.get(customerId) ?? { running: 0, waiting: [] }
-    lines.set(customerId, line)
-    if (line.running < connectionsPerCustomer) line.running += 1
-    else if (line.waiting.length < waitingMax) await new Promise<void>((go) => line.waiting.push(go))
+    const queue = queues.get(customerId) ?? { running: 0, waiting: [] }
+    queues.set(customerId, queue)
+    if (queue.running < connectionsPerCustomer) queue.running += 1
+    else if (queue.waiting.length < waitingMax) await new Promise<void>((go) => queue.waiting.push(go))
     else throw new RateLimited('Too many requests of this customer are waiting', 10)
     try {
       return await database.asCustomer(customerId, work)
     } finally {
-      const next = line.waiting.shift()
+      const next = queue.waiting.shift()
       if (next !== undefined) next()
-      else if (--line.running === 0) lines.delete(customerId)
+      else if (--queue.running === 0) queues.delete(customerId)
     }
   }
   return { ...database, asCustomer }

@@ -4,7 +4,7 @@ import { uuidPattern } from '../contract/schemas.ts'
 import { fieldError } from '../manage/errors.ts'
 import type { Paging } from '../store/db/listing.ts'
 import type { ResultsBefore } from '../store/history/results.ts'
-import type { WorstPlace } from '../store/monitors/monitor-search.ts'
+import type { WorstFirstCursor } from '../store/monitors/monitor-search.ts'
 
 const limitDefault = 50
 
@@ -36,7 +36,7 @@ const encode = (text: string): string => Buffer.from(text).toString('base64url')
 
 export const writeIdCursor = (id: string): string => encode(`i ${id}`)
 export const writeResultCursor = (row: ResultsBefore): string => encode(`r ${row.started_at} ${row.id}`)
-export const writeWorstCursor = ({ place, id }: WorstPlace): string => encode(`w ${place} ${id}`)
+export const writeWorstCursor = ({ place, id }: WorstFirstCursor): string => encode(`w ${place} ${id}`)
 
 export const readIdCursor = (cursor: string): string => decode(cursor, 'i').id
 
@@ -45,7 +45,7 @@ export function readResultCursor(cursor: string): ResultsBefore {
   return { started_at: place, id }
 }
 
-export const readWorstCursor = (cursor: string): WorstPlace => decode(cursor, 'w', '\\d{1,2}')
+export const readWorstCursor = (cursor: string): WorstFirstCursor => decode(cursor, 'w', '\\d{1,2}')
 
 /** The id at the end of a cursor, and the number before it if its kind has one. */
 function decode(cursor: string, kind: string, number?: string): { place: number; id: string } {

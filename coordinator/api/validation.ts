@@ -10,7 +10,7 @@ import { Value } from 'typebox/value'
 import { isStorable } from '../../common/storable.ts'
 import { missing, type Node, nodeOf, unknownName, withoutNull, wrong } from '../contract/expectation.ts'
 import { type FieldError, RequestError } from '../manage/errors.ts'
-import { asMeant } from './as-meant.ts'
+import { normalizeInput } from './normalize-input.ts'
 
 /** More errors than this would not be read. */
 const errorsMax = 20
@@ -22,8 +22,8 @@ export const validatorCompiler: FastifySchemaCompiler<TSchema> = ({ schema, http
   const validator = Compile(schema)
   return (value: unknown) => {
     // Treat a missing body as empty, so that the errors name the missing fields.
-    const meant = asMeant(nodeOf(schema), value ?? {})
-    const candidate = httpPart === 'body' ? meant : Value.Convert(schema, meant)
+    const normalized = normalizeInput(nodeOf(schema), value ?? {})
+    const candidate = httpPart === 'body' ? normalized : Value.Convert(schema, normalized)
     if (validator.Check(candidate)) {
       const errors = unstorableIn(candidate, [])
       return errors.length === 0 ? { value: candidate } : { error: new RequestError(errors) }
@@ -41,13 +41,13 @@ function unstorableIn(value: unknown, path: readonly string[]): FieldError[] {
 }
 
 function describeErrors(schema: Node, errors: SchemaError[], value: unknown): FieldError[] {
-  const faults = new Map<string, FieldError>()
+  const fieldErrors = new Map<string, FieldError>()
   for (const error of errors.flatMap((error) => errorsOf(schema, error, value))) {
     // An error in a nested field is more useful than the error that its parent matches no alternative.
-    const told = [...faults.keys()].some((field) => `${field}.`.startsWith(`${error.field}.`))
-    if (!told) faults.set(error.field, error)
+    const isCovered = [...fieldErrors.keys()].some((field) => `${field}.`.startsWith(`${error.field}.`))
+    if (!isCovered) fieldErrors.set(error.field, error)
   }
-  return [...faults.values()]
+  return [...fieldErrors.values()]
 }
 
 function errorsOf(schema: Node, error: SchemaError, value: unknown): FieldError[] {

@@ -49,7 +49,7 @@ function placeOf({ outcome, detail, late_rtt_ms }: ResultRow, legs: Legs | null)
   return diagnose({ outcome, detail, late })?.place ?? null
 }
 
-export const showPage = ({ recipient: _, ...row }: NotificationRow): Static<typeof Notification> => ({
+export const showNotification = ({ recipient: _, ...row }: NotificationRow): Static<typeof Notification> => ({
   ...row,
   address: numberOf(row.address),
   due_at: isoTime(row.due_at),

@@ -18,7 +18,7 @@ export function readBackupSettings(settings: SettingsReader, dataDir: string): B
     settings.verbatim(fileName),
   )
   if (given !== null && filed !== null)
-    settings.fault(fileName, `cannot be combined with ${name}: set only one`)
+    settings.addError(fileName, `cannot be combined with ${name}: set only one`)
   return {
     passphrase: given ?? filed,
     folder: resolve(settings.verbatim('MAILSCOUT_BACKUP_DIR') ?? join(dataDir, 'backups')),

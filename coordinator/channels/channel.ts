@@ -66,7 +66,7 @@ export type Outlets = {
 }
 
 /** `isCustomers`: a customer chose the address, so it may not lead into a private network. */
-export type Way = {
+export type SendOptions = {
   outlets: Outlets
   runtime: Runtime
   isCustomers: boolean
@@ -101,5 +101,5 @@ export type ChannelForm = {
 }
 
 export type Channel = ChannelForm & {
-  send(destination: Destination, outgoing: OutgoingMessage, way: Way): Promise<Sent>
+  send(destination: Destination, outgoing: OutgoingMessage, way: SendOptions): Promise<Sent>
 }

@@ -6,7 +6,7 @@ import { storableText } from '../../common/storable.ts'
 import type { Alert } from '../core/alerts/alert.ts'
 import type { ChannelKind } from '../core/alerts/channels.ts'
 import { describeAlert } from '../core/alerts/message.ts'
-import type { Channel, Destination, OutgoingMessage, Sent, Way } from './channel.ts'
+import type { Channel, Destination, OutgoingMessage, SendOptions, Sent } from './channel.ts'
 import { discord } from './discord/channel.ts'
 import { email } from './email/channel.ts'
 import { ntfy } from './ntfy/channel.ts'
@@ -35,7 +35,11 @@ export const channels: Record<ChannelKind, Channel> = {
 const saidLengthMax = 300
 
 /** Never throws. */
-export async function sendTo(destination: Destination, outgoing: OutgoingMessage, way: Way): Promise<Sent> {
+export async function sendTo(
+  destination: Destination,
+  outgoing: OutgoingMessage,
+  way: SendOptions,
+): Promise<Sent> {
   const channel = channels[destination.kind]
   const sent = await channel
     .send(destination, outgoing, way)
@@ -52,7 +56,7 @@ export const fitToStore = (said: string): string =>
   storableText(printable(said.slice(0, saidLengthMax)).trim())
 
 /** Builds a message that bypasses the outbox and belongs to no incident. */
-export const outgoingOfOwn = (
+export const standaloneMessage = (
   id: string,
   alert: Alert,
   created_ms: number,

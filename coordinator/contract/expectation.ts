@@ -41,8 +41,8 @@ export function unknownName(name: string, known: readonly string[]): string {
 }
 
 export function wrong(node: Node, value: unknown): string {
-  const { type, fault } = withoutNull(node)
-  const own = type === 'string' && typeof value === 'string' ? fault?.(value as never) : undefined
+  const { type, findError } = withoutNull(node)
+  const own = type === 'string' && typeof value === 'string' ? findError?.(value as never) : undefined
   const quotes = type === 'string' && typeof value === 'number' ? ', in quotes' : ''
   return own ?? `must be ${expectation(node)}${quotes}`
 }

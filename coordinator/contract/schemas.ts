@@ -4,13 +4,13 @@ import { readDuration } from './typed-numbers.ts'
 
 /**
  * Extensions to JSON Schema for parsing and error messages. `expects` completes "must be …, like EXAMPLE".
- * `read` normalizes alternative notations of a value. `fault` describes what is wrong with a specific value,
- * as in "has a …".
+ * `read` normalizes alternative notations of a value. `findError` describes what is wrong with a specific
+ * value, as in "has a …".
  */
 export type Typed<T> = {
   expects?: string
   read?: (value: T) => unknown
-  fault?: (value: T) => string | undefined
+  findError?: (value: T) => string | undefined
   /** Disables normalization, for values such as passwords. */
   verbatim?: boolean
 }
@@ -77,7 +77,7 @@ export const Name = Type.String({
   pattern: `^(?!\\s*$)[^${unfitForNames}]+$`,
   expects: 'a name of 1 to 120 characters on one line',
   examples: ['Acme'],
-  fault: nameError,
+  findError: nameError,
 })
 export const LevelName = Type.String({
   ...Name,

@@ -11,7 +11,7 @@ import { seal } from '../../common/wire/seal.ts'
 import type { Spots } from '../store/db/announce.ts'
 import { countAssignments, markBuckets, readBuckets } from '../store/fleet/assignment-buckets.ts'
 import type { Bucket, HubContext, Session } from './context.ts'
-import { inTurn } from './in-turn.ts'
+import { runSerially } from './run-serially.ts'
 
 const spots = 2 ** 16
 /** Half a chunk's capacity, because buckets fill unevenly. A bucket that overflows gets a second chunk. */
@@ -28,7 +28,7 @@ export async function currentBuckets(
   session: Session,
   changed: Spots,
 ): Promise<Bucket[]> {
-  const known = session.shelves
+  const known = session.buckets
   if (changed !== 'all' && known.length > 0) {
     const touched = new Set(changed.map((spot) => Math.floor((spot * known.length) / spots)))
     const buckets = await refill(context, session, known, [...touched])
@@ -39,32 +39,32 @@ export async function currentBuckets(
   return await refill(context, session, before, [...before.keys()])
 }
 
-const emptyBucket: Bucket = { size: 0, mark: null, pages: [] }
+const emptyBucket: Bucket = { size: 0, mark: null, chunks: [] }
 
 async function refill(
   context: HubContext,
   session: Session,
   before: readonly Bucket[],
-  places: number[],
+  indexes: number[],
 ): Promise<Bucket[]> {
   const { system } = context.database
   const buckets = before.slice()
   const width = spots / buckets.length
   const of = { probeId: session.probe.id, width }
   const refillNext = async () => {
-    const next = places.splice(0, bucketsAtOnce).map((place) => place * width)
-    const marks = await markBuckets(system, { ...of, shelves: next })
-    const changed = marks.filter(({ shelf, mark }) => mark !== buckets[shelf / width]?.mark)
+    const next = indexes.splice(0, bucketsAtOnce).map((place) => place * width)
+    const marks = await markBuckets(system, { ...of, buckets: next })
+    const changed = marks.filter(({ bucket, mark }) => mark !== buckets[bucket / width]?.mark)
     if (changed.length === 0) return
-    const read = await readBuckets(system, { ...of, shelves: changed.map(({ shelf }) => shelf) })
-    for (const { shelf, size, mark } of changed) {
-      const assignments = read.find((row) => row.shelf === shelf)?.assignments ?? []
-      buckets[shelf / width] = { size, mark, pages: await sign(context, session, assignments) }
+    const read = await readBuckets(system, { ...of, buckets: changed.map(({ bucket }) => bucket) })
+    for (const { bucket, size, mark } of changed) {
+      const assignments = read.find((row) => row.bucket === bucket)?.assignments ?? []
+      buckets[bucket / width] = { size, mark, chunks: await sign(context, session, assignments) }
     }
   }
   // One query at a time. After a restart all probes request their assignments at once, which would use up the
   // database connections.
-  while (places.length > 0) await inTurn(context, refillNext)
+  while (indexes.length > 0) await runSerially(context, refillNext)
   return buckets
 }
 
@@ -83,7 +83,7 @@ async function sign({ keys }: HubContext, session: Session, assignments: Assignm
   const left = session.capabilities.includes('fair_share')
     ? known
     : known.map(({ customer_id: _, ...assignment }) => assignment)
-  const chunks: Bucket['pages'] = []
+  const chunks: Bucket['chunks'] = []
   for (let count = assignmentsPerChunkMax; left.length > 0; ) {
     const chunk = await seal('page', { assignments: left.slice(0, count) }, signer)
     // Long targets can make a chunk too large, and a probe that lacks one chunk applies none.
@@ -97,7 +97,7 @@ async function sign({ keys }: HubContext, session: Session, assignments: Assignm
 }
 
 export const hashesOn = (buckets: readonly Bucket[]): string[] =>
-  buckets.flatMap(({ pages }) => pages.map(([hash]) => hash))
+  buckets.flatMap(({ chunks }) => chunks.map(([hash]) => hash))
 
 /** Yields the requested chunks that still exist. */
 export function* chunksOn(
@@ -105,6 +105,6 @@ export function* chunksOn(
   hashes: string[],
 ): Iterable<{ hash: string; page: string }> {
   const wanted = new Set(hashes)
-  for (const [hash, packed] of buckets.flatMap(({ pages }) => pages))
+  for (const [hash, packed] of buckets.flatMap(({ chunks }) => chunks))
     if (wanted.has(hash)) yield { hash, page: inflateRawSync(packed).toString() }
 }

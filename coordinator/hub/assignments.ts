@@ -18,7 +18,7 @@ import {
 } from '../store/fleet/probe-link.ts'
 import { chunksOn, currentBuckets, hashesOn, planFor } from './assignment-chunks.ts'
 import type { HubContext, Session } from './context.ts'
-import { inTurn } from './in-turn.ts'
+import { runSerially } from './run-serially.ts'
 
 /**
  * Sends the manifest: a new version if the assignments have changed, otherwise the same version with a later
@@ -26,7 +26,7 @@ import { inTurn } from './in-turn.ts'
  */
 export function sendManifest(context: HubContext, session: Session, changed?: Spots): Promise<void> {
   // Build manifests in order, because each reuses the previous buckets.
-  return inTurn(session, () => makeManifest(context, session, changed))
+  return runSerially(session, () => makeManifest(context, session, changed))
 }
 
 async function makeManifest(
@@ -40,7 +40,7 @@ async function makeManifest(
   const page_hashes = hashesOn(buckets)
   const hash = sha256(JSON.stringify([page_hashes, references]))
   const version = await versionManifest(database.system, session.probe.id, hash)
-  session.shelves = buckets
+  session.buckets = buckets
   if (changed !== undefined && version === session.manifestVersion) return
   session.manifestVersion = version
   const nowMs = runtime.wallMs()
@@ -59,7 +59,7 @@ async function makeManifest(
 }
 
 export async function sendChunks(session: Session, hashes: string[]): Promise<void> {
-  for (const chunk of chunksOn(session.shelves, hashes)) {
+  for (const chunk of chunksOn(session.buckets, hashes)) {
     session.socket.sendFrame({ v: wireVersion, type: 'page', ...chunk })
     // Yield to the event loop, because there may be thousands of chunks.
     await setImmediate()
@@ -123,7 +123,7 @@ async function readWaitingJobs({ database, runtime }: HubContext, session: Sessi
 }
 
 /** Jobs that become due this close together are read by one query. */
-const turnGatherMs = 100
+const coalesceMs = 100
 
 /**
  * Sets a timer for the next delayed job. The job is a row, so if the timer is lost with its session, the next
@@ -133,7 +133,7 @@ function sendAtNextTurn(context: HubContext, session: Session, waiting: readonly
   const waits = waiting.flatMap(({ wait_ms }) => (wait_ms > 0 ? wait_ms : []))
   if (waits.length === 0) return
   session.cancelNextTurn?.()
-  session.cancelNextTurn = context.runtime.setTimer(Math.min(...waits) + turnGatherMs, () => {
+  session.cancelNextTurn = context.runtime.setTimer(Math.min(...waits) + coalesceMs, () => {
     sendJobs(context, session).catch((error: unknown) =>
       context.logger.error({ err: error }, `probe link: ${errorMessage(error)}`),
     )

@@ -4,6 +4,6 @@ export const closeCodes = {
   /** The probe violated the protocol or is not authorized. */
   policy: 1008,
   /** An internal error. The probe resends over a new session. */
-  fault: 1011,
+  internalError: 1011,
   superseded: 4001,
 } as const

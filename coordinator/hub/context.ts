@@ -16,7 +16,7 @@ export type HubContext = DatabaseContext & {
 export type LinkContext = HubContext & { counts: { setAside: number }; tokens: Pick<MonitorTokens, 'of'> }
 
 /** The signed chunks (`pages`) are deflated, because those of a million monitors would take 2 GB. */
-export type Bucket = { size: number; mark: string | null; pages: [hash: string, page: Buffer][] }
+export type Bucket = { size: number; mark: string | null; chunks: [hash: string, page: Buffer][] }
 
 export type Session = {
   id: string
@@ -27,7 +27,7 @@ export type Session = {
   capabilities: Capabilities
   socket: Pick<WebSocket, 'close'> & { sendFrame(frame: CoordinatorFrame): void }
   /** The buckets of the last manifest. The probe requests the chunks that it lacks. */
-  shelves: readonly Bucket[]
+  buckets: readonly Bucket[]
   /** The version of the manifest last sent. */
   manifestVersion: number
   /** Recently sent jobs with their expiry, so that none is sent twice before the probe responds. */

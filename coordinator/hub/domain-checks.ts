@@ -9,7 +9,7 @@ import { takeDomainReport, takeSample } from '../flow/domains/take-reports.ts'
 import { takeRequests } from '../store/domains/schedule.ts'
 import type { HubContext, Session } from './context.ts'
 import { signedBy } from './handshake.ts'
-import { inTurn } from './in-turn.ts'
+import { runSerially } from './run-serially.ts'
 
 const requestValidMs = 5 * minuteMs
 const reportsWaitingMax = 1000
@@ -50,7 +50,7 @@ export function receiveCheckFrame(context: HubContext, session: Session, frame: 
     return
   }
   queue.waiting += 1
-  void inTurn(queue, () => store(context, session, frame))
+  void runSerially(queue, () => store(context, session, frame))
     .catch((error: unknown) => drop(errorMessage(error)))
     .finally(() => {
       queue.waiting -= 1

@@ -162,15 +162,15 @@ export const signedBy = ({ keys, runtime }: HubContext, probe: LinkedProbe): Ope
 async function reportClock(
   { database, logger }: HubContext,
   probe: LinkedProbe,
-  lackMs: number,
+  offsetMs: number,
 ): Promise<void> {
-  const byS = Math.round(Math.abs(lackMs) / 1000)
-  const [way, by] = lackMs < 0 ? ['ahead of', { ahead_s: byS }] : ['behind', { behind_s: byS }]
+  const byS = Math.round(Math.abs(offsetMs) / 1000)
+  const [way, by] = offsetMs < 0 ? ['ahead of', { ahead_s: byS }] : ['behind', { behind_s: byS }]
   logger.error(
     { probe: probe.id, name: probe.name, ...by },
     `the probe's clock is too far ${way} ours: it is rejected until the wrong clock is corrected (use NTP)`,
   )
-  await noteClock(database.system, probe.id, lackMs)
+  await noteClock(database.system, probe.id, offsetMs)
   await announce(database.system, 'live', { kind: 'probe', customer_id: null, id: probe.id })
 }
 

@@ -8,20 +8,20 @@ import type { HubContext, Session } from './context.ts'
 import { currentCertificate } from './handshake.ts'
 import type { ProbeSocket } from './socket.ts'
 
-const lookMs = 250
+const tickMs = 250
 
 /** Sends heartbeats, each socket on its own schedule. Returns a function that stops them. */
 export function keepAlive(context: HubContext, sockets: ReadonlySet<ProbeSocket>): () => void {
   const { logger, runtime } = context
-  const look = () => {
+  const tick = () => {
     const nowMs = runtime.monotonicMs()
     const due = [...sockets.values().filter(({ beatMs }) => nowMs - beatMs >= heartbeatMs)]
     beat(context, due, nowMs).catch((error: unknown) =>
       logger.error({ err: error }, `heartbeat: ${errorMessage(error)}`),
     )
-    cancel = runtime.setTimer(lookMs, look)
+    cancel = runtime.setTimer(tickMs, tick)
   }
-  let cancel = runtime.setTimer(lookMs, look)
+  let cancel = runtime.setTimer(tickMs, tick)
   return () => cancel()
 }
 
@@ -33,17 +33,17 @@ async function beat(context: HubContext, due: ProbeSocket[], nowMs: number): Pro
   for (const socket of due) {
     socket.beatMs = nowMs
     // A connection that has not authenticated by its first heartbeat is dropped.
-    if (socket.session === null || nowMs - socket.heardMs > linkSilenceMsMax) socket.terminate()
+    if (socket.session === null || nowMs - socket.lastReceivedMs > linkSilenceMsMax) socket.terminate()
     else alive.push([socket, socket.session])
   }
   if (alive.length === 0) return
   for (const [socket] of alive) socket.ping()
-  const heard = alive.map(([{ heardMs }, { id, probe }]) => ({
+  const activity = alive.map(([{ lastReceivedMs }, { id, probe }]) => ({
     id,
     probe_id: probe.id,
-    silent_ms: nowMs - heardMs,
+    silent_ms: nowMs - lastReceivedMs,
   }))
-  const ours = await touchSessions(context.database.system, heard)
+  const ours = await touchSessions(context.database.system, activity)
   const renewals: Promise<void>[] = []
   for (const [socket, session] of alive) {
     if (!ours.has(session.id)) socket.close(closeCodes.superseded, 'a newer session has taken over')

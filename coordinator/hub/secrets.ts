@@ -51,18 +51,18 @@ function readPasswords(
   stored: readonly EncryptedSecret[],
 ): Map<string, string> {
   const passwords = new Map<string, string>()
-  let fault: MailscoutError | undefined
+  let firstError: MailscoutError | undefined
   for (const secret of stored) {
     try {
       passwords.set(secret.id, secretKeys().decrypt(secret))
     } catch (error) {
       if (!isMailscoutError(error)) throw error
-      fault ??= error
+      firstError ??= error
     }
   }
-  if (fault !== undefined) {
-    const facts = { probe, code: fault.code, passwords: stored.length - passwords.size }
-    logger.error(facts, `passwords of monitors cannot be decrypted: ${fault.message}`)
+  if (firstError !== undefined) {
+    const facts = { probe, code: firstError.code, passwords: stored.length - passwords.size }
+    logger.error(facts, `passwords of monitors cannot be decrypted: ${firstError.message}`)
   }
   return passwords
 }

@@ -20,9 +20,9 @@ export type Hub = {
 }
 
 /** Limit on unauthenticated connections, so that they cannot crowd out probes. */
-const strangersMax = 500
+const unauthenticatedMax = 500
 /** How long a stopping coordinator waits for a probe to close its side. The host may be offline. */
-const goodbyeMsMax = 2_000
+const closeMsMax = 2_000
 
 /** `isForOtherHost`: the request names a host that does not offer the probe link. */
 export async function startHub(
@@ -53,7 +53,7 @@ export async function startHub(
     socket.on('error', note)
     if (request.url?.split('?', 1)[0] !== '/probe' || isForOtherHost(request))
       return dismiss(socket, '404 Not Found')
-    if (open.strangers.size >= strangersMax)
+    if (open.strangers.size >= unauthenticatedMax)
       return dismiss(socket, '503 Service Unavailable\r\nRetry-After: 10')
     // From here on, `ws` handles errors.
     socket.off('error', note)
@@ -73,7 +73,7 @@ export async function startHub(
         socket.close(closeCodes.goingAway, 'the coordinator is stopping')
         socket.once(
           'close',
-          runtime.setTimer(goodbyeMsMax, () => socket.terminate()),
+          runtime.setTimer(closeMsMax, () => socket.terminate()),
         )
       }
       sockets.close()

@@ -7,7 +7,7 @@ import { MailscoutError } from '../../common/errors.ts'
 import { uuidv7 } from '../../common/runtime.ts'
 import { type Capabilities, sharedCapabilities } from '../../common/wire/capabilities.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
-import { knowsMembersOf02 } from '../../common/wire/knows.ts'
+import { knowsFieldsOf02 } from '../../common/wire/knows.ts'
 import { open } from '../../common/wire/seal.ts'
 import { takeHealthReport } from '../flow/fleet/health-report.ts'
 import { withClockKnown } from '../flow/fleet/ingest.ts'
@@ -74,7 +74,7 @@ async function welcome(
     version,
     capabilities,
     socket,
-    shelves: [],
+    buckets: [],
     manifestVersion: 0,
     takenUntilMore: Number.POSITIVE_INFINITY,
   }
@@ -84,7 +84,7 @@ async function welcome(
     await announce(sql, 'probe', { probe_id: probe.id })
     return await currentCertificate(context, sql, probe)
   })
-  const known = knowsMembersOf02(version) ? { version: ownVersion } : {}
+  const known = knowsFieldsOf02(version) ? { version: ownVersion } : {}
   socket.sendFrame({ v: wireVersion, type: 'welcome', server_time: runtime.wallMs(), certificate, ...known })
   return session
 }

@@ -9,7 +9,7 @@ import { sendManifest } from './assignments.ts'
 import { closeCodes } from './close-codes.ts'
 import type { LinkContext, Session } from './context.ts'
 import type { Challenged } from './handshake.ts'
-import { inTurn } from './in-turn.ts'
+import { runSerially } from './run-serially.ts'
 import { type Connection, receive } from './session.ts'
 
 /**
@@ -30,7 +30,7 @@ export class ProbeSocket extends WebSocket implements Connection {
   challenged: Challenged | null = null
   session: Session | null = null
   /** Monotonic times, for heartbeat.ts. */
-  heardMs = 0
+  lastReceivedMs = 0
   beatMs = 0
   renewedMs = 0
   #open!: Open
@@ -40,15 +40,15 @@ export class ProbeSocket extends WebSocket implements Connection {
     this.#open = open
     open.all.add(this)
     open.strangers.add(this)
-    this.#hear()
-    this.beatMs = this.heardMs
-    this.renewedMs = this.heardMs
+    this.#noteActivity()
+    this.beatMs = this.lastReceivedMs
+    this.renewedMs = this.lastReceivedMs
   }
 
   /** Overriding `emit` saves four listeners on each socket. */
   override emit(event: string | symbol, ...values: unknown[]): boolean {
     if (event === 'message') this.#read(values[0] as RawData, values[1] === true)
-    if (event === 'pong') this.#hear()
+    if (event === 'pong') this.#noteActivity()
     if (event === 'close') this.#leave()
     if (event !== 'error') return super.emit(event, ...values)
     this.#open.context.logger.debug({ reason: errorMessage(values[0]) }, 'probe link')
@@ -72,8 +72,8 @@ export class ProbeSocket extends WebSocket implements Connection {
     sendManifest(context, session).catch((error: unknown) => this.#refuse(error))
   }
 
-  #hear(): void {
-    this.heardMs = this.#open.context.runtime.monotonicMs()
+  #noteActivity(): void {
+    this.lastReceivedMs = this.#open.context.runtime.monotonicMs()
   }
 
   #leave(): void {
@@ -89,7 +89,7 @@ export class ProbeSocket extends WebSocket implements Connection {
 
   /** Handles frames one at a time, so that no acknowledgement overtakes what it acknowledges. */
   #read(data: RawData, isBinary: boolean): void {
-    this.#hear()
+    this.#noteActivity()
     const isFull = ++this.#waiting > framesQueuedMax
     if (isBinary || (isFull && this.session === null)) {
       this.close(closeCodes.policy, isBinary ? 'frames must be text' : 'too many frames')
@@ -97,10 +97,10 @@ export class ProbeSocket extends WebSocket implements Connection {
     }
     if (isFull) this.pause()
     // Skip the queued frames of an unauthenticated connection that has been closed.
-    const isHeard = () => this.session !== null || this.readyState === this.OPEN
-    void inTurn(this, async () => {
+    const shouldHandle = () => this.session !== null || this.readyState === this.OPEN
+    void runSerially(this, async () => {
       try {
-        if (isHeard()) await receive(this.#open.context, this, readProbeFrame(data.toString()))
+        if (shouldHandle()) await receive(this.#open.context, this, readProbeFrame(data.toString()))
       } catch (error) {
         this.#refuse(error)
       }
@@ -119,6 +119,7 @@ export class ProbeSocket extends WebSocket implements Connection {
     this.sendFrame({ v: wireVersion, type: 'error', code, detail })
     // An open session survives a bad frame. After an internal error it is closed, and the probe resends over
     // a new one. A connection that fails to authenticate is closed at once.
-    if (this.session === null || !known) this.close(known ? closeCodes.policy : closeCodes.fault, code)
+    if (this.session === null || !known)
+      this.close(known ? closeCodes.policy : closeCodes.internalError, code)
   }
 }

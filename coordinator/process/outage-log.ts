@@ -6,15 +6,15 @@ import { minuteMs } from '../../common/durations.ts'
 import { errorMessage } from '../../common/errors.ts'
 import type { LogFilter } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import { isDatabaseAway } from '../store/db/errors.ts'
+import { isDatabaseUnavailable } from '../store/db/errors.ts'
 
 export function outageInOneLine(runtime: Pick<Runtime, 'monotonicMs'>): LogFilter {
-  let toldMs = Number.NEGATIVE_INFINITY
+  let loggedMs = Number.NEGATIVE_INFINITY
   return function (line, write) {
     const { err } = line[0] as { err?: unknown }
-    if (!isDatabaseAway(err)) return write.apply(this, line)
-    if (runtime.monotonicMs() - toldMs < minuteMs) return
-    toldMs = runtime.monotonicMs()
+    if (!isDatabaseUnavailable(err)) return write.apply(this, line)
+    if (runtime.monotonicMs() - loggedMs < minuteMs) return
+    loggedMs = runtime.monotonicMs()
     this.error({ reason: errorMessage(err) }, 'the database is unavailable; all work is paused')
   }
 }

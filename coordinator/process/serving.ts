@@ -23,14 +23,14 @@ type Parts = {
 
 export function setupOf(config: CoordinatorConfig, { publicUrl, builtIn, backups, replica }: Parts): Setup {
   // Pick the fields explicitly, because other settings contain secrets and this object feeds API responses.
-  const { returnDomains, dnsServers, trial, unread, dataDir, retentionDays } = config
+  const { returnDomains, dnsServers, isDemo, unread, dataDir, retentionDays } = config
   return {
     get publicUrl() {
       return publicUrl()
     },
     returnDomains,
     dnsServers,
-    trial,
+    isDemo,
     unread,
     ...(builtIn && { builtIn }),
     get replica() {

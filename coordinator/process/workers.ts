@@ -14,7 +14,7 @@ import { assignNext, reviewAssignments } from '../flow/fleet/assign.ts'
 import { reviewFleet } from '../flow/fleet/fleet.ts'
 import { alertOfRejectedProbes } from '../flow/fleet/rejected-probes.ts'
 import type { HeavyWork } from '../flow/heavy-work.ts'
-import { rollUpNext, turnWeeks } from '../flow/history/history.ts'
+import { rollUpNext, rotateWeeks } from '../flow/history/history.ts'
 import { evaluateNext } from '../flow/incidents/evaluate.ts'
 import { resumeNext } from '../flow/monitors/pause.ts'
 import { orderRouteChecks } from '../flow/monitors/route-checks.ts'
@@ -25,9 +25,9 @@ import type { Due } from '../store/db/clock.ts'
 import type { Database } from '../store/db/database.ts'
 import { tidyUp } from '../store/db/housekeeping.ts'
 import { shares, Turns } from '../store/db/turns.ts'
-import { hastenChecksForIncidents } from '../store/domains/schedule.ts'
+import { expediteChecksForIncidents } from '../store/domains/schedule.ts'
 import { nextAssignmentDue } from '../store/fleet/assignments.ts'
-import { beat, signOff } from '../store/fleet/probe-link.ts'
+import { saveHeartbeat, signOff } from '../store/fleet/probe-link.ts'
 import { nextEvaluationDue } from '../store/incidents/evaluation.ts'
 import { repeat, type Stop } from './background.ts'
 
@@ -42,15 +42,15 @@ const tidyMs = 3_600_000
 /** Records in the database that this coordinator is alive, for the other coordinators and its successor. */
 export async function startHeartbeat(context: DatabaseContext): Promise<Stop> {
   const { database, coordinatorId, logger } = context
-  await beat(database.system, coordinatorId)
-  let wasAway = false
+  await saveHeartbeat(database.system, coordinatorId)
+  let wasUnavailable = false
   const stopBeating = repeat(context, 'heartbeat', beatMs, async () => {
     try {
-      await beat(database.system, coordinatorId)
-      if (wasAway) logger.info('the database is back')
-      wasAway = false
+      await saveHeartbeat(database.system, coordinatorId)
+      if (wasUnavailable) logger.info('the database is back')
+      wasUnavailable = false
     } catch (error) {
-      wasAway = true
+      wasUnavailable = true
       throw error
     }
   })
@@ -155,12 +155,14 @@ function startReviews(context: WorkContext): Stop {
     repeat(context, 'alerting of rejected probes', reviewMs, () => alertOfRejectedProbes(context)),
     repeat(context, 'reviewing listed probes', reviewMs, () => reviewListedProbes(context)),
     repeat(context, 'checking the domains of incidents', reviewMs, () =>
-      hastenChecksForIncidents(database.system),
+      expediteChecksForIncidents(database.system),
     ),
     repeat(context, 'involving the team', reviewMs, () => openEscalations(database.system)),
     repeat(context, 'reporting alerts that reach nobody', reviewMs, () => reportUnreached(context)),
     repeat(context, 'counting SMS', reviewMs, () => reviewSmsAllowances(context)),
-    repeat(context, 'turning the weeks of results', tidyMs, () => turnWeeks(context, context.retentionDays)),
+    repeat(context, 'turning the weeks of results', tidyMs, () =>
+      rotateWeeks(context, context.retentionDays),
+    ),
     repeat(context, 'tidying up', tidyMs, async () =>
       logger.debug({ removed: await tidyUp(database.system) }, 'tidied up'),
     ),

@@ -27,7 +27,7 @@ export const monitorsMaxFor = (days: Days): number => Math.floor(reportLimits.mo
 
 const tooLarge = (why: string) => new MailscoutError('CONFLICT', `${why}: choose a shorter period`)
 
-export const contractOf = ({
+export const customerFieldsOf = ({
   id,
   name,
   service_level,
@@ -76,7 +76,7 @@ export async function buildReport(read: Read, customer: ReportCustomer, days: Da
   }
   await Promise.all([lane(), lane()]).finally(() => batches.splice(0))
   return {
-    ...contractOf(customer),
+    ...customerFieldsOf(customer),
     ...days,
     from: isoTime(period.start_ms),
     to: isoTime(period.end_ms),

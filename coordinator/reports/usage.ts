@@ -6,7 +6,7 @@ import { isCutOff } from '../store/history/past.ts'
 import { monitorsDuring, type ReportCustomer } from '../store/reports/customers.ts'
 import { readMails } from '../store/reports/mails.ts'
 import { readUsage } from '../store/reports/usage.ts'
-import { contractOf, monitorsMaxFor } from './build.ts'
+import { customerFieldsOf, monitorsMaxFor } from './build.ts'
 import { inBatches, type Measured, measurer, type Read } from './pasts.ts'
 
 /** In the order of `customers`. */
@@ -45,7 +45,7 @@ async function usageInZone(read: Read, customers: readonly ReportCustomer[], day
     return usage
       .filter(({ customer_id }) => customer_id === customer.id)
       .map((used) => ({
-        ...{ ...contractOf(customer), deleted: customer.deleted, ...days, ...used },
+        ...{ ...customerFieldsOf(customer), deleted: customer.deleted, ...days, ...used },
         ...{ uptime, target_met, outages: isKnown ? outages : null },
         mail_state: mail?.state ?? null,
         mail_response: mail?.response ?? null,

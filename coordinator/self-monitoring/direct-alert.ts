@@ -2,10 +2,10 @@
 import type { Logger } from '../../common/log.ts'
 import { type Runtime, uuidv7 } from '../../common/runtime.ts'
 import type { Destination } from '../channels/channel.ts'
-import { outgoingOfOwn, sendTo } from '../channels/kinds.ts'
+import { sendTo, standaloneMessage } from '../channels/kinds.ts'
 import type { LiveSettings } from '../channels/live-settings.ts'
 import type { SelfAlert } from '../core/alerts/alert.ts'
-import { carries } from '../core/alerts/carries.ts'
+import { supportsAlert } from '../core/alerts/carries.ts'
 
 type Context = { runtime: Runtime; logger: Logger; settings: LiveSettings }
 type Outcome = 'taken' | 'unknown' | 'failed'
@@ -39,7 +39,7 @@ export class DirectAlert {
     if (runtime.monotonicMs() < this.#retryAtMs) return false
     const outcomes = await Promise.all(
       settings.operator
-        .filter(({ destination }) => carries(destination.kind, this.#alert))
+        .filter(({ destination }) => supportsAlert(destination.kind, this.#alert))
         .map(({ address, destination }) => this.#sendTo(address, destination)),
     )
     if (outcomes.length === 0 || outcomes.includes('taken')) return true
@@ -57,7 +57,7 @@ export class DirectAlert {
       isQueued = true
     }
     const earlier = { doubts: this.#doubtfulRounds, noteQueued }
-    const outgoing = { ...outgoingOfOwn(this.#id, this.#alert, runtime.wallMs()), earlier }
+    const outgoing = { ...standaloneMessage(this.#id, this.#alert, runtime.wallMs()), earlier }
     const { outcome, said, inDoubt } = await sendTo(destination, outgoing, {
       outlets,
       runtime,

@@ -12,7 +12,7 @@ export type Watchdog = {
   stop: Stop
 }
 
-const lookMs = 1_000
+const checkMs = 1_000
 
 /** `findProblem` returns what currently prevents this coordinator from sending alerts. */
 export function startWatchdog(
@@ -23,7 +23,7 @@ export function startWatchdog(
   const { runtime, logger, heartbeatUrl, settings, reach } = options
   const alerts = new SelfAlerts(options)
   const heartbeat = heartbeatUrl && heartbeatTo(heartbeatUrl, { runtime, network: settings.network }, logger)
-  const stopLooking = repeat(options, 'watchdog', lookMs, async () => {
+  const stopChecking = repeat(options, 'watchdog', checkMs, async () => {
     const problem = findProblem()
     if (problem === null && reach.isAnyReachable(settings.gateways)) void heartbeat?.()
     await alerts.observe(problem)
@@ -31,11 +31,11 @@ export function startWatchdog(
   let stopping: Promise<void> | undefined
   return {
     stop() {
-      stopping ??= stopLooking()
+      stopping ??= stopChecking()
       return stopping
     },
     stopWith(problem) {
-      stopping ??= stopLooking().then(() => alerts.observeFatal(problem))
+      stopping ??= stopChecking().then(() => alerts.observeFatal(problem))
       return stopping
     },
   }

@@ -33,7 +33,7 @@ export type MaskError = { field: string; message: string }
 export function withoutMasks<E extends object>(
   typed: E,
   stored: object | null | undefined,
-): { entry: E; fault: MaskError | null } {
+): { entry: E; error: MaskError | null } {
   const before = (stored ?? {}) as Entry
   const shown = withMasks(before)
   const names = Object.entries(typed).flatMap(([name, value]) =>
@@ -44,9 +44,9 @@ export function withoutMasks<E extends object>(
   if (unknown !== undefined)
     return {
       entry,
-      fault: { field: unknown, message: 'contains a mask that matches nothing stored: enter it in full' },
+      error: { field: unknown, message: 'contains a mask that matches nothing stored: enter it in full' },
     }
   const [kept] = names
-  if (kept === undefined || hostOf(entry) === hostOf(before)) return { entry, fault: null }
-  return { entry, fault: { field: kept, message: 'must be entered again, because the host has changed' } }
+  if (kept === undefined || hostOf(entry) === hostOf(before)) return { entry, error: null }
+  return { entry, error: { field: kept, message: 'must be entered again, because the host has changed' } }
 }

@@ -20,7 +20,7 @@ export type SingleSignOn = {
 export function readSingleSignOn(settings: SettingsReader): SingleSignOn | null {
   if (settings.text('MAILSCOUT_OIDC_ISSUER') === undefined) {
     if ((settings.text('MAILSCOUT_OIDC_CLIENT_ID') ?? settings.text('MAILSCOUT_OIDC_ROLES')) !== undefined)
-      settings.fault('MAILSCOUT_OIDC_ISSUER', "is missing: the identity provider's issuer URL")
+      settings.addError('MAILSCOUT_OIDC_ISSUER', "is missing: the identity provider's issuer URL")
     return null
   }
   const issuer = settings.parsed<URL | null>('MAILSCOUT_OIDC_ISSUER', null, parseIssuer)

@@ -1,7 +1,7 @@
 /** The root component: signs in, opens the session and shows the view for the current URL. */
 import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { browser, keptZone } from './browser.ts'
+import { browser, storedZone } from './browser.ts'
 import badIcon from './icons/bad.svg'
 import goodIcon from './icons/good.svg'
 import idleIcon from './icons/idle.svg'
@@ -13,7 +13,13 @@ import { NewSecrets } from './parts/new-secrets.tsx'
 import { Waiting } from './parts/panel.tsx'
 import { ThemeContext, useTheme } from './parts/theme.ts'
 import { useEntrance } from './state/entrance.ts'
-import { type Opening, type Session, SessionProvider, useLiveSession, useSession } from './state/session.tsx'
+import {
+  type Session,
+  type SessionOptions,
+  SessionProvider,
+  useLiveSession,
+  useSession,
+} from './state/session.tsx'
 import { statusSentence, tabTitle } from './text/headline.ts'
 import { showTimesIn, type Zone } from './text/time.ts'
 import type { Tone } from './text/verdicts.ts'
@@ -22,10 +28,10 @@ import { SignIn } from './views/sign-in.tsx'
 export function App() {
   const { entrance, sentence, round, begin, onRead, signIn, signOut } = useEntrance()
   const { theme, shown, choose } = useTheme()
-  const [zone, setZone] = useState(keptZone.read)
+  const [zone, setZone] = useState(storedZone.read)
   showTimesIn(zone)
   const chooseZone = (chosen: Zone) => {
-    keptZone.write(chosen)
+    storedZone.write(chosen)
     setZone(chosen)
   }
   if (entrance === null) return <FirstLoad sentence={sentence} />
@@ -49,7 +55,7 @@ export function App() {
         key={`${round} ${me.key_id}`}
         me={me}
         publicUrl={public_url}
-        phonesRing={phones_ring}
+        canSendAlerts={phones_ring}
         hasSmsGateway={has_sms_gateway}
         isFirstRun={first_run}
         hasOneCustomer={has_one_customer}
@@ -66,8 +72,8 @@ export function App() {
   )
 }
 
-function Dashboard({ children, ...opening }: Opening & { children: ComponentChildren }) {
-  const session = useLiveSession(opening)
+function Dashboard({ children, ...options }: SessionOptions & { children: ComponentChildren }) {
+  const session = useLiveSession(options)
   const { collection, id, action } = session.route
   const place = `${collection}/${id}/${action}`
   // On navigation, move the focus to the new page for keyboard and screen reader users.

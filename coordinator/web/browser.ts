@@ -20,12 +20,12 @@ export type Theme = 'auto' | 'light' | 'dark'
 const zoneItem = 'mailscout.zone'
 const themeItem = 'mailscout.theme'
 
-export const keptZone = {
+export const storedZone = {
   read: (): Zone => (read(() => localStorage.getItem(zoneItem)) === 'utc' ? 'utc' : 'local'),
   write: (zone: Zone): void => attempt(() => localStorage.setItem(zoneItem, zone)),
 }
 
-export const keptTheme = {
+export const storedTheme = {
   read(): Theme {
     const theme = read(() => localStorage.getItem(themeItem))
     return theme === 'light' || theme === 'dark' ? theme : 'auto'

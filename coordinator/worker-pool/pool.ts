@@ -67,7 +67,7 @@ export class WorkerPool implements HeavyWork {
     task: Task<Input, Output>,
     input: () => Input | Promise<Input>,
   ): Promise<Output> {
-    const giveBack = await this.#queue.take(turn.owner, turn.signal).catch((error: unknown) => {
+    const release = await this.#queue.take(turn.owner, turn.signal).catch((error: unknown) => {
       if (!turn.signal?.aborted) heavyTasks.inc({ task: turn.name, outcome: 'busy' })
       throw error
     })
@@ -77,7 +77,7 @@ export class WorkerPool implements HeavyWork {
       if (error !== undefined) throw errorFrom(error)
       return output as Output
     } finally {
-      giveBack()
+      release()
     }
   }
 

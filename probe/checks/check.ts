@@ -35,7 +35,7 @@ export type CheckOptions = {
 export type Checked = Tried<
   TalkReport & {
     /** The server's greeting or last response. */
-    words: string
+    response: string
     measures?: Measures
   }
 >

@@ -32,14 +32,14 @@ export type CheckerOptions = {
 export type CheckOutcome = { kind: 'checked'; sent: Sent } | { kind: 'failed'; failure: Failure }
 
 /** `startedAt` is the start of the test. `forced`: a user requested it, so it logs in despite a back-off. */
-export type CheckHow = Listening & { budgetMs: number; startedAt?: Instant; forced?: boolean }
+export type CheckRunOptions = Listening & { budgetMs: number; startedAt?: Instant; forced?: boolean }
 type Listening = Pick<CheckOptions, 'signal' | 'onContents'>
 
 export type Checker = {
   readonly logins: Logins
   readonly turns: MailboxTurns
   /** Never rejects. Ends after `budgetMs`, or soon after `signal` is aborted. */
-  check(plan: TestPlan, how: CheckHow): Promise<CheckOutcome>
+  check(plan: TestPlan, how: CheckRunOptions): Promise<CheckOutcome>
 }
 
 /** A probe that has just started gets its passwords within this time. */
@@ -151,7 +151,7 @@ const failed = (failure: Failure): CheckOutcome => ({
 function verdictOf({ target }: TestPlan, checked: Checked, begunAt: Instant, at: Instant): CheckOutcome {
   const findings = exceededLimits(checked.measures ?? {}, target as Limits)
   const detail = {
-    server_words: bounded(checked.words),
+    server_words: bounded(checked.response),
     ...serverAt(checked),
     ...(findings.length === 0 ? {} : { findings }),
   }

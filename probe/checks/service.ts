@@ -42,8 +42,8 @@ export async function checkService(service: Service, options: CheckOptions): Pro
 }
 
 function passed(checked: Checked): Omit<ServiceResult, 'ms'> {
-  const { stages, attempts, tls, measures, words } = checked
-  const detail = { ...serverAt(checked), server_words: bounded(words) }
+  const { stages, attempts, tls, measures, response } = checked
+  const detail = { ...serverAt(checked), server_words: bounded(response) }
   return { outcome: 'ok', stages, detail, attempts, tls, measures }
 }
 

@@ -1,5 +1,5 @@
 /** Turns the result of one service check into a Nagios status and a plain diagnosis. Pure. */
-import { noticeFromMs } from '../../common/certificate-warning.ts'
+import { warnFromMs } from '../../common/certificate-warning.ts'
 import { neverConnected } from '../../common/dialogue/failure.ts'
 import { notTls } from '../../common/dialogue/tls-problem.ts'
 import { calendarDay } from '../../common/durations.ts'
@@ -83,7 +83,7 @@ function warnings({ ms, tls, attempts }: ServiceResult, { slowMs, nowMs }: Diagn
   const found: string[] = []
   if (tls?.certificate !== undefined) {
     const { valid_until } = tls.certificate
-    if (noticeFromMs(tls.certificate) <= nowMs)
+    if (warnFromMs(tls.certificate) <= nowMs)
       found.push(
         `The certificate ${valid_until > nowMs ? 'expires' : 'expired'} on ${calendarDay(valid_until)}.`,
       )

@@ -1,6 +1,6 @@
 /** Reads the options that tell the deliverability checks what DNS cannot: selectors, addresses and lists. */
 import { isIP } from 'node:net'
-import { blocklistOf, withKeyApart, zoneError } from '../../common/deliverability/blocklists.ts'
+import { blocklistOf, splitAccessKey, zoneError } from '../../common/deliverability/blocklists.ts'
 import { domainCheckLimits as limits } from '../../common/deliverability/limits.ts'
 import { isHostName } from '../../common/smtp/mx.ts'
 import type { Blocklist, SendingAddress } from '../../common/wire/deliverability.ts'
@@ -65,7 +65,7 @@ function addressOf(address: string): SendingAddress {
 function listOf(text: string): Blocklist {
   if (!isHostName(text)) throw new UsageError('--blocklist must be a DNS zone, like zen.spamhaus.org.')
   // A zone may begin with an access key, which must not be printed.
-  const setting = withKeyApart({ zone: text })
+  const setting = splitAccessKey({ zone: text })
   const error = zoneError(setting.zone)
   if (error !== undefined) throw new UsageError(`The zone given with --blocklist ${error}.`)
   return blocklistOf(setting)

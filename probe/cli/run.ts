@@ -28,16 +28,16 @@ const exitCodes: Record<Status, number> = { OK: 0, WARNING: 1, CRITICAL: 2, UNKN
 
 /** Never rejects: a crash would exit with 1, which Nagios reads as WARNING. */
 export async function runCheck(
-  text: readonly string[],
+  argv: readonly string[],
   machine: Machine,
 ): Promise<{ output: string; exitCode: number }> {
-  if (text.some((word) => ['--help', '-h', 'help'].includes(word))) return { output: help, exitCode: 0 }
+  if (argv.some((word) => ['--help', '-h', 'help'].includes(word))) return { output: help, exitCode: 0 }
   const finish = (report: Report, args?: Arguments) => ({
-    output: text.includes('--json') ? formatJson(report) : formatText(report, args),
+    output: argv.includes('--json') ? formatJson(report) : formatText(report, args),
     exitCode: exitCodes[report.status],
   })
   try {
-    const args = parseArguments(text)
+    const args = parseArguments(argv)
     return finish(await check(args, machine), args)
   } catch (error) {
     return finish({ status: 'UNKNOWN', summary: oneLine(errorMessage(error)), services: [], notes: [] })

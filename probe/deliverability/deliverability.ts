@@ -91,7 +91,7 @@ export class Deliverability {
     const domain = 'address' in plan.target ? domainOf(plan.target.address) : undefined
     if (customerId === undefined || !isDomain(domain) || !takesSamples()) return
     const seen = { monitorId: plan.monitor_id, customerId, domain, sender: this.#senderOf(mail) }
-    if (!this.#sampling.takes(seen, runtime.monotonicMs())) return
+    if (!this.#sampling.shouldSample(seen, runtime.monotonicMs())) return
     const sample = await this.#messages.run(customerId, () =>
       this.#thread.run('message', { monitor_id: plan.monitor_id, test_id: id, domain, mail }),
     )

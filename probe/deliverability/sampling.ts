@@ -30,7 +30,7 @@ export class Sampling {
   }
 
   /** Whether to authenticate this reply. `nowMs` is monotonic. */
-  takes({ monitorId, customerId, domain, sender }: SeenReply, nowMs: number): boolean {
+  shouldSample({ monitorId, customerId, domain, sender }: SeenReply, nowMs: number): boolean {
     const monitor = this.#monitors.get(monitorId) ?? { sender, request: 0, changesMs: [] }
     remember(this.#monitors, monitorId, monitor)
     const request = this.#requests.get(`${customerId} ${domain}`) ?? 0

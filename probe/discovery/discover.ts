@@ -1,7 +1,7 @@
 /** Finds the monitors to propose for a domain or a mail address. Discovery never logs in. */
 import { errorMessage } from '../../common/errors.ts'
 import { domainOf } from '../../common/mail/headers.ts'
-import { isAnswer, type MailResolver, mailExchanges, type SrvResolver } from '../../common/smtp/mx.ts'
+import { isNegativeAnswer, type MailResolver, mailExchanges, type SrvResolver } from '../../common/smtp/mx.ts'
 import type { Service, ServiceResult } from '../checks/service.ts'
 import { findAutoconfig, type HttpGet } from './autoconfig.ts'
 import { candidatesOf } from './candidates.ts'
@@ -65,7 +65,7 @@ const findSrv = (domain: string, resolver: SrvResolver) =>
     clientServices.map((service) =>
       resolver.resolveSrv(`${service.srv}.${domain}`).then(
         (records) => ({ service, records, isFailed: false }),
-        (error: unknown) => ({ service, records: [], isFailed: !isAnswer(error) }),
+        (error: unknown) => ({ service, records: [], isFailed: !isNegativeAnswer(error) }),
       ),
     ),
   )

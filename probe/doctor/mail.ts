@@ -35,7 +35,7 @@ export async function examineMail(
   const seen = new Set<string>()
   const ask = (what: string, to: Reference, advice: string) =>
     examine(`${what} ${to.address}`, advice, async () => {
-      const { words } = await checkSmtp(
+      const { response } = await checkSmtp(
         { port: smtpPort, ...to, tls: 'opportunistic' },
         {
           ...{ runtime, login: undefined, resolver: createResolver(dnsServers) },
@@ -46,16 +46,16 @@ export async function examineMail(
           notePort25: (_, how) => (to.address === returnAddress && inbox?.kind === 'smtp') || seen.add(how),
         },
       )
-      return words
+      return response
     })
-  const wayOut = 'If other machines can reach it, ask your provider to open outbound port 25.'
-  const wayIn = 'Its MX record must point to that probe or its mailbox, with inbound port 25 open.'
+  const outboundAdvice = 'If other machines can reach it, ask your provider to open outbound port 25.'
+  const inboundAdvice = 'Its MX record must point to that probe or its mailbox, with inbound port 25 open.'
   const sendsDirectly = returnAddress !== undefined && relay === undefined
   const references = sendsDirectly ? (fromStore(dataDir, readReferences) ?? []) : []
   const inboxes = sendsDirectly ? [returnAddress, ...others] : others
   const findings = await Promise.all([
-    ...references.map((reference) => ask('outbound SMTP to', reference, wayOut)),
-    ...inboxes.map((address) => ask('inbox', { address }, wayIn)),
+    ...references.map((reference) => ask('outbound SMTP to', reference, outboundAdvice)),
+    ...inboxes.map((address) => ask('inbox', { address }, inboundAdvice)),
     ...(relay === undefined ? [] : [examineRelay(relay, config.proxies, runtime)]),
   ])
   const known = fromStore(dataDir, (database) => port25Of(readPort25(database), runtime.wallMs()))

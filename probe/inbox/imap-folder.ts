@@ -96,7 +96,7 @@ export class ImapFolder {
     counters.received += 1
     const internalDateMs = new Date(mail.internalDate ?? Number.NaN).getTime()
     try {
-      const fate = await onMail({
+      const outcome = await onMail({
         raw: mail.source,
         receivedAtWallMs: instant.wallMs,
         receivedAtMonotonicMs: instant.monotonicMs,
@@ -104,8 +104,8 @@ export class ImapFolder {
         ...(isJunk ? { filedAsJunk: true } : {}),
         ...(Number.isFinite(internalDateMs) ? { internalDateMs } : {}),
       })
-      counters[fate] += 1
-      if (fate === 'recorded') this.#cursor.recorded(uid)
+      counters[outcome] += 1
+      if (outcome === 'recorded') this.#cursor.recorded(uid)
       else this.#cursor.passed(uid)
     } catch (error) {
       counters.failed += 1

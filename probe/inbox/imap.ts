@@ -35,7 +35,7 @@ const pollMsWithoutIdle = 10_000
 /** The timeouts for connecting and for each fetch round, after which the connection counts as dead. */
 const connectMsMax = 60_000
 const roundMsMax = 120_000
-const goodbyeMs = 1000
+const logoutMs = 1000
 
 export function createImapInbox(options: ImapInboxOptions): Inbox {
   return new ImapInbox(options)
@@ -79,7 +79,7 @@ class ImapInbox implements Inbox {
     this.#wake?.()
     const client = this.#client
     if (client !== undefined) {
-      await this.#within(goodbyeMs, client, client.logout()).catch(() => client.close())
+      await this.#within(logoutMs, client, client.logout()).catch(() => client.close())
       client.close()
     }
     await this.#running
@@ -147,7 +147,7 @@ class ImapInbox implements Inbox {
       await this.#within(roundMsMax, client, this.#junk.find(client))
       if ((await this.#listen(client, token)) === 'renewed') return 'renewed'
     } finally {
-      if (client.usable) await this.#within(goodbyeMs, client, client.logout()).catch(() => {})
+      if (client.usable) await this.#within(logoutMs, client, client.logout()).catch(() => {})
       client.close()
     }
     if (lost !== undefined) throw lost

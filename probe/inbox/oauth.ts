@@ -1,7 +1,7 @@
 /** Access tokens for a return mailbox or a relay, and detection of rejected logins. */
 
 import { createHash } from 'node:crypto'
-import { isForNow } from '../../common/dialogue/for-now.ts'
+import { isTemporaryLoginFailure } from '../../common/dialogue/temporary-login-failure.ts'
 import { noProxies, type Proxies } from '../../common/http/proxies.ts'
 import { sendRequest } from '../../common/http/send.ts'
 import {
@@ -24,7 +24,7 @@ export function createAccessTokens(options: {
 }): AccessTokens {
   const { client, store, runtime, proxies = noProxies, table = 'refresh_token' } = options
   const refreshToken =
-    client.refreshToken === undefined ? undefined : keptToken(store, table, client.refreshToken)
+    client.refreshToken === undefined ? undefined : storedRefreshToken(store, table, client.refreshToken)
   return accessTokensOf({ client, refreshToken, runtime, post: postThrough(proxies) })
 }
 
@@ -40,7 +40,7 @@ export const isRefusal = (error: unknown): boolean =>
   error instanceof Error &&
   'authenticationFailed' in error &&
   error.authenticationFailed === true &&
-  !isForNow(textOf(error))
+  !isTemporaryLoginFailure(textOf(error))
 
 /** imapflow stores the server's response code and text in separate fields. */
 const textOf = (error: Error & { serverResponseCode?: unknown; responseText?: unknown }): string =>
@@ -50,7 +50,7 @@ const textOf = (error: Error & { serverResponseCode?: unknown; responseText?: un
  * Microsoft issues a new refresh token with each access token, and expires one that is not replaced for 90
  * days. So the latest is stored until the operator sets another or the provider rejects it.
  */
-function keptToken({ database }: Store, table: string, given: string): RefreshToken {
+function storedRefreshToken({ database }: Store, table: string, given: string): RefreshToken {
   database.exec(`CREATE TABLE IF NOT EXISTS ${table} (given TEXT PRIMARY KEY, latest TEXT NOT NULL)`)
   const name = createHash('sha256').update(given).digest('base64url')
   const select = database.prepare(`SELECT latest FROM ${table} WHERE given = ?`)

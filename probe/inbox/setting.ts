@@ -35,12 +35,12 @@ export function parseInbox(text: string): InboxConfig {
   const url = new URL(text)
   const host = url.hostname.replace(/^\[(.*)\]$|\.$/, '$1')
   if (host === '') throw new Error(forms)
-  if (url.protocol === 'smtp:') return ownInbox(url, host)
+  if (url.protocol === 'smtp:') return smtpInbox(url, host)
   if (url.protocol !== 'imap:' && url.protocol !== 'imaps:') throw new Error(forms)
-  return mailboxElsewhere(url, host)
+  return imapInbox(url, host)
 }
 
-function ownInbox(url: URL, host: string): InboxConfig {
+function smtpInbox(url: URL, host: string): InboxConfig {
   const { certificate, key = certificate } = optionsOf(url, ['certificate', 'key'])
   const place = { kind: 'smtp' as const, host, port: url.port === '' ? 25 : Number(url.port) }
   if (certificate !== undefined && key !== undefined) return { ...place, tls: { certificate, key } }
@@ -50,7 +50,7 @@ function ownInbox(url: URL, host: string): InboxConfig {
 
 const userScope = 'https://outlook.office.com/IMAP.AccessAsUser.All offline_access'
 
-function mailboxElsewhere(url: URL, host: string): InboxConfig {
+function imapInbox(url: URL, host: string): InboxConfig {
   const { junk, ...options } = optionsOf(url, ['junk', ...accountOptions])
   const secure = url.protocol === 'imaps:'
   const login = loginOf(url, host, options, userScope)

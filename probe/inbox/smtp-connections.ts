@@ -45,7 +45,7 @@ export function connectionHandlers(
       if (hasFailedTls(session)) {
         counters.failed_tls += 1
         if (withoutTls.size < withoutTlsMax) withoutTls.add(key)
-      } else if (session.disabledCommands !== undefined && !hasBroughtMail(session)) {
+      } else if (session.disabledCommands !== undefined && !hasSentMail(session)) {
         // The client left without sending, so it probably requires TLS. Offer it again.
         withoutTls.delete(key)
       }
@@ -61,7 +61,7 @@ export const connectionOf = (session: SMTPServerSession, hasCertificate: boolean
 })
 
 /** `transaction` is the number of the next message. */
-const hasBroughtMail = ({ transaction }: SMTPServerSession): boolean => transaction > 1
+const hasSentMail = ({ transaction }: SMTPServerSession): boolean => transaction > 1
 
 /** Addresses in one IPv6 /64 count as one, because each customer of a provider has at least that many. */
 function addressKey(address: string): string {

@@ -194,10 +194,10 @@ function dataHandler(
         via: 'smtp' as const,
       }
       onMail(mail).then(
-        (fate) => {
-          counters[fate] += 1
+        (outcome) => {
+          counters[outcome] += 1
           // Mail that is not ours is accepted and dropped, because rejecting it would cause backscatter.
-          done(null, fate === 'recorded' ? 'recorded' : 'taken')
+          done(null, outcome === 'recorded' ? 'recorded' : 'taken')
         },
         (error: unknown) => {
           counters.failed += 1

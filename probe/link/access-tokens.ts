@@ -43,8 +43,8 @@ export class AccessTokens {
     this.#options = options
   }
 
-  opened(isUnderstood: boolean): void {
-    this.#canAsk = isUnderstood
+  opened(isSupported: boolean): void {
+    this.#canAsk = isSupported
   }
 
   closed(): void {
@@ -67,7 +67,7 @@ export class AccessTokens {
     }
     const text = usable()
     if (text !== undefined) return text
-    const { reason = this.#silence(), rejected = false } = entry.refusal ?? {}
+    const { reason = this.#noTokenReason(), rejected = false } = entry.refusal ?? {}
     throw new MailscoutError(rejected ? 'OAUTH_REJECTED' : 'NOT_READY', `OAuth: ${reason}`)
   }
 
@@ -115,7 +115,7 @@ export class AccessTokens {
     entry.answer = undefined
   }
 
-  #silence(): string {
+  #noTokenReason(): string {
     return this.#canAsk
       ? 'the coordinator has not sent an access token yet'
       : 'the probe has no valid access token, and is not connected to a coordinator'

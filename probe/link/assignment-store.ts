@@ -3,11 +3,11 @@ import type { Store } from '../store.ts'
 
 export type AssignmentStore = {
   manifest(): { jws: string; acceptedMs: number } | undefined
-  pages(): { hash: string; jws: string }[]
+  chunks(): { hash: string; jws: string }[]
   saveChunk(hash: string, jws: string): void
   forgetChunk(hash: string): void
   /** Replaces the manifest and deletes the chunks that it does not list, in one transaction. */
-  swap(next: { jws: string; acceptedMs: number; pageHashes: readonly string[] }): void
+  swap(next: { jws: string; acceptedMs: number; chunkHashes: readonly string[] }): void
 }
 
 export function createAssignmentStore(store: Store): AssignmentStore {
@@ -36,17 +36,17 @@ export function createAssignmentStore(store: Store): AssignmentStore {
       const row = selectManifest.get()
       return row === undefined ? undefined : { jws: String(row.jws), acceptedMs: Number(row.accepted_ms) }
     },
-    pages: () => selectChunks.all().map((row) => ({ hash: String(row.hash), jws: String(row.jws) })),
+    chunks: () => selectChunks.all().map((row) => ({ hash: String(row.hash), jws: String(row.jws) })),
     saveChunk(hash, jws) {
       insertChunk.run(hash, jws)
     },
     forgetChunk(hash) {
       deleteChunk.run(hash)
     },
-    swap({ jws, acceptedMs, pageHashes }) {
+    swap({ jws, acceptedMs, chunkHashes }) {
       store.transaction(() => {
         replaceManifest.run(jws, acceptedMs)
-        const keep = new Set(pageHashes)
+        const keep = new Set(chunkHashes)
         for (const row of selectHashes.all())
           if (!keep.has(String(row.hash))) deleteChunk.run(String(row.hash))
       })

@@ -45,7 +45,7 @@ export type AssignmentBookOptions = {
 
 type Signed = { manifest: Manifest; jws: string }
 
-const nothing: CurrentAssignments = { assignments: [], references: [], validUntilMs: 0 }
+const noAssignments: CurrentAssignments = { assignments: [], references: [], validUntilMs: 0 }
 
 export class AssignmentBook implements AssignmentSet {
   readonly #options: AssignmentBookOptions
@@ -54,8 +54,8 @@ export class AssignmentBook implements AssignmentSet {
   readonly #chunks = new Map<string, readonly Assignment[]>()
   readonly #listeners = new Set<() => void>()
   #accepted: Signed | undefined
-  #arriving: (Signed & { missing: Set<string> }) | undefined
-  #orders = nothing
+  #incoming: (Signed & { missing: Set<string> }) | undefined
+  #active = noAssignments
   #cancelExpiry = (): void => {}
 
   constructor(options: AssignmentBookOptions) {
@@ -64,8 +64,8 @@ export class AssignmentBook implements AssignmentSet {
   }
 
   current(): CurrentAssignments {
-    if (this.#orders.validUntilMs > this.#options.runtime.wallMs()) return this.#orders
-    return { ...nothing, validUntilMs: this.#orders.validUntilMs }
+    if (this.#active.validUntilMs > this.#options.runtime.wallMs()) return this.#active
+    return { ...noAssignments, validUntilMs: this.#active.validUntilMs }
   }
 
   onChange(callback: () => void): () => void {
@@ -75,7 +75,7 @@ export class AssignmentBook implements AssignmentSet {
 
   /** The version of the manifest in use, or 0 if there is none. */
   version(): number {
-    return this.#orders === nothing ? 0 : (this.#accepted?.manifest.version ?? 0)
+    return this.#active === noAssignments ? 0 : (this.#accepted?.manifest.version ?? 0)
   }
 
   /** Loads and re-verifies the stored assignments. Anything invalid is logged and skipped. */
@@ -94,7 +94,7 @@ export class AssignmentBook implements AssignmentSet {
       const missing = this.#missingChunks(manifest)
       if (missing.length > 0)
         throw new MailscoutError('DOCUMENT_MALFORMED', `${missing.length} of its pages are missing`)
-      this.#follow(this.#accepted)
+      this.#activate(this.#accepted)
     } catch (error) {
       if (!isMailscoutError(error)) throw error
       logger.error({ code: error.code }, `the assignments on disk cannot be used: ${error.message}`)
@@ -105,27 +105,27 @@ export class AssignmentBook implements AssignmentSet {
   async acceptManifest(jws: string): Promise<ProbeFrame> {
     const nowMs = this.#options.runtime.wallMs()
     const { body: manifest } = await open('manifest', jws, this.#trust(nowMs))
-    checkSuccession(manifest, this.#arriving?.manifest ?? this.#accepted?.manifest, nowMs)
+    checkSuccession(manifest, this.#incoming?.manifest ?? this.#accepted?.manifest, nowMs)
     const missing = this.#missingChunks(manifest)
     if (missing.length === 0) return this.#swap({ manifest, jws })
-    this.#arriving = { manifest, jws, missing: new Set(missing) }
+    this.#incoming = { manifest, jws, missing: new Set(missing) }
     return { v: wireVersion, type: 'want_pages', hashes: missing }
   }
 
   /** Returns `applied` when the last missing chunk arrives. Throws a coded error. */
-  async acceptNotification(hash: string, jws: string): Promise<ProbeFrame | undefined> {
-    if (!this.#arriving?.missing.has(hash))
+  async acceptChunk(hash: string, jws: string): Promise<ProbeFrame | undefined> {
+    if (!this.#incoming?.missing.has(hash))
       throw new MailscoutError('FRAME_UNEXPECTED', `The page ${hash} was not requested`)
     const assignments = await this.#readChunk(hash, jws, this.#options.runtime.wallMs())
     this.#assignmentStore.saveChunk(hash, jws)
     this.#chunks.set(hash, assignments)
-    this.#arriving?.missing.delete(hash)
-    return this.#arriving?.missing.size === 0 ? this.#swap(this.#arriving) : undefined
+    this.#incoming?.missing.delete(hash)
+    return this.#incoming?.missing.size === 0 ? this.#swap(this.#incoming) : undefined
   }
 
   /** Call when the session ends. Discards a partly received manifest but keeps its chunks. */
   abandon(): void {
-    this.#arriving = undefined
+    this.#incoming = undefined
   }
 
   stop(): void {
@@ -153,7 +153,7 @@ export class AssignmentBook implements AssignmentSet {
   }
 
   async #loadChunks(asOfMs: number): Promise<void> {
-    for (const { hash, jws } of this.#assignmentStore.pages()) {
+    for (const { hash, jws } of this.#assignmentStore.chunks()) {
       try {
         this.#chunks.set(hash, await this.#readChunk(hash, jws, asOfMs))
       } catch (error) {
@@ -173,42 +173,42 @@ export class AssignmentBook implements AssignmentSet {
 
   #swap(next: Signed): ProbeFrame {
     const { runtime, logger } = this.#options
-    const { version, page_hashes: pageHashes, valid_until: validUntil } = next.manifest
-    this.#arriving = undefined
-    if (next.jws !== this.#accepted?.jws || this.#orders === nothing) {
-      this.#assignmentStore.swap({ jws: next.jws, acceptedMs: runtime.wallMs(), pageHashes })
-      const keep = new Set(pageHashes)
+    const { version, page_hashes: chunkHashes, valid_until: validUntil } = next.manifest
+    this.#incoming = undefined
+    if (next.jws !== this.#accepted?.jws || this.#active === noAssignments) {
+      this.#assignmentStore.swap({ jws: next.jws, acceptedMs: runtime.wallMs(), chunkHashes })
+      const keep = new Set(chunkHashes)
       for (const hash of this.#chunks.keys()) if (!keep.has(hash)) this.#chunks.delete(hash)
-      this.#follow(next)
+      this.#activate(next)
       logger.info(
-        { version, assignments: this.#orders.assignments.length, valid_until: validUntil },
+        { version, assignments: this.#active.assignments.length, valid_until: validUntil },
         'assignments applied',
       )
     }
     return { v: wireVersion, type: 'applied', manifest_version: version }
   }
 
-  #follow(next: Signed): void {
+  #activate(next: Signed): void {
     this.#accepted = next
-    this.#orders = {
+    this.#active = {
       assignments: next.manifest.page_hashes.flatMap((hash) => this.#chunks.get(hash) ?? []),
       references: next.manifest.references,
       validUntilMs: next.manifest.valid_until,
     }
     this.#watchExpiry()
-    this.#tell()
+    this.#notifyListeners()
   }
 
   #watchExpiry(): void {
     const { runtime } = this.#options
     this.#cancelExpiry()
-    this.#cancelExpiry = runtime.setTimer(this.#orders.validUntilMs - runtime.wallMs(), () => this.#expire())
+    this.#cancelExpiry = runtime.setTimer(this.#active.validUntilMs - runtime.wallMs(), () => this.#expire())
   }
 
   #expire(): void {
     const { runtime, logger } = this.#options
     // A timer can run for 24 days at most, and the wall clock may have been set back.
-    if (this.#orders.validUntilMs > runtime.wallMs()) {
+    if (this.#active.validUntilMs > runtime.wallMs()) {
       this.#watchExpiry()
       return
     }
@@ -216,10 +216,10 @@ export class AssignmentBook implements AssignmentSet {
       { code: 'DOCUMENT_EXPIRED', version: this.version() },
       'the assignments have expired: no tests run until a coordinator renews them',
     )
-    this.#tell()
+    this.#notifyListeners()
   }
 
-  #tell(): void {
+  #notifyListeners(): void {
     for (const listener of this.#listeners) listener()
   }
 }

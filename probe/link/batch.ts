@@ -2,7 +2,7 @@
 import { isMailscoutError } from '../../common/errors.ts'
 import { type Capabilities, type Capability, capabilities } from '../../common/wire/capabilities.ts'
 import type { ResultBatch } from '../../common/wire/documents.ts'
-import { knowsMembersOf02 } from '../../common/wire/knows.ts'
+import { knowsFieldsOf02 } from '../../common/wire/knows.ts'
 import {
   type Health,
   LateReturn,
@@ -53,7 +53,7 @@ export function understoodBy(
   { version, capabilities }: Receiver,
   body: SortedRecords['body'],
 ): SortedRecords['body'] {
-  const known = knowsMembersOf02(version) ? body : asOf01(body)
+  const known = knowsFieldsOf02(version) ? body : asOf01(body)
   // During a rolling upgrade, an older coordinator may receive the result of a newer one's plan.
   const withCause = (result: TestResult): TestResult =>
     result.cause !== 'follow_up' || capabilities.includes('follow_ups')

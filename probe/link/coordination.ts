@@ -11,7 +11,7 @@ import type { Job } from '../../common/wire/assignment.ts'
 import type { Capabilities } from '../../common/wire/capabilities.ts'
 import type { MessageSample } from '../../common/wire/deliverability.ts'
 import { wireVersion } from '../../common/wire/frames.ts'
-import { knowsMembersOf02 } from '../../common/wire/knows.ts'
+import { knowsFieldsOf02 } from '../../common/wire/knows.ts'
 import type { Health, Progress } from '../../common/wire/results.ts'
 import type { Store } from '../store.ts'
 import { AccessTokens } from './access-tokens.ts'
@@ -39,7 +39,7 @@ type Parts = {
 
 export type Coordination = {
   readonly spool: Spool
-  readonly orders: AssignmentSet
+  readonly assignments: AssignmentSet
   /** Waits for a login's password or access token. Rejects with a human-readable reason. */
   passwordOf(secret: string, waitMs: number): Promise<string>
   /** The report is dropped if no coordinator is connected. */
@@ -78,8 +78,8 @@ export async function createCoordination(options: CoordinationOptions): Promise<
   const spool = createSpool({ store, logger })
   const keys = createCoordinatorKeys({ store, root: identity.root, logger })
   await keys.load(runtime.wallMs())
-  const orders = new AssignmentBook({ runtime, store, identity, keys, logger })
-  await orders.load()
+  const assignments = new AssignmentBook({ runtime, store, identity, keys, logger })
+  await assignments.load()
   const jobs = createJobs({ runtime, store, identity, keys })
   let parts: Parts | undefined
   const started = (): Parts => {
@@ -100,7 +100,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     runtime,
     identity,
     keys,
-    orders,
+    assignments,
     send: (request) => link.send(request),
     logger,
   })
@@ -126,7 +126,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
   const frame = createFrameHandler({
     runtime,
     identity,
-    orders,
+    assignments,
     jobs,
     reporter,
     secrets,
@@ -142,12 +142,12 @@ export async function createCoordination(options: CoordinationOptions): Promise<
   const closed = (): void => {
     acceptsProgress = false
     reporter.closed()
-    orders.abandon()
+    assignments.abandon()
     secrets.closed()
     tokens.closed()
   }
   const opened = (coordinatorVersion: string | undefined, capabilities: Capabilities): void => {
-    acceptsProgress = knowsMembersOf02(coordinatorVersion)
+    acceptsProgress = knowsFieldsOf02(coordinatorVersion)
     shared = capabilities
     reporter.opened(coordinatorVersion, capabilities)
     secrets.opened(coordinatorVersion)
@@ -158,7 +158,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
 
   return {
     spool,
-    orders,
+    assignments,
     passwordOf: (secret, waitMs) =>
       // Wait longer for a token, which may have to be fetched from the provider first.
       secrets.isOAuth(secret) ? tokens.tokenOf(secret, 2 * waitMs) : secrets.passwordOf(secret, waitMs),
@@ -175,12 +175,12 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     wake: (isRoutine) => reporter.wake(isRoutine),
     isConnected: () => link.isOpen(),
     trouble: () => link.trouble(),
-    assignmentsVersion: () => orders.version(),
+    assignmentsVersion: () => assignments.version(),
     counts: () => reporter.counts(),
     drained: () => reporter.drained(),
     stop() {
       link.stop()
-      orders.stop()
+      assignments.stop()
       discoveries.stop()
     },
   }

@@ -21,7 +21,7 @@ const clockDifferenceMsMax = 30 * secondMs
 export type FrameHandlerOptions = {
   runtime: Runtime
   identity: Identity
-  orders: AssignmentBook
+  assignments: AssignmentBook
   jobs: Jobs
   reporter: Reporter
   secrets: Secrets
@@ -35,7 +35,8 @@ export type FrameHandlerOptions = {
 
 /** If the handler throws a coded error, the coordinator is sent an error frame. */
 export function createFrameHandler(options: FrameHandlerOptions): (frame: Delivery) => Promise<void> {
-  const { runtime, identity, orders, jobs, reporter, secrets, discoveries, onJob, send, logger } = options
+  const { runtime, identity, assignments, jobs, reporter, secrets, discoveries, onJob, send, logger } =
+    options
 
   const renew = (certificate: string): void => {
     if (identity.renew(certificate))
@@ -59,7 +60,7 @@ export function createFrameHandler(options: FrameHandlerOptions): (frame: Delive
   }
 
   const takeChunk = async (hash: string, chunk: string): Promise<void> => {
-    const answer = await orders.acceptNotification(hash, chunk)
+    const answer = await assignments.acceptChunk(hash, chunk)
     if (answer !== undefined) send(answer)
   }
 
@@ -71,7 +72,7 @@ export function createFrameHandler(options: FrameHandlerOptions): (frame: Delive
       case 'certificate':
         return renew(frame.certificate)
       case 'manifest':
-        return send(await orders.acceptManifest(frame.manifest))
+        return send(await assignments.acceptManifest(frame.manifest))
       case 'page':
         return await takeChunk(frame.hash, frame.page)
       case 'job':

@@ -64,12 +64,12 @@ export const rootFromX = (x: string): Root => ({ x, kid: thumbprint(x), publicKe
 export function loadIdentity(dataDir: string, keyPair: KeyPair): Identity | undefined {
   const path = identityPath(dataDir)
   if (!existsSync(path)) return undefined
-  return identityOver(dataDir, keyPair, readIdentityFile(path))
+  return createIdentity(dataDir, keyPair, readIdentityFile(path))
 }
 
 /** Verifies the enrollment data and saves it before it is used. */
 export function adoptIdentity(dataDir: string, keyPair: KeyPair, enrolled: Enrolled): Identity {
-  const identity = identityOver(dataDir, keyPair, enrolled)
+  const identity = createIdentity(dataDir, keyPair, enrolled)
   save(dataDir, enrolled)
   return identity
 }
@@ -93,7 +93,7 @@ function readIdentityFile(path: string): Enrolled {
   }
 }
 
-function identityOver(dataDir: string, keyPair: KeyPair, enrolled: Enrolled): Identity {
+function createIdentity(dataDir: string, keyPair: KeyPair, enrolled: Enrolled): Identity {
   const root = rootFromX(enrolled.rootX)
   let certificate = enrolled.certificate
   let claims = certifiedClaims(certificate, enrolled, keyPair)

@@ -24,7 +24,7 @@ import { codeNamed, type Delivery, greet, type SessionState, type Step, step } f
 import { dial, type Socket } from './socket.ts'
 
 /** The timeout from starting to connect until the `welcome` frame. */
-const greetingMsMax = 15_000
+const handshakeMsMax = 15_000
 
 export type LinkHandlers = {
   /**
@@ -126,7 +126,7 @@ export class Link {
       end: 'LINK_LOST',
     }
     this.#session = session
-    this.#cancelTimer = runtime.setTimer(greetingMsMax, () =>
+    this.#cancelTimer = runtime.setTimer(handshakeMsMax, () =>
       socket.close('the coordinator did not complete its greeting in time'),
     )
   }
@@ -148,7 +148,7 @@ export class Link {
       return
     }
     // Remember the code, because the close that may follow carries no reason of its own.
-    session.end = frame.type === 'error' && isFarewell(frame.code) ? codeNamed(frame.code) : 'LINK_LOST'
+    session.end = frame.type === 'error' && endsSession(frame.code) ? codeNamed(frame.code) : 'LINK_LOST'
     const next = await step(session.state, frame, identity, runtime.wallMs())
     if (next.coordinatorCertificate !== undefined)
       await keys.admit(next.coordinatorCertificate, runtime.wallMs())
@@ -210,7 +210,7 @@ export const freshNonce = (runtime: Pick<Runtime, 'randomBytes'>): string =>
   Buffer.from(runtime.randomBytes(24)).toString('base64url')
 
 /** The errors that a coordinator sends before closing an open session. Any other concerns only one frame. */
-const isFarewell = (code: string): boolean =>
+const endsSession = (code: string): boolean =>
   ['SESSION_SUPERSEDED', 'PROBE_UNKNOWN', 'VERSION_UNSUPPORTED'].includes(code)
 
 /**

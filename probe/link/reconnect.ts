@@ -12,7 +12,7 @@ const pauseMsMin = 1000
  */
 const pauseMsMax = 10_000
 /** Maximum jitter between two attempts in one round, which spreads out the probes of a failed coordinator. */
-const turnMsMax = 500
+const jitterMsMax = 500
 const refusalMs = 10 * 60_000
 /** Without this pause, two processes with the same identity would keep displacing each other's session. */
 const supersededMs = 60_000
@@ -84,7 +84,7 @@ export function planAttempt(
 
 function pauseMs(failures: number, addresses: number, random: number): number {
   if (failures === 0) return 0
-  if (failures % addresses !== 0) return turnMsMax * random
+  if (failures % addresses !== 0) return jitterMsMax * random
   const round = failures / addresses
   return Math.min(pauseMsMax, pauseMsMin * 2 ** Math.min(round - 1, 16)) * (0.5 + random / 2)
 }

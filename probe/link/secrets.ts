@@ -30,7 +30,7 @@ export type SecretsOptions = {
   runtime: Runtime
   identity: Pick<Identity, 'probeId' | 'keyPair' | 'installation'>
   keys: CoordinatorKeys
-  orders: AssignmentSet
+  assignments: AssignmentSet
   send: (frame: ProbeFrame) => void
   logger: Logger
 }
@@ -54,8 +54,8 @@ export class Secrets {
 
   constructor(options: SecretsOptions) {
     this.#options = options
-    options.orders.onChange(() => this.#review())
-    this.#named()
+    options.assignments.onChange(() => this.#review())
+    this.#secretsInUse()
   }
 
   isOAuth(secret: string): boolean {
@@ -66,7 +66,7 @@ export class Secrets {
   opened(coordinatorVersion: string | undefined): void {
     this.#asked = knowsSecrets(coordinatorVersion) ? new Set() : undefined
     this.#askAgainMs = 0
-    this.#ask([...this.#named(), ...this.#waiting.keys()])
+    this.#ask([...this.#secretsInUse(), ...this.#waiting.keys()])
   }
 
   closed(): void {
@@ -82,10 +82,10 @@ export class Secrets {
 
   /** Waits up to `waitMs` for a missing password. Rejects with a human-readable reason. */
   async passwordOf(secret: string, waitMs: number): Promise<string> {
-    if (!this.#passwords.has(secret)) await this.#answered(secret, waitMs)
+    if (!this.#passwords.has(secret)) await this.#waitForAnswer(secret, waitMs)
     const password = this.#passwords.get(secret)
     if (password !== undefined) return password
-    throw new MailscoutError('NOT_READY', this.#refusals.get(secret) ?? this.#silence())
+    throw new MailscoutError('NOT_READY', this.#refusals.get(secret) ?? this.#noPasswordReason())
   }
 
   /** Handles the coordinator's response. Throws a coded error if it is not addressed to this probe. */
@@ -114,19 +114,19 @@ export class Secrets {
     return []
   }
 
-  #named(): Set<string> {
+  #secretsInUse(): Set<string> {
     const nowMs = this.#options.runtime.monotonicMs()
     for (const [secret, untilMs] of this.#ofJobs) if (untilMs <= nowMs) this.#ofJobs.delete(secret)
-    const { assignments } = this.#options.orders.current()
+    const { assignments } = this.#options.assignments.current()
     return new Set([...assignments.flatMap(({ plan }) => this.#passwordsOf(plan)), ...this.#ofJobs.keys()])
   }
 
   /** Requests the passwords of new assignments, and discards those that are no longer used. */
   #review(): void {
-    const named = this.#named()
+    const secretsInUse = this.#secretsInUse()
     for (const known of [this.#passwords, this.#refusals])
-      for (const secret of known.keys()) if (!named.has(secret)) known.delete(secret)
-    this.#ask(named)
+      for (const secret of known.keys()) if (!secretsInUse.has(secret)) known.delete(secret)
+    this.#ask(secretsInUse)
   }
 
   #ask(secrets: Iterable<string>): void {
@@ -134,11 +134,11 @@ export class Secrets {
     if (asked === undefined) return
     const isDue = (secret: string) =>
       !this.#refusals.has(secret) || this.#options.runtime.monotonicMs() >= this.#askAgainMs
-    const lacking = [...new Set(secrets)].filter(
+    const missing = [...new Set(secrets)].filter(
       (secret) => !this.#passwords.has(secret) && !asked.has(secret) && isDue(secret),
     )
-    for (let first = 0; first < lacking.length; first += secretsPerFrameMax)
-      void this.#request(asked, lacking.slice(first, first + secretsPerFrameMax))
+    for (let first = 0; first < missing.length; first += secretsPerFrameMax)
+      void this.#request(asked, missing.slice(first, first + secretsPerFrameMax))
   }
 
   async #request(asked: Set<string>, secrets: string[]): Promise<void> {
@@ -156,7 +156,7 @@ export class Secrets {
   /**
    * Resolves when the coordinator answers or after `waitMs`, or at once if the secret was already refused.
    */
-  async #answered(secret: string, waitMs: number): Promise<void> {
+  async #waitForAnswer(secret: string, waitMs: number): Promise<void> {
     this.#ask([secret, ...this.#refusals.keys()])
     if (this.#refusals.has(secret) && !this.#asked?.has(secret)) return
     const { promise, resolve } = Promise.withResolvers<void>()
@@ -174,7 +174,7 @@ export class Secrets {
     for (const wake of this.#waiting.get(secret) ?? []) wake()
   }
 
-  #silence(): string {
+  #noPasswordReason(): string {
     return this.#asked === undefined
       ? "The probe does not have this login's password yet and is not connected to a coordinator."
       : "The coordinator has not sent this login's password yet."

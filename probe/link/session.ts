@@ -63,7 +63,7 @@ export async function step(
     return await answerChallenge(state.nonce, frame, self, nowMs)
   if (state.phase === 'proving' && frame.type === 'welcome')
     return { state: { phase: 'open' }, deliver: frame }
-  if (state.phase === 'open' && isOrder(frame)) return { state, deliver: frame }
+  if (state.phase === 'open' && isOpenSessionFrame(frame)) return { state, deliver: frame }
   throw new MailscoutError(
     'FRAME_UNEXPECTED',
     `A frame ${frame.type} is not valid while the session is ${state.phase}`,
@@ -111,7 +111,7 @@ async function checkProof(
     throw new MailscoutError('DOCUMENT_REPLAYED', 'The coordinator authenticated a different session')
 }
 
-function isOrder(frame: CoordinatorFrame): frame is Exclude<Delivery, { type: 'welcome' }> {
+function isOpenSessionFrame(frame: CoordinatorFrame): frame is Exclude<Delivery, { type: 'welcome' }> {
   return [
     'manifest',
     'page',

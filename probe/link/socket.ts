@@ -13,7 +13,7 @@ const handshakeMsMax = 10_000
 /** The socket is paused when this many frames are waiting to be handled. */
 const waitingFramesMax = 64
 /** How long the closing handshake may take before the connection is terminated. */
-const goodbyeMsMax = 1000
+const closeMsMax = 1000
 
 /** The close code with which a coordinator says that a newer session of the same probe has taken over. */
 const closeSuperseded = 4001
@@ -48,7 +48,7 @@ export function dial(
     ...webSocketProxy(new URL(url), proxies, handshakeMsMax),
   })
   const frames = frameQueue(socket, handlers)
-  let heardMs = runtime.monotonicMs()
+  let lastReceivedMs = runtime.monotonicMs()
   let ended = false
   let cancelWatch = (): void => {}
 
@@ -62,26 +62,26 @@ export function dial(
 
   const watch = (): void => {
     cancelWatch = runtime.setTimer(heartbeatMs, () => {
-      const silentMs = runtime.monotonicMs() - heardMs
+      const silentMs = runtime.monotonicMs() - lastReceivedMs
       if (silentMs < linkSilenceMsMax) return watch()
       end(`nothing received for ${Math.round(silentMs / 1000)} s`)
       socket.terminate()
     })
   }
 
-  const heard = (): void => {
-    heardMs = runtime.monotonicMs()
+  const noteReceived = (): void => {
+    lastReceivedMs = runtime.monotonicMs()
   }
 
   socket.on('open', () => {
     if (ended) return
-    heard()
+    noteReceived()
     handlers.opened()
   })
-  socket.on('ping', heard)
+  socket.on('ping', noteReceived)
   socket.on('message', (data, isBinary) => {
     if (ended) return
-    heard()
+    noteReceived()
     // A binary frame is treated as empty text, so it gets the same coded error as any other malformed frame.
     frames.push(isBinary ? '' : data.toString())
   })
@@ -102,7 +102,7 @@ export function dial(
       end(why)
       if (socket.readyState !== WebSocket.OPEN) return socket.terminate()
       socket.close(1000)
-      const cancel = runtime.setTimer(goodbyeMsMax, () => socket.terminate())
+      const cancel = runtime.setTimer(closeMsMax, () => socket.terminate())
       socket.once('close', cancel)
     },
   }

@@ -12,7 +12,7 @@ const spoolBytesMax = 512 * 1024 * 1024
 /**
  * What a full spool drops first. Test results go last, starting with the customer who uses the most space.
  */
-const sacrifices = [
+const evictionOrder = [
   "kind IN ('overdue', 'control', 'route')",
   "kind = 'late'",
   "kind = 'result' AND customer = (SELECT customer FROM spool_shares ORDER BY bytes DESC LIMIT 1)",
@@ -62,7 +62,7 @@ export function createSpool(options: {
   const select = database.prepare('SELECT seq, kind, id, json FROM spool WHERE seq > ? ORDER BY seq')
   const remove = database.prepare('DELETE FROM spool WHERE seq = ?')
   const size = database.prepare('SELECT rows, bytes FROM spool_size')
-  const dropOldest = sacrifices.map((which) =>
+  const dropOldest = evictionOrder.map((which) =>
     database.prepare(`DELETE FROM spool WHERE seq = (SELECT min(seq) FROM spool WHERE ${which})`),
   )
   let dropped = 0
@@ -127,7 +127,7 @@ export function createSpool(options: {
 
 /** Triggers maintain the size, so it stays correct after a rollback and the rows never need counting. */
 function createTables(store: Store): void {
-  renewTable(store)
+  migrateTable(store)
   store.database.exec(`
     ${spoolTable};
     CREATE INDEX IF NOT EXISTS spool_by_age ON spool (kind, seq);
@@ -179,7 +179,7 @@ const spoolTable = `
 /**
  * Rebuilds an older table whose CHECK rejects `route` records, keeping its rows. SQLite cannot alter a CHECK.
  */
-function renewTable(store: Store): void {
+function migrateTable(store: Store): void {
   const { database } = store
   const made = database.prepare("SELECT sql FROM sqlite_master WHERE type = 'table' AND name = 'spool'").get()
   if (made === undefined || String(made.sql).includes("'route'")) return

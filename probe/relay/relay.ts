@@ -24,7 +24,7 @@ export class Relay {
   #sessions = 0
   #rejectedLogin: { rejection: Rejection; untilMs: number } | undefined
   #problem: string | null = null
-  #isControlLost = false
+  #isSelfCheckLost = false
 
   constructor(account: RelayAccount, runtime: Runtime, credentials: ReadCredentials) {
     this.#account = account
@@ -35,12 +35,12 @@ export class Relay {
   /** Describes a problem with the relay or the inbox for the operator, or returns null if none is known. */
   problem(): string | null {
     const lost = `A control message through ${this.#account.host} did not reach the probe's inbox.`
-    return this.#problem ?? (this.#isControlLost ? lost : null)
+    return this.#problem ?? (this.#isSelfCheckLost ? lost : null)
   }
 
   /** Call with true when a relayed message reaches the inbox, and with false when a self-check does not. */
   noteDelivery(arrived: boolean): void {
-    this.#isControlLost = !arrived
+    this.#isSelfCheckLost = !arrived
   }
 
   /** Never rejects. */
@@ -54,8 +54,8 @@ export class Relay {
     const { host: relay } = this.#account
     if (submission.ok) {
       this.#problem = null
-      const { at, stages, words } = submission
-      const detail = { relay, server_words: words }
+      const { at, stages, response } = submission
+      const detail = { relay, server_words: response }
       const reached = ['lookup', 'ehlo', 'verified_tls'] as const
       return { kind: 'sent', sent: { startedAt, at, stages, detail, reached: [...reached] } }
     }
@@ -71,7 +71,7 @@ export class Relay {
     if (this.#rejectedLogin !== undefined && nowMs < this.#rejectedLogin.untilMs)
       return { ...this.#rejectedLogin.rejection, stages: [] }
     if (nowMs >= endMs || signal.aborted)
-      return { ok: false, stages: [], stage: 'relay_connect', words: 'Other messages kept it busy' }
+      return { ok: false, stages: [], stage: 'relay_connect', response: 'Other messages kept it busy' }
     const submission = await submitToRelay(this.#account, message, {
       runtime,
       credentials: this.#credentials,
@@ -95,13 +95,16 @@ const aboutRecipient = /^\d{3}[ -][45]\.1\.(1|2|10)\b/
  * The failure is never retried within the test, because the wait would make the customer's mail look slow.
  * Pure.
  */
-export function failureOf({ stages, stage, smtpStage, code = 0, words }: Rejection, relay: string): Failure {
-  if (smtpStage === 'rcpt' && aboutRecipient.test(words)) {
+export function failureOf(
+  { stages, stage, smtpStage, code = 0, response }: Rejection,
+  relay: string,
+): Failure {
+  if (smtpStage === 'rcpt' && aboutRecipient.test(response)) {
     const reason = `The relay ${relay} rejected the recipient.`
-    const detail = { relay, stage: 'rcpt', reason, server_words: words }
+    const detail = { relay, stage: 'rcpt', reason, server_words: response }
     return { outcome: code >= 500 ? 'refused' : 'dns', permanent: true, stages, detail }
   }
-  const reason = `The probe's relay ${relay} ${whatFailed[stage] ?? 'failed'}: ${words}`
+  const reason = `The probe's relay ${relay} ${whatFailed[stage] ?? 'failed'}: ${response}`
   return { outcome: 'not_run', permanent: true, stages, detail: { relay, stage, reason } }
 }
 

@@ -11,7 +11,7 @@ import type { RelayAccount } from './setting.ts'
 
 export type RelayMessage = { from: string; to: string; text: string; envelopeId?: string }
 
-export type Submission = { stages: Stage[]; words: string } & (
+export type Submission = { stages: Stage[]; response: string } & (
   | { ok: true; at: Instant }
   /** `smtpStage`: where the session ended, in more detail than `stage`. */
   | { ok: false; stage: string; smtpStage?: string; code?: number | undefined }
@@ -38,8 +38,8 @@ export async function submitToRelay(
   try {
     auth = await credentials()
   } catch (error) {
-    const words = errorMessage(error).slice(0, textCharsMax)
-    return { ok: false, stages: [], stage: 'relay_token', code: isRefusal(error) ? 535 : undefined, words }
+    const response = errorMessage(error).slice(0, textCharsMax)
+    return { ok: false, stages: [], stage: 'relay_token', code: isRefusal(error) ? 535 : undefined, response }
   }
   try {
     const { stages, reply } = await submitMail({
@@ -48,14 +48,17 @@ export async function submitToRelay(
       ...{ envelope: { from, to }, message: Buffer.from(text) },
       dsn: envid === undefined ? undefined : { envid, notify: ['FAILURE', 'DELAY'] },
     })
-    const words = formatResponse(reply).slice(0, textCharsMax)
-    return { ok: true, at: instantNow(runtime), stages: relayStages(stages), words }
+    const response = formatResponse(reply).slice(0, textCharsMax)
+    return { ok: true, at: instantNow(runtime), stages: relayStages(stages), response }
   } catch (error) {
     const { stage = 'connect', stages = [], reply } = error instanceof DialogueFailure ? error : {}
     return {
       ...{ ok: false, stages: relayStages(stages), stage: relayStage(stage), smtpStage: stage },
       code: reply?.code,
-      words: (reply?.code === undefined ? errorMessage(error) : formatResponse(reply)).slice(0, textCharsMax),
+      response: (reply?.code === undefined ? errorMessage(error) : formatResponse(reply)).slice(
+        0,
+        textCharsMax,
+      ),
     }
   }
 }

@@ -47,8 +47,8 @@ export async function tryAccount(
     const message = { from: returnAddress, to: returnAddress, text: messageOf(id, returnAddress, runtime) }
     const credentials = async () => (relay.login?.oauth === undefined ? relay.login : undefined)
     const how = { runtime, credentials, budgetMs: stepMsMax, signal: new AbortController().signal }
-    const { ok, words } = await submitToRelay(relay, message, how)
-    if (!ok) throw new Error(`${relay.host}: ${words}`)
+    const { ok, response } = await submitToRelay(relay, message, how)
+    if (!ok) throw new Error(`${relay.host}: ${response}`)
     return `${relay.host} accepted a message to ${returnAddress}.`
   })
   await step('delivery', async () => {

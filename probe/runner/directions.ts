@@ -4,10 +4,10 @@
  * Pure.
  */
 import { isFailure } from '../../common/wire/results.ts'
-import type { Back, Ending, RoundTrip } from './round-trip-state.ts'
+import type { Ending, ReceivedReply, RoundTrip } from './round-trip-state.ts'
 
 /** The later of the two arrivals; null while one is missing. */
-export function bothArrived({ found, echo }: RoundTrip): Back | null {
+export function bothArrived({ found, echo }: RoundTrip): ReceivedReply | null {
   if (found === undefined || echo === null) return null
   const { hops } = echo.detail
   const back = hops === undefined ? found.back : { ...found.back, detail: { ...found.back.detail, hops } }

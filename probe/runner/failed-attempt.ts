@@ -68,8 +68,8 @@ function failureBeforeDialogue(error: unknown): Failure {
 }
 
 export function detailOf(error: DialogueFailure): ResultDetail {
-  const told = `${error.stage}: ${error.message}`
-  const at = error.attempts.find(({ outcome }) => outcome === told) ?? error.attempts.at(-1)
+  const expectedOutcome = `${error.stage}: ${error.message}`
+  const at = error.attempts.find(({ outcome }) => outcome === expectedOutcome) ?? error.attempts.at(-1)
   const others = error.attempts
     .filter((attempt) => attempt !== at)
     .map(({ host, address, outcome }) => `${host} [${address}] ${outcome}`)

@@ -36,7 +36,7 @@ export type RouteCheckOptions = {
 export function createRouteCheck({
   runtime,
   resolver,
-  hasWayTo = hasOwnWayTo,
+  hasWayTo = hasKernelRouteTo,
 }: RouteCheckOptions): RouteCheck {
   return async ({ address, host }) => {
     const hosts =
@@ -76,7 +76,7 @@ function routesOver(hosts: readonly MailHost[]): { route: MailRoute; addresses: 
 }
 
 /** Connecting a UDP socket makes the kernel choose a route, and sends nothing. */
-async function hasOwnWayTo(address: string): Promise<boolean> {
+async function hasKernelRouteTo(address: string): Promise<boolean> {
   const socket = createSocket(isIPv6(address) ? 'udp6' : 'udp4')
   try {
     socket.connect(smtpPort, address)

@@ -12,44 +12,44 @@ type Options = {
   runtime: Pick<Runtime, 'setTimer'>
   /** Returns undefined once the test has ended. */
   stateOf: (testId: string) => Pick<RoundTrip, 'sent' | 'failure' | 'echo'> | undefined
-  tell: ReportProgress
+  report: ReportProgress
 }
 
 /** A healthy mail system has replied by then. */
-const lookMs = 5000
+const pollMs = 5000
 /**
  * Nobody watches thousands of new monitors. Beyond this, the oldest job of the customer with the most is
  * dropped.
  */
 const followedMax = 20
 
-export function followJobs({ runtime, stateOf, tell }: Options) {
+export function followJobs({ runtime, stateOf, report }: Options) {
   const timers = new Map<string, { customerId: string; cancel: () => void }>()
-  const leave = (jobId = '') => {
+  const unfollow = (jobId = '') => {
     timers.get(jobId)?.cancel()
     timers.delete(jobId)
   }
-  const follow = (jobId: string, testId: string, customerId = '', told = ''): void => {
-    const look = () => {
+  const follow = (jobId: string, testId: string, customerId = '', lastReported = ''): void => {
+    const poll = () => {
       const state = stateOf(testId)
-      if (state === undefined) return leave(jobId)
+      if (state === undefined) return unfollow(jobId)
       const { sent, failure, echo } = state
       const progress: Progress = {
         so_far: echo ? 'echo' : sent ? 'sent' : (failure?.outcome ?? 'sending'),
         detail: (sent ?? failure)?.detail ?? {},
       }
-      if (progress.so_far !== told) tell(jobId, progress)
+      if (progress.so_far !== lastReported) report(jobId, progress)
       follow(jobId, testId, customerId, progress.so_far)
     }
-    timers.set(jobId, { customerId, cancel: runtime.setTimer(lookMs, look) })
+    timers.set(jobId, { customerId, cancel: runtime.setTimer(pollMs, poll) })
     if (timers.size <= followedMax) return
     const byCustomer = Map.groupBy(timers.keys(), (id) => timers.get(id)?.customerId)
-    leave([...byCustomer.values()].reduce((most, ids) => (ids.length > most.length ? ids : most))[0])
+    unfollow([...byCustomer.values()].reduce((most, ids) => (ids.length > most.length ? ids : most))[0])
   }
   return {
     follow,
     stop() {
-      for (const jobId of timers.keys()) leave(jobId)
+      for (const jobId of timers.keys()) unfollow(jobId)
     },
   }
 }

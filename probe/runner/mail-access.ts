@@ -25,7 +25,7 @@ export type MailAccessOptions = {
   sign?: Sign
 }
 
-export type MailAccess = { runner: Runner; survey: RouteCheck; port25: Port25; relay: Relay | undefined }
+export type MailAccess = { runner: Runner; findRoutes: RouteCheck; port25: Port25; relay: Relay | undefined }
 
 export function mailAccess(options: MailAccessOptions): MailAccess {
   const { runtime, identity, config, store, passwordOf, sign } = options
@@ -60,7 +60,7 @@ export function mailAccess(options: MailAccessOptions): MailAccess {
       sign,
       notePort25: port25.note,
     }),
-    survey: createRouteCheck({ runtime, resolver }),
+    findRoutes: createRouteCheck({ runtime, resolver }),
     port25,
     relay,
   }

@@ -15,13 +15,13 @@ import type { Store } from '../store.ts'
 import type { Journal, PastTest } from './journal.ts'
 import { isAboutUs } from './refusal.ts'
 import { rttMs } from './round-trip.ts'
-import type { Back, RoundTrip, TestEvent } from './round-trip-state.ts'
+import type { ReceivedReply, RoundTrip, TestEvent } from './round-trip-state.ts'
 import type { RunningTests } from './running-tests.ts'
 import type { MonitorOrder, RunningTest } from './test-order.ts'
 import { lateReturnOf } from './test-result.ts'
 
 /** How a message was classified, for the counters. */
-export const mailFates = [
+export const mailOutcomes = [
   'returned',
   'echo',
   'bounce',
@@ -32,7 +32,7 @@ export const mailFates = [
   'unknown_test',
   'foreign',
 ] as const
-export type MailFate = (typeof mailFates)[number]
+export type MailOutcome = (typeof mailOutcomes)[number]
 
 /** When and how a message arrived. */
 type Arrived = Pick<ReturnedMail, 'receivedAtWallMs' | 'receivedAtMonotonicMs' | 'via' | 'filedAsJunk'>
@@ -46,7 +46,7 @@ export function readArrival(mail: ReturnedMail, trusted: { rootX: string; probeX
   const inbound = readReturnedMail(mail.raw, { rootKeysX: [trusted.rootX], probeX: trusted.probeX })
   switch (inbound.kind) {
     case 'returned':
-      return { tid: inbound.token.tid, event: { kind: 'returned', back: stampedBack(mail, inbound) } }
+      return { tid: inbound.token.tid, event: { kind: 'returned', back: timestampedReply(mail, inbound) } }
     case 'echo':
       return {
         tid: inbound.token.tid,
@@ -72,9 +72,9 @@ export type MatcherOptions = {
   store: Store
   journal: Journal
   spool: Pick<Spool, 'put'>
-  trips: Pick<RunningTests, 'underWay' | 'take'>
+  tests: Pick<RunningTests, 'underWay' | 'take'>
   trusted: { rootX: string; probeX: string }
-  onFate: (fate: MailFate) => void
+  onOutcome: (fate: MailOutcome) => void
   onRecord: () => void
   /** Called once a message from the customer's server has been recorded for this test. Must not throw. */
   onReply?: ((order: MonitorOrder, mail: ReturnedMail) => void) | undefined
@@ -83,36 +83,36 @@ export type MatcherOptions = {
 
 /** Creates the inbox's message handler, which rejects if recording fails so that the inbox retries. */
 export function createMatcher(options: MatcherOptions): OnMail {
-  const { journal, trips, trusted, onFate, logger } = options
+  const { journal, tests, trusted, onOutcome, logger } = options
   return async (mail) => {
     const arrival = readArrival(mail, trusted)
     if ('fate' in arrival) {
-      onFate(arrival.fate)
+      onOutcome(arrival.fate)
       // An out-of-office reply to one of our tests has no effect, but we should delete it.
       return arrival.tid === undefined ? 'not_ours' : 'recorded'
     }
     const { tid, event } = arrival
-    const test = trips.underWay(tid)
+    const test = tests.underWay(tid)
     if (test !== undefined) {
       const { order, state } = test
       const isReply = order.kind === 'test' && isFromCustomer(state, event)
-      trips.take(tid, isReply ? withHops(event, mail, { order, state }) : event)
-      onFate(event.kind as MailFate)
+      tests.take(tid, isReply ? withHops(event, mail, { order, state }) : event)
+      onOutcome(event.kind as MailOutcome)
       if (isReply) options.onReply?.(order, mail)
       return 'recorded'
     }
     const past = journal.past(tid)
     if (past === undefined) {
       logger.info({ test: tid, mail: event.kind }, 'received a message for an unknown test')
-      onFate('unknown_test')
+      onOutcome('unknown_test')
       return 'recorded'
     }
-    onFate(noteLate(options, past, event))
+    onOutcome(noteLate(options, past, event))
     return 'recorded'
   }
 }
 
-type ReplyEvent = Extract<TestEvent, { back: Back }>
+type ReplyEvent = Extract<TestEvent, { back: ReceivedReply }>
 
 /** The outgoing message of a mailbox test arrives as an echo. Any other echo is our message, forwarded. */
 const isFromCustomer = ({ course }: RoundTrip, event: TestEvent): event is ReplyEvent =>
@@ -135,7 +135,7 @@ function withHops(
  * Reports a test's first late reply as a separate record, without changing the result. Anything else is a
  * duplicate.
  */
-function noteLate(options: MatcherOptions, past: PastTest, event: TestEvent): MailFate {
+function noteLate(options: MatcherOptions, past: PastTest, event: TestEvent): MailOutcome {
   const { runtime, store, journal, spool, onRecord } = options
   if (event.kind !== 'returned' || past.returned) return 'duplicate'
   const { at, stampAtMs } = event.back
@@ -156,22 +156,22 @@ function noteLate(options: MatcherOptions, past: PastTest, event: TestEvent): Ma
 }
 
 /** Describes a reply that carries a responder's timestamp. */
-export function stampedBack(
+export function timestampedReply(
   mail: Arrived,
   inbound: Pick<
     Extract<InboundMail, { kind: 'returned' }>,
     'stampMs' | 'firstStampMs' | 'mailboxWaitMs' | 'clockSuspect' | 'responderVersion'
   >,
-): Back {
+): ReceivedReply {
   const { at, detail } = arrivalOf(mail)
   const { stampMs, firstStampMs, mailboxWaitMs, clockSuspect, responderVersion } = inbound
   return {
     at,
     // After a repeated delivery the first timestamp counts, because the delay occurred after the responder.
-    stampAtMs: onTheWire(firstStampMs ?? stampMs),
+    stampAtMs: validTimestamp(firstStampMs ?? stampMs),
     detail: {
       ...detail,
-      ...(onTheWire(firstStampMs ?? null) === null ? {} : { first_stamp_at: firstStampMs }),
+      ...(validTimestamp(firstStampMs ?? null) === null ? {} : { first_stamp_at: firstStampMs }),
       ...(mailboxWaitMs === undefined ? {} : { mailbox_wait_ms: mailboxWaitMs }),
       ...(clockSuspect ? { clock_suspect: true } : {}),
       responder_version: responderVersion.slice(0, 40),
@@ -184,12 +184,12 @@ const arrivalOf = ({
   receivedAtMonotonicMs,
   via,
   filedAsJunk,
-}: Arrived): Pick<Back, 'at' | 'detail'> => ({
+}: Arrived): Pick<ReceivedReply, 'at' | 'detail'> => ({
   at: { wallMs: receivedAtWallMs, monotonicMs: receivedAtMonotonicMs },
   detail: { via, ...(filedAsJunk ? { filed_as_junk: true } : {}) },
 })
 
-const onTheWire = (stampMs: number | null): number | null =>
+const validTimestamp = (stampMs: number | null): number | null =>
   stampMs !== null && Number.isInteger(stampMs) && stampMs >= 0 && stampMs <= timeMsMax ? stampMs : null
 
 function reportDetail(report: Extract<InboundMail, { kind: 'bounce' | 'delayed' }>): ResultDetail {

@@ -12,9 +12,9 @@
  */
 import { responseCharsMax } from '../../common/limits.ts'
 import { findStatus } from '../../common/mail/report-text.ts'
-import { anyOf, textInTurn } from '../../common/patterns.ts'
+import { anyOf, wordsInOrder } from '../../common/patterns.ts'
 
-type Rule = { kind: string; isAboutUs: boolean; status?: RegExp; words?: readonly RegExp[] }
+type Rule = { kind: string; isAboutUs: boolean; status?: RegExp; pattern?: readonly RegExp[] }
 
 const client =
   'client( host)?|connections?|your (access|host|server)|traffic|(source|host) (server|address|network)'
@@ -36,7 +36,7 @@ const rules: readonly Rule[] = [
   {
     kind: 'nobody of that name, a full mailbox, a mail that goes in circles',
     isAboutUs: false,
-    words: [
+    pattern: [
       /\b(no such|unknown|nonexistent) (user|recipient|mailbox)\b|\b(user|recipient) unknown\b/i,
       /\bmailbox (is )?full\b|\bover ?quota\b|\bhops?\b|\bloop(s|ing)?\b/i,
     ],
@@ -44,7 +44,7 @@ const rules: readonly Rule[] = [
   {
     kind: 'a recipient who gets too much, or a policy of his own',
     isAboutUs: false,
-    words: [
+    pattern: [
       /\b(recipient|user|mailbox)\b.{0,40}\b(receiving|has exceeded|delivery|preferences)\b/i,
       /\bresolver\.rst\b/i,
     ],
@@ -52,14 +52,14 @@ const rules: readonly Rule[] = [
   {
     kind: 'a filter, a blocklist look-up or the configuration is out of order',
     isAboutUs: false,
-    words: [
-      textInTurn(30, filter, outOfOrder),
-      textInTurn(
+    pattern: [
+      wordsInOrder(30, filter, outOfOrder),
+      wordsInOrder(
         30,
         'unable to|cannot|could not|failed to|error',
         `(connect|contact|reach|run|scan|talk)\\w*.{0,30}\\b(${filter})`,
       ),
-      textInTurn(
+      wordsInOrder(
         12,
         'dnsbl|rbl|uribl|(black|block) ?list',
         `(look-?up|query|queries).{0,12}\\b(${outOfOrder}|refused)`,
@@ -78,7 +78,7 @@ const rules: readonly Rule[] = [
   {
     kind: 'a block list',
     isAboutUs: true,
-    words: [
+    pattern: [
       /\b(\w*dns[bw]l\w*|rbl|xbl|sbl|pbl|dul|u?ri?bl)\b|\bblocked using\b/i,
       /\b(black|block|deny|policy block)[ -]?list(s|ed|ing)?\b/i,
       /\b(is|was|are|found|been) (listed|banned)\b|(?<!\bnot )\blisted (at|by|in|on)\b/i,
@@ -89,12 +89,12 @@ const rules: readonly Rule[] = [
   {
     kind: 'reputation',
     isAboutUs: true,
-    words: [/\breputation\b|\b(user )?complaints\b/i],
+    pattern: [/\breputation\b|\b(user )?complaints\b/i],
   },
   {
     kind: 'SPF, DKIM, DMARC',
     isAboutUs: true,
-    words: [
+    pattern: [
       /\b(spf|dkim|dmarc|purported responsible)\b|\bspoof(ed|ing)\b/i,
       /\bunauthenticated\b|\bauthentication (information|checks?|results?)\b/i,
     ],
@@ -103,14 +103,14 @@ const rules: readonly Rule[] = [
     kind: 'a mail exchanger that demands a login, which no sender on the Internet has',
     isAboutUs: false,
     status: /^5\.7\.57$/,
-    words: [
+    pattern: [
       /\bauth(entication)? (is )?(required|needed)\b|\b(must|please) authenticate\b|\bnot authenticated\b/i,
     ],
   },
   {
     kind: 'reverse DNS',
     isAboutUs: true,
-    words: [
+    pattern: [
       /\b(ptr|rdns|reverse[ -]dns|reverse hostname|name lookup failed)\b|\bcannot find your\b/i,
       /\binvalid r?dns\b|\bdns (mx|a|aaaa|ptr)\b.*\brecord/i,
     ],
@@ -118,17 +118,17 @@ const rules: readonly Rule[] = [
   {
     kind: 'a connection that broke between mail servers',
     isAboutUs: false,
-    words: [/\blost connection\b|\bconnection (refused|reset|dropped) by\b|\btimed out\b/i],
+    pattern: [/\blost connection\b|\bconnection (refused|reset|dropped) by\b|\btimed out\b/i],
   },
   {
     kind: 'HELO',
     isAboutUs: true,
-    words: [/\bhelo\b|\behlo\b/i],
+    pattern: [/\bhelo\b|\behlo\b/i],
   },
   {
     kind: "the sender's address or domain",
     isAboutUs: true,
-    words: [
+    pattern: [
       /(?<!\bto (the )?)\bsenders?\b(?!.{0,30}\bfor (mailbox|group))/i,
       /\bsending (ip|address|domain|host|server|mta|mail (of|from))\b/i,
       /\b(messages|mail) ?from\b(?! command)|\bfrom (address|domain)\b/i,
@@ -138,12 +138,12 @@ const rules: readonly Rule[] = [
   {
     kind: 'a mail or a sender that is blocked; a mailbox or its owner may be, too',
     isAboutUs: true,
-    words: [/(?<!\b(account|mailbox|recipient|user|domain)\b.{0,40})\bblocked\b|\bblock\b/i],
+    pattern: [/(?<!\b(account|mailbox|recipient|user|domain)\b.{0,40})\bblocked\b|\bblock\b/i],
   },
   {
     kind: 'an abuser, or a policy against where the mail comes from',
     isAboutUs: true,
-    words: [
+    pattern: [
       /\babuse\b|\breject(ed|ion)? (due to policy|by (the )?recipients?)\b/i,
       /\buse (a|the|your) (smtp|mail) ?(server|gateway|relay)\b/i,
     ],
@@ -151,25 +151,25 @@ const rules: readonly Rule[] = [
   {
     kind: 'greylisting: the next attempt passes',
     isAboutUs: false,
-    words: [/\bgr[ae]y-?list/i],
+    pattern: [/\bgr[ae]y-?list/i],
   },
   {
     kind: 'what the mail holds, and its form',
     isAboutUs: true,
-    words: [
+    pattern: [
       /spam|\b(virus|unsolicited|ube|phishing|malware|junk|bulk)\b/i,
       /\bcontent\b(?!-)|\bmime\b|\bcompliant\b|\bfrom: |\bmessage (filtered|not allowed)\b/i,
       /\b(rejecting|banned|illegal|suspicious|dangerous)\b.{0,30}\battachment/i,
-      textInTurn(30, 'headers?', 'rfc|not|missing|based|error|content|rejected|too'),
-      textInTurn(30, 'invalid|duplicate|improper|8-bit|multiple', 'headers?'),
+      wordsInOrder(30, 'headers?', 'rfc|not|missing|based|error|content|rejected|too'),
+      wordsInOrder(30, 'invalid|duplicate|improper|8-bit|multiple', 'headers?'),
     ],
   },
   {
     kind: 'a client that connects too often or sends too much',
     isAboutUs: true,
-    words: [
+    pattern: [
       /\b(rate|frequency) limit(ed)?\b(?! for)|\bconnection rate\b/i,
-      textInTurn(40, 'too (many|much)', 'from|this (ip|hour)|per connection|errors?|\\w+ recipients'),
+      wordsInOrder(40, 'too (many|much)', 'from|this (ip|hour)|per connection|errors?|\\w+ recipients'),
       /\bper (connection|session|minute|hour|day)\b|\bunexpected volume\b/i,
       /^(421 )?(4\.7\.0 )?(error: )?too many connections$/i,
     ],
@@ -177,13 +177,13 @@ const rules: readonly Rule[] = [
   {
     kind: 'put off, and no reason said',
     isAboutUs: true,
-    words: [/^(4\d\d )?(4\.[27]\.\d+ )?(please )?try again later\b/i],
+    pattern: [/^(4\d\d )?(4\.[27]\.\d+ )?(please )?try again later\b/i],
   },
   {
     kind: 'relaying, recipients, mailboxes, the state of the server and the way to it (RFC 3463: X.3, X.4)',
     isAboutUs: false,
     status: /^[45]\.[34]\.\d+$/,
-    words: [
+    pattern: [
       /(?<!\bsmtp )\brelay(ing)?\b|\brcpt(?! domain)|\b(recipients?|mailbox|account|user)\b/i,
       /(?<!\b(ip|your|source|client|host) )\baddress\b(?!.*\bheader)|\bto <?@/i,
       /\bquota\b|\bstorage\b|\bresources?\b|\bsize\b|\bdelivery not authorized\b/i,
@@ -194,21 +194,24 @@ const rules: readonly Rule[] = [
   {
     kind: 'a client that may not connect or send',
     isAboutUs: true,
-    words: [
-      textInTurn(80, client, refused),
+    pattern: [
+      wordsInOrder(80, client, refused),
       /\bnot allowed to connect\b|\bno access from\b|\bips?\b|\bopen proxy\b/i,
     ],
   },
   {
     kind: 'this mail is unwanted, and nothing is said against its recipient',
     isAboutUs: true,
-    words: [textInTurn(12, 'e?mail|message', 'rejected'), textInTurn(20, 'reject\\w*', 'e?mail|message')],
+    pattern: [
+      wordsInOrder(12, 'e?mail|message', 'rejected'),
+      wordsInOrder(20, 'reject\\w*', 'e?mail|message'),
+    ],
   },
   {
     kind: 'a policy, or a demand on the session (RFC 3463: X.7, X.5)',
     isAboutUs: true,
     status: /^[45]\.(7\.\d+|5\.[124])$/,
-    words: [
+    pattern: [
       /\bpolic(y|ies)\b|\badministrative prohibition\b|\bstarttls\b|\btls (is )?required\b/i,
       /\b(protocol|synchronization) (error|violation)\b|ipcheck|\bip=/i,
       /^(\d{3} )?([45]\.\d\.\d+ )?(blocked|access denied)\.?$/i,
@@ -241,15 +244,15 @@ function withoutNames(text: string): string {
     .trim()
 }
 
-/** `status`: the enhanced status code, if any. `words`: the server's full response. */
-export function isAboutUs(status: string | undefined, words: string): boolean {
-  const text = withoutNames(words)
+/** `status`: the enhanced status code, if any. `pattern`: the server's full response. */
+export function isAboutUs(status: string | undefined, pattern: string): boolean {
+  const text = withoutNames(pattern)
   // Prefer the code in the text, because a bounce may give a vaguer one: 5.0.0 with `550 5.7.26 …`.
   const exact = findStatus(text) ?? status ?? ''
   const rule = rules.find(
     (candidate) =>
       candidate.status?.test(exact) === true ||
-      candidate.words?.some((pattern) => pattern.test(text)) === true,
+      candidate.pattern?.some((pattern) => pattern.test(text)) === true,
   )
   return rule?.isAboutUs ?? false
 }

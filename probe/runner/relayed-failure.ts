@@ -3,26 +3,26 @@
  * through the same relay and inbox, with none lost in the meantime. Otherwise the test counts as not run.
  * Pure.
  */
-import { controlTurnMs } from '../../common/limits.ts'
+import { selfCheckIntervalMsMin } from '../../common/limits.ts'
 import { isFailure } from '../../common/wire/results.ts'
 import { isQuotaBounce } from '../relay/quota-bounces.ts'
-import { controlMsMax } from '../schedule/self-checks.ts'
-import { controlMarkOf } from './round-trip-marks.ts'
+import { selfCheckMsMax } from '../schedule/self-checks.ts'
+import { selfCheckMarkOf } from './round-trip-marks.ts'
 import type { Ending, RoundTrip, TestEvent } from './round-trip-state.ts'
 
 /** How long a failure is held: long enough for a self-check to start and time out. */
 export const holdEndOf = (held: Ending): number =>
-  held.finishedAt.monotonicMs + controlTurnMs + controlMsMax + 1000
+  held.finishedAt.monotonicMs + selfCheckIntervalMsMin + selfCheckMsMax + 1000
 
 /** A timeout needs a self-check from late in the test, because the inbox may have failed during the wait. */
-export function controlSinceMs(state: RoundTrip, { outcome, detail }: Ending): number {
+export function selfCheckSinceMs(state: RoundTrip, { outcome, detail }: Ending): number {
   if (outcome !== 'timeout') return state.startedAt.monotonicMs
   return (
-    (detail.short_timeout_s === undefined ? undefined : state.followUp?.startedMs) ?? controlMarkOf(state)
+    (detail.short_timeout_s === undefined ? undefined : state.followUp?.startedMs) ?? selfCheckMarkOf(state)
   )
 }
 
-export function withControl(
+export function withSelfCheck(
   state: RoundTrip,
   { startedMs, returned }: Extract<TestEvent, { kind: 'control_ended' }>,
 ): RoundTrip {
@@ -42,10 +42,10 @@ export function confirmedEnding(state: RoundTrip, ending: Ending): Ending | unde
   if (isQuotaBounce(detail)) return notRun(ending, relay, 'has reached a sending limit')
   // A `port` means that the customer's mailbox or submission server failed, which the probe contacts
   // directly.
-  const needsControl = (isFailure(outcome) || outcome === 'blocked') && detail.port === undefined
+  const needsSelfCheck = (isFailure(outcome) || outcome === 'blocked') && detail.port === undefined
   const { lost = false, newestReturnedMs = null } = state.controls ?? {}
-  if (needsControl && lost) return unconfirmed(state, ending)
-  if (needsControl && (newestReturnedMs === null || newestReturnedMs < controlSinceMs(state, ending)))
+  if (needsSelfCheck && lost) return unconfirmed(state, ending)
+  if (needsSelfCheck && (newestReturnedMs === null || newestReturnedMs < selfCheckSinceMs(state, ending)))
     return undefined
   return relay === undefined || detail.direction === 'outgoing'
     ? ending

@@ -1,5 +1,5 @@
 /** The key times of a round trip, on the monotonic clock. */
-import type { Course, RoundTrip } from './round-trip-state.ts'
+import type { RoundTrip, RoundTripRules } from './round-trip-state.ts'
 
 export const deadlineOf = ({ startedAt, course }: RoundTrip): number =>
   startedAt.monotonicMs + course.timeoutMs
@@ -11,7 +11,7 @@ export const slowMarkOf = ({ startedAt, course }: RoundTrip): number =>
  * When the last self-check starts: 60 s before the deadline or, if time is short, midway between the slow
  * mark and the deadline.
  */
-export function controlMarkOf(state: RoundTrip): number {
+export function selfCheckMarkOf(state: RoundTrip): number {
   const leftMs = deadlineOf(state) - slowMarkOf(state)
   return deadlineOf(state) - Math.min(60_000, Math.floor(leftMs / 2))
 }
@@ -21,7 +21,7 @@ export function controlMarkOf(state: RoundTrip): number {
  * proves nothing, and the earlier deferral is more informative. Never true for a self-check, which is short
  * and has no latency threshold.
  */
-export const wasTakenTooLate = ({ course, startedAt, sent, failure }: RoundTrip): boolean =>
+export const wasAcceptedTooLate = ({ course, startedAt, sent, failure }: RoundTrip): boolean =>
   course.kind !== 'control' &&
   failure !== null &&
   sent !== null &&
@@ -32,11 +32,11 @@ export const wasTakenTooLate = ({ course, startedAt, sent, failure }: RoundTrip)
  * stuck. It is at most half the timeout, so that a hanging server leaves time for a retry, except for service
  * checks, which have only one attempt.
  */
-export function budgetMs(course: Course, leftMs: number): number {
+export function budgetMs(course: RoundTripRules, leftMs: number): number {
   const timeoutMs = course.followUp === undefined ? course.timeoutMs : course.followUp.timeoutS * 1000
   return Math.min(course.kind === 'check' ? timeoutMs : timeoutMs / 2, withMarginMs(course, leftMs))
 }
 
 /** The time until a little before the deadline. */
-export const withMarginMs = ({ timeoutMs }: Course, leftMs: number): number =>
+export const withMarginMs = ({ timeoutMs }: RoundTripRules, leftMs: number): number =>
   Math.max(1, leftMs - Math.min(500, timeoutMs / 50))

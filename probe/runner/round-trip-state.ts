@@ -6,7 +6,7 @@ import type { Outcome, Reach, ResultDetail, Stage } from '../../common/wire/resu
 export type { Instant } from '../../common/runtime.ts'
 
 /** The times and rules of one round trip. */
-export type Course = {
+export type RoundTripRules = {
   /** The overall timeout, from the start of the test. */
   timeoutMs: number
   slowMs: number
@@ -55,12 +55,12 @@ export type Failure = {
 export type SendingOutcome = { kind: 'sent'; sent: Sent } | { kind: 'failed'; failure: Failure }
 
 /** A message that came back. `at` is when it arrived, or when the IMAP server announced it. */
-export type Back = { at: Instant; stampAtMs: number | null; detail: ResultDetail }
+export type ReceivedReply = { at: Instant; stampAtMs: number | null; detail: ResultDetail }
 
 export type Ending = { outcome: Outcome; finishedAt: Instant; hard: boolean; detail: ResultDetail }
 
 export type RoundTrip = {
-  readonly course: Course
+  readonly course: RoundTripRules
   readonly phase: 'sending' | 'waiting' | 'out' | 'held' | 'over'
   readonly startedAt: Instant
   readonly attempts: number
@@ -68,18 +68,18 @@ export type RoundTrip = {
   readonly retryAtMs: number | null
   readonly sent: Sent | null
   readonly failure: Failure | null
-  readonly back: Back | null
+  readonly back: ReceivedReply | null
   /**
    * A copy that came back without a responder timestamp. It is the outcome only if no reply follows in time.
    */
-  readonly echo: Back | null
+  readonly echo: ReceivedReply | null
   /** The detail of a delay DSN. It is reported as evidence, but does not decide the outcome. */
   readonly notice: ResultDetail | null
   readonly told: { readonly slow: boolean; readonly control: boolean }
   /** Set if the probe restarted during the test. After a reboot, neither clock is continuous. */
   readonly resumed?: 'same_boot' | 'new_boot'
   /** Two-way tests only: set once the incoming message is found in its mailbox. */
-  readonly found?: { readonly back: Back; readonly outgoing: ResultDetail }
+  readonly found?: { readonly back: ReceivedReply; readonly outgoing: ResultDetail }
   /** Relayed tests only: the outcome of the self-checks sent since the test started. */
   readonly controls?: { readonly lost: boolean; readonly newestReturnedMs: number | null }
   /** `startedMs` is monotonic. `ended`: the follow-up has its own result, or could not be sent. */
@@ -95,10 +95,10 @@ export type TestEvent =
   /** A service check passed, which ends the test. */
   | { kind: 'checked'; attempt: number; sent: Sent }
   /** `outgoing`: the submission server's response when it accepted the outgoing message. */
-  | { kind: 'returned'; back: Back; outgoing?: ResultDetail }
+  | { kind: 'returned'; back: ReceivedReply; outgoing?: ResultDetail }
   /** The mailbox cannot be read, so delivery is unknown, or the outgoing submission failed. */
   | { kind: 'unread'; failure: Failure }
-  | { kind: 'echo'; back: Back }
+  | { kind: 'echo'; back: ReceivedReply }
   | { kind: 'bounce'; blocked: boolean; detail: ResultDetail }
   | { kind: 'delayed'; detail: ResultDetail }
   /** A self-check through the relay has ended. `startedMs` is monotonic. */

@@ -10,23 +10,29 @@
 import { isFailure } from '../../common/wire/results.ts'
 import { followUpMarkOf, shortDeadlineOf } from '../schedule/follow-up.ts'
 import { bothArrived, withDirection } from './directions.ts'
-import { confirmedEnding, controlSinceMs, holdEndOf, unconfirmed, withControl } from './relayed-failure.ts'
+import {
+  confirmedEnding,
+  holdEndOf,
+  selfCheckSinceMs,
+  unconfirmed,
+  withSelfCheck,
+} from './relayed-failure.ts'
 import { retryOffsetsMs } from './retry.ts'
 import {
   budgetMs,
-  controlMarkOf,
   deadlineOf,
+  selfCheckMarkOf,
   slowMarkOf,
-  wasTakenTooLate,
+  wasAcceptedTooLate,
   withMarginMs,
 } from './round-trip-marks.ts'
 import type {
-  Back,
-  Course,
   Ending,
   Failure,
   Instant,
+  ReceivedReply,
   RoundTrip,
+  RoundTripRules,
   Sent,
   Step,
   TestEffect,
@@ -39,7 +45,7 @@ import type {
  */
 const answerWaitMs = 5000
 
-export function begin(course: Course, now: Instant): Step {
+export function begin(course: RoundTripRules, now: Instant): Step {
   const state: RoundTrip = {
     course,
     phase: 'waiting',
@@ -54,11 +60,11 @@ export function begin(course: Course, now: Instant): Step {
     told: { slow: false, control: false },
     ending: null,
   }
-  const { effects, ...first } = atMarks(state, [], now)
+  const { effects, ...first } = dueEffects(state, [], now)
   // Start a self-check with the test, so that an outage of our own inbox loses both. By the slow mark that
   // outage may be over.
-  const hasControl = course.kind === 'test' && !course.relayed
-  const control = hasControl ? [{ kind: 'control_trip' as const, sinceMs: now.monotonicMs }] : []
+  const hasSelfCheck = course.kind === 'test' && !course.relayed
+  const control = hasSelfCheck ? [{ kind: 'control_trip' as const, sinceMs: now.monotonicMs }] : []
   return { ...first, effects: [...effects, ...control], reason: 'begun' }
 }
 
@@ -67,7 +73,7 @@ export function step(state: RoundTrip, event: TestEvent, now: Instant): Step {
   if (state.held !== undefined) return whileHeld(state, state.held, event, now)
   if (event.kind === 'resume') return resume(state, event.sameBoot, now)
   if (event.kind === 'control_ended')
-    return { state: withControl(state, event), effects: [], reason: 'nothing_to_do' }
+    return { state: withSelfCheck(state, event), effects: [], reason: 'nothing_to_do' }
   if (event.kind === 'follow_up_ended' && state.followUp !== undefined)
     return {
       state: { ...state, followUp: { ...state.followUp, ended: true } },
@@ -75,30 +81,32 @@ export function step(state: RoundTrip, event: TestEvent, now: Instant): Step {
       reason: 'nothing_to_do',
     }
   if (now.monotonicMs >= deadlineOf(state) && !arrivedInTime(state, event))
-    return endAtDeadline(remembering(state, event), now)
+    return endAtDeadline(withLateEvent(state, event), now)
   switch (event.kind) {
     case 'sent':
       return event.attempt === state.attempts
         ? accepted(state, event.sent, now)
-        : goOn(state, 'nothing_to_do', now)
+        : proceed(state, 'nothing_to_do', now)
     case 'failed':
       return event.attempt === state.attempts
         ? failed(state, event.failure, now)
-        : goOn(state, 'nothing_to_do', now)
+        : proceed(state, 'nothing_to_do', now)
     case 'checked':
       return event.attempt === state.attempts
         ? answered(state, event.sent, now)
-        : goOn(state, 'nothing_to_do', now)
+        : proceed(state, 'nothing_to_do', now)
     case 'returned':
       if (!state.course.bothWays) return returned(state, event.back, now)
       return arrived({ ...state, found: { back: event.back, outgoing: event.outgoing ?? {} } }, now)
     case 'unread':
       // If there was too little time to poll, the server's earlier deferral is more informative.
-      return wasTakenTooLate(state) ? goOn(state, 'nothing_to_do', now) : endFailed(state, event.failure, now)
+      return wasAcceptedTooLate(state)
+        ? proceed(state, 'nothing_to_do', now)
+        : endFailed(state, event.failure, now)
     case 'echo':
       if (state.course.bothWays) return arrived({ ...state, echo: state.echo ?? event.back }, now)
       if (state.course.acceptEcho) return returned(state, event.back, now)
-      return goOn({ ...state, echo: state.echo ?? event.back }, 'echo_held', now)
+      return proceed({ ...state, echo: state.echo ?? event.back }, 'echo_held', now)
     case 'bounce':
       return end(
         state,
@@ -106,7 +114,7 @@ export function step(state: RoundTrip, event: TestEvent, now: Instant): Step {
         now,
       )
     case 'delayed':
-      return goOn({ ...state, notice: event.detail }, 'delay_noted', now)
+      return proceed({ ...state, notice: event.detail }, 'delay_noted', now)
     case 'follow_up_ended':
     case 'timer':
       return timer(state, now)
@@ -129,7 +137,7 @@ export function nextWakeAt(state: RoundTrip): number | null {
     deadline,
     state.phase === 'waiting' ? (state.retryAtMs ?? deadline) : deadline,
     state.told.slow ? deadline : slowMarkOf(state),
-    state.told.control ? deadline : controlMarkOf(state),
+    state.told.control ? deadline : selfCheckMarkOf(state),
     followUpMarkOf(state),
     shortDeadlineOf(state),
   ]
@@ -137,7 +145,7 @@ export function nextWakeAt(state: RoundTrip): number | null {
 }
 
 /** From start to arrival, on the monotonic clock. Both must be from the same boot. */
-export const rttMs = (state: RoundTrip, back: Back): number =>
+export const rttMs = (state: RoundTrip, back: ReceivedReply): number =>
   back.at.monotonicMs - state.startedAt.monotonicMs - (state.sent?.waitedMs ?? 0)
 
 /**
@@ -147,27 +155,27 @@ export const rttMs = (state: RoundTrip, back: Back): number =>
 function arrivedInTime(state: RoundTrip, event: TestEvent): boolean {
   if (event.kind === 'returned' || event.kind === 'echo') return event.back.at.monotonicMs < deadlineOf(state)
   if (event.kind === 'checked') return event.sent.at.monotonicMs < deadlineOf(state)
-  return event.kind === 'bounce' || (event.kind === 'unread' && !wasTakenTooLate(state))
+  return event.kind === 'bounce' || (event.kind === 'unread' && !wasAcceptedTooLate(state))
 }
 
 function accepted(state: RoundTrip, sent: Sent, now: Instant): Step {
   const next: RoundTrip = { ...state, phase: 'out', sent, retryAtMs: null }
   if (next.back !== null) return endReturned(next, next.back, now)
-  const step = goOn(next, 'accepted', now)
+  const step = proceed(next, 'accepted', now)
   if (!next.course.inMailbox) return step
   const lookMs = withMarginMs(next.course, deadlineOf(next) - now.monotonicMs)
   return { ...step, effects: [...step.effects, { kind: 'look', budgetMs: lookMs }] }
 }
 
 function failed(state: RoundTrip, failure: Failure, now: Instant): Step {
-  const next: RoundTrip = { ...state, failure: lastWord(state, failure) }
+  const next: RoundTrip = { ...state, failure: failureToReport(state, failure) }
   // A verified reply outweighs a failed SMTP session.
   if (next.back !== null) return endReturned(next, next.back, now)
   if (failure.permanent) return endFailed(next, failure, now)
   const elapsedMs = now.monotonicMs - state.startedAt.monotonicMs
   const offsetMs = retryOffsetsMs(state.course.timeoutMs).find((offset) => offset > elapsedMs)
   const retryAtMs = offsetMs === undefined ? null : state.startedAt.monotonicMs + offsetMs
-  return goOn(
+  return proceed(
     { ...next, phase: 'waiting', retryAtMs },
     retryAtMs === null ? 'no_retry_left' : 'retry_planned',
     now,
@@ -175,24 +183,26 @@ function failed(state: RoundTrip, failure: Failure, now: Instant): Step {
 }
 
 const endFailed = (state: RoundTrip, { outcome, detail }: Failure, now: Instant): Step =>
-  end(state, { outcome, hard: !saysLittle.has(outcome), detail }, now)
+  end(state, { outcome, hard: !softOutcomes.has(outcome), detail }, now)
 
 /** For a service check, the server's response counts as the reply. */
 function answered(state: RoundTrip, sent: Sent, now: Instant): Step {
-  const back: Back = { at: sent.at, stampAtMs: null, detail: {} }
+  const back: ReceivedReply = { at: sent.at, stampAtMs: null, detail: {} }
   return endReturned({ ...state, sent, back }, back, now)
 }
 
-const asksForSelfCheck = ({ kind }: Course): boolean => kind === 'test' || kind === 'check'
+const asksForSelfCheck = ({ kind }: RoundTripRules): boolean => kind === 'test' || kind === 'check'
 
-function returned(state: RoundTrip, back: Back, now: Instant): Step {
+function returned(state: RoundTrip, back: ReceivedReply, now: Instant): Step {
   const next: RoundTrip = { ...state, back: state.back ?? back }
-  return state.phase === 'sending' ? goOn(next, 'returned_while_sending', now) : endReturned(next, back, now)
+  return state.phase === 'sending'
+    ? proceed(next, 'returned_while_sending', now)
+    : endReturned(next, back, now)
 }
 
 function arrived(state: RoundTrip, now: Instant): Step {
   const back = bothArrived(state)
-  return back === null ? goOn(state, 'one_direction_done', now) : returned(state, back, now)
+  return back === null ? proceed(state, 'one_direction_done', now) : returned(state, back, now)
 }
 
 function timer(state: RoundTrip, now: Instant): Step {
@@ -200,7 +210,7 @@ function timer(state: RoundTrip, now: Instant): Step {
   if (back !== null && now.monotonicMs >= back.at.monotonicMs + answerWaitMs)
     return endReturned(state, back, now)
   if (back === null && now.monotonicMs >= shortDeadlineOf(state)) return endAtDeadline(state, now)
-  return goOn(state, 'nothing_to_do', now)
+  return proceed(state, 'nothing_to_do', now)
 }
 
 /**
@@ -217,16 +227,16 @@ function resume(before: RoundTrip, sameBoot: boolean, now: Instant): Step {
     return notRun('The probe stopped while looking for the test message in the mailbox.')
   if (now.monotonicMs >= deadlineOf(state))
     return notRun('The probe was not running when this test timed out.')
-  return goOn(state, 'resumed', now)
+  return proceed(state, 'resumed', now)
 }
 
-function goOn(state: RoundTrip, reason: TestReason, now: Instant): Step {
-  const step = atMarks(state, [], now)
+function proceed(state: RoundTrip, reason: TestReason, now: Instant): Step {
+  const step = dueEffects(state, [], now)
   return { ...step, reason: reason === 'nothing_to_do' && step.effects.length > 0 ? 'mark_passed' : reason }
 }
 
 /** Emits the effects that are due: the next attempt, the overdue report, the follow-up and self-checks. */
-function atMarks(state: RoundTrip, effects: TestEffect[], now: Instant): Omit<Step, 'reason'> {
+function dueEffects(state: RoundTrip, effects: TestEffect[], now: Instant): Omit<Step, 'reason'> {
   if (state.back !== null) return { state, effects }
   let next = state
   const nowMs = now.monotonicMs
@@ -244,7 +254,7 @@ function atMarks(state: RoundTrip, effects: TestEffect[], now: Instant): Omit<St
     next = { ...next, followUp: { startedMs: nowMs } }
     effects.push({ kind: 'control_trip', sinceMs: nowMs }, { kind: 'follow_up' })
   }
-  if (!next.told.control && nowMs >= controlMarkOf(next)) {
+  if (!next.told.control && nowMs >= selfCheckMarkOf(next)) {
     next = { ...next, told: { ...next.told, control: true } }
     if (isTest) effects.push({ kind: 'control_trip', sinceMs: nowMs })
   }
@@ -252,20 +262,20 @@ function atMarks(state: RoundTrip, effects: TestEffect[], now: Instant): Omit<St
 }
 
 /** Keeps what an event at or after the deadline still adds to the result. */
-function remembering(state: RoundTrip, event: TestEvent): RoundTrip {
+function withLateEvent(state: RoundTrip, event: TestEvent): RoundTrip {
   if (event.kind === 'sent' && event.attempt === state.attempts)
     return { ...state, phase: 'out', sent: event.sent }
   if (event.kind === 'failed' && event.attempt === state.attempts)
-    return { ...state, failure: lastWord(state, event.failure) }
+    return { ...state, failure: failureToReport(state, event.failure) }
   return state
 }
 
 /**
  * These outcomes are transient or caused by the probe, so the alert delay after a rejection does not apply.
  */
-const saysLittle: ReadonlySet<Failure['outcome']> = new Set(['unreachable', 'blocked', 'not_run'])
+const softOutcomes: ReadonlySet<Failure['outcome']> = new Set(['unreachable', 'blocked', 'not_run'])
 
-const lastWord = (state: RoundTrip, failure: Failure): Failure =>
+const failureToReport = (state: RoundTrip, failure: Failure): Failure =>
   failure.cutOff ? (state.failure ?? failure) : failure
 
 function endAtDeadline(state: RoundTrip, now: Instant): Step {
@@ -283,7 +293,7 @@ function endAtDeadline(state: RoundTrip, now: Instant): Step {
       now,
     )
   }
-  if (state.phase === 'out' && !wasTakenTooLate(state)) {
+  if (state.phase === 'out' && !wasAcceptedTooLate(state)) {
     const missed = state.course.inMailbox ? 'not found in the mailbox' : 'no reply arrived'
     const reason = `The test message was accepted, but ${missed} in time.`
     return end(
@@ -297,7 +307,7 @@ function endAtDeadline(state: RoundTrip, now: Instant): Step {
   return end(state, { outcome, hard: false, detail: { ...detail, ...state.notice } }, now)
 }
 
-function endReturned(state: RoundTrip, back: Back, now: Instant): Step {
+function endReturned(state: RoundTrip, back: ReceivedReply, now: Instant): Step {
   const outcome = rttMs(state, back) >= state.course.slowMs ? 'slow' : 'ok'
   return end(state, { outcome, hard: false, detail: { ...state.sent?.detail, ...back.detail } }, now)
 }
@@ -315,7 +325,7 @@ function end(state: RoundTrip, how: Omit<Ending, 'finishedAt'>, now: Instant): S
   if (confirmed !== undefined) return report(state, confirmed)
   return {
     state: { ...state, phase: 'held', retryAtMs: null, held: ending },
-    effects: [{ kind: 'control_trip', sinceMs: controlSinceMs(state, ending) }],
+    effects: [{ kind: 'control_trip', sinceMs: selfCheckSinceMs(state, ending) }],
     reason: 'failure_held',
   }
 }
@@ -329,7 +339,7 @@ function whileHeld(before: RoundTrip, held: Ending, event: TestEvent, now: Insta
   // A reply that arrives together with the self-check was most likely stuck in the same place.
   if (event.kind === (before.course.bothWays ? 'echo' : 'returned') || now.monotonicMs >= holdEndOf(held))
     return report(before, unconfirmed(before, ending))
-  const state = event.kind === 'control_ended' ? withControl(before, event) : before
+  const state = event.kind === 'control_ended' ? withSelfCheck(before, event) : before
   const confirmed = confirmedEnding(state, ending)
   return confirmed === undefined ? { state, effects: [], reason: 'nothing_to_do' } : report(state, confirmed)
 }

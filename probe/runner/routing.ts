@@ -6,11 +6,11 @@ import { relayCapReason } from '../../common/wire/relay-cap.ts'
 import { Allowance } from '../relay/allowance.ts'
 import type { RelayConfig } from '../relay/setting.ts'
 import {
-  holderOf,
   isMailOrder,
   type MonitorOrder,
   type RunningTest,
   type SelfCheckOrder,
+  shareKeyOf,
 } from './test-order.ts'
 
 export type Routing = {
@@ -52,7 +52,7 @@ function relayed({ host: relay, perHour }: RelayConfig, returnAddress: string): 
     test(order, nowMs) {
       if (!isMailOrder(order) || !isRelayable(order.plan.target)) return { order }
       const isRoutine = order.cause === 'slot' || order.cause === 'open'
-      if (allowance.take(holderOf(order), { isRoutine }, nowMs)) return { order: { ...order, relay } }
+      if (allowance.take(shareKeyOf(order), { isRoutine }, nowMs)) return { order: { ...order, relay } }
       return { order, refusal: relayCapReason(perHour) }
     },
     control: (order) => ({ ...order, relay }),
@@ -63,7 +63,7 @@ function relayed({ host: relay, perHour }: RelayConfig, returnAddress: string): 
       if (order.relay !== undefined) return true
       // For tests that are not relayed, the coordinator expects self-checks only if it has reference servers.
       const isInTrouble = state.phase === 'over' || state.told.slow
-      return given.length > 0 && isInTrouble && allowance.take(holderOf(order), { isRoutine: false }, nowMs)
+      return given.length > 0 && isInTrouble && allowance.take(shareKeyOf(order), { isRoutine: false }, nowMs)
     },
   }
 }

@@ -41,7 +41,7 @@ export function createRunner(options: MailerOptions & CheckerOptions & Mailboxes
 }
 
 /** After the outgoing direction has failed, this long is left to find the incoming message and delete it. */
-const tidyMsMax = 20_000
+const cleanupMsMax = 20_000
 
 const lookAndSubmit =
   (runtime: Runtime, look: Runner['look'], submit: ReturnType<typeof createOutgoing>): Runner['look'] =>
@@ -55,7 +55,7 @@ const lookAndSubmit =
       const outcome = await looking
       return outcome?.kind === 'returned' ? { ...outcome, outgoing: submitted.accepted } : outcome
     }
-    const cancel = runtime.setTimer(Math.min(tidyMsMax, how.budgetMs / 4), () => givenUp.abort())
+    const cancel = runtime.setTimer(Math.min(cleanupMsMax, how.budgetMs / 4), () => givenUp.abort())
     await looking
     cancel()
     return { kind: 'unread', failure: submitted.failure }

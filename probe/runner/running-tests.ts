@@ -19,12 +19,12 @@ import { begin, nextWakeAt, step } from './round-trip.ts'
 import type { Instant, Step, TestEffect, TestEvent } from './round-trip-state.ts'
 import type { Runner } from './runner.ts'
 import {
-  courseOf,
-  holderOf,
   isMailboxOrder,
   type MonitorOrder,
   type RouteOrder,
   type RunningTest,
+  roundTripRulesOf,
+  shareKeyOf,
   type TestOrder,
 } from './test-order.ts'
 import { overdueOf, recordOf } from './test-result.ts'
@@ -93,7 +93,7 @@ export class RunningTests {
   makeRoom(order: MonitorOrder | RouteOrder, placesMax: number): boolean {
     const places = this.#places[order.kind]
     if (places.size < placesMax) return true
-    const displaced = places.displacedBy(holderOf(order))
+    const displaced = places.displacedBy(shareKeyOf(order))
     if (displaced === undefined) return false
     const reason = 'The probe was at capacity and dropped this test for a customer with fewer tests running.'
     this.dispatch(displaced, { kind: 'refuse', reason })
@@ -136,7 +136,7 @@ export class RunningTests {
   beginAll<T extends Due>(due: readonly T[], refusalOf: (one: T) => string | undefined): number {
     if (due.length === 0) return 0
     const { store, journal, onChange } = this.#options
-    const firsts = due.map((one) => ({ one, first: begin(courseOf(one.order), this.#now()) }))
+    const firsts = due.map((one) => ({ one, first: begin(roundTripRulesOf(one.order), this.#now()) }))
     const began = store.transaction((afterCommit) =>
       firsts.filter(({ one, first }) => {
         const isFree = journal.begin({ order: one.order, state: first.state })
@@ -293,14 +293,14 @@ export class RunningTests {
   #add(test: RunningTest): RunningTest {
     const { order } = test
     this.#tests.set(order.id, test)
-    if (order.kind !== 'control') this.#places[order.kind].add(holderOf(order), order.id)
+    if (order.kind !== 'control') this.#places[order.kind].add(shareKeyOf(order), order.id)
     this.#schedule(test)
     return test
   }
 
   #remove({ order, state }: RunningTest): void {
     this.#tests.delete(order.id)
-    if (order.kind !== 'control') this.#places[order.kind].delete(holderOf(order), order.id)
+    if (order.kind !== 'control') this.#places[order.kind].delete(shareKeyOf(order), order.id)
     this.#dialogues.get(order.id)?.abort.abort()
     if (order.kind !== 'test') return
     if (state.back !== null) this.followUps.passed(order.plan.monitor_id)

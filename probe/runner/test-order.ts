@@ -16,7 +16,7 @@ import {
 } from '../../common/wire/assignment.ts'
 import type { MailRoute, TestResult } from '../../common/wire/results.ts'
 import type { Sequence } from '../schedule/retest.ts'
-import type { Course, Instant, RoundTrip } from './round-trip-state.ts'
+import type { Instant, RoundTrip, RoundTripRules } from './round-trip-state.ts'
 
 /** A token stays valid this long after the deadline, so that late replies are still recognized. */
 const tokenLateS = lateMailMsMax / 1000
@@ -77,7 +77,7 @@ export const isMailOrder = (order: TestOrder): order is MailOrder =>
   order.kind !== 'test' || isOfKind(order.plan, 'roundtrip') || isMailboxOrder(order)
 
 /** The key for fair sharing of the probe: the customer or, if that is unknown, the monitor. */
-export const holderOf = ({ customerId, plan }: MonitorOrder | RouteOrder): string =>
+export const shareKeyOf = ({ customerId, plan }: MonitorOrder | RouteOrder): string =>
   customerId ?? plan.monitor_id
 
 export type RunningTest = { order: TestOrder; state: RoundTrip }
@@ -164,7 +164,7 @@ export function targetOf(order: MailOrder): TargetOf<'roundtrip'> {
   return order.kind === 'route' ? { ...order.plan.target, host: order.route.mx } : order.plan.target
 }
 
-export function courseOf(order: TestOrder): Course {
+export function roundTripRulesOf(order: TestOrder): RoundTripRules {
   if (order.kind === 'control') {
     // A relayed self-check goes to our own address, which has no responder.
     const acceptEcho = order.relay !== undefined

@@ -4,7 +4,7 @@ import type { LateReturn, Overdue, RouteTest, SelfCheck, TestResult } from '../.
 import type { ClockReading } from '../clock.ts'
 import type { SpoolRecord } from '../link/spool.ts'
 import { rttMs } from './round-trip.ts'
-import type { Back, Instant, RoundTrip } from './round-trip-state.ts'
+import type { Instant, ReceivedReply, RoundTrip } from './round-trip-state.ts'
 import type { MonitorOrder, RouteOrder, RunningTest, SelfCheckOrder } from './test-order.ts'
 
 /** The record for a test that has ended. */
@@ -31,7 +31,7 @@ export function resultOf(
   bootId: string,
 ): TestResult {
   const { ending, finishedAtMs, setMs, uptime } = timesOf(state)
-  const back = backOf(state)
+  const back = replyOf(state)
   return {
     id: order.id,
     monitor_id: order.plan.monitor_id,
@@ -61,7 +61,7 @@ export function resultOf(
 
 export function routeTestOf(order: RouteOrder, state: RoundTrip, clock: ClockReading | null): RouteTest {
   const { ending, finishedAtMs, setMs } = timesOf(state)
-  const back = backOf(state)
+  const back = replyOf(state)
   return {
     id: order.id,
     monitor_id: order.plan.monitor_id,
@@ -79,7 +79,7 @@ export function routeTestOf(order: RouteOrder, state: RoundTrip, clock: ClockRea
 
 export function selfCheckOf(order: SelfCheckOrder, state: RoundTrip, bootId: string): SelfCheck {
   const { ending, finishedAtMs, uptime } = timesOf(state)
-  const back = backOf(state)
+  const back = replyOf(state)
   return {
     id: order.id,
     reference: order.reference.address,
@@ -122,7 +122,7 @@ export const lateReturnOf = (
 })
 
 /** If the outcome is `echo`, the echo counts as the reply. It has no responder timestamp. */
-const backOf = (state: RoundTrip) => state.back ?? (state.ending?.outcome === 'echo' ? state.echo : null)
+const replyOf = (state: RoundTrip) => state.back ?? (state.ending?.outcome === 'echo' ? state.echo : null)
 
 /** Relative to the wall clock at the start of the test, so that a later clock step changes no times. */
 const wallOf = ({ startedAt }: RoundTrip, at: Instant): number =>
@@ -155,13 +155,13 @@ function timesOf(state: RoundTrip) {
  */
 function stagesOf(state: RoundTrip): TestResult['stages'] {
   const { sent, startedAt } = state
-  const back = backOf(state)
+  const back = replyOf(state)
   if (sent === null) return rounded(state.failure?.stages ?? [])
   const waitMs = sent.startedAt.monotonicMs - startedAt.monotonicMs
   const wait = state.attempts > 1 ? [{ name: 'wait', ms: waitMs }] : []
   const isMail = state.course.kind !== 'check'
   const name = state.course.inMailbox ? 'delivery' : 'return'
-  const until = (name: string, end: Back | null | undefined) =>
+  const until = (name: string, end: ReceivedReply | null | undefined) =>
     end && isMail ? [{ name, ms: end.at.monotonicMs - sent.at.monotonicMs }] : []
   const way = state.course.bothWays
     ? [...until(name, state.found?.back), ...until('outgoing', state.echo)]

@@ -10,8 +10,8 @@ import type { RunningTests } from '../runner/running-tests.ts'
 import { routeOrder } from '../runner/test-order.ts'
 
 export type RouteTestsOptions = {
-  survey: RouteCheck
-  trips: Pick<RunningTests, 'begin' | 'makeRoom'>
+  findRoutes: RouteCheck
+  tests: Pick<RunningTests, 'begin' | 'makeRoom'>
   newId: () => string
   isRunning: () => boolean
   /** The limit on concurrent route tests. Any beyond it are reported as not run. */
@@ -21,18 +21,18 @@ export type RouteTestsOptions = {
 
 /** Skips the route check if the routes cannot be resolved or recorded. The next one is due in an hour. */
 export async function testRoutes(
-  { survey, trips, newId, isRunning, routeTestsMax, logger }: RouteTestsOptions,
+  { findRoutes, tests, newId, isRunning, routeTestsMax, logger }: RouteTestsOptions,
   job: Job,
 ): Promise<void> {
   const { plan } = job
   if (!isOfKind(plan, 'roundtrip')) return
   try {
-    for (const { route, refusal } of await survey(plan.target)) {
+    for (const { route, refusal } of await findRoutes(plan.target)) {
       if (!isRunning()) return
       const order = routeOrder(newId(), { ...job, plan }, route)
-      const isFull = refusal === undefined && !trips.makeRoom(order, routeTestsMax)
+      const isFull = refusal === undefined && !tests.makeRoom(order, routeTestsMax)
       const full = isFull ? `This probe is already running ${routeTestsMax} per-MX checks.` : undefined
-      trips.begin(order, { refusal: refusal ?? full })
+      tests.begin(order, { refusal: refusal ?? full })
     }
   } catch (error) {
     logger.info({ monitor: plan.monitor_id }, `per-MX checks skipped: ${errorMessage(error)}`)

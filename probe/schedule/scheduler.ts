@@ -16,16 +16,16 @@ import { type MonitorOrder, sequenceOrder, slotOrder } from '../runner/test-orde
 import { type AfterCommit, storeRetryMs } from '../store.ts'
 import { isStale } from './retest.ts'
 import type { Sequences } from './retest-sequences.ts'
-import type { ControlTurns } from './self-checks.ts'
+import type { SelfCheckRounds } from './self-checks.ts'
 import { Timetable } from './timetable.ts'
 
 export type SchedulerOptions = {
   runtime: Runtime
-  orders: AssignmentSet
+  assignments: AssignmentSet
   journal: Pick<Journal, 'prune'>
-  trips: RunningTests
+  tests: RunningTests
   sequences: Sequences
-  controls: ControlTurns
+  controls: SelfCheckRounds
   routing: Routing
   /** The limit on concurrent tests, shared fairly among customers. Any beyond it are reported as not run. */
   testsMax: number
@@ -71,7 +71,7 @@ export class Scheduler {
 
   start(): void {
     this.#running = true
-    this.#endSubscription = this.#options.orders.onChange(() => this.#takeAssignments())
+    this.#endSubscription = this.#options.assignments.onChange(() => this.#takeAssignments())
     this.#takeAssignments()
   }
 
@@ -103,10 +103,10 @@ export class Scheduler {
   /** Sets the timer for whatever is due next. Call it when that may have changed. */
   sleep(): void {
     if (!this.#running) return
-    const { trips, sequences, controls, runtime } = this.#options
+    const { tests, sequences, controls, runtime } = this.#options
     const { wallMs, monotonicMs } = this.#now()
     const slotAtMs = this.#timetable.nextWakeAt()
-    const wakes = [trips.nextWakeAt(), sequences.nextWakeAt(), controls.nextWakeAt()]
+    const wakes = [tests.nextWakeAt(), sequences.nextWakeAt(), controls.nextWakeAt()]
     const delays = wakes.filter((wake) => wake !== null).map((wake) => wake - monotonicMs)
     if (slotAtMs !== null) delays.push(slotAtMs - wallMs)
     const delayMs = Math.max(0, Math.min(sleepMsMax, ...delays))
@@ -119,7 +119,7 @@ export class Scheduler {
   }
 
   #takeAssignments(): void {
-    const { orders, controls, routing, runtime } = this.#options
+    const { assignments: orders, controls, routing, runtime } = this.#options
     const { assignments, references } = orders.current()
     this.#timetable.replace(assignments, runtime.wallMs())
     const idle = routing.controlsWhenIdle && assignments.length === 0
@@ -133,21 +133,21 @@ export class Scheduler {
     const { wallMs, monotonicMs } = this.#now()
     this.#startSlots({ wallMs, monotonicMs })
     this.#startRetests()
-    this.#options.trips.wake(monotonicMs)
+    this.#options.tests.wake(monotonicMs)
     this.#startSelfChecks()
     this.#prune()
     this.sleep()
   }
 
   #startSlots({ wallMs, monotonicMs }: Instant): void {
-    const { trips, routing } = this.#options
+    const { tests, routing } = this.#options
     const slots = this.#timetable.due(wallMs)
     try {
       const due = slots.map(({ assignment, slot, slotAtMs }) =>
         routing.test(slotOrder(this.#newId(), assignment, slot, slotAtMs), monotonicMs),
       )
-      trips.beginAll(due, ({ order, refusal: unrouted }) => {
-        const refusal = unrouted ?? this.#findPlace(order)
+      tests.beginAll(due, ({ order, refusal: unrouted }) => {
+        const refusal = unrouted ?? this.#makeRoom(order)
         this.#count(refusal)
         return refusal
       })
@@ -160,7 +160,7 @@ export class Scheduler {
     const { sequences } = this.#options
     const now = this.#now()
     for (const sequence of sequences.takeDue(now.monotonicMs)) {
-      const holder = this.#timetable.holderOf(sequence.monitorId, now.wallMs)
+      const holder = this.#timetable.assignmentOf(sequence.monitorId, now.wallMs)
       try {
         // This probe no longer has the monitor, or it was silent for so long that the slots have taken over.
         if (holder === undefined || isStale(sequence, holder.plan, now)) sequences.drop(sequence)
@@ -177,16 +177,16 @@ export class Scheduler {
   }
 
   #startSelfChecks(): void {
-    const { controls, trips, routing } = this.#options
+    const { controls, tests, routing } = this.#options
     const { monotonicMs } = this.#now()
     for (let turn = controls.next(monotonicMs); turn !== undefined; turn = controls.next(monotonicMs)) {
       const { references, timeoutMs } = turn
-      const orders = references.map((reference) => ({ id: this.#newId(), reference }))
-      const ids = orders.map(({ id }) => id)
+      const assignments = references.map((reference) => ({ id: this.#newId(), reference }))
+      const ids = assignments.map(({ id }) => id)
       controls.started(ids, turn, monotonicMs)
-      for (const order of orders) {
+      for (const order of assignments) {
         try {
-          trips.begin(routing.control({ kind: 'control', ...order, timeoutMs }))
+          tests.begin(routing.control({ kind: 'control', ...order, timeoutMs }))
         } catch (error) {
           this.#logUnwritten(error)
           controls.ended(order.id, false)
@@ -202,8 +202,8 @@ export class Scheduler {
   ): void {
     if (!this.#running) return
     const { order, refusal: unrouted } = this.#options.routing.test(given, this.#now().monotonicMs)
-    const refusal = options.refusal ?? unrouted ?? this.#findPlace(order)
-    if (this.#options.trips.begin(order, { ...options, refusal })) this.#count(refusal)
+    const refusal = options.refusal ?? unrouted ?? this.#makeRoom(order)
+    if (this.#options.tests.begin(order, { ...options, refusal })) this.#count(refusal)
   }
 
   #count(refusal: string | undefined): void {
@@ -212,11 +212,11 @@ export class Scheduler {
   }
 
   /** Makes room for this test. Returns the reason if it cannot. */
-  #findPlace(order: MonitorOrder): string | undefined {
-    const { trips, testsMax } = this.#options
-    if (trips.testsOf(order.plan.monitor_id) >= testsOfMonitorMax)
+  #makeRoom(order: MonitorOrder): string | undefined {
+    const { tests, testsMax } = this.#options
+    if (tests.testsOf(order.plan.monitor_id) >= testsOfMonitorMax)
       return `This probe is already running ${testsOfMonitorMax} tests of this monitor.`
-    return trips.makeRoom(order, testsMax) ? undefined : `This probe is already running ${testsMax} tests.`
+    return tests.makeRoom(order, testsMax) ? undefined : `This probe is already running ${testsMax} tests.`
   }
 
   #prune(): void {

@@ -4,14 +4,14 @@
  * replies, the probe is at fault, and if one does, the other server is broken. An idle probe runs self-checks
  * too, so that a dead reference server is found before the first monitor depends on it.
  */
-import { controlTurnMs } from '../../common/limits.ts'
+import { selfCheckIntervalMsMin } from '../../common/limits.ts'
 import type { Reference } from '../../common/wire/assignment.ts'
 
 /**
  * The longest timeout of a self-check. It is also capped at half the test's timeout, so that a self-check
  * sent together with the test ends first.
  */
-export const controlMsMax = 60_000
+export const selfCheckMsMax = 60_000
 /** Older rounds are discarded, because no test runs this long without requesting another. */
 const rememberedMs = 15 * 60_000
 const togetherMax = 2
@@ -19,17 +19,17 @@ const togetherMax = 2
 const idleMs = 2 * 60_000
 
 /** A round of self-checks: those still running, and whether any has returned. */
-type Turn = { startedMs: number; timeoutMs: number; underWay: Set<string>; returned: boolean }
+type Round = { startedMs: number; timeoutMs: number; underWay: Set<string>; returned: boolean }
 
 /** The reference servers to test concurrently. */
-export type ControlTurn = { references: readonly Reference[]; timeoutMs: number }
+export type SelfCheckRound = { references: readonly Reference[]; timeoutMs: number }
 
 /** All times monotonic, in ms. */
-export class ControlTurns {
+export class SelfCheckRounds {
   #references: readonly Reference[] = []
   #next = 0
   #freeAtMs = 0
-  #turns: Turn[] = []
+  #rounds: Round[] = []
   /** The timeout for the requested round, or null if none is requested. */
   #wantedTimeoutMs: number | null = null
   /** Consecutive failed self-checks. Once every reference server has failed, only a new request retries. */
@@ -50,17 +50,17 @@ export class ControlTurns {
    * or has passed satisfies the request.
    */
   request(sinceMs: number, testTimeoutMs: number): void {
-    if (this.#turns.some((turn) => turn.startedMs >= sinceMs)) return
-    this.#wantedTimeoutMs = Math.max(this.#wantedTimeoutMs ?? 0, Math.min(controlMsMax, testTimeoutMs / 2))
+    if (this.#rounds.some((round) => round.startedMs >= sinceMs)) return
+    this.#wantedTimeoutMs = Math.max(this.#wantedTimeoutMs ?? 0, Math.min(selfCheckMsMax, testTimeoutMs / 2))
   }
 
   /**
    * Returns the round to start, if one is needed and enough time has passed since the last. The caller must
    * then call `started`.
    */
-  next(nowMs: number): ControlTurn | undefined {
+  next(nowMs: number): SelfCheckRound | undefined {
     const timeoutMs =
-      this.#wantedTimeoutMs ?? (this.#idle && nowMs >= this.#nextIdleMs() ? controlMsMax : null)
+      this.#wantedTimeoutMs ?? (this.#idle && nowMs >= this.#nextIdleMs() ? selfCheckMsMax : null)
     const count = this.#references.length
     if (timeoutMs === null || count === 0 || nowMs < this.#freeAtMs) return undefined
     const inTurn = [...this.#references.slice(this.#next), ...this.#references.slice(0, this.#next)]
@@ -69,27 +69,28 @@ export class ControlTurns {
     return { references, timeoutMs }
   }
 
-  started(ids: readonly string[], { timeoutMs }: ControlTurn, nowMs: number): void {
+  started(ids: readonly string[], { timeoutMs }: SelfCheckRound, nowMs: number): void {
     this.#wantedTimeoutMs = null
-    this.#freeAtMs = nowMs + controlTurnMs
-    this.#turns = this.#turns.filter((turn) => nowMs - turn.startedMs < rememberedMs)
-    this.#turns.push({ startedMs: nowMs, timeoutMs, underWay: new Set(ids), returned: false })
+    this.#freeAtMs = nowMs + selfCheckIntervalMsMin
+    this.#rounds = this.#rounds.filter((round) => nowMs - round.startedMs < rememberedMs)
+    this.#rounds.push({ startedMs: nowMs, timeoutMs, underWay: new Set(ids), returned: false })
   }
 
   /** If a whole round fails, the next reference servers are tried, each of them once. */
   ended(id: string, returned: boolean): void {
-    const turn = this.#turns.find(({ underWay }) => underWay.delete(id))
-    if (turn === undefined) return
+    const round = this.#rounds.find(({ underWay }) => underWay.delete(id))
+    if (round === undefined) return
     if (returned) {
-      turn.returned = true
+      round.returned = true
       this.#failures = 0
       return
     }
     this.#failures += 1
-    if (turn.returned || turn.underWay.size > 0) return
-    this.#turns = this.#turns.filter((other) => other !== turn)
-    const servedSince = this.#turns.some((other) => other.startedMs >= turn.startedMs)
-    if (!servedSince && this.#failures < this.#references.length) this.request(turn.startedMs, turn.timeoutMs)
+    if (round.returned || round.underWay.size > 0) return
+    this.#rounds = this.#rounds.filter((other) => other !== round)
+    const servedSince = this.#rounds.some((other) => other.startedMs >= round.startedMs)
+    if (!servedSince && this.#failures < this.#references.length)
+      this.request(round.startedMs, round.timeoutMs)
   }
 
   /** When to call `next` again, or null if no round is needed or there are no reference servers. */
@@ -101,7 +102,7 @@ export class ControlTurns {
 
   /** Counts from the last round. New reference servers are checked at once. */
   #nextIdleMs(): number {
-    return this.#freeAtMs === 0 ? 0 : this.#freeAtMs - controlTurnMs + idleMs
+    return this.#freeAtMs === 0 ? 0 : this.#freeAtMs - selfCheckIntervalMsMin + idleMs
   }
 }
 

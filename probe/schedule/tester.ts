@@ -21,7 +21,7 @@ import type { RouteCheck } from '../runner/find-routes.ts'
 import { followJobs, type ReportProgress } from '../runner/job-progress.ts'
 import { createJournal } from '../runner/journal.ts'
 import { type MailAccess, type MailAccessOptions, mailAccess } from '../runner/mail-access.ts'
-import { createMatcher, type MailFate, type MatcherOptions } from '../runner/match-mail.ts'
+import { createMatcher, type MailOutcome, type MatcherOptions } from '../runner/match-mail.ts'
 import { createRouting } from '../runner/routing.ts'
 import type { Runner } from '../runner/runner.ts'
 import { RunningTests } from '../runner/running-tests.ts'
@@ -30,24 +30,24 @@ import type { AfterCommit } from '../store.ts'
 import { Sequences } from './retest-sequences.ts'
 import { testRoutes } from './route-tests.ts'
 import { Scheduler, type SchedulerCounts } from './scheduler.ts'
-import { ControlTurns } from './self-checks.ts'
+import { SelfCheckRounds } from './self-checks.ts'
 
 export type TesterOptions = MailAccessOptions & {
   config: Pick<ProbeConfig, 'ntpServers'>
   spool: Pick<Spool, 'put'>
-  orders: AssignmentSet
+  assignments: AssignmentSet
   logger: Logger
   reportProgress?: ReportProgress
   onReply?: MatcherOptions['onReply']
   /** Sends the messages. Defaults to SMTP to the target's mail servers. */
   runner?: Runner
   /** Finds the routes of a target; by default from DNS and this machine's network. */
-  survey?: RouteCheck
+  findRoutes?: RouteCheck
   /** The limit on concurrent tests. Any beyond it are reported as not run. */
   testsMax?: number
 }
 
-export type TesterCounts = SchedulerCounts & { mails: Readonly<Partial<Record<MailFate, number>>> }
+export type TesterCounts = SchedulerCounts & { mails: Readonly<Partial<Record<MailOutcome, number>>> }
 
 /**
  * A probe with 10,000 monitors runs about 30 tests at once, and this many only if most monitors fail
@@ -63,22 +63,22 @@ export class Tester {
   readonly #options: TesterOptions
   readonly #access: MailAccess
   readonly #sequences: Sequences
-  readonly #controls = new ControlTurns()
+  readonly #controls = new SelfCheckRounds()
   readonly #clock: Clock
   readonly #tests: RunningTests
   readonly #scheduler: Scheduler
   readonly #testRoutes: (job: Job) => void
   readonly #progress: ReturnType<typeof followJobs> | undefined
   readonly #matcher: OnMail
-  readonly #mails: Partial<Record<MailFate, number>> = {}
+  readonly #mails: Partial<Record<MailOutcome, number>> = {}
   readonly #listeners = new Set<(isRoutine: boolean) => void>()
   readonly #started = Promise.withResolvers<void>()
 
   constructor(options: TesterOptions) {
-    const { runtime, config, identity, store, spool, orders, logger } = options
-    const { testsMax = testsMaxDefault, reportProgress: tell } = options
+    const { runtime, config, identity, store, spool, assignments, logger } = options
+    const { testsMax = testsMaxDefault, reportProgress: report } = options
     this.#access = mailAccess(options)
-    const { runner, survey } = { ...this.#access, ...options }
+    const { runner, findRoutes } = { ...this.#access, ...options }
     const routing = createRouting(identity.returnAddress, config.relay)
     const journal = createJournal({ store, bootId: runtime.bootId })
     const onRecord = (isRoutine = false) => {
@@ -97,7 +97,7 @@ export class Tester {
       clock: () => this.#clock.reading(),
       onEnd: (test, afterCommit) => this.#ended(test, afterCommit),
       onControlWanted: (sinceMs, testTimeoutMs, test) => {
-        if (routing.grantsControl(test, orders.current().references, runtime.monotonicMs()))
+        if (routing.grantsControl(test, assignments.current().references, runtime.monotonicMs()))
           this.#controls.request(sinceMs, testTimeoutMs)
       },
       followUp: (first) => {
@@ -109,12 +109,12 @@ export class Tester {
       onChange: () => this.#scheduler.sleep(),
       logger,
     })
-    const [trips, sequences, controls] = [this.#tests, this.#sequences, this.#controls]
+    const [tests, sequences, controls] = [this.#tests, this.#sequences, this.#controls]
     this.#scheduler = new Scheduler({
       runtime,
-      orders,
+      assignments,
       journal,
-      trips,
+      tests,
       sequences,
       controls,
       routing,
@@ -122,23 +122,23 @@ export class Tester {
       logger,
     })
     const routes = {
-      survey,
-      trips,
+      findRoutes,
+      tests,
       newId: () => uuidv7(runtime),
       isRunning: () => this.#scheduler.isRunning,
       routeTestsMax: testsMax / routeTestsShare,
       logger,
     }
     this.#testRoutes = (job) => void testRoutes(routes, job)
-    this.#progress = tell && followJobs({ runtime, stateOf: (id) => trips.stateOf(id), tell })
+    this.#progress = report && followJobs({ runtime, stateOf: (id) => tests.stateOf(id), report })
     this.#matcher = createMatcher({
       runtime,
       store,
       journal,
       spool,
-      trips,
+      tests,
       trusted: { rootX: identity.rootX, probeX: identity.keyPair.x },
-      onFate: (fate) => {
+      onOutcome: (fate) => {
         this.#mails[fate] = (this.#mails[fate] ?? 0) + 1
       },
       onRecord,

@@ -23,7 +23,7 @@ const slotsAtOnceMax = 50
  * Mail tests start together, at multiples of this. In a batch, a round trip takes a third less CPU time
  * because the caches are warm.
  */
-const togetherMs = 2000
+const batchMs = 2000
 /** A start is never delayed by more than this fraction of the interval, so that short intervals stay even. */
 const delayShare = 1 / 20
 
@@ -36,7 +36,7 @@ export type DueSlot = { assignment: Assignment; slot: number; slotAtMs: number; 
 export function startDelayMs(assignment: Assignment, slot: number): number {
   const { plan } = assignment
   if (!isOfKind(plan, 'roundtrip') && !isOfKind(plan, 'mailbox')) return 0
-  const stepMs = Math.min(togetherMs, plan.period_s * 1000 * delayShare)
+  const stepMs = Math.min(batchMs, plan.period_s * 1000 * delayShare)
   return (stepMs - (slotStartMs(rateOf(assignment), slot) % stepMs)) % stepMs
 }
 
@@ -82,9 +82,9 @@ export class Timetable {
   }
 
   /** The assignment under which this probe tests the monitor at this time, if any. */
-  holderOf(monitorId: string, atMs: number): Assignment | undefined {
+  assignmentOf(monitorId: string, atMs: number): Assignment | undefined {
     return (this.#generations.get(monitorId) ?? [])
-      .filter((assignment) => holds(assignment, atMs))
+      .filter((assignment) => appliesAt(assignment, atMs))
       .reduce<Assignment | undefined>(
         (best, next) => (best && best.generation >= next.generation ? best : next),
         undefined,
@@ -98,7 +98,7 @@ export class Timetable {
   due(nowMs: number): DueSlot[] {
     // After the clock is set back, no slot would otherwise start until it has caught up. The journal prevents
     // slots from running twice.
-    if (nowMs < this.#askedMs - slotLateMsMax) this.#startAnew(nowMs)
+    if (nowMs < this.#askedMs - slotLateMsMax) this.#restartFrom(nowMs)
     this.#askedMs = nowMs
     const due: DueSlot[] = []
     for (
@@ -125,7 +125,7 @@ export class Timetable {
     return due
   }
 
-  #startAnew(nowMs: number): void {
+  #restartFrom(nowMs: number): void {
     this.#queue = new Heap()
     for (const entry of this.#entries.values()) {
       entry.slot = firstStartable(entry.assignment, nowMs)
@@ -142,7 +142,8 @@ export class Timetable {
   #wins({ assignment, slotAtMs }: DueSlot): boolean {
     const { monitor_id } = assignment.plan
     return (
-      this.#newestMs.get(monitor_id) !== slotAtMs && this.holderOf(monitor_id, slotAtMs)?.id === assignment.id
+      this.#newestMs.get(monitor_id) !== slotAtMs &&
+      this.assignmentOf(monitor_id, slotAtMs)?.id === assignment.id
     )
   }
 
@@ -163,7 +164,7 @@ const firstStartable = (assignment: Assignment, nowMs: number): number =>
 
 /** The next slot that may still start in time. */
 const nextStartable = ({ assignment, slot }: DueSlot, nowMs: number): number =>
-  Math.max(slot + 1, firstSlotFrom(rateOf(assignment), nowMs - slotLateMsMax - togetherMs))
+  Math.max(slot + 1, firstSlotFrom(rateOf(assignment), nowMs - slotLateMsMax - batchMs))
 
 function skippedSlots({ assignment, slot }: DueSlot, next: number): number {
   const last = assignment.last_slot === null ? next - 1 : Math.min(next - 1, assignment.last_slot)
@@ -179,7 +180,7 @@ const sameRate = (a: Assignment, b: Assignment): boolean =>
   a.first_slot === b.first_slot
 
 /** An assignment applies from the start of its first slot until the slot after its last would start. */
-function holds(assignment: Assignment, atMs: number): boolean {
+function appliesAt(assignment: Assignment, atMs: number): boolean {
   const rate = rateOf(assignment)
   if (atMs < slotStartMs(rate, assignment.first_slot)) return false
   return assignment.last_slot === null || atMs < slotStartMs(rate, assignment.last_slot + 1)

@@ -55,17 +55,17 @@ export function readAccounts(settings: Record<string, unknown>, path = 'agent.js
   const file = new Fields(settings, '', errors).only('mailboxes')
   const entries: unknown[] = Array.isArray(settings.mailboxes) ? settings.mailboxes : []
   if (entries.length === 0 || entries.length > mailboxesMax)
-    file.fault('mailboxes', `must be a list of 1 to ${mailboxesMax} mailboxes`)
+    file.addError('mailboxes', `must be a list of 1 to ${mailboxesMax} mailboxes`)
   const accounts = entries.map((entry, at) => readAccount(new Fields(entry, `mailboxes[${at}].`, errors)))
   if (errors.length === 0 && new Set(accounts.map(({ address }) => address)).size < accounts.length)
-    file.fault('mailboxes', 'lists an address twice, which would cause duplicate replies')
+    file.addError('mailboxes', 'lists an address twice, which would cause duplicate replies')
   refuseErrors(errors, path)
   return accounts
 }
 
 function readAccount(fields: Fields): Account {
   const address = readMailbox(fields.text('address')).toLowerCase()
-  if (address !== '' && !isMailAddress(address)) fields.fault('address', mailboxError(address))
+  if (address !== '' && !isMailAddress(address)) fields.addError('address', mailboxError(address))
   const user = fields.has('user') ? fields.word('user') : address
   const common = { address, user, pollMs: fields.number('poll_s', pollSDefault, pollSMax) * secondMs }
   if (fields.has('graph')) {
@@ -80,7 +80,7 @@ function readAccount(fields: Fields): Account {
     imap,
     smtp: fields.has('smtp') ? readServerOf(fields, 'smtp') : undefined,
     secret: readSecret(fields, user, imap),
-    tlsChoices: { ca: readCa(fields), legacy_tls: fields.truth('legacy_tls') },
+    tlsChoices: { ca: readCa(fields), legacy_tls: fields.boolean('legacy_tls') },
   }
 }
 
@@ -98,12 +98,12 @@ const secrets = ['password', 'oauth', 'service_account']
 
 function readSecret(fields: Fields, user: string, imap: Server): ImapAccount['secret'] {
   if (secrets.filter((name) => fields.has(name)).length > 1)
-    fields.fault(secrets.join(', '), 'use only one login method')
+    fields.addError(secrets.join(', '), 'use only one login method')
   if (fields.has('oauth')) return readOAuth(fields.object('oauth'), imap)
   if (!fields.has('service_account')) return fields.text('password')
   // Google's key file is accepted as it is, so unknown fields are allowed.
   const account = fields.object('service_account')
-  const key = account.made(
+  const key = account.parsed(
     'private_key',
     "must be the complete contents of Google's key file",
     createPrivateKey,
@@ -141,12 +141,12 @@ function readServerOf(account: Fields, protocol: 'imap' | 'smtp'): Server {
   const { usual, implicit, plain } = ports[protocol]
   const { host, port: inHost } = readServer(fields.text('host'))
   if (host !== '' && !isDomain(host) && isIP(host) === 0)
-    fields.fault('host', 'must be a host name or an IP address')
+    fields.addError('host', 'must be a host name or an IP address')
   const written = fields.has('tls') ? fields.word('tls').toLowerCase() : undefined
   const named = tlsModes.find((mode) => mode === written)
-  if (named !== written) fields.fault('tls', `must be one of ${tlsModes.join(', ')}`)
+  if (named !== written) fields.addError('tls', `must be one of ${tlsModes.join(', ')}`)
   if (named === 'none' && !isOwnMachine(host))
-    fields.fault('tls', 'may be none for localhost only: the login would be sent in plain text')
+    fields.addError('tls', 'may be none for localhost only: the login would be sent in plain text')
   const ofTls = named === 'implicit' ? implicit : plain
   const port = fields.number('port', inHost ?? (named === undefined ? usual : ofTls), 65_535)
   return { host, port, tls: named ?? (port === implicit ? 'implicit' : 'starttls') }
@@ -155,17 +155,19 @@ function readServerOf(account: Fields, protocol: 'imap' | 'smtp'): Server {
 function readUrl(fields: Fields, name: string, fallback?: string): string {
   const url = fields.word(name, fallback)
   const [, scheme, host = ''] = /^(https?):\/\/([\w.-]+)(?::\d{1,5})?(?:\/\S*)?$/.exec(url) ?? []
-  if (url !== '' && scheme !== 'https' && !isOwnMachine(host)) fields.fault(name, 'must begin with https://')
+  if (url !== '' && scheme !== 'https' && !isOwnMachine(host))
+    fields.addError(name, 'must begin with https://')
   return url
 }
 
 const isOwnMachine = (host: string): boolean => /^(localhost|::1|127(\.\d+){3})$/.test(host)
 
 function readCa(fields: Fields): string | undefined {
-  if (fields.has('ca') && fields.has('ca_file')) fields.fault('ca, ca_file', 'set only one of them')
-  if (fields.has('ca')) return fields.made('ca', 'must be one or more certificates in PEM', readCertificates)
+  if (fields.has('ca') && fields.has('ca_file')) fields.addError('ca, ca_file', 'set only one of them')
+  if (fields.has('ca'))
+    return fields.parsed('ca', 'must be one or more certificates in PEM', readCertificates)
   return fields.has('ca_file')
-    ? fields.made('ca_file', 'must be a certificate file that this user can read', (path) =>
+    ? fields.parsed('ca_file', 'must be a certificate file that this user can read', (path) =>
         readCertificates(readFileSync(path)),
       )
     : undefined

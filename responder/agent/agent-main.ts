@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { errorMessage } from '../../common/errors.ts'
 import { responderConfigPath } from '../config.ts'
 import { createAnsweredTests } from '../memory.ts'
-import { openService, type Service, type Surroundings } from '../service.ts'
+import { openService, type Service, type ServiceOptions } from '../service.ts'
 import { type Account, loadAccounts } from './accounts.ts'
 import { Agent } from './agent.ts'
 import { GraphMailbox } from './graph.ts'
@@ -14,15 +14,15 @@ import { requestMsMax } from './mailbox.ts'
 type Options = { file: string | undefined; once: boolean }
 
 /** Parses the command-line arguments after `agent`. */
-export function readAgentOptions(args: readonly string[]): Options | { fault: string } {
+export function readAgentOptions(args: readonly string[]): Options | { error: string } {
   const [file, ...rest] = args.filter((word) => word !== '--once')
   return rest.length > 0 || file?.startsWith('-')
-    ? { fault: 'agent takes one FILE at most, and --once' }
+    ? { error: 'agent takes one FILE at most, and --once' }
     : { file, once: args.includes('--once') }
 }
 
 /** Throws CONFIG_INVALID. With `once`, also throws if a message could not be processed. */
-export async function runAgents({ file, once }: Options, surroundings: Surroundings): Promise<void> {
+export async function runAgents({ file, once }: Options, surroundings: ServiceOptions): Promise<void> {
   const accounts = loadAccounts(
     file ?? join(dirname(responderConfigPath(surroundings.environment)), 'agent.json'),
   )
@@ -34,7 +34,7 @@ export async function runAgents({ file, once }: Options, surroundings: Surroundi
       const { agent, mailbox, journal } = agentOf(account, service)
       try {
         if (!once) await agent.run(account.pollMs, service.stopping)
-        else if ((await agent.look()) === 0) journal({ msg: 'the mailbox can be read' })
+        else if ((await agent.poll()) === 0) journal({ msg: 'the mailbox can be read' })
         else errors.push(`${account.address}: a message could not be processed; see the lines above`)
       } catch (error) {
         errors.push(`${account.address}: ${errorMessage(error)}`)

@@ -5,8 +5,8 @@ import { sleep } from '../../common/runtime.ts'
 import { growingPauseMs } from '../growing-pause.ts'
 import { type RespondParts, respond } from '../handle-mail.ts'
 import type { AnsweredTests } from '../memory.ts'
-import { fateOf } from './fate.ts'
-import { type ListedMail, type Mailbox, Rest } from './mailbox.ts'
+import { dispositionOf } from './disposition.ts'
+import { BackoffError, type ListedMail, type Mailbox } from './mailbox.ts'
 
 export type AgentOptions = RespondParts & { address: string; mailbox: Mailbox; answered: AnsweredTests }
 
@@ -14,9 +14,9 @@ export type AgentOptions = RespondParts & { address: string; mailbox: Mailbox; a
 type Work = { next: 'read' | 'remove' | 'nothing'; failures: number; dueMs: number }
 
 const mailPauseMsMax = 5 * minuteMs
-const lookPauseMsMax = minuteMs
+const pollPauseMsMax = minuteMs
 /** After this long the mailbox is listed again, so that a new test never waits behind a backlog. */
-const lookMsMax = 30 * secondMs
+const passMsMax = 30 * secondMs
 
 export class Agent {
   readonly #options: AgentOptions
@@ -30,21 +30,21 @@ export class Agent {
   async run(pollMs: number, stopping: AbortSignal): Promise<void> {
     const { journal, runtime } = this.#options
     let failures = 0
-    let told: string | null | undefined
+    let loggedError: string | null | undefined
     while (!stopping.aborted) {
       let pauseMs = pollMs
       let error: string | null = null
       try {
-        await this.look(stopping)
+        await this.poll(stopping)
         failures = 0
-      } catch (fault) {
-        error = errorMessage(fault)
-        pauseMs = fault instanceof Rest ? fault.restMs : growingPauseMs(++failures, lookPauseMsMax)
+      } catch (caught) {
+        error = errorMessage(caught)
+        pauseMs = caught instanceof BackoffError ? caught.restMs : growingPauseMs(++failures, pollPauseMsMax)
       }
       // An error may last for days, so log it only when it changes.
-      if (error !== told)
+      if (error !== loggedError)
         journal(error === null ? { msg: 'reading' } : { msg: 'waiting', error, wait_s: pauseMs / secondMs })
-      told = error
+      loggedError = error
       await sleep(runtime, pauseMs, stopping).catch(() => {})
     }
   }
@@ -52,14 +52,14 @@ export class Agent {
   /**
    * Returns how many messages must be retried. Throws if the mailbox cannot be listed, or requires a backoff.
    */
-  async look(stopping?: AbortSignal): Promise<number> {
+  async poll(stopping?: AbortSignal): Promise<number> {
     const { mailbox, journal, runtime } = this.#options
     const listed = (await mailbox.list()).map((mail): [ListedMail, Work] => [
       mail,
       this.#work.get(mail.id) ?? { next: 'read', failures: 0, dueMs: 0 },
     ])
     this.#work = new Map(listed.map(([{ id }, work]) => [id, work]))
-    const endMs = runtime.monotonicMs() + lookMsMax
+    const endMs = runtime.monotonicMs() + passMsMax
     let failed = 0
     for (const [mail, work] of listed) {
       if (stopping?.aborted || runtime.monotonicMs() > endMs) break
@@ -69,7 +69,7 @@ export class Agent {
         if (work.next === 'remove') await mail.remove()
         work.next = 'nothing'
       } catch (error) {
-        if (error instanceof Rest) throw error
+        if (error instanceof BackoffError) throw error
         failed += 1
         work.dueMs = runtime.monotonicMs() + growingPauseMs(++work.failures, mailPauseMsMax)
         journal({ msg: 'will be tried again', folder: mail.place, error: errorMessage(error) })
@@ -86,20 +86,20 @@ export class Agent {
     const readAtMs = runtime.wallMs()
     const { raw } = mail
     const receivedAtMs = Number.isNaN(mail.receivedAtMs) ? readAtMs : mail.receivedAtMs
-    const fate = fateOf({ raw, place, ageMs: readAtMs - receivedAtMs }, { ...config, address })
-    if (fate.action !== 'answer') {
-      const { action, ...why } = fate
+    const disposition = dispositionOf({ raw, place, ageMs: readAtMs - receivedAtMs }, { ...config, address })
+    if (disposition.action !== 'answer') {
+      const { action, ...why } = disposition
       if (place !== 'sent') journal({ msg: 'ignored', ...why })
       return action === 'remove' ? 'remove' : 'nothing'
     }
-    if (!answered.has(fate.tid)) {
+    if (!answered.has(disposition.tid)) {
       const action = await respond(
         { raw, delivery: { recipients: [] }, receivedAtMs, readAtMs },
         { ...this.#options, config: { ...config, addresses: [address] }, journal },
       )
       if (action === 'ignore') return 'nothing'
-      answered.add(fate.tid, readAtMs)
+      answered.add(disposition.tid, readAtMs)
     }
-    return fate.isOurs ? 'remove' : 'nothing'
+    return disposition.isOurs ? 'remove' : 'nothing'
   }
 }

@@ -1,5 +1,5 @@
 /** Reads the fields of one object in agent.json, and collects errors. No error quotes a value. */
-import { unstringed } from '../../common/json.ts'
+import { coerceString } from '../../common/json.ts'
 import { isObject } from '../settings-file.ts'
 
 export class Fields {
@@ -18,7 +18,7 @@ export class Fields {
 
   only(...names: string[]): this {
     for (const name of Object.keys(this.#members))
-      if (!names.includes(name)) this.fault(name, `unknown setting; expected one of ${names.join(', ')}`)
+      if (!names.includes(name)) this.addError(name, `unknown setting; expected one of ${names.join(', ')}`)
     return this
   }
 
@@ -34,7 +34,7 @@ export class Fields {
   text(name: string, fallback?: string): string {
     const value = this.#members[name] ?? fallback ?? ''
     if (typeof value === 'string' && /^[^\0\r\n]+$/.test(value)) return value
-    this.fault(name, value === '' ? 'must be filled in' : 'must be one line of text, in quotes')
+    this.addError(name, value === '' ? 'must be filled in' : 'must be one line of text, in quotes')
     return ''
   }
 
@@ -45,28 +45,28 @@ export class Fields {
 
   number(name: string, fallback: number, max: number): number {
     const value = Number(this.#members[name] ?? fallback)
-    if (!Number.isInteger(value) || value < 1 || value > max) this.fault(name, `must be from 1 to ${max}`)
+    if (!Number.isInteger(value) || value < 1 || value > max) this.addError(name, `must be from 1 to ${max}`)
     return value
   }
 
   /** Defaults to false. */
-  truth(name: string): boolean {
-    const value = unstringed(this.#members[name] ?? false, 'boolean')
-    if (typeof value !== 'boolean') this.fault(name, 'must be true or false')
+  boolean(name: string): boolean {
+    const value = coerceString(this.#members[name] ?? false, 'boolean')
+    if (typeof value !== 'boolean') this.addError(name, 'must be true or false')
     return value === true
   }
 
   /** Parses the field with `read`. If that throws, records `error` and returns undefined. */
-  made<T>(name: string, error: string, read: (text: string) => T): T | undefined {
+  parsed<T>(name: string, error: string, read: (text: string) => T): T | undefined {
     try {
       return read(String(this.#members[name]))
     } catch {
-      this.fault(name, error)
+      this.addError(name, error)
       return undefined
     }
   }
 
-  fault(name: string, text: string): void {
+  addError(name: string, text: string): void {
     this.#errors.push(`${this.#path}${name}: ${text}`)
   }
 }

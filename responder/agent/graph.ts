@@ -12,11 +12,11 @@ import { drain } from '../pipe.ts'
 import type { Submit } from '../submit.ts'
 import type { GraphAccount } from './accounts.ts'
 import {
+  BackoffError,
   type ListedMail,
   lookBackMs,
   type Mailbox,
   type Place,
-  Rest,
   requestMsMax,
   subjectMark,
 } from './mailbox.ts'
@@ -71,7 +71,7 @@ export class GraphMailbox implements Mailbox {
   async list(): Promise<ListedMail[]> {
     for (const folder of this.#folders)
       await this.#follow(folder).catch((error: unknown) => {
-        if (!hasLostTrack(error)) throw error
+        if (!isDeltaExpired(error)) throw error
         folder.link = undefined
         folder.mails.clear()
         return this.#follow(folder)
@@ -156,7 +156,7 @@ export class GraphMailbox implements Mailbox {
     const text = `Graph responded ${printable(why).slice(0, 500)}`
     const retryAfter = headers.get('retry-after')
     if (status !== 429 && retryAfter === null) throw new GraphRefusal(status, text)
-    throw new Rest(text, Math.min(Number(retryAfter) * secondMs || restMsDefault, hourMs))
+    throw new BackoffError(text, Math.min(Number(retryAfter) * secondMs || restMsDefault, hourMs))
   }
 
   async #fetch(url: string, method: string, body: string | undefined): Promise<Response> {
@@ -174,7 +174,7 @@ export class GraphMailbox implements Mailbox {
 }
 
 /** Graph expires a delta link after a while. The folder is then read from the start. */
-const hasLostTrack = (error: unknown): boolean =>
+const isDeltaExpired = (error: unknown): boolean =>
   error instanceof GraphRefusal && (error.status === 410 || /syncState|resync/i.test(error.message))
 
 /**

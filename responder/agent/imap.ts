@@ -22,11 +22,11 @@ import { type Answer, heloName, type Submit } from '../submit.ts'
 import type { ImapAccount, Server } from './accounts.ts'
 import { foldersIn } from './imap-folders.ts'
 import {
+  BackoffError,
   type ListedMail,
   lookBackMs,
   type Mailbox,
   type Place,
-  Rest,
   requestMsMax,
   subjectMark,
 } from './mailbox.ts'
@@ -124,7 +124,7 @@ export class ImapMailbox implements Mailbox {
   async #logIn(): Promise<ImapSession> {
     const { imap, tlsChoices } = this.#account
     const login = await this.#credentials()
-    let fault: unknown
+    let firstError: unknown
     for (const { address } of (await resolveHost(imap.host, createResolver())).addresses) {
       const options = { ...imap, address, ...tlsChoices, deadlineMs: requestMsMax, runtime: this.#runtime }
       const session = new ImapSession(options, login)
@@ -141,10 +141,10 @@ export class ImapMailbox implements Mailbox {
       } catch (error) {
         talk.channel.quit()
         if (talk.stage === 'auth' && error instanceof DialogueError) throw this.#loginError(imap, error)
-        fault = error
+        firstError = error
       }
     }
-    throw new Error(`${imap.host} port ${imap.port}: ${errorMessage(fault)}`)
+    throw new Error(`${imap.host} port ${imap.port}: ${errorMessage(firstError)}`)
   }
 
   async #send(smtp: Server, { mail, from, to }: Answer, deadlineMs: number): Promise<void> {
@@ -180,7 +180,7 @@ export class ImapMailbox implements Mailbox {
     const attempt = { startedMs, confirmAtMs: startedMs + confirmAfterMs }
     const backoff = afterFailedLogin(this.#backoffs.get(server), attempt)
     this.#backoffs.set(server, backoff)
-    return new Rest(text, Math.round(backoff.nextAtMs - startedMs))
+    return new BackoffError(text, Math.round(backoff.nextAtMs - startedMs))
   }
 }
 

@@ -30,7 +30,7 @@ export const requestMsMax = 60 * secondMs
  * The agent must stop using the server for a while, because the server asked for that or would lock the
  * account.
  */
-export class Rest extends Error {
+export class BackoffError extends Error {
   readonly restMs: number
 
   constructor(message: string, restMs: number) {

@@ -9,7 +9,7 @@ import { readResponderConfig } from '../config.ts'
 import { journalPath } from '../journal.ts'
 import { stateDirs } from '../memory.ts'
 import { createSubmit } from '../submit.ts'
-import { type Ended, examine, type Section } from './doctor.ts'
+import { examine, type ProcessResult, type Section } from './doctor.ts'
 import { type HostFiles, type Pipe, readUsers, type User } from './mail-host.ts'
 import { readPlainFile } from './read-plain-file.ts'
 import { selfCheck } from './self-check.ts'
@@ -24,14 +24,14 @@ const runMsMax = 30_000
 export async function runDoctor(
   args: readonly string[],
   { environment, runtime, program }: DoctorOptions,
-): Promise<{ words: string; status: 0 | 1 | 64 }> {
+): Promise<{ text: string; status: 0 | 1 | 64 }> {
   const [asked, ...rest] = args.filter((word) => word !== '--send')
-  if (rest.length > 0) return { words: 'doctor takes one user at most\n', status: 64 }
+  if (rest.length > 0) return { text: 'doctor takes one user at most\n', status: 64 }
   const here = async () => (await selfCheck(environment, runtime)).map(findingLines).join('')
   if (asked === '--here') return ended(await here())
   const user = readUsers(files).find(({ name }) => name === asked)
   if (asked !== undefined && user === undefined)
-    return { words: `there is no user ${JSON.stringify(asked)} in /etc/passwd\n`, status: 64 }
+    return { text: `there is no user ${JSON.stringify(asked)} in /etc/passwd\n`, status: 64 }
   const named: Pipe | undefined = user && {
     file: 'For the user you named',
     command: program.map(escaped).join(' '),
@@ -62,8 +62,8 @@ async function tripSection(environment: Environment, runtime: Runtime): Promise<
   return { title, findings: [await makeTrip({ config, journals, submit, runtime })] }
 }
 
-const ended = (text: string, last?: string): { words: string; status: 0 | 1 } => ({
-  words: last === undefined ? text : `${text}\n${last}\n`,
+const ended = (text: string, last?: string): { text: string; status: 0 | 1 } => ({
+  text: last === undefined ? text : `${text}\n${last}\n`,
   status: /^FAULT/m.test(text) ? 1 : 0,
 })
 
@@ -86,7 +86,7 @@ const files: HostFiles = {
   stat: (path) => tried(() => statSync(path)),
 }
 
-function runAs(command: string, { name, uid, gid, home, shell }: User, path: string): Ended {
+function runAs(command: string, { name, uid, gid, home, shell }: User, path: string): ProcessResult {
   const own = process.getuid?.() === uid
   const { status, stdout, stderr, error } = spawnSync('/bin/sh', ['-c', command], {
     // With uid and gid set, Node also drops supplementary groups, as mail servers do.

@@ -14,14 +14,14 @@ import {
   type User,
 } from './mail-host.ts'
 
-export type Ended = { status: number | null; stdout: string; stderr: string }
+export type ProcessResult = { status: number | null; stdout: string; stderr: string }
 
 export type DoctorParts = {
   files: HostFiles
   /** The user who runs the doctor. Undefined on platforms without user ids. */
   uid: number | undefined
   /** Runs a shell command as this user, without inheriting our environment. */
-  runAs(command: string, user: User, path: string): Ended
+  runAs(command: string, user: User, path: string): ProcessResult
 }
 
 /** `checked`: the output of the responder's self-check. */
@@ -189,7 +189,12 @@ function smrshOf(
   return { wrap: (command) => command.replace(program, link), findings }
 }
 
-function notStarted({ status, stdout, stderr }: Ended, { file }: Pipe, user: User, path: string): Finding {
+function notStarted(
+  { status, stdout, stderr }: ProcessResult,
+  { file }: Pipe,
+  user: User,
+  path: string,
+): Finding {
   const text = plainText(`${stderr} ${stdout}`, 300) || `status ${status}, no output`
   if (/returns genuine Mailscout test mails/.test(text))
     return failed('The installed program is older than this one.', 'Replace it with the new version.')

@@ -16,7 +16,7 @@ import { explain } from './explain.ts'
 /**
  * `status` is 0 with an explanation, otherwise 75, so that no message bounces if this is used in an alias.
  */
-export type Explained = { words: string; status: 0 | 75 }
+export type Explained = { text: string; status: 0 | 75 }
 
 export async function runExplain(
   input: AsyncIterable<Uint8Array>,
@@ -37,9 +37,9 @@ export async function runExplain(
     const verdict = answered
       ? 'This message would get a reply. To check that replies can be sent: mailscout-responder doctor'
       : 'This message would not get a reply.'
-    return { words: `${findings.map(findingLines).join('')}${verdict}\n`, status: 0 }
+    return { text: `${findings.map(findingLines).join('')}${verdict}\n`, status: 0 }
   } catch (error) {
     const advice = "Fix this first: until then every test message stays in your mail server's queue."
-    return { words: findingLines(failed(errorMessage(error), advice)), status: 75 }
+    return { text: findingLines(failed(errorMessage(error), advice)), status: 75 }
   }
 }

@@ -5,11 +5,11 @@ import { plainText } from '../../common/mail/headers.ts'
 import {
   answersPerHourMax,
   type Decision,
+  type DecisionInput,
   type DecisionStep,
   decisionSteps,
   type IgnoreReason,
   probeAnswersPerHourMax,
-  type Question,
 } from '../decide.ts'
 
 /** `answered`: whether the responder would reply to this message. */
@@ -17,21 +17,21 @@ export type Explanation = { answered: boolean; findings: readonly Finding[] }
 
 type Refusal = Extract<Decision, { action: 'ignore' }>
 
-export function explain(question: Question): Explanation {
+export function explain(input: DecisionInput): Explanation {
   const findings: Finding[] = []
-  const steps = decisionSteps(question)
-  let looked: DecisionStep | undefined
+  const steps = decisionSteps(input)
+  let lastStep: DecisionStep | undefined
   for (let step = steps.next(); ; step = steps.next()) {
     if (!step.done) {
-      if (looked !== undefined) findings.push(passed(passedText(looked)))
-      looked = step.value
+      if (lastStep !== undefined) findings.push(passed(passedText(lastStep)))
+      lastStep = step.value
       continue
     }
     const decision = step.value
     if (decision.action === 'ignore')
-      return { answered: false, findings: [...findings, refused(decision, looked, question)] }
-    if (looked !== undefined) findings.push(passed(passedText(looked)))
-    return { answered: true, findings: [...findings, ...answerRemarks(decision, question)] }
+      return { answered: false, findings: [...findings, refused(decision, lastStep, input)] }
+    if (lastStep !== undefined) findings.push(passed(passedText(lastStep)))
+    return { answered: true, findings: [...findings, ...answerRemarks(decision, input)] }
   }
 }
 
@@ -56,7 +56,7 @@ function passedText(step: DecisionStep): string {
   }
 }
 
-function refused(decision: Refusal, step: DecisionStep | undefined, { config }: Question): Finding {
+function refused(decision: Refusal, step: DecisionStep | undefined, { config }: DecisionInput): Finding {
   switch (decision.reason) {
     case 'own_answer':
       return ownAnswer(step)
@@ -164,7 +164,7 @@ function otherRecipient(named: readonly string[], configured: boolean): Finding 
 
 function answerRemarks(
   { to, from, repeated, clockSuspect }: Extract<Decision, { action: 'answer' }>,
-  { receivedAtMs }: Question,
+  { receivedAtMs }: DecisionInput,
 ): Finding[] {
   const clock = new Date(receivedAtMs).toISOString()
   return [

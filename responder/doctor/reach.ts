@@ -18,7 +18,7 @@ import { findSendmail } from '../sendmail.ts'
 import { heloName } from '../submit.ts'
 
 type Config = Pick<ResponderConfig, 'submission' | 'dns' | 'envelopeFrom' | 'returnDomains'>
-type Way = { name: string; port: number; tls: TlsMode; findHosts: () => Promise<MailHost[]> }
+type Route = { name: string; port: number; tls: TlsMode; findHosts: () => Promise<MailHost[]> }
 
 const reachMsMax = 10_000
 const noMail = encodeBody(new Uint8Array())
@@ -26,7 +26,7 @@ const noMail = encodeBody(new Uint8Array())
 export async function reachSubmission(config: Config, runtime: Runtime): Promise<Finding[]> {
   const { submission } = config
   if (submission.kind !== 'sendmail')
-    return await Promise.all(waysOf(config, runtime).map((way) => greet(way, config, runtime)))
+    return await Promise.all(routesOf(config, runtime).map((route) => greet(route, config, runtime)))
   const path = findSendmail(submission.paths)
   if (path !== undefined) return [passed(`Replies are sent through ${path}.`)]
   return [
@@ -37,9 +37,9 @@ export async function reachSubmission(config: Config, runtime: Runtime): Promise
   ]
 }
 
-function waysOf({ submission, dns, returnDomains }: Config, runtime: Runtime): Way[] {
+function routesOf({ submission, dns, returnDomains }: Config, runtime: Runtime): Route[] {
   const resolver = createResolver(dns)
-  const through = ({ host, port, tls }: { host: string; port: number; tls: TlsMode }): Way => ({
+  const through = ({ host, port, tls }: { host: string; port: number; tls: TlsMode }): Route => ({
     name: `${host}, port ${port}`,
     port,
     tls,
@@ -63,24 +63,24 @@ function waysOf({ submission, dns, returnDomains }: Config, runtime: Runtime): W
 }
 
 async function greet(
-  { name, port, tls, findHosts }: Way,
+  { name, port, tls, findHosts }: Route,
   { submission, envelopeFrom = '', returnDomains }: Config,
   runtime: Runtime,
 ): Promise<Finding> {
   const options = { port, tls, runtime, deadlineMs: reachMsMax, heloName: heloName() }
   const envelope = { from: envelopeFrom, to: `postmaster@${returnDomains[0]}` }
   try {
-    const { words } = await atHosts(options, findHosts, async (turn) => {
+    const { text } = await atHosts(options, findHosts, async (turn) => {
       const dialogue = new SmtpDialogue({ ...options, ...turn })
       return await dialogue.talk.run(async () => {
         const { greeting, capabilities } = await dialogue.open()
         // Some relays reject the null sender, which shows only at this stage.
         await dialogue.mailFrom(envelope, noMail, capabilities)
-        return { words: formatResponse(greeting) }
+        return { text: formatResponse(greeting) }
       })
     })
     return passed(
-      `Replies can be sent through ${name}: it responds "${words}" and accepts mail from <${envelopeFrom}>.`,
+      `Replies can be sent through ${name}: it responds "${text}" and accepts mail from <${envelopeFrom}>.`,
     )
   } catch (error) {
     if (submission.kind === 'mx' && isMailscoutError(error, 'MAIL_HOST_NOT_FOUND'))

@@ -22,7 +22,7 @@ export type TripParts = {
 }
 
 const submitMsMax = 10_000
-const lookEveryMs = 200
+const pollMs = 200
 /** Has the format of a token, but is not valid. */
 const noToken = 'trial.of.doctor~trial.of.doctor'
 
@@ -64,7 +64,7 @@ export async function makeTrip(parts: TripParts): Promise<Finding> {
           `${seconds} s.`,
         "Look for it in the queue (mailq) and in your mail server's log. Only root can see it arrive.",
       )
-    await sleep(runtime, lookEveryMs)
+    await sleep(runtime, pollMs)
   }
 }
 

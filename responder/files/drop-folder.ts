@@ -51,15 +51,15 @@ export class DropFolder {
   }
 
   /** Processes all files that are due. Throws if the folder cannot be read. */
-  async look(): Promise<void> {
+  async poll(): Promise<void> {
     const names = (await readdir(this.#parts.folder)).filter((name) => !name.startsWith('.'))
     const there = new Set(names)
     for (const name of this.#seen.keys()) if (!there.has(name)) this.#seen.delete(name)
     for (let from = 0; from < names.length; from += atOnceMax)
-      await Promise.all(names.slice(from, from + atOnceMax).map((name) => this.#dealWith(name)))
+      await Promise.all(names.slice(from, from + atOnceMax).map((name) => this.#process(name)))
   }
 
-  async #dealWith(name: string): Promise<void> {
+  async #process(name: string): Promise<void> {
     const { folder, runtime, journal } = this.#parts
     const seen = await this.#current(name)
     if (seen === undefined || runtime.monotonicMs() < seen.dueMs) return
@@ -67,7 +67,7 @@ export class DropFolder {
       if (!seen.isAnswered) await this.#answer(name, seen)
       if (seen.isAnswered) await rm(join(folder, name), { force: true })
     } catch (error) {
-      this.#putOff(seen)
+      this.#postpone(seen)
       journal({ msg: 'file not dealt with', file: name, error: errorMessage(error) })
     }
   }
@@ -94,7 +94,7 @@ export class DropFolder {
     const raw = await readMailFile(join(folder, name))
     const message = readMessage(raw)
     const nowMs = runtime.monotonicMs()
-    if (!isWhole(name, message) && nowMs < seen.sinceMs + settledMs) {
+    if (!isComplete(name, message) && nowMs < seen.sinceMs + settledMs) {
       seen.dueMs = seen.sinceMs + settledMs
       return
     }
@@ -102,7 +102,7 @@ export class DropFolder {
     const action = await this.#respond(name, { raw, message, fileMs: seen.fileMs }).catch(() => undefined)
     if (action === 'answer') seen.isAnswered = true
     else if (action === 'ignore') await this.#setAside(name)
-    else if (nowMs < seen.sinceMs + lateMailMsMax) this.#putOff(seen)
+    else if (nowMs < seen.sinceMs + lateMailMsMax) this.#postpone(seen)
     else {
       await this.#setAside(name)
       journal({ msg: 'given up', file: name })
@@ -124,7 +124,7 @@ export class DropFolder {
     )
   }
 
-  #putOff(seen: Seen): void {
+  #postpone(seen: Seen): void {
     seen.failures++
     seen.dueMs = this.#parts.runtime.monotonicMs() + growingPauseMs(seen.failures, pauseMsMax)
   }
@@ -143,5 +143,5 @@ export class DropFolder {
  * A test message ends with its token block. A file with a temporary name is still to be renamed by its
  * writer.
  */
-const isWhole = (name: string, message: Message): boolean =>
+const isComplete = (name: string, message: Message): boolean =>
   !/\.(tmp|part)$/i.test(name) && texts(message).some((text) => blocks(text, 'TOKEN').length > 0)

@@ -22,7 +22,7 @@ import { readMailFile } from './mail-file.ts'
 const submitMsMax = 20 * secondMs
 const pauseMsMax = minuteMs
 /** A test counts as lost after this long, unless the monitor has another `timeout_s`. */
-const patienceMs = 10 * minuteMs
+const retryForMs = 10 * minuteMs
 
 /** Resolves when the message is fully handled. Any error that it throws is also in the journal. */
 export async function runImail(args: readonly string[], options: AnswerOptions): Promise<void> {
@@ -38,7 +38,7 @@ export async function runImail(args: readonly string[], options: AnswerOptions):
     if (remark !== undefined) journal({ msg: remark })
     const memory = createDiskMemory(stateDir)
     const submit = createSubmit(config, runtime)
-    const action = await respondPatiently(
+    const action = await respondWithRetries(
       { raw, delivery: { recipients: [] }, receivedAtMs },
       { config, memory, submit, submitMsMax, journal, runtime },
     )
@@ -61,12 +61,12 @@ function readConfig({ environment, runtime }: AnswerOptions): ResponderConfig {
   }
 }
 
-async function respondPatiently(
+async function respondWithRetries(
   mail: Parameters<typeof respond>[0],
   parts: RespondParts,
 ): ReturnType<typeof respond> {
   const { runtime } = parts
-  const endMs = runtime.monotonicMs() + patienceMs
+  const endMs = runtime.monotonicMs() + retryForMs
   for (let failures = 1; ; failures++) {
     try {
       return await respond(mail, parts)

@@ -15,12 +15,12 @@ export type ImailArguments = { file: string; server: string | undefined; from: s
 const absolutePath = /(?<!\S)["']?(?:[a-z]:[\\/]|\\\\|\/)/i
 
 /** Throws CONFIG_INVALID if the file is missing from the arguments, or too many precede it. */
-export function readImailArguments(text: readonly string[]): ImailArguments {
+export function readImailArguments(args: readonly string[]): ImailArguments {
   // An unquoted path with spaces arrives as several arguments.
-  const line = text.join(' ')
+  const line = args.join(' ')
   const fileAt = line.search(absolutePath)
-  const file = fileAt < 0 ? text[text.length - 1] : line.slice(fileAt)
-  const before = fileAt < 0 ? text.slice(0, -1) : line.slice(0, fileAt).split(/\s+/)
+  const file = fileAt < 0 ? args[args.length - 1] : line.slice(fileAt)
+  const before = fileAt < 0 ? args.slice(0, -1) : line.slice(0, fileAt).split(/\s+/)
   const [server, from, ...rest] = before.map(unquoted).filter((word) => word !== '')
   if (file === undefined || unquoted(file) === '' || rest.length > 0)
     throw new MailscoutError('CONFIG_INVALID', 'Usage in the alias: imail [MAIL_SERVER] [FROM_ADDRESS]')

@@ -2,27 +2,27 @@
 import { once } from 'node:events'
 import { parseHostPort } from '../../common/config.ts'
 import { errorMessage } from '../../common/errors.ts'
-import { openService, type Surroundings } from '../service.ts'
+import { openService, type ServiceOptions } from '../service.ts'
 import { startSink } from './sink.ts'
 
 export type SinkOptions = { listen: { host: string; port: number } }
 
 /** Parses the command-line arguments after `sink`. */
-export function readSinkOptions(args: readonly string[]): SinkOptions | { fault: string } {
+export function readSinkOptions(args: readonly string[]): SinkOptions | { error: string } {
   // The client's greeting distinguishes LMTP from SMTP, so `--lmtp` is ignored. Some service units still pass
   // it.
   const [flag, address, ...rest] = args.filter((word) => word !== '--lmtp')
   if (flag !== '--listen' || address === undefined || rest.length > 0)
-    return { fault: 'sink needs --listen HOST:PORT' }
+    return { error: 'sink needs --listen HOST:PORT' }
   try {
     return { listen: parseHostPort(address) }
   } catch (error) {
-    return { fault: `--listen ${errorMessage(error)}` }
+    return { error: `--listen ${errorMessage(error)}` }
   }
 }
 
 /** Throws CONFIG_INVALID, or the error from listening. */
-export async function runSink({ listen }: SinkOptions, surroundings: Surroundings): Promise<void> {
+export async function runSink({ listen }: SinkOptions, surroundings: ServiceOptions): Promise<void> {
   const { parts, stopping } = openService(surroundings)
   const { journal } = parts
   const stopped = once(stopping, 'abort')

@@ -4,6 +4,7 @@
  */
 
 import { benchApply } from './apply.ts'
+import { benchAssignments } from './assignments.ts'
 import { benchBytesPerResult } from './bytes-per-result.ts'
 import { benchConnectionMemory } from './connection-memory.ts'
 import { benchDashboardQueries } from './dashboard-queries.ts'
@@ -11,7 +12,6 @@ import { benchDecisionToGateway } from './decision-to-gateway.ts'
 import { benchGrowth } from './growth.ts'
 import { benchIngest } from './ingest.ts'
 import { benchMassOutage } from './mass-outage.ts'
-import { benchAssignments } from './orders.ts'
 import { benchProbeCpu } from './probe-cpu.ts'
 import { print, type Row } from './report.ts'
 import { benchReport } from './report-time.ts'

@@ -4,9 +4,9 @@ import type { Mutant } from './mutant.ts'
 const file = 'test/scenarios/alerting-properties.test.ts'
 const untold = {
   file,
-  test: 'everybody who is due learns of every outage in time, or the operator learns why not',
+  test: 'every due recipient is notified of each outage in time, or the operator learns why not',
 }
-const untrue = { file, test: 'the last written message that each person got becomes true in time' }
+const untrue = { file, test: 'the last written message to each person matches the real state in time' }
 const excess = { file, test: 'the number of messages per person is bounded' }
 
 type Row = [name: string, file: string, find: string, replace: string, why: string]
@@ -32,13 +32,13 @@ export const alertingMutants: Mutant[] = [
     [
       'handover-unnoticed',
       'alerting/steps',
-      'out.lookAgain(subject, recipients.nextHandoverMs(policy))',
+      'out.scheduleRun(subject, recipients.nextHandoverMs(policy))',
       'out.keep(subject)',
       'Whoever comes on call is alerted at once.',
     ],
     [
       'no-catching-up',
-      'alerting/owed',
+      'alerting/due',
       'if (isAlerting && method &&',
       'if (isAlerting && method && askedMs > 0 &&',
       'Whoever has become due without a step is alerted.',
@@ -67,14 +67,14 @@ export const alertingMutants: Mutant[] = [
     [
       'update-forgotten',
       'alerting/updates',
-      'out.lookAgain(subject, atMs)',
+      'out.scheduleRun(subject, atMs)',
       'out.keep(subject)',
       'An update goes out when it is due.',
     ],
     [
       'hold-never-ends',
       'alerting/holds',
-      'out.lookAgain(subject, hold.until_ms)',
+      'out.scheduleRun(subject, hold.until_ms)',
       'out.keep(subject)',
       'Alerts go out when maintenance is over.',
     ],
@@ -82,7 +82,7 @@ export const alertingMutants: Mutant[] = [
   ...caught(untrue, [
     [
       'recovery-never-sent',
-      'alerting/owed',
+      'alerting/due',
       'if (end === null || !believesDown(entries)) return lines',
       'if (end !== undefined) return lines',
       'Whoever was alerted hears of the recovery.',
@@ -104,8 +104,8 @@ export const alertingMutants: Mutant[] = [
     [
       'doubt-counts-as-untold',
       'alerting/notified',
-      'counts(entry) || entry.in_doubt',
-      'counts(entry)',
+      'countsAsSent(entry) || entry.in_doubt',
+      'countsAsSent(entry)',
       'An alert that may have arrived gets its recovery.',
     ],
     [
@@ -133,9 +133,9 @@ export const alertingMutants: Mutant[] = [
     ],
     [
       'alerted-at-every-look',
-      'alerting/owed',
+      'alerting/due',
       'entry.written_ms >= askedMs',
-      'entry.written_ms >= scene.out.nowMs - 60_000',
+      'entry.written_ms >= context.out.nowMs - 60_000',
       'Nobody is alerted again without a step.',
     ],
     [

@@ -8,7 +8,7 @@ const bound = 'test/unit/monitors/core-detection-bound.test.ts'
 const transcripts = 'test/scenarios/evaluation-transcripts.test.ts'
 const evidence = 'test/scenarios/evaluation-evidence.test.ts'
 const aheadUnknown =
-  'a probe whose clock is ahead by seconds that nobody knows of: its slot seems to begin after the test'
+  'a probe whose clock is ahead by unknown seconds, so its slot seems to start after the test'
 
 export const confirmationMutants: Mutant[] = [
   {
@@ -19,7 +19,7 @@ export const confirmationMutants: Mutant[] = [
     why: 'An outage began at some time after the last good test was sent.',
     caughtBy: {
       file: 'test/sim/outage-start.test.ts',
-      test: 'an outage that is played > began between the last good test and the first failing one (swallowed)',
+      test: 'a simulated outage > began between the last good test and the first failing one (swallowed)',
     },
   },
   {
@@ -30,7 +30,7 @@ export const confirmationMutants: Mutant[] = [
     why: 'A good test that was sent after the first failing one says nothing about the beginning.',
     caughtBy: {
       file: 'test/sim/outage-start.test.ts',
-      test: 'an outage that is played > so it did where everybody was cut off and told of it afterwards',
+      test: 'a simulated outage > has the correct start when all links were cut and it is reported afterwards',
     },
   },
   {
@@ -44,8 +44,8 @@ export const confirmationMutants: Mutant[] = [
   {
     name: 'forgotten-question-waited-for',
     file: 'coordinator/core/evaluation/confirmation-jobs.ts',
-    find: '(isOut && mayBeForgotten(',
-    replace: '(!isOut && mayBeForgotten(',
+    find: '(isMissing && mayHaveLostJob(',
+    replace: '(!isMissing && mayHaveLostJob(',
     why: 'A probe that was restarted after it was asked may have forgotten the job.',
     caughtBy: {
       file: transcripts,
@@ -60,22 +60,25 @@ export const confirmationMutants: Mutant[] = [
     why: 'A link that comes and goes causes no flood of questions: an overdue test is still under way.',
     caughtBy: {
       file: evidence,
-      test: 'a probe that has connected anew since it was asked > is not where its test is under way',
+      test: 'a probe that has reconnected since a test was requested > is not asked again while its test is running',
     },
   },
   {
     name: 'answered-slot-of-a-clock-ahead-waited-for',
     file: 'coordinator/core/evaluation/confirmation-jobs.ts',
-    find: 'test.started_ms >= startedMs - unnoticedMs',
+    find: 'test.started_ms >= startedMs - undetectedSkewMs',
     replace: 'test.started_ms >= startedMs',
     why: 'If a clock is ahead, its slot seems to begin after the test that has answered.',
-    caughtBy: { file: evidence, test: `${aheadUnknown} > a slot that has answered is not waited for` },
+    caughtBy: {
+      file: evidence,
+      test: `${aheadUnknown} > a scheduled test that has already finished is not waited for`,
+    },
   },
   {
     name: 'late-slot-mail-of-a-clock-ahead-starts-nobody',
     file: 'coordinator/core/evaluation/hedge.ts',
-    find: 'const earlyMs = Math.min(unnoticedMs, periodMs / 4)',
-    replace: 'const earlyMs = Math.min(unnoticedMs, 0)',
+    find: 'const earlyMs = Math.min(undetectedSkewMs, periodMs / 4)',
+    replace: 'const earlyMs = Math.min(undetectedSkewMs, 0)',
     why: 'A clock that is ahead sends the mail of a slot before the slot is due by ours.',
     caughtBy: { file: evidence, test: `${aheadUnknown} > a slot mail that is late starts the others` },
   },
@@ -98,14 +101,14 @@ export const confirmationMutants: Mutant[] = [
     why: 'A clock that was set does not flood the customer with mail.',
     caughtBy: {
       file: evidence,
-      test: 'a mail that is told of as overdue while an older failure is under discussion > is not asked about again and again where it is dated in the future',
+      test: 'a message reported as overdue while an older failure is being confirmed > is not asked about again and again where it is dated in the future',
     },
   },
   {
     name: 'hedge-only-while-nothing-is-suspected',
     file: 'coordinator/core/evaluation/confirmation.ts',
-    find: 'hedge(asking.suspicion.asked, moment)',
-    replace: "hedge(asking.suspicion.asked, { ...moment, rules: { ...rules, mode: 'fast' } })",
+    find: 'hedge(asking.confirmation.asked, moment)',
+    replace: "hedge(asking.confirmation.asked, { ...moment, rules: { ...rules, mode: 'fast' } })",
     why: 'A slow slot starts the others even while an older trouble is under discussion: the bound relies on it.',
     caughtBy: {
       file: transcripts,
@@ -115,12 +118,12 @@ export const confirmationMutants: Mutant[] = [
   {
     name: 'not-run-asked-again-and-again',
     file: 'coordinator/core/evaluation/confirmation-jobs.ts',
-    find: 'test.finished_ms + lookAgainMs : askedMs + answerMs(rules)',
-    replace: 'test.finished_ms + lookAgainMs : askedMs + lookAgainMs',
+    find: 'test.finished_ms + probeRecheckMs : askedMs + resultWaitMs(rules)',
+    replace: 'test.finished_ms + probeRecheckMs : askedMs + probeRecheckMs',
     why: 'A vantage that was asked gets time to answer before it is asked again.',
     caughtBy: {
       file: evidence,
-      test: 'a test that was not run > is asked for again once: what was asked since has the time to answer',
+      test: 'a test that was not run > is requested again only once, so that the new request has time to finish',
     },
   },
   {
@@ -131,7 +134,7 @@ export const confirmationMutants: Mutant[] = [
     why: 'A test that was not run answers nothing.',
     caughtBy: {
       file: evidence,
-      test: 'a test that was not run > nor does it keep a late mail from asking its probe',
+      test: 'a test that was not run > does not stop an overdue message from triggering a test at its probe',
     },
   },
   {
@@ -145,15 +148,15 @@ export const confirmationMutants: Mutant[] = [
   {
     name: 'first-vote-stands',
     file: 'coordinator/core/evaluation/votes.ts',
-    find: 'const tests = testsSince(vantage, sinceMs)',
-    replace: 'const tests = testsSince(vantage, sinceMs).slice(-1)',
+    find: 'const tests = testsSince(location, sinceMs)',
+    replace: 'const tests = testsSince(location, sinceMs).slice(-1)',
     why: 'The latest test of a vantage votes.',
     caughtBy: { file: transcripts, test: 'votes > the latest of a vantage counts' },
   },
   {
     name: 'running-slot-not-waited-for',
     file: 'coordinator/core/evaluation/confirmation-jobs.ts',
-    find: 'return nowMs < answersMs ? answersMs : null',
+    find: 'return nowMs < dueMs ? dueMs : null',
     replace: 'return null',
     why: 'A slot that is already running answers the question.',
     caughtBy: {
@@ -164,7 +167,7 @@ export const confirmationMutants: Mutant[] = [
   {
     name: 'lost-vantage-asked',
     file: 'coordinator/core/evaluation/confirmation-jobs.ts',
-    find: 'if (vantage.lost) return neverMs',
+    find: 'if (location.lost) return neverMs',
     replace: '',
     why: 'A vantage that is not there is not asked.',
     caughtBy: {
@@ -205,8 +208,8 @@ export const confirmationMutants: Mutant[] = [
   {
     name: 'retest-not-waited-for',
     file: 'coordinator/core/evaluation/confirmation.ts',
-    find: 'const retestOut = nowMs < deadlineMs && isRetestAwaited(votes, question)',
-    replace: 'const retestOut = nowMs < question.since_ms && isRetestAwaited(votes, question)',
+    find: 'const awaitsRetest = nowMs < deadlineMs && isRetestAwaited(votes, round)',
+    replace: 'const awaitsRetest = nowMs < round.since_ms && isRetestAwaited(votes, round)',
     why: 'A quorum of the others does not stand in for the re-test of the suspecting vantage.',
     caughtBy: { file: transcripts, test: 'retest > a quorum of the others does not stand in for it' },
   },
@@ -244,7 +247,7 @@ export const confirmationMutants: Mutant[] = [
     name: 'substitute-never-seated',
     file: 'coordinator/core/evaluation/substitutes.ts',
     find: 'if (probe === undefined) return',
-    replace: 'if (probe === undefined || place !== spare) return',
+    replace: 'if (probe === undefined || key !== spare) return',
     why: 'A lost vantage whose vote is out is replaced from the pool at once.',
     caughtBy: {
       file: transcripts,
@@ -259,7 +262,7 @@ export const confirmationMutants: Mutant[] = [
     why: 'Vantages that fail do not ask each other, and the customer, again and again.',
     caughtBy: {
       file: 'test/unit/incidents/core-settling.test.ts',
-      test: 'a test that was asked for > asks nothing in turn where its vantage failed before: two that fail beside one that passes would ask for ever',
+      test: 'a requested test > triggers no more requests if its location already failed, which would loop forever',
     },
   },
   {
@@ -276,8 +279,8 @@ export const confirmationMutants: Mutant[] = [
   {
     name: 'second-word-of-the-faster-rhythm-not-waited-for',
     file: 'coordinator/core/evaluation/confirmation-round.ts',
-    find: 'const rhythmMs = failedBefore ?',
-    replace: 'const rhythmMs = !failedBefore ?',
+    find: 'const intervalMs = failedBefore ?',
+    replace: 'const intervalMs = !failedBefore ?',
     why: 'The operator is not paged for a vantage whose next test is not due yet.',
     caughtBy: {
       file: transcripts,
@@ -296,18 +299,18 @@ export const confirmationMutants: Mutant[] = [
     name: 'past-failures-that-were-asked-for-do-not-count',
     file: 'coordinator/core/evaluation/confirmation-round.ts',
     find: 'confirmationBy((failures) => failures, state',
-    replace: 'confirmationBy(newsOf, state',
+    replace: 'confirmationBy(newFailures, state',
     why: 'Nobody can be asked in the past, so every lost mail counts, even of a test that was asked for.',
     caughtBy: {
       file: 'test/unit/incidents/core-settling.test.ts',
-      test: 'a test that was asked for > counts in an outage that is over, although its vantage failed before',
+      test: 'a requested test > counts in a past outage, although its location failed before',
     },
   },
   {
     name: 'partial-settles-what-came-after',
     file: 'coordinator/core/evaluation/confirmation.ts',
-    find: 'settleUpTo(lastPass(votes), state, evidence)',
-    replace: 'settleUpTo(lastPass(votes) + nowMs, state, evidence)',
+    find: 'settleUpTo(lastPassMs(votes), state, evidence)',
+    replace: 'settleUpTo(lastPassMs(votes) + nowMs, state, evidence)',
     why: 'A pass speaks against no failure that was sent after it.',
     caughtBy: {
       file: transcripts,
@@ -317,7 +320,7 @@ export const confirmationMutants: Mutant[] = [
   {
     name: 'known-failure-opens-anew',
     file: 'coordinator/core/evaluation/confirmation-round.ts',
-    find: 'failures.findLast(({ started_ms }) => started_ms > settledMs(state, vantage))',
+    find: 'failures.findLast(({ started_ms }) => started_ms > settledMs(state, location))',
     replace: 'failures.at(-1)',
     why: 'What was known when an incident was ended by hand opens no new one.',
     caughtBy: { file: transcripts, test: 'by-hand > the next failing test opens another' },
@@ -336,7 +339,7 @@ export const confirmationMutants: Mutant[] = [
   {
     name: 'silence-since-it-was-noticed',
     file: 'coordinator/core/evaluation/steady-state.ts',
-    find: 'Math.min(heard[rules.quorum - 1] ?? nowMs, nowMs)',
+    find: 'Math.min(reported[rules.quorum - 1] ?? nowMs, nowMs)',
     replace: 'nowMs',
     why: 'A silence began with the last result, not when it was noticed.',
     caughtBy: {
@@ -347,8 +350,8 @@ export const confirmationMutants: Mutant[] = [
   {
     name: 'deadline-in-an-empty-room',
     file: 'coordinator/core/evaluation/confirmation.ts',
-    find: 'evidence.observing_since_ms + answerMs(rules)',
-    replace: '0 * evidence.observing_since_ms * answerMs(rules)',
+    find: 'evidence.observing_since_ms + resultWaitMs(rules)',
+    replace: '0 * evidence.observing_since_ms * resultWaitMs(rules)',
     why: 'After a break of the coordinator the time to answer starts anew.',
     caughtBy: {
       file: transcripts,
@@ -358,7 +361,7 @@ export const confirmationMutants: Mutant[] = [
   {
     name: 'passes-not-asked-again',
     file: 'coordinator/core/evaluation/confirmation-jobs.ts',
-    find: "if (vote === 'pass') return passAgainMs(cast, askedMs, round)",
+    find: "if (vote === 'pass') return passingAskMs(cast, askedMs, round)",
     replace: "if (vote === 'pass') return neverMs",
     why: 'A vantage that passed is asked again when another begins to fail.',
     caughtBy: {
@@ -374,7 +377,7 @@ export const confirmationMutants: Mutant[] = [
     why: 'Passes from before a new outage do not speak against it while an older question is open.',
     caughtBy: {
       file: 'test/scenarios/evaluation-bound.test.ts',
-      test: 'an outage that begins while one vantage fails alone > is found within the bound in mode fast',
+      test: 'an outage that begins while a single location is already failing > is detected within the maximum time in mode fast',
     },
   },
   {
@@ -391,7 +394,7 @@ export const confirmationMutants: Mutant[] = [
     find: 'if (newest === undefined || isStale(newest, rules, nowMs)) return []',
     replace: 'if (newest === undefined) return []',
     why: 'A failure of hours ago opens no suspicion.',
-    caughtBy: { file: evidence, test: 'a suspicion > is not opened by old news' },
+    caughtBy: { file: evidence, test: 'a confirmation round > is not opened by an old failure' },
   },
   {
     name: 'pending-monitor-judged',
@@ -401,7 +404,7 @@ export const confirmationMutants: Mutant[] = [
     why: 'A monitor that has never returned pages nobody.',
     caughtBy: {
       file: 'test/scenarios/evaluation-properties.test.ts',
-      test: 'whatever the evidence > a monitor that has never returned pages nobody',
+      test: 'for any evidence > a monitor that has never passed alerts nobody',
     },
   },
 ]
@@ -410,12 +413,12 @@ export const incidentMutants: Mutant[] = [
   {
     name: 'all-clear-settles-all',
     file: 'coordinator/core/evaluation/incident.ts',
-    find: 'settleUpTo(lastPass(votes), state, evidence)',
-    replace: 'settleUpTo(Math.max(nowMs, lastPass(votes)), state, evidence)',
+    find: 'settleUpTo(lastPassMs(votes), state, evidence)',
+    replace: 'settleUpTo(Math.max(nowMs, lastPassMs(votes)), state, evidence)',
     why: 'The all-clear settles no failure that was sent after the passes on which it rests.',
     caughtBy: {
       file: 'test/unit/incidents/core-settling.test.ts',
-      test: 'the all-clear settles no failure that was sent after the passes',
+      test: 'a recovery settles no failure that was sent after its passing tests',
     },
   },
   {
@@ -426,14 +429,14 @@ export const incidentMutants: Mutant[] = [
     why: 'The first return settles no failure that was sent after it.',
     caughtBy: {
       file: 'test/unit/incidents/core-settling.test.ts',
-      test: 'the first return settles no failure that was sent after it',
+      test: 'the first pass settles no failure that was sent after it',
     },
   },
   {
     name: 'recovery-with-one-witness',
     file: 'coordinator/core/evaluation/incident.ts',
-    find: 'if (witnessCount(votes) > 1) return passing >= 2',
-    replace: 'if (witnessCount(votes) > 1) return passing >= 1',
+    find: 'if (independentVoteCount(votes) > 1) return passing >= 2',
+    replace: 'if (independentVoteCount(votes) > 1) return passing >= 1',
     why: 'Where there are several witnesses, an incident ends when two of them pass.',
     caughtBy: {
       file: transcripts,
@@ -470,18 +473,18 @@ export const boundMutants: Mutant[] = [
     why: 'A vantage that is lost leaves a gap between the starts of the others.',
     caughtBy: {
       file: bound,
-      test: 'the detection bound while some vantages are away > one of three is lost, seed: 1660 s become 2060 s',
+      test: 'the maximum time to alert while some locations are offline > one of three is offline, seed: 1660 s becomes 2060 s',
     },
   },
   {
     name: 'bound-without-quorum',
     file: 'coordinator/core/time-to-alert/detection-bound.ts',
-    find: 'if (new Set(inTurn.map(({ witness }) => witness)).size < quorum) return null',
-    replace: 'if (inTurn.length < quorum) return null',
+    find: 'if (new Set(sorted.map(({ group }) => group)).size < quorum) return null',
+    replace: 'if (sorted.length < quorum) return null',
     why: 'Vantages that share their fate are one witness: nothing can be promised where those that are left make no quorum.',
     caughtBy: {
       file: bound,
-      test: 'the detection bound while some vantages are away > there is none while those that watch are too few, or share their fate',
+      test: 'the maximum time to alert while some locations are offline > is undefined while the healthy locations are too few or not independent',
     },
   },
   {
@@ -492,7 +495,7 @@ export const boundMutants: Mutant[] = [
     why: 'Mode seed adds the wait before the re-test and the re-test.',
     caughtBy: {
       file: bound,
-      test: 'the detection bound > with 4 vantages is 25.5 min (seed), 20 (fast), 17 (hedged)',
+      test: 'the maximum time to alert > with 4 locations is 25.5 min (seed), 20 (fast), 17 (hedged)',
     },
   },
   {
@@ -503,7 +506,7 @@ export const boundMutants: Mutant[] = [
     why: 'In mode fast no peer answers later than a test that it was asked for takes.',
     caughtBy: {
       file: bound,
-      test: 'the detection bound > a larger quorum waits for later slots, but never longer than a test that was asked for takes',
+      test: 'the maximum time to alert > a larger quorum waits for later scheduled tests, but never longer than a requested test takes',
     },
   },
   {
@@ -514,7 +517,7 @@ export const boundMutants: Mutant[] = [
     why: 'In mode hedged the peers start at the slow mark.',
     caughtBy: {
       file: bound,
-      test: 'the detection bound > with 4 vantages is 25.5 min (seed), 20 (fast), 17 (hedged)',
+      test: 'the maximum time to alert > with 4 locations is 25.5 min (seed), 20 (fast), 17 (hedged)',
     },
   },
 ]

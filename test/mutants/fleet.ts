@@ -3,7 +3,7 @@ import type { Mutant } from './mutant.ts'
 
 const flapping = 'test/scenarios/flapping.test.ts'
 const transcripts = 'test/scenarios/evaluation-transcripts.test.ts'
-const guard = 'test/unit/fleet/core-fleet-guard.test.ts'
+const guard = 'test/unit/fleet/core-mass-outage-hold.test.ts'
 const verdict = 'test/unit/incidents/core-verdict.test.ts'
 const fleet = 'test/flow/fleet/evaluate-fleet.test.ts'
 
@@ -11,20 +11,20 @@ export const noticeMutants: Mutant[] = [
   {
     name: 'flapping-never-noticed',
     file: 'coordinator/core/evaluation/flapping.ts',
-    find: '.length >= notificationsOfSeries',
+    find: '.length >= flappingThreshold',
     replace: '.length > 1000',
     why: 'Mail that comes and goes is one unstable incident, not a storm of notices.',
-    caughtBy: { file: flapping, test: 'mail that comes and goes > says so in its reason while it lasts' },
+    caughtBy: { file: flapping, test: 'a flapping monitor > has the reason flapping while it lasts' },
   },
   {
     name: 'unstable-ends-at-first-return',
     file: 'coordinator/core/evaluation/flapping.ts',
-    find: 'wellSinceMs + (incident.flapping ? steadyMs : 0)',
-    replace: 'wellSinceMs',
+    find: 'passingSinceMs + (incident.flapping ? steadyMs : 0)',
+    replace: 'passingSinceMs',
     why: 'The incident of an unstable monitor ends when mail has returned steadily.',
     caughtBy: {
       file: flapping,
-      test: 'mail that comes and goes > is told of as down, up, and down once more; then the incident stays open until it has been steady for half an hour',
+      test: 'a flapping monitor > reports down, up and down, then keeps the incident open until stable for half an hour',
     },
   },
   {
@@ -41,49 +41,49 @@ export const noticeMutants: Mutant[] = [
   {
     name: 'past-outages-storm',
     file: 'coordinator/core/alerting/past.ts',
-    find: "if (!isSeries({ told_ms }, out.nowMs)) return 'due'",
+    find: "if (!isFlapping({ told_ms }, out.nowMs)) return 'due'",
     replace: "if (told_ms.length >= 0) return 'due'",
     why: 'Past outages wake nobody more often than the hour allows.',
     caughtBy: {
       file: 'test/flow/incidents/evaluate-past.test.ts',
-      test: 'what was over before we heard of it, told a result at a time beside a region that was there > and was many outages wakes nobody more than twice an hour; the log has the others',
+      test: 'a past outage, reported one result at a time while another region stayed connected > that was many outages sends at most two notifications an hour, and logs the rest',
     },
   },
   {
     name: 'past-outage-told-in-pieces',
     file: 'coordinator/core/evaluation/past-outage.ts',
-    find: 'nowMs >= givenUpMs || !isBeingReported(past, moment)',
+    find: 'nowMs >= deadlineMs || !isBeingReported(past, moment)',
     replace: 'true',
     why: 'An outage that is reported in several batches is one outage.',
     caughtBy: {
       file: 'test/flow/incidents/evaluate-past.test.ts',
-      test: 'what was over before we heard of it, told a result at a time beside a region that was there > is two outages where mail returned once in between',
+      test: 'a past outage, reported one result at a time while another region stayed connected > is two outages if one test passed in between',
     },
   },
   {
     name: 'past-outage-ends-at-any-pass',
     file: 'coordinator/core/evaluation/past-outage.ts',
-    find: '.failing >= rules.quorum) wellSinceMs = null',
-    replace: '.failing >= 1000) wellSinceMs = null',
+    find: '.failing >= rules.quorum) passingSinceMs = null',
+    replace: '.failing >= 1000) passingSinceMs = null',
     why: 'One region that gets through does not end the outage of a quorum.',
     caughtBy: {
       file: 'test/flow/incidents/evaluate-past.test.ts',
-      test: 'what was over before we heard of it, told a result at a time beside a region that was there > is one outage with one notice: in mode seed',
+      test: 'a past outage, reported one result at a time while another region stayed connected > is one outage with one notification in mode seed',
     },
   },
   {
     name: 'past-outage-not-told',
     file: 'coordinator/core/evaluation/past-outage.ts',
-    find: 'finishedMs < nowMs - lateNewsMs',
-    replace: 'finishedMs < nowMs - 1000 * 24 * 3600 * lateNewsMs',
+    find: 'finishedMs < nowMs - delayedAfterMs',
+    replace: 'finishedMs < nowMs - 1000 * 24 * 3600 * delayedAfterMs',
     why: 'An outage that was over before we heard of it is reported.',
     caughtBy: { file: transcripts, test: 'past-outage > while no coordinator was there' },
   },
   {
     name: 'past-outage-told-twice',
     file: 'coordinator/core/evaluation/past-outage.ts',
-    find: 'told.state = withReported(told.state, span)',
-    replace: 'return told',
+    find: 'reported.state = withReported(reported.state, span)',
+    replace: 'return reported',
     why: 'Failures that are heard of later belong to the past outage that was already reported.',
     caughtBy: {
       file: transcripts,
@@ -93,8 +93,9 @@ export const noticeMutants: Mutant[] = [
   {
     name: 'past-outage-first-alone',
     file: 'coordinator/core/evaluation/past-outage.ts',
-    find: 'if (!isMore && !shouldReport(past, effect.ended_ms)) return told',
-    replace: 'if (told.effects.length > 0 || (!isMore && !shouldReport(past, effect.ended_ms))) return told',
+    find: 'if (!isKnownOutage && !shouldReport(past, effect.ended_ms)) return reported',
+    replace:
+      'if (reported.effects.length > 0 || (!isKnownOutage && !shouldReport(past, effect.ended_ms))) return reported',
     why: 'Each of several outages in one absence is reported.',
     caughtBy: { file: transcripts, test: 'past-outage > of two outages while no coordinator was there' },
   },
@@ -106,7 +107,7 @@ export const noticeMutants: Mutant[] = [
     why: 'A failure after the end of a past outage belongs to another one.',
     caughtBy: {
       file: 'test/sim/past-duty.test.ts',
-      test: 'an outage that is played > twice in one absence is told of twice',
+      test: 'a simulated outage > that occurs twice while the coordinator is offline is reported twice',
     },
   },
   {
@@ -134,7 +135,7 @@ export const noticeMutants: Mutant[] = [
   {
     name: 'past-outage-begins-before-what-passed',
     file: 'coordinator/core/evaluation/past-outage.ts',
-    find: 'if (isSettled(result)) asked = settleUpTo(lastPass(votes), asked, moment.evidence)',
+    find: 'if (isSettled(result)) replayed = settleUpTo(lastPassMs(votes), replayed, moment.evidence)',
     replace: '',
     why: 'A failure that the others answered with passes does not begin a later outage.',
     caughtBy: { file: transcripts, test: 'rare-steps > partial, and one region fails still' },
@@ -153,8 +154,8 @@ export const noticeMutants: Mutant[] = [
   {
     name: 'past-outage-swallowed',
     file: 'coordinator/core/evaluation/evaluate.ts',
-    find: 'evaluateLateNews({ ...before, incident }, moment)',
-    replace: 'evaluateLateNews({ ...before, incident, late: null }, moment)',
+    find: 'evaluateDelayedResults({ ...before, incident }, moment)',
+    replace: 'evaluateDelayedResults({ ...before, incident, late: null }, moment)',
     why: 'An outage that was over before the present one is reported before it.',
     caughtBy: { file: transcripts, test: 'past-outage > that was followed by another, which goes on' },
   },
@@ -166,7 +167,7 @@ export const noticeMutants: Mutant[] = [
     why: 'Maintenance keeps an outage from the customer only if it covers all of it.',
     caughtBy: {
       file: 'test/flow/monitors/maintenance.test.ts',
-      test: 'an outage that is heard of when it is over > and outlasted a weekly window is told of',
+      test: 'an outage that is reported after it has ended > and outlasted a weekly window sends a notification',
     },
   },
 ]
@@ -180,7 +181,7 @@ export const fleetMutants: Mutant[] = [
     why: 'The fleet guard holds pages for three minutes and ends by itself.',
     caughtBy: {
       file: guard,
-      test: 'a mass failure > that goes on holds no further page, however long it goes on',
+      test: 'a mass outage > that continues holds no further alerts, however long it lasts',
     },
   },
   {
@@ -191,16 +192,16 @@ export const fleetMutants: Mutant[] = [
     why: 'A mass failure that goes on is guarded once.',
     caughtBy: {
       file: guard,
-      test: 'a mass failure > that goes on holds no further page, however long it goes on',
+      test: 'a mass outage > that continues holds no further alerts, however long it lasts',
     },
   },
   {
     name: 'monitors-counted-for-domains',
     file: 'coordinator/store/fleet/fleet.ts',
-    find: 'fleetOf(count ?? { domains: 0, servers: 0 }, watched)',
+    find: 'outageCountsOf(count ?? { domains: 0, servers: 0 }, watched)',
     replace: '{ failing: (await sql`select from incidents where resolved_at is null`).length, watched }',
     why: 'Many monitors of one mail system are one mail system.',
-    caughtBy: { file: fleet, test: 'a mass failure > of many monitors of one mail domain is one domain' },
+    caughtBy: { file: fleet, test: 'a mass outage > counts many monitors of one mail domain as one domain' },
   },
   {
     name: 'confirmation-not-counted',
@@ -210,25 +211,25 @@ export const fleetMutants: Mutant[] = [
     why: 'What nobody could confirm counts for the fleet guard from when it is confirmed.',
     caughtBy: {
       file: fleet,
-      test: 'a mass failure > that nobody could confirm while the probes were cut off is at once when it is confirmed',
+      test: 'a mass outage > that was unconfirmed while the probes were offline counts from its confirmation',
     },
   },
   {
     name: 'blindness-told-monitor-by-monitor',
     file: 'coordinator/core/fleet/monitoring-outage.ts',
-    find: 'if (unevaluated <= fewMax) return',
-    replace: 'if (unevaluated <= fewMax * 1000) return',
+    find: 'if (unevaluated <= individualAlertsMax) return',
+    replace: 'if (unevaluated <= individualAlertsMax * 1000) return',
     why: 'One fault of ours is one page to the operator, not one a monitor.',
     caughtBy: {
-      file: 'test/unit/fleet/core-blind-spell.test.ts',
-      test: 'monitors that cannot be judged > are told of as one from the fifth on, whose code the page bears',
+      file: 'test/unit/fleet/core-monitoring-outage.test.ts',
+      test: "monitors that cannot be evaluated > are reported together from the fifth on, under the fifth one's incident code",
     },
   },
   {
     name: 'blind-spell-hides-what-joins',
     file: 'coordinator/core/fleet/monitoring-outage.ts',
-    find: 'if (nowMs < spell.told_ms + notifyAgainMs) return',
-    replace: 'if (nowMs < spell.told_ms + 1000 * notifyAgainMs) return',
+    find: 'if (nowMs < outage.told_ms + notifyAgainMs) return',
+    replace: 'if (nowMs < outage.told_ms + 1000 * notifyAgainMs) return',
     why: 'What joins a spell that lasts is told of, once an hour at most.',
     caughtBy: {
       file: 'test/flow/alerts/transcripts.test.ts',
@@ -238,12 +239,12 @@ export const fleetMutants: Mutant[] = [
   {
     name: 'past-outage-not-guarded',
     file: 'coordinator/core/alerting/past.ts',
-    find: '|| isInMassOutage(out, subject, look)',
+    find: '|| isInMassOutage(out, subject, input)',
     replace: '',
     why: 'Of many outages that were over before we heard of them customers are told after the hold, as of others.',
     caughtBy: {
       file: fleet,
-      test: 'an outage that was over before we heard of it > for many mail systems at once is told to the operator at once, to customers after the hold, and to each of them',
+      test: 'an outage that ended before it was reported > at many mail systems is reported to the operator at once, and to every customer by the end of the hold',
     },
   },
   {

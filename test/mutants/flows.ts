@@ -13,7 +13,7 @@ export const flowMutants: Mutant[] = [
     why: 'Where a mail was held is known once it is back: the cause of the open incident says so.',
     caughtBy: {
       file: lateReturns,
-      test: 'a mail behind an open incident that comes back late > is told of in the log, and the cause says so; the decision and what was sent stay',
+      test: 'a late reply to a test behind an open incident > is logged and changes the cause, but not the status or the notifications sent',
     },
   },
   {
@@ -24,7 +24,7 @@ export const flowMutants: Mutant[] = [
     why: 'A late return is one line in the log, however often its monitor is judged.',
     caughtBy: {
       file: lateReturns,
-      test: 'a mail behind an open incident that comes back late > has one line, however often it is told of, and each of several has its own',
+      test: 'a late reply to a test behind an open incident > is logged once however often it is reported, and each of several replies is logged',
     },
   },
   {
@@ -57,7 +57,7 @@ export const flowMutants: Mutant[] = [
     why: 'A coordinator does not claim again what it is sending.',
     caughtBy: {
       file: pages,
-      test: 'sending > a coordinator whose heartbeat is late does not take a page from itself',
+      test: 'sending > a coordinator whose heartbeat is late does not reclaim its own notification',
     },
   },
   {
@@ -68,18 +68,18 @@ export const flowMutants: Mutant[] = [
     why: "A page is its sender's as long as that lives.",
     caughtBy: {
       file: pages,
-      test: 'sending > a coordinator that vanished in the middle: another sends it again, marked as a repeat',
+      test: 'sending > if a coordinator dies while sending, another resends the alert, marked as a repeat',
     },
   },
   {
     name: 'doubt-waits-for-the-first-gateway',
     file: 'coordinator/channels/sms/channel.ts',
-    find: 'inTurn(gateways, doubts)',
-    replace: 'inTurn(gateways, 0)',
+    find: 'rotateGateways(gateways, doubts)',
+    replace: 'rotateGateways(gateways, 0)',
     why: 'A gateway that swallows does not stand before one that accepts.',
     caughtBy: {
       file: pages,
-      test: 'sending > a page in doubt does not wait for the gateway that swallows it while another would take it',
+      test: 'sending > after unknown outcomes, the retry starts with another gateway instead of the unresponsive first one',
     },
   },
 ]

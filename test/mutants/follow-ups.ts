@@ -35,7 +35,7 @@ export const followUpMutants: Mutant[] = [
     find: 'const decisive = tests.find(',
     replace: 'const decisive = tests.slice(0, 1).find(',
     why: 'A proven failure stands until a pass or its age ends it.',
-    caughtBy: confirmed('a proven failure stands while a newer test could not be run'),
+    caughtBy: confirmed('a failure from a healthy probe still counts while a newer test could not be run'),
   },
   {
     name: 'one-location-vouches-for-its-port',
@@ -43,6 +43,6 @@ export const followUpMutants: Mutant[] = [
     find: 'filter(hasProvenOutage)) >= 2',
     replace: 'filter(hasProvenOutage)) >= 0',
     why: "A port that fails everywhere may be the probe's own firewall.",
-    caughtBy: confirmed('locations that never reached a port do not vouch for each other'),
+    caughtBy: confirmed("locations that never reached a port are no evidence of each other's health"),
   },
 ]

@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts'
 const file = 'coordinator/core/history/legs.ts'
 const simulated = {
   file: 'test/sim/remote-clock.test.ts',
-  test: 'the remote clock > is truly within its bound after every return, and every step that contradicts is noticed',
+  test: 'the remote clock > is within its bound after every reply, and every contradicting step is detected',
 }
 
 export const legsMutants: Mutant[] = [
@@ -19,8 +19,8 @@ export const legsMutants: Mutant[] = [
   {
     name: 'own-drift-ignored',
     file,
-    find: ' + setMs + driftMs(test.rtt_ms)',
-    replace: ' + setMs',
+    find: ' + clockStepMs + driftMs(test.rtt_ms)',
+    replace: ' + clockStepMs',
     why: "The probe's own clock drifts while a mail is held.",
     caughtBy: {
       file: 'test/unit/history/core-legs.test.ts',

@@ -38,7 +38,7 @@ export const newLocationMutants: Mutant[] = [
   {
     name: 'recovery-waits-for-new-locations',
     file: 'coordinator/core/evaluation/incident.ts',
-    find: 'if (vote.vantage.unanswered) return true',
+    find: 'if (vote.location.unanswered) return true',
     replace: '',
     why: 'They would keep the incident open for ever.',
     caughtBy: goesDown,

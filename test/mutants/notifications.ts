@@ -8,12 +8,12 @@ export const commitMutants: Mutant[] = [
   {
     name: 'page-before-commit',
     file: 'coordinator/flow/incidents/evaluate.ts',
-    find: 'await carryOut(tx, monitor, evaluation)',
-    replace: 'await inTransaction(tx as never, (own) => carryOut(own, monitor, evaluation))',
+    find: 'await applyEffects(tx, monitor, evaluation)',
+    replace: 'await inTransaction(tx as never, (own) => applyEffects(own, monitor, evaluation))',
     why: 'Incident, pages and the new state commit in one transaction.',
     caughtBy: {
       file: votes,
-      test: 'from results to an incident > a judgement that cannot be committed has paged nobody',
+      test: 'from results to an incident > an evaluation that cannot be committed alerts nobody',
     },
   },
   {
@@ -22,7 +22,10 @@ export const commitMutants: Mutant[] = [
     find: 'await system.begin(async (sql) => {',
     replace: 'system.begin(async (sql) => {',
     why: 'A result is acknowledged after it is durable.',
-    caughtBy: { file: votes, test: 'what is not taken > a batch that cannot be written is not acknowledged' },
+    caughtBy: {
+      file: votes,
+      test: 'rejected and duplicate records > a batch that cannot be written is not acknowledged',
+    },
   },
   {
     name: 'judged-twice-at-once',
@@ -32,7 +35,7 @@ export const commitMutants: Mutant[] = [
     why: 'Whoever judges a monitor holds it.',
     caughtBy: {
       file: 'test/flow/incidents/store-evaluation.test.ts',
-      test: 'a marked monitor is claimed once: who comes meanwhile finds nothing due',
+      test: 'a marked monitor is claimed once, and a concurrent worker finds nothing due',
     },
   },
 ]
@@ -41,8 +44,8 @@ export const notificationMutants: Mutant[] = [
   {
     name: 'unconfirmed-pages-the-customer',
     file: 'coordinator/core/alerting/holds.ts',
-    find: "kind === 'escalation' ? Math.max(at_ms, roomMs > look.now_ms ? roomMs : 0) : null",
-    replace: "kind === 'escalation' ? at_ms : roomMs",
+    find: "kind === 'escalation' ? Math.max(at_ms, allowedMs > input.now_ms ? allowedMs : 0) : null",
+    replace: "kind === 'escalation' ? at_ms : allowedMs",
     why: 'Too few healthy vantages are the affair of the operator.',
     caughtBy: {
       file: 'test/flow/alerts/transcripts.test.ts',
@@ -52,12 +55,12 @@ export const notificationMutants: Mutant[] = [
   {
     name: 'all-clear-to-who-was-not-told',
     file: 'coordinator/core/alerting/notified.ts',
-    find: 'counts(entry) || entry.in_doubt',
+    find: 'countsAsSent(entry) || entry.in_doubt',
     replace: "entry.state !== 'failed'",
     why: 'The all-clear goes to those who were told of the trouble, and to nobody else.',
     caughtBy: {
       file: pages,
-      test: 'the end of an incident > cancels what has not been sent, and says nothing to who was told nothing',
+      test: 'the end of an incident > cancels unsent alerts, and sends no recovery notification to contacts who got no alert',
     },
   },
   {
@@ -76,7 +79,7 @@ export const notificationMutants: Mutant[] = [
     why: 'What tells of an open incident is tried until somebody acknowledges.',
     caughtBy: {
       file: 'test/flow/alerts/evaluate-notifications.test.ts',
-      test: 'sending > a gateway that never answers is asked further and further apart, and once an hour for as long as nobody acknowledges',
+      test: 'sending > unresponsive gateways are retried with backoff, then hourly until somebody acknowledges',
     },
   },
   {
@@ -93,12 +96,12 @@ export const notificationMutants: Mutant[] = [
   {
     name: 'given-up-at-the-first-doubt',
     file: 'coordinator/core/alerts/retries.ts',
-    find: 'isDoubtfulForLong(notification) : attempts',
+    find: 'hasTooManyDoubts(notification) : attempts',
     replace: 'attempts >= doubtsMax : attempts',
     why: 'Attempts in which no gateway was there do not count as doubts.',
     caughtBy: {
       file: 'test/flow/alerts/evaluate-notifications.test.ts',
-      test: 'sending > an all-clear that found no gateway for long is not given up at the first doubt',
+      test: 'sending > a recovery notification that long had no gateway is not abandoned at the first unknown outcome',
     },
   },
   {
@@ -109,7 +112,7 @@ export const notificationMutants: Mutant[] = [
     why: 'A page that a gateway may have sent already is marked as a repeat.',
     caughtBy: {
       file: pages,
-      test: 'sending > a gateway that falls silent may have it: once more through another, marked as a repeat',
+      test: 'sending > after an unknown outcome, the alert is resent through another gateway, marked as a repeat',
     },
   },
   {
@@ -120,7 +123,7 @@ export const notificationMutants: Mutant[] = [
     why: 'What a vanished coordinator was sending may have been sent.',
     caughtBy: {
       file: pages,
-      test: 'sending > a coordinator that vanished in the middle: another sends it again, marked as a repeat',
+      test: 'sending > if a coordinator dies while sending, another resends the alert, marked as a repeat',
     },
   },
 ]
@@ -140,8 +143,8 @@ export const unconfirmedMutants: Mutant[] = [
   {
     name: 'operator-spares-the-customer',
     file: 'coordinator/core/evaluation/unconfirmed.ts',
-    find: 'put_off_ms + patienceMs',
-    replace: 'put_off_ms + 24 * patienceMs',
+    find: 'put_off_ms + postponementMs',
+    replace: 'put_off_ms + 24 * postponementMs',
     why: 'The word of the operator delays that of the customer by an hour at most.',
     caughtBy: told("the operator's word delays it by an hour"),
   },
@@ -157,7 +160,7 @@ export const unconfirmedMutants: Mutant[] = [
   },
   {
     name: 'second-first-page',
-    file: 'coordinator/core/alerting/owed.ts',
+    file: 'coordinator/core/alerting/due.ts',
     find: 'progress.asked?.[to.address] ?? 0',
     replace: 'Math.max(progress.asked?.[to.address] ?? 0, incident?.down_ms ?? 0)',
     why: 'Whoever was told of what may be has no second first page as it is confirmed.',

@@ -10,7 +10,7 @@ export const phoneMutants: Mutant[] = [
     find: 'text: textOf(outgoing, links, isRepeat())',
     replace: 'text: textOf(outgoing, links, isRepeat()) + outgoing.link',
     why: 'Whoever may read the pages may not answer them.',
-    caughtBy: { file: phones, test: 'the link > stands in the SMS and nowhere else' },
+    caughtBy: { file: phones, test: 'the link > appears only in the SMS' },
   },
   {
     name: 'two-presses-call-two',
@@ -20,7 +20,7 @@ export const phoneMutants: Mutant[] = [
     why: 'A button that is pressed twice calls the person that it named, and nobody after that one.',
     caughtBy: {
       file: phones,
-      test: '"Call the next person" > calls whom it names at once, and one however often it is pressed',
+      test: '"Alert the next person" > alerts the named person at once, and only once however often it is pressed',
     },
   },
   {
@@ -31,7 +31,7 @@ export const phoneMutants: Mutant[] = [
     why: 'That the operator looks for a fault of ours keeps no outage from the customer.',
     caughtBy: {
       file: phones,
-      test: 'the operator > looks into many failures, and the customer whose incident it began with is called all the same',
+      test: 'the operator > can acknowledge a mass outage without stopping the escalation of the customer incident that started it',
     },
   },
 ]

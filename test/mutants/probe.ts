@@ -3,7 +3,7 @@ import type { Mutant } from './mutant.ts'
 
 const deaths = {
   file: 'test/sim/probe-crashes.test.ts',
-  test: 'over some seeds a probe dies at every point, and none breaks its word',
+  test: 'over some seeds, probes crash at every point and keep their guarantees',
 }
 
 export const probeMutants: Mutant[] = [
@@ -15,7 +15,7 @@ export const probeMutants: Mutant[] = [
     why: 'A mail that returns after the deadline annotates and is no pass.',
     caughtBy: {
       file: 'test/unit/probe/round-trip.test.ts',
-      test: 'one round trip > counts a mail that arrived in time although this process read it too late',
+      test: 'one round trip > counts a reply that arrived in time although this process read it too late',
     },
   },
   {
@@ -40,12 +40,12 @@ export const probeMutants: Mutant[] = [
   {
     name: 'put-off-until-too-late-is-lost',
     file: 'probe/runner/round-trip.ts',
-    find: "if (state.phase === 'out' && !wasTakenTooLate(state)) {",
-    replace: "if (state.phase === 'out' && !wasTakenTooLate({ ...state, sent: null })) {",
+    find: "if (state.phase === 'out' && !wasAcceptedTooLate(state)) {",
+    replace: "if (state.phase === 'out' && !wasAcceptedTooLate({ ...state, sent: null })) {",
     why: 'A mail that a server put off by policy until the end of its time, and took at last, was not lost.',
     caughtBy: {
       file: 'test/unit/probe/round-trip.test.ts',
-      test: 'one round trip > a test that was blocked is blocked where it is taken after 570 s and not back',
+      test: 'one round trip > a test that was blocked is blocked if accepted after 570 s without a reply',
     },
   },
   {
@@ -56,7 +56,7 @@ export const probeMutants: Mutant[] = [
     why: 'A pass ends the faster rhythm, also where somebody has set the wall clock.',
     caughtBy: {
       file: 'test/unit/probe/retest.test.ts',
-      test: 'the faster rhythm after a lost re-test > ends by a pass also where the wall clock was set back by hours since the first failure',
+      test: 'faster testing after a lost re-test > ends on a pass even if the wall clock was set back by hours since the first failure',
     },
   },
   {
@@ -67,7 +67,7 @@ export const probeMutants: Mutant[] = [
     why: 'A machine that has booted hours behind puts no re-test off for hours.',
     caughtBy: {
       file: 'test/unit/probe/retest.test.ts',
-      test: 'a sequence over a restart > puts the re-test off for no longer than before, where the machine has booted hours behind',
+      test: 'a re-test sequence across a restart > delays the re-test no longer than before if the machine boots with its clock hours behind',
     },
   },
   {

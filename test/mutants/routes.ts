@@ -12,7 +12,7 @@ export const routeMutants: Mutant[] = [
     why: 'Mail over one route alone never votes, also where its probe calls it a result.',
     caughtBy: {
       file: flow,
-      test: 'a test of a route never votes > and is refused where a probe calls it a result',
+      test: 'a route test never votes > and is rejected if a probe reports it as an ordinary result',
     },
   },
   {
@@ -25,13 +25,13 @@ export const routeMutants: Mutant[] = [
       sent_at: null, stages: [], stamp_at: null }
       const boot = { boot_id: batch.boot_id, started_uptime_ms: 1, finished_uptime_ms: 2 }
       admitted.push({ ...test, ...claimed, ...boot, customer_id: owner, generation: 1,
-      target_domain: 'customer.example', isLateNews: false })
+      target_domain: 'customer.example', isDelayedFailure: false })
     }
     admitted.push(...(await admitResults(sql, probe, batch.results, refused)))`,
     why: 'Tests of routes stand apart from results: no vote, no proof and no leg is made of them.',
     caughtBy: {
       file: flow,
-      test: 'a test of a route never votes > however many fail, over all routes and from all regions',
+      test: 'a route test never votes > however many fail, over all routes and from all regions',
     },
   },
   {
@@ -52,7 +52,7 @@ export const routeMutants: Mutant[] = [
     why: 'A probe tells of mail over one route apart from the results that vote.',
     caughtBy: {
       file: 'test/flow/probe/routes.test.ts',
-      test: 'a survey of two mail servers > tells of a lost mail once: nothing overdue, no re-test, no control trip, and nothing when it comes late',
+      test: 'a route check of two mail servers > reports a lost message once, with no overdue record, re-test, self-check or late reply',
     },
   },
   {
@@ -63,7 +63,7 @@ export const routeMutants: Mutant[] = [
     why: 'A mail over one route goes to no other mail server.',
     caughtBy: {
       file: 'test/flow/probe/routes.test.ts',
-      test: 'a survey of two mail servers > falls back to no other server: one that is gone is unreachable',
+      test: 'a route check of two mail servers > does not fall back to another server: a stopped one is unreachable',
     },
   },
   {
@@ -72,7 +72,7 @@ export const routeMutants: Mutant[] = [
     find: '!settled.includes(decision) || suspected || has_incident',
     replace: "decision === 'pending'",
     why: 'In trouble no survey is made: every mail then is one that counts.',
-    caughtBy: { file: flow, test: 'a survey > is not made in an incident' },
+    caughtBy: { file: flow, test: 'a route check > is not run in an incident' },
   },
   {
     name: 'one-failure-is-a-failing-route',

@@ -17,7 +17,7 @@ export const quorumMutants: Mutant[] = [
     why: 'Nobody is woken on the word of fewer witnesses than the quorum.',
     caughtBy: {
       file: quorum,
-      test: 'the decision > f _ _, quorum 2: open, because a missing vote is never a failing one',
+      test: 'the status > f _ _, quorum 2: open, because a missing vote is never a failing one',
     },
   },
   {
@@ -28,7 +28,7 @@ export const quorumMutants: Mutant[] = [
     why: 'Down needs more failing than passing witnesses.',
     caughtBy: {
       file: quorum,
-      test: 'the decision > f f p p, quorum 2: partial, because as many pass as fail',
+      test: 'the status > f f p p, quorum 2: partial, because as many pass as fail',
     },
   },
   {
@@ -39,7 +39,7 @@ export const quorumMutants: Mutant[] = [
     why: 'A missing vote is never a failing vote.',
     caughtBy: {
       file: quorum,
-      test: 'the decision > f _ _, quorum 2: open, because a missing vote is never a failing one',
+      test: 'the status > f _ _, quorum 2: open, because a missing vote is never a failing one',
     },
   },
   {
@@ -48,7 +48,7 @@ export const quorumMutants: Mutant[] = [
     find: "if (missing > 0 || passing === 0) return 'open'",
     replace: "if (passing === 0) return 'open'",
     why: 'Partial and up are decided with all votes in.',
-    caughtBy: { file: quorum, test: 'the decision > p p _, quorum 2: open, because up needs all votes in' },
+    caughtBy: { file: quorum, test: 'the status > p p _, quorum 2: open, because up needs all votes in' },
   },
   {
     name: 'abstention-fails',
@@ -58,16 +58,16 @@ export const quorumMutants: Mutant[] = [
     why: 'A vantage that abstains says nothing about the mail of the customer.',
     caughtBy: {
       file: quorum,
-      test: 'the decision > f a a, quorum 2: open, because an abstention neither: too few healthy vantages',
+      test: 'the status > f a a, quorum 2: open, because an abstention neither: too few healthy vantages',
     },
   },
   {
     name: 'failure-domains-ignored',
     file: 'coordinator/core/evaluation/failure-domain.ts',
-    find: 'if (shareFate(a, b)) group',
+    find: 'if (shareFailureDomain(a, b)) group',
     replace: 'if (a === b) group',
     why: 'Two vantages that share a region, a network or a return domain are one witness.',
-    caughtBy: { file: quorum, test: 'the decision > ff _, quorum 2: open, because and no quorum of two' },
+    caughtBy: { file: quorum, test: 'the status > ff _, quorum 2: open, because and no quorum of two' },
   },
 ]
 
@@ -80,18 +80,18 @@ export const verdictMutants: Mutant[] = [
     why: 'How old the word of an overdue mail is, is told by a clock that is put right.',
     caughtBy: {
       file: 'test/flow/incidents/evidence.test.ts',
-      test: 'the evidence on PostgreSQL > a mail that is overdue > was sent when it was told, its clock put right',
+      test: 'the evidence on PostgreSQL > an overdue message > has its reported send time, corrected for the clock offset',
     },
   },
   {
     name: 'unknown-clock-not-estimated',
     file: 'coordinator/core/fleet/probe-clock.ts',
-    find: 'return Math.abs(seemsMs) <= wayMsMax ? null : seemsMs',
-    replace: 'return Math.abs(seemsMs) >= wayMsMax ? null : seemsMs',
+    find: 'return Math.abs(offsetMs) <= transitMsMax ? null : offsetMs',
+    replace: 'return Math.abs(offsetMs) >= transitMsMax ? null : offsetMs',
     why: 'If a probe does not know that its clock is wrong, the times of its batches correct it.',
     caughtBy: {
       file: 'test/sim/probe-clocks.test.ts',
-      test: 'mode fast > the clock of eu is 540 s behind: an outage (refused) is told of as if it knew',
+      test: "mode fast > eu's clock is 540 s behind: an outage (refused) is reported as if the offset were known",
     },
   },
   {
@@ -102,7 +102,7 @@ export const verdictMutants: Mutant[] = [
     why: 'Where a clock was ahead and has been set right, the tests since are read.',
     caughtBy: {
       file: 'test/flow/incidents/evaluate-clocks.test.ts',
-      test: 'where a clock was ahead and has been set right, the newest tests are seen among the old ones',
+      test: 'after a fast clock is corrected, the newest tests are still found among the old ones',
     },
   },
   {
@@ -121,18 +121,18 @@ export const verdictMutants: Mutant[] = [
     why: 'The proof must have been sent after the failing test was.',
     caughtBy: {
       file: health,
-      test: 'mail that has come back since > and was sent before proves nothing of it',
+      test: 'a reply that has arrived since > and was sent before proves nothing of it',
     },
   },
   {
     name: 'loss-just-before-ignored',
     file: 'coordinator/core/fleet/probe-health.ts',
-    find: 'started_uptime_ms >= test.started_uptime_ms - controlTurnMs &&',
+    find: 'started_uptime_ms >= test.started_uptime_ms - selfCheckIntervalMsMin &&',
     replace: 'started_uptime_ms >= test.started_uptime_ms &&',
     why: 'A test sent right after a lost control trip had none of its own, and is in doubt too.',
     caughtBy: {
       file: health,
-      test: 'the control trips beside a test > one was lost just before, none with it',
+      test: 'the self-checks around a test > one was lost just before, none with it',
     },
   },
   {
@@ -143,18 +143,18 @@ export const verdictMutants: Mutant[] = [
     why: 'The times of two boots cannot be compared.',
     caughtBy: {
       file: health,
-      test: 'the control trips beside a test > of another boot are not beside it, and a test of "another boot" has none',
+      test: 'the self-checks around a test > from another boot do not count, and a test with boot id "another boot" has none',
     },
   },
   {
     name: 'way-back-speaks-of-way-out',
     file: 'coordinator/core/fleet/probe-health.ts',
-    find: '(gotOut(outcome) && !gotOut(test.outcome))',
+    find: '(wasSent(outcome) && !wasSent(test.outcome))',
     replace: 'outcome === test.boot_id',
     why: 'A trip that got out and was lost says nothing about a test whose mail never got out.',
     caughtBy: {
       file: health,
-      test: 'how much it takes to believe a failing test depends on what it saw > mail to a reference that is given by its address, and was lost on its way back, says nothing of a lookup',
+      test: 'the evidence that a failing test needs depends on its outcome > a lost self-check to a reference server given by address is no evidence about DNS',
     },
   },
   {
@@ -165,18 +165,18 @@ export const verdictMutants: Mutant[] = [
     why: 'A reference that answers the next trip was not out of order: the probe lost the mail.',
     caughtBy: {
       file: health,
-      test: 'the control trips beside a test > one of two returned at the edge of a gap in our own inbox: the reference of the other answers the next',
+      test: 'the self-checks around a test > one of two returned at the edge of a gap in our own inbox: the reference of the other answers the next',
     },
   },
   {
     name: 'reference-out-of-order-blamed-on-probe',
     file: 'coordinator/core/fleet/probe-health.ts',
-    find: '!(partnerReturned(selfCheck, answered) || selfCheck.beside',
+    find: '!(otherReferencePassed(selfCheck, answered) || selfCheck.beside',
     replace: '!(selfCheck.beside',
     why: 'If mail to the other reference came back, this reference is out of order and not the probe.',
     caughtBy: {
       file: health,
-      test: 'the control trips beside a test > one of two that were sent at the same time returned: the other reference is out of order',
+      test: 'the self-checks around a test > one of two that were sent at the same time returned: the other reference is out of order',
     },
   },
   {
@@ -187,7 +187,7 @@ export const verdictMutants: Mutant[] = [
     why: 'Only an unrelated mail system can prove the health of the probe.',
     caughtBy: {
       file: health,
-      test: "the control trips beside a test > one returned from the customer's own domain",
+      test: "the self-checks around a test > one returned from the customer's own domain",
     },
   },
   {
@@ -198,7 +198,7 @@ export const verdictMutants: Mutant[] = [
     why: 'A reference that answered nobody before says nothing about the probe that meets it.',
     caughtBy: {
       file: health,
-      test: 'the control trips beside a test > one was lost to a reference that had answered nobody before',
+      test: 'the self-checks around a test > one was lost to a reference that had answered nobody before',
     },
   },
   {
@@ -209,7 +209,7 @@ export const verdictMutants: Mutant[] = [
     why: 'If every mail server refuses a probe, something on its way may be refusing for them.',
     caughtBy: {
       file: health,
-      test: 'how much it takes to believe a failing test depends on what it saw > a refusal, where the only other mail system said no as well',
+      test: 'the evidence that a failing test needs depends on its outcome > a rejection, where the only other mail system said no as well',
     },
   },
   {
@@ -218,7 +218,10 @@ export const verdictMutants: Mutant[] = [
     find: 'return failing >= quorum && passing === 0',
     replace: 'return failing >= quorum',
     why: 'If a vantage sees mail pass, nobody is told that it may be down.',
-    caughtBy: { file: votes, test: 'what a quorum saw > proven or not, unless somebody saw it pass' },
+    caughtBy: {
+      file: votes,
+      test: 'an outage is corroborated > by a quorum with or without self-checks, unless a location passed',
+    },
   },
   {
     name: 'doubts-ignored',
@@ -242,12 +245,12 @@ export const verdictMutants: Mutant[] = [
   {
     name: 'greylisting-fails',
     file: 'coordinator/core/evaluation/verdict.ts',
-    find: '!isKnownThere(test.started_ms, context)',
+    find: '!isKnownSender(test.started_ms, context)',
     replace: 'context.contradicted < 0',
     why: 'A deferral of a sender that has never passed is a first greylisting.',
     caughtBy: {
       file: verdict,
-      test: 'a verdict > a deferral of who has never passed is a first greylisting',
+      test: 'a verdict > a deferral of a probe that has never passed is initial greylisting',
     },
   },
   {
@@ -272,8 +275,8 @@ export const verdictMutants: Mutant[] = [
   {
     name: 'rejections-do-not-wait',
     file: 'coordinator/core/evaluation/votes.ts',
-    find: "vote === 'missing' && !vantage.lost",
-    replace: "vote === 'missing' && vantage.lost",
+    find: "vote === 'missing' && !location.lost",
+    replace: "vote === 'missing' && location.lost",
     why: 'Rejections are an outage only when every location has answered, and none has passed.',
     caughtBy: { file: transcripts, test: 'blocked > the only location that passes is slow' },
   },
@@ -304,12 +307,12 @@ export const verdictMutants: Mutant[] = [
   {
     name: 'greylisting-memory-endless',
     file: 'coordinator/core/evaluation/verdict.ts',
-    find: 'passed_ms !== null && passed_ms >= atMs - passMemoryMs',
+    find: 'passed_ms !== null && passed_ms >= atMs - greylistMemoryMs',
     replace: 'passed_ms !== null && passed_ms >= atMs - Number.POSITIVE_INFINITY',
     why: 'A sender that has not passed for 30 days may be greylisted again.',
     caughtBy: {
       file: verdict,
-      test: 'a verdict > of the last pass before a deferral: a millisecond earlier is forgotten',
+      test: 'a verdict > the last pass before a deferral: a millisecond earlier is forgotten',
     },
   },
   {
@@ -320,7 +323,7 @@ export const verdictMutants: Mutant[] = [
     why: 'A server that refuses our address by policy may still take the mail of others.',
     caughtBy: {
       file: verdict,
-      test: 'a verdict > blocked of a probe that has proved its health: abstain sender_blocked',
+      test: 'a verdict > blocked at a probe known to be healthy: abstain sender_blocked',
     },
   },
   {
@@ -331,7 +334,7 @@ export const verdictMutants: Mutant[] = [
     why: 'A standing verdict becomes no_data after period, timeout and a minute.',
     caughtBy: {
       file: verdict,
-      test: 'a standing verdict > becomes no_data after period, timeout and a minute',
+      test: "a location's latest verdict > becomes no_data after the interval, the timeout and a minute",
     },
   },
   {
@@ -342,7 +345,7 @@ export const verdictMutants: Mutant[] = [
     why: 'A vote is about the present: an old one counts as missing.',
     caughtBy: {
       file: evidence,
-      test: 'a suspicion > counts no vote from a test that is older than a standing verdict may be',
+      test: 'a confirmation round > counts no vote from a stale test',
     },
   },
 ]

@@ -57,8 +57,8 @@ const location = (
   monitors_held: 1,
   ...changes,
 })
-const evidence = (vantages: LocationEvidence[], changes: Partial<Evidence> = {}): Evidence => ({
-  vantages,
+const evidence = (locations: LocationEvidence[], changes: Partial<Evidence> = {}): Evidence => ({
+  locations,
   pool: [],
   observing_since_ms: ago(86_400),
   late_since_ms: null,

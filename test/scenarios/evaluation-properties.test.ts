@@ -98,7 +98,7 @@ const locationOf = (
 })
 
 const evidenceOf = fc.record({
-  vantages: fc.array(drawnLocation, { maxLength: 5 }).map((drawn) => drawn.map(locationOf)),
+  locations: fc.array(drawnLocation, { maxLength: 5 }).map((drawn) => drawn.map(locationOf)),
   pool: fc.constantFrom<Evidence['pool']>(
     [],
     [{ probe_id: 'spare', domain: { region: 'af', asn: null, return_domain: 'af.example' } }],
@@ -173,10 +173,10 @@ describe('for any evidence', () => {
           seen += 1
           const failing = effect.votes.filter(({ vote }) => vote === 'fail')
           const locations = failing.flatMap(({ probe_id }) =>
-            evidence.vantages.filter((location) => location.probe_id === probe_id),
+            evidence.locations.filter((location) => location.probe_id === probe_id),
           )
           for (const { test_id, probe_id } of failing) {
-            const location = evidence.vantages.find((other) => other.probe_id === probe_id)
+            const location = evidence.locations.find((other) => other.probe_id === probe_id)
             const failed = location?.tests.find(({ id }) => id === test_id)
             expect(failed && (isFailure(failed.outcome) || failed.outcome === 'blocked')).toBe(true)
             expect(failed?.doubted).toBe(false)
@@ -198,7 +198,7 @@ describe('for any evidence', () => {
       fc.property(rulesOf, evidenceOf, (rules, evidence) => {
         const silent = {
           ...evidence,
-          vantages: evidence.vantages.map((location) => ({
+          locations: evidence.locations.map((location) => ({
             ...location,
             tests: location.tests.filter(({ outcome }) => outcome !== 'ok' && outcome !== 'slow'),
           })),

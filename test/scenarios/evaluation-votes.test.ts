@@ -17,14 +17,14 @@ const sinceMs = ago(7200)
 /** A test that was just lost, at a probe known to be healthy, with no re-test required. */
 type Situation = {
   test: TestFact | null
-  vantage: Partial<LocationEvidence>
+  location: Partial<LocationEvidence>
   suspected: boolean
 } & Circumstances
 const lost: TestFact = {
   ...{ id: 'lost', cause: 'slot', attempt: 1, first_test_id: null, outcome: 'timeout' },
   ...{ started_ms: ago(601), finished_ms: ago(1), doubted: false, proved: false, proved_since: true },
 }
-const proven: Situation = { test: lost, vantage: {}, suspected: false }
+const proven: Situation = { test: lost, location: {}, suspected: false }
 
 const ended =
   (changes: Partial<TestFact>) =>
@@ -34,7 +34,7 @@ const ended =
   })
 const known =
   (changes: Partial<LocationEvidence>) =>
-  (situation: Situation): Situation => ({ ...situation, vantage: { ...situation.vantage, ...changes } })
+  (situation: Situation): Situation => ({ ...situation, location: { ...situation.location, ...changes } })
 const longAgo = ended({
   started_ms: ago(1200 + 600 + 60 + 180 + 601),
   finished_ms: ago(1200 + 600 + 60 + 180 + 1),
@@ -62,7 +62,7 @@ const situations: Record<VoteView['reason'], (situation: Situation) => Situation
 const outcomes = ['returned', 'returned_slow', 'not_run', 'sender_blocked', 'never_passed_greylisting']
 const ages = ['stale', 'probe_unproven', 'awaiting_proof']
 
-function voteOn({ test: latest, vantage, suspected, ...circumstances }: Situation): string {
+function voteOn({ test: latest, location, suspected, ...circumstances }: Situation): string {
   const evidence: LocationEvidence = {
     ...{
       probe_id: 'eu',
@@ -78,7 +78,7 @@ function voteOn({ test: latest, vantage, suspected, ...circumstances }: Situatio
       monitors_held: 1,
       tests: latest === null ? [] : [latest],
     },
-    ...vantage,
+    ...location,
   }
   const tests = evidence.tests.map((one) => ({ ...one, ...verdictOf(one, evidence, nowMs, circumstances) }))
   const { vote, reason } = castVote(

@@ -3,7 +3,7 @@
  * survives its crashes. Each evaluation is one transaction.
  */
 
-import { evaluate, initialMonitorState, isQuiet } from '../../coordinator/core/evaluation/evaluate.ts'
+import { evaluate, initialMonitorState, isSteadilyUp } from '../../coordinator/core/evaluation/evaluate.ts'
 import type { MonitorState } from '../../coordinator/core/evaluation/evidence.ts'
 import { withNotifications } from '../../coordinator/core/evaluation/flapping.ts'
 import type { SimBatch, SimJob, Surroundings } from './coordination.ts'
@@ -53,12 +53,12 @@ export class SimCoordinator {
   }
 
   get isQuiet(): boolean {
-    return isQuiet(this.#state)
+    return isSteadilyUp(this.#state)
   }
 
   /** `slow` counts as settled, because a server that is always slow keeps that status. */
   get isSettled(): boolean {
-    return isQuiet(this.decision === 'slow' ? { ...this.#state, decision: 'up' } : this.#state)
+    return isSteadilyUp(this.decision === 'slow' ? { ...this.#state, decision: 'up' } : this.#state)
   }
 
   crash(): void {

@@ -47,28 +47,31 @@ function story(mode: 'seed' | 'fast' | 'hedged', lateS: number) {
   return { account, sinceOutageS: (alertedMs - fromMs) / 1000, sinceReturnS: (alertedMs - returnMs) / 1000 }
 }
 
-describe.each(['seed', 'fast', 'hedged'] as const)('a scheduled test that starts late, in mode %s', (mode) => {
-  const contractS = detectionBoundS({ ...rules, mode })
-  const othersS = boundS({ ...rules, mode }, [
-    { start_ms: 0, witness: 0 },
-    { start_ms: 800_000, witness: 2 },
-  ])
+describe.each(['seed', 'fast', 'hedged'] as const)(
+  'a scheduled test that starts late, in mode %s',
+  (mode) => {
+    const contractS = detectionBoundS({ ...rules, mode })
+    const othersS = boundS({ ...rules, mode }, [
+      { start_ms: 0, group: 0 },
+      { start_ms: 800_000, group: 2 },
+    ])
 
-  test.each([8, 28])(
-    "by %i s: meets the maximum time from the probe's return, and the others' from the outage",
-    (lateS) => {
-      const { account, sinceOutageS, sinceReturnS } = story(mode, lateS)
-      expect(account.violations).toEqual([])
-      expect(sinceReturnS).toBeLessThanOrEqual(contractS - detectionBudgetS)
-      expect(sinceOutageS).toBeLessThanOrEqual((othersS ?? 0) - detectionBudgetS)
-    },
-  )
+    test.each([8, 28])(
+      "by %i s: meets the maximum time from the probe's return, and the others' from the outage",
+      (lateS) => {
+        const { account, sinceOutageS, sinceReturnS } = story(mode, lateS)
+        expect(account.violations).toEqual([])
+        expect(sinceReturnS).toBeLessThanOrEqual(contractS - detectionBudgetS)
+        expect(sinceOutageS).toBeLessThanOrEqual((othersS ?? 0) - detectionBudgetS)
+      },
+    )
 
-  test('detects the outage sooner than a missed test, which waits for the next location', () => {
-    expect(story(mode, 28).sinceOutageS).toBeLessThan(story(mode, 34).sinceOutageS)
-    expect(story(mode, 34).account.violations).toEqual([])
-  })
-})
+    test('detects the outage sooner than a missed test, which waits for the next location', () => {
+      expect(story(mode, 28).sinceOutageS).toBeLessThan(story(mode, 34).sinceOutageS)
+      expect(story(mode, 34).account.violations).toEqual([])
+    })
+  },
+)
 
 // In mode fast, the third location's test is on time and confirms the failure.
 test.each(['seed', 'hedged'] as const)(

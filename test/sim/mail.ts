@@ -1,5 +1,5 @@
 /** Simulated mail delivery: the outcome of one attempt to send a message, given the active faults. */
-import { stampedBack } from '../../probe/runner/match-mail.ts'
+import { timestampedReply } from '../../probe/runner/match-mail.ts'
 import type { Failure, Instant, TestEvent } from '../../probe/runner/round-trip-state.ts'
 import type { Stamping } from '../../responder/decide.ts'
 import type { Random } from './random.ts'
@@ -58,7 +58,7 @@ export function arrivalOf(home: Homecoming, at: Instant): TestEvent {
   const arrived = { receivedAtWallMs: at.wallMs, receivedAtMonotonicMs: at.monotonicMs, via: 'smtp' } as const
   switch (home.kind) {
     case 'returned':
-      return { kind: 'returned', back: stampedBack(arrived, { ...home.stamp, responderVersion: 'sim' }) }
+      return { kind: 'returned', back: timestampedReply(arrived, { ...home.stamp, responderVersion: 'sim' }) }
     case 'echo':
       return { kind: 'echo', back: { at, stampAtMs: null, detail: {} } }
     default:

@@ -19,7 +19,7 @@ import {
 } from '../../probe/runner/test-order.ts'
 import { isStale } from '../../probe/schedule/retest.ts'
 import { Sequences } from '../../probe/schedule/retest-sequences.ts'
-import { ControlTurns } from '../../probe/schedule/self-checks.ts'
+import { SelfCheckRounds } from '../../probe/schedule/self-checks.ts'
 import { Timetable } from '../../probe/schedule/timetable.ts'
 import type { AfterCommit } from '../../probe/store.ts'
 import { atEvent, type Events } from './events.ts'
@@ -57,7 +57,7 @@ type Process = Receiver & {
   life: Life
   timetable: Timetable
   sequences: Sequences
-  controls: ControlTurns
+  controls: SelfCheckRounds
 }
 
 const mailWaitsMsMax = 86_400_000
@@ -169,7 +169,7 @@ export class SimProbe {
     const life = new Life((point) => this.#around.dies(this, point))
     const opened = openDisk(this.disk, life)
     const sequences = new Sequences(opened.journal)
-    const controls = new ControlTurns()
+    const controls = new SelfCheckRounds()
     const unexpected = (_: object, message: string): void => {
       if (!life.isOver) throw new Error(`${this.id}: ${message}`)
     }
@@ -223,7 +223,7 @@ export class SimProbe {
     const { sequences, timetable } = process
     const now = this.#now()
     for (const sequence of sequences.takeDue(now.monotonicMs)) {
-      const holder = timetable.holderOf(sequence.monitorId, now.wallMs)
+      const holder = timetable.assignmentOf(sequence.monitorId, now.wallMs)
       if (holder === undefined || isStale(sequence, holder.plan, now)) sequences.drop(sequence)
       else {
         this.#begin(process, sequenceOrder(this.#newId(), holder, sequence), {

@@ -8,12 +8,12 @@ import type { Outcome, TestResult } from '../../common/wire/results.ts'
 import type { TestEvidence } from '../../coordinator/core/alerts/diagnosis.ts'
 import { domainOfTarget } from '../../coordinator/core/evaluation/contradiction.ts'
 import type { Evidence, LocationEvidence, MonitorState } from '../../coordinator/core/evaluation/evidence.ts'
-import { isLateNews } from '../../coordinator/core/evaluation/past-outage.ts'
-import { isPass, mayFail, type TestFact } from '../../coordinator/core/evaluation/verdict.ts'
+import { isDelayedResult } from '../../coordinator/core/evaluation/past-outage.ts'
+import { isPass, isPossibleFailure, type TestFact } from '../../coordinator/core/evaluation/verdict.ts'
 import { admit } from '../../coordinator/core/fleet/admission.ts'
-import { estimateLackMs } from '../../coordinator/core/fleet/probe-clock.ts'
+import { estimateOffsetMs } from '../../coordinator/core/fleet/probe-clock.ts'
 import {
-  healthBeside,
+  healthDuring,
   type NewestReturn,
   needsSelfCheck,
   type OtherFailure,
@@ -37,7 +37,7 @@ type Known = {
   healthChanged: boolean
   ids: Set<string>
   overdue: { test_id: string; started_at: number; at: number; ingestedMs: number }[]
-  trips: (SelfCheck & { id: string })[]
+  selfChecks: (SelfCheck & { id: string })[]
   /** Replies for other monitors, which are not simulated. One arrives whenever a self-check could pass. */
   returns: NewestReturn[]
   /** Failures of other monitors, which are not simulated. */
@@ -78,7 +78,7 @@ export class Results {
         healthChanged: false,
         ids: new Set(),
         overdue: [],
-        trips: [],
+        selfChecks: [],
         returns: [],
         failures: [],
         passedMs: Number.NEGATIVE_INFINITY,
@@ -94,7 +94,7 @@ export class Results {
     this.#dead.clear()
     for (const known of this.#known.values()) {
       known.overdue = []
-      known.trips = []
+      known.selfChecks = []
       known.returns = []
       known.tests = new ToldTests()
       known.ids.clear()
@@ -175,7 +175,7 @@ export class Results {
     const asked = [state.suspicion?.since_ms, state.incident?.since_ms, this.#lateSinceMs ?? undefined]
     const sinceMs = Math.min(...asked.filter((ms) => ms !== undefined))
     return {
-      vantages: voting.map((probe) => this.#location(probe, seats, sinceMs)),
+      locations: voting.map((probe) => this.#location(probe, seats, sinceMs)),
       pool: probes
         .filter((probe) => !voting.includes(probe) && events.nowMs - lastSeenMs(probe.id) <= poolFreshMs)
         .map((probe) => ({ probe_id: probe.id, domain: probe.domain })),
@@ -232,7 +232,7 @@ export class Results {
     const toldSinceMs = nowMs - (rules.timeout_s + 60) * 1000
     const { passedMs } = known
     const domain = domainOfTarget(plan.target)
-    if (known.healthChanged) known.tests.prove((own) => healthBeside(own, known, { domain, system: domain }))
+    if (known.healthChanged) known.tests.prove((own) => healthDuring(own, known, { domain, system: domain }))
     known.healthChanged = false
     const lacksMs = this.#lackMs(probe, wholeSecond(probe.clock.wallMs(nowMs)))
     const overdue = known.overdue.filter(
@@ -301,7 +301,7 @@ export class Results {
     }
     known.tests.add({ fact, toldMs: result.started_at, own })
     known.healthChanged ||= needsSelfCheck(own)
-    if (mayFail(outcome) && isLateNews(finished_ms, this.#around.events.nowMs))
+    if (isPossibleFailure(outcome) && isDelayedResult(finished_ms, this.#around.events.nowMs))
       this.#lateSinceMs = Math.min(this.#lateSinceMs ?? Number.POSITIVE_INFINITY, started_ms)
     news.told = true
     if (outcome !== 'ok') news.troubled = true
@@ -355,7 +355,7 @@ export class Results {
       beside: isPass(outcome) || !otherReturned ? [] : [otherCustomer],
       reached: test.reached ?? null,
     }
-    known.trips.push({
+    known.selfChecks.push({
       id,
       reference,
       domain,
@@ -374,7 +374,7 @@ export class Results {
   /** The error of the probe's clock, as the probe knows it or as ingest estimates it. */
   #lackMs(probe: SimProbe, sealedAtMs: number): number {
     const { nowMs } = this.#around.events
-    return probe.clock.reading(nowMs)?.offsetMs ?? estimateLackMs({ sealedAtMs, receivedAtMs: nowMs }) ?? 0
+    return probe.clock.reading(nowMs)?.offsetMs ?? estimateOffsetMs({ sealedAtMs, receivedAtMs: nowMs }) ?? 0
   }
 
   #knownOf(probeId: string): Known {

@@ -6,7 +6,7 @@
 import { firstSlotFrom, slotStartMs } from '../../common/timetable.ts'
 import type { Assignment } from '../../common/wire/assignment.ts'
 import { domainOfTarget } from '../../coordinator/core/evaluation/contradiction.ts'
-import type { Holding } from '../../coordinator/core/fleet/admission.ts'
+import type { HeldAssignment } from '../../coordinator/core/fleet/admission.ts'
 import { fillPositions, phaseMs } from '../../coordinator/core/fleet/placement.ts'
 import type { Surroundings } from './coordination.ts'
 import type { SimProbe } from './probe.ts'
@@ -21,7 +21,7 @@ export class Seats {
   #held: Seat[] = []
   /** Ended assignments, kept until their last interval is over. */
   #ended: Seat[] = []
-  #holdings: (Holding & { probeId: string })[] = []
+  #holdings: (HeldAssignment & { probeId: string })[] = []
   #names = 0
 
   constructor(around: Surroundings, holders: readonly SimProbe[]) {
@@ -34,7 +34,8 @@ export class Seats {
   }
 
   of = (probeId: string): Seat | undefined => this.#held.find((seat) => seat.probeId === probeId)
-  holdingsOf = (probeId: string): Holding[] => this.#holdings.filter((holding) => holding.probeId === probeId)
+  holdingsOf = (probeId: string): HeldAssignment[] =>
+    this.#holdings.filter((holding) => holding.probeId === probeId)
 
   /** A probe's assignments: the current ones, and ended ones that it must still finish. */
   assignmentsOf(probeId: string): Assignment[] {

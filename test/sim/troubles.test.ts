@@ -323,21 +323,18 @@ describe('the faults of a hundred seeds', () => {
     return_held: true,
   }
 
-  test.each([true, false])(
-    'include every kind, and every mail failure; with outages: %s',
-    (outages) => {
-      const troubles = drawn(outages)
-      expect(new Set(troubles.map(({ kind }) => kind))).toEqual(new Set(Object.keys(kinds)))
-      const regional = troubles.filter((trouble) => trouble.kind === 'mail' && trouble.regions !== null)
-      expect(new Set(regional.map((trouble) => 'fault' in trouble && trouble.fault))).toEqual(
-        new Set(Object.keys(faults)),
-      )
-      const total = troubles.filter((trouble) => trouble.kind === 'mail' && trouble.regions === null)
-      expect(new Set(total.map((trouble) => 'fault' in trouble && trouble.fault))).toEqual(
-        new Set(outages ? Object.keys(faults) : []),
-      )
-    },
-  )
+  test.each([true, false])('include every kind, and every mail failure; with outages: %s', (outages) => {
+    const troubles = drawn(outages)
+    expect(new Set(troubles.map(({ kind }) => kind))).toEqual(new Set(Object.keys(kinds)))
+    const regional = troubles.filter((trouble) => trouble.kind === 'mail' && trouble.regions !== null)
+    expect(new Set(regional.map((trouble) => 'fault' in trouble && trouble.fault))).toEqual(
+      new Set(Object.keys(faults)),
+    )
+    const total = troubles.filter((trouble) => trouble.kind === 'mail' && trouble.regions === null)
+    expect(new Set(total.map((trouble) => 'fault' in trouble && trouble.fault))).toEqual(
+      new Set(outages ? Object.keys(faults) : []),
+    )
+  })
 
   test('without outages, every brownout lets at least half of the messages through', () => {
     const shares = drawn(false).flatMap((trouble) => (trouble.kind === 'brownout' ? [trouble.share] : []))

@@ -4,7 +4,7 @@
  * Periods without faults are skipped, because healthy tests change nothing (`isQuiet`). Only the time around
  * a fault is simulated test by test.
  */
-import { controlTurnMs } from '../../common/limits.ts'
+import { selfCheckIntervalMsMin } from '../../common/limits.ts'
 import { slotStartMs } from '../../common/timetable.ts'
 import type { VoteView } from '../../coordinator/core/evaluation/evidence.ts'
 import type { SimBatch, SimJob } from './coordination.ts'
@@ -78,7 +78,8 @@ export class World {
           inboxWorks: (id) => !this.#has('inbox', id),
           inboxLoses: (id) => this.#has('inbox', id, { loses: true }),
           dies: (dying, point) => this.#dies(dying, point),
-          selfCheckLeadMs: () => (setting.busy && turns.chance(0.5) ? turns.between(0, controlTurnMs) : null),
+          selfCheckLeadMs: () =>
+            setting.busy && turns.chance(0.5) ? turns.between(0, selfCheckIntervalMsMin) : null,
           onBegin: (id) => this.tests.begun(id, this.events.nowMs),
           onMail: (id, order) => this.promises.mailed(id, order),
           onMailFault: (testId) => this.failedMails.add(testId),

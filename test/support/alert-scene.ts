@@ -7,7 +7,7 @@ import { changeContact, createContact } from '../../coordinator/manage/alerts/co
 import { changePolicy, createPolicy } from '../../coordinator/manage/alerts/escalation-policies.ts'
 import { changeSchedule, createSchedule } from '../../coordinator/manage/alerts/schedules.ts'
 import { changeMonitor, createMonitor } from '../../coordinator/manage/monitors/monitors.ts'
-import { keepTeam } from '../../coordinator/store/access/team.ts'
+import { ensureTeamRow } from '../../coordinator/store/access/team.ts'
 import { insertMailSystem } from '../../coordinator/store/monitors/mail-systems.ts'
 import { insertMaintenanceWindow } from '../../coordinator/store/monitors/maintenance.ts'
 import { startMs } from './evaluation-words.ts'
@@ -46,7 +46,7 @@ export class AlertScene {
     this.#change(async (tx) => {
       const { sql } = tx
       const [customer_id, mail_system_id] = [this.customerId, newId()]
-      await keepTeam(sql)
+      await ensureTeamRow(sql)
       await sql`
         insert into customers (id, name, service_level_id)
         select ${customer_id}, 'Acme', id from service_levels where name = 'standard'`

@@ -10,7 +10,7 @@ import { MailscoutError } from '../../common/errors.ts'
 import { silentLogger } from '../../common/log.ts'
 import { systemRuntime } from '../../common/runtime.ts'
 import type { ApiContext } from '../../coordinator/api/context.ts'
-import { carryOut } from '../../coordinator/api/phone/answer.ts'
+import { applyAnswer } from '../../coordinator/api/phone/answer.ts'
 import type { Gateway, Sms } from '../../coordinator/channels/sms/gateways/gateway.ts'
 import type {
   Effect,
@@ -18,7 +18,7 @@ import type {
   OpenIncident,
   VoteView,
 } from '../../coordinator/core/evaluation/evidence.ts'
-import { isSeries } from '../../coordinator/core/evaluation/flapping.ts'
+import { isFlapping } from '../../coordinator/core/evaluation/flapping.ts'
 import { acknowledge } from '../../coordinator/flow/alerts/acknowledge.ts'
 import { reportUnreached } from '../../coordinator/flow/alerts/unreached.ts'
 import { inTransaction, type Transaction } from '../../coordinator/flow/context.ts'
@@ -178,7 +178,7 @@ export class AlertStory {
       const phones = [...this.scene.phones].flatMap(([phone, name]) => (name === who ? phone : []))
       const link = await findAlertedByCode(tx.sql, this.#codes.get(who) ?? '', phones, ['down'])
       if (link === null) throw new Error(`${who} has nothing to acknowledge`)
-      await carryOut(tx as unknown as ApiContext, tx.sql, link, { kind: 'have' })
+      await applyAnswer(tx as unknown as ApiContext, tx.sql, link, { kind: 'have' })
     })
 
   /** Advances to this second, running the alerting engine and sending messages as they become due. */
@@ -204,7 +204,7 @@ export class AlertStory {
 
   async #carryOut(what: string, tx: Transaction, monitor: ClaimedMonitor): Promise<string | null> {
     const nowMs = this.#nowMs
-    const flapping = what === 'down' && isSeries(await readNotified(tx.sql, monitor), nowMs)
+    const flapping = what === 'down' && isFlapping(await readNotified(tx.sql, monitor), nowMs)
     const known = { since_ms: nowMs - 60_000, last_good_ms: null, flapping, votes: failing }
     const opening = (
       incident_kind: 'down' | 'unconfirmed',

@@ -43,7 +43,7 @@ export const testSetup = (changes: Partial<Setup> = {}): Setup => ({
   returnDomains: [],
   // Nothing listens there, so no look-up leaves this machine.
   dnsServers: ['127.0.0.1:1'],
-  trial: false,
+  isDemo: false,
   unread: [],
   ...changes,
 })

@@ -9,12 +9,12 @@
  *   40:31 PAGE customer, since 20:00: eu fail, us fail, ap fail
  */
 
-import { weigh } from '../../coordinator/core/evaluation/counting.ts'
+import { applyVerdicts } from '../../coordinator/core/evaluation/counting.ts'
 import {
   evaluate,
-  evaluateInTurns,
+  evaluateSteps,
   initialMonitorState,
-  isQuiet,
+  isSteadilyUp,
   resolveByHand,
 } from '../../coordinator/core/evaluation/evaluate.ts'
 import type {
@@ -26,8 +26,8 @@ import type {
   MonitorStatus,
   VoteView,
 } from '../../coordinator/core/evaluation/evidence.ts'
-import { isLateNews } from '../../coordinator/core/evaluation/past-outage.ts'
-import { mayFail, type TestFact } from '../../coordinator/core/evaluation/verdict.ts'
+import { isDelayedResult } from '../../coordinator/core/evaluation/past-outage.ts'
+import { isPossibleFailure, type TestFact } from '../../coordinator/core/evaluation/verdict.ts'
 import { type Ended, evidenceOf, goOn, makeProbe, noteLogin, type Probe } from './evaluation-probe.ts'
 import { defaultRules, type Fate, fateMs, lateMs, outcomeOf, type Setting } from './evaluation-setting.ts'
 import { ballots, clock, startMs } from './evaluation-words.ts'
@@ -133,7 +133,7 @@ export class Story {
     const substitutes = Object.values(this.state.suspicion?.substitutes ?? {})
     const isLost = (probe: Probe) => now - probe.lastSeenMs > 60_000
     return {
-      vantages: this.#probes
+      locations: this.#probes
         .filter((probe) => this.#isPlanned(probe) || substitutes.includes(probe.region))
         .map((probe) => ({
           ...evidenceOf(probe, startMs),
@@ -163,7 +163,7 @@ export class Story {
     if (this.state.late === null) this.#lateSinceMs = null
     this.#wakeMs = evaluation.wake_ms
     this.#noteChange(before, () =>
-      evaluateInTurns(before, weigh({ ...before, blocked: {} }, this.rules, evidence, this.#nowMs)).map(
+      evaluateSteps(before, applyVerdicts({ ...before, blocked: {} }, this.rules, evidence, this.#nowMs)).map(
         ({ state }) => state,
       ),
     )
@@ -348,9 +348,9 @@ export class Story {
       const health = { doubted, proved: proves && !passes, proved_since: false }
       probe.tests.push({ ...test, ...health, reported_ms: this.#nowMs })
       if (proves && !passes) probe.proofMs = Math.max(probe.proofMs ?? 0, test.finished_ms)
-      if (mayFail(test.outcome) && isLateNews(test.finished_ms, this.#nowMs))
+      if (isPossibleFailure(test.outcome) && isDelayedResult(test.finished_ms, this.#nowMs))
         this.#lateSinceMs = Math.min(this.#lateSinceMs ?? test.started_ms, test.started_ms)
-      return !isQuiet(this.state) || test.outcome !== 'ok'
+      return !isSteadilyUp(this.state) || test.outcome !== 'ok'
     })
     // A late reply is a separate record, which the evaluation does not read.
     if (fate === 'late')

@@ -58,7 +58,7 @@ export function loopbackProbe() {
     stop,
     /** Starts or restarts the probe on the existing store. */
     start: async (
-      options: Pick<TesterOptions, 'config' | 'orders' | 'runner' | 'survey'> &
+      options: Pick<TesterOptions, 'config' | 'assignments' | 'runner' | 'findRoutes'> &
         Partial<Pick<TesterOptions, 'passwordOf'>>,
     ): Promise<Tester> => {
       const machinery = new Tester({

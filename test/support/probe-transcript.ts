@@ -6,7 +6,7 @@
 import { begin, nextWakeAt, step as tripStep } from '../../probe/runner/round-trip.ts'
 import type { Instant, RoundTrip, Step as TripStep } from '../../probe/runner/round-trip-state.ts'
 import { afterBegin, afterTest, type Sequence } from '../../probe/schedule/retest.ts'
-import { ControlTurns } from '../../probe/schedule/self-checks.ts'
+import { SelfCheckRounds } from '../../probe/schedule/self-checks.ts'
 import { testPlan } from './plans.ts'
 import { asTold, check, type Line, oneOf, type Step, secondsOf, type Transcript } from './transcript.ts'
 
@@ -56,7 +56,7 @@ function spanOf(line: Line, way: string | undefined): Span {
 class ProbeStory {
   readonly #scene: Scene
   readonly #lines: string[] = []
-  readonly #control = new ControlTurns()
+  readonly #control = new SelfCheckRounds()
   #events: Event[] = []
   #now = 0
   #sequence: Sequence | undefined

@@ -12,7 +12,7 @@ import type { MonitorSettings } from '../../coordinator/contract/monitors/monito
 import type { Progress } from '../../coordinator/core/alerting/inputs.ts'
 import { initialMonitorState } from '../../coordinator/core/evaluation/evaluate.ts'
 import type { MonitorState } from '../../coordinator/core/evaluation/evidence.ts'
-import type { Refusal } from '../../coordinator/core/fleet/admission.ts'
+import type { Rejection } from '../../coordinator/core/fleet/admission.ts'
 import { acknowledge } from '../../coordinator/flow/alerts/acknowledge.ts'
 import { type DatabaseContext, inTransaction } from '../../coordinator/flow/context.ts'
 import { ingestBatch, withClockKnown } from '../../coordinator/flow/fleet/ingest.ts'
@@ -20,7 +20,7 @@ import { evaluateNext } from '../../coordinator/flow/incidents/evaluate.ts'
 import { reviewWarningsNext } from '../../coordinator/flow/warnings/review.ts'
 import type { SqlPool } from '../../coordinator/store/db/connection.ts'
 import { insertAssignments } from '../../coordinator/store/fleet/assignments.ts'
-import { beat } from '../../coordinator/store/fleet/probe-link.ts'
+import { saveHeartbeat } from '../../coordinator/store/fleet/probe-link.ts'
 import { insertMonitors } from '../../coordinator/store/monitors/monitors.ts'
 import { requestReview } from '../../coordinator/store/warnings/reviews.ts'
 import { passAlertTime } from './alert-time.ts'
@@ -101,7 +101,7 @@ export class WatchedMonitor {
     } = options
     // Work that an earlier test left in this database is cancelled.
     await world.sql`update monitor_states set judge_at = null`
-    await beat(world.sql, world.context.coordinatorId)
+    await saveHeartbeat(world.sql, world.context.coordinatorId)
     await world.sql`update coordinators set started_at = now() - interval '1 day'
       where id = ${world.context.coordinatorId}`
     if (beside === undefined) await world.#onboard(steps, repeat)
@@ -205,7 +205,7 @@ export class WatchedMonitor {
     region: string,
     told: (ResultSpec | TestResult)[],
     { sealedAtMs, ...changes }: Partial<ResultBatch> & { sealedAtMs?: number } = {},
-  ): Promise<Refusal[]> {
+  ): Promise<Rejection[]> {
     const results = told.map((result) =>
       'id' in result && 'finished_at' in result ? (result as TestResult) : this.result(result as ResultSpec),
     )

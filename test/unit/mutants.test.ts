@@ -35,7 +35,10 @@ describe('a mutation', () => {
     expect(mutated(mutant, 'if (a > b)')).toBe('if ($&)')
   })
 
-  test.each(['if (b > a)', 'a > b || a > b'])('is refused unless its text occurs exactly once: %s', (text) => {
-    expect(() => mutated(mutant, text)).toThrow('not once')
-  })
+  test.each(['if (b > a)', 'a > b || a > b'])(
+    'is refused unless its text occurs exactly once: %s',
+    (text) => {
+      expect(() => mutated(mutant, text)).toThrow('not once')
+    },
+  )
 })

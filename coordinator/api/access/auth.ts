@@ -92,20 +92,20 @@ export function createAuthenticator(database: Database, runtime: Runtime, rootKi
 
 async function ofKey(database: Database, key: string): Promise<Identity> {
   const id = /^msk_([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})_[A-Za-z0-9_-]{43}$/.exec(key)?.[1]
-  const used = await findAndNote(database, [configuredKeyId, id ?? configuredKeyId], hashKey(key))
+  const used = await findKeyAndRecordUse(database, [configuredKeyId, id ?? configuredKeyId], hashKey(key))
   if (used === undefined) throw unauthenticated('This API key is unknown or revoked')
   return { ...used, name: used.name ?? `${used.scope} key ${used.key_id}`, bySession: false }
 }
 
 async function ofSession(database: Database, token: string): Promise<Identity> {
   const session = await findSession(database.system, hashKey(token))
-  const used = session && (await findAndNote(database, [session.api_key_id], session.key_hash))
+  const used = session && (await findKeyAndRecordUse(database, [session.api_key_id], session.key_hash))
   if (used === undefined)
     throw unauthenticated('Your session has ended, or its key was revoked: sign in again')
   return { ...used, name: used.name ?? roleOf(used), bySession: true }
 }
 
-async function findAndNote({ system }: Database, ids: string[], hash: string) {
+async function findKeyAndRecordUse({ system }: Database, ids: string[], hash: string) {
   const stored = (await findKeysInForce(system, ids)).find(({ secret_hash }) => sameHash(secret_hash, hash))
   if (stored?.use_is_old) await noteKeyUse(system, stored.id)
   return (

@@ -7,7 +7,7 @@ import { channelsWithoutAccount } from '../../channels/live-settings.ts'
 import { Session } from '../../contract/access/api-keys.ts'
 import { field, query, Truth } from '../../contract/schemas.ts'
 import { signInKeyId } from '../../core/operations/built-in.ts'
-import { isConsole } from '../../core/sms/way.ts'
+import { isConsole } from '../../core/sms/delivery.ts'
 import { hashKey } from '../../manage/access/api-keys.ts'
 import { findKeysInForce } from '../../store/access/api-keys.ts'
 import { hasOneCustomer } from '../../store/access/customers.ts'
@@ -20,8 +20,8 @@ import { TokenBuckets } from '../rate-limit.ts'
 import type { Identity } from './auth.ts'
 import { readCookie, requireOwnOrigin, writeCookie } from './session-cookie.ts'
 
-export const shiftS = 12 * 3600
-const keptS = 30 * 86_400
+export const sessionS = 12 * 3600
+const longSessionS = 30 * 86_400
 /** Per customer, or per operator key. Limited because signing in uses the background workers' connections. */
 const signInRate = { burst: 200, perSecond: 2 }
 
@@ -119,7 +119,7 @@ export function registerSession(app: ApiServer, context: ApiContext, single_sign
       const allowed = signIns.take(me.customer_id ?? me.key_id, runtime.monotonicMs())
       if (!allowed.taken) throw new RateLimited('Too many sign-ins', allowed.retryAfterS)
       const token = Buffer.from(runtime.randomBytes(32)).toString('base64url')
-      const lastsS = request.body.keep ? keptS : shiftS
+      const lastsS = request.body.keep ? longSessionS : sessionS
       await insertSession(database.system, hashKey(token), me.key_id, lastsS)
       await replace(request, reply, token, lastsS)
       return show(me)

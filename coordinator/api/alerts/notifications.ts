@@ -5,7 +5,7 @@ import { found } from '../../manage/errors.ts'
 import { findNotifications, listNotifications } from '../../store/alerts/notifications.ts'
 import { rightsOf } from '../access/auth.ts'
 import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
-import { showPage } from '../views.ts'
+import { showNotification } from '../views.ts'
 
 const NotificationsQuery = query({
   ...OwnedListQuery.properties,
@@ -36,7 +36,7 @@ export function registerNotifications(app: ApiServer, context: ApiContext): void
         context,
         request,
         (sql, whose, paging) => listNotifications(sql, { whose, rights }, request.query, paging),
-        showPage,
+        showNotification,
       )
     },
   )
@@ -50,7 +50,7 @@ export function registerNotifications(app: ApiServer, context: ApiContext): void
     async (request) => {
       const whose = request.identity.customer_id
       const [row] = await read(context, whose, (sql) => findNotifications(sql, whose, [request.params.id]))
-      return showPage(found(row, 'page'))
+      return showNotification(found(row, 'page'))
     },
   )
 }

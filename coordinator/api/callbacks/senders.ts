@@ -11,7 +11,7 @@ import { takeReceipt } from '../../flow/alerts/receipts.ts'
 import { findAlerted, findAlertedByCode } from '../../store/alerts/phone-links.ts'
 import { noteReply } from '../../store/alerts/sms-replies.ts'
 import type { ApiContext } from '../context.ts'
-import { carryOut } from '../phone/answer.ts'
+import { applyAnswer } from '../phone/answer.ts'
 
 /** `name` is the name of a gateway, or `voice`. */
 export type Sender = {
@@ -80,7 +80,7 @@ async function takeReply(context: ApiContext, gateway: string, { id, from, text 
     if (!(await noteReply(sql, gateway, id))) return 'a repeat'
     const alerted = await findAlertedByCode(sql, code, [from, `tel:${from}`], linkedKinds)
     if (alerted === null) return 'this number was not alerted for an open incident with this code'
-    const isNew = await carryOut(context, sql, alerted, { kind: 'have' }, 'SMS reply')
+    const isNew = await applyAnswer(context, sql, alerted, { kind: 'have' }, 'SMS reply')
     return isNew ? 'acknowledged' : 'already acknowledged'
   })
 }
@@ -94,7 +94,7 @@ export const senderOfKey: FindSender = (context, address) => {
       if (readKey(callback) !== acknowledgeKey) return { status: 200, xml: afterKey.otherKey(callback.url) }
       const isNew = await context.database.system.begin(async (sql) => {
         const alerted = await findAlerted(sql, address.id, linkedKinds)
-        return alerted !== null && (await carryOut(context, sql, alerted, { kind: 'have' }, 'phone call'))
+        return alerted !== null && (await applyAnswer(context, sql, alerted, { kind: 'have' }, 'phone call'))
       })
       return { status: 200, xml: isNew ? afterKey.acknowledged() : afterKey.needless() }
     },

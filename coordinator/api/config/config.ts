@@ -53,14 +53,14 @@ export function registerConfig(app: ApiServer, context: RouteContext): void {
       if (pruning.delete_customers && !pruning.prune) throw fieldError('delete_customers', 'needs prune')
       if (pruning.delete_customers && actor.scope !== 'operator')
         throw new MailscoutError('FORBIDDEN', "Only an operator may delete customers: use an operator's key")
-      const { desired, faults } = readConfig(request.body, actor.customer_id === null)
+      const { desired, errors } = readConfig(request.body, actor.customer_id === null)
       const apply = async (tx: Tx): Promise<Applied> => {
         if (!(await tryLockConfig(tx.sql, actor.customer_id)))
           throw new MailscoutError('CONFLICT', 'Another apply or an import is running: try again shortly')
         const snapshot = await loadSnapshot(tx, actor, desired)
         const { steps, unchanged, kept } = await applyConfig(tx, actor, desired, snapshot, {
           ...pruning,
-          faults,
+          errors,
         })
         const changes = steps.map(({ action, list, name, customer, differences }) => ({
           ...{ action, type: nouns[list], name, customer, differences },

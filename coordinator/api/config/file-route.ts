@@ -13,21 +13,21 @@ export const fileRoute = (needs: Needs, bodyLimit: number, tooLarge: string) => 
   config: { needs, takesFile: true as const, heavy: true as const },
   bodyLimit,
   errorHandler(error: FastifyError, request: FastifyRequest, reply: FastifyReply): void {
-    const told = error.statusCode === 413 ? new MailscoutError('BODY_TOO_LARGE', tooLarge) : error
-    handleError(told, request, reply)
+    const reported = error.statusCode === 413 ? new MailscoutError('BODY_TOO_LARGE', tooLarge) : error
+    handleError(reported, request, reply)
   },
 })
 
-export type Checked<T> = { value: T; faults?: undefined } | { value?: undefined; faults: FieldError[] }
+export type Checked<T> = { value: T; errors?: undefined } | { value?: undefined; errors: FieldError[] }
 
 /** Normalizes and validates one part of a file exactly as if it were a request body. */
 export function partChecker<T>(schema: TSchema): (part: unknown) => Checked<T> {
   let validate: ReturnType<typeof validatorCompiler> | undefined
   return (part) => {
     const tooLarge = sizeError(part, 'body')
-    if (tooLarge !== undefined) return { faults: [tooLarge] }
+    if (tooLarge !== undefined) return { errors: [tooLarge] }
     validate ??= validatorCompiler({ schema, httpPart: 'body', method: 'POST', url: '' })
     const { value, error } = validate(part) as { value: T; error?: RequestError }
-    return error === undefined ? { value } : { faults: error.errors }
+    return error === undefined ? { value } : { errors: error.errors }
   }
 }

@@ -32,7 +32,7 @@ const unknownMax = 20
 const isMap = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
-export function readConfig(body: unknown, isOperator: boolean): { desired: Desired; faults: FieldError[] } {
+export function readConfig(body: unknown, isOperator: boolean): { desired: Desired; errors: FieldError[] } {
   if (!isMap(body) || !sections.some((name) => name in body))
     throw fieldError('config', `must have at least one of ${sections.join(', ')}`)
   if (countEntries(body) > configEntriesMax)
@@ -40,27 +40,27 @@ export function readConfig(body: unknown, isOperator: boolean): { desired: Desir
       'BODY_TOO_LARGE',
       `A configuration must have at most ${configEntriesMax} entries: split it by customer`,
     )
-  const faults: FieldError[] = []
-  refuseUnknown(body, '', sections, faults)
+  const errors: FieldError[] = []
+  refuseUnknown(body, '', sections, errors)
   const desired: Desired = {}
   for (const field of ['service_levels', 'team'].filter((name) => !isOperator && name in body))
-    faults.push({ field, message: "can only be applied with an operator's key" })
+    errors.push({ field, message: "can only be applied with an operator's key" })
   if (isOperator && 'service_levels' in body)
-    desired.service_levels = readList('service_levels', body.service_levels, 'service_levels', faults)
+    desired.service_levels = readList('service_levels', body.service_levels, 'service_levels', errors)
   if (isOperator && isMap(body.team)) {
-    refuseUnknown(body.team, 'team.', teamLists, faults)
-    desired.team = readLists(body.team, 'team', teamLists, faults)
+    refuseUnknown(body.team, 'team.', teamLists, errors)
+    desired.team = readLists(body.team, 'team', teamLists, errors)
   } else if (isOperator && 'team' in body)
-    faults.push({ field: 'team', message: `must have at least one of ${teamLists.join(', ')}` })
+    errors.push({ field: 'team', message: `must have at least one of ${teamLists.join(', ')}` })
   if ('customers' in body)
-    desired.customers = itemsOf(body.customers, 'customers', faults).flatMap(([item, path]) => {
-      refuseUnknown(item, `${path}.`, [...customerFields, ...ownedLists], faults)
+    desired.customers = itemsOf(body.customers, 'customers', errors).flatMap(([item, path]) => {
+      refuseUnknown(item, `${path}.`, [...customerFields, ...ownedLists], errors)
       const own = Object.fromEntries(Object.entries(item).filter(([name]) => customerFields.includes(name)))
-      const entries = readEntry('customers', own, path, faults)
-      const lists = readLists(item, path, ownedLists, faults)
+      const entries = readEntry('customers', own, path, errors)
+      const lists = readLists(item, path, ownedLists, errors)
       return entries.map((entry) => ({ ...entry, lists }))
     })
-  return { desired, faults }
+  return { desired, errors }
 }
 
 function countEntries(body: Fields): number {
@@ -108,11 +108,11 @@ function itemsOf(value: unknown, path: string, errors: FieldError[]): [Fields, s
 function readEntry(list: List, item: Fields, path: string, errors: FieldError[]): Entry[] {
   refuseIfMany(errors)
   const checked = checkers[list](item)
-  if (checked.faults === undefined) {
+  if (checked.errors === undefined) {
     const { id, ...fields } = withApiNames(checked.value)
     return [{ path, name: String(fields.name), fields, ...(typeof id === 'string' && { id }) }]
   }
-  for (const { field, message } of checked.faults)
+  for (const { field, message } of checked.errors)
     errors.push({ field: field === 'body' ? path : `${path}.${field}`, message })
   const { name, id } = item
   return typeof name === 'string' ? [{ path, name, fields: null, ...(typeof id === 'string' && { id }) }] : []

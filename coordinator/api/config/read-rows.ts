@@ -29,9 +29,9 @@ const checkMonitor = partChecker<RowMonitor>(NewMonitor)
 const checkContact = partChecker<NonNullable<RowRequest['contact']>>(NewContact)
 
 /** `columns` maps a field to its column name, where the two differ. */
-function valid<T>({ value, faults }: Checked<T>, columns: Record<string, string> = {}): T {
-  if (faults === undefined) return value
-  const sentences = faults.map(({ field, message }) => {
+function valid<T>({ value, errors }: Checked<T>, columns: Record<string, string> = {}): T {
+  if (errors === undefined) return value
+  const sentences = errors.map(({ field, message }) => {
     const name = field.split('.').at(-1) ?? ''
     return `The ${columns[name] ?? name.replace('_', ' ')} ${message}.`
   })
@@ -158,6 +158,6 @@ function serviceChecks(cells: Cells, asked: readonly string[]): RowMonitor[] {
   if (port !== undefined && asked.length > 1)
     throw new RowError('A port fits only one monitor type: use one row for each type.')
   const kinds = asked.length > 0 ? asked : [(port && serviceOnPort(port)) || 'smtp']
-  const place = `${inUnicode(host)}${port === undefined ? '' : `:${port}`}`
-  return kinds.map((kind) => monitor(`${kind.toUpperCase()} ${place}`, kind, server))
+  const endpoint = `${inUnicode(host)}${port === undefined ? '' : `:${port}`}`
+  return kinds.map((kind) => monitor(`${kind.toUpperCase()} ${endpoint}`, kind, server))
 }

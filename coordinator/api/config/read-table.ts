@@ -48,8 +48,8 @@ export function readTable(text: string): Table {
   }
   const rows = records.flatMap((record, index): TableRow[] => {
     if (record.every((cell) => cell === '') || isHeader(record)) return []
-    const cells = columns.flatMap((column, place) =>
-      column && record[place] ? [[column, record[place]]] : [],
+    const cells = columns.flatMap((column, position) =>
+      column && record[position] ? [[column, record[position]]] : [],
     )
     const surplus = record.slice(headings.length).some((cell) => cell !== '')
     return [{ number: line + index + 2, cells: Object.fromEntries(cells), surplus }]
@@ -57,7 +57,7 @@ export function readTable(text: string): Table {
   if (rows.length === 0) throw refusal('The table has no rows below its header')
   if (rows.length > importRowsMax || records.length >= recordsMax)
     throw refusal(`The table has more than ${importRowsMax} rows: split it into several imports`)
-  const ignored = headings.filter((heading, place) => heading !== '' && columns[place] === undefined)
+  const ignored = headings.filter((heading, position) => heading !== '' && columns[position] === undefined)
   return { rows, ignored_columns: ignored.map((heading) => heading.slice(0, 100).toWellFormed()) }
 }
 

@@ -1,13 +1,13 @@
 /** Exports the deliverability checks for a customer's own Prometheus. */
 import { mergeSummaries } from '../../core/domains/status.ts'
 import type { DomainRow } from '../../store/domains/domains.ts'
-import { gaugesText, written } from '../history/prometheus.ts'
+import { formatLabels, gaugesText } from '../history/prometheus.ts'
 
 /** One series per check, with the status as a label. One per status would be 65 series per domain. */
 export function domainMetricsOf(domains: readonly DomainRow[]): string {
   const [statuses, times]: [string[], string[]] = [[], []]
   for (const { id, name, customer_name, summaries, checked_ms } of domains) {
-    const own = written({ customer: customer_name, domain: name, domain_id: id })
+    const own = formatLabels({ customer: customer_name, domain: name, domain_id: id })
     for (const [check, status] of Object.entries(mergeSummaries(summaries)))
       statuses.push(`mailscout_domain_check{${own},check="${check}",status="${status}"} 1`)
     if (checked_ms !== null)

@@ -32,7 +32,7 @@ export function registerProbeRecords(app: ApiServer, context: ApiContext): void 
         probe.return_address === null || probe.abilities?.relay ? null : domainOf(probe.return_address)
       const domain = query.domain ?? own?.toLowerCase() ?? null
       if (domain === null) return { domain, records: [], dkim: null }
-      const address = query.address === undefined ? undefined : asDnsWritesIt(query.address)
+      const address = query.address === undefined ? undefined : canonicalIp(query.address)
       const dkim = domain === own ? row.health?.sending?.dkim : null
       return {
         domain,
@@ -43,7 +43,7 @@ export function registerProbeRecords(app: ApiServer, context: ApiContext): void 
   )
 }
 
-function asDnsWritesIt(address: string): string {
+function canonicalIp(address: string): string {
   if (isIP(address) === 0) throw fieldError('address', 'must be an IP address, like 192.0.2.21')
   return new SocketAddress({ address, family: isIP(address) === 6 ? 'ipv6' : 'ipv4' }).address
 }

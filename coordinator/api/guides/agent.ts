@@ -1,7 +1,7 @@
 /** Setup guides for the mailbox agent, which runs on any computer that can reach the mail system. */
 import {
   configFile,
-  downloading,
+  downloadCommands,
   type Guide,
   type GuideInput,
   lastStep,
@@ -9,7 +9,7 @@ import {
   programSource,
   quoted,
   unitFile,
-  writing,
+  writeCommands,
 } from './guide.ts'
 import { windowsAgentGuide } from './windows.ts'
 
@@ -122,9 +122,9 @@ function agentGuide(input: GuideInput, { prepare, account, fillIn }: System): Gu
   const unit = unitFile('agent', `User=${user}`)
   return {
     install: [
-      downloading(input),
-      writing([config, unit]),
-      `[ -e ${accountsPath} ] || ${writing([accounts])}`,
+      downloadCommands(input),
+      writeCommands([config, unit]),
+      `[ -e ${accountsPath} ] || ${writeCommands([accounts])}`,
       `id ${user} 2>/dev/null || useradd --system -m -d /var/lib/mailscout-responder ${user}\n`,
       `chown ${user} ${accountsPath}\n`,
     ].join(''),

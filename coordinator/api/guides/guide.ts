@@ -56,7 +56,7 @@ export const configFile = ({ config }: GuideInput, more: object = {}): GuideFile
 })
 
 /** `runAs` is the unit's line that sets the user. */
-export const unitFile = (text: string, runAs: string): GuideFile => ({
+export const unitFile = (args: string, runAs: string): GuideFile => ({
   path: '/etc/systemd/system/mailscout-responder.service',
   mode: '0644',
   content: `[Unit]
@@ -64,7 +64,7 @@ Description=Mailscout responder
 After=network-online.target
 
 [Service]
-ExecStart=${programPath} ${text}
+ExecStart=${programPath} ${args}
 ${runAs}
 StateDirectory=mailscout-responder
 NoNewPrivileges=yes
@@ -78,7 +78,7 @@ WantedBy=multi-user.target
 })
 
 /** Shell commands that write these files. */
-export const writing = (files: readonly GuideFile[]): string =>
+export const writeCommands = (files: readonly GuideFile[]): string =>
   files
     .map(({ path, mode, content }) => `install -D -m ${mode} /dev/stdin ${path} <<'END'\n${content}END\n`)
     .join('')
@@ -93,7 +93,7 @@ export const programSource = ({ from, sha256 }: GuideInput): string => {
 }
 
 /** Shell commands that download the program and verify its checksum. */
-export const downloading = ({ from, sha256 }: GuideInput): string =>
+export const downloadCommands = ({ from, sha256 }: GuideInput): string =>
   [
     `curl -fsSL -o ${programPath} ${from}/mailscout-responder.cjs`,
     ...(sha256 === undefined ? [] : [`echo '${sha256}  ${programPath}' | sha256sum -c`]),

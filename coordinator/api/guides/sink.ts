@@ -4,14 +4,14 @@
 import {
   configFile,
   configPath,
-  downloading,
+  downloadCommands,
   type Guide,
   type GuideInput,
   lastStep,
   programSource,
   senderSteps,
   unitFile,
-  writing,
+  writeCommands,
 } from './guide.ts'
 
 const port = 2525
@@ -23,7 +23,7 @@ export function sinkGuide(input: GuideInput): Guide {
     unitFile(`sink --listen 127.0.0.1:${port}`, 'DynamicUser=yes'),
   ]
   return {
-    install: `${downloading(input)}${writing(files)}systemctl enable --now mailscout-responder\n`,
+    install: `${downloadCommands(input)}${writeCommands(files)}systemctl enable --now mailscout-responder\n`,
     files,
     steps: [
       'Install Node.js 18 or later on the mail server; nothing else is needed.',

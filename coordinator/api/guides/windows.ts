@@ -31,12 +31,12 @@ const programSteps = (where: string, input: GuideInput): string[] => [
  * By default, every user can read below ProgramData and modify a folder created in C:\. Administrators and
  * SYSTEM are given as SIDs, because their names are localized.
  */
-const protecting = (path: string): string =>
+const protectCommand = (path: string): string =>
   `icacls ${path} /inheritance:r /grant:r "*S-1-5-32-544:(OI)(CI)F" "*S-1-5-18:(OI)(CI)F"`
 
 /** Scheduling the task every minute restarts it after a boot, a crash, or Windows' 72-hour run time limit. */
-const scheduling = (task: string, text: string): string =>
-  `schtasks /create /tn ${task} /sc minute /ru SYSTEM /tr "${responder} ${text}"`
+const scheduleCommand = (task: string, args: string): string =>
+  `schtasks /create /tn ${task} /sc minute /ru SYSTEM /tr "${responder} ${args}"`
 
 /** `content` is the text of agent.json, and `fillIn` describes its empty fields. */
 export function windowsAgentGuide(
@@ -50,11 +50,11 @@ export function windowsAgentGuide(
       ...prepare,
       ...programSteps('On a computer with Windows Server 2016 or later', input),
       'As an administrator, close both folders to other users, before you store a secret there:\n' +
-        `${protecting(folder)}\n${protecting(dataFolder)}`,
+        `${protectCommand(folder)}\n${protectCommand(dataFolder)}`,
       `In an editor run as administrator, create ${accountsPath} as shown, and fill in: ${fillIn}.`,
       `Check that the agent can read the mailbox:\n${responder} agent --once`,
       'Have Windows start the agent within a minute, also after every boot:\n' +
-        scheduling('MailscoutAgent', 'agent'),
+        scheduleCommand('MailscoutAgent', 'agent'),
       `If no reply arrives, see ${journalPath} for the reason.`,
       lastStep,
     ],
@@ -100,8 +100,8 @@ export function eventSinkGuide(input: GuideInput): Guide {
         'install. It is insecure, so use a computer that does nothing else. Install it in PowerShell, and ' +
         'restart:\n' +
         'Install-WindowsFeature FS-SMB1',
-      `Run there, as an administrator:\n${protecting(folder)}\n` +
-        scheduling('Mailscout', 'drop-folder \\\\EXCHANGE\\mailscout'),
+      `Run there, as an administrator:\n${protectCommand(folder)}\n` +
+        scheduleCommand('Mailscout', 'drop-folder \\\\EXCHANGE\\mailscout'),
       `If no reply arrives, see ${journalPath} for the reason.`,
       ...senderSteps(input),
       lastStep,

@@ -11,7 +11,7 @@ import { listDomains } from '../../store/domains/domains.ts'
 import { type MeasuredMonitor, readMeasuredMonitors } from '../../store/history/monitor-metrics.ts'
 import { type ApiServer, type RouteContext, read, whoseList } from '../context.ts'
 import { domainMetricsOf } from '../domains/domain-metrics.ts'
-import { gaugesText, type Labels, type Metric, written } from './prometheus.ts'
+import { formatLabels, gaugesText, type Labels, type Metric } from './prometheus.ts'
 
 /** Keeps a scrape within Prometheus' timeout of 10 s. */
 const monitorsMax = 10_000
@@ -66,9 +66,9 @@ export function metricsOf(monitors: readonly MeasuredMonitor[], nowMs: number): 
   const passed = metric('last_pass_timestamp_seconds', 'When a test last passed, in Unix time')
   const certificate = metric('certificate_days_left', 'Days until the certificate expires')
   for (const { id, name, customer_name, target, vantages, ...monitor } of monitors) {
-    const own = written({ customer: customer_name, monitor: name, monitor_id: id })
+    const own = formatLabels({ customer: customer_name, monitor: name, monitor_id: id })
     const add = ({ name, lines }: Metric, value: number, labels: Labels = {}) =>
-      lines.push(`${name}{${[own, written(labels)].filter((part) => part !== '').join()}} ${value}`)
+      lines.push(`${name}{${[own, formatLabels(labels)].filter((part) => part !== '').join()}} ${value}`)
     for (const one of decisions) add(decision, one === monitor.decision ? 1 : 0, { decision: one })
     add(incidents, monitor.has_incident ? 1 : 0)
     add(paused, monitor.is_paused ? 1 : 0)

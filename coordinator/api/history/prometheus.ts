@@ -8,7 +8,7 @@ export type Metric = { name: string; help: string; lines: string[] }
 
 const escapes: Record<string, string> = { '\\': '\\\\', '"': '\\"', '\n': '\\n' }
 
-export const written = (labels: Labels): string =>
+export const formatLabels = (labels: Labels): string =>
   Object.entries(labels)
     .map(([name, value]) => `${name}="${String(value).replace(/[\\"\n]/g, (char) => escapes[char] ?? char)}"`)
     .join()

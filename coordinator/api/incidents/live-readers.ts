@@ -8,7 +8,7 @@ import { findIncidents } from '../../store/incidents/incidents.ts'
 import { findMonitors } from '../../store/monitors/monitors.ts'
 import { findWarnings } from '../../store/warnings/warnings.ts'
 import { showMonitor } from '../monitors/monitor-view.ts'
-import { showPage, showProbe, showResult } from '../views.ts'
+import { showNotification, showProbe, showResult } from '../views.ts'
 import { showWarning } from '../warnings/warning-view.ts'
 import { showIncident } from './incident-view.ts'
 import type { LiveEvent, LiveKind, LiveReader } from './live.ts'
@@ -25,7 +25,8 @@ export const liveReaders = (backing: ReadBacking): Record<LiveKind, LiveReader> 
     return (await findMonitors(sql, whose, idsOf(events))).map((row) => showMonitor(row, behind))
   },
   incident: async (sql, whose, events) => (await findIncidents(sql, whose, idsOf(events))).map(showIncident),
-  page: async (sql, whose, events) => (await findNotifications(sql, whose, idsOf(events))).map(showPage),
+  page: async (sql, whose, events) =>
+    (await findNotifications(sql, whose, idsOf(events))).map(showNotification),
   finding: async (sql, whose, events) => (await findWarnings(sql, whose, idsOf(events))).map(showWarning),
   probe: async (sql, whose, events) =>
     whose === null ? (await findProbes(sql, idsOf(events))).map(showProbe) : [],

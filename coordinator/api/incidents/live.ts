@@ -90,7 +90,7 @@ class Audiences {
   readonly #readers: Record<LiveKind, LiveReader>
   readonly #audiences = new Map<Whose, Audience>()
   /** Each open stream is represented by the function that closes it. */
-  readonly #places = { operators: new FairShare<() => void>(), customers: new FairShare<() => void>() }
+  readonly #slots = { operators: new FairShare<() => void>(), customers: new FairShare<() => void>() }
   #closed = false
 
   constructor(context: LiveContext, readers: Record<LiveKind, LiveReader>) {
@@ -100,10 +100,10 @@ class Audiences {
 
   join(whose: Whose, stream: LiveStream): (() => void) | undefined {
     if (this.#closed) return undefined
-    const places = this.#places[whose === null ? 'operators' : 'customers']
+    const slots = this.#slots[whose === null ? 'operators' : 'customers']
     const holder = whose ?? ''
-    if (places.size >= streamsMax) {
-      const evictOther = places.displacedBy(holder)
+    if (slots.size >= streamsMax) {
+      const evictOther = slots.displacedBy(holder)
       if (evictOther === undefined) return undefined
       evictOther()
     }
@@ -116,7 +116,7 @@ class Audiences {
     this.#audiences.set(whose, audience)
     const leave = () => {
       if (!audience.streams.delete(stream)) return
-      places.delete(holder, evict)
+      slots.delete(holder, evict)
       if (audience.streams.size > 0) return
       audience.pending.clear()
       audience.cancelFlush?.()
@@ -127,7 +127,7 @@ class Audiences {
       stream.end()
     }
     audience.streams.add(stream)
-    places.add(holder, evict)
+    slots.add(holder, evict)
     return leave
   }
 
@@ -159,13 +159,13 @@ class Audiences {
   #planFlush(audience: Audience): void {
     if (this.#closed || audience.pending.size === 0) return
     audience.cancelFlush ??= this.#context.runtime.setTimer(gatherMs, async () => {
-      await this.#tell(audience)
+      await this.#flush(audience)
       audience.cancelFlush = undefined
       this.#planFlush(audience)
     })
   }
 
-  async #tell(audience: Audience): Promise<void> {
+  async #flush(audience: Audience): Promise<void> {
     const { database, logger } = this.#context
     const byKind = Map.groupBy(audience.pending.values(), (event) => event.kind)
     audience.pending.clear()
@@ -192,7 +192,7 @@ function end(audience: Audience): void {
 /** Probes have no customer, so only operators receive their events. */
 const concerns = (whose: Whose, event: LiveEvent): boolean => whose === null || event.customer_id === whose
 
-type Told = Partial<Omit<LiveEvent, 'kind'>> & {
+type Payload = Partial<Omit<LiveEvent, 'kind'>> & {
   kind?: string
   results?: { id: string; monitor_id: string }[]
 }
@@ -200,9 +200,16 @@ type Told = Partial<Omit<LiveEvent, 'kind'>> & {
 /** A payload identifies one resource, or many results of one customer. Unknown kinds are ignored. */
 function readEvents(payload: string): LiveEvent[] {
   try {
-    const { kind: told, customer_id = null, id, monitor_id, results = [] } = JSON.parse(payload) as Told
-    if (told === 'results') return results.map((result) => ({ ...result, kind: 'result', customer_id }))
-    const kind = kinds.find((each) => each === told)
+    const {
+      kind: payloadKind,
+      customer_id = null,
+      id,
+      monitor_id,
+      results = [],
+    } = JSON.parse(payload) as Payload
+    if (payloadKind === 'results')
+      return results.map((result) => ({ ...result, kind: 'result', customer_id }))
+    const kind = kinds.find((each) => each === payloadKind)
     if (kind === undefined || typeof id !== 'string') return []
     return [{ kind, customer_id, id, ...(monitor_id === undefined ? {} : { monitor_id }) }]
   } catch {

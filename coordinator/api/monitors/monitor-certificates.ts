@@ -8,10 +8,10 @@ import type { MonitorRow } from '../../store/monitors/monitors.ts'
 
 export function showCertificates({
   target,
-  standing,
+  latest,
   routes,
-}: Pick<MonitorRow, 'target' | 'standing' | 'routes'>): Static<typeof Certificate>[] {
-  const tests = standing.flatMap(({ test, detail, ...location }) =>
+}: Pick<MonitorRow, 'target' | 'latest' | 'routes'>): Static<typeof Certificate>[] {
+  const tests = latest.flatMap(({ test, detail, ...location }) =>
     test === null || detail === null ? [] : [{ ...location, ...test, detail }],
   )
   return certificatesSeen({ tests, routes }, target.port ?? null).map(

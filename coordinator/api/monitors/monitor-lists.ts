@@ -15,12 +15,12 @@ import { isoOrNull } from '../views.ts'
 import { showMonitor } from './monitor-view.ts'
 
 /** A comma-separated list of alternatives, such as `down,unconfirmed`. */
-const anyOf = (text: readonly string[], description: string) =>
+const anyOf = (values: readonly string[], description: string) =>
   Type.String({
-    pattern: `^(${text.join('|')})(, ?(${text.join('|')}))*$`,
-    description: `${description}. One or more of these, separated by commas: ${text.join(', ')}`,
-    expects: `one of ${text.join(', ')}, or several with commas between them`,
-    examples: [text.slice(0, 2).join(',')],
+    pattern: `^(${values.join('|')})(, ?(${values.join('|')}))*$`,
+    description: `${description}. One or more of these, separated by commas: ${values.join(', ')}`,
+    expects: `one of ${values.join(', ')}, or several with commas between them`,
+    examples: [values.slice(0, 2).join(',')],
   })
 
 const MonitorsQuery = query({
@@ -106,7 +106,7 @@ export function registerMonitorLists(app: ApiServer, context: ApiContext): void 
 const filterOf = ({ search = '', decision, standing }: MonitorsQuery): MonitorFilter => ({
   words: searchWords(search).map((text) => ({ text, ascii: asciiOf(text) })),
   decisions: decision?.split(/, ?/),
-  standings: standing?.split(/, ?/),
+  statuses: standing?.split(/, ?/),
 })
 
 /** Domains are stored in Punycode (xn--…), but users type them in Unicode. */

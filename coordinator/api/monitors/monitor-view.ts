@@ -12,7 +12,7 @@ import { mailboxExcess, mailboxUseOf } from '../../core/quotas/monitor-quota.ts'
 import { relayExcess } from '../../core/quotas/relay-cap.ts'
 import { volumeOf } from '../../core/quotas/volume.ts'
 import {
-  type Backing,
+  type Installation,
   isSelfCheckWaived,
   type TimedLocation,
   timeToAlert,
@@ -27,9 +27,9 @@ import { showRoute } from './monitor-routes.ts'
 
 export function showMonitor(
   {
-    standing,
+    latest,
     relay_loads,
-    findings,
+    warnings,
     routes,
     now_ms,
     created_at,
@@ -43,10 +43,10 @@ export function showMonitor(
     effective_team_policy_id,
     ...row
   }: MonitorRow,
-  backing: Backing,
+  backing: Installation,
 ): Monitor {
   const known = { proof_waived: isSelfCheckWaived(row, backing), port_confirmed: decision === 'down' }
-  const locations = standing.map(({ test, ...location }) => {
+  const locations = latest.map(({ test, ...location }) => {
     const weighed = test && { ...test, ...verdictOf(test, location, now_ms, { ...known, ...test }) }
     return { ...location, test, ...latestVerdict(weighed, row, now_ms) }
   })
@@ -56,16 +56,15 @@ export function showMonitor(
     domain: domainOfTarget(row.target),
     pending: decision === 'pending',
     paused: pause !== null,
-    overdue_s: standing.every(({ follows_up }) => follows_up) ? row.overdue_s : null,
+    overdue_s: latest.every(({ follows_up }) => follows_up) ? row.overdue_s : null,
   }
   const situation = { now_ms, mail_arrives: isMailArriving(decision) }
-  const promised = timeToAlert(watched, locations.map(timedLocation), steps, backing)
-  const mx = [...routes.map(({ mx }) => mx), ...standing.flatMap(({ detail }) => detail?.mx ?? [])]
+  const alertTime = timeToAlert(watched, locations.map(timedLocation), steps, backing)
+  const mx = [...routes.map(({ mx }) => mx), ...latest.flatMap(({ detail }) => detail?.mx ?? [])]
   const use = mailboxUseOf(row, { mx, routes: routes.length })
   const isRelayed = sendsMail(row.kind) && isRelayable(row.target) && pause === null
   const relays = relay_loads.filter(
-    ({ probe }) =>
-      isRelayed && (standing.length === 0 || standing.some(({ probe_id }) => probe_id === probe.id)),
+    ({ probe }) => isRelayed && (latest.length === 0 || latest.some(({ probe_id }) => probe_id === probe.id)),
   )
   return {
     ...row,
@@ -84,7 +83,7 @@ export function showMonitor(
     created_at: isoTime(created_at),
     decision_since: isoTime(decision_since),
     verdicts: locations.map(showVerdict),
-    notices: findings.flatMap((warning) => showNotices(warning, situation)),
+    notices: warnings.flatMap((warning) => showNotices(warning, situation)),
     messages_per_day: volumeOf(use),
     warnings: [
       ...quotaWarnings('mailbox_quota', [mailboxExcess(use)]),
@@ -92,10 +91,10 @@ export function showMonitor(
       ...(allowsLegacyTls(row.target) ? [legacyTlsWarning] : []),
     ],
     routes: routes.map((route) => showRoute(route, now_ms)),
-    certificates: showCertificates({ target: row.target, standing, routes }),
-    detection_bound_s: promised.contract_s,
-    detection_bound_now_s: promised.now_s,
-    detection_bound_lacks: promised.lacks,
+    certificates: showCertificates({ target: row.target, latest, routes }),
+    detection_bound_s: alertTime.contract_s,
+    detection_bound_now_s: alertTime.now_s,
+    detection_bound_lacks: alertTime.lacks,
   }
 }
 

@@ -32,7 +32,7 @@ export function readAnswer(form: URLSearchParams): Answer | null {
 }
 
 /** Returns false if nothing changed. `by` is the channel of the answer, for the audit log. */
-export async function carryOut(
+export async function applyAnswer(
   context: ApiContext,
   sql: Sql,
   link: PhoneLink,
@@ -45,8 +45,8 @@ export async function carryOut(
     return done
   }
   let done = false
-  for (const one of await answeredBy(sql, link, answer.codes)) {
-    if (!(await takeOn(context, sql, one))) continue
+  for (const one of await linksPerIncident(sql, link, answer.codes)) {
+    if (!(await acknowledgeByLink(context, sql, one))) continue
     await auditAnswer(context, sql, one, 'incident.acknowledge', by)
     done = true
   }
@@ -54,7 +54,7 @@ export async function carryOut(
 }
 
 /** Returns a copy of the link for each incident that the answer applies to. */
-async function answeredBy(sql: Sql, link: PhoneLink, codes: readonly string[] | undefined) {
+async function linksPerIncident(sql: Sql, link: PhoneLink, codes: readonly string[] | undefined) {
   if (codes?.length === 0 || link.is_operator) return [link]
   return (await readListed(sql, link.page_id, codes !== undefined))
     .filter(({ code }) => codes?.includes(code) ?? true)
@@ -74,7 +74,7 @@ const auditAnswer = (context: ApiContext, sql: Sql, link: PhoneLink, action: str
     detail: {},
   })
 
-async function takeOn(context: ApiContext, sql: Sql, link: PhoneLink): Promise<boolean> {
+async function acknowledgeByLink(context: ApiContext, sql: Sql, link: PhoneLink): Promise<boolean> {
   const { customer_id, incident_id: id, monitor_id, who } = link
   const tx = { ...context, sql }
   const incident = await readIncident(tx.sql, customer_id, id)

@@ -12,7 +12,7 @@ import { withRetry } from '../../store/db/retry.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { problemOf, RateLimited } from '../problem.ts'
 import { TokenBuckets } from '../rate-limit.ts'
-import { carryOut, readAnswer } from './answer.ts'
+import { applyAnswer, readAnswer } from './answer.ts'
 import { withGroup } from './group.ts'
 import { phoneHeaders, renderNotice, renderScreen } from './html.ts'
 import { readStory } from './story.ts'
@@ -54,7 +54,7 @@ export function registerPhonePages(root: ApiServer, context: ApiContext): void {
       app.get<Addressed>('/:token', { schema: { hide: true } }, async (request, reply) => {
         const link = await findPhoneLink(database.system, hashToken(request.params.token))
         if (link === null) return sendOr404(reply, await showTest(context, request.params.token))
-        const story = await within(context, link, (sql) => readStory(sql, link))
+        const story = await asRecipient(context, link, (sql) => readStory(sql, link))
         return sendOr404(reply, story && renderScreen(withGroup(screenOf(story), story)))
       })
 
@@ -64,13 +64,15 @@ export function registerPhonePages(root: ApiServer, context: ApiContext): void {
       app.post<Addressed>('/:token', { schema: { hide: true } }, async (request, reply) => {
         const link = await findPhoneLink(database.system, hashToken(request.params.token))
         if (link === null) {
-          if (!isOfThisPage(request)) return reply.code(400).send(strangeAnswer)
+          if (!isSameOrigin(request)) return reply.code(400).send(invalidAnswer)
           if (!(await confirmTest(context, request.params.token))) return reply.code(404).send(unknownLink)
           return reply.code(303).header('location', request.params.token).send()
         }
         const answer = request.body instanceof URLSearchParams ? readAnswer(request.body) : null
-        if (answer === null || !isOfThisPage(request)) return reply.code(400).send(strangeAnswer)
-        await withRetry(runtime, () => within(context, link, (sql) => carryOut(context, sql, link, answer)))
+        if (answer === null || !isSameOrigin(request)) return reply.code(400).send(invalidAnswer)
+        await withRetry(runtime, () =>
+          asRecipient(context, link, (sql) => applyAnswer(context, sql, link, answer)),
+        )
         // Relative, because a proxy may add a path prefix.
         return reply.code(303).header('location', request.params.token).send()
       })
@@ -79,11 +81,11 @@ export function registerPhonePages(root: ApiServer, context: ApiContext): void {
   )
 }
 
-const sendOr404 = (reply: FastifyReply, notification: string | null): FastifyReply =>
-  notification === null ? reply.code(404).send(unknownLink) : reply.send(notification)
+const sendOr404 = (reply: FastifyReply, page: string | null): FastifyReply =>
+  page === null ? reply.code(404).send(unknownLink) : reply.send(page)
 
 /** Runs `work` with the permissions of the link's recipient. Contacts see only their own customer's rows. */
-async function within<T>(
+async function asRecipient<T>(
   { database }: ApiContext,
   link: PhoneLink,
   work: (sql: Sql) => Promise<T>,
@@ -96,7 +98,7 @@ async function within<T>(
 /**
  * Checks that the form was submitted from this page. Old browsers do not send the header, and are accepted.
  */
-const isOfThisPage = ({ headers }: FastifyRequest): boolean =>
+const isSameOrigin = ({ headers }: FastifyRequest): boolean =>
   ['same-origin', undefined].includes(headers['sec-fetch-site'] as string)
 
 /** The last proxy appends the address of its caller. */
@@ -109,7 +111,7 @@ const unknownLink = renderNotice(
   'This link is not valid',
   'It may be incomplete or expired. Use the link in the latest alert, or call and quote its code.',
 )
-const strangeAnswer = renderNotice(
+const invalidAnswer = renderNotice(
   'Nothing was changed',
   'Open the link in the message again and press one of the buttons.',
 )

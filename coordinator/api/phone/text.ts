@@ -34,17 +34,17 @@ export function screenOf(story: Story): Screen {
   const isOfMany = link.kind === 'fleet' || link.kind === 'blind'
   const nothingToDo = { have: null, next: null, nobody: null, details: detailsOf(story, isOfMany) }
   if (resolved_at !== null) return { ...nothingToDo, name: monitor_name, ...ending(story, resolved_at) }
-  const settled = holderOf(story)
+  const settled = acknowledgementOf(story)
   const open: Screen = {
     ...nothingToDo,
     tone: incident.kind === 'down' ? 'bad' : 'unsure',
     mark: markOf(story),
     name: isOfMany ? 'Multiple monitors' : monitor_name,
     settled,
-    facts: troubleOf(story),
+    facts: factsOf(story),
   }
   if (settled !== null) return open
-  return { ...open, have: effectOf(story), ...calling(story) }
+  return { ...open, have: effectOf(story), ...nextAlertOf(story) }
 }
 
 function effectOf({ link, incident }: Story): string {
@@ -68,7 +68,7 @@ function markOf({ link, incident }: Story): string {
   return incident.flapping ? 'UNSTABLE' : 'DOWN'
 }
 
-function troubleOf(story: Story): string[] {
+function factsOf(story: Story): string[] {
   const { link, incident, recovery, now_ms } = story
   if (link.kind === 'fleet') return fleetFacts(story)
   const since = `Since ${time(incident.since_at, story)}, for ${howLong(now_ms - incident.since_at)}.`
@@ -108,7 +108,7 @@ function fleetFacts(story: Story): string[] {
 /** Matches the actor that is stored instead of a name when an unnamed API key acknowledges. */
 const byKey = /^(operator|customer|read) key /
 
-function holderOf(story: Story): string | null {
+function acknowledgementOf(story: Story): string | null {
   const { link, incident, events } = story
   const noted = events.find(({ type }) => type === 'fleet_acknowledged')
   if (link.kind === 'fleet')
@@ -126,7 +126,7 @@ function holderOf(story: Story): string | null {
   return `${by === 'operator' ? 'The operator' : by} ${took}`
 }
 
-function calling(story: Story): Pick<Screen, 'next' | 'nobody'> {
+function nextAlertOf(story: Story): Pick<Screen, 'next' | 'nobody'> {
   const { link, next, recovery, now_ms } = story
   if (link.is_operator) return { next: null, nobody: null }
   if (next === null) return { next: null, nobody: 'There is nobody else to alert.' }
@@ -170,14 +170,14 @@ function ending(story: Story, endedMs: number): Pick<Screen, 'tone' | 'mark' | '
   const how = story.events.findLast(({ type }) => type in endings)?.type ?? 'resolved'
   const isBack = how === 'resolved'
   const whenMs = isBack && kind === 'down' ? (first_pass_at ?? endedMs) : endedMs
-  const said =
+  const prefix =
     isBack && kind === 'unconfirmed' ? 'Enough probes are reporting again. Confirmed up since' : endings[how]
   const back = kind === 'unconfirmed' ? 'CONFIRMED OK' : 'UP'
   return {
     ...{ tone: isBack ? 'good' : 'idle', mark: isBack ? back : 'CLOSED' },
     settled: 'This incident is over. No action is needed.',
     facts: [
-      `${said} ${time(whenMs, story)}.`,
+      `${prefix} ${time(whenMs, story)}.`,
       `It began at ${time(since_at, story)} and lasted ${howLong(whenMs - since_at)}.`,
     ],
   }

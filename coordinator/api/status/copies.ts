@@ -8,7 +8,7 @@ export const refreshMs = 15_000
 /** The current status in an older copy is treated as unknown. */
 export const trustedMs = 60_000
 /** How long visitors wait for a page that has no recent copy. A worker process may have to start first. */
-export const patienceMs = 5_000
+export const waitMsMax = 5_000
 const restMsMax = 1_000
 export const copiesBytesMax = 64 * 1024 * 1024
 
@@ -31,7 +31,7 @@ export class Copies<Files> {
   readonly #runtime: Runtime
   readonly #read: (id: string) => Promise<Copy<Files> | null>
   /** The queue of reads for each customer. */
-  readonly #lines = new Map<string, Promise<void>>()
+  readonly #queues = new Map<string, Promise<void>>()
   #bytes = 0
 
   /** `read` returns null for a page that must no longer be shown. If it throws, the old copy is kept. */
@@ -80,9 +80,9 @@ export class Copies<Files> {
 
   #refresh(id: string, customerId: string, entry: Entry<Files>): void {
     entry.awaited = new Promise((release) => {
-      const cancel = this.#runtime.setTimer(patienceMs, release)
+      const cancel = this.#runtime.setTimer(waitMsMax, release)
       const enqueue = () => {
-        const line = (this.#lines.get(customerId) ?? Promise.resolve()).then(async () => {
+        const queue = (this.#queues.get(customerId) ?? Promise.resolve()).then(async () => {
           const startedMs = this.#runtime.monotonicMs()
           await this.#fill(id, entry, startedMs)
           if (entry.isOutdated) enqueue()
@@ -93,9 +93,9 @@ export class Copies<Files> {
           }
           const restMs = Math.min(this.#ageOf(startedMs), restMsMax)
           if (restMs > 0) await sleep(this.#runtime, restMs)
-          if (this.#lines.get(customerId) === line) this.#lines.delete(customerId)
+          if (this.#queues.get(customerId) === queue) this.#queues.delete(customerId)
         })
-        this.#lines.set(customerId, line)
+        this.#queues.set(customerId, queue)
       }
       enqueue()
     })

@@ -1,11 +1,11 @@
 /** One request to a channel's provider, and what its response means. */
 import { errorMessage, isMailscoutError } from '../../../common/errors.ts'
-import type { Sent, Way } from '../channel.ts'
+import type { SendOptions, Sent } from '../channel.ts'
 import { type Answer, exchange } from './exchange.ts'
 import type { HttpRequest } from './request.ts'
 
 /** Extracts provider-specific details from a response. They override the defaults for its status. */
-export type Reading = (answer: Answer) => Partial<Sent> | undefined
+export type ResponseReader = (answer: Answer) => Partial<Sent> | undefined
 
 export const postJson = (url: URL | string, value: unknown, headers = {}): HttpRequest => ({
   url: new URL(url),
@@ -17,8 +17,8 @@ export const postJson = (url: URL | string, value: unknown, headers = {}): HttpR
 export async function post(
   name: string,
   request: HttpRequest,
-  { runtime, outlets, isCustomers }: Way,
-  read?: Reading,
+  { runtime, outlets, isCustomers }: SendOptions,
+  read?: ResponseReader,
 ): Promise<Sent> {
   try {
     const answer = await exchange(name, request, { runtime, network: outlets.network, isCustomers })

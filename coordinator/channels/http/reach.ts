@@ -18,6 +18,6 @@ function scopeOf(url: string): number {
 }
 
 /** `isSelfHosted`: the operator runs the provider, so it is on their network regardless of its name. */
-export function canCallBack(providerUrl: string, publicUrl: string, isOwn = false): boolean {
-  return scopeOf(publicUrl) >= Math.min(scopeOf(providerUrl), isOwn ? scopes.site : scopes.internet)
+export function canCallBack(providerUrl: string, publicUrl: string, isSelfHosted = false): boolean {
+  return scopeOf(publicUrl) >= Math.min(scopeOf(providerUrl), isSelfHosted ? scopes.site : scopes.internet)
 }

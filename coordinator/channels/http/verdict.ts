@@ -8,7 +8,7 @@ import type { Answer } from './exchange.ts'
 export type Verdict = {
   outcome: 'accepted' | 'refused' | 'unavailable' | 'queued' | 'unknown'
   /** The provider's response text. Defaults to the response body. */
-  words?: string | undefined
+  response?: string | undefined
   /** Our explanation, appended to the error message. */
   note?: string | undefined
   providerId?: string | undefined
@@ -57,10 +57,10 @@ const codes = {
 export function conclude(
   name: string,
   { status, body }: Answer,
-  { outcome, words = body, note, providerId }: Verdict,
+  { outcome, response = body, note, providerId }: Verdict,
   hide: (text: string) => string,
 ): Acceptance {
-  const said = printable(hide(words).slice(0, quotedCharactersMax)).trim()
+  const said = printable(hide(response).slice(0, quotedCharactersMax)).trim()
   if (outcome === 'accepted') {
     return { ...(providerId === undefined ? {} : { providerId }), said: said || `status ${status}` }
   }

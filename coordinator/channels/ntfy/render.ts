@@ -3,7 +3,7 @@ import type { OutgoingMessage } from '../channel.ts'
 import { detailsOf, withLink } from '../plain-text.ts'
 
 /** Priority 5 can override Do Not Disturb. Tags are shown as emoji. */
-const looks: Record<Level, { priority: number; tags: string[] }> = {
+const styles: Record<Level, { priority: number; tags: string[] }> = {
   alert: { priority: 5, tags: ['rotating_light'] },
   warning: { priority: 3, tags: ['warning'] },
   recovery: { priority: 3, tags: ['white_check_mark'] },
@@ -18,7 +18,7 @@ export function publicationOf(topic: string, outgoing: OutgoingMessage) {
     topic,
     title: message.title,
     message: withLink(detailsOf(outgoing), outgoing),
-    ...looks[message.level],
+    ...styles[message.level],
     ...answer,
   }
 }

@@ -1,12 +1,12 @@
 /** SMS, through the gateways in their order. The text is in core/sms, the providers are in `gateways`. */
 import { usableGateways } from '../../core/alerts/receipts.ts'
-import { isDoubtfulForLong } from '../../core/alerts/retries.ts'
+import { hasTooManyDoubts } from '../../core/alerts/retries.ts'
 import { smsText } from '../../core/sms/alert-text.ts'
 import { readPhone } from '../../core/sms/phone-numbers.ts'
 import { linkedTestSmsText } from '../../core/sms/test-sms.ts'
 import { addLink, markRepeat } from '../../core/sms/text.ts'
-import type { Channel, Field, OutgoingMessage, Sent, Way } from '../channel.ts'
-import { type Attempt, type Delivery, inTurn, sendThrough, unknownLast } from './gateways/failover.ts'
+import type { Channel, Field, OutgoingMessage, SendOptions, Sent } from '../channel.ts'
+import { type Attempt, type Delivery, rotateGateways, sendThrough, unknownLast } from './gateways/failover.ts'
 import type { Gateway, Sms } from './gateways/gateway.ts'
 
 export const phoneNumber: Field = {
@@ -48,14 +48,14 @@ export const sms: Channel = {
     }
     // After each attempt with an unknown outcome, start with another gateway, so that one that loses messages
     // is not always first.
-    const first = await tryAll(inTurn(gateways, doubts))
+    const first = await tryAll(rotateGateways(gateways, doubts))
     // A gateway that did not respond may have the message, and cannot be queried. Send it once more with that
     // gateway last, on the first such attempt and when the next attempt is far off or will never come. Tests
     // are not repeated, because a duplicate proves nothing.
     const repeats =
       first.outcome === 'unknown' &&
       outgoing.alert.type !== 'test' &&
-      (doubts === 0 || isDoubtfulForLong({ doubts }))
+      (doubts === 0 || hasTooManyDoubts({ doubts }))
     const last = repeats ? await tryAll(unknownLast(gateways, first.gateway)) : first
     if (last.outcome === 'accepted') {
       const { links = true } = gateways.find(({ name }) => name === last.gateway) ?? {}
@@ -85,7 +85,7 @@ function textOf({ alert, link }: OutgoingMessage, withLink: boolean, isRepeat: b
 function smsOf(
   to: string,
   outgoing: OutgoingMessage,
-  { callbackUrls: urls }: Way,
+  { callbackUrls: urls }: SendOptions,
   gateway: Gateway,
   isRepeat: boolean,
 ): Sms {

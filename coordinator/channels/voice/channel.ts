@@ -1,6 +1,6 @@
 /** A phone call through the operator's Twilio account. */
-import type { Channel, OutgoingMessage, Sent, Way } from '../channel.ts'
-import { post, type Reading } from '../http/post.ts'
+import type { Channel, OutgoingMessage, SendOptions, Sent } from '../channel.ts'
+import { post, type ResponseReader } from '../http/post.ts'
 import { canCallBack } from '../http/reach.ts'
 import { Created, Refusal, twilioRequest, urlDefault } from '../http/twilio-api.ts'
 import { parsed, unreadable } from '../http/verdict.ts'
@@ -40,7 +40,7 @@ function call(
   to: string,
   outgoing: OutgoingMessage,
   receiptUrl: string | null,
-  way: Way,
+  way: SendOptions,
 ): Promise<Sent> {
   const keyUrl = receiptUrl === null || outgoing.link === null ? null : receiptUrl + keyPath
   const status = receiptUrl === null ? {} : { StatusCallback: receiptUrl }
@@ -48,7 +48,7 @@ function call(
   return post('twilio', twilioRequest(twilio, 'Calls', fields), { ...way, isCustomers: false }, read)
 }
 
-const read: Reading = (answer) => {
+const read: ResponseReader = (answer) => {
   const { status } = answer
   if (status >= 300) {
     const refusal = parsed(Refusal, answer)

@@ -30,7 +30,7 @@ export const mailbox = (description: string, example: string) =>
       maxLength: 320,
       expects: 'a mail address',
       read: readMailbox,
-      fault: mailboxError,
+      findError: mailboxError,
       description,
       examples: [example],
     }),

@@ -61,7 +61,7 @@ const record = {
   kind: field(oneOf(...recordKinds), 'The kind of record', 'mx'),
   name: field(Text, 'Its DNS name, or the URL of an MTA-STS policy', 'acme.example'),
 }
-const told = (description: string, example: string) =>
+const textIfKnown = (description: string, example: string) =>
   field(orNull(Text), `${description}; null if it is not known`, example)
 
 const Message = Type.Object({
@@ -73,12 +73,12 @@ const Message = Type.Object({
     "`headers`: it arrived in a return mailbox, so the facts are from that provider's headers",
     'connection',
   ),
-  address: told('The IP address that sent it', '192.0.2.25'),
+  address: textIfKnown('The IP address that sent it', '192.0.2.25'),
   shared: field(Truth, "Whether that is a large provider's shared address", false),
-  reverse_name: told('The name of that address', 'mx.acme.example'),
-  helo: told('The name that the server greeted with', 'mx.acme.example'),
-  envelope_from: told('The envelope sender, which is empty for the null sender', 'scout@acme.example'),
-  header_from: told('The address in From', 'scout@acme.example'),
+  reverse_name: textIfKnown('The name of that address', 'mx.acme.example'),
+  helo: textIfKnown('The name that the server greeted with', 'mx.acme.example'),
+  envelope_from: textIfKnown('The envelope sender, which is empty for the null sender', 'scout@acme.example'),
+  header_from: textIfKnown('The address in From', 'scout@acme.example'),
   selectors: Values('The DKIM keys that it was signed with', 's1._domainkey.acme.example'),
   hops: Type.Array(Hop, { description: 'The servers that it passed, oldest first' }),
 })

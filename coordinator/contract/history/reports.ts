@@ -59,7 +59,7 @@ const period = {
   first_day: Day('The first day', '2026-11-01'),
   last_day: Day('The last day', '2026-11-30'),
 }
-const contract = {
+const customerFields = {
   customer_id: field(CustomerId, 'The customer'),
   customer_name: field(Text, 'Its name', 'Acme'),
   service_level: field(orNull(Text), 'Its current service level; null if it is deleted', 'standard'),
@@ -139,7 +139,7 @@ const Warning = Type.Object({
 
 const { incidents, listed } = reportLimits
 export const Report = Type.Object({
-  ...contract,
+  ...customerFields,
   ...period,
   from: field(Time, 'The start of the first day', '2026-11-01T00:00:00.000Z'),
   to: field(Time, 'The end of the last day, or now if that is earlier', '2026-12-01T00:00:00.000Z'),
@@ -157,7 +157,7 @@ export const Report = Type.Object({
 export type Report = Static<typeof Report>
 
 export const CustomerUsage = Type.Object({
-  ...contract,
+  ...customerFields,
   deleted: field(Truth, 'Whether the customer has been deleted since', false),
   ...period,
   ...verdict,

@@ -1,6 +1,6 @@
 import { Type } from 'typebox'
 import { outcomes } from '../../../common/wire/results.ts'
-import { places } from '../../core/alerts/diagnosis.ts'
+import { failureStages } from '../../core/alerts/diagnosis.ts'
 import {
   at,
   Detail,
@@ -20,7 +20,7 @@ import { Hop } from './hops.ts'
 
 export const Outcome = oneOf(...outcomes)
 export const Place = field(
-  Type.Union([oneOf(...places), Type.Null()]),
+  Type.Union([oneOf(...failureStages), Type.Null()]),
   'The failure stage; null if the test did not fail or the stage is unknown',
   null,
 )

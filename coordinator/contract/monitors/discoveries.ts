@@ -18,7 +18,8 @@ const Subject = Type.String({
   description: 'A domain, or a mail address to also get a mailbox check and the user name for logins',
   examples: ['anna@acme.example'],
   read: readSubject,
-  fault: (subject: string) => (/^[^@]*\P{ASCII}[^@]*@/u.test(subject) ? mailboxError(subject) : undefined),
+  findError: (subject: string) =>
+    /^[^@]*\P{ASCII}[^@]*@/u.test(subject) ? mailboxError(subject) : undefined,
 })
 
 /** Also accepts `@acme.example` and the URL of the domain's website. */

@@ -8,7 +8,7 @@
 
 import { type Static, Type } from 'typebox'
 import { kinds, monitorTypes } from '../../../common/monitor-types/kinds.ts'
-import { type MonitorTarget, planMembers } from '../../../common/wire/assignment.ts'
+import { type MonitorTarget, planFields } from '../../../common/wire/assignment.ts'
 import { field, Mode, Name, oneOf, PolicyId, Seconds, SystemId } from '../schemas.ts'
 import { Target } from './target.ts'
 
@@ -147,4 +147,4 @@ export const settingsOf = (row: MonitorSettings): MonitorSettings =>
   Object.fromEntries(settingNames.map((name) => [name, row[name]])) as MonitorSettings
 
 /** The settings that are sent to probes. */
-export const planSettings = settingNames.filter((name) => planMembers.includes(name))
+export const planSettings = settingNames.filter((name) => planFields.includes(name))

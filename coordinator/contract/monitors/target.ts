@@ -47,7 +47,7 @@ const host = (description: string, example: string) =>
     expects: 'the name or IP address of a mail server',
     description,
     examples: [example],
-    fault: hostError,
+    findError: hostError,
   })
 const port = (example: number) =>
   Type.Integer({ ...Port, description: 'Default: set by protocol and TLS mode', examples: [example] })
@@ -128,7 +128,7 @@ export const Target = Type.Unsafe<ApiTarget>({
             'accept',
           examples: ['scout@acme.example'],
           read: readMailbox,
-          fault: mailboxError,
+          findError: mailboxError,
         }),
       ),
       host: Type.Optional(

@@ -11,18 +11,18 @@ export const logoTooLarge = (bytes: number): string =>
   `has ${Math.ceil(bytes / 1024)} KiB: use an image of at most ${logoBytesMax / 1024} KiB`
 
 /** Returns the logo as it is stored, labeled with its real type, or an error message. */
-export function readLogo(dataUrl: string): { logo: string } | { fault: string } {
+export function readLogo(dataUrl: string): { logo: string } | { error: string } {
   const base64 = /^data:[\w/+.-]{0,100};base64,([A-Za-z0-9+/]+={0,2})$/.exec(dataUrl)?.[1]
   if (base64 === undefined || base64.length % 4 !== 0)
-    return { fault: 'must be a data URL in base64, like data:image/png;base64,iVBORw0KGgo…' }
+    return { error: 'must be a data URL in base64, like data:image/png;base64,iVBORw0KGgo…' }
   const bytes = atob(base64)
-  if (bytes.length > logoBytesMax) return { fault: logoTooLarge(bytes.length) }
+  if (bytes.length > logoBytesMax) return { error: logoTooLarge(bytes.length) }
   const image = readPng(bytes) ?? readJpeg(bytes)
   if (image === null || image.width * image.height === 0)
-    return { fault: 'is not a complete PNG or JPEG image: convert it to one of these formats' }
+    return { error: 'is not a complete PNG or JPEG image: convert it to one of these formats' }
   const { type, width, height } = image
   if (Math.max(width, height) > logoPixelsMax)
-    return { fault: `has ${width} × ${height} pixels: use at most ${logoPixelsMax} in each direction` }
+    return { error: `has ${width} × ${height} pixels: use at most ${logoPixelsMax} in each direction` }
   return { logo: `data:${type};base64,${base64}` }
 }
 

@@ -45,7 +45,7 @@ export function stepAfter(
 }
 
 /** The steps taken so far, each with the latest round in which it was taken. */
-export function passedSteps(
+export function takenSteps(
   { steps }: EscalationPolicy,
   last: Pick<StepCursor, 'step' | 'round'>,
 ): ({ step: number; round: number } & StepTargets)[] {

@@ -1,21 +1,21 @@
 /** The holds that delay a subject's alerts, and when its escalation may start. */
 import { dayMs, isoTime } from '../../../common/durations.ts'
-import { roomForNotificationMs } from '../evaluation/flapping.ts'
-import { type CustomerWord, customerWord } from '../evaluation/unconfirmed.ts'
+import { notificationAllowedMs } from '../evaluation/flapping.ts'
+import { type CustomerNotification, customerNotification } from '../evaluation/unconfirmed.ts'
 import { sawFailure } from '../evaluation/votes.ts'
 import { lastEnded, type MaintenanceWindow, maintenanceAt } from '../monitors/maintenance.ts'
-import type { IncidentSubject, Look, Subject } from './inputs.ts'
+import type { IncidentSubject, RunInput, Subject } from './inputs.ts'
 import type { Outcome } from './outcome.ts'
 
 /** How long ended maintenance stays relevant. No delay that counts from its end is longer. */
-export const maintenanceMemoryMs = dayMs
+export const maintenanceLookbackMs = dayMs
 
 export const maintenanceStatus = (
   windows: readonly MaintenanceWindow[],
   nowMs: number,
 ): Subject['maintenance'] => ({
   current: maintenanceAt(windows, nowMs),
-  ended_ms: lastEnded(windows, { start_ms: nowMs - maintenanceMemoryMs, end_ms: nowMs }),
+  ended_ms: lastEnded(windows, { start_ms: nowMs - maintenanceLookbackMs, end_ms: nowMs }),
 })
 
 /** 0 if no maintenance has ended since the outage began. */
@@ -43,7 +43,7 @@ export function isInMaintenance(out: Outcome, subject: Subject, isWaiting: boole
     if (progress.hold?.startsWith('{')) Object.assign(progress, { hold: undefined, from_ms: out.nowMs })
     return false
   }
-  out.lookAgain(subject, hold.until_ms)
+  out.scheduleRun(subject, hold.until_ms)
   const name = JSON.stringify(hold.detail)
   if (isWaiting && progress.hold !== name) {
     progress.hold = name
@@ -53,10 +53,10 @@ export function isInMaintenance(out: Outcome, subject: Subject, isWaiting: boole
 }
 
 /** The mass-outage hold delays only first alerts. */
-export function isInMassOutage(out: Outcome, subject: Subject, { mass_outage }: Look): boolean {
+export function isInMassOutage(out: Outcome, subject: Subject, { mass_outage }: RunInput): boolean {
   if (mass_outage === null || subject.incident === null) return false
   const { until_ms, ...counts } = mass_outage
-  out.lookAgain(subject, until_ms)
+  out.scheduleRun(subject, until_ms)
   if (subject.progress.hold !== 'mass outage')
     out.log(subject, 'page_held_by_fleet_guard', { until: isoTime(until_ms), ...counts })
   subject.progress.hold = 'mass outage'
@@ -64,7 +64,10 @@ export function isInMassOutage(out: Outcome, subject: Subject, { mass_outage }: 
 }
 
 /** Which notification the owner gets about an unconfirmed incident, and when. */
-export function unconfirmedWord(subject: IncidentSubject, { operator, now_ms }: Look): CustomerWord {
+export function unconfirmedNotification(
+  subject: IncidentSubject,
+  { operator, now_ms }: RunInput,
+): CustomerNotification {
   const { witnessed_ms, votes, put_off } = subject.incident
   const failures = votes.filter(sawFailure)
   const fromMs = maintenanceEndedMs(subject)
@@ -76,16 +79,16 @@ export function unconfirmedWord(subject: IncidentSubject, { operator, now_ms }: 
     operator_hears: now_ms < operator.hears_until_ms,
     put_off_ms: put_off?.at_ms ?? null,
   }
-  return customerWord(incident, operator.wait_ms)
+  return customerNotification(incident, operator.wait_ms)
 }
 
 /** The time from which the first step's delay counts, or null if the subject does not currently escalate. */
-export function startMs(subject: Subject, look: Look): number | null {
+export function startMs(subject: Subject, input: RunInput): number | null {
   const { from_ms = 0 } = subject.progress
   if (subject.incident === null || subject.incident.status === 'down')
     return Math.max(subject.incident?.down_ms ?? subject.opened_ms, from_ms)
-  const { kind, at_ms } = unconfirmedWord(subject, look)
+  const { kind, at_ms } = unconfirmedNotification(subject, input)
   // Unlike a confirmed outage, an unconfirmed one waits until the flapping limit allows another notification.
-  const roomMs = roomForNotificationMs({ told_ms: subject.incident.notices_ms }, look.now_ms)
-  return kind === 'escalation' ? Math.max(at_ms, roomMs > look.now_ms ? roomMs : 0) : null
+  const allowedMs = notificationAllowedMs({ told_ms: subject.incident.notices_ms }, input.now_ms)
+  return kind === 'escalation' ? Math.max(at_ms, allowedMs > input.now_ms ? allowedMs : 0) : null
 }

@@ -115,7 +115,7 @@ export type Subject = Groupable & {
 export type IncidentSubject = Subject & { incident: Incident }
 
 /** The input of one run of the engine: some of an owner's subjects, always in whole groups. */
-export type Look = {
+export type RunInput = {
   now_ms: number
   is_team: boolean
   subjects: Subject[]

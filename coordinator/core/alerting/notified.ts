@@ -13,15 +13,15 @@ export const alertKindOf = ({ warning }: Subject): NotificationKind => (warning 
 export const isQueued = ({ state }: Entry): boolean => state === 'pending' || state === 'sending'
 
 /** The message was sent, is queued, or was retried until more attempts would only cause duplicates. */
-export const counts = (entry: Entry): boolean =>
+export const countsAsSent = (entry: Entry): boolean =>
   isQueued(entry) || entry.state === 'sent' || (entry.state === 'failed' && entry.in_doubt)
 
-export const mayHaveArrived = (entry: Entry): boolean => counts(entry) || entry.in_doubt
+export const mayHaveArrived = (entry: Entry): boolean => countsAsSent(entry) || entry.in_doubt
 
 export const has = (
   entries: readonly Entry[],
   kind: NotificationKind,
-  test: (entry: Entry) => boolean = counts,
+  test: (entry: Entry) => boolean = countsAsSent,
 ) => entries.some((entry) => entry.kind === kind && test(entry))
 
 /** The destination may believe that the incident is still open. */

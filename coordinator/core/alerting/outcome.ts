@@ -30,7 +30,7 @@ export type LogEventType =
   | 'page_held_by_fleet_guard'
 
 /** The customer can read the incident's log, so it shows only a few of the team's events, without names. */
-const ofTeam: Partial<Record<LogEventType, LogEventType>> = {
+const teamEventTypes: Partial<Record<LogEventType, LogEventType>> = {
   paged: 'team_alerted',
   policy_changed: 'team_alerted',
   nobody_to_page: 'team_unreached',
@@ -44,7 +44,7 @@ export class Outcome {
   readonly cancelled = new Set<string>()
   readonly events: { subject: Subject; type: LogEventType; detail: Record<string, unknown> }[] = []
   /** The time of the next run, by subject id. A subject without an entry is finished. */
-  readonly wakes = new Map<string, number>()
+  readonly nextRuns = new Map<string, number>()
   readonly #isTeam: boolean
   readonly #latestMs: number
 
@@ -55,24 +55,24 @@ export class Outcome {
   }
 
   /** Keeps the earliest future time. Infinity means never. */
-  lookAgain({ id }: Subject, atMs: number): void {
+  scheduleRun({ id }: Subject, atMs: number): void {
     if (atMs > this.nowMs && Number.isFinite(atMs))
-      this.wakes.set(id, Math.min(atMs, this.wakes.get(id) ?? this.#latestMs))
+      this.nextRuns.set(id, Math.min(atMs, this.nextRuns.get(id) ?? this.#latestMs))
   }
 
   /** Keeps the subject active although nothing is due at a known time. */
   keep(subject: Subject): void {
-    this.lookAgain(subject, this.#latestMs)
+    this.scheduleRun(subject, this.#latestMs)
   }
 
   /** If `atMs` is in the future, also schedules a run for that time. */
   isDue(subject: Subject, atMs: number): boolean {
-    this.lookAgain(subject, atMs)
+    this.scheduleRun(subject, atMs)
     return atMs <= this.nowMs
   }
 
   log(subject: Subject, given: LogEventType, detail: Record<string, unknown> = {}): void {
-    const type = this.#isTeam ? ofTeam[given] : given
+    const type = this.#isTeam ? teamEventTypes[given] : given
     const { to: _, ...anonymous } = detail
     if (type !== undefined && subject.incident !== null)
       this.events.push({ subject, type, detail: this.#isTeam ? anonymous : detail })

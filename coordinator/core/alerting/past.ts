@@ -1,11 +1,11 @@
 /** An outage that was over before anybody could be alerted is reported once, to the first step. */
-import { isSeries } from '../evaluation/flapping.ts'
+import { isFlapping } from '../evaluation/flapping.ts'
 import { maintenanceOver } from '../monitors/maintenance.ts'
 import { isInMaintenance, isInMassOutage } from './holds.ts'
 import type { IncidentSubject, Subject } from './inputs.ts'
 import { followUpMsMax, has } from './notified.ts'
 import { namesOf } from './recipients.ts'
-import type { Escalated, Scene } from './steps.ts'
+import type { Context, Escalated } from './steps.ts'
 
 /** Includes an outage that opened and ended between two runs, if it outlasted the first step's delay. */
 export function isPast({ incident, end, opened_ms, is_new, policy, progress }: Subject): boolean {
@@ -18,13 +18,13 @@ export const wasInMaintenance = ({ windows, since_ms, end }: Subject) =>
   end === null ? null : maintenanceOver(windows, { start_ms: since_ms, end_ms: end.well_ms })
 
 /** `reported`: the past outages of the same group that this run has already decided to report. */
-export function reportPast(scene: Scene, subject: IncidentSubject, reported: Subject[]): Escalated {
-  const { out, recipients } = scene
+export function reportPast(context: Context, subject: IncidentSubject, reported: Subject[]): Escalated {
+  const { out, recipients } = context
   const { progress, policy, log } = subject
   const methods = recipients.first(policy)
   if (progress.past === undefined || progress.past === 'waiting') {
     progress.past = decide(
-      scene,
+      context,
       subject,
       reported.filter(({ monitor_id }) => monitor_id === subject.monitor_id).length,
     )
@@ -39,22 +39,23 @@ export function reportPast(scene: Scene, subject: IncidentSubject, reported: Sub
   }
   const untilMs = (progress.from_ms ?? subject.opened_ms) + followUpMsMax
   const isDue = progress.past === 'due' && policy !== null && out.nowMs < untilMs
-  if (isDue && !has(log, 'past')) out.lookAgain(subject, Math.min(untilMs, recipients.nextHandoverMs(policy)))
+  if (isDue && !has(log, 'past'))
+    out.scheduleRun(subject, Math.min(untilMs, recipients.nextHandoverMs(policy)))
   const due = new Map(
     (isDue ? methods : []).map((method) => [method.address, { ...method, step: 0, round: 0 }]),
   )
   return { subject, isAlerting: false, due, contacts: [] }
 }
 
-function decide({ look, out }: Scene, subject: IncidentSubject, justReported: number) {
-  const then = wasInMaintenance(subject)
-  if (then !== null) {
-    out.log(subject, 'page_suppressed_by_maintenance', { window_id: then.id })
+function decide({ input, out }: Context, subject: IncidentSubject, justReported: number) {
+  const maintenance = wasInMaintenance(subject)
+  if (maintenance !== null) {
+    out.log(subject, 'page_suppressed_by_maintenance', { window_id: maintenance.id })
     return 'dropped'
   }
-  if (isInMaintenance(out, subject, true) || isInMassOutage(out, subject, look)) return 'waiting'
+  if (isInMaintenance(out, subject, true) || isInMassOutage(out, subject, input)) return 'waiting'
   const told_ms = [...Array<number>(justReported).fill(out.nowMs), ...subject.incident.notices_ms]
-  if (!isSeries({ told_ms }, out.nowMs)) return 'due'
+  if (!isFlapping({ told_ms }, out.nowMs)) return 'due'
   out.log(subject, 'page_suppressed_by_flapping')
   return 'dropped'
 }

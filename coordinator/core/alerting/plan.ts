@@ -8,14 +8,14 @@
  */
 import { minuteMs } from '../../../common/durations.ts'
 import { isSystem } from '../alerts/channels.ts'
+import { type Addressee, dueNotifications } from './due.ts'
 import { byAge, groupsOf } from './groups.ts'
-import type { Entry, IncidentSubject, Look, Subject } from './inputs.ts'
+import type { Entry, IncidentSubject, RunInput, Subject } from './inputs.ts'
 import { alertKindOf, has, isQueued } from './notified.ts'
 import { Outcome } from './outcome.ts'
-import { type Addressee, owedTo } from './owed.ts'
 import { isPast, reportPast } from './past.ts'
 import { Recipients } from './recipients.ts'
-import { type Escalated, escalate, type Scene } from './steps.ts'
+import { type Context, type Escalated, escalate } from './steps.ts'
 import { followUpUnconfirmed } from './unconfirmed.ts'
 import { lateMs, unreachedOf } from './unreached.ts'
 import { updateEveryMs, updatePerson } from './updates.ts'
@@ -25,19 +25,19 @@ import { alertAbout } from './wording.ts'
 export const recheckMs = 5 * minuteMs
 
 /** `subjects`: copies, with their new progress. */
-export type Plan = Pick<Outcome, 'messages' | 'cancelled' | 'events' | 'wakes'> & { subjects: Subject[] }
+export type Plan = Pick<Outcome, 'messages' | 'cancelled' | 'events' | 'nextRuns'> & { subjects: Subject[] }
 
-export function planAlerts(look: Look): Plan {
-  const { now_ms } = look
-  const out = new Outcome(now_ms, look.is_team, now_ms + recheckMs)
-  const scene = { look, out, recipients: new Recipients(look, now_ms + recheckMs) }
-  const subjects = look.subjects
+export function planAlerts(input: RunInput): Plan {
+  const { now_ms } = input
+  const out = new Outcome(now_ms, input.is_team, now_ms + recheckMs)
+  const context = { input, out, recipients: new Recipients(input, now_ms + recheckMs) }
+  const subjects = input.subjects
     .map((one) => ({ ...one, progress: { ...one.progress, ...(one.is_edited && { edited_ms: now_ms }) } }))
     .toSorted(
       (a, b) => Number(b.progress.last !== undefined) - Number(a.progress.last !== undefined) || byAge(a, b),
     )
   const names = new Map(
-    [...look.contacts.values()].flatMap(({ methods }) =>
+    [...input.contacts.values()].flatMap(({ methods }) =>
       methods.flatMap(({ address, contact_name, is_disabled }) =>
         is_disabled ? [] : [[address, contact_name] as const],
       ),
@@ -48,20 +48,20 @@ export function planAlerts(look: Look): Plan {
     const reported: Subject[] = []
     const members = group.map((subject) =>
       isIncident(subject) && isPast(subject)
-        ? reportPast(scene, subject, reported)
-        : escalate(scene, subject, leaders),
+        ? reportPast(context, subject, reported)
+        : escalate(context, subject, leaders),
     )
-    notifyGroup(scene, members, names)
+    notifyGroup(context, members, names)
     const open = new Map(group.flatMap((one) => (one.end === null ? [[one.id, one] as const] : [])))
-    for (const member of members) conclude(scene, member, open)
+    for (const member of members) updateProgress(context, member, open)
   }
   followUpUnconfirmed(
-    scene,
+    context,
     subjects.filter(isIncident).filter(({ was_unconfirmed }) => was_unconfirmed),
   )
   const lines = out.messages.flatMap((message) => message.lines)
   // Check later whether the newly queued messages were delivered in time.
-  for (const { subject } of lines) out.lookAgain(subject, now_ms + lateMs)
+  for (const { subject } of lines) out.scheduleRun(subject, now_ms + lateMs)
   for (const subject of new Set(lines.flatMap((line) => (line.kind === 'reminder' ? [line.subject] : []))))
     if (!has(subject.log, 'reminder', () => true)) out.log(subject, 'reminded')
   return { ...out, subjects }
@@ -70,7 +70,11 @@ export function planAlerts(look: Look): Plan {
 const isIncident = (subject: Subject): subject is IncidentSubject => subject.incident !== null
 
 /** `names`: the contact name of each enabled destination, by address. */
-function notifyGroup(scene: Scene, members: readonly Escalated[], names: ReadonlyMap<string, string>): void {
+function notifyGroup(
+  context: Context,
+  members: readonly Escalated[],
+  names: ReadonlyMap<string, string>,
+): void {
   const addressees = new Map<string, Addressee>()
   const logs = members.map(({ subject, due }) => {
     const log = subject.log.filter(({ recipient }) => recipient !== 'operator')
@@ -91,16 +95,20 @@ function notifyGroup(scene: Scene, members: readonly Escalated[], names: Readonl
       ...member,
       entries: logs[index]?.get(to.address) ?? [],
     }))
-    if (!isSystem(to.channel)) updatePerson(scene, to, theirs)
+    if (!isSystem(to.channel)) updatePerson(context, to, theirs)
     // A program keeps its own record of each incident, so it gets every event, and none is canceled.
     else
-      for (const line of theirs.flatMap((member) => owedTo(scene, member, to, member.entries)))
-        scene.out.messages.push({ to, lines: [line], alert: alertAbout(scene.look, line) })
+      for (const line of theirs.flatMap((member) => dueNotifications(context, member, to, member.entries)))
+        context.out.messages.push({ to, lines: [line], alert: alertAbout(context.input, line) })
   }
 }
 
 /** Updates the rest of the subject's progress, and schedules another run unless the subject is finished. */
-function conclude({ out, look }: Scene, member: Escalated, open: ReadonlyMap<string, Subject>): void {
+function updateProgress(
+  { out, input }: Context,
+  member: Escalated,
+  open: ReadonlyMap<string, Subject>,
+): void {
   const { subject } = member
   const { progress, log, end } = subject
   const isAlert = ({ kind, recipient }: Entry) =>
@@ -111,7 +119,7 @@ function conclude({ out, look }: Scene, member: Escalated, open: ReadonlyMap<str
   progress.alerted_ms = sentMs.length === 0 ? undefined : (progress.alerted_ms ?? Math.min(...sentMs))
   const unreached = unreachedOf(out, member)
   // A customer's own failed notifications are in the log already.
-  if (look.is_team && unreached && !progress.unreached && member.due.size > 0)
+  if (input.is_team && unreached && !progress.unreached && member.due.size > 0)
     out.log(subject, 'team_unreached')
   progress.unreached = unreached
   if (end === null && open.get(progress.joined ?? '')?.mail_system_id !== subject.mail_system_id)
@@ -122,5 +130,5 @@ function conclude({ out, look }: Scene, member: Escalated, open: ReadonlyMap<str
   if (isOpen || log.some(isQueued)) out.keep(subject)
   // Keep an ended subject while its log entries still affect the time of the group's next update.
   for (const { written_ms, sent_ms } of end === null ? [] : log)
-    out.lookAgain(subject, (sent_ms ?? written_ms) + updateEveryMs)
+    out.scheduleRun(subject, (sent_ms ?? written_ms) + updateEveryMs)
 }

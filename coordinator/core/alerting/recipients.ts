@@ -2,15 +2,15 @@
 
 import { type OnCallSchedule, shiftsIn } from '../on-call/shifts.ts'
 import type { EscalationPolicy, StepTargets } from './escalation.ts'
-import type { Contact, Look, Method } from './inputs.ts'
+import type { Contact, Method, RunInput } from './inputs.ts'
 
 export class Recipients {
-  readonly #contacts: Look['contacts']
+  readonly #contacts: RunInput['contacts']
   readonly #shifts = new Map<string, { contact_id: string | undefined; changes_ms: number }>()
 
   /** Finds on-call handovers up to `untilMs`. */
   constructor(
-    { contacts, schedules, now_ms }: Pick<Look, 'contacts' | 'schedules' | 'now_ms'>,
+    { contacts, schedules, now_ms }: Pick<RunInput, 'contacts' | 'schedules' | 'now_ms'>,
     untilMs = now_ms + 1,
   ) {
     this.#contacts = contacts

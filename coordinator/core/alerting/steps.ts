@@ -1,14 +1,14 @@
 /** Takes a subject's due escalation steps, and finds everybody who should have been alerted by now. */
 import { hourMs } from '../../../common/durations.ts'
-import { patienceMs } from '../evaluation/unconfirmed.ts'
-import { firstStep, passedSteps, type StepCursor, stepAfter } from './escalation.ts'
+import { postponementMs } from '../evaluation/unconfirmed.ts'
+import { firstStep, type StepCursor, stepAfter, takenSteps } from './escalation.ts'
 import { isInMaintenance, isInMassOutage, startMs } from './holds.ts'
-import type { Contact, Look, Method, Policy, Subject } from './inputs.ts'
-import { alertKindOf, counts, has, retryMs } from './notified.ts'
+import type { Contact, Method, Policy, RunInput, Subject } from './inputs.ts'
+import { alertKindOf, countsAsSent, has, retryMs } from './notified.ts'
 import type { Outcome } from './outcome.ts'
 import { namesOf, type Recipients } from './recipients.ts'
 
-export type Scene = { look: Look; out: Outcome; recipients: Recipients }
+export type Context = { input: RunInput; out: Outcome; recipients: Recipients }
 
 export type DueMethod = Method & { step: number; round: number }
 
@@ -24,8 +24,8 @@ export type Escalated = {
 const joinableMs = hourMs
 
 /** `leaders`: by policy id, the subject whose escalation is running in this group. */
-export function escalate(scene: Scene, subject: Subject, leaders: Map<string, Subject>): Escalated {
-  const { out, recipients } = scene
+export function escalate(context: Context, subject: Subject, leaders: Map<string, Subject>): Escalated {
+  const { out, recipients } = context
   const { policy, progress } = subject
   // Drop an acknowledgement from before the outage was confirmed, unless the escalation had already started.
   if (
@@ -44,14 +44,14 @@ export function escalate(scene: Scene, subject: Subject, leaders: Map<string, Su
       !hadStarted || (progress.next?.due_ms ?? Number.NaN) <= out.nowMs || subject.is_edited,
     )
   const isAlerting = isOpen && !isHeld && subject.is_failing && policy !== null
-  if (isOpen && !isHeld && subject.is_failing) noteLackOfPolicy(scene, subject)
-  if (isAlerting && !hadStarted) start(scene, subject, policy, leaders.get(policy.id))
+  if (isOpen && !isHeld && subject.is_failing) logMissingPolicy(context, subject)
+  if (isAlerting && !hadStarted) start(context, subject, policy, leaders.get(policy.id))
   const isEdited = isAlerting && hadStarted && subject.is_edited
-  if (isAlerting) catchUp(scene, subject, policy, isEdited)
-  let next = isOpen && policy !== null ? nextStep(scene, subject, policy) : null
+  if (isAlerting) catchUp(context, subject, policy, isEdited)
+  let next = isOpen && policy !== null ? nextStep(context, subject, policy) : null
   while (isAlerting && progress.last !== undefined && next !== null && out.isDue(subject, next.due_ms)) {
-    take(scene, subject, policy, next)
-    next = nextStep(scene, subject, policy)
+    takeStep(context, subject, policy, next)
+    next = nextStep(context, subject, policy)
   }
   progress.next = next ?? undefined
   if (isAlerting && next === null && progress.last !== undefined && (hadNext || !hadStarted))
@@ -61,25 +61,25 @@ export function escalate(scene: Scene, subject: Subject, leaders: Map<string, Su
   const isRunning = next !== null || progress.last.taken_ms > out.nowMs - joinableMs
   if (isAlerting && isRunning && subject.incident?.status === 'down' && !leaders.has(policy.id))
     leaders.set(policy.id, subject)
-  if (subject.end === null) out.lookAgain(subject, recipients.nextHandoverMs(policy))
-  const contacts = passedSteps(policy, progress.last).flatMap((step) => recipients.contactsOf(step))
-  return { subject, isAlerting, due: dueMethods(scene, subject, policy), contacts: [...new Set(contacts)] }
+  if (subject.end === null) out.scheduleRun(subject, recipients.nextHandoverMs(policy))
+  const contacts = takenSteps(policy, progress.last).flatMap((step) => recipients.contactsOf(step))
+  return { subject, isAlerting, due: dueMethods(context, subject, policy), contacts: [...new Set(contacts)] }
 }
 
-function noteLackOfPolicy({ out }: Scene, subject: Subject): void {
+function logMissingPolicy({ out }: Context, subject: Subject): void {
   const lacks = subject.policy === null && !subject.has_team
   if (lacks && !subject.progress.lacks_policy) out.log(subject, 'no_policy')
   subject.progress.lacks_policy = lacks || undefined
 }
 
 /** One outage has one escalation, so a subject adopts the steps that its group has already taken. */
-function start(scene: Scene, subject: Subject, policy: Policy, leader: Subject | undefined): void {
-  const { look, out } = scene
-  const first = nextStep(scene, subject, policy)
-  if (subject.incident?.status === 'unconfirmed') out.lookAgain(subject, look.operator.hears_until_ms)
-  if (first === null || !out.isDue(subject, first.due_ms) || isInMassOutage(out, subject, look)) return
+function start(context: Context, subject: Subject, policy: Policy, leader: Subject | undefined): void {
+  const { input, out } = context
+  const first = nextStep(context, subject, policy)
+  if (subject.incident?.status === 'unconfirmed') out.scheduleRun(subject, input.operator.hears_until_ms)
+  if (first === null || !out.isDue(subject, first.due_ms) || isInMassOutage(out, subject, input)) return
   if (leader === undefined) {
-    take(scene, subject, policy, first)
+    takeStep(context, subject, policy, first)
     return
   }
   subject.progress.last = leader.progress.last
@@ -92,17 +92,18 @@ function start(scene: Scene, subject: Subject, policy: Policy, leader: Subject |
   })
 }
 
-function nextStep({ look, out, recipients }: Scene, subject: Subject, policy: Policy): StepCursor | null {
+function nextStep({ input, out, recipients }: Context, subject: Subject, policy: Policy): StepCursor | null {
   const { last, hastened } = subject.progress
   if (last === undefined) {
-    const fromMs = startMs(subject, look)
+    const fromMs = startMs(subject, input)
     return fromMs === null ? null : firstStep(policy, fromMs)
   }
   if (hastened !== undefined) return { ...hastened, due_ms: out.nowMs }
   const next = stepAfter(policy, last, last.taken_ms)
   if (next === null) return null
-  const putOffMs = subject.incident?.status === 'unconfirmed' ? (subject.incident.put_off?.at_ms ?? 0) : 0
-  if (putOffMs > last.taken_ms) return { ...next, due_ms: Math.max(next.due_ms, putOffMs + patienceMs) }
+  const postponedMs = subject.incident?.status === 'unconfirmed' ? (subject.incident.put_off?.at_ms ?? 0) : 0
+  if (postponedMs > last.taken_ms)
+    return { ...next, due_ms: Math.max(next.due_ms, postponedMs + postponementMs) }
   // If a step reached nobody, take the next one at once. The pause before a new round still applies.
   const kind = alertKindOf(subject)
   const mayReach = ({ address }: Method) =>
@@ -111,13 +112,17 @@ function nextStep({ look, out, recipients }: Scene, subject: Subject, policy: Po
       subject.log.filter((entry) => entry.address === address),
       kind,
     ) <= out.nowMs
-  const hasReached = has(subject.log, kind, (entry) => counts(entry) && entry.written_ms >= last.taken_ms)
+  const hasReached = has(
+    subject.log,
+    kind,
+    (entry) => countsAsSent(entry) && entry.written_ms >= last.taken_ms,
+  )
   const isGap = !hasReached && !recipients.methodsOf(policy.steps[last.step]).some(mayReach)
   return isGap && next.round === last.round ? { ...next, due_ms: out.nowMs } : next
 }
 
-function take(
-  { out, recipients }: Scene,
+function takeStep(
+  { out, recipients }: Context,
   subject: Subject,
   policy: Policy,
   { step, round }: StepCursor,
@@ -135,22 +140,22 @@ function take(
 }
 
 /** Adds recipients who became due between steps: by an edit, a handover, or joining another escalation. */
-function catchUp(scene: Scene, subject: Subject, policy: Policy, isEdited: boolean): void {
+function catchUp(context: Context, subject: Subject, policy: Policy, isEdited: boolean): void {
   const { progress } = subject
-  const added = [...dueMethods(scene, subject, policy).values()].filter(
+  const added = [...dueMethods(context, subject, policy).values()].filter(
     ({ address }) => !Object.hasOwn(progress.asked ?? {}, address),
   )
   const [first] = added
   if (first === undefined) return
   progress.asked = { ...progress.asked, ...Object.fromEntries(added.map(({ address }) => [address, 0])) }
   const to = namesOf(added)
-  if (isEdited) scene.out.log(subject, 'policy_changed', { to })
-  else scene.out.log(subject, 'paged', { step: first.step, round: first.round, to })
+  if (isEdited) context.out.log(subject, 'policy_changed', { to })
+  else context.out.log(subject, 'paged', { step: first.step, round: first.round, to })
 }
 
 /** The methods of all steps taken so far, by address, each with the latest step that includes it. */
-function dueMethods({ recipients }: Scene, { progress }: Subject, policy: Policy): Map<string, DueMethod> {
-  const passed = progress.last === undefined ? [] : passedSteps(policy, progress.last)
+function dueMethods({ recipients }: Context, { progress }: Subject, policy: Policy): Map<string, DueMethod> {
+  const passed = progress.last === undefined ? [] : takenSteps(policy, progress.last)
   const methods = passed
     .toSorted((a, b) => a.round - b.round)
     .flatMap(({ step, round, ...targets }) =>

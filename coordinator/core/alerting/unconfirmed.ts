@@ -2,34 +2,34 @@
  * Notifications about unconfirmed incidents: NOT WATCHED to the customer, and the follow-ups to it and to the
  * operator's UNCONFIRMED. MAYBE DOWN is sent as an ordinary alert.
  */
-import { carries } from '../alerts/carries.ts'
+import { supportsAlert } from '../alerts/carries.ts'
 import { isSystem } from '../alerts/channels.ts'
-import { maintenanceHold, unconfirmedWord } from './holds.ts'
+import { maintenanceHold, unconfirmedNotification } from './holds.ts'
 import type { Entry, IncidentSubject } from './inputs.ts'
 import { has, mayHaveArrived } from './notified.ts'
 import type { Outcome } from './outcome.ts'
 import { namesOf } from './recipients.ts'
-import type { Scene } from './steps.ts'
+import type { Context } from './steps.ts'
 import { factsOf, unconfirmedEnd } from './wording.ts'
 
-const isOperators = ({ recipient }: Entry): boolean => recipient === 'operator'
+const isToOperator = ({ recipient }: Entry): boolean => recipient === 'operator'
 
 /**
  * The destinations notified that the status is unknown but not that this has ended, each with its entries.
  */
-function uninformed(out: Outcome, { log }: IncidentSubject, ofOperator: boolean): [Entry, Entry[]][] {
+function awaitingEnd(out: Outcome, { log }: IncidentSubject, ofOperator: boolean): [Entry, Entry[]][] {
   const entries = log.filter(
-    (entry) => isOperators(entry) === ofOperator && !out.cancelled.has(entry.message_id),
+    (entry) => isToOperator(entry) === ofOperator && !out.cancelled.has(entry.message_id),
   )
   return [...Map.groupBy(entries, ({ address }) => address).values()].flatMap((theirs) => {
-    const told = theirs.find((entry) => entry.kind === 'unconfirmed' && mayHaveArrived(entry))
+    const notified = theirs.find((entry) => entry.kind === 'unconfirmed' && mayHaveArrived(entry))
     const hasEnd = has(theirs, 'unconfirmed_resolved', () => true) || has(theirs, 'resolved')
-    return told === undefined || hasEnd ? [] : [[told, theirs] satisfies [Entry, Entry[]]]
+    return notified === undefined || hasEnd ? [] : [[notified, theirs] satisfies [Entry, Entry[]]]
   })
 }
 
-export function followUpUnconfirmed(scene: Scene, subjects: readonly IncidentSubject[]): void {
-  const { out } = scene
+export function followUpUnconfirmed(context: Context, subjects: readonly IncidentSubject[]): void {
+  const { out } = context
   const unknown = subjects.filter(
     (one) =>
       one.end === null && one.incident.status === 'unconfirmed' && maintenanceHold(one, out.nowMs) === null,
@@ -39,22 +39,22 @@ export function followUpUnconfirmed(scene: Scene, subjects: readonly IncidentSub
     const { end, incident, log, acknowledged } = subject
     for (const entry of log) {
       if (entry.kind !== 'unconfirmed' || entry.state !== 'pending' || isSystem(entry.channel)) continue
-      const isAnswered = isOperators(entry) && (incident.put_off ?? acknowledged) !== null
+      const isAnswered = isToOperator(entry) && (incident.put_off ?? acknowledged) !== null
       if ((end !== null || isAnswered) && !entry.in_doubt) out.cancelled.add(entry.message_id)
     }
     // A destination that was alerted to the outage gets the recovery notification instead.
     const sendEnd = (to: Entry) => {
       const alert = unconfirmedEnd(subject)
       const isAlerted = has(log, 'down', (entry) => entry.address === to.address && mayHaveArrived(entry))
-      if (!isAlerted && carries(to.channel, alert))
+      if (!isAlerted && supportsAlert(to.channel, alert))
         out.messages.push({ to, alert, lines: [{ subject, kind: 'unconfirmed_resolved' }] })
     }
-    for (const [to, theirs] of uninformed(out, subject, true)) {
+    for (const [to, theirs] of awaitingEnd(out, subject, true)) {
       const { put_off } = incident
       if (
         put_off !== null &&
         !has(theirs, 'acknowledged', () => true) &&
-        carries(to.channel, { type: 'acknowledged' })
+        supportsAlert(to.channel, { type: 'acknowledged' })
       ) {
         const alert = {
           type: 'acknowledged',
@@ -67,32 +67,36 @@ export function followUpUnconfirmed(scene: Scene, subjects: readonly IncidentSub
       if (end !== null) sendEnd(to)
     }
     // NOT WATCHED covers all of the customer's monitors, so it ends with the last unconfirmed incident.
-    for (const [to] of uninformed(out, subject, false)) {
+    for (const [to] of awaitingEnd(out, subject, false)) {
       if (end !== null && unknown.length === 0) sendEnd(to)
       else notWatched.add(to.address)
       if (unknown.length > 0) out.keep(subject)
     }
   }
-  if (!scene.look.is_team)
-    for (const subject of unknown) notifyNotWatched(scene, subject, unknown.length - 1, notWatched)
+  if (!context.input.is_team)
+    for (const subject of unknown) notifyNotWatched(context, subject, unknown.length - 1, notWatched)
 }
 
 function notifyNotWatched(
-  { look, out, recipients }: Scene,
+  { input, out, recipients }: Context,
   subject: IncidentSubject,
   others: number,
-  told: Set<string>,
+  notified: Set<string>,
 ) {
-  const word = unconfirmedWord(subject, look)
-  if (word.kind !== 'not_watched' || subject.progress.last !== undefined || subject.acknowledged !== null)
+  const notification = unconfirmedNotification(subject, input)
+  if (
+    notification.kind !== 'not_watched' ||
+    subject.progress.last !== undefined ||
+    subject.acknowledged !== null
+  )
     return
-  if (!out.isDue(subject, word.at_ms)) return
+  if (!out.isDue(subject, notification.at_ms)) return
   const alert = { type: 'not_watched', ...factsOf(subject, []), others } as const
   const hasFailed = (address: string) =>
-    has(subject.log, 'unconfirmed', (entry) => entry.address === address && !isOperators(entry))
+    has(subject.log, 'unconfirmed', (entry) => entry.address === address && !isToOperator(entry))
   const methods = recipients.first(subject.policy).filter(({ channel, address }) => {
-    const isNew = carries(channel, alert) && !told.has(address)
-    if (isNew) told.add(address)
+    const isNew = supportsAlert(channel, alert) && !notified.has(address)
+    if (isNew) notified.add(address)
     return isNew && !hasFailed(address)
   })
   for (const to of methods) out.messages.push({ to, alert, lines: [{ subject, kind: 'unconfirmed' }] })

@@ -48,21 +48,21 @@ export type UnreachedIncident = Unreached & { name: string; monitor_id: string }
  * The operator's notification for the whole installation, or null if none is due. Like alerts to a person, it
  * is sent at once and then updated when the list changes. `all` is sorted newest first.
  */
-export function unreachedNotice(
+export function unreachedNotification(
   all: readonly UnreachedIncident[],
-  told: { alert: UnreachedAlert; written_ms: number; has_failed: boolean } | null,
+  lastSent: { alert: UnreachedAlert; written_ms: number; has_failed: boolean } | null,
   nowMs: number,
 ): UnreachedAlert | null {
   const [count, newest_ms] = [all.length, all[0]?.since_ms ?? 0]
-  const isSame = count === (told?.alert.count ?? 0) && newest_ms === (told?.alert.newest_ms ?? 0)
-  if (isSame && !(count > 0 && told?.has_failed && nowMs >= told.written_ms + hourMs)) return null
-  const isFirst = told === null || told.alert.count === 0
-  if (!isFirst && nowMs < told.written_ms + updateEveryMs) return null
+  const isSame = count === (lastSent?.alert.count ?? 0) && newest_ms === (lastSent?.alert.newest_ms ?? 0)
+  if (isSame && !(count > 0 && lastSent?.has_failed && nowMs >= lastSent.written_ms + hourMs)) return null
+  const isFirst = lastSent === null || lastSent.alert.count === 0
+  if (!isFirst && nowMs < lastSent.written_ms + updateEveryMs) return null
   return {
     type: count === 0 ? 'unreached_over' : 'unreached',
     ...{ count, newest_ms },
     is_urgent: all.some(
-      (one) => one.is_nobody && (told?.has_failed || one.since_ms > (told?.alert.newest_ms ?? 0)),
+      (one) => one.is_nobody && (lastSent?.has_failed || one.since_ms > (lastSent?.alert.newest_ms ?? 0)),
     ),
     incidents: all.slice(0, namedMax).map(({ name, reason }) => ({ name, reason })),
   }

@@ -4,11 +4,11 @@
  */
 import { minuteMs } from '../../../common/durations.ts'
 import type { NotificationKind } from '../alerts/alert.ts'
+import { type Addressee, dueNotifications } from './due.ts'
 import type { Entry, Subject } from './inputs.ts'
 import { alertKindOf, believesDown, has, mayHaveArrived } from './notified.ts'
 import type { Line, Message } from './outcome.ts'
-import { type Addressee, owedTo } from './owed.ts'
-import type { Escalated, Scene } from './steps.ts'
+import type { Context, Escalated } from './steps.ts'
 import { alertAbout } from './wording.ts'
 
 const firstUpdateMs = 2 * minuteMs
@@ -18,22 +18,22 @@ export const updateEveryMs = 5 * minuteMs
 /** `entries`: the subject's log entries for this person. */
 export type Member = Escalated & { entries: Entry[] }
 
-export function updatePerson(scene: Scene, to: Addressee, members: readonly Member[]): void {
-  const { out } = scene
+export function updatePerson(context: Context, to: Addressee, members: readonly Member[]): void {
+  const { out } = context
   const entries = members.flatMap((member) => member.entries)
   const queued = entries.filter(({ state }) => state === 'pending')
-  let message = nextMessage(scene, to, members, false)
+  let message = nextMessage(context, to, members, false)
   // The result of the delivery will trigger the next run.
   if (entries.some(({ state }) => state === 'sending')) return
   if (queued.length > 0) {
-    const isOvertaken =
+    const isSuperseded =
       message !== null && !['acknowledged', 'reminder', 'past'].includes(message.lines[0].kind)
-    if (!isOvertaken && !isOutdated(to, members)) return
+    if (!isSuperseded && !isOutdated(to, members)) return
     for (const { message_id } of queued) out.cancelled.add(message_id)
     const cancel = (entry: Entry): Entry =>
       entry.state === 'pending' ? { ...entry, state: 'cancelled' } : entry
     const without = members.map((member) => ({ ...member, entries: member.entries.map(cancel) }))
-    message = nextMessage(scene, to, without, isOvertaken)
+    message = nextMessage(context, to, without, isSuperseded)
   }
   if (message !== null) out.messages.push(message)
 }
@@ -46,14 +46,14 @@ const isDown = ({ subject: { incident, end, is_failing, progress }, entries }: M
 
 /** Whether the queued message has become untrue or unwanted. */
 function isOutdated(to: Addressee, members: readonly Member[]): boolean {
-  const saying = (...kinds: NotificationKind[]) =>
+  const withPending = (...kinds: NotificationKind[]) =>
     members.filter(({ entries }) =>
       entries.some(({ kind, state }) => state === 'pending' && kinds.includes(kind)),
     )
-  if (saying('down', 'reminder', 'acknowledged').some(({ subject }) => subject.end !== null)) return true
-  if (saying('resolved', 'past').length > 0)
+  if (withPending('down', 'reminder', 'acknowledged').some(({ subject }) => subject.end !== null)) return true
+  if (withPending('resolved', 'past').length > 0)
     return members.some((one) => isDown(one) && !believesDown(one.entries))
-  const alerts = saying('down', 'warning')
+  const alerts = withPending('down', 'warning')
   // A handover or a changed number cancels a message only if its delivery is failing.
   const isStuck = ({ state, error }: Entry) => state === 'pending' && error !== null
   const isWanted = ({ subject, due, entries }: Member) =>
@@ -62,21 +62,21 @@ function isOutdated(to: Addressee, members: readonly Member[]): boolean {
 }
 
 function nextMessage(
-  scene: Scene,
+  context: Context,
   to: Addressee,
   members: readonly Member[],
   isDue: boolean,
 ): Message | null {
-  const { out, look } = scene
-  const owed = Map.groupBy(
-    withoutSuperseded(members).flatMap((member) => owedTo(scene, member, to, member.entries)),
+  const { out, input } = context
+  const dueByKind = Map.groupBy(
+    withoutSuperseded(members).flatMap((member) => dueNotifications(context, member, to, member.entries)),
     ({ subject, kind }) => (kind === alertKindOf(subject) ? 'down' : kind),
   )
-  if (owed.size === 0) return null
+  if (dueByKind.size === 0) return null
   const down = members.filter(isDown)
   const is_update = down.some(({ entries }) => believesDown(entries))
   const spacedMs = is_update && !isDue ? nextUpdateMs(members) : 0
-  const recoveries = owed.get('resolved') ?? []
+  const recoveries = dueByKind.get('resolved') ?? []
   // A server's services recover one after another, so a partial recovery waits for the rest.
   const settledMs =
     recoveries.reduce((ms, { subject }) => Math.min(ms, subject.end?.at_ms ?? ms), out.nowMs) + updateEveryMs
@@ -89,13 +89,13 @@ function nextMessage(
     ['acknowledged', 0],
   ]
   for (const [kind, atMs] of dueMs) {
-    const [first, ...more] = owed.get(kind) ?? []
+    const [first, ...more] = dueByKind.get(kind) ?? []
     if (first === undefined) continue
-    for (const { subject } of [first, ...more]) out.lookAgain(subject, atMs)
+    for (const { subject } of [first, ...more]) out.scheduleRun(subject, atMs)
     if (atMs > out.nowMs) continue
     const named = [first, ...more].map(({ subject }) => subject)
     if (kind === 'acknowledged' || kind === 'reminder')
-      return { to, is_update, lines: [first, ...more], alert: alertAbout(look, first, { named }) }
+      return { to, is_update, lines: [first, ...more], alert: alertAbout(input, first, { named }) }
     const isNamed = new Set(named)
     const systemId = first.subject.mail_system_id
     // An alert omits outages that other people are responsible for. A recovery must list all that remain.
@@ -112,7 +112,7 @@ function nextMessage(
     return {
       ...{ to, is_update, listed: listed.map(({ subject }) => subject.id) },
       lines: [first, ...more, ...ended, ...mentioned],
-      alert: alertAbout(look, first, { named, stillDown: subjectsOf(others), ended: subjectsOf(ended) }),
+      alert: alertAbout(input, first, { named, stillDown: subjectsOf(others), ended: subjectsOf(ended) }),
     }
   }
   return null

@@ -6,7 +6,7 @@ import type { VoteView } from '../evaluation/evidence.ts'
 import { earliestRecoveryMs } from '../evaluation/flapping.ts'
 import { sawFailure } from '../evaluation/votes.ts'
 import { nameWithin } from '../monitors/mail-system.ts'
-import type { IncidentSubject, Look, Subject } from './inputs.ts'
+import type { IncidentSubject, RunInput, Subject } from './inputs.ts'
 import type { Line } from './outcome.ts'
 
 const regionsOf = (votes: readonly VoteView[]): string[] => [...new Set(votes.map(({ region }) => region))]
@@ -52,10 +52,10 @@ function incidentAlert(subject: IncidentSubject, kind: Line['kind'], nowMs: numb
  */
 type Contents = { named: Subject[]; stillDown?: Subject[]; ended?: Subject[] }
 
-export function alertAbout(look: Look, { subject, kind }: Line, contents?: Contents): Alert {
-  const ofCustomer = look.is_team ? { customer: subject.customer } : {}
+export function alertAbout(input: RunInput, { subject, kind }: Line, contents?: Contents): Alert {
+  const ofCustomer = input.is_team ? { customer: subject.customer } : {}
   if (subject.incident === null) return { ...subject.warning, ...ofCustomer }
-  const alone = { ...incidentAlert(subject, kind, look.now_ms), ...ofCustomer }
+  const alone = { ...incidentAlert(subject, kind, input.now_ms), ...ofCustomer }
   const { named = [], stillDown = [], ended = [] } = contents ?? {}
   // Omit the earlier outage of a monitor that is down again.
   const downAgain = new Set(
@@ -65,7 +65,7 @@ export function alertAbout(look: Look, { subject, kind }: Line, contents?: Conte
   // A customer's alert about one monitor already lists the other monitors of its mail system.
   const isListed = ({ mail_system_id: id, incident }: Subject) =>
     alone.type === 'down' &&
-    !look.is_team &&
+    !input.is_team &&
     id !== null &&
     id === subject.mail_system_id &&
     incident?.status === 'down'
@@ -81,7 +81,7 @@ export function alertAbout(look: Look, { subject, kind }: Line, contents?: Conte
     listOf(
       subjects.map(({ monitor_name: name, customer }) => ({
         monitor_name: system === null ? name : nameWithin(system, name),
-        ...(look.is_team && title === null && { customer }),
+        ...(input.is_team && title === null && { customer }),
       })),
       place,
     )

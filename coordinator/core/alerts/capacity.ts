@@ -37,17 +37,17 @@ export function saturatedBy(inFlight: readonly InFlight[]): Saturated {
   const left = [...Map.groupBy(direct, ownerOf).values()].map(({ length }) => perCustomerMax - length)
   return {
     room: Math.min(perClaimMax, ...[...left, allCustomersMax - direct.length].filter((count) => count > 0)),
-    destinations: full(
+    destinations: saturatedGroups(
       inFlight,
       (notification) => `${ownerOf(notification)} ${notification.address}`,
       ({ channel }) => perDestinationMax(channel),
     ).map((notification) => ({ owner: ownerOf(notification), address: notification.address })),
-    channels: full(
+    channels: saturatedGroups(
       ofCustomers,
       ({ channel }) => channel,
       ({ channel }) => perChannelMax[channel] ?? allCustomersMax,
     ).map(({ channel }) => channel),
-    customers: full(direct, ownerOf, () => perCustomerMax).flatMap(
+    customers: saturatedGroups(direct, ownerOf, () => perCustomerMax).flatMap(
       (notification) => ownerOf(notification) ?? [],
     ),
     allCustomers: direct.length >= allCustomersMax,
@@ -55,7 +55,7 @@ export function saturatedBy(inFlight: readonly InFlight[]): Saturated {
 }
 
 /** Returns one notification from each group that has reached its maximum. */
-const full = (
+const saturatedGroups = (
   notifications: readonly InFlight[],
   keyOf: (notification: InFlight) => string | null,
   maxOf: (notification: InFlight) => number,

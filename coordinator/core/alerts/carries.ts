@@ -21,7 +21,7 @@ export const notWorthACall: readonly Alert['type'][] = [
   'unreached_over',
 ]
 
-export function carries(
+export function supportsAlert(
   channel: ChannelKind,
   { type, is_urgent = true }: Pick<Alert, 'type'> & { is_urgent?: boolean },
 ): boolean {

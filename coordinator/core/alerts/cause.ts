@@ -4,10 +4,10 @@ import { formatDuration } from '../../../common/durations.ts'
 import { relayCapOf } from '../../../common/wire/relay-cap.ts'
 import type { Outcome } from '../../../common/wire/results.ts'
 import type { VoteView } from '../evaluation/evidence.ts'
-import { type Diagnosis, diagnose, type Place, type TestEvidence } from './diagnosis.ts'
+import { type Diagnosis, diagnose, type FailureStage, type TestEvidence } from './diagnosis.ts'
 
 /** `place` is the failure stage, or null if no result shows it. */
-export type Cause = { outcome: Outcome | 'no_data'; place: Place | null; text: string }
+export type Cause = { outcome: Outcome | 'no_data'; place: FailureStage | null; text: string }
 
 /**
  * The failing votes with the most frequent outcome; the first outcome wins a tie. If no failure counts yet,
@@ -15,8 +15,8 @@ export type Cause = { outcome: Outcome | 'no_data'; place: Place | null; text: s
  */
 export function leadingFailures(votes: readonly VoteView[]): VoteView[] {
   const others = votes.filter((vote) => vote.outcome !== null && vote.vote !== 'pass')
-  const sure = others.filter((vote) => vote.vote === 'fail')
-  const failing = sure.length > 0 ? sure : others
+  const counted = others.filter((vote) => vote.vote === 'fail')
+  const failing = counted.length > 0 ? counted : others
   const alike = (outcome: Outcome | null) => failing.filter((vote) => vote.outcome === outcome)
   const [first] = failing.toSorted((a, b) => alike(b.outcome).length - alike(a.outcome).length)
   return first === undefined ? [] : alike(first.outcome)
@@ -32,15 +32,16 @@ export function describeCause(
   timeoutS: number,
   passing: readonly string[] = [],
 ): Cause {
-  const told = failures.flatMap((vote) => {
+  const diagnosed = failures.flatMap((vote) => {
     if (vote.outcome === null) return []
     const test = evidence.get(vote.test_id ?? '') ?? { outcome: vote.outcome, detail: {}, late: null }
     return [{ vote, outcome: vote.outcome, test, diagnosis: asVoted(vote, diagnose(test)) }]
   })
   const best =
-    told.find(({ diagnosis }) => diagnosis?.evidence !== 'nothing' && diagnosis?.evidence !== 'relayed') ??
-    told[0]
-  if (best === undefined) return { outcome: 'no_data', place: null, text: silenceText(passing) }
+    diagnosed.find(
+      ({ diagnosis }) => diagnosis?.evidence !== 'nothing' && diagnosis?.evidence !== 'relayed',
+    ) ?? diagnosed[0]
+  if (best === undefined) return { outcome: 'no_data', place: null, text: noDataText(passing) }
   const { vote, outcome, test, diagnosis } = best
   if (diagnosis === null) return { outcome, place: null, text: 'mail returns' }
   const { direction } = test.detail
@@ -62,7 +63,7 @@ const asVoted = ({ vote }: VoteView, diagnosis: Diagnosis | null): Diagnosis | n
     ? { ...diagnosis, evidence: 'refuses_all', place: 'refused' }
     : diagnosis
 
-const silenceText = (passing: readonly string[]): string =>
+const noDataText = (passing: readonly string[]): string =>
   passing.length === 0
     ? 'no results from any probe'
     : `only ${passing.join(', ')} reporting, too few for a quorum: add a location`
@@ -100,7 +101,7 @@ function sentence(
   const inMailbox = service === 'mailbox'
   // In a mailbox check, the message may be rejected before it reaches the mailbox.
   const what = inMailbox && (detail.port === undefined || isOutgoing) ? 'mail' : (service ?? 'mail')
-  const said = words === null ? '' : `: ${words}`
+  const response = words === null ? '' : `: ${words}`
   // A bounce does not come from the server that the probe contacted.
   const by = detail.mx === undefined || detail.dsn_words !== undefined ? '' : ` (${detail.mx})`
   const awaited = isOutgoing ? 'received' : inMailbox ? 'found' : 'back'
@@ -113,44 +114,44 @@ function sentence(
       if (detail.stage?.startsWith('relay_')) return `our relay failed (${detail.relay})`
       return 'our probe could not run the test'
     case 'blocked':
-      return `our probe is blocked${said}${by}`
+      return `our probe is blocked${response}${by}`
     case 'refuses_all':
-      return `all our locations are rejected${said}${by}`
+      return `all our locations are rejected${response}${by}`
     case 'late_on_the_way_back':
-      return `reply delayed on its way back${after}${said}`
+      return `reply delayed on its way back${after}${response}`
     case 'late':
-      return `mail came back late${after}${said}`
+      return `mail came back late${after}${response}`
     case 'no_route':
-      return `no mail server found in DNS${said}`
+      return `no mail server found in DNS${response}`
     case 'no_connection':
-      if (brokeOff(detail.stage)) return `connection lost at ${detail.stage}${said}${by}`
+      if (brokeOff(detail.stage)) return `connection lost at ${detail.stage}${response}${by}`
       return `no connection to ${detail.mx ?? 'the mail server'}`
     case 'no_tls':
       if (detail.certificate?.problem !== undefined) return `certificate ${detail.certificate.problem}${by}`
-      return `no TLS${said}${by}`
+      return `no TLS${response}${by}`
     case 'no_login':
-      return `login failed${said}${by}`
+      return `login failed${response}${by}`
     case 'over_limit':
       return detail.reason ?? 'mailbox over limit'
     case 'refused':
-      return `${detail.stage === 'auth' ? 'no usable login method' : `${what} rejected`}${said}${by}`
+      return `${detail.stage === 'auth' ? 'no usable login method' : `${what} rejected`}${response}${by}`
     case 'deferred':
-      return `${detail.stage === 'auth' ? 'login failed' : `${what} deferred`}${said}${by}`
+      return `${detail.stage === 'auth' ? 'login failed' : `${what} deferred`}${response}${by}`
     case 'unstamped':
       return 'mail came back, but not through the responder'
     case 'responder_failed':
-      return `responder failed${said}`
+      return `responder failed${response}`
     case 'bounced_after_delay':
     case 'bounced':
-      return `mail bounced${said}`
+      return `mail bounced${response}`
     case 'delayed':
-      return `mail delayed${said}`
+      return `mail delayed${response}`
     case 'unanswered':
       return `no response to DATA, mail ${notBack}${by}`
     case 'relayed':
       return `mail ${notBack} (sent via ${detail.relay})`
     case 'nothing':
-      return `mail accepted, ${notBack}${said}${by}`
+      return `mail accepted, ${notBack}${response}${by}`
   }
 }
 

@@ -9,7 +9,7 @@ import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import { isPass } from '../evaluation/verdict.ts'
 import type { Legs } from '../history/legs.ts'
 
-export const places = [
+export const failureStages = [
   'name_resolution',
   'connection',
   'tls',
@@ -21,7 +21,7 @@ export const places = [
   'return_leg',
   'our_side',
 ] as const
-export type Place = (typeof places)[number]
+export type FailureStage = (typeof failureStages)[number]
 
 export type TestEvidence = {
   /** `IMAP` and the like for a service check, `mailbox` for a mailbox check, and absent for a round trip. */
@@ -58,12 +58,12 @@ export type EvidenceKind =
  * `words` is the mail server's response about the failure. If the message came back, the response with which
  * the first server accepted it is left out.
  */
-export type Diagnosis = { evidence: EvidenceKind; place: Place | null; words: string | null }
+export type Diagnosis = { evidence: EvidenceKind; place: FailureStage | null; words: string | null }
 
 type Rule = {
   evidence: EvidenceKind
   /** Null if the evidence does not show the failure stage. */
-  place: Place | null
+  place: FailureStage | null
   /** A description of the evidence. */
   means: string
   holds: (test: TestEvidence) => boolean
@@ -141,7 +141,7 @@ export const rules: readonly Rule[] = [
     evidence: 'responder_failed',
     place: 'responder_silent',
     means: 'a bounce or delay notification names the responder or the command that should run it',
-    holds: ({ detail }) => namesTheProgram(detail.dsn_words),
+    holds: ({ detail }) => isCommandError(detail.dsn_words),
   },
   {
     evidence: 'bounced_after_delay',
@@ -202,7 +202,7 @@ export function diagnose(test: TestEvidence): Diagnosis | null {
 }
 
 /** How mail servers report a delivery command that failed or could not be run. Each pattern has a sample. */
-const programWords: readonly RegExp[] = [
+const commandErrorPatterns: readonly RegExp[] = [
   // Command died with status 127: "/usr/local/bin/mailscout-responder" (Postfix, Exim)
   /\bmailscout[-\w]*responder\b/i,
   // Command died with status 126 · Command time limit exceeded · temporary failure. Command output: …
@@ -217,5 +217,5 @@ const programWords: readonly RegExp[] = [
 /** Removes the code from `NO [AUTHENTICATIONFAILED] Authentication failed.`, which would fill half an SMS. */
 const codedStatus = /^(NO|BAD|BYE|-ERR) \[[^\]]*\] (?=\S)/i
 
-const namesTheProgram = (text: string | undefined): boolean =>
-  text !== undefined && programWords.some((pattern) => pattern.test(text))
+const isCommandError = (text: string | undefined): boolean =>
+  text !== undefined && commandErrorPatterns.some((pattern) => pattern.test(text))

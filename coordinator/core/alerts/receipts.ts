@@ -1,6 +1,6 @@
 /** Evaluates the delivery receipts of a notification that a provider has accepted. */
 import { minuteMs } from '../../../common/durations.ts'
-import { type GatewayName, isConsole } from '../sms/way.ts'
+import { type GatewayName, isConsole } from '../sms/delivery.ts'
 import type { ChannelKind } from './channels.ts'
 
 /** `unanswered` is for calls only. */
@@ -31,7 +31,7 @@ export type DeliveryChange = {
   gateway: string
   said: string | null
   /** Send the notification again, through a gateway that has not been tried. */
-  movesOn: boolean
+  failsOver: boolean
 }
 
 /** Null if nothing has changed. */
@@ -46,7 +46,7 @@ export function evaluateReceipts(
   const receipt = Object.hasOwn(receipts, gateway) ? receipts[gateway] : undefined
   if (receipt === undefined) {
     const isMissing = notification.delivery === 'awaited' && notification.waited_ms >= receiptMsMax
-    return isMissing ? { delivery: 'missing', gateway, said: null, movesOn: false } : null
+    return isMissing ? { delivery: 'missing', gateway, said: null, failsOver: false } : null
   }
   if (receipt.delivery === notification.delivery) return null
   const isAnyLeft = untried(gateways, receipts).some(
@@ -55,7 +55,7 @@ export function evaluateReceipts(
   return {
     ...receipt,
     gateway,
-    movesOn: receipt.delivery === 'failed' && channel === 'sms' && !is_handled && isAnyLeft,
+    failsOver: receipt.delivery === 'failed' && channel === 'sms' && !is_handled && isAnyLeft,
   }
 }
 

@@ -32,7 +32,7 @@ const systemRetryMsMax = 10 * minuteMs
 /** A longer Retry-After would silence a destination for whole outages. */
 const retryAfterMsMax = hourMs
 
-export const isDoubtfulForLong = ({ doubts }: Pick<Tried, 'doubts'>): boolean => doubts + 1 >= doubtsMax
+export const hasTooManyDoubts = ({ doubts }: Pick<Tried, 'doubts'>): boolean => doubts + 1 >= doubtsMax
 
 /**
  * How long to pause a destination after a failed attempt. Without the minimum, a dead destination with a
@@ -54,6 +54,6 @@ export function retryInMs(notification: Tried, inDoubt: boolean): number | null 
     if (age_ms > systemAgeMsMax) return null
     return Math.min(growingMs, awaited || age_ms < hourMs ? retryMsMax : systemRetryMsMax)
   }
-  if (!awaited && (inDoubt ? isDoubtfulForLong(notification) : attempts >= attemptsMax)) return null
+  if (!awaited && (inDoubt ? hasTooManyDoubts(notification) : attempts >= attemptsMax)) return null
   return inDoubt ? Math.min(firstDoubtMs * 2 ** doubts, doubtMsMax) : Math.min(growingMs, retryMsMax)
 }

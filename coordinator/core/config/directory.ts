@@ -15,15 +15,15 @@ export class Directory {
     this.#byName = Map.groupBy(this.#byId.values(), keyOf)
   }
 
-  /** `text` is a name or an id. A `fault` completes the sentence "FIELD …". */
-  find(list: List, owner: string | null, text: string): { id: string } | { fault: string } {
+  /** `text` is a name or an id. A `error` completes the sentence "FIELD …". */
+  find(list: List, owner: string | null, text: string): { id: string } | { error: string } {
     const byId = this.#byId.get(text.toLowerCase())
     if (byId?.list === list && byId.owner === owner) return byId
     const [first, second] = this.#byName.get(keyOf({ list, owner, name: text })) ?? []
     if (first === undefined)
-      return { fault: `names no ${nouns[list]}: "${text}" is unknown or being deleted` }
+      return { error: `names no ${nouns[list]}: "${text}" is unknown or being deleted` }
     if (second === undefined) return first
-    return { fault: `is ambiguous: more than one ${nouns[list]} is named "${text}". Use its id instead` }
+    return { error: `is ambiguous: more than one ${nouns[list]} is named "${text}". Use its id instead` }
   }
 
   nameOf(id: string): string {

@@ -23,7 +23,7 @@ export type Matching = {
   matches: Match[]
   /** Stored objects that are missing from a list that the file contains. */
   unlisted: Stored[]
-  faults: FieldError[]
+  errors: FieldError[]
 }
 
 export const isPlaceholder = (id: string): boolean => id.startsWith('new ')
@@ -48,7 +48,7 @@ export function matchEntries(desired: Desired, stored: readonly Stored[]): Match
   return {
     matches: parts.flatMap((part) => part.matches),
     unlisted: parts.flatMap((part) => part.unlisted),
-    faults: parts.flatMap((part) => part.faults),
+    errors: parts.flatMap((part) => part.errors),
   }
 }
 
@@ -65,11 +65,11 @@ function matchList(
     stored.filter(({ id }) => !named.has(id)),
     ({ name }) => nameKey(name),
   )
-  const [seen, meant] = [new Set<string>(), new Set<string>()]
-  const [matches, faults]: [Match[], FieldError[]] = [[], []]
+  const [seen, matchedIds] = [new Set<string>(), new Set<string>()]
+  const [matches, errors]: [Match[], FieldError[]] = [[], []]
   for (const entry of entries) {
     const { id, name, path } = entry
-    const error = (message: string) => faults.push({ field: `${path}.${id ? 'id' : 'name'}`, message })
+    const error = (message: string) => errors.push({ field: `${path}.${id ? 'id' : 'name'}`, message })
     const found = id === undefined ? (byName.get(nameKey(name)) ?? []) : [byId.get(id) ?? []].flat()
     const [before] = found
     const key = id === undefined ? `name ${nameKey(name)}` : `id ${id}`
@@ -87,7 +87,7 @@ function matchList(
     else
       matches.push({ list, owner, entry, id: before?.id ?? `new ${list} ${path}`, ...(before && { before }) })
     seen.add(key)
-    for (const one of found) meant.add(one.id)
+    for (const one of found) matchedIds.add(one.id)
   }
-  return { matches, faults, unlisted: stored.filter(({ id }) => !meant.has(id)) }
+  return { matches, errors, unlisted: stored.filter(({ id }) => !matchedIds.has(id)) }
 }

@@ -42,7 +42,7 @@ export function isError({ check, was_set_up }: Tally, { status, code }: Observat
 export const errorsOf = (tally: Tally): Observation[] =>
   tally.observations.filter((observation) => isError(tally, observation))
 
-const allClearsOf = (tally: Tally): Observation[] =>
+const passesOf = (tally: Tally): Observation[] =>
   tally.observations.filter((one) => one.status !== 'unknown' && !isError(tally, one))
 
 /** A report is complete, so tallies that it omits, such as for an address no longer in use, are dropped. */
@@ -51,7 +51,7 @@ export function withResults(before: readonly Tally[], results: readonly CheckRes
   return [...distinct.values()].map(({ check, subject, ...seen }): Tally => {
     const known = before.find((tally) => tally.check === check && tally.subject === subject)
     const tally = known ?? { check, subject, observations: [], was_set_up: false, problem: null }
-    return settled(withObservation(tally, seen, observer), observer)
+    return withProblemUpdated(withObservation(tally, seen, observer), observer)
   })
 }
 
@@ -79,7 +79,7 @@ function withObservation(
   }
 }
 
-function settled(tally: Tally, observer: Observer): Tally {
+function withProblemUpdated(tally: Tally, observer: Observer): Tally {
   const { problem } = tally
   const errors = errorsOf(tally)
   const [seen] = errors
@@ -89,7 +89,7 @@ function settled(tally: Tally, observer: Observer): Tally {
     const since_ms = Math.min(...errors.map((error) => error.since_ms))
     return { ...tally, was_set_up: true, problem: { since_ms, seen } }
   }
-  const isRepaired = errors.length < 2 && allClearsOf(tally).length > 0
+  const isRepaired = errors.length < 2 && passesOf(tally).length > 0
   const isForgotten = seen === undefined && observer.now_ms - problem.seen.at_ms > unobservedMsMax
   return { ...tally, problem: isRepaired || isForgotten ? null : { ...problem, seen: seen ?? problem.seen } }
 }
@@ -110,7 +110,7 @@ function isOnlyIndependentLocation(
 
 /** A problem may be about to open or to clear, so the other locations should be asked. */
 export const isUnsettled = (tally: Tally): boolean =>
-  (tally.problem === null ? errorsOf(tally) : allClearsOf(tally)).length > 0
+  (tally.problem === null ? errorsOf(tally) : passesOf(tally)).length > 0
 
 export const hasProblem = (tallies: readonly Tally[]): boolean =>
   tallies.some(({ problem }) => problem !== null)

@@ -9,7 +9,7 @@ import { isPass } from './verdict.ts'
 type Blocked = MonitorState['blocked']
 
 export function findBlocked(before: Blocked, evidence: Evidence): { blocked: Blocked; effects: Effect[] } {
-  const found = evidence.vantages.flatMap(({ planned, probe_id, tests }) => {
+  const found = evidence.locations.flatMap(({ planned, probe_id, tests }) => {
     const block = planned ? blockOf(tests, before[probe_id]) : undefined
     if (block === undefined) return []
     // Stored in the state, because the pass may come from a spare probe, whose tests soon leave the evidence.
@@ -35,18 +35,18 @@ function blockOf(
   before: Blocked[string] | undefined,
 ): Blocked[string] | undefined {
   const passed = tests.findIndex(({ outcome }) => isPass(outcome))
-  const refusals = (passed < 0 ? tests : tests.slice(0, passed)).filter(
+  const rejections = (passed < 0 ? tests : tests.slice(0, passed)).filter(
     ({ outcome }) => outcome === 'blocked',
   )
-  const [newest] = refusals
-  const status = (before?.since_ms ?? 0) > (tests[passed]?.started_ms ?? 0) ? before : undefined
-  if (newest === undefined) return status
-  return { since_ms: refusals.at(-1)?.started_ms ?? newest.started_ms, ...status, test_id: newest.id }
+  const [newest] = rejections
+  const ongoing = (before?.since_ms ?? 0) > (tests[passed]?.started_ms ?? 0) ? before : undefined
+  if (newest === undefined) return ongoing
+  return { since_ms: rejections.at(-1)?.started_ms ?? newest.started_ms, ...ongoing, test_id: newest.id }
 }
 
 /** The start of the first passing test from any location since `sinceMs`, or null. */
-export function firstPassSince(sinceMs: number, { vantages }: Pick<Evidence, 'vantages'>): number | null {
-  const starts = vantages.flatMap(
+export function firstPassSince(sinceMs: number, { locations }: Pick<Evidence, 'locations'>): number | null {
+  const starts = locations.flatMap(
     ({ tests }) =>
       tests.findLast(({ outcome, started_ms }) => isPass(outcome) && started_ms >= sinceMs)?.started_ms ?? [],
   )
@@ -57,12 +57,13 @@ export function firstPassSince(sinceMs: number, { vantages }: Pick<Evidence, 'va
 export type SeenBlock = { region: string; sender: string | null; server: string | null; words: string | null }
 
 /** Formats a server's response for the end of a sentence. Empty if there is none. */
-export const serverSaid = (text: string | null): string =>
+export const responseSuffix = (text: string | null): string =>
   text === null ? '' : `: ${text.replace(/[.\s]+$/, '')}`
 
 /** The text leaves out the probe's IP address, because the server's response names it. */
-export function blockedNotification({ region, sender, server, words }: SeenBlock): string {
-  const refusal = `${server ?? 'the mail server'} rejects our probe in ${region} by policy`
+export function blockedWarning({ region, sender, server, words }: SeenBlock): string {
+  const rejection = `${server ?? 'the mail server'} rejects our probe in ${region} by policy`
   const remedy = `allowlist ${sender ?? 'our probe'} and the IP address in the SMTP response`
-  return `${refusal}${serverSaid(words)}. These tests count only if all locations are rejected: ${remedy}`
+  const effect = 'These tests count only if all locations are rejected'
+  return `${rejection}${responseSuffix(words)}. ${effect}: ${remedy}`
 }

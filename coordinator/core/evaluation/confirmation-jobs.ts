@@ -1,19 +1,19 @@
 /** Decides which locations get an unscheduled test during a confirmation, and when to evaluate again. */
 
-import { unnoticedMs } from '../fleet/probe-clock.ts'
+import { undetectedSkewMs } from '../fleet/probe-clock.ts'
 import type { Confirmation, Effect, Location, MonitorRules } from './evidence.ts'
 import { selfCheckWaitMs } from './verdict.ts'
-import { beganToFail, type CastVote, testsItself, testsSince } from './votes.ts'
+import { beganToFail, type CastVote, retestsOnItsOwn, testsSince } from './votes.ts'
 
 /** The time allowed for a result to arrive after the test's timeout. */
 export const reportGraceMs = 15_000
 /** How often to recheck a probe that has not reported: it may have gone offline or come back. */
-export const lookAgainMs = 30_000
+export const probeRecheckMs = 30_000
 
 const neverMs = Number.POSITIVE_INFINITY
 
 /** The longest time from requesting a test until its result arrives. */
-export const answerMs = (rules: MonitorRules): number => rules.timeout_s * 1000 + reportGraceMs
+export const resultWaitMs = (rules: MonitorRules): number => rules.timeout_s * 1000 + reportGraceMs
 
 /** What an open confirmation waits for, besides the votes. */
 export type Waiting = {
@@ -26,8 +26,8 @@ export type Waiting = {
   incidentOpen: boolean
 }
 
-type Round = Waiting & {
-  suspicion: Confirmation
+type RoundContext = Waiting & {
+  confirmation: Confirmation
   /** When each newly failing location began to fail. */
   failingMs: number[]
   rules: MonitorRules
@@ -35,16 +35,18 @@ type Round = Waiting & {
 }
 
 /** Requests the tests that are due. `wakeMs` is when the next one is due, or a vote may change. */
-export function askMissing(
-  suspicion: Confirmation,
+export function requestMissingVotes(
+  confirmation: Confirmation,
   votes: readonly CastVote[],
   waiting: Waiting,
   rules: MonitorRules,
   nowMs: number,
-): { suspicion: Confirmation; effects: Effect[]; wakeMs: number } {
-  const failingMs = votes.flatMap(({ vantage }) => beganToFail(vantage, suspicion.since_ms)?.started_ms ?? [])
-  const round = { ...waiting, suspicion, failingMs, rules, nowMs }
-  const asked = { ...suspicion.asked }
+): { confirmation: Confirmation; effects: Effect[]; wakeMs: number } {
+  const failingMs = votes.flatMap(
+    ({ location }) => beganToFail(location, confirmation.since_ms)?.started_ms ?? [],
+  )
+  const round = { ...waiting, confirmation, failingMs, rules, nowMs }
+  const asked = { ...confirmation.asked }
   const askMs = (cast: CastVote) => askAtMs(cast, asked[cast.probe_id], round)
   const due = votes.filter((cast) => askMs(cast) <= nowMs)
   for (const { probe_id } of due) asked[probe_id] = nowMs
@@ -55,42 +57,42 @@ export function askMissing(
     ...votes.flatMap((cast) => [askMs(cast), voteMayChangeMs(cast, round)]),
   ]
   return {
-    suspicion: { ...suspicion, asked },
+    confirmation: { ...confirmation, asked },
     effects: due.map(({ probe_id }) => ({ kind: 'ask', probe_id, cause: 'confirm' })),
     wakeMs: Math.min(...times.filter((atMs) => atMs > nowMs)),
   }
 }
 
 /** When to request the next test from a location that was last asked at `askedMs`. */
-function askAtMs(cast: CastVote, askedMs: number | undefined, round: Round): number {
-  const { suspicion, holdEndsMs, rules } = round
-  const { vantage, test, vote } = cast
-  if (vantage.lost) return neverMs
+function askAtMs(cast: CastVote, askedMs: number | undefined, round: RoundContext): number {
+  const { confirmation, holdEndsMs, rules } = round
+  const { location, test, vote } = cast
+  if (location.lost) return neverMs
   if (
     cast.reason === 'retest_awaited' &&
     test !== null &&
-    (test.outcome === 'auth' || !testsItself(vantage))
+    (test.outcome === 'auth' || !retestsOnItsOwn(location))
   ) {
     const retestMs = Math.max(loginRetryMs(cast, round) ?? 0, test.finished_ms + rules.retest_wait_s * 1000)
     return (askedMs ?? 0) < test.finished_ms ? retestMs : neverMs
   }
   // The probe that failed first re-tests on its own, unless it was rejected by policy.
-  const isFirst = cast.probe_id === suspicion.first_probe_id && test?.id === suspicion.first_test_id
+  const isFirst = cast.probe_id === confirmation.first_probe_id && test?.id === confirmation.first_test_id
   if (isFirst && cast.outcome !== 'blocked') return neverMs
-  if (vote === 'pass') return passAgainMs(cast, askedMs, round)
-  const outMs = Math.min(voteOutMs(cast, askedMs, round), notRunAgainMs(cast, askedMs, round))
-  if (vote !== 'fail' || holdEndsMs === null) return outMs
+  if (vote === 'pass') return passingAskMs(cast, askedMs, round)
+  const missingMs = Math.min(missingVoteAskMs(cast, askedMs, round), notRunAskMs(cast, askedMs, round))
+  if (vote !== 'fail' || holdEndsMs === null) return missingMs
   // When the hold for hard failures ends, the failing locations are asked once more.
   const lastedMs = Math.max(holdEndsMs, loginRetryMs(cast, round) ?? 0)
-  return (askedMs ?? 0) < lastedMs ? Math.min(outMs, lastedMs) : neverMs
+  return (askedMs ?? 0) < lastedMs ? Math.min(missingMs, lastedMs) : neverMs
 }
 
 /** Lets the probe's own retry go first, so that the password is not tried twice. */
 const ownRetryMs = 5000
 
 /** When a location may retry its failed login (common/login-backoff.ts), or null if no login failed. */
-function loginRetryMs({ vantage, outcome }: CastVote, { suspicion, rules }: Round): number | null {
-  const first = testsSince(vantage, suspicion.since_ms).findLast((test) => test.outcome === 'auth')
+function loginRetryMs({ location, outcome }: CastVote, { confirmation, rules }: RoundContext): number | null {
+  const first = testsSince(location, confirmation.since_ms).findLast((test) => test.outcome === 'auth')
   if (outcome !== 'auth' || first === undefined) return null
   const { hard_confirm_s, retest_wait_s } = rules
   return (
@@ -99,30 +101,31 @@ function loginRetryMs({ vantage, outcome }: CastVote, { suspicion, rules }: Roun
 }
 
 /** Requests are repeated only during an incident. */
-const againMs = ({ incidentOpen, rules }: Round): number =>
+const repeatAfterMs = ({ incidentOpen, rules }: RoundContext): number =>
   incidentOpen ? rules.open_period_s * 1000 : neverMs
 
 /**
  * When to ask a location whose vote is missing, unless a running scheduled test will supply it. During an
  * incident, also asks locations whose votes would otherwise never change.
  */
-function voteOutMs(cast: CastVote, askedMs: number | undefined, round: Round): number {
-  const { suspicion, incidentOpen, rules, nowMs } = round
-  const { vantage, vote } = cast
-  const isOut = vote === 'missing' && (cast.test === null || cast.reason === 'stale')
-  const mayChange = incidentOpen && (vote === 'abstain' || (vote === 'fail' && !testsItself(vantage)))
-  if (!isOut && !mayChange) return neverMs
-  const isToAsk =
-    askedMs === undefined || (isOut && mayBeForgotten(vantage, askedMs, suspicion.since_ms, rules, nowMs))
-  const slotMs = slotAnswersMs(vantage, suspicion.since_ms, rules, nowMs)
-  return Math.max(slotMs ?? 0, isToAsk ? nowMs : askedMs + againMs(round))
+function missingVoteAskMs(cast: CastVote, askedMs: number | undefined, round: RoundContext): number {
+  const { confirmation, incidentOpen, rules, nowMs } = round
+  const { location, vote } = cast
+  const isMissing = vote === 'missing' && (cast.test === null || cast.reason === 'stale')
+  const mayChange = incidentOpen && (vote === 'abstain' || (vote === 'fail' && !retestsOnItsOwn(location)))
+  if (!isMissing && !mayChange) return neverMs
+  const shouldAsk =
+    askedMs === undefined ||
+    (isMissing && mayHaveLostJob(location, askedMs, confirmation.since_ms, rules, nowMs))
+  const slotMs = slotResultDueMs(location, confirmation.since_ms, rules, nowMs)
+  return Math.max(slotMs ?? 0, shouldAsk ? nowMs : askedMs + repeatAfterMs(round))
 }
 
 /**
  * A probe that reconnected after the request may have restarted and lost the job. If it has reported the test
  * as overdue, the job is running, and the result will arrive however often the link drops.
  */
-function mayBeForgotten(
+function mayHaveLostJob(
   location: Location,
   askedMs: number,
   sinceMs: number,
@@ -131,44 +134,53 @@ function mayBeForgotten(
 ): boolean {
   if (location.connected_ms === null || location.connected_ms <= askedMs) return false
   return !location.overdue.some(
-    ({ started_ms }) => started_ms >= sinceMs && nowMs < started_ms + answerMs(rules),
+    ({ started_ms }) => started_ms >= sinceMs && nowMs < started_ms + resultWaitMs(rules),
   )
 }
 
 /**
  * A passing location is asked again when another has begun to fail since, and regularly during an incident.
  */
-function passAgainMs({ test, vantage }: CastVote, askedMs: number | undefined, round: Round): number {
+function passingAskMs(
+  { test, location }: CastVote,
+  askedMs: number | undefined,
+  round: RoundContext,
+): number {
   if (test === null) return neverMs
   const { failingMs, rules, nowMs } = round
   const newestMs = Math.max(0, ...failingMs)
   const isOutdated = test.started_ms < newestMs && (askedMs ?? 0) < newestMs
-  const slotMs = slotAnswersMs(vantage, isOutdated ? newestMs : test.started_ms + 1, rules, nowMs)
-  return Math.max(slotMs ?? 0, isOutdated ? nowMs : (askedMs ?? test.finished_ms) + againMs(round))
+  const slotMs = slotResultDueMs(location, isOutdated ? newestMs : test.started_ms + 1, rules, nowMs)
+  return Math.max(slotMs ?? 0, isOutdated ? nowMs : (askedMs ?? test.finished_ms) + repeatAfterMs(round))
 }
 
 /** A test that was not run is requested again soon, unless a newer request is still pending. */
-function notRunAgainMs(cast: CastVote, askedMs: number | undefined, { rules, holdEndsMs }: Round): number {
-  const [test] = cast.vantage.tests
+function notRunAskMs(
+  cast: CastVote,
+  askedMs: number | undefined,
+  { rules, holdEndsMs }: RoundContext,
+): number {
+  const [test] = cast.location.tests
   const isNeeded = cast.reason === 'not_run' || (cast.vote === 'fail' && holdEndsMs !== null)
   if (!isNeeded || test?.reason !== 'not_run') return neverMs
   return askedMs === undefined || askedMs <= test.finished_ms
-    ? test.finished_ms + lookAgainMs
-    : askedMs + answerMs(rules)
+    ? test.finished_ms + probeRecheckMs
+    : askedMs + resultWaitMs(rules)
 }
 
 /** When a vote may change without a new result: the probe may go offline, or its self-check may time out. */
-function voteMayChangeMs({ vote, reason, test }: CastVote, { incidentOpen, nowMs }: Round): number {
-  const proofMs = reason === 'awaiting_proof' && test !== null ? test.finished_ms + selfCheckWaitMs : neverMs
-  const lostMs = vote === 'missing' && !incidentOpen ? nowMs + lookAgainMs : neverMs
-  return Math.min(proofMs, lostMs)
+function voteMayChangeMs({ vote, reason, test }: CastVote, { incidentOpen, nowMs }: RoundContext): number {
+  const selfCheckMs =
+    reason === 'awaiting_proof' && test !== null ? test.finished_ms + selfCheckWaitMs : neverMs
+  const offlineMs = vote === 'missing' && !incidentOpen ? nowMs + probeRecheckMs : neverMs
+  return Math.min(selfCheckMs, offlineMs)
 }
 
 /**
  * When the result of a scheduled test that started since `sinceMs` is due, or null if none is running. A
  * probe that was disconnected at the scheduled time may have missed the test, so it is not waited for.
  */
-export function slotAnswersMs(
+export function slotResultDueMs(
   location: Location,
   sinceMs: number,
   rules: MonitorRules,
@@ -177,8 +189,8 @@ export function slotAnswersMs(
   const startedMs = location.slot_started_ms
   if (startedMs === null || startedMs < sinceMs || location.lost) return null
   if (location.connected_ms !== null && location.connected_ms > startedMs) return null
-  if (location.tests.some((test) => test.cause === 'slot' && test.started_ms >= startedMs - unnoticedMs))
+  if (location.tests.some((test) => test.cause === 'slot' && test.started_ms >= startedMs - undetectedSkewMs))
     return null
-  const answersMs = startedMs + answerMs(rules)
-  return nowMs < answersMs ? answersMs : null
+  const dueMs = startedMs + resultWaitMs(rules)
+  return nowMs < dueMs ? dueMs : null
 }

@@ -3,7 +3,7 @@
  * then begins to fail starts another, in which only later tests vote. Otherwise, while an older problem at
  * one location is being confirmed, passes from before a new outage would count against that outage.
  */
-import { answerMs, reportGraceMs } from './confirmation-jobs.ts'
+import { reportGraceMs, resultWaitMs } from './confirmation-jobs.ts'
 import type { Confirmation, Moment, MonitorRules, MonitorState } from './evidence.ts'
 import { settledMs } from './settled.ts'
 import { isExtra, isHardFailure, type TestFact } from './verdict.ts'
@@ -11,7 +11,7 @@ import { beganToFail, failingRun, isStale } from './votes.ts'
 
 /** The confirmation that the evidence starts, or null. Only new failures start one. */
 export const openConfirmation = (state: MonitorState, moment: Moment): Confirmation | null =>
-  confirmationBy(newsOf, state, moment)
+  confirmationBy(newFailures, state, moment)
 
 /** The confirmation for a replayed moment. No tests can be requested in the past, so every failure counts. */
 export const pastConfirmation = (state: MonitorState, moment: Moment): Confirmation | null =>
@@ -27,7 +27,7 @@ export const pastConfirmation = (state: MonitorState, moment: Moment): Confirmat
  * Stale failures, and those known when a person resolved the incident, are skipped: the next one counts as
  * the first.
  */
-function newsOf(
+function newFailures(
   failures: TestFact[],
   { settled_all_ms }: MonitorState,
   { rules, nowMs }: Moment,
@@ -40,22 +40,26 @@ function newsOf(
 }
 
 /** The confirmation starts with the eligible, unsettled failure that finished first. */
-function confirmationBy(counted: typeof newsOf, state: MonitorState, moment: Moment): Confirmation | null {
+function confirmationBy(
+  counted: typeof newFailures,
+  state: MonitorState,
+  moment: Moment,
+): Confirmation | null {
   const { rules, evidence, nowMs } = moment
-  const openers = evidence.vantages.flatMap((vantage) => {
-    const [newest] = vantage.tests
+  const openers = evidence.locations.flatMap((location) => {
+    const [newest] = location.tests
     if (newest === undefined || isStale(newest, rules, nowMs)) return []
-    const run = failingRun(vantage).failures
+    const run = failingRun(location).failures
     const failures = counted(run, state, moment)
-    const test = failures.findLast(({ started_ms }) => started_ms > settledMs(state, vantage))
-    return test === undefined ? [] : [{ vantage, test, failedBefore: test !== run.at(-1) }]
+    const test = failures.findLast(({ started_ms }) => started_ms > settledMs(state, location))
+    return test === undefined ? [] : [{ location, test, failedBefore: test !== run.at(-1) }]
   })
   const first = openers.sort((a, b) => a.test.finished_ms - b.test.finished_ms)[0]
   if (first === undefined) return null
-  const { vantage, test, failedBefore } = first
+  const { location, test, failedBefore } = first
   return {
     first_test_id: test.id,
-    first_probe_id: vantage.probe_id,
+    first_probe_id: location.probe_id,
     since_ms: test.started_ms,
     deadline_ms: deadlineOf(test, failedBefore, rules, nowMs),
     asked: askedSince(test.started_ms, state.hedge?.asked ?? {}),
@@ -69,7 +73,7 @@ export function otherRounds(
   confirmation: Confirmation,
   { rules, evidence, nowMs }: Moment,
 ): Confirmation[] {
-  const rounds = evidence.vantages.flatMap((location): Confirmation[] => {
+  const rounds = evidence.locations.flatMap((location): Confirmation[] => {
     const test = beganToFail(location, settledMs(state, location) + 1)
     if (test === null || test.id === confirmation.first_test_id) return []
     return [
@@ -99,7 +103,9 @@ export const roundMs = (rules: MonitorRules): number =>
  * incident interval and not after the re-test delay.
  */
 function deadlineOf(test: TestFact, failedBefore: boolean, rules: MonitorRules, nowMs: number): number {
-  const hardMs = isHardFailure(test.outcome) ? rules.hard_confirm_s * 1000 + answerMs(rules) : 0
-  const rhythmMs = failedBefore ? Math.min(rules.open_period_s, rules.period_s) * 1000 + answerMs(rules) : 0
-  return Math.max(test.started_ms + Math.max(roundMs(rules), hardMs, rhythmMs), nowMs + answerMs(rules))
+  const hardMs = isHardFailure(test.outcome) ? rules.hard_confirm_s * 1000 + resultWaitMs(rules) : 0
+  const intervalMs = failedBefore
+    ? Math.min(rules.open_period_s, rules.period_s) * 1000 + resultWaitMs(rules)
+    : 0
+  return Math.max(test.started_ms + Math.max(roundMs(rules), hardMs, intervalMs), nowMs + resultWaitMs(rules))
 }

@@ -2,7 +2,7 @@
  * Evaluates the confirmation of a suspected outage. A failing test starts it, and the votes or its deadline
  * end it.
  */
-import { answerMs, askMissing } from './confirmation-jobs.ts'
+import { requestMissingVotes, resultWaitMs } from './confirmation-jobs.ts'
 import { otherRounds, roundMs } from './confirmation-round.ts'
 import { isBeyondConfirmation, isSeenByQuorum } from './corroboration.ts'
 import type {
@@ -14,12 +14,12 @@ import type {
   MonitorState,
   OpenIncident,
 } from './evidence.ts'
-import { isSeries } from './flapping.ts'
+import { isFlapping } from './flapping.ts'
 import { hedge } from './hedge.ts'
 import { openEffect, outageAsKnown, withCorroboration } from './incident-opening.ts'
 import { decide, type Quorum } from './quorum.ts'
-import { lastPass, settleUpTo } from './settled.ts'
-import { seatSubstitutes } from './substitutes.ts'
+import { lastPassMs, settleUpTo } from './settled.ts'
+import { assignSubstitutes } from './substitutes.ts'
 import {
   type CastVote,
   confirmationVotes,
@@ -28,7 +28,7 @@ import {
   hardFailureLasted,
   hasTooFewLocations,
   holdMs,
-  rejectionsFallShort,
+  rejectionsInsufficient,
   tallyVotes,
   viewOf,
 } from './votes.ts'
@@ -39,30 +39,30 @@ export function evaluateConfirmation(
   moment: Moment,
 ): Evaluation {
   const { rules, evidence, nowMs } = moment
-  const staffing = seatSubstitutes(confirmation, moment)
-  const answer = (round: Confirmation) => answerOf(round, staffing.moment)
-  const first = answer(staffing.suspicion)
-  const others = otherRounds(state, staffing.suspicion, staffing.moment).map(answer)
+  const substituted = assignSubstitutes(confirmation, moment)
+  const resultOf = (round: Confirmation) => evaluateRound(round, substituted.moment)
+  const first = resultOf(substituted.confirmation)
+  const others = otherRounds(state, substituted.confirmation, substituted.moment).map(resultOf)
   const down = [first, ...others].find(({ isDown }) => isDown)
   if (down !== undefined) return declareDown(state, down, moment)
   if (isSettled(first.result)) {
     const open = others.findLast(({ result }) => !isSettled(result))
     if (open === undefined) return settle(state, first.votes, first.result, moment)
     // The first round is decided. Continue with the one about failures that began later.
-    const next = evaluateConfirmation(state, open.question, moment)
-    return { ...next, effects: [...staffing.effects, ...next.effects] }
+    const next = evaluateConfirmation(state, open.round, moment)
+    return { ...next, effects: [...substituted.effects, ...next.effects] }
   }
-  const { question, deadlineMs, held } = first
-  const isFinal = isBeyondConfirmation(first.votes, question.since_ms, moment)
+  const { round, deadlineMs, held } = first
+  const isFinal = isBeyondConfirmation(first.votes, round.since_ms, moment)
   const votes = first.votes.map(
     (cast): CastVote => (isFinal && cast.vote === 'fail' ? { ...cast, final: true } : cast),
   )
   const unconfirmed = (nowMs >= deadlineMs || isFinal) && state.incident === null
-  const open = unconfirmed ? newIncident('unconfirmed', question.since_ms, nowMs) : state.incident
+  const open = unconfirmed ? newIncident('unconfirmed', round.since_ms, nowMs) : state.incident
   // Even if an incident is already open, wait for the round's deadline: a first failure must not alert.
   const isDue = nowMs >= deadlineMs || state.incident?.witnessed === true
   const witnessed = isFinal || (isDue && isSeenByQuorum(votes, rules.quorum))
-  const since = witnessed && state.reason === 'too_few_witnesses' ? { since_ms: question.since_ms } : {}
+  const since = witnessed && state.reason === 'too_few_witnesses' ? { since_ms: round.since_ms } : {}
   const { incident, effects: corroborating } = withCorroboration(open, unconfirmed, votes, {
     witnessed,
     ...since,
@@ -70,13 +70,18 @@ export function evaluateConfirmation(
   // Another round may cover failures that began earlier, whose hold ends sooner.
   const holdEndsMs = held ? Math.min(...[first, ...others].flatMap(holdEndsOf(rules))) : null
   const waiting = { deadlineMs, holdEndsMs, incidentOpen: incident !== null }
-  const asking = askMissing(question, votes, waiting, rules, nowMs)
-  const hedging = hedge(asking.suspicion.asked, moment)
-  const opening = unconfirmed ? [openEffect('unconfirmed', question, evidence, votes, false, witnessed)] : []
-  const next = { ...state, suspicion: { ...asking.suspicion, asked: hedging.asked }, hedge: null, incident }
+  const asking = requestMissingVotes(round, votes, waiting, rules, nowMs)
+  const hedging = hedge(asking.confirmation.asked, moment)
+  const opening = unconfirmed ? [openEffect('unconfirmed', round, evidence, votes, false, witnessed)] : []
+  const next = {
+    ...state,
+    suspicion: { ...asking.confirmation, asked: hedging.asked },
+    hedge: null,
+    incident,
+  }
   return {
-    state: turn(next, ...decisionSoFar(next, votes, held), nowMs),
-    effects: [...opening, ...corroborating, ...staffing.effects, ...asking.effects, ...hedging.effects],
+    state: withStatus(next, ...interimStatus(next, votes, held), nowMs),
+    effects: [...opening, ...corroborating, ...substituted.effects, ...asking.effects, ...hedging.effects],
     wake_ms: asking.wakeMs,
     votes: votes.map(viewOf),
   }
@@ -85,8 +90,8 @@ export function evaluateConfirmation(
 export const isSettled = (result: Quorum): result is 'up' | 'partial' =>
   result === 'up' || result === 'partial'
 
-export type Answer = {
-  question: Confirmation
+export type RoundResult = {
+  round: Confirmation
   votes: CastVote[]
   result: Quorum
   deadlineMs: number
@@ -95,15 +100,15 @@ export type Answer = {
   isDown: boolean
 }
 
-export function answerOf(question: Confirmation, moment: Moment): Answer {
+export function evaluateRound(round: Confirmation, moment: Moment): RoundResult {
   const { rules, evidence, nowMs } = moment
-  const votes = confirmationVotes(question, moment)
+  const votes = confirmationVotes(round, moment)
   // No results arrive while no coordinator is running, so the wait restarts after downtime. The deadline also
   // follows a timeout that was raised in the meantime.
   const deadlineMs = Math.max(
-    question.deadline_ms,
-    question.since_ms + roundMs(rules),
-    evidence.observing_since_ms + answerMs(rules),
+    round.deadline_ms,
+    round.since_ms + roundMs(rules),
+    evidence.observing_since_ms + resultWaitMs(rules),
   )
   const inTime = decide(tallyVotes(votes), rules.quorum)
   const result = inTime === 'open' && nowMs >= deadlineMs ? decideWithoutAbsent(votes, rules.quorum) : inTime
@@ -111,29 +116,29 @@ export function answerOf(question: Confirmation, moment: Moment): Answer {
   const allFail =
     hasTooFewLocations(rules, evidence) && votes.length > 0 && votes.every(({ vote }) => vote === 'fail')
   const decisive = decisiveVotes(votes, rules.quorum)
-  const held = (result === 'down' || allFail) && !hardFailureLasted(decisive, question.since_ms, rules)
-  const retestOut = nowMs < deadlineMs && isRetestAwaited(votes, question)
-  const isDown = result === 'down' && !held && !retestOut && !rejectionsFallShort(votes, rules.quorum)
-  return { question, votes, result, deadlineMs, held, isDown }
+  const held = (result === 'down' || allFail) && !hardFailureLasted(decisive, round.since_ms, rules)
+  const awaitsRetest = nowMs < deadlineMs && isRetestAwaited(votes, round)
+  const isDown = result === 'down' && !held && !awaitsRetest && !rejectionsInsufficient(votes, rules.quorum)
+  return { round, votes, result, deadlineMs, held, isDown }
 }
 
 /** When each held failure will have lasted long enough. */
 const holdEndsOf =
   (rules: MonitorRules) =>
-  ({ held, question, votes }: Answer): number[] =>
+  ({ held, round, votes }: RoundResult): number[] =>
     decisiveVotes(votes, rules.quorum).flatMap(({ vote, test }) =>
-      held && vote === 'fail' && test !== null ? question.since_ms + holdMs(test, rules) : [],
+      held && vote === 'fail' && test !== null ? round.since_ms + holdMs(test, rules) : [],
     )
 
 /** Even if the others fail, nobody is alerted until the location that failed first has failed its re-test. */
 const isRetestAwaited = (votes: CastVote[], confirmation: Confirmation): boolean =>
   votes.some(
-    ({ probe_id, reason, vantage }) =>
-      probe_id === confirmation.first_probe_id && reason === 'retest_awaited' && !vantage.lost,
+    ({ probe_id, reason, location }) =>
+      probe_id === confirmation.first_probe_id && reason === 'retest_awaited' && !location.lost,
   )
 
 /** The status and its reason while the votes are not decisive. */
-function decisionSoFar(
+function interimStatus(
   state: MonitorState,
   votes: CastVote[],
   held: boolean,
@@ -148,18 +153,18 @@ function decisionSoFar(
 
 function declareDown(
   state: MonitorState,
-  { question, votes }: Answer,
+  { round, votes }: RoundResult,
   { evidence, nowMs }: Moment,
 ): Evaluation {
-  const flapping = isSeries(evidence, nowMs)
+  const flapping = isFlapping(evidence, nowMs)
   const effect: Effect =
     state.incident === null
-      ? openEffect('down', question, evidence, votes, flapping, false)
-      : { kind: 'confirm_incident', ...outageAsKnown(question, evidence, votes, flapping) }
-  const incident = { ...newIncident('down', question.since_ms, nowMs), flapping }
+      ? openEffect('down', round, evidence, votes, flapping, false)
+      : { kind: 'confirm_incident', ...outageAsKnown(round, evidence, votes, flapping) }
+  const incident = { ...newIncident('down', round.since_ms, nowMs), flapping }
   const down = { ...state, suspicion: null, hedge: null, incident }
   return {
-    state: turn(down, 'down', flapping ? 'flapping' : 'quorum_fails', nowMs),
+    state: withStatus(down, 'down', flapping ? 'flapping' : 'quorum_fails', nowMs),
     effects: [effect],
     // Evaluate the new incident at once. It then has its own schedule.
     wake_ms: nowMs,
@@ -179,8 +184,8 @@ function settle(
       ? []
       : [{ kind: 'resolve_incident', well_since_ms: null, votes: votes.map(viewOf) }]
   return {
-    state: turn(
-      { ...settleUpTo(lastPass(votes), state, evidence), suspicion: null, hedge: null, incident: null },
+    state: withStatus(
+      { ...settleUpTo(lastPassMs(votes), state, evidence), suspicion: null, hedge: null, incident: null },
       result,
       reason,
       nowMs,
@@ -201,7 +206,7 @@ export const newIncident = (kind: OpenIncident['kind'], sinceMs: number, nowMs: 
 })
 
 /** Sets the status and its reason. `decision_since_ms` changes only if the status does. */
-export function turn(
+export function withStatus(
   state: MonitorState,
   decision: MonitorState['decision'],
   reason: MonitorState['reason'],

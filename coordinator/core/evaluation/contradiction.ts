@@ -19,14 +19,14 @@ export type ProbeFailure = {
 }
 
 /** Matches an IPv4 or IPv6 address, as opposed to a host name. */
-export const isAddress = /^[\d.]+$|:/
+export const ipAddressPattern = /^[\d.]+$|:/
 
 /**
  * The mail system that a test contacted: the MX name without its first label, so that a provider is one
  * system however many domains it serves. Without a host name, it is the recipient's domain.
  */
 export function mailSystemOf(targetDomain: string, mx: string | undefined): string {
-  if (mx === undefined || isAddress.test(mx)) return targetDomain
+  if (mx === undefined || ipAddressPattern.test(mx)) return targetDomain
   const [, ...rest] = mx.toLowerCase().split('.')
   return rest.length < 2 ? mx.toLowerCase() : rest.join('.')
 }

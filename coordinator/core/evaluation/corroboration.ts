@@ -16,7 +16,7 @@ import {
 export function isSeenByQuorum(votes: readonly CastVote[], quorum: number): boolean {
   const seen = votes.map(
     (cast): Ballot => ({
-      domain: cast.vantage.domain,
+      domain: cast.location.domain,
       vote: cast.vote === 'pass' ? 'pass' : sawFailure(cast) ? 'fail' : 'missing',
     }),
   )
@@ -30,19 +30,19 @@ export function isSeenByQuorum(votes: readonly CastVote[], quorum: number): bool
  */
 export function isBeyondConfirmation(votes: readonly CastVote[], sinceMs: number, moment: Moment): boolean {
   const { rules, evidence } = moment
-  const telling = votes.filter((cast) => !isAbsent(cast) && (cast.vote !== 'abstain' || sawFailure(cast)))
-  const isLoneRejection = telling.length === 1 && telling.every(isRejection) && rules.quorum === 1
+  const usable = votes.filter((cast) => !isAbsent(cast) && (cast.vote !== 'abstain' || sawFailure(cast)))
+  const isLoneRejection = usable.length === 1 && usable.every(isRejection) && rules.quorum === 1
   if (!isLoneRejection && !hasTooFewLocations(rules, evidence)) return false
   // A probe that passed its self-check for the first failure gets time to pass it for the second.
-  const sawTwice = ({ vantage, test }: CastVote): boolean =>
+  const failedTwice = ({ location, test }: CastVote): boolean =>
     test !== null &&
     sawFailure(test) &&
-    testsSince(vantage, sinceMs).some(
+    testsSince(location, sinceMs).some(
       (first) =>
         (first === test ? test.followed_up : isRetestOf(test, first, rules)) &&
         (first.reason === 'probe_unproven' || (first.reason === 'failed' && test.verdict !== 'waiting')),
     )
   return (
-    telling.every(sawTwice) && telling.some(({ test }) => test !== null && hasLasted(test, sinceMs, rules))
+    usable.every(failedTwice) && usable.some(({ test }) => test !== null && hasLasted(test, sinceMs, rules))
   )
 }

@@ -14,34 +14,40 @@ import { firstPassSince } from './blocked.ts'
 import type { Evidence, Location, LocationEvidence, Moment, MonitorRules, MonitorState } from './evidence.ts'
 import { independentCount } from './failure-domain.ts'
 import type { Circumstances, TestFact } from './verdict.ts'
-import { isKnownThere, isPass, isProven, isRejectedWidely, verdictOf } from './verdict.ts'
+import { isKnownSender, isPass, isProven, isRejectedWidely, verdictOf } from './verdict.ts'
 import { hasTooFewLocations, sawFailure } from './votes.ts'
 
 type Known = Pick<MonitorState, 'blocked' | 'incident'>
 
-export function weigh(state: Known, rules: MonitorRules, evidence: Evidence, nowMs: number): Moment {
-  const rejections = rejectsEverybody(state, evidence)
+export function applyVerdicts(state: Known, rules: MonitorRules, evidence: Evidence, nowMs: number): Moment {
+  const rejections = rejectionPeriods(state, evidence)
   // Without a reference server, a re-test replaces the self-check if no other location has to agree.
-  const waives = evidence.without_references && (rules.quorum === 1 || hasTooFewLocations(rules, evidence))
-  const port_confirmed = independentCount(evidence.vantages.filter(hasProvenOutage)) >= 2
-  const weighAll = (location: LocationEvidence, more = (_: TestFact): Circumstances => ({})): Location => ({
+  const waivesSelfCheck =
+    evidence.without_references && (rules.quorum === 1 || hasTooFewLocations(rules, evidence))
+  const port_confirmed = independentCount(evidence.locations.filter(hasProvenOutage)) >= 2
+  const withVerdicts = (
+    location: LocationEvidence,
+    more = (_: TestFact): Circumstances => ({}),
+  ): Location => ({
     ...location,
     tests: location.tests.map((test) => {
       const rejects_all = rejections.some(
         (at) => test.started_ms >= at.start_ms && test.started_ms < at.end_ms,
       )
-      const proof_waived = Boolean(waives) && !isProven(test) && !wasCutOff(location, test, evidence)
+      const proof_waived = Boolean(waivesSelfCheck) && !isProven(test) && !wasCutOff(location, test, evidence)
       const circumstances = { rejects_all, proof_waived, port_confirmed, ...more(test) }
       return { ...test, proof_waived, ...verdictOf(test, location, nowMs, circumstances) }
     }),
   })
-  const answered = evidence.vantages.filter(({ unanswered }) => !unanswered).map((one) => weighAll(one))
-  const vantages = evidence.vantages.map(
+  const answered = evidence.locations.filter(({ unanswered }) => !unanswered).map((one) => withVerdicts(one))
+  const locations = evidence.locations.map(
     (location) =>
       answered.find(({ probe_id }) => probe_id === location.probe_id) ??
-      weighAll(location, (test) => (test.outcome === 'timeout' ? agreement(test, answered) : {})),
+      withVerdicts(location, (test) =>
+        test.outcome === 'timeout' ? newLocationCircumstances(test, answered) : {},
+      ),
   )
-  return { rules, evidence: { ...evidence, vantages }, nowMs }
+  return { rules, evidence: { ...evidence, locations }, nowMs }
 }
 
 /**
@@ -49,10 +55,10 @@ export function weigh(state: Known, rules: MonitorRules, evidence: Evidence, now
  * blocklist, so the text cannot tell them apart. Once a location that used to pass is rejected, every
  * rejection counts until any location passes.
  */
-function rejectsEverybody({ blocked, incident }: Known, evidence: Evidence): Span[] {
-  return evidence.vantages.flatMap((location): Span[] => {
+function rejectionPeriods({ blocked, incident }: Known, evidence: Evidence): Span[] {
+  return evidence.locations.flatMap((location): Span[] => {
     const block = blocked[location.probe_id]
-    if (block === undefined || !isKnownThere(block.since_ms, location) || isRejectedWidely(location))
+    if (block === undefined || !isKnownSender(block.since_ms, location) || isRejectedWidely(location))
       return []
     if (!block.passed_elsewhere) return [{ start_ms: block.since_ms, end_ms: Number.POSITIVE_INFINITY }]
     // Keep an open incident going until the rejected locations have tested again.
@@ -64,8 +70,10 @@ function rejectsEverybody({ blocked, incident }: Known, evidence: Evidence): Spa
 
 /** The location used to pass, and has since failed while its self-check passed. */
 function hasProvenOutage({ tests, passed_ms }: LocationEvidence): boolean {
-  const telling = tests.find((test) => isPass(test.outcome) || (test.outcome !== 'not_run' && isProven(test)))
-  return passed_ms !== null && telling !== undefined && !isPass(telling.outcome)
+  const decisive = tests.find(
+    (test) => isPass(test.outcome) || (test.outcome !== 'not_run' && isProven(test)),
+  )
+  return passed_ms !== null && decisive !== undefined && !isPass(decisive.outcome)
 }
 
 /** A connected probe reports a failure within this time. */
@@ -85,7 +93,7 @@ function wasCutOff({ connected_ms }: LocationEvidence, test: TestFact, evidence:
  * works. Its timeout counts only if all locations known to the responder fail too, and only as much as
  * theirs.
  */
-function agreement({ started_ms }: TestFact, answered: readonly Location[]): Circumstances {
+function newLocationCircumstances({ started_ms }: TestFact, answered: readonly Location[]): Circumstances {
   const newestUpTo = (atMs: number, { tests }: Location) =>
     tests.find((test) => test.started_ms <= atMs && (isPass(test.outcome) || sawFailure(test)))
   const latest = answered.flatMap((location) => {
@@ -94,7 +102,7 @@ function agreement({ started_ms }: TestFact, answered: readonly Location[]): Cir
     return test === undefined || (location.lost && test.started_ms < started_ms) ? [] : [test]
   })
   const hadBegun = answered.flatMap((location) => newestUpTo(started_ms, location) ?? []).some(sawFailure)
-  const passedSince = firstPassSince(started_ms, { vantages: [...answered] }) !== null
+  const passedSince = firstPassSince(started_ms, { locations: [...answered] }) !== null
   const allFail = latest.length > 0 && latest.every(sawFailure)
   if (!hadBegun || passedSince || !allFail) return { maybe_ignored: true }
   return { unsupported: !latest.some(({ verdict }) => verdict === 'fail') }

@@ -7,9 +7,9 @@
  */
 
 import { findBlocked } from './blocked.ts'
-import { evaluateConfirmation, turn } from './confirmation.ts'
+import { evaluateConfirmation, withStatus } from './confirmation.ts'
 import { openConfirmation } from './confirmation-round.ts'
-import { weigh } from './counting.ts'
+import { applyVerdicts } from './counting.ts'
 import type {
   Confirmation,
   Evaluation,
@@ -23,11 +23,11 @@ import { afterNotifications } from './flapping.ts'
 import { evaluateIncident } from './incident.ts'
 import { withLoginRetries, withoutSkippedLogins } from './logins.ts'
 import {
-  evaluateLateNews,
+  evaluateDelayedResults,
   mayReportMore,
   type PastOutage,
   reportPastOutages,
-  withLateNews,
+  withDelayedResults,
 } from './past-outage.ts'
 import { evaluateSteadyState } from './steady-state.ts'
 import { isPass } from './verdict.ts'
@@ -57,7 +57,14 @@ export const initialMonitorState = (nowMs: number): MonitorState => ({
 })
 
 /** The monitor is up with nothing in progress, so another passing result needs no evaluation. */
-export const isQuiet = ({ decision, suspicion, incident, hedge, late, blocked }: MonitorState): boolean =>
+export const isSteadilyUp = ({
+  decision,
+  suspicion,
+  incident,
+  hedge,
+  late,
+  blocked,
+}: MonitorState): boolean =>
   decision === 'up' &&
   suspicion === null &&
   incident === null &&
@@ -68,7 +75,7 @@ export const isQuiet = ({ decision, suspicion, incident, hedge, late, blocked }:
 /**
  * One evaluation step can lead straight to another (down → the incident's first step). This bounds the loop.
  */
-const turnsMax = 5
+const stepsMax = 5
 
 /** Repeats evaluation steps until the state is stable, and returns the effects of all steps in order. */
 export function evaluate(
@@ -80,8 +87,8 @@ export function evaluate(
   if (isPaused(state)) return { state, effects: [], wake_ms: null, votes: [], awaiting_proof: [] }
   const real = withoutSkippedLogins(rules, evidence)
   const { blocked, effects } = findBlocked(state.blocked, real)
-  const moment = weigh({ ...state, blocked }, rules, real, nowMs)
-  const [first, ...others] = evaluateInTurns(state, moment)
+  const moment = applyVerdicts({ ...state, blocked }, rules, real, nowMs)
+  const [first, ...others] = evaluateSteps(state, moment)
   const evaluation = others.reduce(
     (before, next) => ({
       ...next,
@@ -95,38 +102,39 @@ export function evaluate(
     state: { ...evaluation.state, blocked },
     effects: [...evaluation.effects, ...effects],
   }
-  const awaiting_proof = moment.evidence.vantages.flatMap(({ probe_id, tests }) =>
+  const awaiting_proof = moment.evidence.locations.flatMap(({ probe_id, tests }) =>
     tests.some(({ verdict }) => verdict === 'waiting') ? probe_id : [],
   )
   return { ...withLoginRetries(all, real, nowMs), awaiting_proof }
 }
 
 /** Each step evaluates the state that the previous one returned. */
-export function evaluateInTurns(state: MonitorState, first: Moment): [Evaluation, ...Evaluation[]] {
+export function evaluateSteps(state: MonitorState, first: Moment): [Evaluation, ...Evaluation[]] {
   let moment = first
-  const turns: [Evaluation, ...Evaluation[]] = [evaluateOnce(state, moment)]
+  const steps: [Evaluation, ...Evaluation[]] = [evaluateOnce(state, moment)]
   for (
-    let last = turns[0];
-    last.wake_ms !== null && last.wake_ms <= first.nowMs && turns.length < turnsMax;
+    let last = steps[0];
+    last.wake_ms !== null && last.wake_ms <= first.nowMs && steps.length < stepsMax;
   ) {
     moment = afterNotifications(moment, last.effects)
     last = evaluateOnce(last.state, moment)
-    turns.push(last)
+    steps.push(last)
   }
-  return turns
+  return steps
 }
 
 function evaluateOnce(state: MonitorState, moment: Moment): Evaluation {
   if (!state.watched) return evaluatePending(state, moment)
-  const aware = withLateNews(state, moment)
-  if (aware.incident?.kind === 'down') return evaluateLasting(aware, aware.incident, moment)
+  const current = withDelayedResults(state, moment)
+  if (current.incident?.kind === 'down') return evaluateOngoingOutage(current, current.incident, moment)
   const confirmation = state.suspicion ?? openConfirmation(state, moment)
-  if (confirmation === null) return evaluateSteadyState(aware, moment)
-  const evaluation = evaluateConfirmation(aware, confirmation, moment)
+  if (confirmation === null) return evaluateSteadyState(current, moment)
+  const evaluation = evaluateConfirmation(current, confirmation, moment)
   const { incident } = evaluation.state
-  if (incident?.kind === 'down') return declared(evaluation, incident, aware, confirmation, moment)
+  if (incident?.kind === 'down')
+    return withEarlierOutages(evaluation, incident, current, confirmation, moment)
   const isSettled = evaluation.state.suspicion === null && incident === null
-  return isSettled ? withPastOutages(evaluation, aware, moment) : evaluation
+  return isSettled ? withPastOutages(evaluation, current, moment) : evaluation
 }
 
 /** Tests pass again. Delayed results may still reveal an earlier outage. */
@@ -136,28 +144,28 @@ function withPastOutages(
   moment: Moment,
   shouldReport = (_: PastOutage, _endedMs: number): boolean => true,
 ): Evaluation {
-  const told = reportPastOutages(before, afterNotifications(moment, evaluation.effects), shouldReport)
-  const settled_all_ms = Math.max(evaluation.state.settled_all_ms, told.state.settled_all_ms)
+  const reported = reportPastOutages(before, afterNotifications(moment, evaluation.effects), shouldReport)
+  const settled_all_ms = Math.max(evaluation.state.settled_all_ms, reported.state.settled_all_ms)
   const endsIncident = before.incident?.kind === 'down'
   // An offline location may still send delayed results. They are not waited for after an incident.
-  const late = !endsIncident && mayReportMore(told.state, moment) ? told.state.late : null
-  const reason = told.effects.length > 0 && !endsIncident ? 'over_before_heard' : evaluation.state.reason
+  const late = !endsIncident && mayReportMore(reported.state, moment) ? reported.state.late : null
+  const reason = reported.effects.length > 0 && !endsIncident ? 'over_before_heard' : evaluation.state.reason
   return {
     ...evaluation,
     state: { ...evaluation.state, settled_all_ms, reason, late },
-    effects: [...evaluation.effects, ...told.effects],
+    effects: [...evaluation.effects, ...reported.effects],
   }
 }
 
 /** A new outage is confirmed. Earlier past outages are reported first, so they count towards flapping. */
-function declared(
+function withEarlierOutages(
   evaluation: Evaluation,
   incident: OpenIncident,
   before: MonitorState,
   confirmation: Confirmation,
   moment: Moment,
 ): Evaluation {
-  const earlier = evaluateLateNews({ ...before, incident }, moment)
+  const earlier = evaluateDelayedResults({ ...before, incident }, moment)
   const { settled, settled_all_ms, late } = earlier.state
   const asked = { ...before, settled, settled_all_ms }
   const next =
@@ -172,8 +180,8 @@ function declared(
 }
 
 /** While an incident is open, outages from before it can still be reported. */
-function evaluateLasting(state: MonitorState, incident: OpenIncident, moment: Moment): Evaluation {
-  const earlier = evaluateLateNews(state, moment)
+function evaluateOngoingOutage(state: MonitorState, incident: OpenIncident, moment: Moment): Evaluation {
+  const earlier = evaluateDelayedResults(state, moment)
   const known = afterNotifications(moment, earlier.effects)
   const evaluation = evaluateIncident(earlier.state, incident, known)
   const isBefore = (_: PastOutage, endedMs: number) => endedMs < incident.since_ms
@@ -192,7 +200,7 @@ const earliest = (...times: (number | null)[]): number | null => {
 /** A person resolved the incident. Results known so far cannot open a new one. */
 export function resolveByHand(state: MonitorState, nowMs: number): MonitorState {
   const ended = { ...state, incident: null, suspicion: null, hedge: null, late: null, settled_all_ms: nowMs }
-  return turn(ended, 'up', 'resolved_by_hand', nowMs)
+  return withStatus(ended, 'up', 'resolved_by_hand', nowMs)
 }
 
 /** A paused monitor is not evaluated, even if results still arrive. */
@@ -214,18 +222,18 @@ export const resumed = (state: MonitorState, nowMs: number): MonitorState => ({
 
 /** Nobody is alerted before the first passing test, which also proves that we may send mail to the target. */
 function evaluatePending(state: MonitorState, { evidence, nowMs }: Moment): Evaluation {
-  const passes = evidence.vantages.flatMap(({ tests }) => tests.filter(({ outcome }) => isPass(outcome)))
+  const passes = evidence.locations.flatMap(({ tests }) => tests.filter(({ outcome }) => isPass(outcome)))
   if (passes.length === 0) return { state, effects: [], wake_ms: null, votes: [] }
   const passMs = Math.max(...passes.map(({ started_ms }) => started_ms))
   // Ignore failures from before the pass. A test that started after it may be the first of an outage.
   const settled = Object.fromEntries(
-    evidence.vantages.map(({ probe_id, tests }) => [
+    evidence.locations.map(({ probe_id, tests }) => [
       probe_id,
       Math.min(tests[0]?.started_ms ?? passMs, passMs),
     ]),
   )
   return {
-    state: turn({ ...state, watched: true, settled }, 'up', 'first_return', nowMs),
+    state: withStatus({ ...state, watched: true, settled }, 'up', 'first_return', nowMs),
     effects: [],
     wake_ms: nowMs,
     votes: [],

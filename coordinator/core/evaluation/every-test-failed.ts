@@ -7,7 +7,7 @@ import type { VoteView } from './evidence.ts'
  * Tests with these reasons are no evidence about the customer's mail, whatever their outcome. With any other
  * reason, at most the probe's own health is in doubt.
  */
-const saysNothing: ReadonlySet<VoteView['reason']> = new Set([
+const inconclusiveReasons: ReadonlySet<VoteView['reason']> = new Set([
   'no_test_yet',
   'stale',
   'not_run',
@@ -20,7 +20,7 @@ const saysNothing: ReadonlySet<VoteView['reason']> = new Set([
 /** Such a period is not known to be downtime, but must never be reported as up. */
 export function everyTestFailed(votes: readonly Pick<VoteView, 'outcome' | 'reason'>[]): boolean {
   const outcomes = votes.flatMap(({ outcome, reason }) =>
-    outcome === null || saysNothing.has(reason) ? [] : [outcome],
+    outcome === null || inconclusiveReasons.has(reason) ? [] : [outcome],
   )
   return outcomes.length > 0 && outcomes.every(isFailure)
 }

@@ -2,7 +2,7 @@
 import type { Outcome } from '../../../common/wire/results.ts'
 import type { FailureDomain } from './failure-domain.ts'
 import type { Vote } from './quorum.ts'
-import type { TestFact, VerdictReason, WeighedTest } from './verdict.ts'
+import type { TestFact, TestWithVerdict, VerdictReason } from './verdict.ts'
 
 export type Mode = 'seed' | 'fast' | 'hedged'
 export type MonitorStatus = 'pending' | 'up' | 'slow' | 'suspected' | 'partial' | 'down' | 'unconfirmed'
@@ -49,10 +49,10 @@ export type LocationEvidence<Test = TestFact> = {
 }
 
 /** A location with a verdict for each of its tests (counting.ts). */
-export type Location = LocationEvidence<WeighedTest>
+export type Location = LocationEvidence<TestWithVerdict>
 
 export type Evidence<Test = TestFact> = {
-  vantages: LocationEvidence<Test>[]
+  locations: LocationEvidence<Test>[]
   /** Healthy, connected probes that are not assigned to this monitor. */
   pool: { probe_id: string; domain: FailureDomain }[]
   /** Since when a coordinator has been continuously available to receive results. */
@@ -71,7 +71,7 @@ export type Evidence<Test = TestFact> = {
  * Everything an evaluation reads besides the monitor's state, at one point in time. The search for past
  * outages replays earlier moments.
  */
-export type Moment = { rules: MonitorRules; evidence: Evidence<WeighedTest>; nowMs: number }
+export type Moment = { rules: MonitorRules; evidence: Evidence<TestWithVerdict>; nowMs: number }
 
 export type Confirmation = {
   first_test_id: string
@@ -126,10 +126,10 @@ export type MonitorState = {
   /** By probe, the failed login that it was asked to retry after another location's success (logins.ts). */
   login_retries?: Record<string, LoginRetry>
   /** Set when failures have arrived late and more may follow (past-outage.ts). */
-  late: LateNews | null
+  late: DelayedResults | null
 }
 
-export type LateNews = {
+export type DelayedResults = {
   seen_ms: number
   /**
    * `settled` as it was at `seen_ms`. Later reports and confirmations do not settle earlier failures, which

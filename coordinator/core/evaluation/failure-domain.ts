@@ -11,7 +11,7 @@ export type FailureDomain = {
   relay?: string | null
 }
 
-export const shareFate = (a: FailureDomain, b: FailureDomain): boolean =>
+export const shareFailureDomain = (a: FailureDomain, b: FailureDomain): boolean =>
   a.region === b.region ||
   (a.asn !== null && a.asn === b.asn) ||
   a.return_domain === b.return_domain ||
@@ -26,7 +26,7 @@ export function independentLocations(domains: readonly FailureDomain[]): number[
   }
   domains.forEach((a, i) => {
     domains.slice(0, i).forEach((b, j) => {
-      if (shareFate(a, b)) group[rootOf(i)] = rootOf(j)
+      if (shareFailureDomain(a, b)) group[rootOf(i)] = rootOf(j)
     })
   })
   return domains.map((_, index) => rootOf(index))

@@ -11,36 +11,36 @@ export const notificationWindowMs = 60 * 60_000
 const steadyMs = 30 * 60_000
 
 /** An outage is flapping if it follows this many notifications within the window. */
-const notificationsOfSeries = 2
+const flappingThreshold = 2
 
-type Told = Pick<Evidence, 'told_ms'>
+type NotificationHistory = Pick<Evidence, 'told_ms'>
 
-const recent = ({ told_ms }: Told, nowMs: number): number[] =>
+const recent = ({ told_ms }: NotificationHistory, nowMs: number): number[] =>
   told_ms.filter((atMs) => atMs > nowMs - notificationWindowMs)
 
 /**
  * Whether an incident that opens now is flapping. If so, a past outage is not notified, because the hour's
  * third notification is reserved for an ongoing outage.
  */
-export const isSeries = (told: Told, nowMs: number): boolean =>
-  recent(told, nowMs).length >= notificationsOfSeries
+export const isFlapping = (notified: NotificationHistory, nowMs: number): boolean =>
+  recent(notified, nowMs).length >= flappingThreshold
 
 const notificationsMax = 3
 
 /** When the hourly limit allows another notification. Only alerts about unconfirmed outages wait for this. */
-export function roomForNotificationMs(told: Told, nowMs: number): number {
-  const earliest = recent(told, nowMs)[notificationsMax - 1]
+export function notificationAllowedMs(notified: NotificationHistory, nowMs: number): number {
+  const earliest = recent(notified, nowMs)[notificationsMax - 1]
   return earliest === undefined ? nowMs : earliest + notificationWindowMs
 }
 
 /**
  * An incident that has not been notified yet stops flapping once the earlier notifications are an hour old.
  */
-export const isSeriesOver = (
+export const isFlappingOver = (
   incident: Pick<OpenIncident, 'flapping'>,
   evidence: Pick<Evidence, 'told_ms' | 'incident_told'>,
   nowMs: number,
-): boolean => incident.flapping && !evidence.incident_told && !isSeries(evidence, nowMs)
+): boolean => incident.flapping && !evidence.incident_told && !isFlapping(evidence, nowMs)
 
 /**
  * When the recovery notification may be sent, if tests keep passing from `passingSinceMs` on. It must be at
@@ -51,12 +51,12 @@ export const isSeriesOver = (
 export function recoveryMs(
   incident: Pick<OpenIncident, 'flapping'>,
   { told_ms, incident_told }: Pick<Evidence, 'told_ms' | 'incident_told'>,
-  wellSinceMs: number,
+  passingSinceMs: number,
 ): number {
-  if (!incident_told) return wellSinceMs
+  if (!incident_told) return passingSinceMs
   const secondNewestMs = told_ms[1]
-  const roomMs = secondNewestMs === undefined ? wellSinceMs : secondNewestMs + notificationWindowMs
-  return Math.max(roomMs, wellSinceMs + (incident.flapping ? steadyMs : 0))
+  const allowedMs = secondNewestMs === undefined ? passingSinceMs : secondNewestMs + notificationWindowMs
+  return Math.max(allowedMs, passingSinceMs + (incident.flapping ? steadyMs : 0))
 }
 
 /** When the recovery notification would be sent if the alert went out now and tests passed at once. */
@@ -67,21 +67,21 @@ export const earliestRecoveryMs = (
 ): number => recoveryMs(incident, { told_ms: [nowMs, ...earlierMs], incident_told: true }, nowMs)
 
 /** Adds the notifications that these effects cause to the evidence. */
-export const withNotifications = <T extends Told>(
+export const withNotifications = <T extends NotificationHistory>(
   evidence: T,
   effects: readonly Effect[],
   nowMs: number,
 ): T => {
-  const told = effects.filter(
+  const notified = effects.filter(
     (effect) =>
       effect.kind === 'confirm_incident' ||
       (effect.kind === 'past_incident' && !effect.withheld) ||
       (effect.kind === 'resolve_incident' && effect.well_since_ms !== null) ||
       (effect.kind === 'open_incident' && effect.incident_kind === 'down'),
   )
-  return told.length === 0
+  return notified.length === 0
     ? evidence
-    : { ...evidence, told_ms: [...told.map(() => nowMs), ...evidence.told_ms] }
+    : { ...evidence, told_ms: [...notified.map(() => nowMs), ...evidence.told_ms] }
 }
 
 /** The same moment after these effects, so that the next evaluation step counts their notifications. */

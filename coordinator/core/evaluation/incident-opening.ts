@@ -5,7 +5,7 @@ import { type CastVote, viewOf } from './votes.ts'
 
 /** The start of the last passing test before `beforeMs`. */
 export function lastGoodMs(evidence: Evidence, beforeMs: number): number | null {
-  const good = evidence.vantages.flatMap(
+  const good = evidence.locations.flatMap(
     ({ tests }) => tests.find((test) => isPass(test.outcome) && test.started_ms < beforeMs)?.started_ms ?? [],
   )
   return good.length === 0 ? null : Math.max(...good)

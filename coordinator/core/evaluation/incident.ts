@@ -1,12 +1,20 @@
 /** Evaluates an open incident: which locations get unscheduled tests, and when it is over. */
 
-import { turn } from './confirmation.ts'
+import { withStatus } from './confirmation.ts'
 import type { Effect, Evaluation, Moment, MonitorRules, MonitorState, OpenIncident } from './evidence.ts'
 import { independentCount } from './failure-domain.ts'
-import { isSeriesOver, recoveryMs } from './flapping.ts'
-import { lastPass, settleUpTo } from './settled.ts'
+import { isFlappingOver, recoveryMs } from './flapping.ts'
+import { lastPassMs, settleUpTo } from './settled.ts'
 import { isPass, staleAfterMs } from './verdict.ts'
-import { type CastVote, isAbsent, tallyVotes, testsItself, testsSince, viewOf, votesSince } from './votes.ts'
+import {
+  type CastVote,
+  isAbsent,
+  retestsOnItsOwn,
+  tallyVotes,
+  testsSince,
+  viewOf,
+  votesSince,
+} from './votes.ts'
 
 /** On a sign of recovery the other locations are asked at once, but not more often than this. */
 const recoveryAskMs = 10_000
@@ -15,35 +23,37 @@ export function evaluateIncident(state: MonitorState, incident: OpenIncident, mo
   const { rules, evidence, nowMs } = moment
   const votes = votesSince(incident.opened_ms, moment)
   const views = votes.map(viewOf)
-  const heard = votes.filter((vote) => !staysAway(vote, moment))
-  const well_since_ms = recovered(heard, incident.opened_ms, rules) ? (incident.well_since_ms ?? nowMs) : null
+  const relevant = votes.filter((vote) => !isUnavailable(vote, moment))
+  const well_since_ms = recovered(relevant, incident.opened_ms, rules)
+    ? (incident.well_since_ms ?? nowMs)
+    : null
   const endsMs = well_since_ms === null ? null : recoveryMs(incident, evidence, well_since_ms)
   if (endsMs !== null && nowMs >= endsMs) {
     const ended = {
-      ...settleUpTo(lastPass(votes), state, evidence),
+      ...settleUpTo(lastPassMs(votes), state, evidence),
       incident: null,
       suspicion: null,
       hedge: null,
     }
     return {
-      state: turn(ended, 'up', 'recovered', nowMs),
+      state: withStatus(ended, 'up', 'recovered', nowMs),
       effects: [{ kind: 'resolve_incident', well_since_ms, votes: views }],
       wake_ms: nowMs,
       votes: views,
     }
   }
-  const seriesOver = isSeriesOver(incident, evidence, nowMs)
-  const asking = ask(
+  const flappingOver = isFlappingOver(incident, evidence, nowMs)
+  const asking = requestTests(
     votes,
-    witnessCount(heard),
-    { ...incident, well_since_ms, flapping: incident.flapping && !seriesOver },
+    independentVoteCount(relevant),
+    { ...incident, well_since_ms, flapping: incident.flapping && !flappingOver },
     rules,
     nowMs,
   )
-  const reason = endsMs !== null ? 'flapping' : seriesOver ? 'quorum_fails' : state.reason
+  const reason = endsMs !== null ? 'flapping' : flappingOver ? 'quorum_fails' : state.reason
   return {
-    state: turn({ ...state, incident: asking.incident }, 'down', reason, nowMs),
-    effects: [...(seriesOver ? [{ kind: 'series_over' as const }] : []), ...asking.effects],
+    state: withStatus({ ...state, incident: asking.incident }, 'down', reason, nowMs),
+    effects: [...(flappingOver ? [{ kind: 'series_over' as const }] : []), ...asking.effects],
     wake_ms: Math.min(asking.wakeMs, endsMs ?? asking.wakeMs),
     votes: views,
   }
@@ -53,13 +63,13 @@ export function evaluateIncident(state: MonitorState, incident: OpenIncident, mo
  * Recovery does not wait for a location that has been offline until its last result is stale, or that the
  * target keeps from testing. Otherwise an incident with one location left would stay open forever.
  */
-function staysAway(vote: CastVote, { rules, evidence, nowMs }: Moment): boolean {
+function isUnavailable(vote: CastVote, { rules, evidence, nowMs }: Moment): boolean {
   if (vote.reason === 'sender_blocked' || vote.reason === 'never_passed_greylisting') return true
   // The responder may ignore this location, so its tests would still time out after the outage.
-  if (vote.vantage.unanswered) return true
-  const { tests, assigned_ms } = vote.vantage
-  const heardMs = Math.max(tests[0]?.finished_ms ?? 0, assigned_ms, evidence.observing_since_ms)
-  return isAbsent(vote) && nowMs > heardMs + staleAfterMs(rules)
+  if (vote.location.unanswered) return true
+  const { tests, assigned_ms } = vote.location
+  const reportedMs = Math.max(tests[0]?.finished_ms ?? 0, assigned_ms, evidence.observing_since_ms)
+  return isAbsent(vote) && nowMs > reportedMs + staleAfterMs(rules)
 }
 
 /**
@@ -69,24 +79,25 @@ function staysAway(vote: CastVote, { rules, evidence, nowMs }: Moment): boolean 
 export function recovered(votes: CastVote[], openedMs: number, rules: MonitorRules): boolean {
   const { failing, passing } = tallyVotes(votes)
   if (passing === 0 || failing >= rules.quorum) return false
-  if (witnessCount(votes) > 1) return passing >= 2
-  return votes.some(({ vantage, vote }) => {
-    const previous = testsSince(vantage, openedMs)[1]
+  if (independentVoteCount(votes) > 1) return passing >= 2
+  return votes.some(({ location, vote }) => {
+    const previous = testsSince(location, openedMs)[1]
     return vote === 'pass' && previous !== undefined && isPass(previous.outcome)
   })
 }
 
-const witnessCount = (votes: CastVote[]): number => independentCount(votes.map(({ vantage }) => vantage))
+const independentVoteCount = (votes: CastVote[]): number =>
+  independentCount(votes.map(({ location }) => location))
 
 /** When a location last began to pass. Repeated passes are not a new sign of recovery. */
-function newestTurnMs(votes: CastVote[], openedMs: number): number {
-  const turned = votes.flatMap(({ vantage, vote, test }) => {
-    const previous = testsSince(vantage, openedMs)[1]
+function lastRecoverySignMs(votes: CastVote[], openedMs: number): number {
+  const signs = votes.flatMap(({ location, vote, test }) => {
+    const previous = testsSince(location, openedMs)[1]
     return vote === 'pass' && test !== null && (previous === undefined || !isPass(previous.outcome))
       ? [test.finished_ms]
       : []
   })
-  return Math.max(0, ...turned)
+  return Math.max(0, ...signs)
 }
 
 /**
@@ -94,23 +105,23 @@ function newestTurnMs(votes: CastVote[], openedMs: number): number {
  * When one location begins to pass, all that do not pass yet are asked at once, so the recovery notification
  * does not wait for the schedule. Locations rejected by policy are not: a recovery does not change that.
  */
-function ask(
+function requestTests(
   votes: CastVote[],
   independentCount: number,
   incident: OpenIncident,
   rules: MonitorRules,
   nowMs: number,
 ) {
-  const rhythmMs = incident.asked_ms + rules.open_period_s * 1000
+  const intervalMs = incident.asked_ms + rules.open_period_s * 1000
   const mayRecover =
-    newestTurnMs(votes, incident.opened_ms) > incident.asked_ms && incident.well_since_ms === null
+    lastRecoverySignMs(votes, incident.opened_ms) > incident.asked_ms && incident.well_since_ms === null
   const recoveryMs = mayRecover ? incident.asked_ms + recoveryAskMs : Number.POSITIVE_INFINITY
-  const nextMs = Math.min(rhythmMs, recoveryMs)
+  const nextMs = Math.min(intervalMs, recoveryMs)
   if (nowMs < nextMs) return { incident, effects: [], wakeMs: nextMs }
   const signOfRecovery = nowMs >= recoveryMs
   const asked = votes.filter((vote) => {
-    if (vote.vantage.lost) return false
-    if (!signOfRecovery) return vote.vote !== 'fail' || !testsItself(vote.vantage)
+    if (vote.location.lost) return false
+    if (!signOfRecovery) return vote.vote !== 'fail' || !retestsOnItsOwn(vote.location)
     return vote.reason !== 'sender_blocked' && (vote.vote !== 'pass' || independentCount === 1)
   })
   const effects = asked.map((vote): Effect => ({ kind: 'ask', probe_id: vote.probe_id, cause: 'open' }))

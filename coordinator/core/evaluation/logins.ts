@@ -7,7 +7,7 @@
  *   while some location logs in, and as a failure otherwise.
  */
 import { isFailure } from '../../../common/wire/results.ts'
-import { unnoticedMs } from '../fleet/probe-clock.ts'
+import { undetectedSkewMs } from '../fleet/probe-clock.ts'
 import type { Effect, Evaluation, Evidence, LoginRetry, MonitorRules } from './evidence.ts'
 import { isPass, staleAfterMs, type TestFact } from './verdict.ts'
 
@@ -15,12 +15,12 @@ import { isPass, staleAfterMs, type TestFact } from './verdict.ts'
 const loginDelaySDefault = 900
 
 export function withoutSkippedLogins(rules: MonitorRules, evidence: Evidence): Evidence {
-  const passes = evidence.vantages.flatMap(({ passed_ms, tests }) => [
+  const passes = evidence.locations.flatMap(({ passed_ms, tests }) => [
     passed_ms ?? 0,
     tests.find(({ outcome }) => isPass(outcome))?.started_ms ?? 0,
   ])
   const loggedInMs = Math.max(0, ...passes)
-  const vantages = evidence.vantages.map((location) => {
+  const locations = evidence.locations.map((location) => {
     const hasSkipped = location.tests[0]?.login_skipped === 'backoff'
     // A scheduled test that was skipped will produce no vote, so do not wait for it.
     const isSlotOver = hasSkipped && (location.tests[0]?.finished_ms ?? 0) >= (location.slot_started_ms ?? 0)
@@ -30,7 +30,7 @@ export function withoutSkippedLogins(rules: MonitorRules, evidence: Evidence): E
       slot_started_ms: isSlotOver ? null : location.slot_started_ms,
     }
   })
-  return { ...evidence, vantages }
+  return { ...evidence, locations }
 }
 
 function withoutBackoff(all: readonly TestFact[]): TestFact[] {
@@ -52,13 +52,13 @@ function withDelayEvaluated(test: TestFact, loggedInMs: number, rules: MonitorRu
  * Lets locations retry a failed login when that is useful: at once after another location has logged in, and
  * when they are asked to confirm a failure before an incident is open.
  */
-export function withLoginRetries(evaluation: Evaluation, { vantages }: Evidence, nowMs: number): Evaluation {
+export function withLoginRetries(evaluation: Evaluation, { locations }: Evidence, nowMs: number): Evaluation {
   const { login_retries: before = {}, ...state } = evaluation.state
-  const failed = vantages.flatMap(({ probe_id, planned, lost, tests: [test] }) =>
+  const failed = locations.flatMap(({ probe_id, planned, lost, tests: [test] }) =>
     planned && test?.outcome === 'auth' ? [{ probe_id, lost, test }] : [],
   )
   const loggedInSince = ({ started_ms }: TestFact) =>
-    vantages.some(({ tests: [newest] }) => newest && isLogin(newest) && newest.started_ms > started_ms)
+    locations.some(({ tests: [newest] }) => newest && isLogin(newest) && newest.started_ms > started_ms)
   const cleared = failed.filter(({ lost, test }) => !lost && loggedInSince(test))
   const due = cleared.filter(({ probe_id, test }) => isAfterRetry(test, before[probe_id]))
   const isAsked = (probeId: string) =>
@@ -85,6 +85,6 @@ export function withLoginRetries(evaluation: Evaluation, { vantages }: Evidence,
 
 /** Tests that were already running when the last retry was requested must not each cause another retry. */
 const isAfterRetry = (test: TestFact, retry: LoginRetry | undefined): boolean =>
-  retry === undefined || (test.id !== retry.test_id && test.started_ms >= retry.asked_ms - unnoticedMs)
+  retry === undefined || (test.id !== retry.test_id && test.started_ms >= retry.asked_ms - undetectedSkewMs)
 
 const isLogin = ({ outcome, login_skipped }: TestFact): boolean => isPass(outcome) && !login_skipped

@@ -4,41 +4,42 @@
  * resolved in one commit, with one notification.
  */
 
-import { answerOf, isSettled } from './confirmation.ts'
-import { answerMs, lookAgainMs } from './confirmation-jobs.ts'
+import { evaluateRound, isSettled } from './confirmation.ts'
+import { probeRecheckMs, resultWaitMs } from './confirmation-jobs.ts'
 import { pastConfirmation } from './confirmation-round.ts'
 import type {
+  DelayedResults,
   Effect,
   Evidence,
-  LateNews,
   LocationEvidence,
   Moment,
   MonitorRules,
   MonitorState,
 } from './evidence.ts'
-import { afterNotifications, isSeries } from './flapping.ts'
+import { afterNotifications, isFlapping } from './flapping.ts'
 import { recovered } from './incident.ts'
 import { lastGoodMs } from './incident-opening.ts'
-import { memoryMs, replay } from './replay.ts'
-import { lastPass, settledMs, settleKnown, settleUpTo } from './settled.ts'
-import { isPass, mayFail, type TestFact } from './verdict.ts'
+import { lookbackMs, replay } from './replay.ts'
+import { lastPassMs, settledMs, settleKnown, settleUpTo } from './settled.ts'
+import { isPass, isPossibleFailure, type TestFact } from './verdict.ts'
 import { type CastVote, isStale, plannedOf, tallyVotes, viewOf, votesSince } from './votes.ts'
 
 /** A result counts as delayed if it is reported this long after its test ended. */
-export const lateNewsMs = 60_000
+export const delayedAfterMs = 60_000
 
-export const isLateNews = (finishedMs: number, nowMs: number): boolean => finishedMs < nowMs - lateNewsMs
+export const isDelayedResult = (finishedMs: number, nowMs: number): boolean =>
+  finishedMs < nowMs - delayedAfterMs
 
 export type PastOutage = { since_ms: number; decided_ms: number; votes: CastVote[] }
 
 const unsettledFailures = (state: MonitorState, location: LocationEvidence): TestFact[] => {
-  const afterMs = settledMs(asBeforeNews(state), location)
+  const afterMs = settledMs(asBeforeDelay(state), location)
   return location.tests.filter(
-    (test) => mayFail(test.outcome) && test.started_ms > afterMs && !isReported(state, test),
+    (test) => isPossibleFailure(test.outcome) && test.started_ms > afterMs && !isReported(state, test),
   )
 }
 
-const asBeforeNews = (state: MonitorState): MonitorState => ({
+const asBeforeDelay = (state: MonitorState): MonitorState => ({
   ...state,
   settled: state.late?.settled ?? state.settled,
   settled_all_ms: state.late?.settled_all_ms ?? state.settled_all_ms,
@@ -46,7 +47,7 @@ const asBeforeNews = (state: MonitorState): MonitorState => ({
 
 const withoutReported = (state: MonitorState, location: LocationEvidence): LocationEvidence => ({
   ...location,
-  tests: location.tests.filter((test) => !(mayFail(test.outcome) && isReported(state, test))),
+  tests: location.tests.filter((test) => !(isPossibleFailure(test.outcome) && isReported(state, test))),
 })
 
 /** The failure belongs to a past outage that has been reported. */
@@ -57,27 +58,27 @@ const isReported = ({ late }: MonitorState, { started_ms }: TestFact): boolean =
  * Whether there are delayed results, and unsettled failures that started before `beforeMs`. Policy rejections
  * at a single location are ignored, because they alone cannot be an outage.
  */
-function hasLateNews(
+function hasDelayedFailures(
   state: MonitorState,
-  { vantages, late_since_ms }: Evidence,
+  { locations, late_since_ms }: Evidence,
   beforeMs = Number.POSITIVE_INFINITY,
 ): boolean {
   if (late_since_ms === null) return false
-  const failing = vantages
+  const failing = locations
     .map((location) => unsettledFailures(state, location).filter(({ started_ms }) => started_ms < beforeMs))
     .filter(({ length }) => length > 0)
   return failing.length > 1 || failing.flat().some(({ outcome }) => outcome !== 'blocked')
 }
 
 /** Records in the state whether there are delayed results. During an outage, only earlier failures count. */
-export function withLateNews(state: MonitorState, moment: Moment): MonitorState {
+export function withDelayedResults(state: MonitorState, moment: Moment): MonitorState {
   const { settled, settled_all_ms, late } = state
-  if (hasLateNews(state, moment.evidence, lastingSinceMs(state)))
+  if (hasDelayedFailures(state, moment.evidence, ongoingSinceMs(state)))
     return { ...state, late: late ?? { seen_ms: moment.nowMs, settled, settled_all_ms, told: [] } }
   return mayReportMore(state, moment) ? state : { ...state, late: null }
 }
 
-const lastingSinceMs = ({ incident }: MonitorState): number =>
+const ongoingSinceMs = ({ incident }: MonitorState): number =>
   incident?.kind === 'down' ? incident.since_ms : Number.POSITIVE_INFINITY
 
 /**
@@ -86,10 +87,11 @@ const lastingSinceMs = ({ incident }: MonitorState): number =>
  */
 export const mayReportMore = ({ late }: MonitorState, { rules, evidence, nowMs }: Moment): boolean =>
   late !== null &&
-  (newsIsOut(evidence) ||
+  (hasOfflineLocation(evidence) ||
     plannedOf(evidence).some(({ tests: [newest] }) => newest !== undefined && isStale(newest, rules, nowMs)))
 
-const newsIsOut = ({ vantages }: Evidence): boolean => vantages.some(({ planned, lost }) => planned && lost)
+const hasOfflineLocation = ({ locations }: Evidence): boolean =>
+  locations.some(({ planned, lost }) => planned && lost)
 
 /**
  * Finds the first moment at which the unsettled failures would have made a quorum, or null. Tests before
@@ -101,28 +103,28 @@ export function findPastOutage(
   evidence: Evidence,
   fromMs = 0,
 ): PastOutage | null {
-  if (!hasLateNews(state, evidence)) return null
-  let asked = asBeforeNews(state)
-  const vantages = evidence.vantages.map((location) => withoutReported(state, location))
-  const failing = evidence.vantages
+  if (!hasDelayedFailures(state, evidence)) return null
+  let replayed = asBeforeDelay(state)
+  const locations = evidence.locations.map((location) => withoutReported(state, location))
+  const failing = evidence.locations
     .map((location) => unsettledFailures(state, location))
     .filter(({ length }) => length > 0)
   if (failing.length < rules.quorum) return null
   const firstMs = Math.min(...failing.map((tests) => tests.at(-1)?.started_ms ?? 0))
-  for (const moment of replay(Math.max(firstMs, fromMs), rules, { ...evidence, vantages })) {
-    const confirmation = pastConfirmation(asked, moment)
+  for (const moment of replay(Math.max(firstMs, fromMs), rules, { ...evidence, locations })) {
+    const confirmation = pastConfirmation(replayed, moment)
     if (confirmation === null) continue
-    const { votes, result, isDown } = answerOf(confirmation, moment)
+    const { votes, result, isDown } = evaluateRound(confirmation, moment)
     if (isDown) return { since_ms: confirmation.since_ms, decided_ms: moment.nowMs, votes }
     // Settle as a live evaluation would have. Failures after the pass belong to another confirmation.
-    if (isSettled(result)) asked = settleUpTo(lastPass(votes), asked, moment.evidence)
+    if (isSettled(result)) replayed = settleUpTo(lastPassMs(votes), replayed, moment.evidence)
   }
   return null
 }
 
 const withTests = <T>(isKept: (test: T) => boolean, evidence: Evidence<T>): Evidence<T> => ({
   ...evidence,
-  vantages: evidence.vantages.map((location) => ({ ...location, tests: location.tests.filter(isKept) })),
+  locations: evidence.locations.map((location) => ({ ...location, tests: location.tests.filter(isKept) })),
 })
 
 /**
@@ -134,25 +136,29 @@ export function reportPastOutages(
   moment: Moment,
   shouldReport: (past: PastOutage, endedMs: number) => boolean,
 ): { state: MonitorState; effects: Effect[] } {
-  const told = { state, effects: [] as Effect[] }
+  const reported = { state, effects: [] as Effect[] }
   for (let fromMs = 0; ; ) {
-    const past = findPastOutage(told.state, moment.rules, moment.evidence, fromMs)
-    if (past === null) return told
-    fromMs = past.since_ms - memoryMs(moment.rules)
-    const effect = pastIncident(past, lastingSinceMs(told.state), afterNotifications(moment, told.effects))
+    const past = findPastOutage(reported.state, moment.rules, moment.evidence, fromMs)
+    if (past === null) return reported
+    fromMs = past.since_ms - lookbackMs(moment.rules)
+    const effect = pastIncident(
+      past,
+      ongoingSinceMs(reported.state),
+      afterNotifications(moment, reported.effects),
+    )
     const span = { since_ms: past.since_ms, ended_ms: Math.max(effect.ended_ms, past.decided_ms) }
     // Results that arrive later may extend an outage that was already reported.
-    const isMore = told.state.late?.told.some(
+    const isKnownOutage = reported.state.late?.told.some(
       (other) => span.since_ms <= other.ended_ms && span.ended_ms >= other.since_ms,
     )
-    if (!isMore && !shouldReport(past, effect.ended_ms)) return told
-    if (!isMore) told.effects.push(effect)
-    told.state = withReported(told.state, span)
+    if (!isKnownOutage && !shouldReport(past, effect.ended_ms)) return reported
+    if (!isKnownOutage) reported.effects.push(effect)
+    reported.state = withReported(reported.state, span)
   }
 }
 
 /** Tests before the outage's end start no confirmation, but may still reveal an earlier past outage. */
-const withReported = (state: MonitorState, span: LateNews['told'][number]): MonitorState => ({
+const withReported = (state: MonitorState, span: DelayedResults['told'][number]): MonitorState => ({
   ...state,
   settled_all_ms: Math.max(state.settled_all_ms, span.ended_ms),
   late: state.late === null ? null : { ...state.late, told: [...state.late.told, span] },
@@ -175,7 +181,7 @@ function pastIncident(
   const last_fail_ms = lastFailMs(since_ms, ended_ms, evidence)
   return {
     ...{ kind: 'past_incident', since_ms, last_good_ms, last_fail_ms, first_pass_ms, ended_ms },
-    withheld: isSeries(evidence, nowMs),
+    withheld: isFlapping(evidence, nowMs),
     votes: votes.map(viewOf),
   }
 }
@@ -185,27 +191,27 @@ function pastIncident(
  * location that passes throughout does not end the outage while a quorum fails.
  */
 function firstPassMs(decidedMs: number, { rules, evidence }: Moment): number | null {
-  let wellSinceMs: number | null = null
+  let passingSinceMs: number | null = null
   for (const { test, isPlanned, ...moment } of replay(decidedMs, rules, evidence)) {
     if (!isPlanned) continue
     const { outcome, started_ms } = test
-    if (isPass(outcome)) wellSinceMs = Math.min(wellSinceMs ?? started_ms, started_ms)
-    if (wellSinceMs === null) continue
-    if (tallyVotes(votesSince(wellSinceMs, moment)).failing >= rules.quorum) wellSinceMs = null
+    if (isPass(outcome)) passingSinceMs = Math.min(passingSinceMs ?? started_ms, started_ms)
+    if (passingSinceMs === null) continue
+    if (tallyVotes(votesSince(passingSinceMs, moment)).failing >= rules.quorum) passingSinceMs = null
     else if (recovered(votesSince(decidedMs, moment), decidedMs, rules)) break
   }
-  return wellSinceMs
+  return passingSinceMs
 }
 
 /**
  * The start of the last failing test before the outage ended. Only locations that recovered count, because
  * failures that continue in one region are not part of the outage.
  */
-function lastFailMs(sinceMs: number, endedMs: number, { vantages }: Moment['evidence']): number {
-  const passAgain = vantages.filter(({ tests }) =>
+function lastFailMs(sinceMs: number, endedMs: number, { locations }: Moment['evidence']): number {
+  const passAgain = locations.filter(({ tests }) =>
     tests.some((test) => test.started_ms >= endedMs && isPass(test.outcome)),
   )
-  const starts = (passAgain.length > 0 ? passAgain : vantages).flatMap((location) =>
+  const starts = (passAgain.length > 0 ? passAgain : locations).flatMap((location) =>
     location.tests.flatMap((test) =>
       test.started_ms < endedMs && (test.outcome === 'blocked' || test.verdict === 'fail')
         ? [test.started_ms]
@@ -220,29 +226,29 @@ function lastFailMs(sinceMs: number, endedMs: number, { vantages }: Moment['evid
  * are kept until their outage is over and no more can arrive: every location is online and has had time to
  * report.
  */
-export function evaluateLateNews(
+export function evaluateDelayedResults(
   state: MonitorState,
   moment: Moment,
 ): { state: MonitorState; effects: Effect[]; wake_ms: number | null } {
   const { rules, evidence, nowMs } = moment
   const { late, incident } = state
   if (late === null) return { state, effects: [], wake_ms: null }
-  const givenUpMs = late.seen_ms + answerMs(rules)
-  const lasting = incident?.kind === 'down' ? incident : null
+  const deadlineMs = late.seen_ms + resultWaitMs(rules)
+  const ongoing = incident?.kind === 'down' ? incident : null
   const isPast = (past: PastOutage, endedMs: number): boolean =>
-    lasting === null ? isOver(past, moment) : endedMs < lasting.since_ms
-  const { state: told, effects } = reportPastOutages(
+    ongoing === null ? isOver(past, moment) : endedMs < ongoing.since_ms
+  const { state: reported, effects } = reportPastOutages(
     state,
     moment,
-    (past, endedMs) => isPast(past, endedMs) && (nowMs >= givenUpMs || !isBeingReported(past, moment)),
+    (past, endedMs) => isPast(past, endedMs) && (nowMs >= deadlineMs || !isBeingReported(past, moment)),
   )
-  const next = withLateNews(told, moment)
+  const next = withDelayedResults(reported, moment)
   if (next.late === null) return { state: next, effects, wake_ms: null }
-  const isAwaited = lasting === null && findPastOutage(next, rules, evidence) !== null
-  if (isAwaited || newsIsOut(evidence) || nowMs < givenUpMs)
-    return { state: next, effects, wake_ms: Math.max(givenUpMs, nowMs + lookAgainMs) }
+  const isAwaited = ongoing === null && findPastOutage(next, rules, evidence) !== null
+  if (isAwaited || hasOfflineLocation(evidence) || nowMs < deadlineMs)
+    return { state: next, effects, wake_ms: Math.max(deadlineMs, nowMs + probeRecheckMs) }
   const settled =
-    lasting === null ? settleKnown(next, evidence) : settleUpTo(lasting.since_ms - 1, next, evidence)
+    ongoing === null ? settleKnown(next, evidence) : settleUpTo(ongoing.since_ms - 1, next, evidence)
   return { state: { ...settled, late: null }, effects, wake_ms: null }
 }
 
@@ -258,7 +264,7 @@ function isOver(past: PastOutage, moment: Moment): boolean {
  */
 function isBeingReported(past: PastOutage, { rules, evidence, nowMs }: Moment): boolean {
   const failed = new Set(past.votes.flatMap(({ vote, probe_id }) => (vote === 'fail' ? [probe_id] : [])))
-  return evidence.vantages.some(
+  return evidence.locations.some(
     ({ probe_id, lost, tests: [newest] }) =>
       failed.has(probe_id) && !lost && newest !== undefined && isStale(newest, rules, nowMs),
   )

@@ -17,7 +17,7 @@ export const settleKnown = (state: MonitorState, evidence: Evidence): MonitorSta
 
 /** Settles tests started up to `untilMs`. A location's newest pass always settles its earlier failures. */
 export function settleUpTo(untilMs: number, state: MonitorState, evidence: Evidence): MonitorState {
-  const settled = evidence.vantages.flatMap((location) => {
+  const settled = evidence.locations.flatMap((location) => {
     const [newest] = location.tests
     return newest === undefined
       ? []
@@ -29,7 +29,7 @@ export function settleUpTo(untilMs: number, state: MonitorState, evidence: Evide
 /**
  * The start of the newest pass. Later failures stay unsettled, because they may be the start of an outage.
  */
-export const lastPass = (votes: readonly CastVote[]): number =>
+export const lastPassMs = (votes: readonly CastVote[]): number =>
   Math.max(
     ...votes.map(({ vote, test }) =>
       vote === 'pass' && test !== null ? test.started_ms : Number.NEGATIVE_INFINITY,

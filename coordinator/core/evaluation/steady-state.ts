@@ -3,7 +3,7 @@
  * independent locations still report, because missing results do not mean that mail works.
  */
 import { batchAgeMsMax, clockToleranceMs } from '../../../common/limits.ts'
-import { newIncident, turn } from './confirmation.ts'
+import { newIncident, withStatus } from './confirmation.ts'
 import { isSeenByQuorum } from './corroboration.ts'
 import type {
   Effect,
@@ -17,7 +17,7 @@ import type {
 import { independentLocations } from './failure-domain.ts'
 import { hedge } from './hedge.ts'
 import { lastGoodMs, withCorroboration } from './incident-opening.ts'
-import { evaluateLateNews } from './past-outage.ts'
+import { evaluateDelayedResults } from './past-outage.ts'
 import { currentUntilMs, latestVerdict, staleAfterMs, type Verdict } from './verdict.ts'
 import { castVote, plannedOf, viewOf } from './votes.ts'
 
@@ -29,28 +29,28 @@ export function evaluateSteadyState(state: MonitorState, moment: Moment): Evalua
   // person has resolved such an incident. An open incident ends only when results arrive again.
   const graceFromMs =
     state.incident === null ? Math.max(evidence.observing_since_ms, state.settled_all_ms) : null
-  const status = currentIndependentLocations(graceFromMs, moment)
-  const staleMs = quorumIsFreshUntil(status, rules, evidence, graceFromMs)
-  if (nowMs > staleMs) return evaluateSilence(next, status.length, hedging.effects, moment)
+  const independent = currentIndependentLocations(graceFromMs, moment)
+  const staleMs = quorumIsFreshUntil(independent, rules, evidence, graceFromMs)
+  if (nowMs > staleMs) return evaluateMissingResults(next, independent.length, hedging.effects, moment)
 
-  const news = evaluateLateNews(next, moment)
+  const delayed = evaluateDelayedResults(next, moment)
   // The reason explains why the status was set, so it is kept while the status is unchanged.
   const reasonOf = (decision: MonitorState['decision'], reason: MonitorState['reason']) =>
-    news.effects.length > 0 ? 'over_before_heard' : decision === state.decision ? state.reason : reason
+    delayed.effects.length > 0 ? 'over_before_heard' : decision === state.decision ? state.reason : reason
   const decided = (decision: MonitorState['decision'], reason: MonitorState['reason']): Evaluation => ({
-    state: turn({ ...news.state, incident: null }, decision, reasonOf(decision, reason), nowMs),
+    state: withStatus({ ...delayed.state, incident: null }, decision, reasonOf(decision, reason), nowMs),
     effects: [
       ...hedging.effects,
       ...(state.incident === null
         ? []
         : [{ kind: 'resolve_incident' as const, well_since_ms: null, votes: [] }]),
-      ...news.effects,
+      ...delayed.effects,
     ],
-    wake_ms: Math.min(staleMs + 1000, ...[hedging.wake_ms, news.wake_ms].filter((atMs) => atMs !== null)),
+    wake_ms: Math.min(staleMs + 1000, ...[hedging.wake_ms, delayed.wake_ms].filter((atMs) => atMs !== null)),
     votes: [],
   })
   const count = (...verdicts: Verdict[]) =>
-    status.filter((independentLocation) =>
+    independent.filter((independentLocation) =>
       verdicts.some((verdict) => independentLocation.verdicts.has(verdict)),
     ).length
   // After a manual resolve, all locations may still be failing. The next failing test starts a confirmation.
@@ -67,15 +67,17 @@ type IndependentLocation = { verdicts: Set<Verdict>; freshUntilMs: number }
  * itself is never lowered.
  */
 function quorumIsFreshUntil(
-  status: readonly IndependentLocation[],
+  independent: readonly IndependentLocation[],
   rules: MonitorRules,
   evidence: Evidence,
   graceFromMs: number | null,
 ): number {
   const assigned = plannedOf(evidence).map(({ assigned_ms }) => assigned_ms)
   const filledUntilMs = graceFromMs === null ? 0 : Math.max(graceFromMs, ...assigned) + staleAfterMs(rules)
-  const vacant = Array.from({ length: Math.max(0, rules.quorum - status.length) }, () => filledUntilMs)
-  const untilMs = [...status.map(({ freshUntilMs }) => freshUntilMs), ...vacant].toSorted((a, b) => b - a)
+  const vacant = Array.from({ length: Math.max(0, rules.quorum - independent.length) }, () => filledUntilMs)
+  const untilMs = [...independent.map(({ freshUntilMs }) => freshUntilMs), ...vacant].toSorted(
+    (a, b) => b - a,
+  )
   return untilMs[rules.quorum - 1] ?? filledUntilMs
 }
 
@@ -89,15 +91,15 @@ function currentIndependentLocations(
   graceFromMs: number | null,
   { rules, evidence, nowMs }: Moment,
 ): IndependentLocation[] {
-  const heardMs = (location: Location): number => {
-    const spokeMs = lastWordMs(location, rules)
-    return graceFromMs === null ? spokeMs : Math.max(spokeMs, startsByMs(location, evidence), graceFromMs)
+  const reportedMs = (location: Location): number => {
+    const resultMs = agesFromMs(location, rules)
+    return graceFromMs === null ? resultMs : Math.max(resultMs, startsByMs(location, evidence), graceFromMs)
   }
   return byIndependentLocation(plannedOf(evidence)).map((locations) => ({
     verdicts: new Set(
       locations.map((location) => latestVerdict(location.tests[0] ?? null, rules, nowMs).verdict),
     ),
-    freshUntilMs: Math.max(...locations.map(heardMs)) + staleAfterMs(rules),
+    freshUntilMs: Math.max(...locations.map(reportedMs)) + staleAfterMs(rules),
   }))
 }
 
@@ -118,21 +120,21 @@ function startsByMs({ assigned_ms, lost, tests }: Location, evidence: Evidence):
  * The time from which a location's last usable result ages. A test that abstains is not usable, but a single
  * one is tolerated: the location gets one more interval, counted from its last passing test.
  */
-const lastWordMs = (location: Location, rules: MonitorRules): number =>
-  (toldMs(location) ?? 0) + (saysNothing(location) ? rules.period_s * 1000 : 0)
+const agesFromMs = (location: Location, rules: MonitorRules): number =>
+  (lastUsableResultMs(location) ?? 0) + (abstains(location) ? rules.period_s * 1000 : 0)
 
 /**
  * The end of the newest test or, if that abstains, the start of the last passing one. Null if there is none.
  */
-const toldMs = (location: Location): number | null =>
-  (saysNothing(location) ? location.passed_ms : location.tests.slice(0, 1).map(currentUntilMs)[0]) ?? null
+const lastUsableResultMs = (location: Location): number | null =>
+  (abstains(location) ? location.passed_ms : location.tests.slice(0, 1).map(currentUntilMs)[0]) ?? null
 
-const saysNothing = ({ tests }: Location): boolean => tests[0]?.verdict === 'abstain'
+const abstains = ({ tests }: Location): boolean => tests[0]?.verdict === 'abstain'
 
 /**
  * Too few locations have usable results. The monitor becomes `unconfirmed`, for the operator to investigate.
  */
-function evaluateSilence(
+function evaluateMissingResults(
   state: MonitorState,
   independentCount: number,
   asking: Effect[],
@@ -141,23 +143,23 @@ function evaluateSilence(
   const planned = plannedOf(evidence)
   const tooFew = independentCount < rules.quorum
   // Show the operator the locations that abstain or, if there are too few locations, all of them.
-  const telling = planned.filter((location) => tooFew || saysNothing(location))
+  const shown = planned.filter((location) => tooFew || abstains(location))
   const cast = (locations: readonly Location[]) =>
     locations.map((location) => castVote(location, 0, { rules, nowMs }))
-  const votes = cast(telling).map(viewOf)
+  const votes = cast(shown).map(viewOf)
   const wake_ms = nowMs + rules.open_period_s * 1000
-  const speechless = votes.length > 0 ? 'tests_say_nothing' : 'no_fresh_results'
-  const silent = turn(state, 'unconfirmed', tooFew ? 'too_few_witnesses' : speechless, nowMs)
+  const reason = votes.length > 0 ? 'tests_say_nothing' : 'no_fresh_results'
+  const unconfirmed = withStatus(state, 'unconfirmed', tooFew ? 'too_few_witnesses' : reason, nowMs)
   const witnessed = isSeenByQuorum(cast(planned), rules.quorum)
   if (state.incident !== null) {
     const { incident, effects } = withCorroboration(state.incident, false, cast(planned), { witnessed })
-    return { state: { ...silent, incident }, effects: [...effects, ...asking], wake_ms, votes }
+    return { state: { ...unconfirmed, incident }, effects: [...effects, ...asking], wake_ms, votes }
   }
   // The previous status was based on results, so the gap cannot have begun before it.
-  const since_ms = Math.max(silentSinceMs(planned, rules, nowMs), state.decision_since_ms)
+  const since_ms = Math.max(missingSinceMs(planned, rules, nowMs), state.decision_since_ms)
   const known = { since_ms, last_good_ms: lastGoodMs(evidence, since_ms), flapping: false, witnessed, votes }
   return {
-    state: { ...silent, incident: { ...newIncident('unconfirmed', since_ms, nowMs), witnessed } },
+    state: { ...unconfirmed, incident: { ...newIncident('unconfirmed', since_ms, nowMs), witnessed } },
     effects: [...asking, { kind: 'open_incident', incident_kind: 'unconfirmed', ...known }],
     wake_ms,
     votes,
@@ -168,10 +170,10 @@ function evaluateSilence(
  * Since when fewer than a quorum of independent locations have had usable results. A location without any
  * counts from its assignment.
  */
-function silentSinceMs(planned: readonly Location[], rules: MonitorRules, nowMs: number): number {
-  const heardMs = (location: Location): number => toldMs(location) ?? location.assigned_ms
-  const heard = byIndependentLocation(planned)
-    .map((locations) => Math.max(...locations.map(heardMs)))
+function missingSinceMs(planned: readonly Location[], rules: MonitorRules, nowMs: number): number {
+  const reportedMs = (location: Location): number => lastUsableResultMs(location) ?? location.assigned_ms
+  const reported = byIndependentLocation(planned)
+    .map((locations) => Math.max(...locations.map(reportedMs)))
     .toSorted((a, b) => b - a)
-  return Math.min(heard[rules.quorum - 1] ?? nowMs, nowMs)
+  return Math.min(reported[rules.quorum - 1] ?? nowMs, nowMs)
 }

@@ -3,43 +3,45 @@
  * or as a spare when the only location is rejected.
  */
 import type { Confirmation, Effect, Evidence, Location, Moment } from './evidence.ts'
-import { shareFate } from './failure-domain.ts'
+import { shareFailureDomain } from './failure-domain.ts'
 import { confirmationVotes, isAbsent, sawFailure } from './votes.ts'
 
 /** The key in `substitutes` for a probe that replaces no other. */
 const spare = 'spare'
 
 /** Chooses substitutes and requests their tests. Until they report, their votes are missing. */
-export function seatSubstitutes(
+export function assignSubstitutes(
   confirmation: Confirmation,
   moment: Moment,
-): { suspicion: Confirmation; effects: Effect[]; moment: Moment } {
+): { confirmation: Confirmation; effects: Effect[]; moment: Moment } {
   const { evidence, nowMs } = moment
   const substitutes = { ...confirmation.substitutes }
   const asked = { ...confirmation.asked }
   const effects: Effect[] = []
-  const seated = evidence.pool.filter(({ probe_id }) => Object.values(substitutes).includes(probe_id))
-  const newcomers = seated.map((probe) => newcomer(probe, nowMs))
+  const assigned = evidence.pool.filter(({ probe_id }) => Object.values(substitutes).includes(probe_id))
+  const newcomers = assigned.map((probe) => newcomer(probe, nowMs))
   const votes = confirmationVotes(confirmation, joinedBy(newcomers, moment))
-  const seat = (place: string, probe: Evidence['pool'][number] | undefined) => {
+  const assign = (key: string, probe: Evidence['pool'][number] | undefined) => {
     if (probe === undefined) return
-    substitutes[place] = probe.probe_id
+    substitutes[key] = probe.probe_id
     asked[probe.probe_id] = nowMs
     effects.push({ kind: 'ask', probe_id: probe.probe_id, cause: 'confirm' })
     newcomers.push(newcomer(probe, nowMs))
   }
   const present = votes.filter((vote) => !isAbsent(vote))
   const independent = () => {
-    const others = [...present.map((vote) => vote.vantage), ...newcomers]
-    return evidence.pool.find(({ domain }) => !others.some((other) => shareFate(other.domain, domain)))
+    const others = [...present.map((vote) => vote.location), ...newcomers]
+    return evidence.pool.find(
+      ({ domain }) => !others.some((other) => shareFailureDomain(other.domain, domain)),
+    )
   }
-  for (const absent of votes.filter(isAbsent)) seat(absent.probe_id, independent())
+  for (const absent of votes.filter(isAbsent)) assign(absent.probe_id, independent())
   const isAlone = present.length === 1 && newcomers.length === 0
   // Any other address, even in the same region, shows whether the rejection is specific to this probe.
   if (isAlone && present.every((vote) => vote.outcome === 'blocked' && sawFailure(vote)))
-    seat(spare, independent() ?? evidence.pool[0])
+    assign(spare, independent() ?? evidence.pool[0])
   return {
-    suspicion: { ...confirmation, substitutes, asked },
+    confirmation: { ...confirmation, substitutes, asked },
     effects,
     moment: joinedBy(newcomers, moment),
   }
@@ -47,7 +49,7 @@ export function seatSubstitutes(
 
 const joinedBy = (newcomers: Location[], moment: Moment): Moment => ({
   ...moment,
-  evidence: { ...moment.evidence, vantages: [...moment.evidence.vantages, ...newcomers] },
+  evidence: { ...moment.evidence, locations: [...moment.evidence.locations, ...newcomers] },
 })
 
 const newcomer = ({ probe_id, domain }: Evidence['pool'][number], nowMs: number): Location => ({

@@ -20,21 +20,22 @@ export type Unconfirmed = {
 }
 
 /** `escalation`: follow the policy, as for any outage. `not_watched`: one message to each destination. */
-export type CustomerWord = { kind: 'escalation' | 'not_watched'; at_ms: number }
+export type CustomerNotification = { kind: 'escalation' | 'not_watched'; at_ms: number }
 
 /** If this many mail systems cannot be evaluated at once, the problem is probably ours. */
 const systemsMin = 5
 /** How long the operator's acknowledgement postpones the customer's alert, and the delay of NOT WATCHED. */
-export const patienceMs = hourMs
+export const postponementMs = hourMs
 
 /** `waitMs`: how long the operator has before the customer is alerted. */
-export function customerWord(incident: Unconfirmed, waitMs: number): CustomerWord {
+export function customerNotification(incident: Unconfirmed, waitMs: number): CustomerNotification {
   const { opened_ms, witnessed_ms, unjudged_systems, operator_hears, put_off_ms } = incident
   // The probes are healthy, so there is nothing for the operator to check first.
   if (witnessed_ms !== null && incident.proven) return { kind: 'escalation', at_ms: witnessed_ms }
   if (witnessed_ms === null || unjudged_systems >= systemsMin)
-    return { kind: 'not_watched', at_ms: opened_ms + patienceMs }
+    return { kind: 'not_watched', at_ms: opened_ms + postponementMs }
   if (!operator_hears) return { kind: 'escalation', at_ms: witnessed_ms }
-  const at_ms = put_off_ms === null ? witnessed_ms + waitMs : Math.max(witnessed_ms, put_off_ms + patienceMs)
+  const at_ms =
+    put_off_ms === null ? witnessed_ms + waitMs : Math.max(witnessed_ms, put_off_ms + postponementMs)
   return { kind: 'escalation', at_ms }
 }

@@ -54,8 +54,8 @@ export type Circumstances = Partial<
   Record<'rejects_all' | 'maybe_ignored' | 'unsupported' | 'port_confirmed' | 'proof_waived', boolean>
 >
 
-type Weight = { verdict: Exclude<Verdict, 'no_data'> | 'waiting'; reason: VerdictReason }
-export type WeighedTest = TestFact & Weight & Pick<Circumstances, 'proof_waived'>
+type TestVerdict = { verdict: Exclude<Verdict, 'no_data'> | 'waiting'; reason: VerdictReason }
+export type TestWithVerdict = TestFact & TestVerdict & Pick<Circumstances, 'proof_waived'>
 
 export type LocationContext = {
   /** The start of the newest passing test from this probe to this recipient, or null if none is known. */
@@ -81,7 +81,7 @@ export const isExtra = ({ cause }: TestFact): boolean => cause === 'job' || caus
 export const isPass = (outcome: Outcome): boolean => outcome === 'ok' || outcome === 'slow'
 
 /** A failure, or a policy rejection of the probe, which counts as a failure while no location passes. */
-export const mayFail = (outcome: Outcome): boolean => isFailure(outcome) || outcome === 'blocked'
+export const isPossibleFailure = (outcome: Outcome): boolean => isFailure(outcome) || outcome === 'blocked'
 
 /** A failure that is known at once: 5xx, a bounce, an unknown domain, a TLS error or a failed login. */
 export const isHardFailure = (outcome: Outcome): boolean => hardFailures.has(outcome)
@@ -91,13 +91,13 @@ export function verdictOf(
   context: LocationContext,
   nowMs: number,
   { rejects_all, maybe_ignored, unsupported, port_confirmed, proof_waived }: Circumstances = {},
-): Weight {
+): TestVerdict {
   if (test.outcome === 'ok') return { verdict: 'pass', reason: 'returned' }
   if (test.outcome === 'slow') return { verdict: 'slow', reason: 'returned_slow' }
   if (test.outcome === 'not_run') return { verdict: 'abstain', reason: 'not_run' }
   if (test.outcome === 'blocked' && (!rejects_all || isRejectedWidely(context)))
     return { verdict: 'abstain', reason: 'sender_blocked' }
-  if (test.outcome === 'deferred' && test.stage !== 'auth' && !isKnownThere(test.started_ms, context))
+  if (test.outcome === 'deferred' && test.stage !== 'auth' && !isKnownSender(test.started_ms, context))
     return { verdict: 'abstain', reason: 'never_passed_greylisting' }
   if (maybe_ignored) return { verdict: 'abstain', reason: 'responder_not_updated' }
   if (failsWidely(context)) return { verdict: 'abstain', reason: 'fails_widely' }
@@ -108,16 +108,17 @@ export function verdictOf(
 }
 
 /** How long a greylisting server may remember a sender that has passed. After that it defers it again. */
-export const passMemoryMs = 30 * dayMs
+export const greylistMemoryMs = 30 * dayMs
 
 /**
  * Whether the server should know this location as a sender at `atMs`. A pass from an earlier return address
  * does not count, because the server saw a different sender.
  */
-export const isKnownThere = (
+export const isKnownSender = (
   atMs: number,
   { passed_ms, address_since_ms }: Pick<LocationContext, 'passed_ms' | 'address_since_ms'>,
-): boolean => passed_ms !== null && passed_ms >= atMs - passMemoryMs && passed_ms >= (address_since_ms ?? 0)
+): boolean =>
+  passed_ms !== null && passed_ms >= atMs - greylistMemoryMs && passed_ms >= (address_since_ms ?? 0)
 
 /**
  * A later self-check or test has passed, and no self-check failed while this test ran. A pass alone is not
@@ -159,7 +160,7 @@ export const staleAfterMs = (monitor: { period_s: number; timeout_s: number }): 
 
 /** The verdict shown for a location: that of its newest test, unless that is stale. */
 export function latestVerdict(
-  test: WeighedTest | null,
+  test: TestWithVerdict | null,
   monitor: { period_s: number; timeout_s: number },
   nowMs: number,
 ): { verdict: Verdict; reason: VerdictReason } {

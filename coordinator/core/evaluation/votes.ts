@@ -21,16 +21,16 @@ import {
   isPass,
   staleAfterMs,
   type TestFact,
-  type WeighedTest,
+  type TestWithVerdict,
 } from './verdict.ts'
 
-export type CastVote = VoteView & { vantage: Location; test: WeighedTest | null }
+export type CastVote = VoteView & { location: Location; test: TestWithVerdict | null }
 
 /** A monitor with one location always uses Retry first (`seed`). */
 export const effectiveMode = (rules: Pick<MonitorRules, 'vantages' | 'mode'>): MonitorRules['mode'] =>
   rules.vantages === 1 ? 'seed' : rules.mode
 
-export const testsSince = (location: Location, sinceMs: number): WeighedTest[] =>
+export const testsSince = (location: Location, sinceMs: number): TestWithVerdict[] =>
   location.tests.filter((test) => test.started_ms >= sinceMs)
 
 /** A vote lasts as long as a verdict, plus the time that a hard failure must last. */
@@ -41,29 +41,30 @@ export const isStale = (test: TestFact, rules: MonitorRules, nowMs: number): boo
 
 /** Votes by the tests started since `sinceMs`. `needsRetest`: whether a failure counts only if repeated. */
 export function castVote(
-  vantage: Location,
+  location: Location,
   sinceMs: number,
   { rules, nowMs }: Omit<Moment, 'evidence'>,
-  needsRetest = (_: WeighedTest): boolean => false,
+  needsRetest = (_: TestWithVerdict): boolean => false,
 ): CastVote {
-  const tests = testsSince(vantage, sinceMs)
+  const tests = testsSince(location, sinceMs)
   // Failed logins can be half an hour apart because of the back-off, so they do not become stale here.
-  const failed = (one: WeighedTest) =>
+  const failed = (one: TestWithVerdict) =>
     one.verdict === 'fail' && (one.outcome === 'auth' || !isStale(one, rules, nowMs))
-  const counts = (one: WeighedTest) =>
+  const counts = (one: TestWithVerdict) =>
     failed(one) &&
     (one.followed_up ||
       !needsRetest(one) ||
       tests.some((first) => failed(first) && isRetestOf(one, first, rules)))
   // A rejection that does not count implies that another location has passed.
   const decisive = tests.find((one) => counts(one) || isPass(one.outcome) || one.reason === 'sender_blocked')
-  const stands = decisive !== undefined && counts(decisive) && !isStale(decisive, rules, nowMs)
-  const test = (stands ? decisive : tests[0]) ?? null
-  const { probe_id, region } = vantage
-  const seen = { probe_id, region, vantage, test, outcome: test?.outcome ?? null, test_id: test?.id ?? null }
+  const isCurrentFailure = decisive !== undefined && counts(decisive) && !isStale(decisive, rules, nowMs)
+  const test = (isCurrentFailure ? decisive : tests[0]) ?? null
+  const { probe_id, region } = location
+  const seen = { probe_id, region, location, test, outcome: test?.outcome ?? null, test_id: test?.id ?? null }
   if (test === null) return { ...seen, vote: 'missing', reason: 'no_test_yet' }
   if (isStale(test, rules, nowMs)) return { ...seen, vote: 'missing', reason: 'stale' }
-  if (test.verdict === 'fail' && !stands) return { ...seen, vote: 'missing', reason: 'retest_awaited' }
+  if (test.verdict === 'fail' && !isCurrentFailure)
+    return { ...seen, vote: 'missing', reason: 'retest_awaited' }
   return { ...seen, vote: votesByVerdict[test.verdict], reason: test.reason }
 }
 
@@ -99,7 +100,7 @@ export function confirmationVotes(confirmation: Confirmation, moment: Moment): C
   const { rules, evidence } = moment
   const substitutes = new Set(Object.values(confirmation.substitutes))
   const isAlone = hasTooFewLocations(rules, evidence)
-  return evidence.vantages
+  return evidence.locations
     .filter((location) => location.planned || substitutes.has(location.probe_id))
     .map((location) => {
       const isFirst = effectiveMode(rules) === 'seed' && location.probe_id === confirmation.first_probe_id
@@ -114,8 +115,8 @@ export function confirmationVotes(confirmation: Confirmation, moment: Moment): C
 }
 
 /** The locations that are assigned to the monitor, without substitutes. */
-export const plannedOf = <T>({ vantages }: Evidence<T>): LocationEvidence<T>[] =>
-  vantages.filter(({ planned }) => planned)
+export const plannedOf = <T>({ locations }: Evidence<T>): LocationEvidence<T>[] =>
+  locations.filter(({ planned }) => planned)
 
 /** The votes of the assigned locations by their tests since `sinceMs`. Failures need no re-test. */
 export const votesSince = (sinceMs: number, moment: Moment): CastVote[] =>
@@ -139,14 +140,14 @@ export function beganToFail(location: Location, sinceMs: number): TestFact | nul
 }
 
 /** The vote is missing, and the location is offline. */
-export const isAbsent = ({ vote, vantage }: CastVote): boolean => vote === 'missing' && vantage.lost
+export const isAbsent = ({ vote, location }: CastVote): boolean => vote === 'missing' && location.lost
 
 /**
  * Whether the probe keeps testing on its own. After a scheduled test fails, it re-tests, and then tests at
  * the incident interval until one of its own tests passes (probe/schedule/retest.ts). Requested tests do not
  * affect this. An interval test that was already running at that pass may still fail, and no test follows it.
  */
-export function testsItself(location: Location): boolean {
+export function retestsOnItsOwn(location: Location): boolean {
   const { failures, passBefore } = failingRun(location)
   // The probe does not treat a policy rejection as a failure, so it does not re-test.
   if (failures.find((test) => !isExtra(test))?.outcome === 'blocked') return false
@@ -159,7 +160,7 @@ export const sawFailure = ({ reason }: Pick<VoteView, 'reason'>): boolean =>
   ['failed', 'probe_unproven', 'awaiting_proof', 'retest_awaited'].includes(reason)
 
 export const tallyVotes = (votes: readonly CastVote[]): Tally =>
-  tally(votes.map((vote): Ballot => ({ domain: vote.vantage.domain, vote: vote.vote })))
+  tally(votes.map((vote): Ballot => ({ domain: vote.location.domain, vote: vote.vote })))
 
 /**
  * The decision at the deadline, without waiting for offline locations. The others decide if they are enough
@@ -191,7 +192,7 @@ export function holdMs({ outcome }: TestFact, rules: MonitorRules): number {
 
 /** The test was still failing `holdMs` after the first failing test started, or it ran until its timeout. */
 export const hasLasted = (test: TestFact, sinceMs: number, rules: MonitorRules): boolean =>
-  test.followed_up || waitedOut(test, rules) || failedUntilMs(test) >= sinceMs + holdMs(test, rules)
+  test.followed_up || ranUntilTimeout(test, rules) || failedUntilMs(test) >= sinceMs + holdMs(test, rules)
 
 export const hardFailureLasted = (
   votes: readonly CastVote[],
@@ -201,7 +202,7 @@ export const hardFailureLasted = (
   votes.some(({ vote, test }) => vote === 'fail' && test !== null && hasLasted(test, sinceMs, rules))
 
 /** A lookup or TLS handshake that hangs is retried until the timeout, which counts as long enough. */
-const waitedOut = ({ outcome, started_ms, finished_ms }: TestFact, rules: MonitorRules): boolean =>
+const ranUntilTimeout = ({ outcome, started_ms, finished_ms }: TestFact, rules: MonitorRules): boolean =>
   outcome !== 'bounced' && finished_ms - started_ms >= rules.timeout_s * 1000 - roundingMs
 
 /**
@@ -212,19 +213,19 @@ const failedUntilMs = ({ outcome, started_ms, finished_ms }: TestFact): number =
 
 export const isRejection = ({ outcome, vote }: CastVote): boolean => outcome === 'blocked' && vote === 'fail'
 
-const restsOnRejections = (votes: readonly CastVote[], quorum: number): boolean =>
+const dependsOnRejections = (votes: readonly CastVote[], quorum: number): boolean =>
   votes.some(isRejection) && !quorumFails(tallyVotes(votes.filter((vote) => !isRejection(vote))), quorum)
 
 /** The votes that must have lasted: only the rejections, if there is no quorum without them. */
 export const decisiveVotes = (votes: readonly CastVote[], quorum: number): readonly CastVote[] =>
-  restsOnRejections(votes, quorum) ? votes.filter(isRejection) : votes
+  dependsOnRejections(votes, quorum) ? votes.filter(isRejection) : votes
 
 /**
  * A quorum that depends on rejections also needs no pass, no pending vote, and two probes that saw a failure.
  */
-export const rejectionsFallShort = (votes: readonly CastVote[], quorum: number): boolean =>
-  restsOnRejections(votes, quorum) &&
-  (votes.some(({ vote, vantage }) => vote === 'pass' || (vote === 'missing' && !vantage.lost)) ||
+export const rejectionsInsufficient = (votes: readonly CastVote[], quorum: number): boolean =>
+  dependsOnRejections(votes, quorum) &&
+  (votes.some(({ vote, location }) => vote === 'pass' || (vote === 'missing' && !location.lost)) ||
     votes.filter(sawFailure).length < 2)
 
-export const viewOf = ({ vantage: _, test: __, ...view }: CastVote): VoteView => view
+export const viewOf = ({ location: _, test: __, ...view }: CastVote): VoteView => view

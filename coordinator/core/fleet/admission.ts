@@ -10,12 +10,12 @@ import type { RouteTest, TestResult } from '../../../common/wire/results.ts'
 
 export type ReportingProbe = { id: string; region: string }
 
-export type Refusal = { id: string; code: ErrorCode; detail: string }
+export type Rejection = { id: string; code: ErrorCode; detail: string }
 
 /** The port of the tested service, or null if the test sends a message. */
 export type ServicePort = number | null
 
-export type Holding = {
+export type HeldAssignment = {
   customer_id: string
   monitor_id: string
   /** The mail domain that the probe was told to test. */
@@ -51,7 +51,7 @@ const futureMsMax = 10 * 60_000
 /** `assignments`: this probe's current and past assignments of the result's monitor. */
 export function admit(
   result: TestResult,
-  holdings: readonly Holding[],
+  assignments: readonly HeldAssignment[],
   jobs: ReadonlyMap<string, GivenJob>,
   nowMs: number,
 ): Admission {
@@ -59,10 +59,10 @@ export function admit(
   if (error !== null) return error
   if (result.cause === 'job' || (result.cause === 'follow_up' && result.job_id !== null))
     return admitJob(result, jobs)
-  const holding = holdings.find(
+  const assignment = assignments.find(
     (candidate) => candidate.generation === result.generation && covers(candidate, result),
   )
-  if (holding !== undefined) return admitted(holding)
+  if (assignment !== undefined) return admitted(assignment)
   return {
     code: 'RESULT_FOREIGN',
     detail: 'This version of the monitor was not assigned to this probe at the scheduled time',
@@ -104,7 +104,12 @@ function admitJob(result: TestResult, jobs: ReadonlyMap<string, GivenJob>): Admi
   return { code: 'RESULT_FOREIGN', detail: 'This test of the monitor was not requested from this probe' }
 }
 
-const admitted = ({ customer_id, target_domain, port, generation }: Holding | GivenJob): Admission => ({
+const admitted = ({
+  customer_id,
+  target_domain,
+  port,
+  generation,
+}: HeldAssignment | GivenJob): Admission => ({
   customer_id,
   target_domain,
   port,
@@ -115,8 +120,11 @@ const admitted = ({ customer_id, target_domain, port, generation }: Holding | Gi
  * A scheduled test must match its slot exactly. Re-tests and tests during an incident have no slot, and may
  * come after the last one.
  */
-function covers(holding: Holding, result: TestResult): boolean {
-  if (result.cause !== 'slot') return result.started_at >= slotStartMs(holding, holding.first_slot)
-  if (result.slot === null || result.slot_at !== slotStartMs(holding, result.slot)) return false
-  return result.slot >= holding.first_slot && (holding.last_slot === null || result.slot <= holding.last_slot)
+function covers(assignment: HeldAssignment, result: TestResult): boolean {
+  if (result.cause !== 'slot') return result.started_at >= slotStartMs(assignment, assignment.first_slot)
+  if (result.slot === null || result.slot_at !== slotStartMs(assignment, result.slot)) return false
+  return (
+    result.slot >= assignment.first_slot &&
+    (assignment.last_slot === null || result.slot <= assignment.last_slot)
+  )
 }

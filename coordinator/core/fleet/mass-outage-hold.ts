@@ -9,16 +9,19 @@
  */
 export type MassOutageHold = { since_ms: number | null; seen_ms: number | null }
 /** `failing`: how many mail domains have an open outage that was first reported within the window. */
-export type Fleet = { failing: number; watched: number }
+export type OutageCounts = { failing: number; watched: number }
 
 /** Failing domains on one server count as one system, in both `failing` and `watched`. */
-export function fleetOf(failing: { domains: number; servers: number }, watchedDomains: number): Fleet {
+export function outageCountsOf(
+  failing: { domains: number; servers: number },
+  watchedDomains: number,
+): OutageCounts {
   const systems = Math.min(failing.domains, failing.servers)
   return { failing: systems, watched: Math.max(0, watchedDomains - (failing.domains - systems)) }
 }
 
 /** Outages that opened within this window count as simultaneous. */
-export const fleetWindowMs = 5 * 60_000
+export const massOutageWindowMs = 5 * 60_000
 /** Alerts are held until this long after the mass outage began. */
 export const holdMs = 3 * 60_000
 /** A new hold can begin only after this long without a mass outage. */
@@ -32,16 +35,16 @@ const failingShare = 0.1
  */
 export function reviewMassOutageHold(
   hold: MassOutageHold,
-  { failing, watched }: Fleet,
+  { failing, watched }: OutageCounts,
   nowMs: number,
-): { guard: MassOutageHold; holdUntilMs: number | null; begins: boolean } {
+): { hold: MassOutageHold; holdUntilMs: number | null; begins: boolean } {
   const isMass = failing >= failingMin && failing >= watched * failingShare
   const isOver = hold.since_ms === null || hold.seen_ms === null || nowMs > hold.seen_ms + apartMs
-  if (isOver && !isMass) return { guard: { since_ms: null, seen_ms: null }, holdUntilMs: null, begins: false }
+  if (isOver && !isMass) return { hold: { since_ms: null, seen_ms: null }, holdUntilMs: null, begins: false }
   const sinceMs = isOver ? nowMs : (hold.since_ms ?? nowMs)
   const untilMs = sinceMs + holdMs
   return {
-    guard: { since_ms: sinceMs, seen_ms: isMass ? nowMs : hold.seen_ms },
+    hold: { since_ms: sinceMs, seen_ms: isMass ? nowMs : hold.seen_ms },
     holdUntilMs: nowMs < untilMs ? untilMs : null,
     begins: isOver,
   }

@@ -19,7 +19,7 @@ export type MonitoringOutage = {
 export type NotifyMode = 'alone' | 'together' | 'not'
 
 /** Up to this many unevaluated monitors are reported individually. */
-const fewMax = 4
+const individualAlertsMax = 4
 /** After this long, newly affected monitors cause another alert, so that a long outage does not hide them. */
 const notifyAgainMs = 60 * 60_000
 
@@ -28,25 +28,25 @@ const notifyAgainMs = 60 * 60_000
  * including this one but not those held by maintenance.
  */
 export function reportUnevaluated(
-  spell: MonitoringOutage | null,
+  outage: MonitoringOutage | null,
   unevaluated: number,
   incident: { customer_id: string; id: string; code: string },
   nowMs: number,
-): { spell: MonitoringOutage | null; telling: NotifyMode } {
-  if (unevaluated <= fewMax) return { spell, telling: 'alone' }
-  if (spell === null) {
+): { outage: MonitoringOutage | null; mode: NotifyMode } {
+  if (unevaluated <= individualAlertsMax) return { outage, mode: 'alone' }
+  if (outage === null) {
     const { customer_id, id: incident_id, code } = incident
     return {
-      spell: { customer_id, incident_id, code, since_ms: nowMs, told_ms: nowMs, round: 0 },
-      telling: 'together',
+      outage: { customer_id, incident_id, code, since_ms: nowMs, told_ms: nowMs, round: 0 },
+      mode: 'together',
     }
   }
-  if (nowMs < spell.told_ms + notifyAgainMs) return { spell, telling: 'not' }
-  return { spell: { ...spell, told_ms: nowMs, round: spell.round + 1 }, telling: 'together' }
+  if (nowMs < outage.told_ms + notifyAgainMs) return { outage, mode: 'not' }
+  return { outage: { ...outage, told_ms: nowMs, round: outage.round + 1 }, mode: 'together' }
 }
 
 /**
  * Called when a monitor can be evaluated again, or is no longer tested. The recovery notification mentions
  * the few that are left.
  */
-export const isMonitoringOutageOver = (unevaluated: number): boolean => unevaluated <= fewMax
+export const isMonitoringOutageOver = (unevaluated: number): boolean => unevaluated <= individualAlertsMax

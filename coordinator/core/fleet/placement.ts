@@ -4,7 +4,7 @@
  * the phases are spread evenly.
  */
 import { createHash } from 'node:crypto'
-import { type FailureDomain, shareFate } from '../evaluation/failure-domain.ts'
+import { type FailureDomain, shareFailureDomain } from '../evaluation/failure-domain.ts'
 
 export type Candidate = { probe_id: string; domain: FailureDomain }
 
@@ -25,7 +25,7 @@ export function chooseLocations(
   const chosen: Candidate[] = []
   for (const candidate of ranked) {
     if (chosen.length === count) break
-    if (!chosen.some((other) => shareFate(other.domain, candidate.domain))) chosen.push(candidate)
+    if (!chosen.some((other) => shareFailureDomain(other.domain, candidate.domain))) chosen.push(candidate)
   }
   for (const candidate of ranked) {
     if (chosen.length === count) break
@@ -55,45 +55,47 @@ export function fillPositions(
   candidates: readonly (Candidate & { healthy: boolean })[],
 ): Holder[] {
   const byId = new Map(candidates.map((candidate) => [candidate.probe_id, candidate]))
-  const seats = new Map<number, Candidate>()
-  const isSeated = ({ probe_id }: { probe_id: string }) =>
-    [...seats.values()].some((seated) => seated.probe_id === probe_id)
+  const filled = new Map<number, Candidate>()
+  const isPlaced = ({ probe_id }: { probe_id: string }) =>
+    [...filled.values()].some((placed) => placed.probe_id === probe_id)
   const clashes = ({ domain }: Candidate) =>
-    [...seats.values()].some((seated) => shareFate(seated.domain, domain))
-  const stay = (may: (candidate: Candidate & { healthy: boolean }) => boolean) => {
+    [...filled.values()].some((placed) => shareFailureDomain(placed.domain, domain))
+  const keepHolders = (isAllowed: (candidate: Candidate & { healthy: boolean }) => boolean) => {
     for (const { probe_id, position } of holders) {
       const candidate = byId.get(probe_id)
-      if (candidate === undefined || position >= count || seats.has(position) || isSeated(candidate)) continue
-      if (may(candidate)) seats.set(position, candidate)
+      if (candidate === undefined || position >= count || filled.has(position) || isPlaced(candidate))
+        continue
+      if (isAllowed(candidate)) filled.set(position, candidate)
     }
   }
   // Fill vacant positions first, then those of offline holders, and those of healthy holders last.
-  const worth = (position: number): number => {
+  const replacementCost = (position: number): number => {
     const holder = holders.find((candidate) => candidate.position === position)
     if (holder === undefined || !byId.has(holder.probe_id)) return 0
     return byId.get(holder.probe_id)?.healthy === true ? 2 : 1
   }
-  const seatAll = (arriving: readonly Candidate[], may: (candidate: Candidate) => boolean) => {
+  const placeAll = (arriving: readonly Candidate[], isAllowed: (candidate: Candidate) => boolean) => {
     for (const candidate of arriving) {
       const free = Array.from({ length: count }, (_, position) => position).filter(
-        (position) => !seats.has(position),
+        (position) => !filled.has(position),
       )
-      const [position] = free.toSorted((a, b) => worth(a) - worth(b))
-      if (position !== undefined && !isSeated(candidate) && may(candidate)) seats.set(position, candidate)
+      const [position] = free.toSorted((a, b) => replacementCost(a) - replacementCost(b))
+      if (position !== undefined && !isPlaced(candidate) && isAllowed(candidate))
+        filled.set(position, candidate)
     }
   }
   const healthy = candidates.filter((candidate) => candidate.healthy)
   const ranked = chooseLocations(monitorId, healthy, healthy.length)
-  stay((holder) => holder.healthy && !clashes(holder))
-  seatAll(ranked, (candidate) => !clashes(candidate))
-  stay((holder) => holder.healthy)
-  seatAll(ranked, () => true)
-  stay(() => true)
-  seatAll(
+  keepHolders((holder) => holder.healthy && !clashes(holder))
+  placeAll(ranked, (candidate) => !clashes(candidate))
+  keepHolders((holder) => holder.healthy)
+  placeAll(ranked, () => true)
+  keepHolders(() => true)
+  placeAll(
     holders.flatMap(({ probe_id }) => byId.get(probe_id) ?? []),
     () => true,
   )
-  return [...seats]
+  return [...filled]
     .map(([position, { probe_id }]) => ({ probe_id, position }))
     .sort((a, b) => a.position - b.position)
 }

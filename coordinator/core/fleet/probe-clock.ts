@@ -4,24 +4,24 @@
  */
 
 /** A probe signs a batch as it sends it, by its own clock. Both times are ms since 1970. */
-export type Journey = { sealedAtMs: number; receivedAtMs: number }
+export type BatchTimes = { sealedAtMs: number; receivedAtMs: number }
 
 /** The signing time is in whole seconds, rounded down. */
 const sealedWithinMs = 1000
 /** A batch may take this long to arrive, so a smaller offset is treated as none. */
-const wayMsMax = 5000
+const transitMsMax = 5000
 
 /**
  * A clock can be ahead, or overcorrected, by this much without being detected. A scheduled test then appears
  * to start before its slot.
  */
-export const unnoticedMs = wayMsMax + sealedWithinMs
+export const undetectedSkewMs = transitMsMax + sealedWithinMs
 
 /**
  * The correction to add to the probe's times, or null if its clock seems right. The estimate includes the
  * batch's transit time, so it cannot be used for a guaranteed bound.
  */
-export function estimateLackMs({ sealedAtMs, receivedAtMs }: Journey): number | null {
-  const seemsMs = receivedAtMs - sealedAtMs - sealedWithinMs / 2
-  return Math.abs(seemsMs) <= wayMsMax ? null : seemsMs
+export function estimateOffsetMs({ sealedAtMs, receivedAtMs }: BatchTimes): number | null {
+  const offsetMs = receivedAtMs - sealedAtMs - sealedWithinMs / 2
+  return Math.abs(offsetMs) <= transitMsMax ? null : offsetMs
 }

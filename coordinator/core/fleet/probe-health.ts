@@ -3,7 +3,7 @@
  * failing test. The evidence needed depends on how the test failed. All times are the uptime of the probe's
  * machine, which cannot be adjusted, so tests from different boots are not comparable.
  */
-import { controlTurnMs } from '../../../common/limits.ts'
+import { selfCheckIntervalMsMin } from '../../../common/limits.ts'
 import type { Outcome, Reach } from '../../../common/wire/results.ts'
 import { isPass, selfCheckWaitMs } from '../evaluation/verdict.ts'
 import type { Span } from '../time/spans.ts'
@@ -58,7 +58,7 @@ export type OtherFailure = {
 }
 /** A probe's other activity around its failing tests. */
 export type ProbeRecord = {
-  trips: readonly SelfCheck[]
+  selfChecks: readonly SelfCheck[]
   returns: readonly NewestReturn[]
   failures: readonly OtherFailure[]
 }
@@ -67,7 +67,7 @@ export type ProbeRecord = {
  */
 export type TestedSystem = { domain: string; system: string }
 
-export type HealthBeside = { doubted: boolean; proved: boolean; proved_since: boolean }
+export type HealthEvidence = { doubted: boolean; proved: boolean; proved_since: boolean }
 
 /** Tests and self-checks that start within this time of each other count as simultaneous. */
 export const sameMomentMs = 1000
@@ -76,7 +76,7 @@ export const needsSelfCheck = ({ outcome }: Pick<OwnTest, 'outcome'>): boolean =
 
 /** Only self-checks that started within this span, inclusive, are evidence about the test. */
 export const spanOfSelfChecks = ({ started_uptime_ms, finished_uptime_ms }: OwnTest): Span => ({
-  start_ms: started_uptime_ms - controlTurnMs - sameMomentMs,
+  start_ms: started_uptime_ms - selfCheckIntervalMsMin - sameMomentMs,
   end_ms: finished_uptime_ms + selfCheckWaitMs,
 })
 
@@ -90,7 +90,7 @@ type EvidenceLevel = 'none' | 'dialogue' | 'verified_tls' | 'return'
  * A response from the customer's mail server, or a returned message, needs no further evidence. Without a
  * response, the probe's outbound path may be broken. If an accepted message is lost, its return path may be.
  */
-function proofFor({ outcome, stage }: Pick<OwnTest, 'outcome' | 'stage'>): EvidenceLevel {
+function requiredEvidence({ outcome, stage }: Pick<OwnTest, 'outcome' | 'stage'>): EvidenceLevel {
   switch (outcome) {
     case 'timeout':
       return 'return'
@@ -107,7 +107,7 @@ function proofFor({ outcome, stage }: Pick<OwnTest, 'outcome' | 'stage'>): Evide
 
 /** Whether the probe must have reached another server before its failure counts. */
 export const needsCorroboration = (test: OwnTest): boolean =>
-  needsSelfCheck(test) && proofFor(test) !== 'none'
+  needsSelfCheck(test) && requiredEvidence(test) !== 'none'
 
 /**
  * Stages from common/smtp/client.ts. Until EHLO is answered, it is not certain that a mail server is there.
@@ -119,12 +119,13 @@ const beforeDialogue: ReadonlySet<string> = new Set(['connect', 'banner', 'ehlo'
  * system, started during the test or soon after, gave the required evidence. `proved_since`: any later test
  * of another mail system did.
  */
-export function healthBeside(test: OwnTest, record: ProbeRecord, target: TestedSystem): HealthBeside {
+export function healthDuring(test: OwnTest, record: ProbeRecord, target: TestedSystem): HealthEvidence {
   if (!needsSelfCheck(test) || test.boot_id === null)
     return { doubted: false, proved: false, proved_since: false }
-  const proof = proofFor(test)
-  if (proof === 'none') return { doubted: failsAlike(test, record, target), proved: true, proved_since: true }
-  return healthByEvidence(test, proof, record, target)
+  const required = requiredEvidence(test)
+  if (required === 'none')
+    return { doubted: failsAlike(test, record, target), proved: true, proved_since: true }
+  return healthByEvidence(test, required, record, target)
 }
 
 /**
@@ -132,14 +133,14 @@ export function healthBeside(test: OwnTest, record: ProbeRecord, target: TestedS
  */
 function failsAlike(
   test: OwnTest,
-  { trips, returns, failures }: ProbeRecord,
+  { selfChecks, returns, failures }: ProbeRecord,
   { domain, system }: TestedSystem,
 ): boolean {
   const isSince = (other: { boot_id: string | null; started_uptime_ms: number }): boolean =>
     other.boot_id === test.boot_id && other.started_uptime_ms >= test.started_uptime_ms
   if (returns.some((back) => isSince(back) && back.domain !== domain)) return false
   const others = [
-    ...trips.filter((selfCheck) => !selfCheck.dead && selfCheck.domain !== domain),
+    ...selfChecks.filter((selfCheck) => !selfCheck.dead && selfCheck.domain !== domain),
     ...failures.filter((failure) => failure.domain !== system && failure.domain !== domain),
   ].filter(isSince)
   return others.length > 0 && others.every(({ outcome }) => isAlike(outcome, test.outcome))
@@ -149,7 +150,7 @@ function failsAlike(
  * Drops the failures of monitors that already had an incident at `sinceMs`, when the tested monitor still
  * worked. They have a separate cause, and a customer's dead servers must not cast doubt on the probe.
  */
-export const withoutOlderTroubles = <T extends ProbeRecord>(record: T, sinceMs: number): T => ({
+export const withoutOlderIncidents = <T extends ProbeRecord>(record: T, sinceMs: number): T => ({
   ...record,
   failures: record.failures.filter(({ incident_since_ms }) => (incident_since_ms ?? sinceMs) >= sinceMs),
 })
@@ -160,7 +161,7 @@ export const withoutOlderTroubles = <T extends ProbeRecord>(record: T, sinceMs: 
  */
 export function seemsOwnFault(
   test: OwnTest,
-  { proved, proved_since }: HealthBeside,
+  { proved, proved_since }: HealthEvidence,
   record: ProbeRecord,
   target: TestedSystem,
   inboxOk: boolean,
@@ -169,10 +170,10 @@ export function seemsOwnFault(
   return (test.outcome === 'timeout' && !inboxOk) || failsAlike(test, record, target)
 }
 
-const saidNo: readonly Outcome[] = ['refused', 'deferred', 'auth', 'blocked']
+const errorResponses: readonly Outcome[] = ['refused', 'deferred', 'auth', 'blocked']
 
 const isAlike = (other: Outcome | null, outcome: Outcome): boolean =>
-  other === outcome || (other !== null && saidNo.includes(other) && saidNo.includes(outcome))
+  other === outcome || (other !== null && errorResponses.includes(other) && errorResponses.includes(outcome))
 
 /**
  * `doubted`: a self-check failed during the test, or so shortly before that no other could start, and the
@@ -181,19 +182,19 @@ const isAlike = (other: Outcome | null, outcome: Outcome): boolean =>
  */
 function healthByEvidence(
   test: OwnTest,
-  proof: EvidenceLevel,
+  required: EvidenceLevel,
   record: ProbeRecord,
   { domain: targetDomain }: TestedSystem,
-): HealthBeside {
+): HealthEvidence {
   const span = spanOfSelfChecks(test)
-  const near = record.trips.filter(
+  const near = record.selfChecks.filter(
     ({ boot_id, started_uptime_ms: atMs }) =>
       boot_id === test.boot_id && atMs >= span.start_ms && atMs <= span.end_ms,
   )
   // A test that names a server has already shown that DNS works.
   const needsLookup = test.mx === null || test.outcome === 'dns'
   const shows = ({ outcome, reached }: Pick<SelfCheck, 'outcome' | 'reached'>): boolean =>
-    showsProof(proof, needsLookup, outcome, reached)
+    givesEvidence(required, needsLookup, outcome, reached)
   const answered = near.filter(shows)
   const isSince = ({
     domain,
@@ -201,14 +202,15 @@ function healthByEvidence(
     started_uptime_ms,
   }: Pick<NewestReturn, 'domain' | 'boot_id' | 'started_uptime_ms'>) =>
     domain !== targetDomain && boot_id === test.boot_id && started_uptime_ms >= test.started_uptime_ms
-  const isOnProbe = (selfCheck: SelfCheck): boolean =>
+  const isProbeAtFault = (selfCheck: SelfCheck): boolean =>
     answered.some(
       (next) => answersAfter(next, selfCheck) && next.started_uptime_ms >= test.started_uptime_ms,
-    ) || !(partnerReturned(selfCheck, answered) || selfCheck.beside.some((domain) => domain !== targetDomain))
+    ) ||
+    !(otherReferencePassed(selfCheck, answered) || selfCheck.beside.some((domain) => domain !== targetDomain))
   return {
     doubted: near.some(
       (selfCheck) =>
-        !selfCheck.dead && !shows(selfCheck) && speaksAgainst(selfCheck, test) && isOnProbe(selfCheck),
+        !selfCheck.dead && !shows(selfCheck) && castsDoubtOn(selfCheck, test) && isProbeAtFault(selfCheck),
     ),
     proved: answered.some(isSince),
     proved_since: record.returns.some(
@@ -218,16 +220,16 @@ function healthByEvidence(
 }
 
 /** An older probe reports only the outcome. A message that was sent implies an SMTP dialogue. */
-function showsProof(
-  proof: EvidenceLevel,
+function givesEvidence(
+  required: EvidenceLevel,
   needsLookup: boolean,
   outcome: Outcome,
   reached: readonly Reach[] | null,
 ): boolean {
-  if (proof === 'return') return cameBack(outcome)
-  if (reached === null) return proof === 'verified_tls' ? cameBack(outcome) : gotOut(outcome)
+  if (required === 'return') return cameBack(outcome)
+  if (reached === null) return required === 'verified_tls' ? cameBack(outcome) : wasSent(outcome)
   return (
-    reached.includes(proof === 'verified_tls' ? 'verified_tls' : 'ehlo') &&
+    reached.includes(required === 'verified_tls' ? 'verified_tls' : 'ehlo') &&
     (!needsLookup || reached.includes('lookup'))
   )
 }
@@ -238,10 +240,10 @@ function showsProof(
  * `not_run` itself. If the test could not send its message, only self-checks that could not send either
  * count.
  */
-function speaksAgainst({ outcome, started_uptime_ms }: SelfCheck, test: OwnTest): boolean {
-  if (outcome === 'not_run' || (gotOut(outcome) && !gotOut(test.outcome))) return false
+function castsDoubtOn({ outcome, started_uptime_ms }: SelfCheck, test: OwnTest): boolean {
+  if (outcome === 'not_run' || (wasSent(outcome) && !wasSent(test.outcome))) return false
   return (
-    started_uptime_ms >= test.started_uptime_ms - controlTurnMs &&
+    started_uptime_ms >= test.started_uptime_ms - selfCheckIntervalMsMin &&
     started_uptime_ms <= test.finished_uptime_ms
   )
 }
@@ -249,13 +251,13 @@ function speaksAgainst({ outcome, started_uptime_ms }: SelfCheck, test: OwnTest)
 /** A copy without a timestamp counts: the reference server has no responder, but the message came back. */
 export const cameBack = (outcome: Outcome): boolean => isPass(outcome) || outcome === 'echo'
 
-const gotOut = (outcome: Outcome): boolean =>
+const wasSent = (outcome: Outcome): boolean =>
   cameBack(outcome) || outcome === 'timeout' || outcome === 'bounced'
 
 const answersAfter = (next: SelfCheck, selfCheck: SelfCheck): boolean =>
   next.reference === selfCheck.reference && next.started_uptime_ms > selfCheck.started_uptime_ms
 
-const partnerReturned = (lost: SelfCheck, answered: readonly SelfCheck[]): boolean =>
+const otherReferencePassed = (lost: SelfCheck, answered: readonly SelfCheck[]): boolean =>
   answered.some(
     ({ reference, started_uptime_ms }) =>
       reference !== lost.reference && Math.abs(started_uptime_ms - lost.started_uptime_ms) <= sameMomentMs,

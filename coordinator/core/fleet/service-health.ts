@@ -5,8 +5,8 @@
  */
 import type { Reach } from '../../../common/wire/results.ts'
 import {
-  type HealthBeside,
-  healthBeside,
+  type HealthEvidence,
+  healthDuring,
   needsCorroboration,
   type OtherFailure,
   type OwnTest,
@@ -32,11 +32,11 @@ export function healthOf(
   test: OwnTest,
   record: ProbeRecord & { greetings: readonly Greeting[] },
   { port, address, ...system }: Tested,
-): HealthBeside & { port_suspect?: true } {
+): HealthEvidence & { port_suspect?: true } {
   // Many customers' host names may point to one service, whose failure must count only once.
   const isSameService = (failure: OtherFailure) => port !== null && !!address && failure.address === address
   const failures = record.failures.filter((failure) => failure.port === port && !isSameService(failure))
-  const general = healthBeside(test, { ...record, failures }, system)
+  const general = healthDuring(test, { ...record, failures }, system)
   if (port === null || !needsCorroboration(test)) return general
   const isOther = (other: { domain: string; boot_id: string | null; started_uptime_ms: number }): boolean =>
     other.domain !== system.domain &&

@@ -50,11 +50,11 @@ export type Succession = {
 
 export function succession(
   monitor: MonitorToAssign,
-  status: readonly CurrentAssignment[],
+  current: readonly CurrentAssignment[],
   probes: readonly ProbeCandidate[],
 ): Succession {
   const { generation, epoch_ms, vantages, idle, plan, now_ms } = monitor
-  const wanted = (idle ? [] : chooseHolders(monitor, status, probes)).map(({ probe_id, position }) => ({
+  const wanted = (idle ? [] : chooseHolders(monitor, current, probes)).map(({ probe_id, position }) => ({
     probe_id,
     phase_ms: phaseMs(plan.period_s, position, vantages),
   }))
@@ -69,36 +69,38 @@ export function succession(
     idle || isOfOldTarget(held)
       ? firstSlotFrom(held, now_ms) - 1
       : firstSlotFrom(held, now_ms + Math.max(held.period_s, plan.period_s) * 1000)
-  const healthy = wanted.filter((place) => probes.some((p) => p.probe_id === place.probe_id && p.healthy))
+  const healthy = wanted.filter((placement) =>
+    probes.some((p) => p.probe_id === placement.probe_id && p.healthy),
+  )
   return {
     given: wanted
-      .filter((place) => !status.some((held) => holds(held, place)))
-      .map((place) => ({
-        ...place,
+      .filter((placement) => !current.some((held) => holds(held, placement)))
+      .map((placement) => ({
+        ...placement,
         generation,
         epoch_ms,
-        first_slot: firstSlot(place.phase_ms),
+        first_slot: firstSlot(placement.phase_ms),
         last_slot: null,
         plan,
       })),
-    ended: status
-      .filter((held) => !wanted.some((place) => holds(held, place)))
+    ended: current
+      .filter((held) => !wanted.some((placement) => holds(held, placement)))
       .map((held) => ({ id: held.id, probe_id: held.probe_id, last_slot: lastSlot(held) })),
-    testsAtOnce: status.every(isOfOldTarget),
+    testsAtOnce: current.every(isOfOldTarget),
     isShort: !idle && healthy.length < vantages,
   }
 }
 
 function chooseHolders(
   { plan, vantages }: MonitorToAssign,
-  status: readonly CurrentAssignment[],
+  current: readonly CurrentAssignment[],
   probes: readonly ProbeCandidate[],
 ): Holder[] {
-  const knowing = probes.filter(({ version }) => knowsPlan(version, plan))
-  const candidates = ableToRun(knowing, plan).map(
+  const compatible = probes.filter(({ version }) => knowsPlan(version, plan))
+  const candidates = ableToRun(compatible, plan).map(
     ({ probe_id, healthy, version: _, abilities: __, ...domain }) => ({ probe_id, healthy, domain }),
   )
-  const holders = status.map(({ probe_id, phase_ms, period_s }) => ({
+  const holders = current.map(({ probe_id, phase_ms, period_s }) => ({
     probe_id,
     position: Math.round((phase_ms * vantages) / (period_s * 1000)),
   }))

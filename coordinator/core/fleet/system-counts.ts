@@ -10,9 +10,9 @@ export type CountsByCustomer = { contradicted?: ByCustomer; rejected_by?: ByCust
 
 type SystemFailure = { probe_id: string; customer_id: string; domain: string }
 
-export function countByProbe(warnings: readonly SystemFailure[]): Map<string, ByCustomer> {
-  const counts = [...Map.groupBy(warnings, ({ probe_id }) => probe_id)].map(([probeId, its]) => {
-    const systems = [...Map.groupBy(its, ({ domain }) => domain).values()]
+export function countByProbe(failures: readonly SystemFailure[]): Map<string, ByCustomer> {
+  const counts = [...Map.groupBy(failures, ({ probe_id }) => probe_id)].map(([probeId, ofProbe]) => {
+    const systems = [...Map.groupBy(ofProbe, ({ domain }) => domain).values()]
     const owners = systems.map((found) => found.map(({ customer_id }) => customer_id).sort()[0] ?? '')
     const byOwner = [...Map.groupBy(owners, (owner) => owner)].map(([owner, { length }]) => [owner, length])
     return [probeId, Object.fromEntries(byOwner)] as const

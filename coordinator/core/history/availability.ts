@@ -87,48 +87,48 @@ export function availability(
   )
   const running = without([period], paused)
   const watched = without(without(everWatched, pendingAgain), paused)
-  const announced = without(watched, maintenance)
+  const outsideMaintenance = without(watched, maintenance)
   const outages = incidents.filter((incident) => incident.kind === 'down').map(outageBounds)
   // Unconfirmed time that later turned out to be an outage counts as downtime.
   const undecidedIn = (some: readonly Incident[]) =>
-    without(merged(some.flatMap(unconfirmedSpans)), merged(outages.map(surely)))
+    without(merged(some.flatMap(unconfirmedSpans)), merged(outages.map(certainSpan)))
   const undecided = undecidedIn(incidents)
   const failing = undecidedIn(
     incidents.filter(({ kind, every_test_failed }) => kind === 'unconfirmed' && every_test_failed),
   )
-  const decided = without(announced, undecided)
+  const decided = without(outsideMaintenance, undecided)
   const observed = without(decided, unobservedSpans(untested, outages))
   const downFor = (spanOf: (bounds: OutageBounds) => Span) =>
     lengthMs(observed) - lengthMs(without(observed, merged(outages.map(spanOf))))
   const observedMs = lengthMs(observed)
-  const downMinMs = downFor(surely)
-  const downMaxMs = downFor(perhaps)
+  const downMinMs = downFor(certainSpan)
+  const downMaxMs = downFor(possibleSpan)
   return {
     min: observedMs === 0 ? null : 1 - downMaxMs / observedMs,
     max: observedMs === 0 ? null : 1 - downMinMs / observedMs,
     observed_ms: observedMs,
     paused_ms: lengthMs([period]) - lengthMs(running),
     pending_ms: lengthMs(running) - lengthMs(watched),
-    maintenance_ms: lengthMs(watched) - lengthMs(announced),
-    unconfirmed_ms: lengthMs(announced) - lengthMs(decided),
+    maintenance_ms: lengthMs(watched) - lengthMs(outsideMaintenance),
+    unconfirmed_ms: lengthMs(outsideMaintenance) - lengthMs(decided),
     unobserved_ms: lengthMs(decided) - observedMs,
-    unconfirmed_failing_ms: lengthMs(announced) - lengthMs(without(announced, failing)),
+    unconfirmed_failing_ms: lengthMs(outsideMaintenance) - lengthMs(without(outsideMaintenance, failing)),
     down_min_ms: downMinMs,
     down_max_ms: downMaxMs,
-    outages: outages.filter((bounds) => touches(observed, perhaps(bounds))).length,
+    outages: outages.filter((bounds) => overlaps(observed, possibleSpan(bounds))).length,
   }
 }
 
 /** Time between two failing tests of one outage counts as down, even if no test ran. */
 export const unobservedSpans = (untested: readonly Span[], outages: readonly OutageBounds[]): Span[] =>
-  without(untested, merged(outages.map(surely)))
+  without(untested, merged(outages.map(certainSpan)))
 
-const surely = (bounds: OutageBounds): Span => ({
+const certainSpan = (bounds: OutageBounds): Span => ({
   start_ms: bounds.latest_start_ms,
   end_ms: bounds.earliest_end_ms ?? Number.POSITIVE_INFINITY,
 })
 
-const perhaps = (bounds: OutageBounds): Span => ({
+const possibleSpan = (bounds: OutageBounds): Span => ({
   start_ms: bounds.earliest_start_ms ?? bounds.latest_start_ms,
   end_ms: bounds.latest_end_ms ?? Number.POSITIVE_INFINITY,
 })
@@ -136,7 +136,7 @@ const perhaps = (bounds: OutageBounds): Span => ({
 /**
  * A single failing test has no certain duration, but counts as an outage if it falls in the observed time.
  */
-const touches = (observed: readonly Span[], { start_ms, end_ms }: Span): boolean =>
+const overlaps = (observed: readonly Span[], { start_ms, end_ms }: Span): boolean =>
   observed.some((span) => start_ms < span.end_ms && span.start_ms < Math.max(end_ms, start_ms + 1))
 
 /**

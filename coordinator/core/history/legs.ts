@@ -89,7 +89,7 @@ const ownResolutionMs = 2
 export const assumedErrorMs = 100
 const errorMsMax = secondMs
 /** An offset of this size breaks signatures (DKIM), Kerberos and one-time passwords. */
-const noticeMs = 30 * secondMs
+const warningOffsetMs = 30 * secondMs
 
 /** Timestamps are rounded down. */
 const resolutionMs = (run: LegRun): number => (run.in_seconds ? secondMs : 1)
@@ -102,7 +102,7 @@ const driftMs = (durationMs: number): number => (Math.abs(durationMs) * driftPpm
  * is the coordinator's estimate (core/fleet/probe-clock.ts) and not from NTP, so its error is unbounded.
  */
 export function legRunOf(test: StampedTest): LegRun {
-  const setMs = Math.abs(test.returned_at - test.started_at - test.rtt_ms)
+  const clockStepMs = Math.abs(test.returned_at - test.started_at - test.rtt_ms)
   const ownErrorMs =
     test.clock_error_ms ?? (test.clock_offset_ms === null ? assumedErrorMs : Number.POSITIVE_INFINITY)
   const assumed = test.clock_offset_ms === null || test.clock_error_ms === null
@@ -112,7 +112,7 @@ export function legRunOf(test: StampedTest): LegRun {
     transit_ms: Math.max(0, test.rtt_ms - (test.sent_at - test.started_at)),
     stamp_ms: test.stamp_at,
     ...(test.may_be_in_seconds && test.stamp_at % secondMs === 0 ? { in_seconds: true } : {}),
-    error_ms: ownErrorMs + ownResolutionMs + setMs + driftMs(test.rtt_ms),
+    error_ms: ownErrorMs + ownResolutionMs + clockStepMs + driftMs(test.rtt_ms),
     assumed,
   }
 }
@@ -142,7 +142,7 @@ export function readLegs(runs: readonly LegRun[], nowMs: number): LegsReading {
     state: clock.error_ms <= median(agreeing.map((run) => run.transit_ms)) / 2 ? 'known' : 'unknown',
     clock,
     assumed,
-    notice: noticeOf(clock, assumed),
+    notice: clockWarning(clock, assumed),
     legs,
   }
 }
@@ -163,7 +163,7 @@ export function estimateRemoteClock(runs: readonly LegRun[]): RemoteClock | null
   const newestFirst = runs.toSorted((a, b) => returnedMs(b) - returnedMs(a))
   const [newest] = newestFirst
   if (newest === undefined) return null
-  let agreed: Bounds = everything
+  let agreed: Bounds = unbounded
   let sinceMs = returnedMs(newest)
   for (const [index, run] of newestFirst.entries()) {
     // Allow only for the drift between the runs. Including the drift until now could hide a detected step.
@@ -186,7 +186,7 @@ export function estimateRemoteClock(runs: readonly LegRun[]): RemoteClock | null
 
 function clockOf(agreeing: readonly LegRun[], stepMs: number | null): RemoteClock {
   const atMs = Math.max(...agreeing.map(returnedMs))
-  const { low, high } = agreeing.map((run) => boundsOf(run, atMs)).reduce(intersection, everything)
+  const { low, high } = agreeing.map((run) => boundsOf(run, atMs)).reduce(intersection, unbounded)
   return {
     offset_ms: (low + high) / 2,
     error_ms: (high - low) / 2,
@@ -215,7 +215,7 @@ export function legsOf(run: LegRun, clock: RemoteClock): Legs | null {
 const returnedMs = (run: LegRun): number => run.sent_ms + run.transit_ms
 
 type Bounds = { low: number; high: number }
-const everything: Bounds = { low: Number.NEGATIVE_INFINITY, high: Number.POSITIVE_INFINITY }
+const unbounded: Bounds = { low: Number.NEGATIVE_INFINITY, high: Number.POSITIVE_INFINITY }
 const widened = ({ low, high }: Bounds, byMs: number): Bounds => ({ low: low - byMs, high: high + byMs })
 const disagree = (a: Bounds, b: Bounds): boolean => a.low > b.high || a.high < b.low
 const intersection = (a: Bounds, b: Bounds): Bounds => ({
@@ -232,8 +232,8 @@ function boundsOf(run: LegRun, atMs: number): Bounds {
   }
 }
 
-function noticeOf({ offset_ms, error_ms }: RemoteClock, assumed: boolean): string | null {
-  if (Math.abs(offset_ms) - error_ms <= noticeMs) return null
+function clockWarning({ offset_ms, error_ms }: RemoteClock, assumed: boolean): string | null {
+  if (Math.abs(offset_ms) - error_ms <= warningOffsetMs) return null
   const sizeMs = Math.round(Math.abs(offset_ms) / secondMs) * secondMs
   const size = sizeMs < 10 * minuteMs ? `${sizeMs / secondMs} s` : formatDuration(sizeMs)
   const doubt = assumed ? ', according to probes whose own clocks are not verified' : ''

@@ -10,10 +10,10 @@ import type { RowMonitor } from './rows.ts'
 export const importDiscoveriesPerProbe = discoveriesPerProbeMax - 2
 
 /** One probe id for each free discovery slot, spread evenly. A probe without port 25 would miss every MX. */
-export function freePlaces(probes: readonly Discoverer[]): string[] {
+export function freeDiscoverySlots(probes: readonly Discoverer[]): string[] {
   const open = probes.filter(({ port_25_blocked }) => !port_25_blocked)
-  return Array.from({ length: importDiscoveriesPerProbe }, (_, place) =>
-    (open.length > 0 ? open : probes).filter(({ running }) => running <= place).map(({ id }) => id),
+  return Array.from({ length: importDiscoveriesPerProbe }, (_, slot) =>
+    (open.length > 0 ? open : probes).filter(({ running }) => running <= slot).map(({ id }) => id),
   ).flat()
 }
 

@@ -2,13 +2,13 @@
  * Tracks the certificates of a monitor's servers, and decides when to warn about their expiry. A certificate
  * that clients already reject fails the test instead.
  */
-import { noticeFromMs } from '../../../common/certificate-warning.ts'
+import { warnFromMs } from '../../../common/certificate-warning.ts'
 import { calendarDay, dayMs } from '../../../common/durations.ts'
 import type { Certificate, Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { CheckedRoute } from './mail-routes.ts'
 
 /** A test that may have seen a certificate. */
-export type Meeting = {
+export type CertificateTest = {
   probe_id: string
   region: string
   port: number
@@ -17,7 +17,7 @@ export type Meeting = {
   detail: ResultDetail
 }
 export type SeenCertificate = Certificate &
-  Pick<Meeting, 'probe_id' | 'region' | 'port'> & {
+  Pick<CertificateTest, 'probe_id' | 'region' | 'port'> & {
     host: string
     /** The test failed because of this certificate. */
     refused: boolean
@@ -35,7 +35,7 @@ const smtpPort = 25
 
 /** Uses the latest test of each location and each route. `port` is that of the monitor's target. */
 export function certificatesSeen(
-  { tests, routes }: { tests: readonly Omit<Meeting, 'port'>[]; routes: readonly CheckedRoute[] },
+  { tests, routes }: { tests: readonly Omit<CertificateTest, 'port'>[]; routes: readonly CheckedRoute[] },
   port: number | null,
 ): SeenCertificate[] {
   const overRoutes = routes.flatMap(({ probe_id, region, outcome, detail, tested_ms }) =>
@@ -47,8 +47,8 @@ export function certificatesSeen(
 }
 
 /** The latest certificate of each server. Identical ones from machines that share a name are listed once. */
-export function certificatesOf(meetings: readonly Meeting[]): SeenCertificate[] {
-  const newestFirst = meetings.toSorted((a, b) => b.started_ms - a.started_ms)
+export function certificatesOf(tests: readonly CertificateTest[]): SeenCertificate[] {
+  const newestFirst = tests.toSorted((a, b) => b.started_ms - a.started_ms)
   const seen = newestFirst.flatMap(({ detail, outcome, probe_id, region, port }) => {
     const { certificate, mx, address } = detail
     if (certificate === undefined || mx === undefined) return []
@@ -68,8 +68,8 @@ const firstOf = <T>(items: readonly T[], keyOf: (item: T) => string): T[] =>
  * A certificate that fails the test is an outage, not a warning. Clients that accept a self-signed one ignore
  * its expiry, and many mail servers have used an expired one for years.
  */
-export const needsNotice = (certificate: Certificate & { refused: boolean }, nowMs: number): boolean =>
-  !certificate.refused && certificate.subject !== certificate.issuer && noticeFromMs(certificate) <= nowMs
+export const needsExpiryWarning = (certificate: Certificate & { refused: boolean }, nowMs: number): boolean =>
+  !certificate.refused && certificate.subject !== certificate.issuer && warnFromMs(certificate) <= nowMs
 
 export function urgencyOf({ valid_until }: Certificate, nowMs: number): Urgency {
   const leftMs = valid_until - nowMs
@@ -79,12 +79,12 @@ export function urgencyOf({ valid_until }: Certificate, nowMs: number): Urgency 
 
 /** When its warning begins, and when the urgency rises. */
 export const expiryStepsMs = (certificate: Certificate): number[] => [
-  noticeFromMs(certificate),
+  warnFromMs(certificate),
   certificate.valid_until - highMs,
   certificate.valid_until - highestMs,
 ]
 
-export function expiryNotice({ host, port, valid_until }: SeenCertificate, nowMs: number): string {
+export function expiryWarning({ host, port, valid_until }: SeenCertificate, nowMs: number): string {
   const days = Math.floor((valid_until - nowMs) / dayMs)
   const left = days < 1 ? 'in less than a day' : days === 1 ? 'in 1 day' : `in ${days} days`
   const end =

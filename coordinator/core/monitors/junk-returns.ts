@@ -11,6 +11,6 @@ export function filingOf({ outcome, detail }: Pick<TestResult, 'outcome' | 'deta
 }
 
 /** Addressed to the mail system's administrator, who may not know that its mail is treated as spam. */
-export const junkNotice = (returnAddress: string): string =>
+export const spamFolderWarning = (returnAddress: string): string =>
   `replies reach ${returnAddress}, but land in the spam folder. Other recipients may also treat your ` +
   'mail as spam: check SPF, DKIM and DMARC for the sender, and whether the server is on a blocklist'

@@ -7,8 +7,8 @@ import { dayMs, hourMs } from '../../../common/durations.ts'
 import type { MailRoute, Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import { isFailure } from '../../../common/wire/results.ts'
 import { shortTime } from '../alerts/short-time.ts'
-import { serverSaid } from '../evaluation/blocked.ts'
-import { isPass, passMemoryMs } from '../evaluation/verdict.ts'
+import { responseSuffix } from '../evaluation/blocked.ts'
+import { greylistMemoryMs, isPass } from '../evaluation/verdict.ts'
 
 export type RouteFact = {
   id: string
@@ -62,18 +62,18 @@ export function recordOf(
   facts: readonly [RouteFact, ...RouteFact[]],
   passedOf: (probeId: string) => number | null,
 ): RouteRecord {
-  const telling = facts.filter((fact, at) =>
-    saysSomething(fact, facts.slice(at + 1), passedOf(fact.probe_id)),
+  const conclusive = facts.filter((fact, at) =>
+    isConclusive(fact, facts.slice(at + 1), passedOf(fact.probe_id)),
   )
-  const passAt = telling.findIndex(({ outcome }) => isPass(outcome))
-  const failures = passAt < 0 ? telling : telling.slice(0, passAt)
+  const passAt = conclusive.findIndex(({ outcome }) => isPass(outcome))
+  const failures = passAt < 0 ? conclusive : conclusive.slice(0, passAt)
   const routeChecks = new Set(failures.map(({ job_id }) => job_id)).size
-  const [newest] = telling
+  const [newest] = conclusive
   return {
     tested_ms: facts[0].started_ms,
     spoke_ms: newest?.started_ms ?? null,
     test_id: newest?.id ?? null,
-    passed_ms: telling[passAt]?.started_ms ?? null,
+    passed_ms: conclusive[passAt]?.started_ms ?? null,
     failing_since_ms: routeChecks >= routeChecksToFail ? (failures.at(-1)?.started_ms ?? null) : null,
   }
 }
@@ -83,13 +83,13 @@ export function recordOf(
  * A deferral that repeats one from an earlier route check is not greylisting: a Postfix that is not a backup
  * for the domain defers forever (454, relay access denied). `before`: older tests.
  */
-function saysSomething(
+function isConclusive(
   { outcome, started_ms, probe_id, job_id }: RouteFact,
   before: readonly RouteFact[],
   passedMs: number | null,
 ): boolean {
   if (outcome !== 'deferred') return isPass(outcome) || isFailure(outcome)
-  if (passedMs !== null && passedMs >= started_ms - passMemoryMs) return true
+  if (passedMs !== null && passedMs >= started_ms - greylistMemoryMs) return true
   return before.some(
     (fact) => fact.outcome === 'deferred' && fact.probe_id === probe_id && fact.job_id !== job_id,
   )
@@ -114,18 +114,19 @@ export type SeenRoute = MailRoute & {
 }
 
 /** `arrives`: ordinary tests, which may use any route, still pass. */
-export function routeNotice(
+export function routeWarning(
   { mx, family, since_ms, region, outcome, words }: SeenRoute,
   arrives: boolean,
 ): string {
   const rest = arrives ? '; mail still arrives by other routes' : ''
   const route = `${mx} over ${family === 'ipv6' ? 'IPv6' : 'IPv4'}`
-  const deed = deeds[outcome] ?? 'has not accepted mail'
-  return `${route} ${deed} since ${shortTime(since_ms)}, last tried from ${region}${serverSaid(words)}${rest}`
+  const failure = failureTexts[outcome] ?? 'has not accepted mail'
+  const lastTry = `last tried from ${region}${responseSuffix(words)}`
+  return `${route} ${failure} since ${shortTime(since_ms)}, ${lastTry}${rest}`
 }
 
 /** Outcomes in which the server accepted the message, but no proper reply came back. */
-const deeds: Partial<Record<Outcome, string>> = {
+const failureTexts: Partial<Record<Outcome, string>> = {
   timeout: 'has accepted mail without a reply',
   bounced: 'has accepted and then bounced mail',
   echo: 'has returned mail that bypassed the responder',

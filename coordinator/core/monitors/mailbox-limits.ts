@@ -10,4 +10,4 @@ const sentences: Record<LimitExcess['what'], (value: number, limit: number) => s
   quota_percent: (value, limit) => `the mailbox is ${value} % full (warning threshold: ${limit} %)`,
 }
 
-export const limitNotice = ({ what, value, limit }: LimitExcess): string => sentences[what](value, limit)
+export const limitWarning = ({ what, value, limit }: LimitExcess): string => sentences[what](value, limit)

@@ -12,18 +12,20 @@ export function byCoverage<W extends CoveringWindow, T>(
   windows: readonly W[],
   compute: (covering: W[], customerId: string) => T,
 ): (monitor: Monitor) => T {
-  const places = new Map<string, number[]>()
+  const indexesById = new Map<string, number[]>()
   for (const [index, { customer_id, monitor_ids }] of windows.entries())
     for (const id of monitor_ids ?? [customer_id]) {
-      if (!places.has(id)) places.set(id, [])
-      places.get(id)?.push(index)
+      if (!indexesById.has(id)) indexesById.set(id, [])
+      indexesById.get(id)?.push(index)
     }
   const known = new Map<string, T>()
   return ({ customer_id, id }) => {
-    const own = places.get(id) ?? []
+    const own = indexesById.get(id) ?? []
     const key = `${customer_id} ${own.join()}`
     if (!known.has(key)) {
-      const covering = [...(places.get(customer_id) ?? []), ...own].flatMap((index) => windows[index] ?? [])
+      const covering = [...(indexesById.get(customer_id) ?? []), ...own].flatMap(
+        (index) => windows[index] ?? [],
+      )
       known.set(key, compute(covering, customer_id))
     }
     return known.get(key) as T

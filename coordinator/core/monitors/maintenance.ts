@@ -40,7 +40,7 @@ export const weeklyDurationMaxS = 6 * dayS
 export function isPermanent({ days, duration_s }: Pick<WeeklySchedule, 'days' | 'duration_s'>): boolean {
   const starts = weekdays.flatMap((day, index) => (days.includes(day) ? [index] : []))
   const [first = 0] = starts
-  return starts.every((start, place) => ((starts[place + 1] ?? first + 7) - start) * dayS <= duration_s)
+  return starts.every((start, index) => ((starts[index + 1] ?? first + 7) - start) * dayS <= duration_s)
 }
 
 /** The maintenance at this instant, or null. It names the window that lasts longest. */
@@ -86,8 +86,11 @@ export function maintenanceOver(
  * The grace period after maintenance, which often finishes at the last moment. It lasts until every location
  * has sent a message and even a slow reply is back, but no longer than the timeout.
  */
-export const freshLookMs = (times: { open_period_s: number; slow_s: number; timeout_s: number }): number =>
-  Math.min(times.open_period_s + times.slow_s, times.timeout_s) * secondMs
+export const maintenanceGraceMs = (times: {
+  open_period_s: number
+  slow_s: number
+  timeout_s: number
+}): number => Math.min(times.open_period_s + times.slow_s, times.timeout_s) * secondMs
 
 /** When maintenance last ended within the span, or null. */
 export function lastEnded(windows: readonly MaintenanceWindow[], { start_ms, end_ms }: Span): number | null {

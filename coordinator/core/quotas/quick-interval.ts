@@ -15,7 +15,7 @@ export const quickLocationsEnough = 3
 export type Candidate = { customer_id: string; use: MailboxUse; is_relayed: boolean }
 
 /** The existing load, without the candidates. */
-export type Surroundings = {
+export type ExistingLoad = {
   others: readonly Pick<Candidate, 'customer_id' | 'use'>[]
   probes: readonly LoadedProbe[]
   relay_loads: readonly RelayLoad[]
@@ -27,7 +27,7 @@ export type Surroundings = {
 type Limit = { quota: Quota; fixed: number; perRound: (candidate: Candidate) => number; later: number }
 
 /** One interval per candidate, in order. If none fits, the usual one is kept and a warning says so. */
-export function quickPeriodsS(candidates: readonly Candidate[], around: Surroundings): number[] {
+export function quickPeriodsS(candidates: readonly Candidate[], existing: ExistingLoad): number[] {
   const isFixed = ({ use }: Candidate) => use.vantages >= quickLocationsEnough
   const [fixed, free] = [candidates.filter(isFixed), candidates.filter((one) => !isFixed(one))]
   const fittingS = ({ quota, perRound, later, ...limit }: Limit) =>
@@ -39,7 +39,7 @@ export function quickPeriodsS(candidates: readonly Candidate[], around: Surround
     )
   return candidates.map((candidate) => {
     if (isFixed(candidate)) return candidate.use.period_s
-    const limits = limitsOf(candidate, candidates, around).filter(({ perRound }) => perRound(candidate) > 0)
+    const limits = limitsOf(candidate, candidates, existing).filter(({ perRound }) => perRound(candidate) > 0)
     const periodS = Math.max(
       quickPeriodMinS,
       ...limits.map((limit) => fittingS(limit) ?? Number.POSITIVE_INFINITY),
@@ -51,12 +51,12 @@ export function quickPeriodsS(candidates: readonly Candidate[], around: Surround
 const sum = <T>(items: readonly T[], of: (item: T) => number): number =>
   items.reduce((total, item) => total + of(item), 0)
 
-function limitsOf(own: Candidate, candidates: readonly Candidate[], around: Surroundings): Limit[] {
-  const { probes, relay_loads, later } = around
+function limitsOf(own: Candidate, candidates: readonly Candidate[], existing: ExistingLoad): Limit[] {
+  const { probes, relay_loads, later } = existing
   const key = accountKey(own.use.address)
-  const shares = ({ customer_id, use }: Surroundings['others'][number]) =>
+  const shares = ({ customer_id, use }: ExistingLoad['others'][number]) =>
     customer_id === own.customer_id && accountKey(use.address) === key
-  const [others, together] = [around.others.filter(shares), candidates.filter(shares)]
+  const [others, together] = [existing.others.filter(shares), candidates.filter(shares)]
   const hosts = [...others, ...together].flatMap(({ use }) => use.hosts)
   const ofMailbox = quotasOf({ address: own.use.address, hosts }).map((quota): Limit => {
     const traffic = (use: MailboxUse) => trafficOf(use, quota.direction)

@@ -2,7 +2,7 @@
 import type { ReadinessFacts } from './facts.ts'
 import { item, type ReadinessItem, step } from './item.ts'
 
-const warnings = {
+const statusTexts = {
   starting: 'It is starting.',
   running: 'It is running.',
   retired: 'It was retired and is not started again. Only other probes run tests.',
@@ -12,7 +12,7 @@ const warnings = {
 export function builtInProbe({ built_in: status }: ReadinessFacts): ReadinessItem | null {
   if (status === null) return null
   const title = 'Built-in probe'
-  if (status.state !== 'failed') return item('built_in_probe', title, 'ok', warnings[status.state])
+  if (status.state !== 'failed') return item('built_in_probe', title, 'ok', statusTexts[status.state])
   return item('built_in_probe', title, 'failing', `It has stopped: ${status.problem}`, {
     consequence: 'No tests run from this host.',
     steps: [step('Remove the cause. The probe is restarted at least once a minute.')],

@@ -1,7 +1,7 @@
 /** Commands and settings to paste, filled in with what is known of this installation. */
 import { type Step, step } from './item.ts'
 
-const keyWords = 'MAILSCOUT_OPERATOR_KEY is the API key you sign in with'
+const keyHint = 'MAILSCOUT_OPERATOR_KEY is the API key you sign in with'
 
 /** A curl command for an API call, by default a POST. */
 export function call(publicUrl: string, path: string, body: object, method?: 'PATCH'): string {
@@ -14,7 +14,7 @@ export function call(publicUrl: string, path: string, body: object, method?: 'PA
 }
 
 /** A step that also explains the API key variable, for the first call in a list. */
-export const withKey = (text: string, code: string): Step => step(`${text} (${keyWords}):`, 'Command', code)
+export const withKey = (text: string, code: string): Step => step(`${text} (${keyHint}):`, 'Command', code)
 
 export const setting = (text: string, ...lines: string[]): Step =>
   step(`${text}. Add this to the coordinator's environment and restart it:`, 'Setting', lines.join('\n'))

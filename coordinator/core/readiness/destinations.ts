@@ -1,8 +1,8 @@
 /** The channels other than SMS: which contacts they reach, and what is wrong with them. */
 import type { ChannelKind } from '../alerts/channels.ts'
+import type { ContactPhone } from './alerted-phones.ts'
 import type { ReadinessFacts } from './facts.ts'
 import { item, type ReadinessItem, some, step } from './item.ts'
-import type { ContactPhone } from './rung-phones.ts'
 import { alertsOneOf, contactsIn, type Rotations, type UsedPolicy } from './targets.ts'
 
 export type OtherMethod = { contact_id: string; name: string; channel: ChannelKind; is_disabled: boolean }

@@ -8,7 +8,7 @@ import type { DailyBackups } from '../operations/daily-backups.ts'
 import type { MailboxUse } from '../quotas/monitor-quota.ts'
 import type { LoadedProbe } from '../quotas/probe-quota.ts'
 import type { RelayLoad } from '../quotas/relay-cap.ts'
-import type { GatewayName, StuckNotifications, TestOfWay } from '../sms/way.ts'
+import type { GatewayName, OperatorSmsTest, StuckNotifications } from '../sms/delivery.ts'
 import type { ReferenceSelfCheck } from '../time-to-alert/time-to-alert.ts'
 import type { Named, Some } from './item.ts'
 import type { OnCallGap } from './on-call.ts'
@@ -29,7 +29,7 @@ export type ProbeFact = Named & {
   monitors_held: number
   clock_offset_ms: number | null
   /** Its latest self-checks, newest first. */
-  trips: readonly (ReferenceSelfCheck & { outcome: string; reached?: readonly Reach[] | null })[]
+  selfChecks: readonly (ReferenceSelfCheck & { outcome: string; reached?: readonly Reach[] | null })[]
   /** By mail domain, when the last reply arrived. */
   returned_ms: Readonly<Record<string, number>>
 }
@@ -49,7 +49,7 @@ export type DiskUse = {
 export type ReadinessFacts = {
   now_ms: number
   public_url: string
-  trial: boolean
+  isDemo: boolean
   /** Null: this coordinator has no built-in probe. */
   built_in: BuiltInStatus | null
   replica: { problem: string | null } | null
@@ -67,8 +67,8 @@ export type ReadinessFacts = {
   return_domains: readonly string[]
   /** Monitors tested by probes outside these domains, to which their responders may not reply. */
   unanswered: Some<Named>
-  /** `fault`: why the number is invalid. */
-  operator_phone: { address: string; fault: string | null } | null
+  /** `error`: why the number is invalid. */
+  operator_phone: { address: string; error: string | null } | null
   /** The operator's destinations on other channels than SMS. */
   operator_others: readonly { channel: ChannelKind; works: boolean }[]
   /** Whether the policies of monitors use SMS, and any other channel that works. */
@@ -77,7 +77,7 @@ export type ReadinessFacts = {
   broken_methods: Some<Named & { channel: ChannelKind; is_disabled: boolean }>
   /** Those policies that alert only by e-mail. */
   email_only: Some<Named & { customer: string }>
-  operator_tests: readonly (TestOfWay & { id: string; state: string })[]
+  operator_tests: readonly (OperatorSmsTest & { id: string; state: string })[]
   stuck: StuckNotifications | null
   probes: readonly ProbeFact[]
   /** `listings`: in whole sentences. */
@@ -88,7 +88,7 @@ export type ReadinessFacts = {
     quorum_max: number
     /** Those that send test messages. */
     sending: number
-    unpaged: Some<Named & { customer: string; policy_id: string | null }>
+    withoutAlerts: Some<Named & { customer: string; policy_id: string | null }>
   }
   /** Monitors that have waited for their first passed test for more than a day. */
   long_pending: Some<Named & { customer: string }>
@@ -117,7 +117,7 @@ export type ReadinessFacts = {
 export type UntestedPhone = Named & {
   customer: string
   address: string
-  fault: string | null
+  error: string | null
   /** The newest test SMS to that phone; null: there was none. */
   test: { id: string; state: string; arrived: boolean | null } | null
 }

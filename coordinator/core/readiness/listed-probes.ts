@@ -7,8 +7,8 @@ const shown = 5
 export function listedProbes({ listed_probes: listed }: ReadinessFacts): ReadinessItem | null {
   if (listed.length === 0) return null
   const first = listed.slice(0, shown)
-  const warning = first.map(({ name, listings }) => `${name}: ${listings}`).join(' ')
-  return item('listed_probes', 'Probes on blocklists', 'warning', warning, {
+  const finding = first.map(({ name, listings }) => `${name}: ${listings}`).join(' ')
+  return item('listed_probes', 'Probes on blocklists', 'warning', finding, {
     consequence: 'Mail servers that use such a list reject the probe, and rejected tests do not count.',
     steps: [step("Ask for removal on the list's website, or give the probe another IP address.")],
     concerns: { count: listed.length, first: first.map(({ id, name }) => ({ kind: 'probe', id, name })) },

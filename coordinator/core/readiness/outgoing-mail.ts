@@ -8,14 +8,14 @@ const id = 'outgoing_mail'
 const title = 'Test messages'
 
 export function outgoingMail(facts: ReadinessFacts): ReadinessItem {
-  const there = connected(facts)
-  if (there.length === 0) return item(id, title, 'ok', 'No probe is connected.')
-  const failing = there.filter(({ abilities }) => abilities?.relay_problem)
-  if (failing.length > 0) return failingRelays(failing, there)
-  const blocked = there.filter(
+  const online = connected(facts)
+  if (online.length === 0) return item(id, title, 'ok', 'No probe is connected.')
+  const failing = online.filter(({ abilities }) => abilities?.relay_problem)
+  if (failing.length > 0) return failingRelays(failing, online)
+  const blocked = online.filter(
     ({ abilities }) => abilities?.port_25 === 'blocked' && abilities.relay === null,
   )
-  const unable = there.filter(({ return_domain }) => return_domain === null)
+  const unable = online.filter(({ return_domain }) => return_domain === null)
   const isNeeded = facts.monitors.sending > 0
   if (blocked.length > 0) {
     const warning = `Port 25 times out from ${names(blocked)}: the hosting provider probably blocks it.`
@@ -25,13 +25,13 @@ export function outgoingMail(facts: ReadinessFacts): ReadinessItem {
       concerns: concerning(blocked),
     }
     if (!isNeeded) return suggestion(id, title, warning, more)
-    const hasOthers = there.some((probe) => !blocked.includes(probe) && !unable.includes(probe))
+    const hasOthers = online.some((probe) => !blocked.includes(probe) && !unable.includes(probe))
     return item(id, title, hasOthers ? 'warning' : 'failing', warning, more)
   }
   if (unable.length === 0) return item(id, title, 'ok', 'Every connected probe can send test messages.')
   const warning = `Probes without a mail account or return address run service checks only: ${names(unable)}.`
   const more = { steps: relaySteps(unable), concerns: concerning(unable) }
-  return isNeeded && unable.length === there.length
+  return isNeeded && unable.length === online.length
     ? item(id, title, 'failing', warning, {
         ...more,
         consequence: 'Round trips and mailbox checks do not run.',
@@ -42,9 +42,9 @@ export function outgoingMail(facts: ReadinessFacts): ReadinessItem {
       })
 }
 
-function failingRelays(failing: readonly ProbeFact[], there: readonly ProbeFact[]): ReadinessItem {
+function failingRelays(failing: readonly ProbeFact[], online: readonly ProbeFact[]): ReadinessItem {
   const why = failing.slice(0, 5).map(({ name, abilities }) => `${name} (${abilities?.relay_problem})`)
-  const hasOthers = there.some((probe) => !failing.includes(probe) && probe.return_domain !== null)
+  const hasOthers = online.some((probe) => !failing.includes(probe) && probe.return_domain !== null)
   return item(
     id,
     title,

@@ -1,8 +1,8 @@
 /** Readiness items about probes and reference servers: whether an outage can be detected and confirmed. */
 import { formatDuration, minuteMs, secondMs } from '../../../common/durations.ts'
-import { type FailureDomain, independentLocations, shareFate } from '../evaluation/failure-domain.ts'
+import { type FailureDomain, independentLocations, shareFailureDomain } from '../evaluation/failure-domain.ts'
 import { builtInProbeId } from '../operations/built-in.ts'
-import { canSelfCheck, provingDomainsMin } from '../time-to-alert/time-to-alert.ts'
+import { canSelfCheck, selfCheckDomainsMin } from '../time-to-alert/time-to-alert.ts'
 import { call, ownInbox, probeCommand, probeRecords, setting, withKey } from './commands.ts'
 import type { ProbeFact, ReadinessFacts } from './facts.ts'
 import {
@@ -44,8 +44,8 @@ const domainOf = ({ region, asn, return_domain, id, abilities }: ProbeFact): Fai
 const oneWorks = 'One location is enough, and a second makes alerts more reliable.'
 
 export function independentProbes(facts: ReadinessFacts): ReadinessItem {
-  const there = connected(facts)
-  const groups = new Set(independentLocations(there.map(domainOf))).size
+  const online = connected(facts)
+  const groups = new Set(independentLocations(online.map(domainOf))).size
   const wanted = Math.max(2, facts.monitors.quorum_max)
   const title = 'Independent probes'
   if (groups >= wanted)
@@ -53,37 +53,37 @@ export function independentProbes(facts: ReadinessFacts): ReadinessItem {
       'independent_probes',
       title,
       'ok',
-      `${plural(there.length, 'probe')} connected: ${names(there)}.`,
+      `${plural(online.length, 'probe')} connected: ${names(online)}.`,
     )
   const missing = wanted - groups
   if (groups === 1 && facts.monitors.quorum_max <= 1)
-    return suggestion('independent_probes', title, `${probesWarning(facts, there, groups)} ${oneWorks}`, {
+    return suggestion('independent_probes', title, `${probesWarning(facts, online, groups)} ${oneWorks}`, {
       consequence:
         "With one location, a second test confirms a failure, and a fault in the probe's own network " +
         'may be reported as an outage.',
-      steps: [...returnOf(facts), ...newProbe(facts, missing)],
+      steps: [...reconnectSteps(facts), ...newProbe(facts, missing)],
     })
-  return item('independent_probes', title, 'failing', probesWarning(facts, there, groups), {
+  return item('independent_probes', title, 'failing', probesWarning(facts, online, groups), {
     consequence:
       `An outage cannot be confirmed: that needs ${wanted} independent locations. If all connected ` +
       'probes see it twice, the alert says MAYBE DOWN.',
-    steps: [...returnOf(facts), ...newProbe(facts, missing)],
+    steps: [...reconnectSteps(facts), ...newProbe(facts, missing)],
     concerns: concerning(facts.probes.filter(({ state }) => state !== 'connected')),
   })
 }
 
-function probesWarning({ probes }: ReadinessFacts, there: readonly ProbeFact[], groups: number): string {
+function probesWarning({ probes }: ReadinessFacts, online: readonly ProbeFact[], groups: number): string {
   if (probes.length === 0) return 'No probes have been added yet.'
-  if (there.length === 0) return `No probe is connected. Registered probes: ${names(probes)}.`
-  if (there.length === 1) return `Only one probe is connected: ${names(there)}.`
-  const shared = there.flatMap((a, index) => there.slice(0, index).flatMap((b) => sharing(b, a)))
+  if (online.length === 0) return `No probe is connected. Registered probes: ${names(probes)}.`
+  if (online.length === 1) return `Only one probe is connected: ${names(online)}.`
+  const shared = online.flatMap((a, index) => online.slice(0, index).flatMap((b) => sharing(b, a)))
   const what = listed(shared.slice(0, shown))
-  return `${plural(there.length, 'probe')} are connected but count as ${groups}: ${what}.`
+  return `${plural(online.length, 'probe')} are connected but count as ${groups}: ${what}.`
 }
 
 /** Describes what two probes share, if anything. */
 function sharing(a: ProbeFact, b: ProbeFact): string[] {
-  if (!shareFate(domainOf(a), domainOf(b))) return []
+  if (!shareFailureDomain(domainOf(a), domainOf(b))) return []
   const what = [
     a.region === b.region ? `the region ${a.region}` : null,
     a.asn !== null && a.asn === b.asn ? `the network AS${a.asn}` : null,
@@ -96,7 +96,7 @@ function sharing(a: ProbeFact, b: ProbeFact): string[] {
 }
 
 /** Steps to reconnect existing probes, which is quicker than setting up a new one. */
-function returnOf({ probes, public_url }: ReadinessFacts): Step[] {
+function reconnectSteps({ probes, public_url }: ReadinessFacts): Step[] {
   const lost = probes.filter(({ state }) => state === 'lost')
   const [pending] = probes.filter(({ state }) => state === 'pending')
   const steps: Step[] = []
@@ -145,7 +145,7 @@ function newProbe({ probes, public_url }: ReadinessFacts, missing: number): Step
   ]
 }
 
-const backingOf = ({ references, watched_domains }: ReadinessFacts) => ({
+const installationOf = ({ references, watched_domains }: ReadinessFacts) => ({
   references: references.map(({ address }) => address),
   watched_domains,
 })
@@ -154,7 +154,7 @@ export function references(facts: ReadinessFacts): ReadinessItem {
   const title = 'Reference servers'
   const effect = 'Probes cannot run a self-check after a failed test, so outages stay unconfirmed.'
   if (facts.references.length === 0) {
-    const many = facts.watched_domains >= provingDomainsMin
+    const many = facts.watched_domains >= selfCheckDomainsMin
     // With a quorum of one, two failed tests count without a self-check (core/evaluation/counting.ts).
     if (facts.monitors.quorum_max === 1 ? !many : facts.monitors.count === 0 && facts.built_in !== null)
       return suggestion('references', title, 'None is configured. With one location it is optional.', {
@@ -169,24 +169,24 @@ export function references(facts: ReadinessFacts): ReadinessItem {
       steps: newReference(facts),
     })
   }
-  const there = receiving(facts)
-  if (there.length === 0)
+  const online = receiving(facts)
+  if (online.length === 0)
     return item('references', title, 'warning', 'No probe is connected to test them.', {
       consequence: effect,
       steps: [step('Connect a probe. It tests every reference server immediately.')],
     })
-  const silent = facts.references.flatMap((reference) => silenceOf(facts, there, reference) ?? [])
-  if (silent.length === 0) return workingReferences(title, `${lastReturns(facts, there)}.`, there)
+  const silent = facts.references.flatMap((reference) => referenceProblem(facts, online, reference) ?? [])
+  if (silent.length === 0) return workingReferences(title, `${lastReturns(facts, online)}.`, online)
   const again = step(
     'The self-check is repeated with the next test of any monitor, or within 2 minutes if there is none.',
   )
-  if (there.every(({ trips }) => trips.length === 0))
+  if (online.every(({ selfChecks }) => selfChecks.length === 0))
     return item('references', title, 'warning', `${silent.slice(0, shown).join('. ')}.`, {
       consequence: effect,
       steps: [again],
     })
-  const unproven = there.filter(({ trips }) => !canSelfCheck(trips, null, backingOf(facts)))
-  const status: Status = unproven.some(({ trips }) => trips.length > 0) ? 'failing' : 'warning'
+  const unproven = online.filter(({ selfChecks }) => !canSelfCheck(selfChecks, null, installationOf(facts)))
+  const status: Status = unproven.some(({ selfChecks }) => selfChecks.length > 0) ? 'failing' : 'warning'
   return item('references', title, status, `${silent.slice(0, shown).join('. ')}.`, {
     consequence:
       unproven.length > 0
@@ -194,8 +194,8 @@ export function references(facts: ReadinessFacts): ReadinessItem {
         : 'Self-checks rely on the remaining servers. If those fail too, outages stay unconfirmed.',
     steps: [
       ...(unproven
-        .concat(there)
-        .some(({ trips }) => trips.some(({ outcome }) => notReached.includes(outcome)))
+        .concat(online)
+        .some(({ selfChecks }) => selfChecks.some(({ outcome }) => notReached.includes(outcome)))
         ? [
             step(
               'Check that the reference server is running, that its MX record points to it, and that ' +
@@ -217,9 +217,11 @@ const provableSteps = [
 ] as const
 
 /** A self-check proves only the steps that it takes. */
-function workingReferences(title: string, warning: string, there: readonly ProbeFact[]): ReadinessItem {
+function workingReferences(title: string, warning: string, online: readonly ProbeFact[]): ReadinessItem {
   const unproven = provableSteps.filter(({ reach }) =>
-    there.some(({ trips }) => !trips.some(({ reached, returned }) => reached?.includes(reach) ?? returned)),
+    online.some(
+      ({ selfChecks }) => !selfChecks.some(({ reached, returned }) => reached?.includes(reach) ?? returned),
+    ),
   )
   if (unproven.length === 0) return item('references', title, 'ok', warning)
   const what = unproven.map((one) => one.what).join(' or ')
@@ -229,7 +231,7 @@ function workingReferences(title: string, warning: string, there: readonly Probe
   })
 }
 
-const fates: Readonly<Record<string, string>> = {
+const outcomeTexts: Readonly<Record<string, string>> = {
   timeout: 'message accepted, no reply',
   bounced: 'message accepted, then bounced',
   refused: 'message rejected',
@@ -245,25 +247,27 @@ const notReached: readonly string[] = ['unreachable', 'dns', 'tls']
 /**
  * Describes a reference server that has failed a probe's two newest self-checks. Null if it replies to all.
  */
-function silenceOf(
+function referenceProblem(
   facts: ReadinessFacts,
-  there: readonly ProbeFact[],
+  online: readonly ProbeFact[],
   { address, domain }: ReadinessFacts['references'][number],
 ): string | null {
-  const own = { ...backingOf(facts), references: [address] }
-  const unheard = there.filter(({ trips }) => !canSelfCheck(trips, null, own))
-  if (unheard.length === 0) return null
-  const newest = unheard.flatMap(({ trips }) => trips.find(({ reference }) => reference === address) ?? [])
-  if (newest.length === 0) return `${address} has not replied to ${names(unheard)} yet`
-  const why = [...new Set(newest.map(({ outcome }) => fates[outcome] ?? outcome))]
-  const lastMs = Math.max(...unheard.map(({ returned_ms }) => returned_ms[domain] ?? 0))
+  const own = { ...installationOf(facts), references: [address] }
+  const unanswered = online.filter(({ selfChecks }) => !canSelfCheck(selfChecks, null, own))
+  if (unanswered.length === 0) return null
+  const newest = unanswered.flatMap(
+    ({ selfChecks }) => selfChecks.find(({ reference }) => reference === address) ?? [],
+  )
+  if (newest.length === 0) return `${address} has not replied to ${names(unanswered)} yet`
+  const why = [...new Set(newest.map(({ outcome }) => outcomeTexts[outcome] ?? outcome))]
+  const lastMs = Math.max(...unanswered.map(({ returned_ms }) => returned_ms[domain] ?? 0))
   const last = lastMs === 0 ? 'and never has' : `last reply ${ago(lastMs, facts.now_ms)}`
-  return `${address} does not reply to ${names(unheard)} (${listed(why)}), ${last}`
+  return `${address} does not reply to ${names(unanswered)} (${listed(why)}), ${last}`
 }
 
-function lastReturns({ references, now_ms }: ReadinessFacts, there: readonly ProbeFact[]): string {
+function lastReturns({ references, now_ms }: ReadinessFacts, online: readonly ProbeFact[]): string {
   const each = references.map(({ address, domain }) => {
-    const oldestMs = Math.min(...there.map(({ returned_ms }) => returned_ms[domain] ?? now_ms))
+    const oldestMs = Math.min(...online.map(({ returned_ms }) => returned_ms[domain] ?? now_ms))
     return `${address} has replied to every probe (least recent: ${ago(oldestMs, now_ms)})`
   })
   return each.join('. ')

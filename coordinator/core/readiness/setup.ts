@@ -1,6 +1,6 @@
 /** Readiness items about settings, the public URL, and whether there are monitors that alert somebody. */
 
-import { smsWay } from '../sms/way.ts'
+import { smsDelivery } from '../sms/delivery.ts'
 import { call, isLocal, withKey } from './commands.ts'
 import type { ReadinessFacts } from './facts.ts'
 import { item, plural, type ReadinessItem, type Step, some, step } from './item.ts'
@@ -35,7 +35,7 @@ export function publicAddress(facts: ReadinessFacts): ReadinessItem {
   const { public_url: url } = facts
   const title = 'Public URL'
   if (!isLocal(url)) return item('public_url', title, 'ok', `The public URL is ${url}.`)
-  if (smsWay(facts, [], null) === 'terminal')
+  if (smsDelivery(facts, [], null) === 'terminal')
     return item('public_url', title, 'ok', `${url}: everything runs on this machine (demo).`)
   const port = new URL(url).port || '80'
   return item('public_url', title, 'warning', `The public URL is ${url}, which only works on this machine.`, {
@@ -56,25 +56,25 @@ export function publicAddress(facts: ReadinessFacts): ReadinessItem {
 }
 
 export function monitors(facts: ReadinessFacts): ReadinessItem {
-  const { count, unpaged } = facts.monitors
+  const { count, withoutAlerts } = facts.monitors
   const title = 'Monitors and alerting'
   if (count === 0)
     return item('monitors', title, 'warning', 'There are no monitors yet.', {
       consequence: 'No outage will be detected.',
       steps: onboarding(facts),
     })
-  if (unpaged.count === 0)
+  if (withoutAlerts.count === 0)
     return item('monitors', title, 'ok', `${plural(count, 'monitor')}, each with an escalation policy.`)
   const names = some(
-    unpaged.first.map(({ name }) => name),
-    unpaged.count,
+    withoutAlerts.first.map(({ name }) => name),
+    withoutAlerts.count,
   )
   return item('monitors', title, 'warning', `Without an escalation policy: ${names}.`, {
     consequence: 'Their outages appear on the dashboard, but nobody is alerted.',
     steps: policyFor(facts),
     concerns: {
-      count: unpaged.count,
-      first: unpaged.first.map(({ id, name }) => ({ kind: 'monitor', id, name })),
+      count: withoutAlerts.count,
+      first: withoutAlerts.first.map(({ id, name }) => ({ kind: 'monitor', id, name })),
     },
   })
 }
@@ -151,8 +151,8 @@ function onboarding({ public_url, newest }: ReadinessFacts): Step[] {
   ]
 }
 
-function policyFor({ public_url, monitors: { unpaged } }: ReadinessFacts): Step[] {
-  const [first] = unpaged.first
+function policyFor({ public_url, monitors: { withoutAlerts } }: ReadinessFacts): Step[] {
+  const [first] = withoutAlerts.first
   if (first === undefined) return []
   const policy = first.policy_id ?? 'POLICY_ID'
   const body = { escalation_policy_id: policy }

@@ -1,6 +1,6 @@
 /** Readiness items about SMS: gateways, the operator's phone, and the contacts' phones. */
 import { formatDuration } from '../../../common/durations.ts'
-import { type GatewayName, gatewayStatus, isConsole, smsWay } from '../sms/way.ts'
+import { type GatewayName, gatewayStatus, isConsole, smsDelivery } from '../sms/delivery.ts'
 import { call, setting, withKey } from './commands.ts'
 import type { ReadinessFacts, UntestedPhone } from './facts.ts'
 import {
@@ -16,7 +16,7 @@ import {
 } from './item.ts'
 
 const terminalText = 'SMS are printed on the terminal (demo).'
-const isDemo = (facts: ReadinessFacts): boolean => smsWay(facts, [], null) === 'terminal'
+const isDemo = (facts: ReadinessFacts): boolean => smsDelivery(facts, [], null) === 'terminal'
 
 const gatewayExample = `MAILSCOUT_SMS_GATEWAYS='[{"kind":"kannel","account":"USER","secret":"PASSWORD"}]'`
 
@@ -41,11 +41,11 @@ export function smsGateways(facts: ReadinessFacts): ReadinessItem {
       ],
     })
   }
-  const way = smsWay(facts, facts.operator_tests, facts.stuck)
+  const way = smsDelivery(facts, facts.operator_tests, facts.stuck)
   const states = real.map((gateway) => ({ gateway, ...textOf(facts, gateway) }))
-  const isWell = states.every(({ well }) => well)
-  const status: Status = way === 'failing' ? 'failing' : isWell ? 'ok' : 'warning'
-  const warning = [stuckText(facts), ...states.map(({ words }) => words)].filter((text) => text !== null)
+  const isHealthy = states.every(({ well }) => well)
+  const status: Status = way === 'failing' ? 'failing' : isHealthy ? 'ok' : 'warning'
+  const warning = [stuckText(facts), ...states.map(({ text }) => text)].filter((text) => text !== null)
   return item('sms_gateways', title, status, warning.join(' '), {
     consequence:
       status === 'failing'
@@ -53,7 +53,7 @@ export function smsGateways(facts: ReadinessFacts): ReadinessItem {
         : status === 'ok'
           ? null
           : 'SMS delivery is not verified, so an alert may not arrive.',
-    steps: isWell && status === 'ok' ? [] : gatewaySteps(facts),
+    steps: isHealthy && status === 'ok' ? [] : gatewaySteps(facts),
     testable: facts.operator_phone === null ? [] : real.map((gateway) => testable(facts, gateway)),
   })
 }
@@ -67,20 +67,20 @@ function stuckText({ stuck, now_ms }: ReadinessFacts): string | null {
 function textOf(
   { operator_tests, now_ms }: ReadinessFacts,
   { name }: GatewayName,
-): { well: boolean; words: string } {
+): { well: boolean; text: string } {
   const state = gatewayStatus(name, operator_tests)
   const when = 'at_ms' in state ? ago(state.at_ms, now_ms) : ''
-  switch (state.standing) {
+  switch (state.status) {
     case 'untested':
-      return { well: false, words: `${name} has never been tested.` }
+      return { well: false, text: `${name} has never been tested.` }
     case 'refusing':
-      return { well: false, words: `${name} did not accept the test SMS ${when}: ${state.said}` }
+      return { well: false, text: `${name} did not accept the test SMS ${when}: ${state.said}` }
     case 'lost':
-      return { well: false, words: `${name} accepted the test SMS ${when}, but it did not arrive.` }
+      return { well: false, text: `${name} accepted the test SMS ${when}, but it did not arrive.` }
     case 'unanswered':
-      return { well: false, words: `${name} accepted a test SMS ${when}: has it arrived?` }
+      return { well: false, text: `${name} accepted a test SMS ${when}: has it arrived?` }
     case 'proven':
-      return { well: true, words: `A test SMS through ${name} arrived ${when}.` }
+      return { well: true, text: `A test SMS through ${name} arrived ${when}.` }
   }
 }
 
@@ -88,12 +88,12 @@ function gatewaySteps({ public_url, gateways, operator_phone, operator_tests }: 
   if (operator_phone === null)
     return [step("Set the operator's phone number (see below). Gateway tests are sent to it.")]
   const real = gateways.filter((gateway) => !isConsole(gateway)).map(({ name }) => name)
-  const refusing = real.filter((name) => gatewayStatus(name, operator_tests).standing === 'refusing')
-  const mend =
+  const refusing = real.filter((name) => gatewayStatus(name, operator_tests).status === 'refusing')
+  const remedy =
     `Check the gateway's error, and correct the settings of ${listed(refusing)} under Settings. If ` +
     'they are in MAILSCOUT_SMS_GATEWAYS, correct them there and restart the coordinator.'
   return [
-    ...(refusing.length > 0 ? [step(mend)] : []),
+    ...(refusing.length > 0 ? [step(remedy)] : []),
     withKey(
       `Send a test SMS to ${operator_phone.address} with the button or the API`,
       call(public_url, 'sms-tests', { gateway: refusing[0] ?? real[0] }),
@@ -116,7 +116,7 @@ export function operatorPhone(facts: ReadinessFacts): ReadinessItem {
   const { operator_phone: phone, operator_tests: tests, now_ms } = facts
   const title = 'Operator alerts'
   const working = facts.operator_others.flatMap(({ channel, works }) => (works ? [channel] : []))
-  if (working.length > 0 && phone?.fault == null)
+  if (working.length > 0 && phone?.error == null)
     return item('operator_phone', title, 'ok', `You are alerted by ${listed([...new Set(working)])}.`)
   if (isDemo(facts) && phone !== null)
     return item('operator_phone', title, 'ok', `${phone.address}. ${terminalText}`)
@@ -132,8 +132,8 @@ export function operatorPhone(facts: ReadinessFacts): ReadinessItem {
       consequence,
       steps: [set],
     })
-  if (phone.fault !== null)
-    return item('operator_phone', title, 'failing', `${phone.address} ${phone.fault}.`, {
+  if (phone.error !== null)
+    return item('operator_phone', title, 'failing', `${phone.address} ${phone.error}.`, {
       consequence,
       steps: [set],
     })
@@ -163,7 +163,8 @@ export function operatorPhone(facts: ReadinessFacts): ReadinessItem {
 }
 
 const noPolicyYet = 'No monitor has an escalation policy yet.'
-const isUnused = ({ monitors: { count, unpaged } }: ReadinessFacts): boolean => count === unpaged.count
+const isUnused = ({ monitors: { count, withoutAlerts } }: ReadinessFacts): boolean =>
+  count === withoutAlerts.count
 
 export function silentPolicies(facts: ReadinessFacts): ReadinessItem {
   const { count, first } = facts.silent_steps
@@ -194,10 +195,10 @@ export function contacts(facts: ReadinessFacts): ReadinessItem {
   if (isDemo(facts)) return item('contacts', title, 'ok', terminalText)
   if (count === 0)
     return item('contacts', title, 'ok', 'A test SMS has arrived on every phone that gets alerts.')
-  const wrong = first.filter(({ fault }) => fault !== null)
+  const wrong = first.filter(({ error }) => error !== null)
   const warning =
     wrong.length > 0
-      ? `${listed(wrong.map(({ name, address, fault }) => `${address} of ${name} ${fault}`))}.`
+      ? `${listed(wrong.map(({ name, address, error }) => `${address} of ${name} ${error}`))}.`
       : `No test SMS has arrived yet at ${some(first.map(phoneText), count)}.`
   return item('contacts', title, wrong.length > 0 ? 'failing' : 'warning', warning, {
     consequence: 'A contact with a wrong number gets no alerts.',
@@ -212,7 +213,7 @@ export function contacts(facts: ReadinessFacts): ReadinessItem {
     concerns: { count, first: first.map(({ id, name }) => ({ kind: 'contact', id, name })) },
     testable: facts.gateways.every(isConsole)
       ? []
-      : first.filter(({ fault }) => fault === null).map(testableContact),
+      : first.filter(({ error }) => error === null).map(testableContact),
   })
 }
 

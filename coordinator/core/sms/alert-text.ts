@@ -4,12 +4,12 @@ import { fullNameOf, headlineOf, unreachedSubject } from '../alerts/summary.ts'
 import { smsExceededText } from './allowance.ts'
 import { causeOf, codeOf, compose, nameOf, type Piece } from './fit-text.ts'
 import { selfAlertText, selfRecoveryText } from './self-alert-text.ts'
-import { listed, wholly } from './system-text.ts'
+import { allOrNothing, listed } from './system-text.ts'
 import { testSmsText } from './test-sms.ts'
 import {
   closedText,
   downText,
-  fleetText,
+  massOutageText,
   maybeDownText,
   monitoringOutageOverText,
   monitoringOutageText,
@@ -55,7 +55,7 @@ export function smsText(given: Alert, linkRoom = 0): string {
     case 'past':
       return pastText(alert)
     case 'fleet':
-      return fleetText(alert, alert.until_ms, alert.code, linkRoom)
+      return massOutageText(alert, alert.until_ms, alert.code, linkRoom)
     case 'blind':
       return monitoringOutageText(alert.unjudged, alert.code, linkRoom)
     case 'blind_over':
@@ -103,6 +103,6 @@ function summaryText(alert: SummaryAlert, linkRoom: number): string {
     ...[...beside(still_down, 'still down'), ...beside(up, 'up'), ...beside(closed, 'closed')],
   ]
   if (own.count + still_down.count === 0) return compose(text)
-  const cause = of === 'resolved' ? [] : [wholly(`. Cause: ${reason.replace(` to ${place}`, '')}`)]
+  const cause = of === 'resolved' ? [] : [allOrNothing(`. Cause: ${reason.replace(` to ${place}`, '')}`)]
   return compose([...text, ...cause, codeOf(alert)], linkRoom)
 }

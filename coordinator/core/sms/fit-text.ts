@@ -36,7 +36,7 @@ export function causeOf({ cause }: { cause: string }): Piece {
   return { text, brief: text.replace(preamble, '').replace(otherPreamble, '$1: '), keeps: [24, 36] }
 }
 /** A list, usually of regions. `lead` is the text before it, which the brief form drops. */
-export const independentLocations = (lead: string, who: string): Piece => ({
+export const labeledList = (lead: string, who: string): Piece => ({
   text: `${lead}${tidy(who)}`,
   brief: ` (${tidy(who)})`,
   keeps: [0, 13],
@@ -59,7 +59,7 @@ export function compose(parts: readonly (Piece | string)[], linkRoom = 0): strin
     const text = alphabet.write(piece.text)
     return { ...piece, text, brief: piece.brief === undefined ? text : alphabet.write(piece.brief) }
   })
-  const least = share(written, alphabet, 0).reduce((sum, size) => sum + size, 0)
+  const least = allocate(written, alphabet, 0).reduce((sum, size) => sum + size, 0)
   const room = least <= alphabet.max - linkRoom ? alphabet.max - linkRoom : alphabet.max
   const whole = written.map(({ text }) => text).join('')
   return alphabet.size(whole) <= room ? whole : cut(written, alphabet, room)
@@ -68,14 +68,14 @@ export function compose(parts: readonly (Piece | string)[], linkRoom = 0): strin
 type WrittenPiece = Piece & { brief: string }
 
 const cut = (pieces: readonly WrittenPiece[], alphabet: Alphabet, room: number): string => {
-  const sizes = share(pieces, alphabet, room)
+  const sizes = allocate(pieces, alphabet, room)
   return pieces
     .map(({ brief, shorten = cutEnd }, index) => shorten(brief, sizes[index] ?? 0, alphabet))
     .join('')
 }
 
 /** The size of each piece. Every piece gets its minimum first, and then earlier pieces take precedence. */
-function share(pieces: readonly WrittenPiece[], { size }: Alphabet, room: number): number[] {
+function allocate(pieces: readonly WrittenPiece[], { size }: Alphabet, room: number): number[] {
   const wanted = (level: 0 | 1 | 2) =>
     pieces.map(({ brief, keeps }) => Math.min(size(brief), keeps?.at(level) ?? Number.POSITIVE_INFINITY))
   const given = wanted(0)

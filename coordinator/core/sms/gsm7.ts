@@ -21,7 +21,7 @@ export function septets(text: string): number | null {
 }
 
 /** Replacements for characters that Unicode decomposition does not map to the alphabet. */
-const likenesses: readonly [RegExp, string][] = [
+const equivalents: readonly [RegExp, string][] = [
   [/[\p{Pd}−⁃]/u, '-'],
   [/[‘’‚‛′‹›`´ʼ]/u, "'"],
   [/[“”„‟″«»]/u, '"'],
@@ -38,8 +38,8 @@ const letters: Record<string, string> = {
   ...{ Œ: 'OE', œ: 'oe', Þ: 'Th', þ: 'th', ẞ: 'SS', Ŋ: 'Ng', ŋ: 'ng' },
 }
 
-const likenessOf = (character: string): string =>
-  letters[character] ?? likenesses.find(([sign]) => sign.test(character))?.[1] ?? character
+const equivalentOf = (character: string): string =>
+  letters[character] ?? equivalents.find(([sign]) => sign.test(character))?.[1] ?? character
 
 /** Converts text to the alphabet, dropping accents that it lacks. Null if a character has no equivalent. */
 export function toGsm7(text: string): string | null {
@@ -47,9 +47,10 @@ export function toGsm7(text: string): string | null {
   for (const character of text.normalize('NFC')) {
     if (septets(character) !== null) plain += character
     else
-      plain += Array.from(likenessOf(character).normalize('NFKD').replaceAll(/\p{M}/gu, ''), likenessOf).join(
-        '',
-      )
+      plain += Array.from(
+        equivalentOf(character).normalize('NFKD').replaceAll(/\p{M}/gu, ''),
+        equivalentOf,
+      ).join('')
   }
   return septets(plain) === null ? null : plain
 }

@@ -21,9 +21,7 @@ export const countries: readonly Country[] = getCountries()
 /**
  * `impossible`: no phone has it. `doubtful`: an SMS may get through. `why` completes the sentence "NUMBER …".
  */
-export type PhoneStatus =
-  | { standing: 'good'; why: null }
-  | { standing: 'doubtful' | 'impossible'; why: string }
+export type PhoneStatus = { status: 'good'; why: null } | { status: 'doubtful' | 'impossible'; why: string }
 
 /**
  * Converts user input to the stored form (E.164). Numbers of `country` may be in national format.
@@ -33,10 +31,10 @@ export type PhoneStatus =
 export function readPhone(typed: string, country: Country | null = null): string {
   const forms = dialledForms(typed)
   const numbers = forms.flatMap((dialled) => readings(dialled, country))
-  const meant =
+  const best =
     numbers.find(isMobile) ?? numbers.find((number) => number.isValid()) ?? numbers.find(isConceivable)
-  if (meant !== undefined) return meant.number
-  throw new Error(refusal(forms[0] ?? '', country))
+  if (best !== undefined) return best.number
+  throw new Error(errorText(forms[0] ?? '', country))
 }
 
 /** A cache, because evaluating a number takes up to a millisecond and a list shows hundreds. */
@@ -55,8 +53,8 @@ export function evaluatePhone(stored: string): PhoneStatus {
 
 /** Why a stored number is impossible, or null if it may exist. */
 export function phoneError(stored: string): string | null {
-  const { standing, why } = evaluatePhone(stored)
-  return standing === 'impossible' ? why : null
+  const { status, why } = evaluatePhone(stored)
+  return status === 'impossible' ? why : null
 }
 
 function statusOf(stored: string): PhoneStatus {
@@ -65,13 +63,13 @@ function statusOf(stored: string): PhoneStatus {
     const unfit = unfitKinds[number?.getType() ?? '']
     if (unfit !== undefined)
       return {
-        standing: 'doubtful',
+        status: 'doubtful',
         why: `is ${unfit}, which most gateways cannot send SMS to: use a mobile number`,
       }
-    if (number?.isValid()) return { standing: 'good', why: null }
-    return { standing: 'doubtful', why: 'is not in a known number range: check the digits' }
+    if (number?.isValid()) return { status: 'good', why: null }
+    return { status: 'doubtful', why: 'is not in a known number range: check the digits' }
   } catch (error) {
-    return { standing: 'impossible', why: error instanceof Error ? error.message : String(error) }
+    return { status: 'impossible', why: error instanceof Error ? error.message : String(error) }
   }
 }
 
@@ -161,7 +159,7 @@ function missingDigits({ number }: PhoneNumber): number {
 }
 
 /** Why the number is invalid, with the number that was probably meant or else an example. */
-function refusal(dialled: string, country: Country | null): string {
+function errorText(dialled: string, country: Country | null): string {
   const written = fromAbroad(dialled)
   const isAbroad = written.startsWith('+')
   const number = parse(written, country)
@@ -182,7 +180,7 @@ function likelyNumber(dialled: string, country: Country | null): string | undefi
   const known = written.startsWith('+') ? parse(written, null) : undefined
   if (known?.isValid()) return known.number
   const digits = written.replace('+', '')
-  const slips = [
+  const typos = [
     digits.replace(/^0+/, ''),
     // The international prefixes of Australia and North America.
     dialled.replace(/^0?011/, ''),
@@ -192,7 +190,7 @@ function likelyNumber(dialled: string, country: Country | null): string | undefi
     digits.replace(/^521/, '52'),
   ].map((text) => mobileNumber(`+${text.replace('+', '')}`))
   const national = country === null ? undefined : mobileNumber(digits, country)
-  return [...slips, national].find((number) => number !== undefined) ?? undoubled(digits)
+  return [...typos, national].find((number) => number !== undefined) ?? undoubled(digits)
 }
 
 /** Removes a digit that was typed twice, if only one such correction gives a mobile number. */

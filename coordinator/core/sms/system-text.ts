@@ -21,23 +21,23 @@ export function partOf({ part }: SystemFacts, { cause }: { cause: string }): Pie
 /** `; IMAP down`, `; round trip unknown; POP3 up` */
 export const othersNow = ({ others: { down, unclear, well } }: SystemFacts): Piece[] => [
   listedParts(down, 'down'),
-  wholly([said(unclear, 'unknown'), said(well, 'up')].join('')),
+  allOrNothing([statusList(unclear, 'unknown'), statusList(well, 'up')].join('')),
 ]
 
 /** `; IMAP still down; round trip unknown`. Empty if all are up. */
 export const stillOthers = ({ others: { down, unclear } }: SystemFacts): Piece[] => [
   listedParts(down, 'still down'),
-  wholly(said(unclear, 'unknown')),
+  allOrNothing(statusList(unclear, 'unknown')),
 ]
 
-export const isAllWell = ({ others: { down, unclear } }: SystemFacts): boolean =>
+export const areOthersUp = ({ others: { down, unclear } }: SystemFacts): boolean =>
   down.length + unclear.length === 0
 
-const said = (parts: readonly string[], how: string): string =>
+const statusList = (parts: readonly string[], how: string): string =>
   parts.length === 0 ? '' : `; ${tidy(parts.join(', '))} ${how}`
 
 const listedParts = (parts: readonly string[], how: string): Piece =>
-  listed(said(parts, how), parts.length === 0 ? '' : `; ${parts.length} more ${how}`)
+  listed(statusList(parts, how), parts.length === 0 ? '' : `; ${parts.length} more ${how}`)
 
 /** Falls back to a count if the names do not fit, because truncating would cut off their status. */
 export const listed = (names: string, count: string): Piece => ({
@@ -47,7 +47,7 @@ export const listed = (names: string, count: string): Piece => ({
 })
 
 /** A piece that is omitted if it does not fit in full. */
-export const wholly = (text: string): Piece => ({
+export const allOrNothing = (text: string): Piece => ({
   text: tidy(text),
   keeps: [0, 36],
   shorten: (whole, room, { size }) => (size(whole) <= room ? whole : ''),

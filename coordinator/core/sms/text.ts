@@ -8,9 +8,9 @@
 import { formatDuration } from '../../../common/durations.ts'
 import { closings, type NotificationFacts } from '../alerts/alert.ts'
 import { shortTime } from '../alerts/short-time.ts'
-import { causeOf, codeOf, compose, fixed, independentLocations, nameOf, type Piece } from './fit-text.ts'
+import { causeOf, codeOf, compose, fixed, labeledList, nameOf, type Piece } from './fit-text.ts'
 import { alphabetFor, cutEnd } from './room.ts'
-import { isAllWell, othersNow, partOf, stillOthers, systemName } from './system-text.ts'
+import { areOthersUp, othersNow, partOf, stillOthers, systemName } from './system-text.ts'
 
 /** ` since 03:12 UTC 24 Nov` */
 const since = ({ since_ms }: Pick<NotificationFacts, 'since_ms'>): Piece =>
@@ -23,7 +23,7 @@ export function downText(facts: NotificationFacts, linkRoom = 0): string {
   const name = system ? systemName(system) : nameOf(facts)
   const what = system ? [...partOf(system, facts), ...othersNow(system)] : [causeOf(facts)]
   return compose(
-    [state, name, since(facts), nextWord(facts), ': ', ...what, agreed(facts), codeOf(facts)],
+    [state, name, since(facts), nextUpHint(facts), ': ', ...what, agreeingRegions(facts), codeOf(facts)],
     linkRoom,
   )
 }
@@ -31,14 +31,14 @@ export function downText(facts: NotificationFacts, linkRoom = 0): string {
 /**
  * UNSTABLE follows two notifications within the hour, so tell the reader that the next one will be delayed.
  */
-function nextWord({ flapping, up_from_ms }: NotificationFacts): Piece {
+function nextUpHint({ flapping, up_from_ms }: NotificationFacts): Piece {
   if (!flapping || up_from_ms === undefined) return fixed('')
   const time = shortTime(up_from_ms).slice(0, 'hh:mm'.length)
   return fixed(`, down again, no UP before ${time}`, `, down, no UP before ${time}`)
 }
 
-const agreed = ({ failing_regions, passing_regions }: NotificationFacts): Piece =>
-  independentLocations(
+const agreeingRegions = ({ failing_regions, passing_regions }: NotificationFacts): Piece =>
+  labeledList(
     '. Seen by: ',
     regions(failing_regions) + (passing_regions.length === 0 ? '' : `; ${regions(passing_regions)} ok`),
   )
@@ -46,26 +46,23 @@ const agreed = ({ failing_regions, passing_regions }: NotificationFacts): Piece 
 export function resolvedText(facts: NotificationFacts & { resolved_ms: number }): string {
   const when = ` since ${shortTime(facts.resolved_ms)}, after ${lasted(facts)}`
   const { system, passing_regions } = facts
-  const back = independentLocations(
-    facts.is_service ? '. OK from: ' : '. Mail OK from: ',
-    regions(passing_regions),
-  )
+  const back = labeledList(facts.is_service ? '. OK from: ' : '. Mail OK from: ', regions(passing_regions))
   if (!system) return compose(['UP ', nameOf(facts), when, back, codeOf(facts)])
-  const name = isAllWell(system) ? systemName(system) : nameOf(facts)
+  const name = areOthersUp(system) ? systemName(system) : nameOf(facts)
   const who = passing_regions.length === 0 ? [] : [back]
   return compose(['UP ', name, when, ...stillOthers(system), ...who, codeOf(facts)])
 }
 
 /** The incident is acknowledged but still open. */
 export function stillOpenText(facts: NotificationFacts & { by: string }): string {
-  const who = independentLocations('. Acknowledged by ', facts.by)
+  const who = labeledList('. Acknowledged by ', facts.by)
   return compose(['STILL DOWN ', nameOf(facts), since(facts), ': ', causeOf(facts), who, codeOf(facts)])
 }
 
 /** The outage was over before it was detected. */
 export function pastText(facts: NotificationFacts & { ended_ms: number }): string {
   const when = ` ${shortTime(facts.since_ms)} for ${formatDuration(facts.ended_ms - facts.since_ms)}`
-  const who = independentLocations('. Seen by: ', regions(facts.failing_regions))
+  const who = labeledList('. Seen by: ', regions(facts.failing_regions))
   return compose([
     'WAS DOWN ',
     nameOf(facts),
@@ -77,7 +74,7 @@ export function pastText(facts: NotificationFacts & { ended_ms: number }): strin
 }
 
 /** To the operator: many mail systems fail at once, so the problem is probably ours. */
-export function fleetText(
+export function massOutageText(
   { failing, watched }: { failing: number; watched: number },
   untilMs: number,
   code: string,
@@ -96,22 +93,22 @@ export function fleetText(
 /** To the operator: many monitors cannot be evaluated. */
 export function monitoringOutageText(unevaluated: number, code: string, linkRoom = 0): string {
   const what = `BLIND ${unevaluated} or more monitors have unknown status: too few healthy probes`
-  const look = '. Check the probes and reference servers'
-  return compose([fixed(`${what}${look}`, what), codeOf({ code })], linkRoom)
+  const advice = '. Check the probes and reference servers'
+  return compose([fixed(`${what}${advice}`, what), codeOf({ code })], linkRoom)
 }
 
 /** `unjudged`: how many monitors still cannot be evaluated. */
-export function monitoringOutageOverText(spell: {
+export function monitoringOutageOverText(outage: {
   code: string
   since_ms: number
   over_ms: number
   unjudged: number
 }): string {
-  const { since_ms, over_ms, unjudged } = spell
+  const { since_ms, over_ms, unjudged } = outage
   const left = unjudged === 0 ? 'monitoring has resumed' : `monitoring has resumed, ${unjudged} still unknown`
   return compose([
     `BLIND OVER at ${shortTime(over_ms)}, after ${formatDuration(over_ms - since_ms)}: ${left}`,
-    codeOf(spell),
+    codeOf(outage),
   ])
 }
 
@@ -132,7 +129,7 @@ export function unconfirmedText(facts: NotificationFacts, linkRoom = 0): string 
 
 /** To the customer: tests fail, but the outage could not be confirmed. */
 export function maybeDownText(facts: NotificationFacts, linkRoom = 0): string {
-  const seenBy = independentLocations('. Seen by: ', regions(facts.failing_regions))
+  const seenBy = labeledList('. Seen by: ', regions(facts.failing_regions))
   return compose(
     [
       'MAYBE DOWN ',

@@ -1,6 +1,6 @@
 /** The current public status of a monitor. Without recent results it is `unknown`. */
 import type { MonitorStatus } from '../evaluation/evidence.ts'
-import { lateNewsMs } from '../evaluation/past-outage.ts'
+import { delayedAfterMs } from '../evaluation/past-outage.ts'
 import { staleAfterMs } from '../evaluation/verdict.ts'
 
 /** Worst first. */
@@ -36,7 +36,7 @@ export function statusOf(monitor: Evaluated, inMaintenance: boolean, nowMs: numb
   if (paused) return 'unknown'
   if (inMaintenance) return 'maintenance'
   const isSilent = tested_ms === null || nowMs - tested_ms > staleAfterMs(monitor)
-  const isLagging = judge_ms !== null && nowMs - judge_ms > lateNewsMs
+  const isLagging = judge_ms !== null && nowMs - judge_ms > delayedAfterMs
   if (isSilent || isLagging) return 'unknown'
   return recovering ? 'degraded' : byDecision[decision]
 }

@@ -39,9 +39,9 @@ export const detectionBudgetS = 30
 
 /**
  * A location whose vote counts. `start_ms`: the offset of its tests within the interval. Locations with the
- * same `witness` number count as one independent location.
+ * same `group` number count as one independent location.
  */
-export type Watcher = { start_ms: number; witness: number }
+export type ActiveLocation = { start_ms: number; group: number }
 
 /**
  * A location's current state. `start_ms`: the offset of its tests within the interval, corrected for any
@@ -51,36 +51,36 @@ export type CurrentLocation = { start_ms: number; domain: FailureDomain; lost: b
 
 /** The contractual maximum in seconds, with all assigned locations healthy. */
 export function detectionBoundS(timing: Timing): number {
-  return boundS(timing, plannedWatchers(timing)) ?? Number.POSITIVE_INFINITY
+  return boundS(timing, plannedLocations(timing)) ?? Number.POSITIVE_INFINITY
 }
 
 /** The maximum in seconds with these active locations, or null if they make no quorum. */
-export function boundS(timing: Timing, watchers: readonly Watcher[]): number | null {
-  const inTurn = watchers.toSorted((a, b) => a.start_ms - b.start_ms)
-  const quorumWaitS = slotsOfQuorumS(timing, inTurn)
+export function boundS(timing: Timing, active: readonly ActiveLocation[]): number | null {
+  const sorted = active.toSorted((a, b) => a.start_ms - b.start_ms)
+  const quorumWaitS = slotsOfQuorumS(timing, sorted)
   if (quorumWaitS === null) return null
   const followUp = followUpTimes(timing)
   const confirmed =
     followUp === null
       ? timing.timeout_s + confirmationS(timing, quorumWaitS)
       : followUp.timeoutS + Math.min(followUp.overdueS, timing.slow_s, quorumWaitS)
-  return largestGapS(timing, inTurn) + Math.max(confirmed, timing.hard_confirm_s) + detectionBudgetS
+  return largestGapS(timing, sorted) + Math.max(confirmed, timing.hard_confirm_s) + detectionBudgetS
 }
 
 /** The locations that could report an outage now: connected, with a latest verdict that counts. */
-export function watchersNow(status: readonly CurrentLocation[]): Watcher[] {
-  const groups = independentLocations(status.map(({ domain }) => domain))
-  return status.flatMap(({ start_ms, lost, verdict }, index) =>
+export function activeLocations(locations: readonly CurrentLocation[]): ActiveLocation[] {
+  const groups = independentLocations(locations.map(({ domain }) => domain))
+  return locations.flatMap(({ start_ms, lost, verdict }, index) =>
     lost || verdict === 'abstain' || verdict === 'no_data'
       ? []
-      : [{ start_ms, witness: groups[index] ?? index }],
+      : [{ start_ms, group: groups[index] ?? index }],
   )
 }
 
-function plannedWatchers({ period_s, vantages }: Timing): Watcher[] {
+function plannedLocations({ period_s, vantages }: Timing): ActiveLocation[] {
   return Array.from({ length: vantages }, (_, index) => ({
     start_ms: phaseMs(period_s, index, vantages),
-    witness: index,
+    group: index,
   }))
 }
 
@@ -92,9 +92,9 @@ function confirmationS(timing: Timing, quorumWaitS: number): number {
 }
 
 /** The last start of an interval is followed by the first of the next. */
-function largestGapS({ period_s }: Timing, inTurn: readonly Watcher[]): number {
-  const gaps = inTurn.map(({ start_ms }, index) => {
-    const next = inTurn[index + 1]?.start_ms ?? (inTurn[0]?.start_ms ?? 0) + period_s * 1000
+function largestGapS({ period_s }: Timing, sorted: readonly ActiveLocation[]): number {
+  const gaps = sorted.map(({ start_ms }, index) => {
+    const next = sorted[index + 1]?.start_ms ?? (sorted[0]?.start_ms ?? 0) + period_s * 1000
     return next - start_ms
   })
   return Math.max(...gaps) / 1000
@@ -104,13 +104,16 @@ function largestGapS({ period_s }: Timing, inTurn: readonly Watcher[]): number {
  * The longest time from one scheduled test until a quorum of independent locations have started theirs: (k -
  * 1) g if they are evenly spread.
  */
-function slotsOfQuorumS({ period_s, quorum }: Timing, inTurn: readonly Watcher[]): number | null {
-  if (new Set(inTurn.map(({ witness }) => witness)).size < quorum) return null
-  const nextPeriod = inTurn.map((watcher) => ({ ...watcher, start_ms: watcher.start_ms + period_s * 1000 }))
-  const twice = [...inTurn, ...nextPeriod]
-  const waits = inTurn.map((first, index) => {
+function slotsOfQuorumS({ period_s, quorum }: Timing, sorted: readonly ActiveLocation[]): number | null {
+  if (new Set(sorted.map(({ group }) => group)).size < quorum) return null
+  const nextPeriod = sorted.map((location) => ({
+    ...location,
+    start_ms: location.start_ms + period_s * 1000,
+  }))
+  const twice = [...sorted, ...nextPeriod]
+  const waits = sorted.map((first, index) => {
     const seen = new Set<number>()
-    const last = twice.slice(index).find(({ witness }) => seen.add(witness).size >= quorum)
+    const last = twice.slice(index).find(({ group }) => seen.add(group).size >= quorum)
     return last === undefined ? 0 : last.start_ms - first.start_ms
   })
   return Math.max(...waits) / 1000

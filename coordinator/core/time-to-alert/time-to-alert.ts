@@ -5,13 +5,19 @@
 
 import type { ChannelKind } from '../alerts/channels.ts'
 import { failsWidely } from '../evaluation/verdict.ts'
-import type { SmsWay } from '../sms/way.ts'
-import { boundS, type CurrentLocation, detectionBoundS, type Timing, watchersNow } from './detection-bound.ts'
+import type { SmsDelivery } from '../sms/delivery.ts'
+import {
+  activeLocations,
+  boundS,
+  type CurrentLocation,
+  detectionBoundS,
+  type Timing,
+} from './detection-bound.ts'
 import { type Lack, lacks } from './lacks.ts'
 
 /** The facts about the installation, which are the same for all monitors. */
-export type Backing = {
-  sms: SmsWay
+export type Installation = {
+  sms: SmsDelivery
   /** Channels for which the operator has set up no account. */
   without_account: readonly ChannelKind[]
   /** Some contact can be alerted without SMS. */
@@ -27,7 +33,7 @@ export type ReferenceSelfCheck = { reference: string; domain: string; returned: 
 
 export type TimedLocation = CurrentLocation & {
   /** Newest first. */
-  trips: readonly ReferenceSelfCheck[]
+  selfChecks: readonly ReferenceSelfCheck[]
   contradicted: number
   monitors_held: number
 }
@@ -49,41 +55,44 @@ export function timeToAlert(
   monitor: Timing & { domain: string; pending: boolean; paused?: boolean },
   locations: readonly TimedLocation[],
   reach: Reach,
-  backing: Backing,
+  installation: Installation,
 ): TimeToAlert {
-  const hasSms = backing.sms === 'gateway' || backing.sms === 'terminal'
+  const hasSms = installation.sms === 'gateway' || installation.sms === 'terminal'
   const working = reach?.map(({ after_s, has_phone, channels = [] }) => ({
     after_s,
     has_phone: hasSms && has_phone,
-    channels: channels.filter((channel) => !backing.without_account.includes(channel)),
+    channels: channels.filter((channel) => !installation.without_account.includes(channel)),
   }))
   const firstS = firstAlertS(working ?? null)
-  const needsSms = firstS === null && (reach?.some((step) => step.has_phone) || !backing.has_other_channels)
+  const needsSms =
+    firstS === null && (reach?.some((step) => step.has_phone) || !installation.has_other_channels)
   // A pending monitor has no verdicts yet, so assume that its locations pass.
-  const seats = monitor.pending
+  const assumed = monitor.pending
     ? locations.map((location) => ({ ...location, verdict: 'pass' as const }))
     : locations
-  const watching = boundS(monitor, watchersNow(seats))
+  const activeBoundS = boundS(monitor, activeLocations(assumed))
   // Without a self-check, it takes two failed tests (core/evaluation/counting.ts).
-  const isWaived = isSelfCheckWaived(monitor, backing) && !canSelfCheck([], null, backing)
-  const proving = boundS(
+  const isWaived = isSelfCheckWaived(monitor, installation) && !canSelfCheck([], null, installation)
+  const provenBoundS = boundS(
     isWaived ? { ...monitor, mode: 'seed' } : monitor,
-    watchersNow(seats.map((location) => unlessProven(location, monitor.domain, backing, isWaived))),
+    activeLocations(
+      assumed.map((location) => unlessProven(location, monitor.domain, installation, isWaived)),
+    ),
   )
   const missing: Record<Lack, boolean> = {
     running: monitor.paused === true,
     policy: reach === null,
     contact: reach !== null && firstS === null && !reach.some((step) => step.has_phone),
-    gateway: needsSms && backing.sms === 'console',
-    gateway_answer: needsSms && backing.sms === 'failing',
+    gateway: needsSms && installation.sms === 'console',
+    gateway_answer: needsSms && installation.sms === 'failing',
     return: monitor.pending,
-    vantages: watching === null && !monitor.paused,
-    proof: watching !== null && proving === null,
+    vantages: activeBoundS === null && !monitor.paused,
+    proof: activeBoundS !== null && provenBoundS === null,
   }
   const found = lacks.filter((lack) => missing[lack])
   return {
     contract_s: contractS(monitor, reach),
-    now_s: found.length > 0 || proving === null ? null : proving + (firstS ?? 0),
+    now_s: found.length > 0 || provenBoundS === null ? null : provenBoundS + (firstS ?? 0),
     lacks: found,
   }
 }
@@ -101,18 +110,20 @@ function firstAlertS(reach: Reach): number | null {
   return null
 }
 
-export const isSelfCheckWaived = ({ quorum }: Pick<Timing, 'quorum'>, { references }: Backing): boolean =>
-  quorum === 1 && references.length === 0
+export const isSelfCheckWaived = (
+  { quorum }: Pick<Timing, 'quorum'>,
+  { references }: Installation,
+): boolean => quorum === 1 && references.length === 0
 
 /** Treats a location whose failures would not count as offline. */
 const unlessProven = (
   location: TimedLocation,
   domain: string,
-  backing: Backing,
+  installation: Installation,
   isWaived: boolean,
 ): TimedLocation =>
   // A probe with a relay checks itself by sending a message to its own address.
-  (isWaived || location.domain.relay != null || canSelfCheck(location.trips, domain, backing)) &&
+  (isWaived || location.domain.relay != null || canSelfCheck(location.selfChecks, domain, installation)) &&
   !failsWidely(location)
     ? location
     : { ...location, lost: true }
@@ -121,7 +132,7 @@ const unlessProven = (
  * Without a reference server, this many monitored domains are enough for self-checks, because a test of
  * another domain is then always running.
  */
-export const provingDomainsMin = 10
+export const selfCheckDomainsMin = 10
 
 /**
  * Whether the probe can rule out its own fault after a failing test, because a reference server on another
@@ -130,14 +141,14 @@ export const provingDomainsMin = 10
 export function canSelfCheck(
   selfChecks: readonly ReferenceSelfCheck[],
   targetDomain: string | null,
-  backing: Pick<Backing, 'references' | 'watched_domains'>,
+  installation: Pick<Installation, 'references' | 'watched_domains'>,
 ): boolean {
-  if (backing.references.length === 0) return backing.watched_domains >= provingDomainsMin
-  return backing.references.some((reference) => answers(selfChecks, reference, targetDomain))
+  if (installation.references.length === 0) return installation.watched_domains >= selfCheckDomainsMin
+  return installation.references.some((reference) => answers(selfChecks, reference, targetDomain))
 }
 
 /** More than one, because a single message may get lost. */
-const newestLooked = 2
+const recentSelfChecks = 2
 
 const answers = (
   selfChecks: readonly ReferenceSelfCheck[],
@@ -146,5 +157,5 @@ const answers = (
 ): boolean =>
   selfChecks
     .filter(({ reference, domain }) => reference === address && domain !== targetDomain)
-    .slice(0, newestLooked)
+    .slice(0, recentSelfChecks)
     .some(({ returned }) => returned)

@@ -5,7 +5,7 @@ export type Span = { start_ms: number; end_ms: number }
 /** In order, without overlaps or empty spans. Spans that touch become one. */
 export function merged(spans: readonly Span[]): Span[] {
   const result: Span[] = []
-  for (const span of spans.filter(isReal).toSorted((a, b) => a.start_ms - b.start_ms)) {
+  for (const span of spans.filter(isNonEmpty).toSorted((a, b) => a.start_ms - b.start_ms)) {
     const last = result.at(-1)
     if (last !== undefined && span.start_ms <= last.end_ms) last.end_ms = Math.max(last.end_ms, span.end_ms)
     else result.push({ start_ms: span.start_ms, end_ms: span.end_ms })
@@ -15,7 +15,7 @@ export function merged(spans: readonly Span[]): Span[] {
 
 /** What is left of `spans` (merged) inside the limits. */
 export const within = (spans: readonly Span[], limits: Span): Span[] =>
-  spans.map((span) => clipped(span, limits)).filter(isReal)
+  spans.map((span) => clipped(span, limits)).filter(isNonEmpty)
 
 /** What is left of `spans` (merged) without `holes` (merged). */
 export function without(spans: readonly Span[], holes: readonly Span[]): Span[] {
@@ -24,7 +24,7 @@ export function without(spans: readonly Span[], holes: readonly Span[]): Span[] 
   for (const span of spans) {
     let startMs = span.start_ms
     for (let hole = holes[next]; hole !== undefined && hole.start_ms < span.end_ms; hole = holes[++next]) {
-      if (!isReal(hole)) continue
+      if (!isNonEmpty(hole)) continue
       result.push({ start_ms: startMs, end_ms: hole.start_ms })
       startMs = Math.max(startMs, hole.end_ms)
       // Keep this hole, because it may also overlap the next span.
@@ -32,7 +32,7 @@ export function without(spans: readonly Span[], holes: readonly Span[]): Span[] 
     }
     result.push({ start_ms: startMs, end_ms: span.end_ms })
   }
-  return result.filter(isReal)
+  return result.filter(isNonEmpty)
 }
 
 /** The visible parts of the spans in time order, where later spans in the list cover earlier ones. */
@@ -40,7 +40,7 @@ export function topmost<T extends Span>(layers: readonly T[]): T[] {
   const times = [...new Set(layers.flatMap(({ start_ms, end_ms }) => [start_ms, end_ms]))].sort(
     (a, b) => a - b,
   )
-  const placeOf = new Map(times.map((ms, place) => [ms, place]))
+  const indexOf = new Map(times.map((ms, index) => [ms, index]))
   // Slot n lies between times n and n + 1. A taken slot points onwards, so that each is visited only once.
   const onwards = times.map((_, slot) => slot)
   const nextFree = (from: number): number => {
@@ -53,8 +53,8 @@ export function topmost<T extends Span>(layers: readonly T[]): T[] {
   }
   const pieces: T[] = []
   for (const layer of layers.toReversed()) {
-    const end = placeOf.get(layer.end_ms) ?? 0
-    for (let slot = nextFree(placeOf.get(layer.start_ms) ?? 0); slot < end; slot = nextFree(slot)) {
+    const end = indexOf.get(layer.end_ms) ?? 0
+    for (let slot = nextFree(indexOf.get(layer.start_ms) ?? 0); slot < end; slot = nextFree(slot)) {
       const first = slot
       for (; slot < end && onwards[slot] === slot; slot++) onwards[slot] = slot + 1
       pieces.push({ ...layer, start_ms: times[first], end_ms: times[slot] })
@@ -72,4 +72,4 @@ export const clipped = (span: Span, limits: Span): Span => ({
   end_ms: Math.min(span.end_ms, limits.end_ms),
 })
 
-const isReal = (span: Span): boolean => span.start_ms < span.end_ms
+const isNonEmpty = (span: Span): boolean => span.start_ms < span.end_ms

@@ -6,7 +6,7 @@ import { lockOwner, reviewSubjects } from '../../store/alerts/reviews.ts'
 import { announce } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import { lockMonitoringOutage } from '../../store/fleet/fleet.ts'
-import { listUnevaluated, putOffIncident } from '../../store/incidents/unconfirmed.ts'
+import { acknowledgeAsOperator, listUnevaluated } from '../../store/incidents/unconfirmed.ts'
 import type { Transaction } from '../context.ts'
 import { logIncidentEvent } from './write-notifications.ts'
 
@@ -33,7 +33,7 @@ export async function acknowledge(
     return isNew
   }
   return as !== 'customer' && kind === 'unconfirmed'
-    ? await putOff(tx, incident, by)
+    ? await postponeCustomerAlert(tx, incident, by)
     : await stop(tx, incident, customer_id, by)
 }
 
@@ -63,12 +63,12 @@ async function note(tx: Transaction, incident: Key, by: string | null): Promise<
  * When the operator acknowledges an unconfirmed incident, the customer's alert is only postponed.
  * Acknowledging a monitoring outage applies to all its incidents.
  */
-async function putOff(tx: Transaction, incident: Key, by: string): Promise<boolean> {
-  const { spell } = await lockMonitoringOutage(tx.sql)
-  const others = spell?.incident_id === incident.id ? await listUnevaluated(tx.sql) : []
+async function postponeCustomerAlert(tx: Transaction, incident: Key, by: string): Promise<boolean> {
+  const { outage } = await lockMonitoringOutage(tx.sql)
+  const others = outage?.incident_id === incident.id ? await listUnevaluated(tx.sql) : []
   let isNew = false
   for (const one of [incident, ...others.filter(({ id }) => id !== incident.id)]) {
-    if (!(await putOffIncident(tx.sql, one, by))) continue
+    if (!(await acknowledgeAsOperator(tx.sql, one, by))) continue
     isNew ||= one.id === incident.id
     await note(tx, one, by)
   }

@@ -5,7 +5,7 @@ import { shares, Turns } from '../../store/db/turns.ts'
 import type { DatabaseContext } from '../context.ts'
 import type { HeavyWork } from '../heavy-work.ts'
 import { startWorker, type Worker } from '../worker.ts'
-import { type LargeLooks, lookTask, postponeAfter, reviewAlertsNext } from './engine.ts'
+import { type LargeReviews, postponeAfter, reviewAlertsNext, reviewTask } from './engine.ts'
 
 /** Detecting a large run delays the other owners, so the result is cached for this long. */
 const rememberMs = 30_000
@@ -19,7 +19,7 @@ export function startEngine(context: DatabaseContext & { heavyWork: HeavyWork })
   const run = async (owner: string): Promise<void> => {
     try {
       await heavyWork
-        .run({ owner, name: 'alerting' }, lookTask, () => owner)
+        .run({ owner, name: 'alerting' }, reviewTask, () => owner)
         .catch((error: unknown) => postponeAfter(error, context, owner))
       queueMicrotask(worker.wake)
     } catch (error) {
@@ -28,7 +28,7 @@ export function startEngine(context: DatabaseContext & { heavyWork: HeavyWork })
       running.delete(owner)
     }
   }
-  const large: LargeLooks = {
+  const large: LargeReviews = {
     owners: () => [...running.keys()],
     isLikely(owner) {
       for (const [one, atMs] of foundLargeMs)

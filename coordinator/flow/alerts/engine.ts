@@ -5,11 +5,11 @@
  */
 import { uuidv7 } from '../../../common/runtime.ts'
 import { teamId } from '../../core/access/team.ts'
-import type { Look } from '../../core/alerting/inputs.ts'
+import type { RunInput } from '../../core/alerting/inputs.ts'
 import type { Message } from '../../core/alerting/outcome.ts'
 import { type Plan, planAlerts } from '../../core/alerting/plan.ts'
 import { systemFacts } from '../../core/monitors/mail-system.ts'
-import { clearAcknowledgements, saveLooks } from '../../store/alerts/escalations.ts'
+import { clearAcknowledgements, saveEscalations } from '../../store/alerts/escalations.ts'
 import { cancelNotifications, insertNotifications } from '../../store/alerts/outbox.ts'
 import { claimDueOwner, lockOwner, postponeReviews } from '../../store/alerts/reviews.ts'
 import { announceAll } from '../../store/db/announce.ts'
@@ -19,8 +19,8 @@ import type { Turns } from '../../store/db/turns.ts'
 import { insertIncidentEvents } from '../../store/incidents/incident-log.ts'
 import { readMembers } from '../../store/incidents/mail-systems.ts'
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
-import { type LoadedLook, LookTooLarge, readLook, subjectsIn } from './read-look.ts'
-import { pageOf } from './write-notifications.ts'
+import { type LoadedReview, loadReview, ReviewTooLarge, subjectsIn } from './load-review.ts'
+import { buildNotification } from './write-notifications.ts'
 
 const pauseAfterErrorMsMax = 30_000
 
@@ -30,7 +30,7 @@ const sizeMax = 2000
 const workerSizeMax = 100_000
 
 /** Takes over runs that are too large for this process. `isLikely`: this owner recently had a large run. */
-export type LargeLooks = {
+export type LargeReviews = {
   owners(): string[]
   isLikely(ownerId: string): boolean
   start(ownerId: string): void
@@ -40,7 +40,7 @@ export type LargeLooks = {
 export async function reviewAlertsNext(
   context: DatabaseContext,
   turns?: Turns,
-  large?: LargeLooks,
+  large?: LargeReviews,
 ): Promise<boolean> {
   let ownerId: string | undefined
   try {
@@ -48,14 +48,14 @@ export async function reviewAlertsNext(
       const due = await claimDueOwner(tx.sql, turns, large?.owners())
       if (due === undefined) return false
       ownerId = due.owner_id
-      if (large?.isLikely(ownerId)) throw new LookTooLarge()
-      const look = await readLook(tx, ownerId, due.now_ms, large ? { sizeMax } : {})
+      if (large?.isLikely(ownerId)) throw new ReviewTooLarge()
+      const look = await loadReview(tx, ownerId, due.now_ms, large ? { sizeMax } : {})
       await save(tx, ownerId, look, planAlerts(look))
       return true
     })
   } catch (error) {
     if (ownerId === undefined) throw error
-    if (!(error instanceof LookTooLarge)) return await postponeAfter(error, context, ownerId)
+    if (!(error instanceof ReviewTooLarge)) return await postponeAfter(error, context, ownerId)
     large?.start(ownerId)
     return true
   }
@@ -66,11 +66,11 @@ export const reviewOwner = (context: DatabaseContext, ownerId: string): Promise<
   inTransaction(context, async (tx) => {
     await lockOwner(tx.sql, ownerId)
     const subjectsMax = await subjectsIn(tx.sql, ownerId, workerSizeMax)
-    const look = await readLook(tx, ownerId, await databaseNowMs(tx.sql), { subjectsMax })
+    const look = await loadReview(tx, ownerId, await databaseNowMs(tx.sql), { subjectsMax })
     await save(tx, ownerId, look, planAlerts(look))
   })
 
-export const lookTask = { module: import.meta.url, run: reviewOwner }
+export const reviewTask = { module: import.meta.url, run: reviewOwner }
 
 /** Always rethrows the error. */
 export async function postponeAfter(
@@ -83,9 +83,9 @@ export async function postponeAfter(
   throw error
 }
 
-async function save(tx: Transaction, ownerId: string, look: LoadedLook, plan: Plan): Promise<void> {
+async function save(tx: Transaction, ownerId: string, look: LoadedReview, plan: Plan): Promise<void> {
   const { sql, runtime } = tx
-  const { messages, events, subjects, wakes } = plan
+  const { messages, events, subjects, nextRuns } = plan
   const cancelled = await cancelNotifications(sql, [...plan.cancelled])
   const withdrawn = subjects.flatMap((subject) =>
     subject.log.flatMap((entry) => (plan.cancelled.has(entry.message_id) ? { subject, ...entry } : [])),
@@ -101,7 +101,7 @@ async function save(tx: Transaction, ownerId: string, look: LoadedLook, plan: Pl
   )
   const notifications = sent.flatMap(({ to, alert, lines, listed = null, is_update = false }) => {
     const first = {
-      ...pageOf(tx, { customer_id: ownerId, id: null }, { kind: lines[0].kind, alert }, to),
+      ...buildNotification(tx, { customer_id: ownerId, id: null }, { kind: lines[0].kind, alert }, to),
       listed,
       is_update,
     }
@@ -148,14 +148,14 @@ async function save(tx: Transaction, ownerId: string, look: LoadedLook, plan: Pl
       sql,
       unacknowledged.map(({ id }) => id),
     ),
-    saveLooks(
+    saveEscalations(
       sql,
       ownerId,
       subjects.map(({ id, progress, acknowledged }) => ({
         id,
         progress,
         is_acknowledged: acknowledged !== null,
-        wake_ms: wakes.get(id) ?? null,
+        wake_ms: nextRuns.get(id) ?? null,
       })),
     ),
     announceAll(
@@ -178,7 +178,7 @@ async function save(tx: Transaction, ownerId: string, look: LoadedLook, plan: Pl
 /** Adds the status of the rest of the mail system to a customer's message about one monitor. */
 async function withMailSystems(
   { sql }: Transaction,
-  { is_team }: Look,
+  { is_team }: RunInput,
   messages: Message[],
 ): Promise<Message[]> {
   const members = new Map<string, ReturnType<typeof readMembers>>()

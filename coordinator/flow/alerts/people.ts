@@ -1,7 +1,7 @@
 /** Loads the contacts and schedules that policies refer to. */
 
 import type { EscalationPolicy } from '../../core/alerting/escalation.ts'
-import type { Look } from '../../core/alerting/inputs.ts'
+import type { RunInput } from '../../core/alerting/inputs.ts'
 import { readSchedules } from '../../store/alerts/schedules.ts'
 import { readContacts } from '../../store/alerts/subjects.ts'
 import type { Sql } from '../../store/db/connection.ts'
@@ -12,7 +12,7 @@ export async function readPeople(
   ownerId: string,
   policies: readonly Pick<EscalationPolicy, 'steps'>[],
   methodIds: readonly string[] = [],
-): Promise<Pick<Look, 'contacts' | 'schedules'>> {
+): Promise<Pick<RunInput, 'contacts' | 'schedules'>> {
   const steps = policies.flatMap((policy) => policy.steps)
   const scheduleIds = [...new Set(steps.flatMap(({ schedule_ids = [] }) => schedule_ids))]
   const schedules = scheduleIds.length === 0 ? [] : await readSchedules(sql, ownerId, scheduleIds)

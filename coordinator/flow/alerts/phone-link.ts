@@ -14,7 +14,7 @@ export const linkedKinds: readonly NotificationKind[] = ['down', 'unconfirmed', 
  * Whether the notification asks for an acknowledgement. For an unconfirmed incident, only the operator's
  * does.
  */
-const isQuestion = ({ kind, recipient, listed }: ClaimedNotification): boolean =>
+const needsAcknowledgement = ({ kind, recipient, listed }: ClaimedNotification): boolean =>
   (listed ?? []).length > 0 ||
   (linkedKinds.includes(kind) && (kind !== 'unconfirmed' || recipient === 'operator'))
 
@@ -58,12 +58,12 @@ export function linkRoom(context: Linking): number {
 }
 
 /** The link is stored before the notification is sent, so that it works as soon as it arrives. */
-export async function giveLink(
+export async function issueLink(
   context: DatabaseContext,
   notification: ClaimedNotification,
 ): Promise<string | null> {
   const url = notification.channel === 'sms' ? urlForPhones(context) : baseOfLinks(context)
-  if (url === null || notification.customer_id === null || !isQuestion(notification)) return null
+  if (url === null || notification.customer_id === null || !needsAcknowledgement(notification)) return null
   const { link, token_hash } = makeLink(url, context.runtime)
   await insertPhoneLink(context.database.system, {
     token_hash,

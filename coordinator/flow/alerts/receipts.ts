@@ -48,11 +48,15 @@ async function evaluateDue(context: DatabaseContext, sql: Sql, id?: string): Pro
     await keepWaiting(sql, notification.id)
     return true
   }
-  const { delivery, gateway, said, movesOn } = change
+  const { delivery, gateway, said, failsOver } = change
   const tx = { ...context, sql }
   await changeDelivery(sql, notification.id, change)
-  await logOutcome(tx, notification, events[delivery], { gateway, said, ...(movesOn && { moves_on: true }) })
-  if (movesOn) await announce(tx.sql, 'pages')
+  await logOutcome(tx, notification, events[delivery], {
+    gateway,
+    said,
+    ...(failsOver && { moves_on: true }),
+  })
+  if (failsOver) await announce(tx.sql, 'pages')
   if (delivery === 'failed')
     context.logger.warn({ page: notification.id, gateway, reason: said }, 'a notification was not delivered')
   return true

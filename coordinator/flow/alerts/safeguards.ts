@@ -3,7 +3,7 @@
 import { teamId } from '../../core/access/team.ts'
 import { byAge } from '../../core/alerting/groups.ts'
 import { maintenanceHold } from '../../core/alerting/holds.ts'
-import type { IncidentSubject, Look, Subject } from '../../core/alerting/inputs.ts'
+import type { IncidentSubject, RunInput, Subject } from '../../core/alerting/inputs.ts'
 import { isPast, wasInMaintenance } from '../../core/alerting/past.ts'
 import { isRelayCap } from '../../core/alerts/cause.ts'
 import { saveHeld } from '../../store/alerts/escalations.ts'
@@ -19,13 +19,13 @@ const sendingMsMax = 45_000
  * The mass-outage hold and the monitoring outage detect whether the problem is on our side. They count across
  * all owners, and see each incident once per status, as soon as maintenance no longer holds it.
  */
-export async function screen(
+export async function applySafeguards(
   tx: Transaction,
   ownerId: string,
   subjects: readonly Subject[],
   wasHeld: ReadonlyMap<string, boolean | null>,
   nowMs: number,
-): Promise<Pick<Look, 'mass_outage' | 'operator'>> {
+): Promise<Pick<RunInput, 'mass_outage' | 'operator'>> {
   const { sql, settings } = tx
   const holds = subjects.map((subject) => ({
     subject,

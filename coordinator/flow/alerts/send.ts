@@ -27,7 +27,7 @@ import {
 import { databaseNowMs } from '../../store/db/clock.ts'
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
 import { disableGone } from './gone-destination.ts'
-import { giveLink } from './phone-link.ts'
+import { issueLink } from './phone-link.ts'
 import { logIncidentEvent } from './write-notifications.ts'
 
 export type ChannelContext = DatabaseContext & { secretKeys: ReadSecretKeys }
@@ -42,7 +42,7 @@ export async function sendNotification(
   }
   const [facts, link] = await Promise.all([
     readSendingFacts(context.database.system, notification, key),
-    giveLink(context, notification),
+    issueLink(context, notification),
   ])
   const receiptUrl =
     notification.channel === 'voice' ? context.callbackUrls?.receipt(voiceSource, notification.id) : undefined

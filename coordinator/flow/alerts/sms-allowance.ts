@@ -4,14 +4,14 @@
  */
 
 import { dayMs } from '../../../common/durations.ts'
-import { claimOverdrafts } from '../../store/alerts/sms-allowance.ts'
+import { claimSmsOverages } from '../../store/alerts/sms-allowance.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { DatabaseContext } from '../context.ts'
 import { notifyOperator } from './write-notifications.ts'
 
 export async function reviewSmsAllowances(context: DatabaseContext): Promise<void> {
-  const told = await context.database.system.begin(async (sql) => {
-    const overdrafts = await claimOverdrafts(sql)
+  const reported = await context.database.system.begin(async (sql) => {
+    const overdrafts = await claimSmsOverages(sql)
     const tx = { ...context, sql }
     const nowMs = await databaseNowMs(tx.sql)
     // Notifications are unique per round, and the incident may last for days, so use the day as the round.
@@ -22,7 +22,7 @@ export async function reviewSmsAllowances(context: DatabaseContext): Promise<voi
     }
     return overdrafts
   })
-  for (const { customer_id: customer, name, sms, sms_per_day } of told)
+  for (const { customer_id: customer, name, sms, sms_per_day } of reported)
     context.logger.warn(
       { customer, name, sms, sms_per_day },
       'a customer has exceeded the daily SMS limit of their service level',

@@ -3,7 +3,7 @@
  * shown as `unknown` and is not repeated.
  */
 import type { Destination, OutgoingMessage, Sent } from '../../channels/channel.ts'
-import { outgoingOfOwn, sendTo } from '../../channels/kinds.ts'
+import { sendTo, standaloneMessage } from '../../channels/kinds.ts'
 import type { Gateway } from '../../channels/sms/gateways/gateway.ts'
 import { teamId } from '../../core/access/team.ts'
 import { enableDestination } from '../../store/alerts/destinations.ts'
@@ -27,7 +27,7 @@ export async function sendTest(
   const link = url === null ? null : makeLink(url, runtime)
   if (link !== null) await saveTestLink(database.system, test.id, link.token_hash)
   const outgoing = {
-    ...outgoingOfOwn(test.id, { type: 'test' }, runtime.wallMs(), customer),
+    ...standaloneMessage(test.id, { type: 'test' }, runtime.wallMs(), customer),
     link: link?.link ?? null,
   }
   const outlets = { gateways, smtp: settings.smtp, voice: settings.voice, network: settings.network }

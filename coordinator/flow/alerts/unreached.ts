@@ -1,5 +1,5 @@
 /** Notifies the operator of alerts that do not reach their recipients. */
-import { unreachedNotice } from '../../core/alerting/unreached.ts'
+import { unreachedNotification } from '../../core/alerting/unreached.ts'
 import { listUnreached, lockLastUnreached } from '../../store/alerts/escalations.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import { type DatabaseContext, inTransaction } from '../context.ts'
@@ -8,8 +8,12 @@ import { operatorsOf, writeNotices } from './write-notifications.ts'
 export const reportUnreached = (context: DatabaseContext): Promise<void> =>
   inTransaction(context, async (tx) => {
     for (const to of operatorsOf(tx)) {
-      const told = await lockLastUnreached(tx.sql, to.address)
-      const alert = unreachedNotice(await listUnreached(tx.sql), told, await databaseNowMs(tx.sql))
+      const lastReported = await lockLastUnreached(tx.sql, to.address)
+      const alert = unreachedNotification(
+        await listUnreached(tx.sql),
+        lastReported,
+        await databaseNowMs(tx.sql),
+      )
       if (alert !== null) await writeNotices(tx, null, alert, [to])
     }
   })

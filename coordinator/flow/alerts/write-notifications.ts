@@ -3,7 +3,7 @@ import { uuidv7 } from '../../../common/runtime.ts'
 import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
 import type { Destination } from '../../core/alerting/inputs.ts'
 import type { Alert, Notice, NotificationKind } from '../../core/alerts/alert.ts'
-import { carries } from '../../core/alerts/carries.ts'
+import { supportsAlert } from '../../core/alerts/carries.ts'
 import { describeAlert, wholeText } from '../../core/alerts/message.ts'
 import { smsText } from '../../core/sms/alert-text.ts'
 import { insertNotifications, type NewNotification } from '../../store/alerts/outbox.ts'
@@ -13,7 +13,7 @@ import type { Transaction } from '../context.ts'
 import { linkRoom } from './phone-link.ts'
 
 /** The owner of a notification, and the id of its incident. */
-type Filed = { customer_id: string | null; id: string | null }
+type NotificationScope = { customer_id: string | null; id: string | null }
 type Draft = { kind: NotificationKind; alert: Alert; round?: number }
 
 export const operatorsOf = ({ settings }: Transaction): Destination[] =>
@@ -24,9 +24,9 @@ export const operatorsOf = ({ settings }: Transaction): Destination[] =>
     address,
   }))
 
-export function pageOf(
+export function buildNotification(
   tx: Transaction,
-  filed: Filed,
+  filed: NotificationScope,
   { kind, alert, round = 0 }: Draft,
   to: Destination,
 ): NewNotification {
@@ -43,15 +43,15 @@ export function pageOf(
 /** For notifications that do not come from the alerting engine. The caller must prevent duplicates. */
 export async function writeNotifications(
   tx: Transaction,
-  filed: Filed,
+  filed: NotificationScope,
   draft: Draft,
   to: readonly Destination[],
 ) {
   // Several contacts may share a destination, such as an on-call phone.
   const distinct = [...new Map(to.map((one) => [one.address, one])).values()]
   const notifications = distinct
-    .filter(({ channel }) => carries(channel, draft.alert))
-    .map((one) => pageOf(tx, filed, draft, one))
+    .filter(({ channel }) => supportsAlert(channel, draft.alert))
+    .map((one) => buildNotification(tx, filed, draft, one))
   await insertNotifications(tx.sql, notifications, await databaseNowMs(tx.sql))
 }
 

@@ -6,13 +6,13 @@ import { announce, announceAll } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Turns } from '../../store/db/turns.ts'
 import {
-  type ChangedOrder,
+  type AssignmentChange,
   claimMonitorsToAssign,
   endAssignments,
   insertAssignments,
   readCandidates,
-  readStatus,
-  reassignLost,
+  readCurrentAssignments,
+  reassignFromOfflineProbes,
   reassignShort,
   setAssigned,
   withdrawEnded,
@@ -34,7 +34,7 @@ export async function assignNext(
     const monitors = await claimMonitorsToAssign(sql, monitorsAtOnce, turns)
     if (monitors.length === 0) return false
     const { probes, mark } = await readCandidates(sql)
-    const status = await readStatus(sql, monitors)
+    const status = await readCurrentAssignments(sql, monitors)
     const planned = monitors.map((monitor) => {
       const { customer_id, generation, plan } = monitor
       const { monitor_id } = plan
@@ -76,7 +76,7 @@ export async function assignNext(
   })
 }
 
-async function announceAssignments(sql: Sql, changed: readonly ChangedOrder[]): Promise<void> {
+async function announceAssignments(sql: Sql, changed: readonly AssignmentChange[]): Promise<void> {
   for (const [probe_id, its] of Map.groupBy(changed, ({ probe_id }) => probe_id))
     await announce(sql, 'probe', {
       probe_id,
@@ -86,7 +86,7 @@ async function announceAssignments(sql: Sql, changed: readonly ChangedOrder[]): 
 
 /** Marks monitors for reassignment if they have too few locations, or an offline one that can be replaced. */
 export async function reviewAssignments({ database: { system } }: DatabaseContext): Promise<void> {
-  const waiting = (await reassignShort(system)) + (await reassignLost(system))
+  const waiting = (await reassignShort(system)) + (await reassignFromOfflineProbes(system))
   if (waiting > 0) await announce(system, 'assign')
   await system.begin(async (sql) => announceAssignments(sql, await withdrawEnded(sql)))
 }

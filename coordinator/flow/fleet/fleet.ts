@@ -4,10 +4,10 @@
  */
 
 import { isoTime } from '../../../common/durations.ts'
-import type { IncidentSubject, Look } from '../../core/alerting/inputs.ts'
+import type { IncidentSubject, RunInput } from '../../core/alerting/inputs.ts'
 import { contradictionWindowMs, isContradicted } from '../../core/evaluation/contradiction.ts'
 import { failsWidely, isRejectedWidely } from '../../core/evaluation/verdict.ts'
-import { fleetWindowMs, holdMs, reviewMassOutageHold } from '../../core/fleet/mass-outage-hold.ts'
+import { holdMs, massOutageWindowMs, reviewMassOutageHold } from '../../core/fleet/mass-outage-hold.ts'
 import { countByProbe, total } from '../../core/fleet/system-counts.ts'
 import {
   countWatchedDomains,
@@ -63,15 +63,15 @@ export async function massOutageHold(
   tx: Transaction,
   fresh: IncidentSubject | undefined,
   nowMs: number,
-): Promise<Look['mass_outage']> {
+): Promise<RunInput['mass_outage']> {
   const known = await readMassOutageHold(tx.sql)
   if (fresh === undefined || nowMs < (known.seen_ms ?? 0) + recountMs) {
     const until_ms = (known.since_ms ?? 0) + holdMs
     return until_ms > nowMs ? { until_ms, ...known.fleet } : null
   }
-  const { guard, fleet } = await lockFleet(tx.sql, fleetWindowMs)
-  const { guard: next, holdUntilMs: until_ms, begins } = reviewMassOutageHold(guard, fleet, nowMs)
-  if (next.since_ms !== guard.since_ms || next.seen_ms !== guard.seen_ms)
+  const { hold, fleet } = await lockFleet(tx.sql, massOutageWindowMs)
+  const { hold: next, holdUntilMs: until_ms, begins } = reviewMassOutageHold(hold, fleet, nowMs)
+  if (next.since_ms !== hold.since_ms || next.seen_ms !== hold.seen_ms)
     await saveMassOutageHold(tx.sql, next, fleet)
   if (until_ms === null) return null
   if (begins) {

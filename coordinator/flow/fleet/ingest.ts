@@ -8,10 +8,10 @@ import { domainOf } from '../../../common/mail/headers.ts'
 import type { ResultBatch } from '../../../common/wire/documents.ts'
 import type { SelfCheck, TestResult } from '../../../common/wire/results.ts'
 import { mailSystemOf } from '../../core/evaluation/contradiction.ts'
-import { isLateNews } from '../../core/evaluation/past-outage.ts'
-import { isPass, mayFail } from '../../core/evaluation/verdict.ts'
-import { admit, type Refusal, type ReportingProbe, type ServicePort } from '../../core/fleet/admission.ts'
-import { estimateLackMs } from '../../core/fleet/probe-clock.ts'
+import { isDelayedResult } from '../../core/evaluation/past-outage.ts'
+import { isPass, isPossibleFailure } from '../../core/evaluation/verdict.ts'
+import { admit, type Rejection, type ReportingProbe, type ServicePort } from '../../core/fleet/admission.ts'
+import { estimateOffsetMs } from '../../core/fleet/probe-clock.ts'
 import { suggestsWarning } from '../../core/warnings/kinds.ts'
 import { announce, announceResults } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
@@ -42,7 +42,7 @@ import { noteRelayCaps } from './relay-caps.ts'
 type Admitted = AdmittedResult & {
   target_domain: string | null
   port: ServicePort
-  isLateNews: boolean
+  isDelayedFailure: boolean
 }
 
 /**
@@ -55,7 +55,7 @@ export async function withClockKnown(sql: Sql, batch: ResultBatch, sealedAtMs: n
     health.clock_offset_ms !== null && results.every((result) => result.clock_offset_ms !== null)
   if (isKnown) return batch
   const clock_offset_ms =
-    health.clock_offset_ms ?? estimateLackMs({ sealedAtMs, receivedAtMs: await databaseNowMs(sql) })
+    health.clock_offset_ms ?? estimateOffsetMs({ sealedAtMs, receivedAtMs: await databaseNowMs(sql) })
   return {
     ...batch,
     health: { ...health, clock_offset_ms },
@@ -80,9 +80,9 @@ export async function ingestBatch(
   context: DatabaseContext,
   probe: ReportingProbe,
   batch: ResultBatch,
-): Promise<Refusal[]> {
+): Promise<Rejection[]> {
   const { system } = context.database
-  const refused: Refusal[] = []
+  const refused: Rejection[] = []
   const admitted: Admitted[] = []
   await system.begin(async (sql) => {
     admitted.push(...(await admitResults(sql, probe, batch.results, refused)))
@@ -90,15 +90,15 @@ export async function ingestBatch(
     const [told, notes, proved] = await Promise.all([
       insertResults(sql, probe, admitted),
       writeNotes(sql, probe, batch, refused),
-      prove(sql, probe, admitted, batch),
+      storeHealthEvidence(sql, probe, admitted, batch),
     ])
-    const failures = admitted.filter(({ outcome }) => mayFail(outcome))
+    const failures = admitted.filter(({ outcome }) => isPossibleFailure(outcome))
     // After the statements above, so that rows are always locked in the same order.
     await recordFailures(sql, probe.id, failures.map(withMailSystem))
     // Correct for the clock offset, as votes do. If the clock is ahead, the other locations' tests from that
     // time would otherwise be missed.
     const late = failures
-      .filter((failure) => failure.isLateNews)
+      .filter((failure) => failure.isDelayedFailure)
       .map(({ monitor_id, started_at, clock_offset_ms }) => ({
         monitor_id,
         started_at: started_at + (clock_offset_ms ?? 0),
@@ -134,7 +134,7 @@ async function admitResults(
   sql: Sql,
   probe: ReportingProbe,
   results: TestResult[],
-  refused: Refusal[],
+  refused: Rejection[],
 ): Promise<Admitted[]> {
   if (results.length === 0) return []
   const [holdings, jobs, nowMs] = await Promise.all([
@@ -149,17 +149,17 @@ async function admitResults(
     if ('code' in admission) refused.push({ id: result.id, ...admission })
     else {
       const port = result.detail.port ?? admission.port
-      admitted.push({ ...result, ...admission, port, isLateNews: isAboutPast(result, nowMs) })
+      admitted.push({ ...result, ...admission, port, isDelayedFailure: isAboutPast(result, nowMs) })
     }
   }
   return admitted
 }
 
 const isAboutPast = ({ outcome, finished_at, clock_offset_ms }: TestResult, nowMs: number): boolean =>
-  mayFail(outcome) && isLateNews(finished_at + (clock_offset_ms ?? 0), nowMs)
+  isPossibleFailure(outcome) && isDelayedResult(finished_at + (clock_offset_ms ?? 0), nowMs)
 
 /** Stores late replies and overdue messages. Returns the overdue ones, and the late replies that are new. */
-async function writeNotes(sql: Sql, probe: ReportingProbe, batch: ResultBatch, refused: Refusal[]) {
+async function writeNotes(sql: Sql, probe: ReportingProbe, batch: ResultBatch, refused: Rejection[]) {
   const monitorIds = unique([...batch.lates, ...batch.overdues].map((note) => note.monitor_id))
   const owners = await findMonitorOwners(sql, probe.id, monitorIds)
   const owned = <T extends { monitor_id: string; test_id: string }>(notes: T[]) =>
@@ -183,7 +183,7 @@ async function writeNotes(sql: Sql, probe: ReportingProbe, batch: ResultBatch, r
  * Stores verified replies as evidence that the probe is healthy when other tests fail. Only the newest and
  * strongest are kept. Returns true if this may settle votes that are waiting for such evidence.
  */
-async function prove(
+async function storeHealthEvidence(
   sql: Sql,
   probe: ReportingProbe,
   admitted: Admitted[],
@@ -192,16 +192,18 @@ async function prove(
   const proofs = [
     ...admitted
       .filter(({ port }) => port === null)
-      .flatMap((result) => proofOf(result, result.target_domain, false)),
-    ...batch.controls.flatMap((selfCheck) => proofOf(selfCheck, domainOf(selfCheck.reference), true)),
+      .flatMap((result) => healthEvidenceOf(result, result.target_domain, false)),
+    ...batch.controls.flatMap((selfCheck) =>
+      healthEvidenceOf(selfCheck, domainOf(selfCheck.reference), true),
+    ),
   ]
   // A reply from before a reboot says nothing about tests after it.
   const ofThisBoot = proofs.filter(({ boot_id }) => boot_id === batch.boot_id)
   const newest = ofThisBoot.toSorted((a, b) => b.started_uptime_ms - a.started_uptime_ms)
-  const telling = [newest, newest.filter(({ reached }) => reached?.includes('verified_tls'))].flatMap(
+  const strongest = [newest, newest.filter(({ reached }) => reached?.includes('verified_tls'))].flatMap(
     ofTwoDomains,
   )
-  await recordHealthEvidence(sql, probe.id, [...new Set(telling)])
+  await recordHealthEvidence(sql, probe.id, [...new Set(strongest)])
   const greetings = greetingsIn(admitted, batch.boot_id)
   await recordGreetings(sql, probe.id, greetings)
   // After the health evidence, because a lost self-check is stored with the replies that arrived at that
@@ -230,7 +232,11 @@ function greetingsIn(admitted: Admitted[], bootId: string): Answered[] {
 }
 
 /** The health evidence from a test of this domain. Empty if no reply arrived or the domain is unknown. */
-function proofOf(test: Admitted | SelfCheck, domain: string | null, control: boolean): HealthEvidence[] {
+function healthEvidenceOf(
+  test: Admitted | SelfCheck,
+  domain: string | null,
+  control: boolean,
+): HealthEvidence[] {
   const { outcome, started_at, returned_at, boot_id, started_uptime_ms, reached = null } = test
   if (!isPass(outcome) || returned_at === null || domain === null) return []
   return [{ domain, started_at, returned_at, control, boot_id, started_uptime_ms, reached }]

@@ -3,7 +3,7 @@ import { Resolver } from 'node:dns/promises'
 import { isIPv6 } from 'node:net'
 import { checkSenderSpf } from '../../../common/deliverability/sender-spf.ts'
 import { ipv6Groups } from '../../../common/smtp/address-policy.ts'
-import { isAnswer, mailHostsMax } from '../../../common/smtp/mx.ts'
+import { isNegativeAnswer, mailHostsMax } from '../../../common/smtp/mx.ts'
 import type { Answers } from '../../core/fleet/probe-records.ts'
 
 /** A chain of slow lookups must end before the request does. */
@@ -21,7 +21,7 @@ export async function lookUpRecords(
   /** Returns an empty list if there is no such record. Rejects if DNS does not answer. */
   const ask = async <T>(lookUp: () => Promise<T[]>): Promise<T[]> => {
     deadline.throwIfAborted()
-    return await lookUp().catch((error: unknown) => (isAnswer(error) ? [] : Promise.reject(error)))
+    return await lookUp().catch((error: unknown) => (isNegativeAnswer(error) ? [] : Promise.reject(error)))
   }
   const dns = {
     exchangers: async (name: string) =>

@@ -6,18 +6,18 @@ import type { Logger } from '../../../common/log.ts'
 import { domainOf } from '../../../common/mail/headers.ts'
 import type { Runtime } from '../../../common/runtime.ts'
 import { channelsWithoutAccount, type LiveSettings, operatorPhoneOf } from '../../channels/live-settings.ts'
+import { reviewPhones } from '../../core/readiness/alerted-phones.ts'
 import { reviewMethods } from '../../core/readiness/destinations.ts'
 import type { ReadinessFacts } from '../../core/readiness/facts.ts'
 import { findGaps } from '../../core/readiness/on-call.ts'
 import { evaluateReadiness, type Readiness } from '../../core/readiness/readiness.ts'
 import { probesOutside } from '../../core/readiness/return-domains.ts'
-import { reviewPhones } from '../../core/readiness/rung-phones.ts'
 import { phoneError } from '../../core/sms/phone-numbers.ts'
 import type { ReadSecretKeys } from '../../keys/secret-keys.ts'
 import { disabledOfOperator } from '../../store/alerts/destinations.ts'
 import { listUnreached } from '../../store/alerts/escalations.ts'
 import { readSchedules } from '../../store/alerts/schedules.ts'
-import { listOverdrafts } from '../../store/alerts/sms-allowance.ts'
+import { listSmsOverages } from '../../store/alerts/sms-allowance.ts'
 import { countedDomains, listOperatorTests, readStuckNotifications } from '../../store/alerts/sms-way.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
@@ -79,30 +79,30 @@ export function logReadiness(
   { logger, runtime, setup }: { runtime: Runtime; logger: Logger; setup: SetupFacts },
   heavyWork: HeavyWork,
 ): () => void {
-  const told = new Set(['settings', 'passwords'])
-  const tell = async (isAtStart: boolean) => {
+  const logged = new Set(['settings', 'passwords'])
+  const logNewItems = async (isAtStart: boolean) => {
     const { items } = await readinessFrom(heavyWork)
     const mayReturn =
       isAtStart && items.some(({ concerns }) => concerns.first.some(({ kind }) => kind === 'probe'))
-    const news = items.filter(
-      ({ id, status }) => status !== 'ok' && !told.has(id) && !(mayReturn && ofProbes.includes(id)),
+    const newItems = items.filter(
+      ({ id, status }) => status !== 'ok' && !logged.has(id) && !(mayReturn && ofProbes.includes(id)),
     )
-    for (const { id, status, title, finding, consequence } of news) {
-      told.add(id)
+    for (const { id, status, title, finding, consequence } of newItems) {
+      logged.add(id)
       logger[status === 'failing' ? 'error' : 'warn'](
         { item: id, status },
         `not ready: ${title}: ${finding} ${consequence ?? ''}`,
       )
     }
-    if (news.length > 0) logger.warn('for how to fix this, see the dashboard or GET /v1/readiness')
+    if (newItems.length > 0) logger.warn('for how to fix this, see the dashboard or GET /v1/readiness')
   }
-  const look = (isAtStart: boolean) =>
-    void tell(isAtStart).catch((error: unknown) =>
+  const check = (isAtStart: boolean) =>
+    void logNewItems(isAtStart).catch((error: unknown) =>
       logger.warn({ reason: errorMessage(error) }, 'could not check whether this installation is ready'),
     )
   // The demo is set up only after the coordinator has started.
-  if (!setup.trial) look(true)
-  return runtime.setTimer(reconnectMs, () => look(false))
+  if (!setup.isDemo) check(true)
+  return runtime.setTimer(reconnectMs, () => check(false))
 }
 
 async function readFacts({
@@ -122,7 +122,7 @@ async function readFacts({
       readMonitorFacts(sql),
       readNewest(sql),
       readPhoneFacts(sql, settings),
-      listOverdrafts(sql),
+      listSmsOverages(sql),
       listOperatorTests(sql, operatorPhone),
       readStuckNotifications(sql),
       countedDomains(sql),
@@ -135,7 +135,7 @@ async function readFacts({
     unreached: await listUnreached(sql),
     password_fault: passwordError?.message ?? null,
     public_url: setup.publicUrl,
-    trial: setup.trial,
+    isDemo: setup.isDemo,
     built_in: setup.builtIn?.status ?? null,
     replica: setup.replica ?? null,
     backups: setup.backups ?? null,
@@ -153,7 +153,7 @@ async function readFacts({
     long_pending: await nameLongPending(sql),
     unanswered: await nameMonitorsOf(sql, outside),
     operator_phone:
-      operatorPhone === null ? null : { address: operatorPhone, fault: phoneError(operatorPhone) },
+      operatorPhone === null ? null : { address: operatorPhone, error: phoneError(operatorPhone) },
   }
 }
 
@@ -196,7 +196,7 @@ async function readPhoneFacts(sql: Sql, settings: LiveSettings): Promise<Pick<Re
   const { count, first } = await nameUntestedPhones(sql, untested)
   return {
     silent_steps: await nameSilentSteps(sql, silent),
-    untested: { count, first: first.map((phone) => ({ ...phone, fault: phoneError(phone.address) })) },
+    untested: { count, first: first.map((phone) => ({ ...phone, error: phoneError(phone.address) })) },
     on_call_gaps: schedules.size === 0 ? [] : findGaps(policies, schedules, await databaseNowMs(sql)),
     in_use: methods.in_use,
     broken_methods: methods.broken,

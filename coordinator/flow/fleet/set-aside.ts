@@ -5,7 +5,7 @@
 
 import { errorMessage } from '../../../common/errors.ts'
 import type { ResultBatch } from '../../../common/wire/documents.ts'
-import type { Refusal, ReportingProbe } from '../../core/fleet/admission.ts'
+import type { Rejection, ReportingProbe } from '../../core/fleet/admission.ts'
 import type { DatabaseContext } from '../context.ts'
 import { ingestBatch } from './ingest.ts'
 
@@ -23,7 +23,7 @@ export async function ingestOrSetAside(
   context: Context,
   probe: ReportingProbe,
   batch: ResultBatch,
-): Promise<Refusal[]> {
+): Promise<Rejection[]> {
   try {
     return await ingestBatch(context, probe, batch)
   } catch (error) {
@@ -47,7 +47,7 @@ function partOf(batch: ResultBatch, records: readonly BatchRecord[]): ResultBatc
 }
 
 /** The log keeps the whole record, since the probe will delete its copy. */
-function setAside(context: Context, probe: ReportingProbe, record: BatchRecord, error: unknown): Refusal {
+function setAside(context: Context, probe: ReportingProbe, record: BatchRecord, error: unknown): Rejection {
   context.counts.setAside += 1
   context.logger.error(
     { probe: probe.id, record, reason: errorMessage(error) },

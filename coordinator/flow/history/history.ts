@@ -4,7 +4,7 @@ import { addComingWeeks, defaultRetentionDays, dropOldestWeek } from '../../stor
 import {
   customersAfter,
   lockProgress,
-  rollUpAnew,
+  recomputeDay,
   rollUpDay,
   rollUpHour,
   saveProgress,
@@ -25,7 +25,7 @@ export const rollUpNext = ({ database }: Context): Promise<boolean> =>
     const { until_ms, customer_id, is_due } = progress
     if (!is_due) {
       for (const day of await takeStaleDays(sql, until_ms, staleDaysAtOnce))
-        await rollUpAnew(sql, day, until_ms)
+        await recomputeDay(sql, day, until_ms)
       return true
     }
     const customers = await customersAfter(sql, customer_id, customersAtOnce)
@@ -38,7 +38,10 @@ export const rollUpNext = ({ database }: Context): Promise<boolean> =>
   })
 
 /** `retentionDays` is null if the operator has not set it. */
-export async function turnWeeks({ database, logger }: Context, retentionDays: number | null): Promise<void> {
+export async function rotateWeeks(
+  { database, logger }: Context,
+  retentionDays: number | null,
+): Promise<void> {
   const { system } = database
   await addComingWeeks(system)
   const days = retentionDays ?? (await defaultRetentionDays(system))

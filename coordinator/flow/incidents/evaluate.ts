@@ -6,7 +6,7 @@
 
 import { jobStartMsMax } from '../../../common/limits.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
-import { evaluate, isQuiet } from '../../core/evaluation/evaluate.ts'
+import { evaluate, isSteadilyUp } from '../../core/evaluation/evaluate.ts'
 import type { Effect, Evaluation, VoteView } from '../../core/evaluation/evidence.ts'
 import { isPass } from '../../core/evaluation/verdict.ts'
 import { announce } from '../../store/db/announce.ts'
@@ -50,8 +50,8 @@ export async function evaluateNext(context: DatabaseContext, turns?: Turns): Pro
   } catch (error) {
     const monitor: ClaimedMonitor | null = claimed
     // After a connection error or a lost race, the monitor is not the problem and stays due.
-    const itsOwn = !isConnectionError(error) && !isLostRace(error)
-    if (monitor !== null && itsOwn)
+    const isMonitorError = !isConnectionError(error) && !isLostRace(error)
+    if (monitor !== null && isMonitorError)
       await inTransaction(context, (tx) => postponeEvaluation(tx.sql, monitor, pauseAfterErrorMs))
     throw error
   }
@@ -63,17 +63,17 @@ export async function evaluateMonitor(tx: Transaction, monitor: ClaimedMonitor):
     returnDomains: tx.returnDomains ?? [],
   })
   const evaluation = evaluate(monitor.state, monitor.rules, evidence, monitor.now_ms)
-  const incidentId = await carryOut(tx, monitor, evaluation)
+  const incidentId = await applyEffects(tx, monitor, evaluation)
   await noteReturn(tx, monitor, incidentId, evaluation.state)
   if (monitor.returned_late && incidentId !== null) await noteLateReturns(tx, monitor, incidentId)
   await saveEvaluation(tx.sql, monitor, {
     state: evaluation.state,
     incidentId,
-    quiet: isQuiet(evaluation.state),
+    quiet: isSteadilyUp(evaluation.state),
     awaitingSelfCheck: evaluation.awaiting_proof,
     evaluateAtMs: evaluation.wake_ms,
   })
-  const hasPassed = evidence.vantages.some(({ tests: [test] }) => test !== undefined && isPass(test.outcome))
+  const hasPassed = evidence.locations.some(({ tests: [test] }) => test !== undefined && isPass(test.outcome))
   if (monitor.rules.overdue_s && hasPassed && evaluation.state.suspicion === null)
     await learnOverdue(tx.sql, monitor)
   const { customer_id, mail_system_id } = monitor
@@ -117,7 +117,7 @@ const decidingVotes = ({ effects, votes }: Evaluation): VoteView[] =>
   votes
 
 /** Applies the effects in order, and returns the id of the incident that is open afterwards. */
-async function carryOut(
+async function applyEffects(
   tx: Transaction,
   monitor: ClaimedMonitor,
   evaluation: Evaluation,

@@ -79,8 +79,8 @@ async function writeIncident(
     vantages: votes,
   }
   await insertIncident(tx.sql, end === undefined ? row : { ...row, end })
-  const told = { kind, code, cause, votes, ...(flapping ? { flapping } : {}) }
-  await logIncidentEvent(tx, { customer_id, id }, now_ms, 'opened', told)
+  const detail = { kind, code, cause, votes, ...(flapping ? { flapping } : {}) }
+  await logIncidentEvent(tx, { customer_id, id }, now_ms, 'opened', detail)
   await openEscalations(tx.sql, id)
   await announce(tx.sql, 'live', { kind: 'incident', customer_id, id })
   return id
@@ -231,7 +231,7 @@ export async function endIncidentByHand(
   const monitor = await lockMonitor(tx.sql, incident.customer_id, incident.monitor_id)
   if (monitor === null || monitor.incident_id !== incident.id) return false
   await resolveOpenIncident(tx, monitor, incident.id, { votes: [] }, by, person)
-  await startAfresh(tx, monitor, resolveByHand(monitor.state, monitor.now_ms))
+  await resetMonitorState(tx, monitor, resolveByHand(monitor.state, monitor.now_ms))
   await announce(tx.sql, 'judge')
   await announce(tx.sql, 'live', {
     kind: 'monitor',
@@ -242,7 +242,11 @@ export async function endIncidentByHand(
 }
 
 /** Replaces the monitor's state with one that has no incident, and schedules an immediate evaluation. */
-export const startAfresh = (tx: Transaction, monitor: ClaimedMonitor, state: MonitorState): Promise<void> =>
+export const resetMonitorState = (
+  tx: Transaction,
+  monitor: ClaimedMonitor,
+  state: MonitorState,
+): Promise<void> =>
   saveEvaluation(tx.sql, monitor, {
     state,
     incidentId: null,

@@ -21,14 +21,14 @@ export async function notifyUnevaluated(
 ) {
   if (subjects.length === 0) return
   const locked = await lockMonitoringOutage(tx.sql, subjects.length)
-  let { spell } = locked
+  let { outage } = locked
   for (const [index, subject] of subjects.entries()) {
     const incident = { customer_id: subject.customer.id, id: subject.id, code: subject.incident.code }
     const unjudged = locked.unjudged - (subjects.length - 1 - index)
-    const { spell: next, telling } = reportUnevaluated(spell, unjudged, incident, nowMs)
-    if (next !== spell) await saveMonitoringOutage(tx.sql, next)
-    spell = next
-    if (telling === 'alone' || next === null) {
+    const { outage: next, mode } = reportUnevaluated(outage, unjudged, incident, nowMs)
+    if (next !== outage) await saveMonitoringOutage(tx.sql, next)
+    outage = next
+    if (mode === 'alone' || next === null) {
       await notifyOperator(tx, incident, nowMs, {
         kind: 'unconfirmed',
         alert: { type: 'unconfirmed', ...factsOf(subject) },
@@ -38,7 +38,7 @@ export async function notifyUnevaluated(
     const { customer_id, incident_id: id, code, round } = next
     if (incident.id !== id)
       await logIncidentEvent(tx, incident, nowMs, 'page_suppressed_by_blind_spell', { code, unjudged })
-    if (telling === 'not') continue
+    if (mode === 'not') continue
     tx.logger.error({ unjudged, code }, 'monitoring outage: many monitors have unknown status')
     await notifyOperator(tx, { customer_id, id, code }, nowMs, {
       kind: 'blind',
@@ -53,10 +53,10 @@ export async function notifyUnevaluated(
  * everyone who was alerted about it is notified.
  */
 export async function endMonitoringOutage(tx: Transaction, nowMs: number): Promise<void> {
-  const { spell, unjudged } = await lockMonitoringOutage(tx.sql)
-  if (spell === null || !isMonitoringOutageOver(unjudged)) return
+  const { outage, unjudged } = await lockMonitoringOutage(tx.sql)
+  if (outage === null || !isMonitoringOutageOver(unjudged)) return
   await saveMonitoringOutage(tx.sql, null)
-  const { customer_id, incident_id: id, code, since_ms } = spell
+  const { customer_id, incident_id: id, code, since_ms } = outage
   tx.logger.info({ unjudged, code }, 'the monitoring outage is over')
   const alert = { type: 'blind_over', code, since_ms, over_ms: nowMs, unjudged } as const
   await writeNotifications(

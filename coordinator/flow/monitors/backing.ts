@@ -9,8 +9,8 @@ import type { ProbeHost } from '../../built-in/host.ts'
 import { channelsWithoutAccount, type LiveSettings, operatorPhoneOf } from '../../channels/live-settings.ts'
 import type { BuiltInStatus } from '../../core/operations/built-in.ts'
 import type { DailyBackups } from '../../core/operations/daily-backups.ts'
-import { smsWay } from '../../core/sms/way.ts'
-import type { Backing } from '../../core/time-to-alert/time-to-alert.ts'
+import { smsDelivery } from '../../core/sms/delivery.ts'
+import type { Installation } from '../../core/time-to-alert/time-to-alert.ts'
 import {
   countedDomains,
   hasOtherChannels,
@@ -32,7 +32,7 @@ export type SetupFacts = {
   /** MAILSCOUT_DNS. If empty, the system's resolvers are used. */
   dnsServers?: readonly string[]
   /** A person is watching the terminal, so an SMS printed there counts as delivered. */
-  trial: boolean
+  isDemo: boolean
   unread: readonly UnreadSetting[]
   /** Only with the embedded database. `retentionDays` is null if the operator has not set it. */
   embedded?: { dataDir: string; retentionDays: number | null }
@@ -43,17 +43,17 @@ export type Setup = SetupFacts & { builtIn?: { readonly host: ProbeHost } }
 
 const freshMs = 5_000
 
-export type ReadBacking = () => Promise<Backing>
+export type ReadBacking = () => Promise<Installation>
 
 export function createBacking(
   { database, runtime, settings }: { database: Database; runtime: Runtime; settings: LiveSettings },
   setup: SetupFacts,
 ): ReadBacking {
-  let known: { untilMs: number; backing: Promise<Backing> } | null = null
+  let known: { untilMs: number; backing: Promise<Installation> } | null = null
   settings.subscribe(() => {
     known = null
   })
-  const readAnew = async (): Promise<Backing> => {
+  const load = async (): Promise<Installation> => {
     const { system } = database
     const [tests, stuck, watched_domains, hasOthers] = await Promise.all([
       listOperatorTests(system, operatorPhoneOf(settings)),
@@ -62,7 +62,7 @@ export function createBacking(
       hasOtherChannels(system, channelsWithoutAccount(settings)),
     ])
     return {
-      sms: smsWay({ gateways: settings.gateways, trial: setup.trial }, tests, stuck),
+      sms: smsDelivery({ gateways: settings.gateways, isDemo: setup.isDemo }, tests, stuck),
       without_account: channelsWithoutAccount(settings),
       has_other_channels: hasOthers,
       references: settings.references.map(({ address }) => address),
@@ -72,7 +72,7 @@ export function createBacking(
   return () => {
     const nowMs = runtime.monotonicMs()
     if (known !== null && nowMs < known.untilMs) return known.backing
-    const backing = readAnew()
+    const backing = load()
     known = { untilMs: nowMs + freshMs, backing }
     backing.catch(() => {
       known = null

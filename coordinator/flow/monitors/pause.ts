@@ -14,7 +14,7 @@ import {
   type Pause,
 } from '../../store/monitors/pauses.ts'
 import type { DatabaseContext, Transaction } from '../context.ts'
-import { endOpenIncident, startAfresh } from '../incidents/incident.ts'
+import { endOpenIncident, resetMonitorState } from '../incidents/incident.ts'
 
 export async function pauseMonitor(
   context: DatabaseContext,
@@ -53,7 +53,7 @@ async function changeState(
 ): Promise<void> {
   const monitor = await lockMonitor(tx.sql, customer_id, id)
   if (monitor === null) return
-  await startAfresh(tx, monitor, next(monitor.state, monitor.now_ms))
+  await resetMonitorState(tx, monitor, next(monitor.state, monitor.now_ms))
   await announce(tx.sql, 'assign')
   await announce(tx.sql, 'live', { kind: 'monitor', customer_id, id })
 }

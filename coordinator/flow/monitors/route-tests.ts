@@ -8,7 +8,7 @@
 import type { Logger } from '../../../common/log.ts'
 import type { ResultBatch } from '../../../common/wire/documents.ts'
 import type { RouteTest } from '../../../common/wire/results.ts'
-import type { Refusal, ReportingProbe } from '../../core/fleet/admission.ts'
+import type { Rejection, ReportingProbe } from '../../core/fleet/admission.ts'
 import { admitRouteTest } from '../../core/fleet/admission.ts'
 import { type RouteFact, type RouteStatus, recordOf, statusOf } from '../../core/monitors/mail-routes.ts'
 import { suggestsWarning } from '../../core/warnings/kinds.ts'
@@ -34,12 +34,12 @@ type Change = { test: RouteTestRow; before: RouteStatus; after: RouteStatus }
 export async function ingestRouteTests(
   { database, logger }: { database: Database; logger: Logger },
   probe: ReportingProbe,
-  { routes: told = [], health }: Pick<ResultBatch, 'routes' | 'health'>,
-): Promise<Refusal[]> {
-  if (told.length === 0) return []
-  const refused: Refusal[] = []
+  { routes: reported = [], health }: Pick<ResultBatch, 'routes' | 'health'>,
+): Promise<Rejection[]> {
+  if (reported.length === 0) return []
+  const refused: Rejection[] = []
   const changes = await database.system.begin(async (sql) => {
-    const tests = await admitTests(sql, probe, told, health.clock_offset_ms ?? 0, refused)
+    const tests = await admitTests(sql, probe, reported, health.clock_offset_ms ?? 0, refused)
     const isNew = await insertRouteTests(sql, tests)
     const changed: Change[] = []
     for (const test of oneOfEachRoute(tests.filter(({ id }) => isNew.has(id))))
@@ -62,8 +62,8 @@ async function admitTests(
   sql: Sql,
   probe: ReportingProbe,
   tests: readonly RouteTest[],
-  clockLacksMs: number,
-  refused: Refusal[],
+  clockOffsetMs: number,
+  refused: Rejection[],
 ): Promise<RouteTestRow[]> {
   const jobs = await findGivenJobs(sql, probe.id, [...new Set(tests.map(({ job_id }) => job_id))])
   const nowMs = await databaseNowMs(sql)
@@ -77,7 +77,7 @@ async function admitTests(
     if (admission.target_domain === null) return []
     const { id, monitor_id, job_id, route, outcome, rtt_ms, detail } = test
     const tookMs = test.finished_at - test.started_at
-    const started_at = Math.min(test.started_at + (test.clock_offset_ms ?? clockLacksMs), nowMs - tookMs)
+    const started_at = Math.min(test.started_at + (test.clock_offset_ms ?? clockOffsetMs), nowMs - tookMs)
     const { customer_id } = admission
     const mx = route.mx.toLowerCase()
     return [

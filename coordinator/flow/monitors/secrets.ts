@@ -8,8 +8,8 @@ import { lockSettings, readSettingRows, saveSetting } from '../../store/access/s
 import type { Sql } from '../../store/db/connection.ts'
 import type { Database } from '../../store/db/database.ts'
 import {
-  countSecretsBeyond,
-  lockSecretsBeyond,
+  countSecretsWithOtherKeys,
+  lockSecretsWithOtherKeys,
   replaceSecret,
   type SecretName,
 } from '../../store/monitors/secrets.ts'
@@ -29,7 +29,7 @@ export async function errorOfSecrets(
   secretKeys: ReadSecretKeys,
 ): Promise<MailscoutError | null> {
   try {
-    const count = await countSecretsBeyond(database.system, secretKeys().ids)
+    const count = await countSecretsWithOtherKeys(database.system, secretKeys().ids)
     return count === 0 ? null : unreadable(count)
   } catch (error) {
     if (!isMailscoutError(error)) throw error
@@ -49,7 +49,7 @@ export async function rotateSecrets(database: Database, keys: SecretKeys): Promi
   let last: SecretName | undefined
   do {
     last = await database.system.begin(async (sql) => {
-      const secrets = await lockSecretsBeyond(sql, keys.current, last, secretsAtOnce)
+      const secrets = await lockSecretsWithOtherKeys(sql, keys.current, last, secretsAtOnce)
       for (const secret of secrets.filter(({ key_id }) => keys.ids.includes(key_id))) {
         await replaceSecret(sql, keys.encrypt(secret, keys.decrypt(secret)))
         rotated += 1
@@ -58,7 +58,7 @@ export async function rotateSecrets(database: Database, keys: SecretKeys): Promi
     })
   } while (last !== undefined)
   rotated += await database.system.begin((sql) => rotateSettings(sql, keys))
-  const left = await countSecretsBeyond(database.system, keys.ids)
+  const left = await countSecretsWithOtherKeys(database.system, keys.ids)
   if (left > 0) throw unreadable(left)
   return rotated
 }

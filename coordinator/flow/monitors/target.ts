@@ -6,7 +6,7 @@
 import { initialMonitorState, isPaused, paused } from '../../core/evaluation/evaluate.ts'
 import { lockMonitor } from '../../store/incidents/evaluation.ts'
 import type { Transaction } from '../context.ts'
-import { resolveOpenIncident, startAfresh } from '../incidents/incident.ts'
+import { resetMonitorState, resolveOpenIncident } from '../incidents/incident.ts'
 
 /** Ends the open incident about the old target, and notifies everyone who was alerted about it. */
 export async function moveTarget(
@@ -19,7 +19,7 @@ export async function moveTarget(
   if (incident_id !== null)
     await resolveOpenIncident(tx, monitor, incident_id, { votes: [] }, 'target_changed')
   const state = initialMonitorState(now_ms)
-  await startAfresh(tx, monitor, isPaused(monitor.state) ? paused(state, now_ms) : state)
+  await resetMonitorState(tx, monitor, isPaused(monitor.state) ? paused(state, now_ms) : state)
   tx.logger.info(
     { monitor: named.monitor_id, incident: incident_id },
     'the target has changed: the monitor is pending again',

@@ -6,7 +6,7 @@ import { fieldError } from '../errors.ts'
 
 export async function changeBranding(tx: Tx, actor: Actor, change: Partial<Branding>): Promise<Branding> {
   const read = typeof change.logo === 'string' ? readLogo(change.logo) : {}
-  if ('fault' in read) throw fieldError('logo', String(read.fault))
+  if ('error' in read) throw fieldError('logo', String(read.error))
   await saveBranding(tx.sql, { ...change, ...read })
   await announce(tx.sql, 'status_page', { id: null })
   const detail = { ...change, ...('logo' in read && { logo: 'replaced' }) }

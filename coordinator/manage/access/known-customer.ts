@@ -3,8 +3,8 @@ import {
   type CustomerRow,
   countMonitors,
   findCustomer,
-  keepCustomer,
   lockCustomer,
+  lockCustomerAgainstDeletion,
 } from '../../store/access/customers.ts'
 import { findLevelOfCustomer, type ServiceLevelRow } from '../../store/access/service-levels.ts'
 import type { Sql } from '../../store/db/connection.ts'
@@ -13,7 +13,7 @@ import { fieldError, found } from '../errors.ts'
 const noCustomer = () => fieldError('customer_id', 'is not the id of a customer')
 
 export async function requireCustomer(sql: Sql, customerId: string): Promise<void> {
-  if (!(await keepCustomer(sql, customerId))) throw noCustomer()
+  if (!(await lockCustomerAgainstDeletion(sql, customerId))) throw noCustomer()
 }
 
 export async function levelOf(sql: Sql, customerId: string): Promise<ServiceLevelRow> {

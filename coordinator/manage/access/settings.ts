@@ -1,7 +1,11 @@
 /** Changes the operator's settings: gateways, accounts, reference servers and the operator's destinations. */
 import { isDeepStrictEqual } from 'node:util'
 import type { Static } from 'typebox'
-import { type BlocklistSetting, withKeyApart, zoneError } from '../../../common/deliverability/blocklists.ts'
+import {
+  type BlocklistSetting,
+  splitAccessKey,
+  zoneError,
+} from '../../../common/deliverability/blocklists.ts'
 import { errorMessage } from '../../../common/errors.ts'
 import { parseNetwork } from '../../../common/smtp/address-policy.ts'
 import type { SmtpAccount } from '../../channels/email/account.ts'
@@ -124,8 +128,8 @@ function readNetworks(field: string, typed: readonly string[]): string[] {
 }
 
 function unmasked<E extends object>(path: string, typed: E, stored: object | null | undefined): E {
-  const { entry, fault } = withoutMasks(typed, stored)
-  if (fault !== null) throw fieldError(`${path}.${fault.field}`, fault.message)
+  const { entry, error } = withoutMasks(typed, stored)
+  if (error !== null) throw fieldError(`${path}.${error.field}`, error.message)
   return entry
 }
 
@@ -140,10 +144,10 @@ function readSmsGateways(
       before.find(({ name }) => name === (gateway.name ?? gateway.kind)),
     ),
   )
-  const { settings, faults } = readGateways(whole)
-  if (faults.length === 0) return settings
+  const { settings, errors } = readGateways(whole)
+  if (errors.length === 0) return settings
   throw new RequestError(
-    faults.map((error) => {
+    errors.map((error) => {
       const [, index, path, message = ''] = /^\[(\d+)\](\S*) (.*)$/s.exec(error) ?? []
       return { field: `sms_gateways.${index}${path}`, message }
     }),
@@ -151,7 +155,7 @@ function readSmsGateways(
 }
 
 function readBlocklists(typed: readonly BlocklistSetting[], before: readonly BlocklistSetting[]) {
-  return typed.map(withKeyApart).map((list, index, all) => {
+  return typed.map(splitAccessKey).map((list, index, all) => {
     const path = `blocklists.${index}`
     const isSame = ({ zone }: BlocklistSetting) => zone === list.zone
     const error = all.findIndex(isSame) < index ? 'is in the list twice' : zoneError(list.zone)

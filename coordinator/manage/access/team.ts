@@ -1,7 +1,7 @@
 /** Objects that the operator's team owns, and assigning monitors to the team. */
 import { MailscoutError } from '../../../common/errors.ts'
 import { teamId } from '../../core/access/team.ts'
-import { asTeam, keepTeam, setTeamPolicy } from '../../store/access/team.ts'
+import { asTeam, ensureTeamRow, setTeamPolicy } from '../../store/access/team.ts'
 import { lockEscalationPolicy } from '../../store/alerts/escalation-policies.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Actor } from '../actor.ts'
@@ -12,7 +12,7 @@ import { requireCustomer } from './known-customer.ts'
  * For objects that a customer or the team can own. `customerOf` prevents customers from specifying the team.
  */
 export const requireOwner = (sql: Sql, ownerId: string): Promise<void> =>
-  ownerId === teamId ? keepTeam(sql) : requireCustomer(sql, ownerId)
+  ownerId === teamId ? ensureTeamRow(sql) : requireCustomer(sql, ownerId)
 
 export async function requireTeamPolicy(sql: Sql, id: string | null | undefined): Promise<void> {
   if (id != null && !(await asTeam(sql, () => lockEscalationPolicy(sql, teamId, id))))

@@ -22,7 +22,7 @@ export type KnownDestination = ShownDestination & { id: string; destination: Des
 /** `new_secret` is newly generated, and shown only in this response. */
 export type ReadDestination = ShownDestination & { id: string; destination: Destination; new_secret?: string }
 
-type Reading = {
+type ReadOptions = {
   /** The name of the list in the request. */
   list: string
   before: readonly KnownDestination[]
@@ -44,7 +44,7 @@ class DestinationError extends Error {
 export function readDestinations(
   context: ManageContext,
   typed: readonly TypedDestination[],
-  reading: Reading,
+  reading: ReadOptions,
 ): ReadDestination[] {
   const errors: FieldError[] = []
   const all = typed.flatMap((one, index) => {
@@ -78,7 +78,7 @@ export async function enableChanged(
       await enableDestination(sql, { customer_id, address })
 }
 
-function readOne(context: ManageContext, typed: TypedDestination, reading: Reading): ReadDestination {
+function readOne(context: ManageContext, typed: TypedDestination, reading: ReadOptions): ReadDestination {
   const ofKind = reading.before.filter(({ kind }) => kind === typed.kind)
   const echoed = ofKind.find(({ address }) => numberOf(address) === typed.address)
   const address = readAddress(typed, echoed, reading.country)
@@ -156,7 +156,11 @@ function readField(name: FieldName, read: () => string): string {
 }
 
 /** Reports on saving what would otherwise fail only during an outage. The check is repeated on sending. */
-function checkReach({ settings }: ManageContext, destination: Destination, { isCustomers }: Reading): void {
+function checkReach(
+  { settings }: ManageContext,
+  destination: Destination,
+  { isCustomers }: ReadOptions,
+): void {
   const url = urlOf(destination)
   const hostError = isCustomers && url !== null ? literalHostError(url, settings.network) : null
   if (hostError !== null)

@@ -27,7 +27,7 @@ export async function loadSnapshot({ sql }: Tx, actor: Actor, desired: Desired):
 }
 
 /**
- * The caller holds `tryLockConfig`, and rolls back for a dry run. `faults`: errors found while parsing.
+ * The caller holds `tryLockConfig`, and rolls back for a dry run. `errors`: errors found while parsing.
  * @throws RequestError with all errors; the caller must then roll back.
  */
 export async function applyConfig(
@@ -35,15 +35,15 @@ export async function applyConfig(
   actor: Actor,
   desired: Desired,
   { stored, owners, nowMs }: Snapshot,
-  { faults: known = [], ...pruning }: Pruning & { faults?: FieldError[] } = {},
+  { errors: known = [], ...pruning }: Pruning & { errors?: FieldError[] } = {},
 ): Promise<Plan> {
   const planning = { ...pruning, context: tx, actor, nowMs, openSecret: await loadSecrets(tx, owners) }
   const plan = planSteps(matchEntries(desired, stored), stored, planning)
   // Skip deletions after an error. An invalid entry may not match its object, and deleting that object would
   // add a misleading "in use" error.
-  const isSound = known.length + plan.faults.length === 0
-  const steps = plan.steps.filter(({ action }) => isSound || action !== 'delete')
-  const errors = await execute(tx, actor, { ...plan, steps }, [...known, ...plan.faults])
+  const isValid = known.length + plan.errors.length === 0
+  const steps = plan.steps.filter(({ action }) => isValid || action !== 'delete')
+  const errors = await execute(tx, actor, { ...plan, steps }, [...known, ...plan.errors])
   refuseIfMany(errors)
   if (errors.length > 0) throw new RequestError(errors)
   return plan

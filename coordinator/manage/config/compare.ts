@@ -21,7 +21,7 @@ import type { NewMonitorRequest } from '../monitors/monitors.ts'
 import type { OpenSecret } from './stored.ts'
 
 /** `customer`: the entry's owner after the change, or null for the team. */
-export type Surroundings = {
+export type CompareContext = {
   context: ManageContext
   openSecret: OpenSecret
   customer: { level: ServiceLevel; country: Country | null } | null
@@ -49,7 +49,7 @@ export function compare(
   list: List,
   given: Fields,
   before: Fields | undefined,
-  around: Surroundings,
+  around: CompareContext,
 ): Comparison {
   const fields = { ...defaults[list], ...given }
   if (list === 'contacts') return compareContact(fields, before, around)
@@ -89,7 +89,7 @@ export const shownMethods = (methods: readonly ShownDestination[]) =>
     .map(({ kind, address, options }) => ({ kind, address: numberOf(address), ...options }))
     .toSorted((a, b) => `${a.kind} ${a.address}`.localeCompare(`${b.kind} ${b.address}`, 'en'))
 
-function compareContact(fields: Fields, before: Fields | undefined, around: Surroundings): Comparison {
+function compareContact(fields: Fields, before: Fields | undefined, around: CompareContext): Comparison {
   const known = ((before?.methods ?? []) as StoredMethod[]).map((method): KnownDestination => {
     const text = around.openSecret(method.id)
     const plain = { kind: method.kind, address: method.address }
@@ -119,7 +119,7 @@ function compareContact(fields: Fields, before: Fields | undefined, around: Surr
 function compareMonitor(
   given: NewMonitorRequest,
   before: MonitorSettings | undefined,
-  { customer, openSecret }: Surroundings,
+  { customer, openSecret }: CompareContext,
 ): Comparison {
   if (customer === null) throw new Error('only customers have monitors')
   if (before !== undefined && before.kind !== given.kind)
@@ -145,6 +145,6 @@ function compareMonitor(
   }
   const isUnchanged = before !== undefined && found.length === 0
   const broken = isUnchanged ? [] : [...contradictions(after), ...beyondLevel(after, customer.level)]
-  if (broken.length + taken.faults.length > 0) throw new RequestError([...broken, ...taken.faults])
+  if (broken.length + taken.errors.length > 0) throw new RequestError([...broken, ...taken.errors])
   return { fields: { ...after, target: written }, differences: found }
 }

@@ -81,11 +81,11 @@ export async function execute(
   await run.each(of('create', ...small).filter(({ owner }) => owner === teamId))
   await run.each([...of('create', 'service_levels'), ...of('change', 'service_levels')])
   await run.each(of('create', 'customers'))
-  await run.each(of('change', 'customers'), (step) => changeContractEarly(tx, step))
+  await run.each(of('change', 'customers'), (step) => changeLevelEarly(tx, step))
   await run.each(of('create', ...small).filter(({ owner }) => owner !== teamId))
   // Planning has already found all errors in these monitors. After an error, writing them would only delay
   // the rejection.
-  const isWritten = run.faults.length === 0
+  const isWritten = run.errors.length === 0
   const written = isWritten ? await run.writeMonitors(monitors) : []
   await paceMonitors(tx, written)
   if (isWritten && steps.filter(({ action }) => action === 'create').length >= manyCreated)
@@ -94,7 +94,7 @@ export async function execute(
 
   await run.each([...of('change', ...small), ...moved, ...of('change', 'maintenance_windows')])
   await run.each(of('delete', 'maintenance_windows', 'monitors'))
-  if (!isWritten) return run.faults
+  if (!isWritten) return run.errors
   await run.each(of('change', 'customers'))
   await run.each(of('delete', 'customers', 'service_levels', ...small.toReversed()))
   // Checked last, so that a file can replace the monitors of a customer that has reached its quota.
@@ -106,9 +106,9 @@ export async function execute(
   await run.each(shrunk, ({ id }) => requireWithinQuota(tx.sql, id))
   const excess = grownExcess(excessBefore, await run.excess(steps))
   if (excess !== undefined)
-    run.faults.push({ field: 'customers', message: `is refused. ${excessText(excess)}` })
-  if (run.faults.length === 0) await finishMonitors(tx, written)
-  return run.faults
+    run.errors.push({ field: 'customers', message: `is refused. ${excessText(excess)}` })
+  if (run.errors.length === 0) await finishMonitors(tx, written)
+  return run.errors
 }
 
 const tooDisruptive = (count: number): FieldError => ({
@@ -122,7 +122,7 @@ const tooDisruptive = (count: number): FieldError => ({
  * Sets the new country and service level early, so that contacts and monitors are checked against them.
  * `changeCustomer` runs after the monitors are changed, and checks that they all fit.
  */
-async function changeContractEarly({ sql }: Tx, { id, fields }: Step): Promise<void> {
+async function changeLevelEarly({ sql }: Tx, { id, fields }: Step): Promise<void> {
   const level = await findServiceLevelByName(sql, String(fields.service_level))
   await updateCustomer(sql, id, {
     country: fields.country as never,
@@ -131,7 +131,7 @@ async function changeContractEarly({ sql }: Tx, { id, fields }: Step): Promise<v
 }
 
 class Run {
-  readonly faults: FieldError[]
+  readonly errors: FieldError[]
   readonly #tx: Tx
   readonly #actor: Actor
   /** Maps placeholders to real ids. */
@@ -140,7 +140,7 @@ class Run {
   constructor(tx: Tx, actor: Actor, errors: FieldError[]) {
     this.#tx = tx
     this.#actor = actor
-    this.faults = errors
+    this.errors = errors
   }
 
   async each(steps: readonly Step[], work = (step: Step) => this.#perform(step)): Promise<void> {
@@ -149,8 +149,8 @@ class Run {
       try {
         if (step !== undefined) await work(step)
       } catch (error) {
-        this.faults.push(...errorsOf(planned, error))
-        refuseIfMany(this.faults)
+        this.errors.push(...errorsOf(planned, error))
+        refuseIfMany(this.errors)
       }
     }
   }
@@ -203,7 +203,7 @@ class Run {
       owner: step.owner && real(step.owner),
       fields: mapReferences(step.fields, real),
     }
-    if (!isComplete && this.faults.length === 0) throw new Error(`${step.path} was run too early`)
+    if (!isComplete && this.errors.length === 0) throw new Error(`${step.path} was run too early`)
     return isComplete ? resolved : undefined
   }
 }

@@ -33,7 +33,7 @@ import { loadOwned, loadUnowned } from './stored.ts'
 export async function exportConfig(sql: Sql, whose: Whose, named?: string): Promise<Fields> {
   const unowned = await loadUnowned(sql, whose)
   const only = named === undefined ? undefined : new Directory(unowned).find('customers', null, named)
-  if (only !== undefined && 'fault' in only) throw fieldError('customer', only.fault)
+  if (only !== undefined && 'error' in only) throw fieldError('customer', only.error)
   const customers = unowned.filter(({ list, id }) => list === 'customers' && id === (only?.id ?? id))
   const owners = [...customers.map(({ id }) => id), ...(whose === null ? [teamId] : [])]
   refuseBeyondLimit(customers.length + (await countMonitorsOf(sql, owners)))

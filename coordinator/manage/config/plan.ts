@@ -12,7 +12,7 @@ import type { Country } from '../../core/sms/phone-numbers.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
 import type { Actor } from '../actor.ts'
 import { fieldError, RequestError } from '../errors.ts'
-import { compare, type Surroundings } from './compare.ts'
+import { type CompareContext, compare } from './compare.ts'
 
 export type Step = {
   action: 'create' | 'change' | 'delete'
@@ -32,9 +32,9 @@ export type Step = {
 
 export type Pruning = { prune?: boolean; delete_customers?: boolean }
 /** `kept`: objects that are not in the file and are not deleted. */
-export type Plan = { steps: Step[]; faults: FieldError[]; unchanged: number; kept: Stored[] }
+export type Plan = { steps: Step[]; errors: FieldError[]; unchanged: number; kept: Stored[] }
 
-export type Planning = Omit<Surroundings, 'customer'> & Pruning & { actor: Actor; nowMs: number }
+export type Planning = Omit<CompareContext, 'customer'> & Pruning & { actor: Actor; nowMs: number }
 
 export function planSteps(matching: Matching, stored: readonly Stored[], planning: Planning): Plan {
   // A file about one customer must not delete all others.
@@ -48,9 +48,9 @@ export function planSteps(matching: Matching, stored: readonly Stored[], plannin
   const levels: Levels = new Map(
     remaining.filter(({ list }) => list === 'service_levels').map(({ name, fields }) => [name, fields]),
   )
-  const customers = new Map<string, Surroundings['customer']>()
+  const customers = new Map<string, CompareContext['customer']>()
   const kept = matching.unlisted.filter((one) => !deleted.has(one))
-  const plan: Plan = { steps: [], faults: [...matching.faults], unchanged: 0, kept }
+  const plan: Plan = { steps: [], errors: [...matching.errors], unchanged: 0, kept }
 
   // Service levels come before their customers, and customers before what they own.
   for (const match of matching.matches) {
@@ -82,8 +82,8 @@ export function planSteps(matching: Matching, stored: readonly Stored[], plannin
         })
     } catch (error) {
       if (!(error instanceof RequestError)) throw error
-      plan.faults.push(...errorsAt(entry.path, error.errors))
-      if (plan.faults.length > configErrorsMax) break
+      plan.errors.push(...errorsAt(entry.path, error.errors))
+      if (plan.errors.length > configErrorsMax) break
     }
   }
   for (const one of deleted)
@@ -106,7 +106,7 @@ function withIds(fields: Fields, owner: string | null, directory: Directory): Fi
   const resolved = mapReferences(fields, (text, reference, field) => {
     const found = directory.find(reference.list, reference.owner ?? owner, text)
     if ('id' in found) return found.id
-    errors.push({ field, message: found.fault })
+    errors.push({ field, message: found.error })
     return text
   })
   if (errors.length > 0) throw new RequestError(errors)

@@ -18,8 +18,8 @@ import { deleteSecrets } from '../../store/monitors/secrets.ts'
 import { type Actor, audit, type Tx } from '../actor.ts'
 import { showTarget, takeTarget } from '../monitors/login.ts'
 import { needsReassignment } from '../monitors/monitor-rules.ts'
-import { keepPassword, type NewMonitorRequest } from '../monitors/monitors.ts'
-import { goesElsewhere } from '../monitors/target-identity.ts'
+import { type NewMonitorRequest, storePassword } from '../monitors/monitors.ts'
+import { isDifferentTarget } from '../monitors/target-identity.ts'
 import type { Step } from './plan.ts'
 
 type WithTeam = { team_policy_id: string | null }
@@ -45,7 +45,7 @@ export function isMoved({ fields, before }: Step): boolean {
   const { kind, target } = fields as Given
   return (
     before !== undefined &&
-    goesElsewhere((before as Before).target, takeTarget(kind, target, () => '').target)
+    isDifferentTarget((before as Before).target, takeTarget(kind, target, () => '').target)
   )
 }
 
@@ -60,7 +60,7 @@ export async function writeNewMonitors(tx: Tx, actor: Actor, steps: readonly Ste
       written.push({ ...step, id: key.id })
       return { key, taken, team_policy_id, monitor: settingsOf({ ...given, target: taken.target }) }
     })
-    await inGroups(rows, ({ key, taken }) => keepPassword(tx, key.customer_id, taken))
+    await inGroups(rows, ({ key, taken }) => storePassword(tx, key.customer_id, taken))
     await insertMonitors(
       tx.sql,
       rows.map(({ key, monitor }) => ({ ...monitor, ...key })),
@@ -87,7 +87,7 @@ export async function writeChangedMonitor(tx: Tx, actor: Actor, step: Step): Pro
     throw new MailscoutError('CONFLICT', `The monitor "${before.name}" was changed meanwhile: try again`)
   const taken = takeTarget(given.kind, given.target, () => uuidv7(tx.runtime), before.target)
   const after = settingsOf({ ...given, target: taken.target })
-  await keepPassword(tx, key.customer_id, taken)
+  await storePassword(tx, key.customer_id, taken)
   await writeSettings(tx.sql, { ...after, ...key }, needsReassignment(before, after))
   const { team_policy_id } = given
   if (team_policy_id !== before.team_policy_id) await setTeamPolicy(tx.sql, key.id, team_policy_id)

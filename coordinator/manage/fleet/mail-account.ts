@@ -29,12 +29,12 @@ function completeServer(
   ports: Record<MailServer['tls'], number>,
   usual: MailServer['tls'],
 ): MailServer {
-  const ofPort = (['implicit', 'starttls'] as const).find((way) => ports[way] === port)
-  const way = tls ?? ofPort ?? usual
+  const ofPort = (['implicit', 'starttls'] as const).find((mode) => ports[mode] === port)
+  const mode = tls ?? ofPort ?? usual
   // This mismatch would otherwise show only as a timeout.
-  if (ofPort !== undefined && way !== ofPort)
+  if (ofPort !== undefined && mode !== ofPort)
     throw fieldError(`${field}.tls`, `does not match port ${port}: leave it at its default`)
-  return { host, port: port ?? ports[way], tls: way }
+  return { host, port: port ?? ports[mode], tls: mode }
 }
 
 /** Null removes it. */

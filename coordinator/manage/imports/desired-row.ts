@@ -11,7 +11,7 @@ import {
   type Stored,
 } from '../../core/config/entries.ts'
 import { customerSettings, type RowMonitor, type RowRequest } from '../../core/imports/rows.ts'
-import { goesElsewhere } from '../monitors/target-identity.ts'
+import { isDifferentTarget } from '../monitors/target-identity.ts'
 
 const nameLengthMax = 120
 
@@ -78,7 +78,7 @@ function testsTheSame(one: RowMonitor, other: RowMonitor): boolean {
     const { auth: _, ...place } = target as { auth?: object }
     return completeTarget(kind, place as MonitorTarget)
   }
-  return one.kind === other.kind && !goesElsewhere(placeOf(one), placeOf(other))
+  return one.kind === other.kind && !isDifferentTarget(placeOf(one), placeOf(other))
 }
 
 function freeName(wanted: string, taken: readonly { name: string }[]): string {

@@ -6,7 +6,7 @@
 import { isMailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { propose } from '../../core/discovery/propose.ts'
-import { chooseProposals, freePlaces } from '../../core/imports/discovered.ts'
+import { chooseProposals, freeDiscoverySlots } from '../../core/imports/discovered.ts'
 import type { RowOutcome } from '../../core/imports/rows.ts'
 import type { DatabaseContext } from '../../flow/context.ts'
 import type { HeavyWork } from '../../flow/heavy-work.ts'
@@ -63,7 +63,7 @@ async function askProbes({ runtime }: Context, sql: Sql): Promise<boolean> {
       await fail(sql, row, 'No connected probe can look up the domain: start a probe, or give the host.')
     return false
   }
-  const places = freePlaces(probes)
+  const places = freeDiscoverySlots(probes)
   const rows = await claimQueuedRows(sql, places.length)
   for (const [index, row] of rows.entries()) {
     const [id, probe_id = '', subject = ''] = [uuidv7(runtime), places[index], row.request.discover?.domain]

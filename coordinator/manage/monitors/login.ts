@@ -19,7 +19,7 @@ import { readCa } from './pem.ts'
 export type TakenTarget = {
   target: MonitorTarget
   secret?: { id: string; text: string; is_oauth: boolean }
-  faults: FieldError[]
+  errors: FieldError[]
 }
 
 /**
@@ -32,29 +32,29 @@ export function takeTarget(
   newId: () => string,
   before?: MonitorTarget,
 ): TakenTarget {
-  const faults: FieldError[] = []
-  const bare = withTlsOptionsRead(withLogin(given, undefined), 'target', faults)
+  const errors: FieldError[] = []
+  const bare = withTlsOptionsRead(withLogin(given, undefined), 'target', errors)
   const target = completeTarget(kind, bare as MonitorTarget)
   const auth = 'mailbox' in given ? given.mailbox.auth : 'auth' in given ? given.auth : undefined
-  if (auth === undefined) return { target, faults }
+  if (auth === undefined) return { target, errors }
   const path = `target.${'mailbox' in given ? 'mailbox.' : ''}auth`
   const { user, password } = auth
   const held = before && accessOf(before).auth
   const oauth = takeOAuth(auth, accessOf(target).host, held?.oauth)
-  for (const { field, message } of [...methodErrors(auth), ...(oauth?.faults ?? [])])
-    faults.push({ field: `${path}.${field}`, message })
+  for (const { field, message } of [...methodErrors(auth), ...(oauth?.errors ?? [])])
+    errors.push({ field: `${path}.${field}`, message })
   const withSecret = (secret: string) =>
     withLogin(target, { user, secret, ...(oauth && { oauth: oauth.grant }) }) as MonitorTarget
   const stored = oauth?.secrets && ({ ...oauth.grant, ...oauth.secrets, user } satisfies StoredOAuth)
   const text = oauth === undefined ? password : stored && JSON.stringify(stored)
   const id = newId()
   if (text !== undefined)
-    return { target: withSecret(id), secret: { id, text, is_oauth: oauth !== undefined }, faults }
+    return { target: withSecret(id), secret: { id, text, is_oauth: oauth !== undefined }, errors }
   const kept = held && withSecret(held.secret)
-  const message = before && kept ? whyAgain(before, kept) : 'is required for a login'
-  if (kept !== undefined && message === undefined) return { target: kept, faults }
-  faults.push({ field: `${path}.${secretField(oauth?.grant)}`, message: message ?? '' })
-  return { target: withSecret(id), faults }
+  const message = before && kept ? reentryReason(before, kept) : 'is required for a login'
+  if (kept !== undefined && message === undefined) return { target: kept, errors }
+  errors.push({ field: `${path}.${secretField(oauth?.grant)}`, message: message ?? '' })
+  return { target: withSecret(id), errors }
 }
 
 function methodErrors(login: Login): FieldError[] {
@@ -65,7 +65,7 @@ function methodErrors(login: Login): FieldError[] {
 }
 
 /** Why the secret of `before` may not be reused for `after`, or undefined if it may. */
-function whyAgain(before: MonitorTarget, after: MonitorTarget): string | undefined {
+function reentryReason(before: MonitorTarget, after: MonitorTarget): string | undefined {
   const [known, servers] = [serversOf(before), serversOf(after)]
   const [held, login] = [accessOf(before).auth, accessOf(after).auth]
   const any = (isWorse: (now: Server, was: Server | undefined) => boolean) =>

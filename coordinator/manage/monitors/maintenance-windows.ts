@@ -37,7 +37,7 @@ export async function createWindow(
   const window = { id: uuidv7(tx.runtime), customer_id, name, monitor_ids, schedule }
   await checkMonitors(sql, customer_id, monitor_ids)
   await withinLimits(tx, window, limits, () => insertMaintenanceWindow(sql, window))
-  await tell(sql, customer_id, monitor_ids)
+  await announceMonitors(sql, customer_id, monitor_ids)
   await audit(tx, actor, 'maintenance_window.create', window, input)
   return await known(sql, actor, window.id)
 }
@@ -57,7 +57,11 @@ export async function changeWindow(
     replaceMaintenanceWindow(sql, { id, customer_id, name, monitor_ids, schedule }),
   )
   await reviewAfterEdit(sql, customer_id)
-  await tell(sql, customer_id, before.monitor_ids && monitor_ids && [...before.monitor_ids, ...monitor_ids])
+  await announceMonitors(
+    sql,
+    customer_id,
+    before.monitor_ids && monitor_ids && [...before.monitor_ids, ...monitor_ids],
+  )
   await audit(tx, actor, 'maintenance_window.change', before, change)
   return await known(sql, actor, id)
 }
@@ -66,7 +70,7 @@ export async function removeWindow(tx: Tx, actor: Actor, { id }: ById): Promise<
   const window = await lockedWindow(tx.sql, actor, id)
   await endMaintenanceWindow(tx.sql, window.customer_id, id)
   await reviewAfterEdit(tx.sql, window.customer_id)
-  await tell(tx.sql, window.customer_id, window.monitor_ids)
+  await announceMonitors(tx.sql, window.customer_id, window.monitor_ids)
   await audit(tx, actor, 'maintenance_window.delete', window)
 }
 
@@ -93,7 +97,7 @@ async function checkMonitors(sql: Sql, customerId: string, monitorIds: string[] 
 }
 
 /** Dashboards show which monitors are in maintenance. */
-async function tell(sql: Sql, customer_id: string, monitorIds: string[] | null): Promise<void> {
+async function announceMonitors(sql: Sql, customer_id: string, monitorIds: string[] | null): Promise<void> {
   for (const id of await monitorsUnder(sql, customer_id, monitorIds))
     await announce(sql, 'live', { kind: 'monitor', customer_id, id })
 }

@@ -7,7 +7,7 @@ import { secretsOf } from '../../../common/wire/assignment.ts'
 import type { MonitorSettings, Preset } from '../../contract/monitors/monitor-settings.ts'
 import type { MonitorChange, NewMonitor, PresetChange } from '../../contract/monitors/monitors.ts'
 import type { ApiTarget } from '../../contract/monitors/target.ts'
-import type { Surroundings } from '../../core/quotas/quick-interval.ts'
+import type { ExistingLoad } from '../../core/quotas/quick-interval.ts'
 import { removeMonitor as removeWithIncident } from '../../flow/monitors/remove-monitor.ts'
 import { moveTarget } from '../../flow/monitors/target.ts'
 import { lockEscalationPolicy } from '../../store/alerts/escalation-policies.ts'
@@ -16,7 +16,7 @@ import { announce } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'
 import { insertJob } from '../../store/incidents/evaluation.ts'
-import { keepMailSystem } from '../../store/monitors/mail-systems.ts'
+import { lockMailSystemAgainstDeletion } from '../../store/monitors/mail-systems.ts'
 import {
   assignedProbes,
   findBareMonitor,
@@ -41,7 +41,7 @@ import {
   needsReassignment,
 } from './monitor-rules.ts'
 import { type Draft, presetSettings } from './presets.ts'
-import { goesElsewhere } from './target-identity.ts'
+import { isDifferentTarget } from './target-identity.ts'
 
 export async function createMonitor(
   tx: Tx,
@@ -92,10 +92,10 @@ async function saveChange(
   const given = change.target ?? showTarget(before.target)
   const taken = takeTarget(before.kind, given, () => uuidv7(tx.runtime), before.target)
   const after = { ...before, ...change, target: taken.target }
-  await checkMonitor(sql, customer_id, after, taken.faults)
-  await keepPassword(tx, customer_id, taken)
+  await checkMonitor(sql, customer_id, after, taken.errors)
+  await storePassword(tx, customer_id, taken)
   const reassign = needsReassignment(before, after)
-  const moved = goesElsewhere(before.target, after.target)
+  const moved = isDifferentTarget(before.target, after.target)
   if (moved) await moveTarget(tx, { customer_id, monitor_id: id })
   const joined = after.mail_system_id === before.mail_system_id ? null : after.mail_system_id
   await withinSystemLimit(tx, customer_id, joined, () => replaceMonitor(sql, after, { reassign, moved }))
@@ -132,7 +132,7 @@ export async function applyPreset(
   tx: Tx,
   actor: Actor,
   { preset, monitor_ids }: Static<typeof PresetChange>,
-  later?: Surroundings['later'],
+  later?: ExistingLoad['later'],
 ): Promise<{ changed: number }> {
   const drafts: (Draft & ById)[] = []
   // Lock in a fixed order, so that two requests cannot deadlock.
@@ -210,7 +210,7 @@ export async function prepareMonitor(
 ): Promise<PreparedMonitor> {
   const taken = takeTarget(settings.kind, target, () => uuidv7(runtime))
   const monitor = completeMonitor({ ...settings, target: taken.target }, await levelOf(sql, customer_id))
-  await checkMonitor(sql, customer_id, monitor, taken.faults)
+  await checkMonitor(sql, customer_id, monitor, taken.errors)
   return { monitor, taken }
 }
 
@@ -221,7 +221,7 @@ export async function addMonitor(
   { monitor, taken }: PreparedMonitor,
 ): Promise<string> {
   const id = uuidv7(tx.runtime)
-  await keepPassword(tx, customer_id, taken)
+  await storePassword(tx, customer_id, taken)
   await insertMonitors(tx.sql, [{ ...monitor, id, customer_id }])
   await requireWithinQuota(tx.sql, customer_id)
   await announce(tx.sql, 'assign')
@@ -229,7 +229,7 @@ export async function addMonitor(
   return id
 }
 
-export async function keepPassword({ sql, secretKeys }: Tx, customer_id: string, { secret }: TakenTarget) {
+export async function storePassword({ sql, secretKeys }: Tx, customer_id: string, { secret }: TakenTarget) {
   if (secret === undefined) return
   const { id, text, is_oauth } = secret
   await insertSecret(sql, { ...secretKeys().encrypt({ customer_id, id }, text), is_oauth })
@@ -257,7 +257,7 @@ async function checkMonitor(
   if (policyId !== null && !(await lockEscalationPolicy(sql, customerId, policyId)))
     errors.push({ field: 'escalation_policy_id', message: 'is not an escalation policy of this customer' })
   const systemId = monitor.mail_system_id
-  if (systemId !== null && !(await keepMailSystem(sql, customerId, systemId)))
+  if (systemId !== null && !(await lockMailSystemAgainstDeletion(sql, customerId, systemId)))
     errors.push({ field: 'mail_system_id', message: 'is not a mail system of this customer' })
   if (errors.length > 0) throw new RequestError(errors)
   const beyond = beyondLevel(monitor, await levelOf(sql, customerId))

@@ -7,8 +7,8 @@ import type { OAuthSecrets } from '../../flow/monitors/access-tokens.ts'
 import type { FieldError } from '../errors.ts'
 import { readRsaKey } from './pem.ts'
 
-/** `secrets` is absent if the request has none. The fields of `faults` are relative to the login. */
-export type TakenOAuth = { grant: OAuthGrant; secrets?: OAuthSecrets; faults: FieldError[] }
+/** `secrets` is absent if the request has none. The fields of `errors` are relative to the login. */
+export type TakenOAuth = { grant: OAuthGrant; secrets?: OAuthSecrets; errors: FieldError[] }
 
 /**
  * `host` is the mail server, and `held` is the login's previous grant. Returns undefined for a password
@@ -22,18 +22,18 @@ export function takeOAuth(login: Login, host: string | undefined, held?: OAuthGr
   const byRefresh = hasSecrets ? refresh_token !== undefined : held?.grant === 'refresh_token'
   const preset = oauthPreset(tenant, host ?? '', byRefresh)
   const { token_url = preset.tokenUrl ?? '', scope = preset.scope } = login.oauth
-  const faults =
+  const errors =
     token_url === ''
       ? [{ field: 'oauth.token_url', message: 'is missing: give it, or `tenant` for Microsoft 365' }]
       : urlErrors('oauth.token_url', token_url)
   // Otherwise renewing an expired client secret would silently turn a user login into an application login.
   if (held?.grant === 'refresh_token' && held.client_id === client_id && hasSecrets && !byRefresh)
-    faults.push({
+    errors.push({
       field: 'oauth.refresh_token',
       message: 'must be entered again together with the client secret',
     })
   else if (token_url === google.tokenUrl && hasSecrets && !byRefresh)
-    faults.push({
+    errors.push({
       field: 'oauth.refresh_token',
       message:
         'is required: Google does not open a mailbox to a client secret alone. Or use `service_account`',
@@ -48,29 +48,29 @@ export function takeOAuth(login: Login, host: string | undefined, held?: OAuthGr
     ...(hasSecrets && {
       secrets: { ...(client_secret && { client_secret }), ...(refresh_token && { refresh_token }) },
     }),
-    faults,
+    errors,
   }
 }
 
 function takeServiceAccount(account: NonNullable<Login['service_account']>): TakenOAuth {
   const { client_email: client_id, token_uri: token_url = google.tokenUrl, private_key: pasted } = account
   const grant = { grant: 'service_account', token_url, client_id, scope: google.scope } as const
-  const faults = urlErrors('service_account.token_uri', token_url)
-  if (pasted === undefined) return { grant, faults }
+  const errors = urlErrors('service_account.token_uri', token_url)
+  if (pasted === undefined) return { grant, errors }
   const private_key = readRsaKey(pasted)
   if (private_key === undefined)
-    faults.push({
+    errors.push({
       field: 'service_account.private_key',
       message: "must be the complete key from Google's key file",
     })
-  return { grant, secrets: { private_key: private_key ?? '' }, faults }
+  return { grant, secrets: { private_key: private_key ?? '' }, errors }
 }
 
 function urlErrors(field: string, text: string): FieldError[] {
   const url = URL.parse(text)
   const isOwnMachine = url !== null && (isLocalhost(url.hostname) || /^127(\.\d+){3}$/.test(url.hostname))
-  const isSound = url !== null && url.username === '' && (url.protocol === 'https:' || isOwnMachine)
-  return isSound ? [] : [{ field, message: 'must be an https:// address without a user name' }]
+  const isValid = url !== null && url.username === '' && (url.protocol === 'https:' || isOwnMachine)
+  return isValid ? [] : [{ field, message: 'must be an https:// address without a user name' }]
 }
 
 /**

@@ -9,10 +9,10 @@ import { mailboxUseOf, type TargetNames } from '../../core/quotas/monitor-quota.
 import { accountKey } from '../../core/quotas/providers.ts'
 import {
   type Candidate,
+  type ExistingLoad,
   quickLocationsEnough,
   quickPeriodMinS,
   quickPeriodsS,
-  type Surroundings,
 } from '../../core/quotas/quick-interval.ts'
 import { dayS } from '../../core/quotas/volume.ts'
 import { detectionBoundS } from '../../core/time-to-alert/detection-bound.ts'
@@ -44,7 +44,7 @@ export async function presetSettings(
   tx: Tx,
   preset: Preset,
   drafts: readonly Draft[],
-  later: Surroundings['later'] = { all: 0, of_customer: 0 },
+  later: ExistingLoad['later'] = { all: 0, of_customer: 0 },
 ): Promise<Filled[]> {
   const mail = drafts.filter(({ settings }) => sendsMail(settings.kind))
   const follow_up = preset === 'quick'
@@ -87,7 +87,7 @@ const usualPeriodS = ({ settings: { kind }, level }: Draft): number =>
 async function fittingPeriodsS(
   tx: Tx,
   drafts: readonly Draft[],
-  later: Surroundings['later'],
+  later: ExistingLoad['later'],
 ): Promise<number[]> {
   const ids = drafts.flatMap(({ id }) => id ?? [])
   const bare = drafts.map((draft) => {

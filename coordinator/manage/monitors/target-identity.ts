@@ -4,7 +4,7 @@ import { readServer } from '../../../common/typed.ts'
 import type { MonitorTarget } from '../../../common/wire/assignment.ts'
 
 /** Whether `after` tests something other than `before`. Encryption settings and limits are ignored. */
-export const goesElsewhere = (before: MonitorTarget, after: MonitorTarget): boolean =>
+export const isDifferentTarget = (before: MonitorTarget, after: MonitorTarget): boolean =>
   JSON.stringify(destination(before)) !== JSON.stringify(destination(after))
 
 type Place = Partial<Record<'address' | 'host' | 'folder' | 'protocol', string>> & {

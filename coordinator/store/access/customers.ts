@@ -76,7 +76,7 @@ export async function updateCustomer(
 }
 
 /** Locks the customer against deletion until the transaction ends. False if it does not exist. */
-export async function keepCustomer(sql: Sql, id: string): Promise<boolean> {
+export async function lockCustomerAgainstDeletion(sql: Sql, id: string): Promise<boolean> {
   const rows = await sql`select from customers where id = ${id} and deleted_at is null for key share`
   return rows.length > 0
 }

@@ -30,7 +30,7 @@ export async function claimIdempotencyKey(sql: Sql, claim: IdempotencyKey): Prom
     : { kind: 'other_request' }
 }
 
-export async function keepAnswer(
+export async function saveIdempotentResponse(
   sql: Sql,
   claim: IdempotencyKey,
   status: number,

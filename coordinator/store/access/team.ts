@@ -7,7 +7,7 @@ import { ofCustomer, only, type Whose } from '../db/listing.ts'
  * Creates the team's row in `customers`, which foreign keys need. It is marked as deleted, so that no list
  * shows it and nothing that only a customer can have is ever added to it.
  */
-export async function keepTeam(sql: Sql): Promise<void> {
+export async function ensureTeamRow(sql: Sql): Promise<void> {
   await sql`
     insert into customers (id, name, deleted_at) values (${teamId}, ${teamName}, now())
     on conflict do nothing`

@@ -60,7 +60,7 @@ const laterKinds: NotificationKind[] = [
   'blind_resolved',
   'warning_cleared',
 ]
-const placeOf = (sql: Sql, table: string) =>
+const sendOrderOf = (sql: Sql, table: string) =>
   sql`(coalesce(array_position(${laterKinds}::text[], ${sql(table)}.kind), 0), ${sql(table)}.id)`
 
 /** Replaces the operator's null customer id, so that a hash lookup can skip a busy destination's backlog. */
@@ -73,7 +73,7 @@ function isFree(sql: Sql, { channels, customers, destinations, allCustomers }: S
     select from pages earlier
     where ${subject} and earlier.address = pages.address and earlier.state in ('pending', 'sending')
       and earlier.merged_into is null and earlier.customer_id is not distinct from pages.customer_id
-      and ${placeOf(sql, 'earlier')} < ${placeOf(sql, 'pages')} offset 0)`
+      and ${sendOrderOf(sql, 'earlier')} < ${sendOrderOf(sql, 'pages')} offset 0)`
   return sql`
     (address, ${owner}) not in (
       select address, coalesce(customer_id, ${operatorId}::uuid) from destination_states

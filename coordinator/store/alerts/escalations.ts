@@ -38,9 +38,14 @@ export async function saveHeld(
 }
 
 /** `wake_ms` is null if the escalation is finished. */
-export type Looked = { id: string; progress: Progress; is_acknowledged: boolean; wake_ms: number | null }
+export type EscalationUpdate = {
+  id: string
+  progress: Progress
+  is_acknowledged: boolean
+  wake_ms: number | null
+}
 
-export async function saveLooks(sql: Sql, ownerId: string, rows: Looked[]): Promise<void> {
+export async function saveEscalations(sql: Sql, ownerId: string, rows: EscalationUpdate[]): Promise<void> {
   await sql`
     with looked as (
       select e.customer_id, r.* from escalations e

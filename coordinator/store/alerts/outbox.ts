@@ -165,7 +165,7 @@ export async function cancelNotifications(sql: Sql, ids: readonly string[]): Pro
 export const isToPerson = (sql: Sql) => sql`channel <> all(${systemChannels as string[]}::text[])`
 
 /** The row's recipient has been notified, may have been, or is being notified right now. */
-export const isHeard = (sql: Sql) => sql`(state in ('accepted', 'sending') or doubts > 0)`
+export const mayBeDelivered = (sql: Sql) => sql`(state in ('accepted', 'sending') or doubts > 0)`
 
 /** Counts the customer's queued alerts for the incident, which will be cancelled once it is handled. */
 export async function countQueued(sql: Sql, { customer_id, id }: { customer_id: string; id: string }) {
@@ -187,5 +187,5 @@ export async function withdrawMonitoringOutage(sql: Sql, incidentId: string): Pr
   )
   return await sql<Destination[]>`
     select distinct recipient, contact_method_id, channel, address from pages
-    where ${ofMonitoringOutage} and (${isHeard(sql)} or state = 'pending') order by address`
+    where ${ofMonitoringOutage} and (${mayBeDelivered(sql)} or state = 'pending') order by address`
 }

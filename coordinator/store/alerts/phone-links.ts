@@ -5,7 +5,7 @@ import { teamId } from '../../core/access/team.ts'
 import type { NotificationKind } from '../../core/alerts/alert.ts'
 import type { ChannelKind } from '../../core/alerts/channels.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { isHeard } from './outbox.ts'
+import { mayBeDelivered } from './outbox.ts'
 
 export type PhoneLink = {
   customer_id: string
@@ -35,7 +35,7 @@ export const findPhoneLink = (sql: Sql, tokenHash: string): Promise<PhoneLink | 
   findRecipient(sql, sql`p.id = (select page_id from phone_links where token_hash = ${tokenHash})`)
 
 /** As with links, a customer cannot acknowledge the notification that their mail is not being monitored. */
-const isQuestion = (sql: Sql, kinds: readonly NotificationKind[]) => sql`
+const isAcknowledgeable = (sql: Sql, kinds: readonly NotificationKind[]) => sql`
   p.kind = any(${kinds as string[]}::text[]) and (p.kind <> 'unconfirmed' or p.recipient = 'operator')`
 
 export const findAlerted = (
@@ -43,7 +43,7 @@ export const findAlerted = (
   notificationId: string,
   kinds: readonly NotificationKind[],
 ): Promise<PhoneLink | null> =>
-  findRecipient(sql, sql`p.id = ${notificationId} and ${isQuestion(sql, kinds)}`)
+  findRecipient(sql, sql`p.id = ${notificationId} and ${isAcknowledgeable(sql, kinds)}`)
 
 /**
  * The recipient at one of these addresses who was, or may have been, alerted for this code's open incident.
@@ -57,14 +57,14 @@ export const findAlertedByCode = (
   findRecipient(
     sql,
     sql`i.code = ${code} and i.resolved_at is null and p.address = any(${addresses}::text[])
-      and ${isQuestion(sql, kinds)} and (${isHeard(sql)} or p.accepted_at is not null)`,
+      and ${isAcknowledgeable(sql, kinds)} and (${mayBeDelivered(sql)} or p.accepted_at is not null)`,
   )
 
 /**
  * Also null if the contact was deleted or has changed their address. An operator who is also a contact is
  * treated as the contact. A message that shows the incident's code is preferred to one that only lists it.
  */
-async function findRecipient(sql: Sql, ofPage: Part): Promise<PhoneLink | null> {
+async function findRecipient(sql: Sql, ofNotification: Part): Promise<PhoneLink | null> {
   const [row] = await sql<PhoneLink[]>`
     select i.customer_id, p.id as page_id, i.id as incident_id, i.monitor_id, p.kind, p.channel, p.address,
       p.customer_id = ${teamId} as is_team,
@@ -74,7 +74,7 @@ async function findRecipient(sql: Sql, ofPage: Part): Promise<PhoneLink | null> 
     left join contact_methods m on m.customer_id = p.customer_id and m.id = p.contact_method_id
       and m.address = p.address
     left join contacts c on c.customer_id = m.customer_id and c.id = m.contact_id
-    where ${ofPage} and (p.recipient = 'operator' or c.id is not null)
+    where ${ofNotification} and (p.recipient = 'operator' or c.id is not null)
     order by is_operator, p.merged_into is not null, p.id desc limit 1`
   return row ?? null
 }
@@ -106,7 +106,7 @@ export const readListed = (sql: Sql, notificationId: string, withUpdates: boolea
     join incidents i on i.id = any(own.ids || array(
       select unnest(listed) from pages
       where ${withUpdates}::boolean and customer_id = own.customer_id and address = own.address
-        and created_at >= own.created_at and listed && own.ids[1:${groupMax}] and ${isHeard(sql)}))
+        and created_at >= own.created_at and listed && own.ids[1:${groupMax}] and ${mayBeDelivered(sql)}))
     join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id
     join customers c on c.id = i.customer_id
     where i.resolved_at is null and not exists (
@@ -118,7 +118,7 @@ export type ShownEvent = { type: IncidentEventType; at: number; detail: Record<s
 
 /** The log entries that the link's page shows: who was alerted, whether alerts are held, and how it ended. */
 export function listShownEvents(sql: Sql, { customer_id, incident_id }: PhoneLink): Promise<ShownEvent[]> {
-  const told: IncidentEventType[] = ['paged', 'page_held_by_fleet_guard', 'fleet_acknowledged']
+  const alertEvents: IncidentEventType[] = ['paged', 'page_held_by_fleet_guard', 'fleet_acknowledged']
   const ends: IncidentEventType[] = [
     'resolved',
     'resolved_by_hand',
@@ -128,6 +128,7 @@ export function listShownEvents(sql: Sql, { customer_id, incident_id }: PhoneLin
   ]
   return sql<ShownEvent[]>`
     select type, at, detail from incident_events
-    where customer_id = ${customer_id} and incident_id = ${incident_id} and type = any(${[...told, ...ends]})
+    where customer_id = ${customer_id} and incident_id = ${incident_id}
+      and type = any(${[...alertEvents, ...ends]})
     order by id`
 }

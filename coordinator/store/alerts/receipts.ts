@@ -54,9 +54,9 @@ export async function keepWaiting(sql: Sql, id: string): Promise<void> {
 }
 
 export async function changeDelivery(sql: Sql, id: string, change: DeliveryChange): Promise<void> {
-  const { delivery, gateway, said, movesOn } = change
+  const { delivery, gateway, said, failsOver } = change
   const error = delivery === 'failed' ? sql`, last_error = ${`${gateway}: ${said}`}` : sql``
-  const again = movesOn ? sql`, state = 'pending', due_at = now()` : sql``
+  const again = failsOver ? sql`, state = 'pending', due_at = now()` : sql``
   await changeNotifications(
     sql,
     sql`delivery = ${delivery}, receipt_due_at = null ${error} ${again}`,

@@ -9,7 +9,7 @@ const acceptedNotifications = (sql: Sql) => sql`
   where accepted_at > ${aDayAgo(sql)} and recipient <> 'operator' and channel = 'sms' and merged_into is null
   group by customer_id`
 
-export type Overdraft = {
+export type SmsOverage = {
   customer_id: string
   name: string
   service_level: string
@@ -18,8 +18,8 @@ export type Overdraft = {
 }
 
 /** The customers that exceeded their allowance, the largest excess first. */
-export function listOverdrafts(sql: Sql): Promise<Overdraft[]> {
-  return sql<Overdraft[]>`
+export function listSmsOverages(sql: Sql): Promise<SmsOverage[]> {
+  return sql<SmsOverage[]>`
     select c.id as customer_id, c.name, l.name as service_level, p.sms, l.sms_per_day
     from (${acceptedNotifications(sql)}) p
     join customers c on c.id = p.customer_id
@@ -29,16 +29,16 @@ export function listOverdrafts(sql: Sql): Promise<Overdraft[]> {
 }
 
 /** The operator's notification is attached to the incident of the customer's newest notification. */
-export type NewOverdraft = Overdraft & { incident_id: string; code: string }
+export type NewSmsOverage = SmsOverage & { incident_id: string; code: string }
 
 /** Returns the overages to report to the operator and marks them reported, at most once in 24 hours each. */
-export async function claimOverdrafts(sql: Sql): Promise<NewOverdraft[]> {
-  const overdrafts = await listOverdrafts(sql)
-  if (overdrafts.length === 0) return []
-  const rows = await sql<Pick<NewOverdraft, 'customer_id' | 'incident_id' | 'code'>[]>`
+export async function claimSmsOverages(sql: Sql): Promise<NewSmsOverage[]> {
+  const overages = await listSmsOverages(sql)
+  if (overages.length === 0) return []
+  const rows = await sql<Pick<NewSmsOverage, 'customer_id' | 'incident_id' | 'code'>[]>`
     with claimed as (
       update customers set sms_exceeded_at = now()
-      where id = any(${overdrafts.map(({ customer_id }) => customer_id)}::uuid[])
+      where id = any(${overages.map(({ customer_id }) => customer_id)}::uuid[])
         and (sms_exceeded_at is null or sms_exceeded_at <= ${aDayAgo(sql)})
       returning id)
     select claimed.id as customer_id, newest.incident_id, newest.code
@@ -49,9 +49,9 @@ export async function claimOverdrafts(sql: Sql): Promise<NewOverdraft[]> {
       join incidents i on i.customer_id = p.customer_id and i.id = p.incident_id
       where p.customer_id = claimed.id and p.accepted_at > ${aDayAgo(sql)} and p.recipient <> 'operator'
       order by p.accepted_at desc limit 1) newest`
-  return overdrafts.flatMap((overdraft) => {
-    const claimed = rows.find(({ customer_id }) => customer_id === overdraft.customer_id)
-    return claimed === undefined ? [] : [{ ...overdraft, ...claimed }]
+  return overages.flatMap((overage) => {
+    const claimed = rows.find(({ customer_id }) => customer_id === overage.customer_id)
+    return claimed === undefined ? [] : [{ ...overage, ...claimed }]
   })
 }
 

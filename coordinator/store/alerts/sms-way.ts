@@ -1,6 +1,6 @@
 /** Evidence of whether this installation can send SMS. */
 
-import type { StuckNotifications, TestOfWay } from '../../core/sms/way.ts'
+import type { OperatorSmsTest, StuckNotifications } from '../../core/sms/delivery.ts'
 import type { Sql } from '../db/connection.ts'
 import { disabledReason } from './destinations.ts'
 
@@ -11,9 +11,9 @@ const testsRead = 50
 export async function listOperatorTests(
   sql: Sql,
   phone: string | null,
-): Promise<(TestOfWay & { id: string; state: string })[]> {
+): Promise<(OperatorSmsTest & { id: string; state: string })[]> {
   if (phone === null) return []
-  return await sql<(TestOfWay & { id: string; state: string })[]>`
+  return await sql<(OperatorSmsTest & { id: string; state: string })[]>`
     select id, state, created_at as created_ms, attempts, arrived from sms_tests
     where customer_id is null and address = ${phone}
     order by id desc limit ${testsRead}`

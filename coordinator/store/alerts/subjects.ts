@@ -4,7 +4,7 @@ import type { Contact, Entry, Incident, Policy, Subject } from '../../core/alert
 import { closings } from '../../core/alerts/alert.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { noticesOf } from '../incidents/customer-notified.ts'
+import { notificationTimesOf } from '../incidents/customer-notified.ts'
 import { disabledReason } from './destinations.ts'
 
 const ms = (sql: Sql, time: Part) => sql`floor(extract(epoch from ${time}) * 1000)`
@@ -72,7 +72,7 @@ export function readSubjects(sql: Sql, ownerId: string, ids: readonly string[]):
         'down_ms', ${ms(sql, sql`i.down_at`)}, 'witnessed_ms', ${ms(sql, sql`i.witnessed_at`)},
         'put_off', ${acknowledgement(sql`i.put_off_at`, sql`coalesce(i.acknowledged_by, 'the operator')`)},
         'notices_ms', case when i.kind = 'unconfirmed' or i.flapping or i.resolved_at is not null
-          then ${noticesOf(sql, sql`m.customer_id`, sql`m.id`)} else '[]' end) end as incident
+          then ${notificationTimesOf(sql, sql`m.customer_id`, sql`m.id`)} else '[]' end) end as incident
     from ${joined(sql)} join customers c on c.id = e.customer_id
     where e.owner_id = ${ownerId} and e.subject_id = any(${ids}::uuid[])`
 }

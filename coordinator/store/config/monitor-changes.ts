@@ -19,7 +19,7 @@ export async function writeSettings(
 }
 
 /** Well below the rate of evaluation, so that no outage queues behind healthy monitors. */
-const quietPerSecond = 50
+const healthyPerSecond = 50
 
 /** Locks in the same order as result ingestion, so that the two cannot deadlock. */
 export async function requestEvaluations(sql: Sql, monitors: readonly MonitorKey[]): Promise<void> {
@@ -32,7 +32,7 @@ export async function requestEvaluations(sql: Sql, monitors: readonly MonitorKey
       join monitor_states s using (customer_id, monitor_id)
       order by s.customer_id, s.monitor_id for no key update of s)
     update monitor_states s set judge_at = least(s.judge_at, clock_timestamp() + interval '1 second' *
-      case when s.decision in ('up', 'pending') then l.place::float8 / ${quietPerSecond} else 0 end)
+      case when s.decision in ('up', 'pending') then l.place::float8 / ${healthyPerSecond} else 0 end)
     from locked l where s.customer_id = l.customer_id and s.monitor_id = l.monitor_id`
 }
 

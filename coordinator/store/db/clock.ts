@@ -19,7 +19,7 @@ export async function earliestDue(sql: Sql, time: Part, from: Part): Promise<Due
  * The correction to add to a time from a probe's clock. `row` is an alias of `probes`, which has the latest
  * offset, or of `results`, which has the offset at the time of each result.
  */
-export const clockLacks = (sql: Sql, row: string): Part =>
+export const clockCorrection = (sql: Sql, row: string): Part =>
   sql`coalesce(${sql(row)}.clock_offset_ms, 0) * interval '1 millisecond'`
 
 /** The current time in ms since the epoch, not the start of the transaction. */

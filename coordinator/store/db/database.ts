@@ -110,7 +110,7 @@ export async function asAdministrator<T>(
     lockMsMax: migrationLockMsMax,
   })
   try {
-    await waitUntilThere(preparing, options)
+    await waitUntilReachable(preparing, options)
     return await work(preparing)
   } finally {
     await preparing.end({ timeout: closeSecondsMax })
@@ -191,7 +191,7 @@ export async function readNow(sql: Sql): Promise<number> {
 }
 
 /** Retries while the server is unreachable. A rejected connection is not retried. */
-async function waitUntilThere(
+async function waitUntilReachable(
   pool: SqlPool,
   { address, logger, runtime, waitMs = waitMsDefault }: DatabaseOptions,
 ): Promise<void> {

@@ -3,10 +3,10 @@ import { MailscoutError } from '../../../common/errors.ts'
 import type { DatabaseProblem } from '../../core/operations/self-monitoring.ts'
 
 export class WrongSessionError extends MailscoutError {
-  constructor(warning: string) {
+  constructor(mismatch: string) {
     super(
       'DATABASE_UNAVAILABLE',
-      `The database connection does not keep its own session (${warning}). ` +
+      `The database connection does not keep its own session (${mismatch}). ` +
         'This happens behind a pooler such as PgBouncer in transaction or statement mode. Mailscout needs ' +
         'the session for its role, its timeouts and LISTEN. Set pool_mode = session, or point DATABASE_URL ' +
         "directly at PostgreSQL (your provider's direct or session address).",
@@ -65,7 +65,7 @@ export const isPoolerRefusal = (error: unknown): boolean =>
   errorCode(error) === '08P01' && /startup parameter|authentication failed/.test((error as Error).message)
 
 /** For errors of any origin. Operating system codes count only if the error comes from a query. */
-export const isDatabaseAway = (error: unknown): boolean =>
+export const isDatabaseUnavailable = (error: unknown): boolean =>
   errorCode(error) === 'DATABASE_UNAVAILABLE' ||
   (isConnectionError(error) && (!errorCode(error).startsWith('E') || 'query' in (error as object)))
 

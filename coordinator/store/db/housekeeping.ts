@@ -12,7 +12,7 @@ import type { Part, Sql } from './connection.ts'
 /**
  * The expiry condition for each table. Results are accepted for 7 days, so rows they depend on last longer.
  */
-const leftovers = (sql: Sql): Record<string, Part> => ({
+const expiryConditions = (sql: Sql): Record<string, Part> => ({
   overdues: sql`at < now() - interval '7 days'`,
   control_trips: sql`started_at < now() - interval '7 days'`,
   probe_proofs: sql`started_at < now() - interval '8 days'`,
@@ -52,14 +52,14 @@ export async function tidyUp(sql: Sql): Promise<Record<string, number>> {
     idempotency_keys: await purgeIdempotencyKeys(sql),
     junk_returns: await purgeJunk(sql),
   }
-  for (const [table, isOver] of Object.entries(leftovers(sql)))
-    counts[table] = await remove(sql, table, isOver)
+  for (const [table, isExpired] of Object.entries(expiryConditions(sql)))
+    counts[table] = await remove(sql, table, isExpired)
   return counts
 }
 
-async function remove(sql: Sql, table: string, isOver: Part): Promise<number> {
+async function remove(sql: Sql, table: string, isExpired: Part): Promise<number> {
   const { count } = await sql`
     delete from ${sql(table)}
-    where ctid = any(array(select ctid from ${sql(table)} t where ${isOver} limit ${rowsAtOnce}))`
-  return count < rowsAtOnce ? count : count + (await remove(sql, table, isOver))
+    where ctid = any(array(select ctid from ${sql(table)} t where ${isExpired} limit ${rowsAtOnce}))`
+  return count < rowsAtOnce ? count : count + (await remove(sql, table, isExpired))
 }

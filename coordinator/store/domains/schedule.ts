@@ -98,12 +98,12 @@ export async function takeRequests(sql: Sql, probeId: string): Promise<StoredReq
 const checkSoon = (sql: Sql): Part => sql`ask_all = true, repeats = 0,
   due_at = least(due_at, greatest(now(), asked_at + ${checkGapMs} * interval '1 millisecond'))`
 
-export async function hastenCheck(sql: Sql, id: string): Promise<void> {
+export async function expediteCheck(sql: Sql, id: string): Promise<void> {
   await sql`update domains set ${checkSoon(sql)} where id = ${id}`
 }
 
 /** A changed DNS record may be the cause of an outage, so do not wait an hour for the next check. */
-export async function hastenChecksForIncidents(sql: Sql): Promise<void> {
+export async function expediteChecksForIncidents(sql: Sql): Promise<void> {
   await sql`
     update domains set ${checkSoon(sql)} where id in (
       select d.id from incidents i

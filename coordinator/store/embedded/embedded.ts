@@ -57,7 +57,7 @@ export async function startEmbeddedPostgres(options: EmbeddedOptions): Promise<E
   const { logger, runtime, settings = {} } = options
   const place = await choosePlace(options)
   const binaries = await findBinaries(place, options)
-  const giveBack = await takeOwnership(place)
+  const releaseOwnership = await takeOwnership(place)
   try {
     await ensureCluster(place, binaries, logger)
     await stopOrphan(place, runtime, logger)
@@ -70,7 +70,7 @@ export async function startEmbeddedPostgres(options: EmbeddedOptions): Promise<E
     })
     const stop = async () => {
       await server.stop()
-      await cleanUp(place, giveBack)
+      await cleanUp(place, releaseOwnership)
     }
     return {
       connection: connectionAt(place.sockets),
@@ -82,7 +82,7 @@ export async function startEmbeddedPostgres(options: EmbeddedOptions): Promise<E
       },
     }
   } catch (error) {
-    await cleanUp(place, giveBack)
+    await cleanUp(place, releaseOwnership)
     throw error
   }
 }
@@ -98,9 +98,9 @@ export async function runningConnection(options: EmbeddedOptions): Promise<Embed
 
 const connectionAt = (host: string) => ({ host, port: 5432, user: 'postgres', database: 'postgres' })
 
-async function cleanUp(place: Place, giveBack: () => Promise<void>): Promise<void> {
+async function cleanUp(place: Place, releaseOwnership: () => Promise<void>): Promise<void> {
   if (place.socketsAreTemporary) await rm(place.sockets, { recursive: true, force: true })
-  await giveBack()
+  await releaseOwnership()
 }
 
 /**

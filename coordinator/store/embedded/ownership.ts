@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { MailscoutError } from '../../../common/errors.ts'
 import { tryLock } from '../../../common/folder-lock.ts'
 import type { Place } from './place.ts'
-import { isAlive, processLife } from './processes.ts'
+import { isAlive, processStartTime } from './processes.ts'
 
 /** Returns a function that releases the database. Throws CONFLICT if it is in use. */
 export async function takeOwnership(place: Place): Promise<() => Promise<void>> {
@@ -22,13 +22,15 @@ export async function takeOwnership(place: Place): Promise<() => Promise<void>> 
   }
   if (place.runAs !== undefined) await chown(lockPath, place.runAs.uid, place.runAs.gid)
   await rm(ownerPath, { force: true })
-  await writeFile(ownerPath, `${process.pid} ${await processLife(process.pid)} locked\n`, { mode: 0o600 })
+  await writeFile(ownerPath, `${process.pid} ${await processStartTime(process.pid)} locked\n`, {
+    mode: 0o600,
+  })
   return () => rm(ownerPath, { force: true }).finally(unlock)
 }
 
 async function runningOwner(path: string): Promise<{ pid: number; takesLock: boolean } | null> {
-  const [pidText, life = '', mark] = (await readFile(path, 'utf8').catch(() => '')).trim().split(' ')
+  const [pidText, startTime = '', mark] = (await readFile(path, 'utf8').catch(() => '')).trim().split(' ')
   const pid = Number(pidText)
-  const isRunning = pid > 0 && (await isAlive(pid)) && life === (await processLife(pid))
+  const isRunning = pid > 0 && (await isAlive(pid)) && startTime === (await processStartTime(pid))
   return isRunning ? { pid, takesLock: mark === 'locked' } : null
 }

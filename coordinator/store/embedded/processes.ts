@@ -32,7 +32,7 @@ export async function commandLine(pid: number): Promise<string> {
  * When the process started. Process ids are reused, but never with the same start time. On systems without
  * /proc this is '', so only the id is compared.
  */
-export const processLife = async (pid: number): Promise<string> =>
+export const processStartTime = async (pid: number): Promise<string> =>
   (await processStatus(pid))?.startTicks ?? ''
 
 async function processStatus(pid: number): Promise<{ state: string; startTicks: string } | undefined> {

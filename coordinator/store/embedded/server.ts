@@ -53,8 +53,8 @@ export async function startServer(start: Start): Promise<Server> {
   }
 }
 
-const isLeftover = (text: string) =>
-  /lock file .* already exists|shared memory block .* still in use/.test(text)
+const isLeftover = (output: string) =>
+  /lock file .* already exists|shared memory block .* still in use/.test(output)
 
 function launch({ binaries, place, settings, logger, runtime }: Start): Server {
   const child = spawn(binaries.postgres, ['-D', place.data, ...settingArguments(place, settings)], {
@@ -65,11 +65,11 @@ function launch({ binaries, place, settings, logger, runtime }: Start): Server {
     stdio: ['ignore', 'ignore', 'pipe'],
     ...place.runAs,
   })
-  const text = collectOutput(child, logger)
+  const output = collectOutput(child, logger)
   const exited = new Promise<ServerExit>((resolve) => {
     // Use `close` rather than `exit`, because by then the last output has been read.
     child.once('error', (error) => resolve({ code: null, signal: null, lastOutput: error.message }))
-    child.once('close', (code, signal) => resolve({ code, signal, lastOutput: text.join('\n') }))
+    child.once('close', (code, signal) => resolve({ code, signal, lastOutput: output.join('\n') }))
   })
   return { pid: child.pid ?? 0, exited, stop: () => stop(child, exited, runtime, logger) }
 }
@@ -91,14 +91,14 @@ function settingArguments(place: Place, settings: ServerSettings): string[] {
 }
 
 function collectOutput(child: ChildProcess, logger: Logger): string[] {
-  const text: string[] = []
-  if (child.stderr === null) return text
+  const output: string[] = []
+  if (child.stderr === null) return output
   createInterface({ input: child.stderr }).on('line', (line) => {
-    text.push(line)
-    if (text.length > lastOutputLinesMax) text.shift()
+    output.push(line)
+    if (output.length > lastOutputLinesMax) output.shift()
     logger[logLevel(line)]({ source: 'postgres' }, line)
   })
-  return text
+  return output
 }
 
 /**

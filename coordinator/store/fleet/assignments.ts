@@ -50,17 +50,17 @@ const candidates = (sql: Sql) => sql`(
   from probes p where enrolled_at is not null and retired_at is null) c`
 
 /** A fingerprint that changes whenever different locations could be chosen. */
-const markOf = (sql: Sql) => sql`md5(concat(array_agg(c order by probe_id) filter (where healthy)))`
+const fingerprintOf = (sql: Sql) => sql`md5(concat(array_agg(c order by probe_id) filter (where healthy)))`
 
 export const readCandidates = async (sql: Sql) =>
   only(
     await sql<{ probes: ProbeCandidate[]; mark: string }[]>`
-      select coalesce(json_agg(c order by probe_id), '[]') as probes, ${markOf(sql)} as mark
+      select coalesce(json_agg(c order by probe_id), '[]') as probes, ${fingerprintOf(sql)} as mark
       from ${candidates(sql)}`,
   )
 
 /** The current assignments, by monitor. */
-export async function readStatus(
+export async function readCurrentAssignments(
   sql: Sql,
   monitors: readonly MonitorToAssign[],
 ): Promise<Map<string, CurrentAssignment[]>> {
@@ -77,13 +77,13 @@ export async function readStatus(
 }
 
 /** The position at which a probe's assignments have changed. */
-export type ChangedOrder = { probe_id: string; spot: number }
+export type AssignmentChange = { probe_id: string; spot: number }
 
 export const endAssignments = (
   sql: Sql,
   ends: { customer_id: string; id: string; last_slot: number }[],
-): Promise<ChangedOrder[]> =>
-  sql<ChangedOrder[]>`
+): Promise<AssignmentChange[]> =>
+  sql<AssignmentChange[]>`
     update assignments a set last_slot = greatest(e.last_slot, a.first_slot - 1)
     from jsonb_populate_recordset(null::assignments, ${sql.json(ends)}) e
     where a.customer_id = e.customer_id and a.id = e.id
@@ -92,8 +92,8 @@ export const endAssignments = (
 export const insertAssignments = (
   sql: Sql,
   assignments: (Assignment & { customer_id: string; probe_id: string })[],
-): Promise<ChangedOrder[]> =>
-  sql<ChangedOrder[]>`
+): Promise<AssignmentChange[]> =>
+  sql<AssignmentChange[]>`
     insert into assignments (customer_id, id, monitor_id, probe_id, generation, phase_ms, first_slot,
       last_slot, epoch_ms, plan)
     select customer_id, id, (plan->>'monitor_id')::uuid, probe_id, generation, phase_ms, first_slot,
@@ -105,8 +105,8 @@ export const insertAssignments = (
 const reviewedMax = 20_000
 
 /** Removes assignments from the manifests an hour after their last scheduled test. */
-export const withdrawEnded = (sql: Sql): Promise<ChangedOrder[]> =>
-  sql<ChangedOrder[]>`
+export const withdrawEnded = (sql: Sql): Promise<AssignmentChange[]> =>
+  sql<AssignmentChange[]>`
     update assignments set withdrawn_at = now()
     where ctid = any(array(
       select ctid from assignments
@@ -119,7 +119,7 @@ export const withdrawEnded = (sql: Sql): Promise<ChangedOrder[]> =>
 /** Requeues monitors that had too few locations, if the set of candidate probes has changed since. */
 export async function reassignShort(sql: Sql): Promise<number> {
   const { among } = only(
-    await sql<{ among: string }[]>`select ${markOf(sql)} as among from ${candidates(sql)}`,
+    await sql<{ among: string }[]>`select ${fingerprintOf(sql)} as among from ${candidates(sql)}`,
   )
   const { count } = await sql`
     update monitors set assign_at = least(assign_at, now()), short_among = null
@@ -132,25 +132,26 @@ export async function reassignShort(sql: Sql): Promise<number> {
  * Requeues monitors whose probe is retired or has been offline for a minute, if a connected probe could
  * replace it. They are reconsidered only when the set of connected probes changes.
  */
-export async function reassignLost(sql: Sql): Promise<number> {
-  const there = sql`
+export async function reassignFromOfflineProbes(sql: Sql): Promise<number> {
+  const connectedProbes = sql`
     select id from probes where enrolled_at is not null and retired_at is null and ${isConnected(sql)}`
   const lost = await sql<{ id: string; mark: string }[]>`
-    select id, mark from probes p, md5(concat(p.last_seen_at, array(${there} order by id))) mark
+    select id, mark from probes p, md5(concat(p.last_seen_at, array(${connectedProbes} order by id))) mark
     where (retired_at is not null or last_seen_at is not null and ${isLost(sql)})
       and offered_to is distinct from mark`
   let marked = 0
   for (const { id, mark } of lost) {
-    const status = sql`assignments a where a.last_slot is null and a.withdrawn_at is null`
+    const activeAssignments = sql`assignments a where a.last_slot is null and a.withdrawn_at is null`
     const { count } = await sql`
       update monitors set assign_at = now()
       where id = any(array(
         select m.id from monitors m
-        where (m.customer_id, m.id) in (select customer_id, monitor_id from ${status}
+        where (m.customer_id, m.id) in (select customer_id, monitor_id from ${activeAssignments}
           and a.probe_id = ${id})
           and m.deleted_at is null and m.assign_at is null and m.short_among is null
-          and not array(${there}) <@ array(
-            select a.probe_id from ${status} and a.customer_id = m.customer_id and a.monitor_id = m.id)
+          and not array(${connectedProbes}) <@ array(
+            select a.probe_id from ${activeAssignments} and a.customer_id = m.customer_id
+              and a.monitor_id = m.id)
         limit ${reviewedMax}))`
     marked += count
     // Wait first: a monitor may have been assigned to the probe at the last second and not be committed yet.

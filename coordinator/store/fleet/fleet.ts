@@ -2,10 +2,10 @@
 
 import type { Outcome } from '../../../common/wire/results.ts'
 import type { ProbeFailure } from '../../core/evaluation/contradiction.ts'
-import { type Fleet, fleetOf, type MassOutageHold } from '../../core/fleet/mass-outage-hold.ts'
+import { type MassOutageHold, type OutageCounts, outageCountsOf } from '../../core/fleet/mass-outage-hold.ts'
 import type { MonitoringOutage } from '../../core/fleet/monitoring-outage.ts'
 import type { CountsByCustomer } from '../../core/fleet/system-counts.ts'
-import { clockLacks } from '../db/clock.ts'
+import { clockCorrection } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import { newestResults } from '../history/result-rows.ts'
@@ -22,7 +22,7 @@ import { ofTarget, targetDomain } from '../monitors/monitors.ts'
 export async function lockFleet(
   sql: Sql,
   windowMs: number,
-): Promise<{ guard: MassOutageHold; fleet: Fleet }> {
+): Promise<{ hold: MassOutageHold; fleet: OutageCounts }> {
   const [row] = await sql<(MassOutageHold & { watched: number })[]>`
     select since_at as since_ms, seen_at as seen_ms, watched from fleet for update`
   const [count] = await sql<{ domains: number; servers: number }[]>`
@@ -34,13 +34,13 @@ export async function lockFleet(
       and (i.resolved_at is null or i.resolved_at = i.opened_at)
       and exists (select from escalations e where e.subject_id = i.id and not e.held)`
   const { since_ms = null, seen_ms = null, watched = 0 } = row ?? {}
-  return { guard: { since_ms, seen_ms }, fleet: fleetOf(count ?? { domains: 0, servers: 0 }, watched) }
+  return { hold: { since_ms, seen_ms }, fleet: outageCountsOf(count ?? { domains: 0, servers: 0 }, watched) }
 }
 
 /** `fleet` holds the most recently saved counts. */
 export const readMassOutageHold = async (sql: Sql) =>
   only(
-    await sql<(MassOutageHold & { fleet: Fleet })[]>`
+    await sql<(MassOutageHold & { fleet: OutageCounts })[]>`
       select since_at as since_ms, seen_at as seen_ms,
         coalesce(counts, '{"failing": 0, "watched": 0}') as fleet
       from fleet`,
@@ -49,7 +49,7 @@ export const readMassOutageHold = async (sql: Sql) =>
 export async function saveMassOutageHold(
   sql: Sql,
   { since_ms, seen_ms }: MassOutageHold,
-  fleet: Fleet,
+  fleet: OutageCounts,
 ): Promise<void> {
   await sql`update fleet set since_at = ${since_ms}, seen_at = ${seen_ms}, counts = ${sql.json(fleet)}`
 }
@@ -64,14 +64,14 @@ const unevaluatedMax = 1000
 export async function lockMonitoringOutage(
   sql: Sql,
   added = 0,
-): Promise<{ spell: MonitoringOutage | null; unjudged: number }> {
+): Promise<{ outage: MonitoringOutage | null; unjudged: number }> {
   const [row] = await sql<
     { blind_spell: MonitoringOutage | null }[]
   >`select blind_spell from fleet for update`
   const [count] = await sql<{ unjudged: number }[]>`
     select count(*)::int as unjudged
     from (select from ${unevaluatedIncidents(sql)} limit ${unevaluatedMax + added}) i`
-  return { spell: row?.blind_spell ?? null, unjudged: count?.unjudged ?? 0 }
+  return { outage: row?.blind_spell ?? null, unjudged: count?.unjudged ?? 0 }
 }
 
 export async function saveMonitoringOutage(sql: Sql, outage: MonitoringOutage | null): Promise<void> {
@@ -110,13 +110,14 @@ function hasPassedSince(sql: Sql) {
 
 /** Each probe's newest failures within the window, with every location's latest result for those monitors. */
 export async function loadFailures(sql: Sql, windowMs: number): Promise<FailureOfCustomer[]> {
-  const rightStart = (test: string, probe: string) => sql`${sql(test)}.started_at + ${clockLacks(sql, probe)}`
+  const correctedStart = (test: string, probe: string) =>
+    sql`${sql(test)}.started_at + ${clockCorrection(sql, probe)}`
   return await sql<FailureOfCustomer[]>`
-    select q.id as probe_id, q.region, f.customer_id, f.domain, ${rightStart('f', 'q')} as started_ms,
+    select q.id as probe_id, q.region, f.customer_id, f.domain, ${correctedStart('f', 'q')} as started_ms,
       ${hasPassedSince(sql)} as returned_since,
       coalesce((
         select jsonb_agg(jsonb_build_object('region', o.region, 'outcome', n.outcome, 'started_ms',
-          (extract(epoch from ${rightStart('n', 'o')}) * 1000)::float8))
+          (extract(epoch from ${correctedStart('n', 'o')}) * 1000)::float8))
         from assignments a
         join probes o on o.id = a.probe_id
         cross join lateral ${newestResults(sql, failedMonitorAt(sql, 'o'), 1)} n

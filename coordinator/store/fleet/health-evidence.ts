@@ -25,7 +25,7 @@ export async function readProbeRecords(
   tests: readonly ReportedTest[],
 ): Promise<(probeId: string) => HealthRecord> {
   const boots = bootsOf(tests.filter(needsSelfCheck))
-  if (boots.length === 0) return () => ({ trips: [], returns: [], failures: [], greetings: [] })
+  if (boots.length === 0) return () => ({ selfChecks: [], returns: [], failures: [], greetings: [] })
   const [selfChecks, returns, failures, greetings] = await Promise.all([
     readSelfChecks(sql, boots),
     readReturns(sql, boots),
@@ -35,7 +35,7 @@ export async function readProbeRecords(
   const [selfChecksOf, returnsOf, failuresOf] = [byProbe(selfChecks), byProbe(returns), byProbe(failures)]
   const greetingsOf = byProbe(greetings)
   return (probeId) => ({
-    trips: selfChecksOf.get(probeId) ?? [],
+    selfChecks: selfChecksOf.get(probeId) ?? [],
     returns: returnsOf.get(probeId) ?? [],
     failures: failuresOf.get(probeId) ?? [],
     greetings: greetingsOf.get(probeId) ?? [],

@@ -1,7 +1,7 @@
 /** Stores what probes report, each record once, and marks the monitors that need evaluation. */
 import type { LateReturn, Overdue, Reach, SelfCheck } from '../../../common/wire/results.ts'
 import { isPass } from '../../core/evaluation/verdict.ts'
-import type { GivenJob, Holding } from '../../core/fleet/admission.ts'
+import type { GivenJob, HeldAssignment } from '../../core/fleet/admission.ts'
 import { referenceAnswers, sameMomentMs } from '../../core/fleet/probe-health.ts'
 import { arrayOf } from '../db/arrays.ts'
 import type { Sql } from '../db/connection.ts'
@@ -9,8 +9,8 @@ import { domainOf, ofTarget, servicePort, targetDomain } from '../monitors/monit
 import { isJobOf } from './probe-link.ts'
 
 /** The probe's current and past assignments for these monitors. */
-export function findHoldings(sql: Sql, probeId: string, monitorIds: string[]): Promise<Holding[]> {
-  return sql<Holding[]>`
+export function findHoldings(sql: Sql, probeId: string, monitorIds: string[]): Promise<HeldAssignment[]> {
+  return sql<HeldAssignment[]>`
     select customer_id, monitor_id, ${domainOf(sql, sql`(plan->'target')`)} as target_domain,
       ${servicePort(sql, sql`(plan->>'kind')`, sql`(plan->'target')`)} as port,
       generation, epoch_ms, (plan->>'period_s')::int as period_s, phase_ms, first_slot, last_slot
@@ -185,7 +185,7 @@ export async function recordGreetings(sql: Sql, probeId: string, greetings: Answ
   }
 }
 
-export type News = {
+export type NewRecords = {
   probeId: string
   /** Monitors with a new record of any kind. */
   told: readonly { customer_id: string; monitor_id: string }[]
@@ -208,7 +208,7 @@ export type News = {
  */
 export async function markForEvaluation(
   sql: Sql,
-  { probeId, told, troubled, returned, late, proved }: News,
+  { probeId, told, troubled, returned, late, proved }: NewRecords,
 ): Promise<number> {
   const concerned = [...told, ...troubled, ...returned]
   const monitorIds = arrayOf(concerned, (monitor) => monitor.monitor_id)

@@ -87,11 +87,11 @@ export async function openSession(
 /** Records when each probe was last seen. Returns the sessions that no newer one has replaced. */
 export async function touchSessions(
   sql: Sql,
-  heard: { probe_id: string; id: string; silent_ms: number }[],
+  sessions: { probe_id: string; id: string; silent_ms: number }[],
 ): Promise<Set<string>> {
   const rows = await sql<{ id: string }[]>`
     update probes p set last_seen_at = greatest(last_seen_at, now() - silent_ms * interval '1 millisecond')
-    from jsonb_to_recordset(${sql.json(heard)}) as h (probe_id uuid, id uuid, silent_ms float8)
+    from jsonb_to_recordset(${sql.json(sessions)}) as h (probe_id uuid, id uuid, silent_ms float8)
     where p.id = h.probe_id and p.session_id = h.id
     returning h.id`
   return new Set(rows.map(({ id }) => id))
@@ -113,8 +113,8 @@ export async function saveHealth(sql: Sql, probeId: string, health: Health): Pro
 }
 
 /** Stores the clock offset of a probe whose session was rejected because of it. */
-export async function noteClock(sql: Sql, probeId: string, lackMs: number): Promise<void> {
-  await sql`update probes set clock_offset_ms = ${lackMs} where id = ${probeId}`
+export async function noteClock(sql: Sql, probeId: string, offsetMs: number): Promise<void> {
+  await sql`update probes set clock_offset_ms = ${offsetMs} where id = ${probeId}`
 }
 
 export type JobToSend = {
@@ -196,7 +196,7 @@ export async function markJobTaken(sql: Sql, probeId: string, jobId: string): Pr
  * Records this coordinator's heartbeat. `started_at` is since when it has been able to receive results: the
  * first call, or the first after a gap in which the coordinator or the database was down.
  */
-export async function beat(sql: Sql, coordinatorId: string): Promise<void> {
+export async function saveHeartbeat(sql: Sql, coordinatorId: string): Promise<void> {
   await sql`
     insert into coordinators as c (id, started_at, seen_at)
     values (${coordinatorId}, now(), now())

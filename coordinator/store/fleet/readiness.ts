@@ -8,10 +8,10 @@ import { isReturnAddress } from '../../../common/wire/abilities.ts'
 import type { Health, Outcome, Reach } from '../../../common/wire/results.ts'
 import { teamId } from '../../core/access/team.ts'
 import { cameBack } from '../../core/fleet/probe-health.ts'
+import type { ContactPhone, SilentStep } from '../../core/readiness/alerted-phones.ts'
 import type { OtherMethod } from '../../core/readiness/destinations.ts'
 import type { ProbeFact, ReadinessFacts, UntestedPhone } from '../../core/readiness/facts.ts'
 import type { Named, Some } from '../../core/readiness/item.ts'
-import type { ContactPhone, SilentStep } from '../../core/readiness/rung-phones.ts'
 import type { UsedPolicy } from '../../core/readiness/targets.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import { disabledReason } from '../alerts/destinations.ts'
@@ -29,9 +29,9 @@ const someOf = <T extends { total: number }>(rows: readonly T[]): Some<Omit<T, '
 })
 
 export async function readProbeFacts(sql: Sql): Promise<ProbeFact[]> {
-  type Row = Omit<ProbeFact, 'trips' | 'returned_ms' | 'inbox_ok' | 'inbox_detail' | 'abilities'> & {
+  type Row = Omit<ProbeFact, 'selfChecks' | 'returned_ms' | 'inbox_ok' | 'inbox_detail' | 'abilities'> & {
     health: Health | null
-    trips: { reference: string; outcome: Outcome; reached: Reach[] | null }[]
+    selfChecks: { reference: string; outcome: Outcome; reached: Reach[] | null }[]
     returned_ms: Record<string, number>
   }
   const rows = await sql<Row[]>`
@@ -47,21 +47,21 @@ export async function readProbeFacts(sql: Sql): Promise<ProbeFact[]> {
         from (
           select id, reference, outcome, reached from control_trips
           where probe_id = p.id and outcome <> 'not_run'
-          order by id desc limit 20) t), '[]') as trips,
+          order by id desc limit 20) t), '[]') as "selfChecks",
       coalesce((
         select jsonb_object_agg(domain, (extract(epoch from returned_at) * 1000)::float8) from probe_proofs
         where probe_id = p.id and control), '{}') as returned_ms
     from probes p
     where p.retired_at is null
     order by p.region, p.name`
-  return rows.map(({ health, trips, ...row }) => ({
+  return rows.map(({ health, selfChecks, ...row }) => ({
     ...row,
     return_domain:
       row.return_domain !== null && isReturnAddress(row.return_domain) ? row.return_domain : null,
     abilities: health?.abilities ?? null,
     inbox_ok: health?.inbox_ok ?? true,
     inbox_detail: health?.inbox_detail ?? '',
-    trips: trips.map((selfCheck) => ({
+    selfChecks: selfChecks.map((selfCheck) => ({
       ...selfCheck,
       domain: domainOf(selfCheck.reference),
       returned: cameBack(selfCheck.outcome),
@@ -77,7 +77,7 @@ export async function readMonitorFacts(sql: Sql): Promise<ReadinessFacts['monito
       from monitors
       where deleted_at is null`,
   )
-  const unpaged = await sql<
+  const withoutAlerts = await sql<
     { id: string; name: string; customer: string; policy_id: string | null; total: number }[]
   >`
     select m.id, m.name, c.name as customer, count(*) over ()::int as total,
@@ -88,7 +88,7 @@ export async function readMonitorFacts(sql: Sql): Promise<ReadinessFacts['monito
     join customers c on c.id = m.customer_id
     where m.deleted_at is null and m.escalation_policy_id is null and ${teamPolicyOf(sql)} is null
     order by m.id desc limit ${namedMax}`
-  return { count, quorum_max, sending, unpaged: someOf(unpaged) }
+  return { count, quorum_max, sending, withoutAlerts: someOf(withoutAlerts) }
 }
 
 /** A paused monitor is not expected to pass. */
@@ -187,9 +187,9 @@ export async function nameSilentSteps(
 export async function nameUntestedPhones(
   sql: Sql,
   untested: readonly ContactPhone[],
-): Promise<Some<Omit<UntestedPhone, 'fault'>>> {
+): Promise<Some<Omit<UntestedPhone, 'error'>>> {
   const named = untested.slice(0, namedMax)
-  const first = await sql<Omit<UntestedPhone, 'fault'>[]>`
+  const first = await sql<Omit<UntestedPhone, 'error'>[]>`
     select c.id, c.name, o.name as customer, phone.address,
       (select jsonb_build_object('id', t.id, 'state', t.state, 'arrived', t.arrived) from sms_tests t
         where t.address = phone.address and t.customer_id = c.customer_id

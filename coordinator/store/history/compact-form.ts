@@ -27,7 +27,7 @@ export type Packed = { result: AdmittedResult; shape: Shape; values: ReturnType<
  * The fields of `detail` that change only when the server or its setup does. Any other stays in the row, so
  * that it cannot cause a new shape for every test.
  */
-const lasting: ReadonlySet<string> = new Set<keyof ResultDetail>([
+const stableFields: ReadonlySet<string> = new Set<keyof ResultDetail>([
   'mx',
   'address',
   'port',
@@ -72,7 +72,7 @@ function splitDetail(detail: ResultDetail) {
   const shared: Record<string, unknown> = {}
   const own: Record<string, unknown> = {}
   for (const name of Object.keys(detail) as (keyof ResultDetail)[]) {
-    if (lasting.has(name)) shared[name] = detail[name]
+    if (stableFields.has(name)) shared[name] = detail[name]
     else if (name !== 'server_words' && name !== 'clock_error_ms') own[name] = detail[name]
   }
   const { server_words } = detail

@@ -55,10 +55,10 @@ export async function readCoverage(
   const startOfDay = (ms: number) => Math.floor(ms / dayMs) * dayMs
   const [fromMs, toMs] = [startOfDay(period.start_ms - coveredMsMax), period.end_ms]
   const [customerId, monitorId] = [sql`m.customer_id`, sql`m.id`]
-  const its = sql`customer_id = ${customerId} and monitor_id = ${monitorId}`
+  const ofMonitor = sql`customer_id = ${customerId} and monitor_id = ${monitorId}`
   const rolledUp = (unit: string, startMs: number, endMs: number) => sql`
     select ${coverageOfRollup(sql)} as covered from rollups u
-    where ${its} and period = ${unit}
+    where ${ofMonitor} and period = ${unit}
       and start_at >= ${Math.max(fromMs, startMs)} and start_at < ${Math.min(toMs, endMs)}`
   const recent = startedIn(sql, Math.max(fromMs, until), toMs)
   const covered = await sql<Coverage['covered']>`
@@ -73,8 +73,8 @@ export async function readCoverage(
       -- The schedule restarts at these times, and its first test may be a whole interval away.
       select tstzmultirange(tstzrange(s.at, ${coveredUntil(sql, customerId, monitorId, sql`s.at`)}))
       from (
-        select end_at as at from pauses where ${its}
-        union all select at from period_changes where ${its}) s
+        select end_at as at from pauses where ${ofMonitor}
+        union all select at from period_changes where ${ofMonitor}) s
       where s.at >= ${fromMs} and s.at < ${toMs}
       union all
       -- Incidents are kept longer than roll-ups, so treat older time as covered to keep its uptime.

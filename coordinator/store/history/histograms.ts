@@ -44,10 +44,10 @@ export async function readTested(
   monitors: readonly MonitorKey[],
   { days, hours, results, step_ms }: Sources,
 ): Promise<Tested[]> {
-  const its = sql`customer_id = m.customer_id and monitor_id = m.id`
+  const ofMonitor = sql`customer_id = m.customer_id and monitor_id = m.id`
   const rolledUp = (unit: string, { start_ms, end_ms }: Span) => sql`
     select start_at, histograms, slowest from rollups
-    where ${its} and period = ${unit} and start_at >= ${start_ms} and start_at < ${end_ms}
+    where ${ofMonitor} and period = ${unit} and start_at >= ${start_ms} and start_at < ${end_ms}
     union all`
   const recent = startedIn(sql, results.start_ms, results.end_ms)
   const rows = await sql<Row[]>`

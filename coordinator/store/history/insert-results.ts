@@ -46,7 +46,7 @@ async function insertCompact(sql: Sql, probe: Probe, all: Packed[]): Promise<Adm
   const byId = Map.groupBy(all, ({ result }) => result.id)
   const rows = [...byId.values()].flatMap(([row]) => (row && stored.has(row.shape.digest) ? row : []))
   if (rows.length === 0) return []
-  const told = (name: 'id' | 'customer_id' | 'started_at' | 'clock_offset_ms') =>
+  const resultColumn = (name: 'id' | 'customer_id' | 'started_at' | 'clock_offset_ms') =>
     arrayOf(rows, ({ result }) => result[name])
   const value = (name: keyof Packed['values']) => arrayOf(rows, ({ values }) => values[name])
   const change = ({ shape }: Packed) => changeOfText(stored.get(shape.digest)?.words ?? null, shape.words)
@@ -62,10 +62,10 @@ async function insertCompact(sql: Sql, probe: Probe, all: Packed[]): Promise<Adm
         clock_error_ms, shape, rtt_us, uptime_us, sent_ms, stamp_ms,
         (select floor(extract(epoch from now()) * 1000)::float8) - started_ms, slot_ms, returned_ms,
         decode(stage_times, 'hex'), decode(words_change, 'hex'), own_detail
-      from unnest(${told('id')}::uuid[], ${told('customer_id')}::uuid[],
+      from unnest(${resultColumn('id')}::uuid[], ${resultColumn('customer_id')}::uuid[],
         ${arrayOf(rows, ({ shape }) => stored.get(shape.digest)?.vantage ?? null)}::int8[],
-        ${told('started_at')}::float8[], ${value('started_uptime_us')}::int8[],
-        ${told('clock_offset_ms')}::float8[], ${value('clock_error_ms')}::float8[],
+        ${resultColumn('started_at')}::float8[], ${value('started_uptime_us')}::int8[],
+        ${resultColumn('clock_offset_ms')}::float8[], ${value('clock_error_ms')}::float8[],
         ${arrayOf(rows, ({ shape }) => shape.id)}::int[], ${value('rtt_us')}::int[],
         ${value('uptime_us')}::int[], ${value('sent_ms')}::int2[], ${value('stamp_ms')}::int[],
         ${value('slot_ms')}::int2[], ${value('returned_ms')}::int2[],

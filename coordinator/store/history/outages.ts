@@ -5,7 +5,7 @@ import { everyTestFailed } from '../../core/evaluation/every-test-failed.ts'
 import type { VoteView } from '../../core/evaluation/evidence.ts'
 import type { PastIncident } from '../../core/history/gaps.ts'
 import type { Span } from '../../core/time/spans.ts'
-import { clockLacks } from '../db/clock.ts'
+import { clockCorrection } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import { eachMonitor } from '../db/listing.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
@@ -27,15 +27,15 @@ export async function recordOutageEnd(
   incidentId: string,
   passing: string[],
 ): Promise<void> {
-  const clockOffset = clockLacks(sql, 'r')
-  const rightStart = sql`(r.started_at + ${clockOffset})`
+  const clockOffset = clockCorrection(sql, 'r')
+  const correctedStart = sql`(r.started_at + ${clockOffset})`
   const location = { customer_id: customerId, monitor_id: sql`o.monitor_id`, probe_id: sql`v.probe_id` }
   // The index has the uncorrected start time. This margin covers the clock error, and the corrected time is
   // then compared exactly.
   const margin = sql`interval '5 minutes'`
-  const failed = sql`r.started_at >= o.since_at - ${margin} and ${rightStart} >= o.since_at
+  const failed = sql`r.started_at >= o.since_at - ${margin} and ${correctedStart} >= o.since_at
     and r.outcome not in ('ok', 'slow', 'blocked', 'not_run')`
-  const passed = sql`r.started_at >= last_fail.at - ${margin} and ${rightStart} > last_fail.at
+  const passed = sql`r.started_at >= last_fail.at - ${margin} and ${correctedStart} > last_fail.at
     and ${isPassed(sql, 'r')}`
   await sql`
     with outage as (
@@ -46,7 +46,7 @@ export async function recordOutageEnd(
       from incidents
       where customer_id = ${customerId} and id = ${incidentId} and kind = 'down'),
     last_fail as (
-      select coalesce(max(${rightStart}), min(o.since_at)) as at
+      select coalesce(max(${correctedStart}), min(o.since_at)) as at
       from outage o
       left join lateral unnest(o.probe_ids) as v (probe_id) on true
       left join lateral ${newestResults(sql, location, 1, failed)} r on true),

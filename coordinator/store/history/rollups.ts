@@ -120,7 +120,7 @@ export const takeStaleDays = (sql: Sql, untilMs: number, limit: number): Promise
       returning s.*)
     select distinct customer_id, monitor_id, date_trunc('day', hour) as day_ms from taken`
 
-export async function rollUpAnew(sql: Sql, day: MonitorDay, untilMs: number): Promise<void> {
+export async function recomputeDay(sql: Sql, day: MonitorDay, untilMs: number): Promise<void> {
   const { customer_id, monitor_id, day_ms } = day
   const thatDay = startedIn(sql, day_ms, Math.min(day_ms + dayMs, untilMs))
   await writeHours(sql, resultsOfMonitor(sql, { customer_id, monitor_id }, thatDay))

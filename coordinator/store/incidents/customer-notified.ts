@@ -13,7 +13,7 @@ import { only } from '../db/listing.ts'
  * escalation do not count. Manually closed incidents are omitted: it is unknown whether mail recovered, so
  * they do not count towards flapping, and their CLOSED message is not a recovery notification.
  */
-export const noticesOf = (sql: Sql, customerId: Part, monitorId: Part): Part => sql`to_jsonb(array(
+export const notificationTimesOf = (sql: Sql, customerId: Part, monitorId: Part): Part => sql`to_jsonb(array(
   select floor(extract(epoch from min(p.created_at)) * 1000)
   from incidents n join pages p on p.incident_id = n.id
   where n.customer_id = ${customerId} and n.monitor_id = ${monitorId}
@@ -29,7 +29,7 @@ type OfMonitor = { customer_id: string; monitor_id: string; incident_id: string 
 export async function readNotified(sql: Sql, { customer_id, monitor_id, incident_id }: OfMonitor) {
   return only(
     await sql<{ told_ms: number[]; incident_told: boolean }[]>`
-      select ${noticesOf(sql, sql`${customer_id}`, sql`${monitor_id}`)} as told_ms,
+      select ${notificationTimesOf(sql, sql`${customer_id}`, sql`${monitor_id}`)} as told_ms,
         exists (
           select from pages where incident_id = ${incident_id} and kind = 'down'
             and state not in ('cancelled', 'failed'))
@@ -50,6 +50,6 @@ export async function readRecovery(
 ): Promise<Recovery | null> {
   const since_ms = incident?.well_since_ms ?? null
   if (incident === null || since_ms === null) return null
-  const told = await readNotified(sql, monitor)
-  return { since_ms, closes_ms: recoveryMs(incident, told, since_ms) }
+  const notified = await readNotified(sql, monitor)
+  return { since_ms, closes_ms: recoveryMs(incident, notified, since_ms) }
 }

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { JobCause } from '../../../common/wire/assignment.ts'
 import { type MonitorSettings, settingsOf } from '../../contract/monitors/monitor-settings.ts'
 import type { MonitorRules, MonitorState } from '../../core/evaluation/evidence.ts'
-import { lateNewsMs } from '../../core/evaluation/past-outage.ts'
+import { delayedAfterMs } from '../../core/evaluation/past-outage.ts'
 import { type Due, earliestDue } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'
@@ -65,7 +65,7 @@ async function readMonitor(sql: Sql, customerId: string, monitorId: string): Pro
       ${servicePort(sql, sql`m.kind`, sql`m.target`)} as port, m.target_generation, s.state,
       s.incident_id, s.returned_late, clock_timestamp() as now_ms,
       -- Results that waited long for evaluation count as delayed, like those that waited for a coordinator.
-      least(s.late_since, case when s.judge_at < now() - ${lateNewsMs} * interval '1 millisecond'
+      least(s.late_since, case when s.judge_at < now() - ${delayedAfterMs} * interval '1 millisecond'
         then s.judge_at - m.timeout_s * interval '1 second' end) as late_since_ms,
       ${settingColumns(sql)}, ${overdueColumn(sql)}
     from monitor_states s

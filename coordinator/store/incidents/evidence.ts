@@ -10,10 +10,10 @@ import { mailSystemOf } from '../../core/evaluation/contradiction.ts'
 import type { Evidence, LocationEvidence } from '../../core/evaluation/evidence.ts'
 import type { FailureDomain } from '../../core/evaluation/failure-domain.ts'
 import { type TestFact, verdictOf } from '../../core/evaluation/verdict.ts'
-import { type OwnTest, seemsOwnFault, withoutOlderTroubles } from '../../core/fleet/probe-health.ts'
+import { type OwnTest, seemsOwnFault, withoutOlderIncidents } from '../../core/fleet/probe-health.ts'
 import { healthOf } from '../../core/fleet/service-health.ts'
 import { type CountsByCustomer, countFor } from '../../core/fleet/system-counts.ts'
-import { clockLacks } from '../db/clock.ts'
+import { clockCorrection } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { readProbeRecords } from '../fleet/health-evidence.ts'
 import { isConnected, isLost, knownAbilitiesOf, relayOf } from '../fleet/probes.ts'
@@ -68,7 +68,7 @@ export async function loadEvidence(
     : []
   const unanswered = (await readUnanswered(sql, locations, returnDomains)).map(({ probe_id }) => probe_id)
   const needsPasses = (row: LocationRow) =>
-    unanswered.includes(row.probe_id) || testsOf(row.probe_id).some((test) => maySayNothing(test, row))
+    unanswered.includes(row.probe_id) || testsOf(row.probe_id).some((test) => mayAbstain(test, row))
   const passes = rows.some(needsPasses) ? await loadPasses(sql, monitor, probeIds) : new Map<string, number>()
   const vantages = rows.map(
     ({
@@ -97,7 +97,7 @@ export async function loadEvidence(
   const isAloneAndRejected = vantages.length === 1 && vantages[0]?.tests[0]?.outcome === 'blocked'
   const needsPool = isAloneAndRejected || vantages.some((location) => location.lost)
   return {
-    vantages,
+    locations: vantages,
     ...(withoutReferences ? { without_references: true } : {}),
     pool: needsPool ? await loadPool(sql, monitor, probeIds) : [],
     observing_since_ms: await observingSince(sql),
@@ -113,15 +113,15 @@ function loadOverdue(
   sql: Sql,
   { customer_id, monitor_id, rules }: ClaimedMonitor,
 ): Promise<{ probe_id: string; test_id: string; started_ms: number }[]> {
-  const lacks = clockLacks(sql, 'p')
+  const clockOffset = clockCorrection(sql, 'p')
   const overdueS = Math.min(rules.slow_s, followUpTimes(rules)?.overdueS ?? rules.slow_s)
   return sql<{ probe_id: string; test_id: string; started_ms: number }[]>`
     select o.probe_id, o.test_id,
-      least(o.started_at + ${lacks}, o.ingested_at - ${overdueS} * interval '1 second') as started_ms
+      least(o.started_at + ${clockOffset}, o.ingested_at - ${overdueS} * interval '1 second') as started_ms
     from overdues o
     join probes p on p.id = o.probe_id
     where o.customer_id = ${customer_id} and o.monitor_id = ${monitor_id}
-      and least(o.at + ${lacks}, o.ingested_at) > now() - ${rules.timeout_s + 60} * interval '1 second'`
+      and least(o.at + ${clockOffset}, o.ingested_at) > now() - ${rules.timeout_s + 60} * interval '1 second'`
 }
 
 function loadLocations(
@@ -130,7 +130,7 @@ function loadLocations(
   substitutes: string[],
 ): Promise<LocationRow[]> {
   const nowMs = sql`extract(epoch from clock_timestamp()) * 1000`
-  const lacksMs = sql`coalesce(p.clock_offset_ms, 0)`
+  const clockOffsetMs = sql`coalesce(p.clock_offset_ms, 0)`
   const firstStartMs = sql`(a.epoch_ms + a.phase_ms)`
   const periodMs = sql`((a.plan->>'period_s')::int * 1000)`
   return sql<LocationRow[]>`
@@ -139,7 +139,7 @@ function loadLocations(
       -- A pending reassignment counts as made now, because no test has run under it yet.
       case when a.generation >= m.generation then a.assigned_at else now() end as assigned_ms,
       case when slot.number >= a.first_slot
-        then to_timestamp((${firstStartMs} + ${periodMs} * slot.number + ${lacksMs}) / 1000.0)
+        then to_timestamp((${firstStartMs} + ${periodMs} * slot.number + ${clockOffsetMs}) / 1000.0)
       end as slot_started_ms,
       p.connected_at as connected_ms, p.return_address_since as address_since_ms, p.contradicted,
       p.rejected_by, p.counts_by_customer, p.monitors_held,
@@ -150,7 +150,7 @@ function loadLocations(
     left join monitors m on m.customer_id = a.customer_id and m.id = a.monitor_id
     -- A probe starts scheduled tests by its own wall clock.
     cross join lateral (
-      select floor((${nowMs} - ${lacksMs} - ${firstStartMs}) / ${periodMs}) as number) as slot
+      select floor((${nowMs} - ${clockOffsetMs} - ${firstStartMs}) / ${periodMs}) as number) as slot
     where a.id is not null or p.id = any(${substitutes}::uuid[])
     order by p.region, p.id`
 }
@@ -185,12 +185,12 @@ async function loadTests(
   const jobGiven = sql`(
     select j.created_at from jobs j
     where j.customer_id = r.customer_id and j.id = r.job_id)`
-  const putRight = sql`greatest(
-    least(${clockLacks(sql, 'r')}, ingested_at - finished_at), ${jobGiven} - started_at)`
-  const rightTime = (column: string) =>
-    sql`${sql(column)} + ${putRight} as ${sql(column.replace('_at', '_ms'))}`
-  const columns = sql`probe_id, id, cause, attempt, first_test_id, ${rightTime('started_at')},
-    ${rightTime('finished_at')}, outcome, boot_id, started_uptime_ms, finished_uptime_ms,
+  const correction = sql`greatest(
+    least(${clockCorrection(sql, 'r')}, ingested_at - finished_at), ${jobGiven} - started_at)`
+  const correctedTime = (column: string) =>
+    sql`${sql(column)} + ${correction} as ${sql(column.replace('_at', '_ms'))}`
+  const columns = sql`probe_id, id, cause, attempt, first_test_id, ${correctedTime('started_at')},
+    ${correctedTime('finished_at')}, outcome, boot_id, started_uptime_ms, finished_uptime_ms,
     ${failedStage(sql)} as stage, detail->>'mx' as mx, coalesce((detail->>'port')::int, ${port}::int) as port,
     ingested_at as reported_ms, detail->>'login_skipped' as login_skipped,
     (detail->>'login_delay_s')::int as login_delay_s, detail->>'address' as address,
@@ -200,11 +200,11 @@ async function loadTests(
   const ran = sql`not ${isBackedOff(sql, 'r')}`
   const newest = (count: number, since: Part) =>
     sql`(select ${columns} from ${newestResults(sql, location, count, sql`${current} and ${since}`)} r)`
-  const lacks = clockLacks(sql, 'p')
-  const probeNow = sql`now() - ${lacks} + ${clockMarginS} * interval '1 second'`
+  const clockOffset = clockCorrection(sql, 'p')
+  const probeNow = sql`now() - ${clockOffset} + ${clockMarginS} * interval '1 second'`
   const slotBefore = (atMs: number) =>
     sql`${atMs}::timestamptz - ${rules.period_s + 300} * interval '1 second'`
-  const asked = sql`${slotBefore(sinceMs)} - greatest(${lacks}, interval '0')`
+  const asked = sql`${slotBefore(sinceMs)} - greatest(${clockOffset}, interval '0')`
   const ofBacklog = (fromMs: number) =>
     sql`${current} and r.probe_id = any(${probeIds}::uuid[]) and r.started_at >= ${slotBefore(fromMs)}`
   const backlog =
@@ -227,10 +227,10 @@ async function loadTests(
   const recordOf = await readProbeRecords(sql, rows)
   const troubleSinceMs = Math.min(sinceMs, monitor.now_ms - rules.timeout_s * 1000) - rules.period_s * 1000
   return rows.map((row) => {
-    const { boot_id: _, started_uptime_ms: __, finished_uptime_ms: ___, mx, ...told } = row
-    const { port, address, is_short, login_skipped, login_delay_s, reported_ms, ...test } = told
+    const { boot_id: _, started_uptime_ms: __, finished_uptime_ms: ___, mx, ...reported } = row
+    const { port, address, is_short, login_skipped, login_delay_s, reported_ms, ...test } = reported
     const target = { domain: target_domain, system: mailSystemOf(target_domain, mx ?? undefined), port }
-    const record = withoutOlderTroubles(recordOf(row.probe_id), troubleSinceMs)
+    const record = withoutOlderIncidents(recordOf(row.probe_id), troubleSinceMs)
     const health = healthOf(row, record, { ...target, address })
     const inboxOk = locations.some(({ probe_id, inbox_ok }) => probe_id === row.probe_id && inbox_ok)
     const doubted =
@@ -248,7 +248,7 @@ async function loadTests(
 }
 
 /** Whether the test abstains, now or if no self-check ever passes. Only then does the last pass matter. */
-const maySayNothing = (test: TestFact, row: LocationRow): boolean =>
+const mayAbstain = (test: TestFact, row: LocationRow): boolean =>
   Boolean(test.login_delay_s) ||
   verdictOf(test, { ...row, passed_ms: null }, Number.POSITIVE_INFINITY).verdict === 'abstain'
 
@@ -261,7 +261,7 @@ async function loadPasses(
   const location = { customer_id, monitor_id, probe_id: sql`v.probe_id` }
   const passed = sql`${ofTarget(sql, sql`r`, sql`${target_generation}`)} and ${isPassed(sql, 'r')}`
   const rows = await sql<{ probe_id: string; started_ms: number }[]>`
-    select v.probe_id, pass.started_at + ${clockLacks(sql, 'p')} as started_ms
+    select v.probe_id, pass.started_at + ${clockCorrection(sql, 'p')} as started_ms
     from unnest(${probeIds}::uuid[]) as v (probe_id)
     join probes p on p.id = v.probe_id
     cross join lateral ${newestResults(sql, location, 1, passed)} pass`

@@ -1,6 +1,6 @@
 /** Reads the monitors of a mail system for an alert about one of them. */
 import type { Member } from '../../core/monitors/mail-system.ts'
-import { clockLacks } from '../db/clock.ts'
+import { clockCorrection } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { locationOf, newestResults } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
@@ -12,7 +12,7 @@ export async function readMembers(sql: Sql, customerId: string, systemId: string
     and (${isPassed(sql, 'r')} or (m.accept_echo and r.outcome = 'echo'))`
   return sql<Member[]>`
     select m.id as monitor_id, m.name, m.kind, s.decision,
-      (select max(r.started_at + ${clockLacks(sql, 'r')})
+      (select max(r.started_at + ${clockCorrection(sql, 'r')})
         from probes p cross join lateral ${newestResults(sql, locationOf(sql, 'm', 'p'), 1, passed)} r)
         as passed_ms,
       case when i.id is not null then jsonb_build_object('kind', i.kind,

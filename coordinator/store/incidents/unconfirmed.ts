@@ -16,11 +16,11 @@ export async function corroborateIncident(
   incident: { customer_id: string; id: string },
   seen: { at_ms: number; cause: Cause; vantages: VoteView[]; since_ms?: number } | null,
 ): Promise<void> {
-  const told =
+  const evidence =
     seen === null ? sql`` : sql`, cause = ${sql.json(seen.cause)}, vantages = ${sql.json(seen.vantages)}`
   const since = seen?.since_ms === undefined ? sql`` : sql`, since_at = ${seen.since_ms}`
   await sql`
-    update incidents set witnessed_at = ${seen?.at_ms ?? null} ${told} ${since}
+    update incidents set witnessed_at = ${seen?.at_ms ?? null} ${evidence} ${since}
     where customer_id = ${incident.customer_id} and id = ${incident.id}`
 }
 
@@ -61,7 +61,7 @@ export async function readOperatorNotification(
  * Records the operator's acknowledgement, which the incident shows until the customer is alerted. False if
  * the operator or the customer had already acknowledged it, or if it is resolved.
  */
-export async function putOffIncident(sql: Sql, { id }: { id: string }, by: string): Promise<boolean> {
+export async function acknowledgeAsOperator(sql: Sql, { id }: { id: string }, by: string): Promise<boolean> {
   const isWaiting = sql`not exists (
     select from escalations e
     where e.subject_id = i.id and e.owner_id = i.customer_id and e.progress ? 'last')`

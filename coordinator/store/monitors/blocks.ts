@@ -14,19 +14,19 @@ export async function blocksOfMonitors(
   sql: Sql,
   monitors: readonly Blocked[],
 ): Promise<Map<string, BlockRow[]>> {
-  const status = monitors.flatMap(({ customer_id, id, blocked }) =>
+  const activeBlocks = monitors.flatMap(({ customer_id, id, blocked }) =>
     Object.values(blocked).map((block) => ({ customer_id, monitor_id: id, ...block })),
   )
-  if (status.length === 0) return new Map()
+  if (activeBlocks.length === 0) return new Map()
   const rows = await sql<Omit<BlockRow, 'since_ms'>[]>`
     select r.id as test_id, r.probe_id, p.region, p.return_address as sender, r.detail->>'mx' as server,
       coalesce(r.detail->>'dsn_words', r.detail->>'server_words') as words
-    from unnest(${status.map((block) => block.customer_id)}::uuid[],
-      ${status.map((block) => block.test_id)}::uuid[]) as w (customer_id, id)
+    from unnest(${activeBlocks.map((block) => block.customer_id)}::uuid[],
+      ${activeBlocks.map((block) => block.test_id)}::uuid[]) as w (customer_id, id)
     cross join lateral ${resultById(sql, sql`w.customer_id`, sql`w.id`)} r
     join probes p on p.id = r.probe_id
     order by p.region, p.id`
-  const sinceOf = new Map(status.map((block) => [block.test_id, block]))
+  const sinceOf = new Map(activeBlocks.map((block) => [block.test_id, block]))
   const known = rows.flatMap((row) => {
     const block = sinceOf.get(row.test_id)
     return block === undefined

@@ -1,6 +1,6 @@
 /** Per-MX tests and the status of each route. They are never used to evaluate the monitor. */
 import type { MailRoute, Outcome, ResultDetail } from '../../../common/wire/results.ts'
-import { passMemoryMs } from '../../core/evaluation/verdict.ts'
+import { greylistMemoryMs } from '../../core/evaluation/verdict.ts'
 import {
   type CheckedRoute,
   type RouteFact,
@@ -36,11 +36,11 @@ export async function insertRouteTests(sql: Sql, tests: readonly RouteTestRow[])
 const ofRoute = (sql: Sql, { customer_id, monitor_id, mx, family }: RouteKey) =>
   sql`customer_id = ${customer_id} and monitor_id = ${monitor_id} and mx = ${mx} and family = ${family}`
 
-/** The last pass and all later tests, newest first. A pass is remembered for `passMemoryMs`. */
+/** The last pass and all later tests, newest first. A pass is remembered for `greylistMemoryMs`. */
 export async function readRouteFacts(sql: Sql, route: RouteKey): Promise<RouteFact[]> {
   return await sql<RouteFact[]>`
     select id, job_id, probe_id, started_at as started_ms, outcome from route_tests
-    where ${ofRoute(sql, route)} and started_at > now() - ${passMemoryMs} * interval '1 millisecond'
+    where ${ofRoute(sql, route)} and started_at > now() - ${greylistMemoryMs} * interval '1 millisecond'
       and started_at >= coalesce((
         select started_at from route_tests
         where ${ofRoute(sql, route)} and ${isPassed(sql, 'route_tests')}

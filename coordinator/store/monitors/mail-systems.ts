@@ -37,7 +37,11 @@ export async function deleteMailSystem(sql: Sql, customerId: string, id: string)
 }
 
 /** Locks the system against deletion until the transaction ends. False if the customer has no such system. */
-export async function keepMailSystem(sql: Sql, customerId: string, id: string): Promise<boolean> {
+export async function lockMailSystemAgainstDeletion(
+  sql: Sql,
+  customerId: string,
+  id: string,
+): Promise<boolean> {
   const rows = await sql`
     select from mail_systems where customer_id = ${customerId} and id = ${id} for key share`
   return rows.length > 0

@@ -129,7 +129,7 @@ export const windowsBetween = (
   monitors: readonly MonitorKey[],
   span: Span,
   limit: number | null = null,
-) => windowsOf(sql, monitors, heldBetween(sql, span), limit)
+) => windowsOf(sql, monitors, appliedBetween(sql, span), limit)
 
 /** The current maintenance of each of these monitors. */
 export async function readMaintenanceOf(sql: Sql, monitors: readonly (MonitorKey & { now_ms: number })[]) {
@@ -161,9 +161,9 @@ export async function readMaintained(sql: Sql, whose: Whose): Promise<Maintained
 export const windowVersions = (sql: Sql, customerId: string, span: Span) =>
   sql<(MaintenanceWindow & { name: string; monitors: number | null })[]>`
     select name, cardinality(monitor_ids) as monitors, ${versionColumns(sql)} from maintenance_windows
-    where customer_id = ${customerId} and ${heldBetween(sql, span)}`
+    where customer_id = ${customerId} and ${appliedBetween(sql, span)}`
 
-const heldBetween = (sql: Sql, { start_ms, end_ms }: Span) => sql`
+const appliedBetween = (sql: Sql, { start_ms, end_ms }: Span) => sql`
   valid_from < ${end_ms} and (valid_until is null or valid_until > ${start_ms})
     and (schedule->>'kind' <> 'once' or (schedule->>'ends_ms')::float8 > ${start_ms}::float8)`
 

@@ -11,7 +11,7 @@ export type MonitorFilter = {
   words: readonly SearchWord[]
   /** Matches any of these. Undefined matches all. */
   decisions: readonly string[] | undefined
-  standings: readonly string[] | undefined
+  statuses: readonly string[] | undefined
 }
 
 /**
@@ -51,15 +51,15 @@ export function matches(
   sql: Sql,
   filter: MonitorFilter,
   maintained: Maintained,
-  stands = asDecided(sql),
+  statusColumns = asDecided(sql),
 ): Part {
-  const { words, decisions, standings: wanted } = filter
+  const { words, decisions, statuses: wanted } = filter
   return [
-    ...words.map((word) => has(sql, word, stands)),
-    ...(decisions === undefined ? [] : [sql`${stands.decision} = any(${[...decisions]}::text[])`]),
+    ...words.map((word) => has(sql, word, statusColumns)),
+    ...(decisions === undefined ? [] : [sql`${statusColumns.decision} = any(${[...decisions]}::text[])`]),
     ...(wanted === undefined
       ? []
-      : [sql`${statusOf(sql, stands, maintained)} = any(${[...wanted]}::text[])`]),
+      : [sql`${statusOf(sql, statusColumns, maintained)} = any(${[...wanted]}::text[])`]),
   ].reduce((all, one) => sql`${all} and ${one}`, sql`true`)
 }
 
@@ -78,10 +78,10 @@ function has(sql: Sql, { text, ascii }: SearchWord, { decision }: StatusColumns)
 const decisions: readonly string[] = statuses
 
 /** The pagination cursor of the worst-first list. */
-export type WorstPlace = { place: number; id: string }
+export type WorstFirstCursor = { place: number; id: string }
 
 /** 1-based, like PostgreSQL arrays. Monitors that are up get this rank even during maintenance. */
-const placeOfUp = statuses.indexOf('up') + 1
+const rankOfUp = statuses.indexOf('up') + 1
 
 /**
  * Returns up to `limit` + 1 monitors: those that are not up, worst first, and then the others by customer.
@@ -91,8 +91,8 @@ export async function findWorstFirst(
   sql: Sql,
   whose: Whose,
   filter: MonitorFilter,
-  { after, limit }: { after: WorstPlace | undefined; limit: number },
-): Promise<WorstPlace[]> {
+  { after, limit }: { after: WorstFirstCursor | undefined; limit: number },
+): Promise<WorstFirstCursor[]> {
   const maintained = await readMaintained(sql, whose)
   const from = {
     place: after?.place ?? 0,
@@ -102,9 +102,9 @@ export async function findWorstFirst(
   const present = sql`${ofCustomer(sql, whose, 'm.customer_id')} and m.deleted_at is null`
   const place = sql`array_position(${[...statuses]}::text[], ${statusOf(sql, asDecided(sql), maintained)})`
   const troubled =
-    from.place >= placeOfUp
+    from.place >= rankOfUp
       ? []
-      : await sql<WorstPlace[]>`
+      : await sql<WorstFirstCursor[]>`
         select ${place} as place, m.id
         from monitor_states s
         join monitors m on m.customer_id = s.customer_id and m.id = s.monitor_id
@@ -114,12 +114,12 @@ export async function findWorstFirst(
   if (troubled.length > limit || !mayBeUp(filter)) return troubled
   const byCustomer = sql`c.name collate "C", c.id`
   const later =
-    from.place < placeOfUp
+    from.place < rankOfUp
       ? sql`true`
       : sql`(${byCustomer}) >= (${from.customer_name}, ${from.customer_id}::uuid)
         and (c.id <> ${from.customer_id} or (m.name collate "C", m.id) > (${from.name}, ${from.id}::uuid))`
-  const others = await sql<WorstPlace[]>`
-    select ${placeOfUp}::int as place, m.id from customers c join monitors m on m.customer_id = c.id
+  const others = await sql<WorstFirstCursor[]>`
+    select ${rankOfUp}::int as place, m.id from customers c join monitors m on m.customer_id = c.id
     where ${present} and ${matches(sql, filter, maintained, up(sql))} and ${later}
       and not exists (
         select from monitor_states s
@@ -130,7 +130,7 @@ export async function findWorstFirst(
 
 const firstId = '00000000-0000-0000-0000-000000000000'
 
-const mayBeUp = ({ decisions, standings: wanted }: MonitorFilter): boolean =>
+const mayBeUp = ({ decisions, statuses: wanted }: MonitorFilter): boolean =>
   (decisions?.includes('up') ?? true) &&
   (wanted?.some((each) => each === 'up' || each === 'maintenance') ?? true)
 

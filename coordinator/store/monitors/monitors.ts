@@ -30,7 +30,7 @@ import { readUnanswered } from '../incidents/unanswered.ts'
 import { closeWarnings, observedWarnings } from '../warnings/warnings.ts'
 import { routesOfMonitors } from './mail-routes.ts'
 import { readMaintained, readMaintenanceOf } from './maintenance.ts'
-import { findWorstFirst, type MonitorFilter, matches, type WorstPlace } from './monitor-search.ts'
+import { findWorstFirst, type MonitorFilter, matches, type WorstFirstCursor } from './monitor-search.ts'
 import { endPause, type MonitorKey, type Pause } from './pauses.ts'
 import { deleteRouteCheck, insertRouteChecks } from './route-checks.ts'
 import { leaveTarget } from './targets.ts'
@@ -57,7 +57,7 @@ export type LatestTest = {
   address_since_ms: number | null
   contradicted: number
   monitors_held: number
-  trips: ReferenceSelfCheck[]
+  selfChecks: ReferenceSelfCheck[]
 }
 
 export type MonitorRow = MonitorSettings & {
@@ -80,11 +80,11 @@ export type MonitorRow = MonitorSettings & {
   pause: Pause | null
   resume_at: number | null
   recovery: Recovery | null
-  standing: LatestTest[]
+  latest: LatestTest[]
   /** The customer's load at each probe that has a relay. */
   relay_loads: RelayLoad[]
   /** The open warnings that the latest tests still show. */
-  findings: Warning[]
+  warnings: Warning[]
   /** The routes to the target, if there are several. */
   routes: CheckedRoute[]
   /** The steps of its escalation policy, or else of the team's. Null if it has neither. */
@@ -94,7 +94,7 @@ export type MonitorRow = MonitorSettings & {
 }
 
 type ResultColumns = Omit<TestFact, 'doubted' | 'proved' | 'proved_since'> & OwnTest & { port: number | null }
-type LatestTestColumns = Omit<LatestTest, 'test' | 'domain' | 'trips'> &
+type LatestTestColumns = Omit<LatestTest, 'test' | 'domain' | 'selfChecks'> &
   FailureDomain & {
     monitor_id: string
     counts_by_customer: CountsByCustomer
@@ -111,7 +111,7 @@ export async function listMonitors(
   paging: Paging,
 ): Promise<MonitorRow[]> {
   const maintained =
-    filter.standings === undefined ? { customer_ids: [], monitor_ids: [] } : await readMaintained(sql, whose)
+    filter.statuses === undefined ? { customer_ids: [], monitor_ids: [] } : await readMaintained(sql, whose)
   return withLatestTests(
     sql,
     await sql<BareMonitor[]>`
@@ -127,8 +127,8 @@ export async function listMonitorsWorstFirst(
   sql: Sql,
   whose: Whose,
   filter: MonitorFilter,
-  paging: { after: WorstPlace | undefined; limit: number },
-): Promise<{ rows: MonitorRow[]; next: WorstPlace | null }> {
+  paging: { after: WorstFirstCursor | undefined; limit: number },
+): Promise<{ rows: MonitorRow[]; next: WorstFirstCursor | null }> {
   const found = await findWorstFirst(sql, whose, filter, paging)
   const page = found.slice(0, paging.limit)
   const ids = page.map(({ id }) => id)
@@ -186,7 +186,7 @@ export const ofTarget = (sql: Sql, row: Part, targetGeneration: Part): Part =>
 
 export type BareMonitor = Omit<
   MonitorRow,
-  'standing' | 'maintenance' | 'recovery' | 'findings' | 'routes' | 'steps' | 'relay_loads'
+  'latest' | 'maintenance' | 'recovery' | 'warnings' | 'routes' | 'steps' | 'relay_loads'
 > & {
   open_incident: OpenIncident | null
 }
@@ -265,15 +265,15 @@ async function withLatestTests(sql: Sql, monitors: readonly BareMonitor[]): Prom
     recovery: recoveries[index] ?? null,
     relay_loads: loads.filter(({ customer }) => customer.id === monitor.customer_id),
     maintenance: maintenanceOf(monitor),
-    findings: warnings.get(monitor.id) ?? [],
+    warnings: warnings.get(monitor.id) ?? [],
     routes: routes.get(monitor.id) ?? [],
     steps:
       steps.get(monitor.escalation_policy_id ?? '') ??
       teamSteps.get(monitor.effective_team_policy_id ?? '') ??
       null,
-    standing: (byMonitor.get(monitor.id) ?? []).map((row) => ({
+    latest: (byMonitor.get(monitor.id) ?? []).map((row) => ({
       ...latestTestOf(row, monitor, recordOf, ignored.has(row)),
-      trips: selfChecks.get(row.probe_id) ?? [],
+      selfChecks: selfChecks.get(row.probe_id) ?? [],
     })),
   }))
 }
@@ -283,7 +283,7 @@ function latestTestOf(
   { target, customer_id }: Pick<BareMonitor, 'target' | 'customer_id'>,
   recordOf: (probeId: string) => HealthRecord,
   maybe_ignored: boolean,
-): Omit<LatestTest, 'trips'> {
+): Omit<LatestTest, 'selfChecks'> {
   const {
     monitor_id: _,
     probe_id,

@@ -51,7 +51,7 @@ async function namedForProbe(
 }
 
 /** Counts the secrets and settings that are encrypted with keys other than these. */
-export async function countSecretsBeyond(sql: Sql, keyIds: readonly string[]): Promise<number> {
+export async function countSecretsWithOtherKeys(sql: Sql, keyIds: readonly string[]): Promise<number> {
   const [row] = await sql<{ count: number }[]>`
     select count(*) as count from (select key_id from secrets union all select key_id from settings) boxes
     where key_id <> all(${keyIds}::text[])`
@@ -59,7 +59,7 @@ export async function countSecretsBeyond(sql: Sql, keyIds: readonly string[]): P
 }
 
 /** Locks the next secrets after `after` that are encrypted with a key other than `keyId`. */
-export async function lockSecretsBeyond(
+export async function lockSecretsWithOtherKeys(
   sql: Sql,
   keyId: string,
   after: SecretName | undefined,

@@ -17,8 +17,8 @@ import { disabledReason } from '../alerts/destinations.ts'
 import type { EscalationPolicyRow } from '../alerts/escalation-policies.ts'
 import type { Sql } from '../db/connection.ts'
 
-type Ways = { has_phone: boolean; channels: ChannelKind[] }
-export type StoredStep = Ways & { after_s: number }
+type Reachability = { has_phone: boolean; channels: ChannelKind[] }
+export type StoredStep = Reachability & { after_s: number }
 
 /**
  * Yields to the event loop so that alerts can go out: one list can have 500 policies with 500 targets each.
@@ -30,11 +30,11 @@ async function* withPauses<T>(policies: readonly T[]): AsyncGenerator<T> {
   }
 }
 
-function union(ids: readonly string[], ways: ReadonlyMap<string, Ways>): Ways {
+function union(ids: readonly string[], reachability: ReadonlyMap<string, Reachability>): Reachability {
   let has_phone = false
   const channels = new Set<ChannelKind>()
   for (const id of ids) {
-    const one = ways.get(id)
+    const one = reachability.get(id)
     has_phone ||= one?.has_phone ?? false
     for (const channel of one?.channels ?? []) channels.add(channel)
   }
@@ -65,15 +65,15 @@ export async function stepsOfPolicies(
     where ${owned} and contact_id = any(${[...named]}::uuid[])
       and (kind = 'sms' or ${disabledReason(sql, 'm')} is null)
     group by contact_id`
-  const ways = new Map<string, Ways>()
+  const reachability = new Map<string, Reachability>()
   for (const { id, phones, channels } of contacts)
-    ways.set(id, { has_phone: phones.some((phone) => phoneError(phone) === null), channels })
-  for (const { id, contact_ids } of schedules) ways.set(id, union(contact_ids, ways))
+    reachability.set(id, { has_phone: phones.some((phone) => phoneError(phone) === null), channels })
+  for (const { id, contact_ids } of schedules) reachability.set(id, union(contact_ids, reachability))
   const steps = new Map<string, StoredStep[]>(ids.map((id) => [id, []]))
   for await (const policy of withPauses(policies))
     steps.set(
       policy.id,
-      policy.steps.map((step) => ({ after_s: step.after_s, ...union(targetIdsOf(step), ways) })),
+      policy.steps.map((step) => ({ after_s: step.after_s, ...union(targetIdsOf(step), reachability) })),
     )
   return steps
 }

@@ -1,6 +1,6 @@
 /** The REST calls of the dashboard. Every failure is an `ApiError` whose message can be shown as it is. */
 import { ApiError, readProblem } from './problem.ts'
-import type { Entrance, Forms, List } from './resources.ts'
+import type { Forms, List, SessionInfo } from './resources.ts'
 
 export type Clock = { wallMs(): number }
 
@@ -18,14 +18,14 @@ export type Api = {
   get<T>(path: string): Promise<T>
   post<T>(path: string, body?: unknown): Promise<T>
   /** A POST that is repeated with the same `idempotencyKey` takes effect only once. */
-  send<T>(method: string, path: string, body?: unknown, once?: string): Promise<T>
+  send<T>(method: string, path: string, body?: unknown, idempotencyKey?: string): Promise<T>
   /** Like `send`, with a longer timeout for requests that wait for other servers. */
   sendSlow<T>(method: string, path: string, body: unknown): Promise<T>
-  entrance(): Promise<Entrance>
-  signIn(key: string, keep: boolean): Promise<Entrance>
+  entrance(): Promise<SessionInfo>
+  signIn(key: string, keep: boolean): Promise<SessionInfo>
   /** `link` is the token of a single-use sign-in link. */
-  signInByLink(link: string): Promise<Entrance>
-  signOut(): Promise<Entrance>
+  signInByLink(link: string): Promise<SessionInfo>
+  signOut(): Promise<SessionInfo>
   forms(): Promise<Forms>
   /**
    * Reads a list from `cursor` on, page by page, until it ends or `itemsMax` are read. `next` is the cursor
@@ -43,9 +43,9 @@ export type Api = {
 const pageItemsMax = 500
 const answerMsMax = 20_000
 const slowAnswerMsMax = 180_000
-const ofJson = { 'content-type': 'application/json' }
+const jsonHeaders = { 'content-type': 'application/json' }
 const unanswered = 'The coordinator did not respond. Check your connection and try again'
-const refusal = (detail: string) => new ApiError(readProblem(401, { detail }))
+const unauthorized = (detail: string) => new ApiError(readProblem(401, { detail }))
 
 export function createApi(options: ApiOptions): Api {
   const call = async (path: string, init: RequestInit): Promise<Response> => {
@@ -75,14 +75,14 @@ export function createApi(options: ApiOptions): Api {
     method: string,
     path: string,
     body?: unknown,
-    once = options.randomId(),
+    idempotencyKey = options.randomId(),
     waitMs?: number,
   ) =>
     json<T>(
       `/v1${path}`,
       {
         method,
-        headers: { ...ofJson, 'idempotency-key': once },
+        headers: { ...jsonHeaders, 'idempotency-key': idempotencyKey },
         body: JSON.stringify(body),
       },
       waitMs,
@@ -90,11 +90,15 @@ export function createApi(options: ApiOptions): Api {
       // The dashboard retries reads automatically but not writes, so ask the user to try again.
       throw error.status === 0 ? new ApiError(readProblem(0, { detail: unanswered })) : error
     })
-  const openSession = async (headers: Record<string, string>, body: object): Promise<Entrance> => {
-    await json('/session', { method: 'POST', headers: { ...ofJson, ...headers }, body: JSON.stringify(body) })
-    const entrance = await json<Entrance>('/session', {})
+  const openSession = async (headers: Record<string, string>, body: object): Promise<SessionInfo> => {
+    await json('/session', {
+      method: 'POST',
+      headers: { ...jsonHeaders, ...headers },
+      body: JSON.stringify(body),
+    })
+    const entrance = await json<SessionInfo>('/session', {})
     if (entrance.me === null)
-      throw refusal('Your browser blocked the session cookie. Allow cookies for this site')
+      throw unauthorized('Your browser blocked the session cookie. Allow cookies for this site')
     return entrance
   }
   let forms: Forms | undefined
@@ -107,7 +111,7 @@ export function createApi(options: ApiOptions): Api {
     entrance: () => json('/session', {}),
     async signIn(key, keep) {
       // With such characters in a header, fetch would throw as if the network were down.
-      if (/[^ -\xff]/.test(key)) throw refusal('This is not a valid API key')
+      if (/[^ -\xff]/.test(key)) throw unauthorized('This is not a valid API key')
       return await openSession({ authorization: `Bearer ${key}` }, { keep })
     },
     // Keep the session, because this user has no API key to sign in with again.

@@ -57,20 +57,20 @@ export function problemSentence(problem: Problem): string {
   const fields = problem.errors
     .filter(({ message }) => problem.detail?.includes(message) !== true)
     .map(({ field, message }) => (field === '' ? message : `${field}: ${message}`))
-  const said =
+  const summary =
     problem.detail ??
     byStatus[problem.status] ??
     problem.title ??
     `The coordinator responded with HTTP status ${problem.status}.`
-  return [asSentence(said), ...fields.map(asSentence)].join(' ')
+  return [asSentence(summary), ...fields.map(asSentence)].join(' ')
 }
 
 /** Matches text that starts with a host name, which must not be capitalized. */
 const hostFirst = /^\S+\.[a-z0-9-]+\s/
 
 export const asSentence = (text: string): string => {
-  const begun = hostFirst.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1)
-  return /[.!?…]$/.test(begun) ? begun : `${begun}.`
+  const capitalized = hostFirst.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1)
+  return /[.!?…]$/.test(capitalized) ? capitalized : `${capitalized}.`
 }
 
 /** The sentence to show for anything that was thrown. */

@@ -48,8 +48,8 @@ type Merged<T> = { [K in T extends unknown ? keyof T : never]?: T extends unknow
 export type List<T> = { data: T[]; next_cursor: string | null }
 
 /** The response of /session. */
-export type Entrance = Static<typeof keys.Session>
-export type Me = NonNullable<Entrance['me']>
+export type SessionInfo = Static<typeof keys.Session>
+export type Me = NonNullable<SessionInfo['me']>
 /** `key` is returned only when the key is created. */
 export type ApiKey = Static<typeof keys.ApiKey> & Partial<Static<typeof keys.CreatedApiKey>>
 export type AuditLine = Static<typeof audit.AuditLine>

@@ -72,9 +72,9 @@ export function HistoryChart({ history, scale }: { history: History; scale: YSca
 
 function stepText({ steps, gaps, step_s, to }: History, startMs: number): string {
   const step = steps.find(({ from }) => timeOf(from) === startMs)
-  const reasons = gapsBetween(gaps, startMs, startMs + step_s * 1000).map(({ words }) => words)
-  const said = [step ? figuresText(step) : 'no tests', ...reasons].join('; ')
-  return `${seconds(step_s)} from ${moment(startMs, timeOf(to))}: ${said}.`
+  const reasons = gapsBetween(gaps, startMs, startMs + step_s * 1000).map(({ text }) => text)
+  const details = [step ? figuresText(step) : 'no tests', ...reasons].join('; ')
+  return `${seconds(step_s)} from ${moment(startMs, timeOf(to))}: ${details}.`
 }
 
 type PlotProps = { history: History; scale: YScale; width: number; x: (ms: number) => number }

@@ -20,7 +20,7 @@ export function PointTip({ point, label, kind, at }: Props) {
   const outcome = outcomeMark(result.outcome, kind)
   const toLeft = at.x > at.width / 2
   const cause = causeWord(result)
-  const said = explanation(result)
+  const explanationText = explanation(result)
   return (
     <div
       class={`tip ${toLeft ? 'tip-left' : 'tip-right'} ${at.y > at.height / 2 ? 'tip-above' : 'tip-below'}`}
@@ -47,7 +47,7 @@ export function PointTip({ point, label, kind, at }: Props) {
           ))}
         </dl>
       )}
-      {said !== null && <p class="tip-words">{said}</p>}
+      {explanationText !== null && <p class="tip-words">{explanationText}</p>}
     </div>
   )
 }

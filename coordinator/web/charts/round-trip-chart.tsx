@@ -4,7 +4,7 @@ import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
 import uPlot from 'uplot'
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import 'uplot/dist/uPlot.min.css'
-import { labels, say } from '../text/kinds.ts'
+import { labels, textForKind } from '../text/kinds.ts'
 import { type ChartData, type Point, type Series, type Span, type YRange, yRange } from './chart-data.ts'
 import {
   drawBands,
@@ -55,13 +55,13 @@ export function RoundTripChart(props: ChartProps) {
     const element = host.current
     if (element === null) return
     box.current = { props, palette: readPalette(element), selected: null, select: setSelected }
-    const made = new uPlot(chartOptions(box as { current: Box }, size(element)), [[]], element)
-    chart.current = made
-    const observer = new ResizeObserver(() => made.setSize(size(element)))
+    const plot = new uPlot(chartOptions(box as { current: Box }, size(element)), [[]], element)
+    chart.current = plot
+    const observer = new ResizeObserver(() => plot.setSize(size(element)))
     observer.observe(element)
     return () => {
       observer.disconnect()
-      made.destroy()
+      plot.destroy()
       chart.current = null
     }
   }, [shape])
@@ -79,10 +79,10 @@ export function RoundTripChart(props: ChartProps) {
   }, [selected])
 
   const tip = useMemo(() => {
-    const made = chart.current
-    if (selected === null || made === null) return null
-    const { x, y } = pointPosition(made, selected)
-    return { x: x + made.over.offsetLeft, y: y + made.over.offsetTop, width: made.width, height: made.height }
+    const plot = chart.current
+    if (selected === null || plot === null) return null
+    const { x, y } = pointPosition(plot, selected)
+    return { x: x + plot.over.offsetLeft, y: y + plot.over.offsetTop, width: plot.width, height: plot.height }
   }, [selected, props.data, props.fromMs])
   const label = props.series.find(({ place }) => place === selected?.place)?.label ?? ''
 
@@ -95,9 +95,9 @@ export function RoundTripChart(props: ChartProps) {
         tabIndex={0}
         role="application"
         aria-roledescription="chart"
-        aria-label={`${say(labels.durations, props.kind)}. ${props.summary} ${keysHelp}`}
+        aria-label={`${textForKind(labels.durations, props.kind)}. ${props.summary} ${keysHelp}`}
         onKeyDown={(event) => {
-          const next = stepped(props.data.points, selected, event.key)
+          const next = pointForKey(props.data.points, selected, event.key)
           if (next === undefined) return
           event.preventDefault()
           setSelected(next)
@@ -122,7 +122,11 @@ const size = (element: HTMLElement) => ({
 })
 
 /** The test that a key press selects: null for Escape (no selection), undefined if the key is not handled. */
-function stepped(points: readonly Point[], selected: Point | null, key: string): Point | null | undefined {
+function pointForKey(
+  points: readonly Point[],
+  selected: Point | null,
+  key: string,
+): Point | null | undefined {
   const index =
     selected === null ? points.length : points.findIndex((point) => point.result.id === selected.result.id)
   if (key === 'ArrowLeft') return points[Math.max(0, index - 1)] ?? null
@@ -149,27 +153,27 @@ function chartOptions(
       x: { time: false, range: () => [box.current.props.fromMs / 1000, box.current.props.toMs / 1000] },
       y: {
         distr: props.scale === 'log' ? 3 : 1,
-        range: (made) => headroom(range(), (made.height - 40) / failureStripHeight(props.series.length)),
+        range: (plot) => headroom(range(), (plot.height - 40) / failureStripHeight(props.series.length)),
       },
     },
     axes: [timeAxis(box), roundTripAxis(box, range, narrow ? 50 : 58)],
     series: [{}, ...props.series.map(({ place }) => lineOf(seriesColour(palette, place), place))],
     hooks: {
-      drawAxes: [(made) => drawBands(made, box.current.props.spans, palette)],
+      drawAxes: [(plot) => drawBands(plot, box.current.props.spans, palette)],
       draw: [
-        (made) => {
-          drawLimits(made, box.current.props.limits, props.series.length, palette)
-          drawPoints(made, box.current.props.data.points, box.current.selected, props.series.length, palette)
+        (plot) => {
+          drawLimits(plot, box.current.props.limits, props.series.length, palette)
+          drawPoints(plot, box.current.props.data.points, box.current.selected, props.series.length, palette)
         },
       ],
       setCursor: [
-        (made) => {
-          const { left, top } = made.cursor
+        (plot) => {
+          const { left, top } = plot.cursor
           if (left === undefined || top === undefined || left < 0) {
-            if (!made.root.parentElement?.matches(':focus-visible')) box.current.select(null)
+            if (!plot.root.parentElement?.matches(':focus-visible')) box.current.select(null)
             return
           }
-          box.current.select(nearestPoint(made, box.current.props.data.points, left, top))
+          box.current.select(nearestPoint(plot, box.current.props.data.points, left, top))
         },
       ],
     },
@@ -186,20 +190,20 @@ const axisOf = ({ muted, grid }: Palette): uPlot.Axis => ({
 const timeAxis = (box: { current: Box }): uPlot.Axis => ({
   ...axisOf(box.current.palette),
   size: 30,
-  splits: (made, _axis, min, max) => timeTicks(min, max, Math.max(2, Math.floor(made.width / 92))),
-  values: (_made, splits) => timeLabels(splits, box.current.props.toMs),
+  splits: (plot, _axis, min, max) => timeTicks(min, max, Math.max(2, Math.floor(plot.width / 92))),
+  values: (_plot, splits) => timeLabels(splits, box.current.props.toMs),
 })
 
 const roundTripAxis = (box: { current: Box }, range: () => YRange, size: number): uPlot.Axis => ({
   ...axisOf(box.current.palette),
   size,
-  splits: (made, _axis, min, max) => {
-    const countMax = Math.max(3, Math.floor(made.height / 46))
+  splits: (plot, _axis, min, max) => {
+    const countMax = Math.max(3, Math.floor(plot.height / 46))
     return roundTripTicks(min, Math.min(max, range().maxMs), countMax, box.current.props.scale)
   },
   // On a logarithmic axis uPlot would otherwise label only powers of ten.
-  filter: (_made, splits) => splits,
-  values: (_made, splits) => splits.map(roundTripLabel),
+  filter: (_plot, splits) => splits,
+  values: (_plot, splits) => splits.map(roundTripLabel),
 })
 
 const lineOf = (colour: string, place: number): uPlot.Series => ({

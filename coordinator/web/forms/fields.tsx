@@ -5,7 +5,7 @@ import { type Node, withoutNull } from '../../contract/expectation.ts'
 import { type Option, Options } from '../parts/select.tsx'
 import { clockTimeUtc, timeOf, zoneName } from '../text/time.ts'
 import { useForm } from './form.tsx'
-import { choiceLabel, errorSentence, hintOf, isDuration, labelOf } from './labels.ts'
+import { choiceLabel, fieldErrorSentence, hintOf, isDuration, labelOf } from './labels.ts'
 import { asn, count, dateAndTime, duration, type Notation, plain } from './typed.ts'
 import { nodeAt, valueAt } from './values.ts'
 
@@ -19,11 +19,11 @@ export type FieldProps = {
 }
 
 export function useField({ name, label = labelOf(name), hint, options, node: given }: FieldProps) {
-  const { schema, values, faults, set } = useForm()
+  const { schema, values, errors, set } = useForm()
   const id = useId()
   const whole = given ?? nodeAt(schema, name)
   const node = { ...withoutNull(whole), ...whole }
-  const error = faults.find(({ field }) => field === name)
+  const error = errors.find(({ field }) => field === name)
   return {
     id,
     label,
@@ -33,8 +33,10 @@ export function useField({ name, label = labelOf(name), hint, options, node: giv
     set: (value: unknown) => set(name, value),
     attributes: { name, 'aria-invalid': error !== undefined, 'aria-describedby': `${id}-note` },
     note: (
-      <p id={`${id}-note`} class={error ? 'field-fault' : 'field-hint'}>
-        {error ? errorSentence(error, label.replace(' (optional)', '')) : (hint ?? hintOf(whole.description))}
+      <p id={`${id}-note`} class={error ? 'field-error' : 'field-hint'}>
+        {error
+          ? fieldErrorSentence(error, label.replace(' (optional)', ''))
+          : (hint ?? hintOf(whole.description))}
       </p>
     ),
   }

@@ -8,14 +8,14 @@ import { browser } from '../browser.ts'
 import { Loaded } from '../parts/panel.tsx'
 import { useLoad } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
-import { errorSentence as faultSentence } from './labels.ts'
+import { fieldErrorSentence } from './labels.ts'
 import { changes, errorsOf, type FieldError, settable, type Values, withValue } from './values.ts'
 
 type FormState = {
   forms: Forms
   schema: Node
   values: Values
-  faults: readonly FieldError[]
+  errors: readonly FieldError[]
   set(field: string, value: unknown): void
   /** Omits a field that no longer applies. It is not sent at all, not even as cleared. */
   drop(field: string): void
@@ -74,14 +74,14 @@ function Ready<T>({
   const [before, setBefore] = useState(() => settable(schema, initial) as Values)
   const [values, setValues] = useState({ ...before, ...draft })
   const [busy, setBusy] = useState(false)
-  const { element, faults, sentence, refuse, mend } = useRefusal()
+  const { element, errors, sentence, showErrors, clearErrors } = useFormErrors()
   // The key changes only with the values, so resubmitting after a lost response creates no duplicate.
-  const once = useMemo(browser.randomId, [values])
+  const idempotencyKey = useMemo(browser.randomId, [values])
   const put = (field: string, value: unknown) => (old: Values) =>
     (withValue(old, field, value) ?? {}) as Values
   const set = (field: string, value: unknown) => {
     setValues(put(field, value))
-    mend(field)
+    clearErrors(field)
   }
   const drop = (field: string) => {
     setBefore(put(field, undefined))
@@ -93,23 +93,23 @@ function Ready<T>({
     const [method = '', path = ''] = request.replace(':id', id).split(' ')
     const body = method === 'PATCH' ? changes(before, values) : values
     const found = [...errorsOf(schema, body), ...(check?.(body, forms) ?? [])]
-    refuse(found)
+    showErrors(found)
     if (found.length > 0) return
     setBusy(true)
     try {
-      await onDone(await (sendInstead?.(body) ?? api.send<T>(method, path, body, once)))
+      await onDone(await (sendInstead?.(body) ?? api.send<T>(method, path, body, idempotencyKey)))
     } catch (error) {
       // Field errors start in lower case. Any other message is a full sentence about the whole request.
       const ofFields =
         error instanceof ApiError ? error.errors.filter(({ message }) => /^[a-z]/.test(message)) : []
-      refuse(ofFields, ofFields.length > 0 ? '' : errorSentence(error))
+      showErrors(ofFields, ofFields.length > 0 ? '' : errorSentence(error))
     }
     setBusy(false)
   }
   return (
     <form class="form" ref={element} onSubmit={send}>
       <fieldset class="fields" disabled={!mayAct}>
-        <FormContext value={{ forms, schema, values, faults, set, drop }}>{children}</FormContext>
+        <FormContext value={{ forms, schema, values, errors, set, drop }}>{children}</FormContext>
       </fieldset>
       {sentence !== '' && (
         <p class="failure" role="alert">
@@ -129,26 +129,30 @@ function Ready<T>({
 }
 
 /** Shows each error at its field and focuses the first. Errors without a field appear below the form. */
-function useRefusal() {
+function useFormErrors() {
   const element = useRef<HTMLFormElement>(null)
-  const [refusal, setRefusal] = useState({ faults: [] as readonly FieldError[], sentence: '', count: 0 })
+  const [errorState, setErrorState] = useState({
+    errors: [] as readonly FieldError[],
+    sentence: '',
+    count: 0,
+  })
   useEffect(() => {
     const faulty = element.current?.querySelectorAll<HTMLElement>('[aria-invalid=true]') ?? []
     for (const field of faulty) field.closest('details')?.setAttribute('open', '')
     faulty[0]?.focus()
-  }, [refusal.count])
+  }, [errorState.count])
   return {
-    ...refusal,
+    ...errorState,
     element,
-    refuse(faults: readonly FieldError[], said = '') {
-      const apart = faults.filter(({ field }) => !element.current?.elements.namedItem(field))
-      const sentence = said + apart.map((error) => faultSentence(error)).join(' ')
-      setRefusal(({ count }) => ({ faults, sentence, count: count + 1 }))
+    showErrors(errors: readonly FieldError[], general = '') {
+      const withoutField = errors.filter(({ field }) => !element.current?.elements.namedItem(field))
+      const sentence = general + withoutField.map((error) => fieldErrorSentence(error)).join(' ')
+      setErrorState(({ count }) => ({ errors, sentence, count: count + 1 }))
     },
-    mend: (name: string) =>
-      setRefusal((old) => ({
+    clearErrors: (name: string) =>
+      setErrorState((old) => ({
         ...old,
-        faults: old.faults.filter(({ field }) => !`${field}.`.startsWith(`${name}.`)),
+        errors: old.errors.filter(({ field }) => !`${field}.`.startsWith(`${name}.`)),
       })),
   }
 }

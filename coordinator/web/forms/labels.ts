@@ -76,11 +76,11 @@ const withLabels = (text: string): string =>
 /** Drops "in seconds", because the API uses seconds but a form accepts any unit. */
 export const hintOf = (description = ''): string => withLabels(description).replace(', in seconds', '')
 
-export function errorSentence({ field, message }: FieldError, label = labelOf(field)): string {
-  const said = isDuration(field)
+export function fieldErrorSentence({ field, message }: FieldError, label = labelOf(field)): string {
+  const reworded = isDuration(field)
     ? message
         .replace('a whole number', 'a duration with a unit,')
         .replace(/(?<=from |to |like |least |\()\d+/g, (s) => duration.write(Number(s)))
     : message
-  return `${label} ${withLabels(said.replace(`${field} is `, 'is '))}.`
+  return `${label} ${withLabels(reworded.replace(`${field} is `, 'is '))}.`
 }

@@ -4,18 +4,18 @@ import { browser } from '../browser.ts'
 
 export function CopyBlock({ text, label }: { text: string; label: string }) {
   const block = useRef<HTMLPreElement>(null)
-  const [said, setSaid] = useState('Copy')
+  const [buttonText, setButtonText] = useState('Copy')
   const copy = async () => {
     const done = await writeClipboard(text, block.current)
-    setSaid(done ? 'Copied' : 'Selected: press Ctrl+C')
-    browser.setTimer(2500, () => setSaid('Copy'))
+    setButtonText(done ? 'Copied' : 'Selected: press Ctrl+C')
+    browser.setTimer(2500, () => setButtonText('Copy'))
   }
   return (
     <div class="copy">
       <div class="copy-bar">
         <code>{label}</code>
         <button type="button" class="button button-small" onClick={copy} aria-live="polite">
-          {said}
+          {buttonText}
           <span class="hidden"> {label}</span>
         </button>
       </div>

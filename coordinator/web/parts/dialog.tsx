@@ -43,14 +43,14 @@ export function Confirm({ act, no = 'Cancel', children, ...text }: ConfirmProps)
       {(close) => (
         <>
           {children}
-          <Answers yes={`${text.button} now`} no={no} act={() => act().then(close)} close={close} />
+          <ConfirmButtons yes={`${text.button} now`} no={no} act={() => act().then(close)} close={close} />
         </>
       )}
     </Dialog>
   )
 }
 
-function Answers({
+function ConfirmButtons({
   yes,
   no,
   act,

@@ -1,11 +1,11 @@
 /** The stages of a test: which ones it passed, and where it failed. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { Place } from '../api/resources.ts'
-import { placeMeaning, placeWord, stations } from '../text/places.ts'
+import { pathSteps, placeMeaning, placeWord } from '../text/failure-stages.ts'
 import { StateShape } from './mark.tsx'
 
-export function Way({ place, kind }: { place: Place; kind: Kind }) {
-  const way = stations(place, kind)
+export function StagePath({ place, kind }: { place: Place; kind: Kind }) {
+  const way = pathSteps(place, kind)
   return (
     <div class="way">
       {way.length > 0 && (

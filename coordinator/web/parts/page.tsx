@@ -29,23 +29,23 @@ export function Page({ title, about, tools, children }: Props) {
 
 type ListProps<T> = {
   path: string
-  atOnce?: number | undefined
+  pageSize?: number | undefined
   empty: string
   children: (items: T[]) => ComponentChildren
 }
 
 /** Change the `key` whenever `path` changes. */
-export function PagedList<T>({ path, atOnce = 50, empty, children }: ListProps<T>) {
+export function PagedList<T>({ path, pageSize = 50, empty, children }: ListProps<T>) {
   const { api } = useSession()
   const [{ items, next }, setRead] = useState({ items: [] as T[], next: null as string | null })
-  const readOn = async () => {
-    const part = await api.list<T>(path, atOnce, next)
+  const loadMore = async () => {
+    const part = await api.list<T>(path, pageSize, next)
     setRead({ items: [...items, ...part.items], next: part.next })
   }
-  const [doing, more] = useAction(readOn)
+  const [doing, more] = useAction(loadMore)
   return (
     <div class="panel">
-      <Loaded of={useLoad(readOn, path)} what="the list">
+      <Loaded of={useLoad(loadMore, path)} what="the list">
         {() => (items.length === 0 ? <Empty title={empty} /> : children(items))}
       </Loaded>
       {next !== null && (

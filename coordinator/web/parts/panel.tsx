@@ -1,7 +1,7 @@
 /** A section of a page, and its empty, loading and error states. */
 import type { ComponentChildren } from 'preact'
 import { useId } from 'preact/hooks'
-import type { Doing, Loading } from '../state/hooks.ts'
+import type { ActionState, Loading } from '../state/hooks.ts'
 
 type PanelProps = {
   title: string
@@ -50,10 +50,10 @@ export function Failure({ sentence, onRetry }: { sentence: string; onRetry?: () 
   )
 }
 
-export function ActionError({ of }: { of: readonly Doing[] }) {
+export function ActionError({ of }: { of: readonly ActionState[] }) {
   const failed = of.find((doing) => doing.state === 'failed')
   return failed === undefined ? null : (
-    <p class="action-fault" role="alert">
+    <p class="action-error" role="alert">
       {failed.sentence}
     </p>
   )

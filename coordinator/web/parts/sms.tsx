@@ -9,50 +9,49 @@ import { deliveryMark, notificationMark, notificationWord } from '../text/verdic
 import { Mark } from './mark.tsx'
 import { Moment } from './time.tsx'
 
-export function SmsList({ pages }: { pages: readonly Notification[] }) {
+const tones: Partial<Record<Notification['kind'], string>> = { resolved: 'good', down: 'bad' }
+
+export function NotificationList({ notifications }: { notifications: readonly Notification[] }) {
   return (
     <ol class="sms-list">
-      {pages.map((notification) => (
-        <Sms key={notification.id} page={notification} />
+      {notifications.map((notification) => (
+        <NotificationItem key={notification.id} notification={notification} />
       ))}
     </ol>
   )
 }
 
-function Sms({ page }: { page: Notification }) {
+function NotificationItem({ notification }: { notification: Notification }) {
   return (
     <li class="sms">
       <p class="sms-head">
-        <Moment time={page.accepted_at ?? page.due_at} seconds />
+        <Moment time={notification.accepted_at ?? notification.due_at} seconds />
         <span>
-          {page.incident_id === null ? (
-            notificationWord(page)
+          {notification.incident_id === null ? (
+            notificationWord(notification)
           ) : (
-            <a href={incidentHref(page.incident_id)}>{notificationWord(page)}</a>
+            <a href={incidentHref(notification.incident_id)}>{notificationWord(notification)}</a>
           )}
-          {` via ${channelName(page.channel)} to `}
-          <span class="sms-address num">{page.address}</span>
+          {` via ${channelName(notification.channel)} to `}
+          <span class="sms-address num">{notification.address}</span>
         </span>
       </p>
-      <p
-        class={`bubble bubble-${page.kind === 'resolved' ? 'good' : page.kind === 'down' ? 'bad' : 'plain'}`}
-      >
-        {page.text}
-      </p>
+      <p class={`bubble bubble-${tones[notification.kind] ?? 'plain'}`}>{notification.text}</p>
       <p class="sms-foot">
-        <Mark mark={notificationMark(page.state)} />
-        <span>{fate(page)}</span>
-        {page.delivery !== null && <Mark mark={deliveryMark(page.delivery)} />}
+        <Mark mark={notificationMark(notification.state)} />
+        <span>{deliverySummary(notification)}</span>
+        {notification.delivery !== null && <Mark mark={deliveryMark(notification.delivery)} />}
       </p>
-      {page.last_error !== null && (page.state !== 'accepted' || page.delivery === 'failed') && (
-        <p class="sms-fault">{page.last_error}</p>
-      )}
+      {notification.last_error !== null &&
+        (notification.state !== 'accepted' || notification.delivery === 'failed') && (
+          <p class="sms-error">{notification.last_error}</p>
+        )}
     </li>
   )
 }
 
 /** Which gateway accepted the notification, how quickly, and on which attempt. */
-function fate(notification: Notification): string {
+function deliverySummary(notification: Notification): string {
   const parts: string[] = []
   if (notification.channel === 'sms' && notification.gateway !== null)
     parts.push(

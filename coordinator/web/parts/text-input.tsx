@@ -8,11 +8,11 @@ type Props = {
   type?: 'text' | 'password'
   hint?: string
   /** Shown instead of the hint. */
-  fault?: string | undefined
+  error?: string | undefined
   example?: string
 }
 
-export function TextInput({ label, value, onInput, type = 'text', hint, fault, example }: Props) {
+export function TextInput({ label, value, onInput, type = 'text', hint, error, example }: Props) {
   const id = useId()
   return (
     <div class="field">
@@ -24,13 +24,13 @@ export function TextInput({ label, value, onInput, type = 'text', hint, fault, e
         autoCapitalize="off"
         spellcheck={false}
         placeholder={example && `e.g. ${example}`}
-        aria-invalid={fault !== undefined}
+        aria-invalid={error !== undefined}
         aria-describedby={`${id}-note`}
         value={value}
         onInput={(event) => onInput(event.currentTarget.value)}
       />
-      <p id={`${id}-note`} class={fault ? 'field-fault' : 'field-hint'}>
-        {fault ?? hint}
+      <p id={`${id}-note`} class={error ? 'field-error' : 'field-hint'}>
+        {error ?? hint}
       </p>
     </div>
   )

@@ -1,13 +1,13 @@
 /** The light or dark theme: the user's choice, or else the device's setting. */
 import { createContext } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
-import { keptTheme, type Theme } from '../browser.ts'
+import { storedTheme, type Theme } from '../browser.ts'
 
 /** For canvas drawings, which must be redrawn when the theme changes. */
 export const ThemeContext = createContext<'light' | 'dark'>('dark')
 
 export function useTheme(): { theme: Theme; shown: 'light' | 'dark'; choose: (theme: Theme) => void } {
-  const [theme, setTheme] = useState<Theme>(keptTheme.read)
+  const [theme, setTheme] = useState<Theme>(storedTheme.read)
   const [deviceDark, setDeviceDark] = useState(() => matchMedia('(prefers-color-scheme: dark)').matches)
   useEffect(() => {
     const query = matchMedia('(prefers-color-scheme: dark)')
@@ -18,7 +18,7 @@ export function useTheme(): { theme: Theme; shown: 'light' | 'dark'; choose: (th
   // Set before the views draw, because a canvas reads its colours from the current style.
   document.documentElement.dataset.theme = theme
   const choose = (chosen: Theme) => {
-    keptTheme.write(chosen)
+    storedTheme.write(chosen)
     setTheme(chosen)
   }
   return { theme, shown: theme === 'auto' ? (deviceDark ? 'dark' : 'light') : theme, choose }

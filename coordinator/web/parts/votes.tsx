@@ -43,19 +43,19 @@ export function VerdictChips({ verdicts, kind }: { verdicts: readonly Verdict[];
 }
 
 /** The results, by location, that opened an incident. */
-export function VoteChips({ vantages, kind }: { vantages: readonly IncidentLocation[]; kind: Kind }) {
+export function VoteChips({ locations, kind }: { locations: readonly IncidentLocation[]; kind: Kind }) {
   return (
     <ul class="votes" aria-label="Results by location">
-      {vantages.map((location) => {
+      {locations.map((location) => {
         const mark = verdictMark(location.verdict)
         const outcome = location.outcome === null ? null : outcomeMark(location.outcome, kind)
         // "no data" would be wrong for a test that has an outcome but does not count yet.
-        const saysWord = location.verdict !== 'no_data' || outcome === null
+        const showsVerdict = location.verdict !== 'no_data' || outcome === null
         return (
           <li key={location.probe_id} class={`vote tone-${mark.tone}`}>
             <StateShape shape={mark.shape} />
             <span class="verdict-region">{location.region}</span>
-            {saysWord && <span class="verdict-word">{mark.word}</span>}
+            {showsVerdict && <span class="verdict-word">{mark.word}</span>}
             {outcome !== null && location.verdict !== 'pass' && <span class="quiet">{outcome.word}</span>}
           </li>
         )

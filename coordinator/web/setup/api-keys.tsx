@@ -49,7 +49,7 @@ export const apiKeys: Collection<ApiKey> = {
     </Panel>
   ),
   deletion: { verb: 'Revoke', isDone: ({ revoked_at }) => revoked_at !== null },
-  Loss: ({ item }) => (
+  DeleteWarning: ({ item }) => (
     <>
       <p>
         Within 5 seconds, API requests with this key are rejected and its sessions are signed out. Its audit

@@ -10,7 +10,7 @@ import { CustomerFilter, TextFilter } from '../parts/filters.tsx'
 import { useShowSecrets } from '../parts/new-secrets.tsx'
 import { Page, PagedList } from '../parts/page.tsx'
 import { Empty, Loaded } from '../parts/panel.tsx'
-import { useLoad, useNow, useSettled } from '../state/hooks.ts'
+import { useDebounced, useLoad, useNow } from '../state/hooks.ts'
 import { useAll, useCustomers } from '../state/lists.ts'
 import { type Session, useSession } from '../state/session.tsx'
 
@@ -26,7 +26,7 @@ export type Collection<T extends Item> = {
   /** Whether an item belongs to a customer. */
   owned: 'always' | 'maybe' | 'never'
   /** The page size, if smaller than the default. */
-  atOnce?: number
+  pageSize?: number
   searchable?: true
   blank: (params: Params, nowMs: number, session: Session) => object
   /** An item's destinations. Saving them may generate secrets and change whether alerts can be sent. */
@@ -41,7 +41,7 @@ export type Collection<T extends Item> = {
   /** For resources whose removal is not called "Delete". */
   deletion?: { verb: string; isDone?: (item: T) => boolean }
   /** Explains the consequences in the deletion dialog. */
-  Loss: ComponentType<{ item: T }>
+  DeleteWarning: ComponentType<{ item: T }>
 }
 
 type Of<T extends Item> = { of: Collection<T> }
@@ -64,7 +64,7 @@ function List<T extends Item>({ of }: Of<T>) {
   const { route, mayAct } = useSession()
   const customers = useCustomers()
   const href = useHref(of)
-  const search = useSettled(of.searchable ? (route.params.search ?? '') : '', 250)
+  const search = useDebounced(of.searchable ? (route.params.search ?? '') : '', 250)
   const path = withQuery(`/${of.path}`, {
     search,
     customer_id: of.owned === 'never' ? '' : route.params.customer,
@@ -104,7 +104,7 @@ function List<T extends Item>({ of }: Of<T>) {
       <PagedList<T>
         key={path}
         path={path}
-        atOnce={of.atOnce}
+        pageSize={of.pageSize}
         empty={search ? 'No matches.' : `No ${of.one.replace(/cy$/, 'cie')}s yet.`}
       >
         {rows}
@@ -238,7 +238,7 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
       tools={
         !isDone?.(item) && (
           <Confirm button={verb} title={`${verb} ${nameOf(item)}?`} act={remove}>
-            <of.Loss item={item} />
+            <of.DeleteWarning item={item} />
           </Confirm>
         )
       }

@@ -52,7 +52,7 @@ export const contacts: Collection<Contact> = {
       </Panel>
     )
   },
-  Loss: () => (
+  DeleteWarning: () => (
     <p>
       This deletes the contact and all of its methods. Notifications already sent are kept with their
       incidents. Remove the contact from all escalation policies first.

@@ -9,7 +9,7 @@ import { ListField } from '../forms/list-field.tsx'
 import { nodeAt } from '../forms/values.ts'
 import { withQuery } from '../links.ts'
 import { Loaded, Panel } from '../parts/panel.tsx'
-import { useLoad, useSettled } from '../state/hooks.ts'
+import { useDebounced, useLoad } from '../state/hooks.ts'
 import { useAll } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
 import type { Collection } from './collection.tsx'
@@ -63,7 +63,7 @@ export const customers: Collection<Customer> = {
       </div>
     </Panel>
   ),
-  Loss: ({ item }) => (
+  DeleteWarning: ({ item }) => (
     <>
       <p>This permanently deletes the customer, along with:</p>
       <ul class="bullets">
@@ -96,7 +96,7 @@ export function CustomerFields() {
   return (
     <>
       <Field name="name" label="Customer name" hint="Use your own name if you monitor your own mail" />
-      <Namesake />
+      <DuplicateNameWarning />
       <Field name="country" options={countries} none="None" />
       <Loaded of={useAll<ServiceLevel>('/service-levels')} what="the service levels">
         {(levels) => (
@@ -112,9 +112,9 @@ export function CustomerFields() {
 }
 
 /** Two customers may have the same name, but it is usually a mistake. */
-function Namesake() {
+function DuplicateNameWarning() {
   const { api, route } = useSession()
-  const name = useSettled(
+  const name = useDebounced(
     String(useForm().values.name ?? '')
       .trim()
       .replace(/\s+/g, ' '),
@@ -124,13 +124,13 @@ function Namesake() {
     () => api.list<Customer>(withQuery('/customers', { search: name }), 100),
     name || null,
   )
-  const twin =
+  const duplicate =
     loading.state === 'ready' &&
     loading.value.items.find((one) => one.id !== route.id && one.name.toLowerCase() === name.toLowerCase())
-  if (!twin) return null
+  if (!duplicate) return null
   return (
     <p class="field-wide tone-warn strong" role="status">
-      There is already a customer named <a href={`#/customers/${twin.id}`}>{twin.name}</a>.
+      There is already a customer named <a href={`#/customers/${duplicate.id}`}>{duplicate.name}</a>.
     </p>
   )
 }

@@ -10,9 +10,9 @@ export const mailSystems: Collection<MailSystem> = {
     'Named groups of monitors that share one alert when they fail together. Edit a monitor to add it to one.',
   owned: 'always',
   // Each mail system is loaded with all its monitors.
-  atOnce: 12,
+  pageSize: 12,
   blank: () => ({}),
   Fields: () => <Field name="name" />,
   Summary: ({ item }) => item.monitors.map(({ name }) => name).join(', ') || 'no monitors',
-  Loss: () => <p>Its monitors are kept and will alert separately.</p>,
+  DeleteWarning: () => <p>Its monitors are kept and will alert separately.</p>,
 }

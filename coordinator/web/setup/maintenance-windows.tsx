@@ -23,7 +23,7 @@ export const maintenanceWindows: Collection<MaintenanceWindow> = {
     const monitors = item.monitor_ids ? several(item.monitor_ids.length, 'monitor') : 'all monitors'
     return `${scheduleText(item)} · ${nextText(item, useNow()) ?? 'ended'} · ${monitors}`
   },
-  Loss: () => (
+  DeleteWarning: () => (
     <p>
       If the window is active, it ends now and alerting resumes for monitors that are down. Past maintenance
       stays excluded from uptime.

@@ -35,7 +35,7 @@ export const policies: Collection<EscalationPolicy> = {
       </>
     )
   },
-  Loss: () => <p>Its contacts are kept. Assign another policy to any monitors that use it first.</p>,
+  DeleteWarning: () => <p>Its contacts are kept. Assign another policy to any monitors that use it first.</p>,
 }
 
 function Fields({ customerId }: FieldsProps) {

@@ -26,7 +26,7 @@ export const probes: Collection<Probe> = {
   Created: Enrolment,
   Extra,
   deletion: { verb: 'Retire', isDone: ({ state }) => state === 'retired' },
-  Loss: () => (
+  DeleteWarning: () => (
     <p>
       A retired probe can never reconnect. Its results are kept, and other probes take over its monitors. Add
       a replacement first: with too few probes, outages cannot be confirmed.

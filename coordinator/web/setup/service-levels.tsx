@@ -38,5 +38,5 @@ export const serviceLevels: Collection<ServiceLevel> = {
   ),
   Summary: ({ item }) =>
     `${levelText(item)}, mode “${modeNames[item.mode]}”, ${item.sms_per_day} SMS per day`,
-  Loss: () => <p>Move any customers on this service level to another one first.</p>,
+  DeleteWarning: () => <p>Move any customers on this service level to another one first.</p>,
 }

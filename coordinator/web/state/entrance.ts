@@ -1,7 +1,7 @@
 /** Signing in and out. The API key is sent once and exchanged for a cookie that scripts cannot read. */
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
 import { ApiError, errorSentence } from '../api/problem.ts'
-import type { Entrance } from '../api/resources.ts'
+import type { SessionInfo } from '../api/resources.ts'
 import { browser } from '../browser.ts'
 import { keyFromHash, linkFromHash, overviewHref } from '../links.ts'
 import { createBrowserApi } from './session.tsx'
@@ -9,31 +9,31 @@ import { createBrowserApi } from './session.tsx'
 const retryMs = 3000
 
 export function useEntrance() {
-  const [entrance, setEntrance] = useState<Entrance | null>(null)
+  const [entrance, setEntrance] = useState<SessionInfo | null>(null)
   const [sentence, setSentence] = useState<string | null>(null)
   /** A key from the URL stays in memory, so that a wall display can sign in again when its session ends. */
-  const linked = useRef<string | undefined>(undefined)
+  const keyFromUrl = useRef<string | undefined>(undefined)
   const singleUse = useRef<string | undefined>(undefined)
   const [round, setRound] = useState(0)
-  const acts = useMemo(() => {
+  const actions = useMemo(() => {
     const api = createBrowserApi()
-    const enter = (entered: Entrance, why: string | null = null) => {
+    const enter = (entered: SessionInfo, why: string | null = null) => {
       setEntrance(entered)
       setSentence(why)
       setRound((count) => count + 1)
     }
-    const open = (): Promise<Entrance> => {
+    const open = (): Promise<SessionInfo> => {
       if (singleUse.current !== undefined) return api.signInByLink(singleUse.current)
-      return linked.current === undefined ? api.entrance() : api.signIn(linked.current, false)
+      return keyFromUrl.current === undefined ? api.entrance() : api.signIn(keyFromUrl.current, false)
     }
     const begin = async (why: string | null = null): Promise<void> => {
       try {
         enter(await open(), why)
         singleUse.current = undefined
       } catch (error) {
-        const hasLink = (singleUse.current ?? linked.current) !== undefined
+        const hasLink = (singleUse.current ?? keyFromUrl.current) !== undefined
         const isRefused = error instanceof ApiError && error.status === 401 && hasLink
-        if (isRefused) linked.current = singleUse.current = undefined
+        if (isRefused) keyFromUrl.current = singleUse.current = undefined
         setSentence(errorSentence(error))
         browser.setTimer(isRefused ? 0 : retryMs, () => void begin(isRefused ? errorSentence(error) : why))
       }
@@ -43,7 +43,7 @@ export function useEntrance() {
       onRead: setEntrance,
       signIn: async (key: string, keep: boolean) => enter(await api.signIn(key, keep)),
       async signOut() {
-        linked.current = undefined
+        keyFromUrl.current = undefined
         enter(await api.signOut())
       },
     }
@@ -54,15 +54,15 @@ export function useEntrance() {
       const [key, link] = [keyFromHash(location.hash), linkFromHash(location.hash)]
       if (key === undefined && link === undefined) return false
       singleUse.current = link
-      linked.current = key
+      keyFromUrl.current = key
       location.replace(overviewHref)
       return true
     }
-    const listener = () => takeKey() && void acts.begin()
+    const listener = () => takeKey() && void actions.begin()
     takeKey()
-    void acts.begin()
+    void actions.begin()
     addEventListener('hashchange', listener)
     return () => removeEventListener('hashchange', listener)
-  }, [acts])
-  return { entrance, sentence, round, ...acts }
+  }, [actions])
+  return { entrance, sentence, round, ...actions }
 }

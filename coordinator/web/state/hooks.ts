@@ -45,36 +45,36 @@ export function useLoad<T>(load: () => Promise<T>, key: string | null): [Loading
   // Incrementing `round` triggers a reload.
   useEffect(() => {
     if (key === null) return
-    let overtaken = false
+    let superseded = false
     latest
       .current()
-      .then((value) => !overtaken && setLoading({ state: 'ready', value }))
+      .then((value) => !superseded && setLoading({ state: 'ready', value }))
       .catch(
-        (error: unknown) => !overtaken && setLoading({ state: 'failed', sentence: errorSentence(error) }),
+        (error: unknown) => !superseded && setLoading({ state: 'failed', sentence: errorSentence(error) }),
       )
     return () => {
-      overtaken = true
+      superseded = true
     }
   }, [key, round])
   return [loading, useCallback(() => setRound((value) => value + 1), [])]
 }
 
 /** Debounces a value, so that a search does not run on every keystroke. */
-export function useSettled<T extends string>(value: T, delayMs: number): T {
-  const [settled, setSettled] = useState(value)
-  useEffect(() => browser.setTimer(delayMs, () => setSettled(value)), [value, delayMs])
-  return settled
+export function useDebounced<T extends string>(value: T, delayMs: number): T {
+  const [debounced, setDebounced] = useState(value)
+  useEffect(() => browser.setTimer(delayMs, () => setDebounced(value)), [value, delayMs])
+  return debounced
 }
 
-export type Doing =
+export type ActionState =
   | { state: 'idle' }
   | { state: 'busy' }
   | { state: 'done' }
   | { state: 'failed'; sentence: string }
 
 /** Tracks a button's action: busy while it runs, with an error message if it fails. */
-export function useAction(run: () => Promise<void>): [Doing, () => void] {
-  const [doing, setDoing] = useState<Doing>({ state: 'idle' })
+export function useAction(run: () => Promise<void>): [ActionState, () => void] {
+  const [doing, setDoing] = useState<ActionState>({ state: 'idle' })
   const start = () => {
     if (doing.state === 'busy') return
     setDoing({ state: 'busy' })

@@ -3,8 +3,8 @@
 import { useRef, useState } from 'preact/hooks'
 import type { Monitor } from '../api/resources.ts'
 import { withQuery } from '../links.ts'
-import { type Loading, useLoad, useNow, useSettled } from './hooks.ts'
-import { isAsked, listedMonitors, type MonitorQuery, searchMonitors } from './select.ts'
+import { type Loading, useDebounced, useLoad, useNow } from './hooks.ts'
+import { hasFilter, listedMonitors, type MonitorQuery, searchMonitors } from './select.ts'
 import { useSession } from './session.tsx'
 
 /** Returns a function that loads the monitor into the state. */
@@ -54,11 +54,11 @@ export type MonitorList = {
 export function useMonitorList(query: MonitorQuery): MonitorList {
   const { api, state, dispatch } = useSession()
   const found = useFound(query)
-  if (isAsked(query)) return found
+  if (hasFilter(query)) return found
   const { next } = state.listed
   const more = async () => {
     const { items, next: after } = await api.list<Monitor>('/monitors?order=worst_first', pageRows, next)
-    dispatch({ type: 'list_continued', page: { monitors: items, next: after } })
+    dispatch({ type: 'list_continued', notification: { monitors: items, next: after } })
   }
   return { monitors: listedMonitors(state), more: next === null ? null : more, from: 'all', why: null }
 }
@@ -70,7 +70,7 @@ function useFound(query: MonitorQuery): MonitorList {
   const { api, state, dispatch } = useSession()
   const now = useNow()
   const path = searchPath(query)
-  const asked = useSettled(path, searchDelayMs)
+  const asked = useDebounced(path, searchDelayMs)
   const [wanted, setWanted] = useState({ path, rows: pageRows })
   const rows = wanted.path === path ? wanted.rows : pageRows
   const isLive = state.link.state === 'live'
@@ -98,7 +98,7 @@ function useFound(query: MonitorQuery): MonitorList {
 /** Empty without a query. */
 function searchPath(query: MonitorQuery): string {
   const { search, standing, customer } = query
-  return isAsked(query)
+  return hasFilter(query)
     ? withQuery('/monitors', {
         order: 'worst_first',
         search,

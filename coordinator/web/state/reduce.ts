@@ -1,14 +1,14 @@
 /** The reducer for the dashboard's state. Pure. */
 
 import type { Incident, Monitor, Result } from '../api/resources.ts'
-import { endedNews, incidentNews } from '../text/incidents.ts'
+import { endedAnnouncement, incidentAnnouncements } from '../text/incidents.ts'
 import { isUp } from './select.ts'
-import type { Action, Announcement, Link, Picture, State, StreamEvent } from './state.ts'
+import type { Action, Announcement, Link, Snapshot, State, StreamEvent } from './state.ts'
 
 /** Enough for a day of tests every five seconds from one location. Older results are dropped. */
 export const resultsPerMonitorMax = 17_280
 /** Older notifications are dropped. The incident view loads its own. */
-export const pagesMax = 200
+export const notificationsMax = 200
 
 export const reduce = (state: State, action: Action): State => withoutDeleted(applyAction(state, action))
 
@@ -29,7 +29,7 @@ function applyAction(state: State, action: Action): State {
     case 'load_failed':
       return { ...state, duringLoad: null }
     case 'loaded':
-      return applyPicture(state, action.picture)
+      return applySnapshot(state, action.snapshot)
     case 'live':
       return { ...state, link: { state: 'live', liveAtMs: action.nowMs } }
     case 'lost':
@@ -48,7 +48,7 @@ function applyAction(state: State, action: Action): State {
     case 'counted':
       return { ...state, counts: action.counts, link: stillLive(state.link, action.nowMs) }
     case 'list_continued': {
-      const { monitors, next } = action.page
+      const { monitors, next } = action.notification
       const listed = { ids: new Set([...state.listed.ids, ...monitors.map(({ id }) => id)]), next }
       return { ...state, monitors: withAll(state.monitors, monitors), listed }
     }
@@ -61,26 +61,26 @@ function applyAction(state: State, action: Action): State {
     case 'incidents_loaded':
       return { ...state, incidents: withAll(state.incidents, action.incidents) }
     case 'pages_loaded':
-      return { ...state, pages: withAll(state.pages, action.pages) }
+      return { ...state, notifications: withAll(state.notifications, action.notifications) }
   }
 }
 
 /** Replaces the old snapshot, then replays the events that arrived during the load, as they may be newer. */
-function applyPicture(state: State, picture: Picture): State {
-  const { monitors, next } = picture.list
+function applySnapshot(state: State, snapshot: Snapshot): State {
+  const { monitors, next } = snapshot.list
   const before = state.loaded ? state.incidents : null
   const loaded: State = {
     ...state,
     loaded: true,
     loads: state.loads + 1,
-    counts: picture.counts,
+    counts: snapshot.counts,
     monitors: byId(monitors),
     listed: { ids: new Set(monitors.map(({ id }) => id)), next },
-    incidents: withAll(withoutEnded(state.incidents, picture.open), picture.open.incidents),
-    moreOpen: !picture.open.complete,
-    findings: new Map(),
-    pages: newestNotifications(withAll(state.pages, picture.pages)),
-    probes: picture.probes === null ? null : byId(picture.probes),
+    incidents: withAll(withoutEnded(state.incidents, snapshot.open), snapshot.open.incidents),
+    moreOpen: !snapshot.open.complete,
+    warnings: new Map(),
+    notifications: newestNotifications(withAll(state.notifications, snapshot.notifications)),
+    probes: snapshot.probes === null ? null : byId(snapshot.probes),
     duringLoad: null,
     lastResultAtMs: newest(
       state.lastResultAtMs,
@@ -114,9 +114,9 @@ function applyEvent(state: State, event: StreamEvent): State {
     case 'incident':
       return { ...state, incidents: withOne(state.incidents, event.resource) }
     case 'finding':
-      return { ...state, findings: withOne(state.findings, event.resource) }
+      return { ...state, warnings: withOne(state.warnings, event.resource) }
     case 'page':
-      return { ...state, pages: newestNotifications(withOne(state.pages, event.resource)) }
+      return { ...state, notifications: newestNotifications(withOne(state.notifications, event.resource)) }
     case 'probe':
       return { ...state, probes: withOne(state.probes ?? new Map(), event.resource) }
   }
@@ -140,7 +140,7 @@ function applyMonitor(state: State, monitor: Monitor): State {
  */
 function withoutEnded(
   known: State['incidents'],
-  { incidents, complete }: Picture['open'],
+  { incidents, complete }: Snapshot['open'],
 ): State['incidents'] {
   const open = new Set(incidents.map(({ id }) => id))
   const oldest = incidents.at(-1)?.id ?? ''
@@ -204,9 +204,9 @@ const withAll = <T extends Identified>(all: ReadonlyMap<string, T>, items: reado
 function newestNotifications<T extends { due_at: string }>(
   notifications: Map<string, T>,
 ): ReadonlyMap<string, T> {
-  if (notifications.size <= pagesMax) return notifications
+  if (notifications.size <= notificationsMax) return notifications
   return new Map(
-    [...notifications].sort(([, a], [, b]) => b.due_at.localeCompare(a.due_at)).slice(0, pagesMax),
+    [...notifications].sort(([, a], [, b]) => b.due_at.localeCompare(a.due_at)).slice(0, notificationsMax),
   )
 }
 
@@ -225,8 +225,10 @@ function announce(
 ): Announcement {
   if (before === null || before === after) return last
   const news = [
-    ...[...before.values()].flatMap((incident) => (after.has(incident.id) ? [] : [endedNews(incident)])),
-    ...[...after.values()].flatMap((incident) => incidentNews(before.get(incident.id), incident)),
+    ...[...before.values()].flatMap((incident) =>
+      after.has(incident.id) ? [] : [endedAnnouncement(incident)],
+    ),
+    ...[...after.values()].flatMap((incident) => incidentAnnouncements(before.get(incident.id), incident)),
   ]
   return news.length === 0 ? last : { serial: last.serial + 1, text: news.join(' ') }
 }

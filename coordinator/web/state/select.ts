@@ -13,7 +13,7 @@ export type MonitorQuery = {
   customer?: string | undefined
 }
 
-export const isAsked = ({ search, standing, customer }: MonitorQuery): boolean =>
+export const hasFilter = ({ search, standing, customer }: MonitorQuery): boolean =>
   search.trim() !== '' || standing !== null || customer !== undefined
 
 export const isUp = (monitor: Monitor): boolean => statusOf(monitor) === 'up'
@@ -25,8 +25,8 @@ const countedStatus = (monitor: Monitor, nowMs: number) =>
 function severity(monitor: Monitor): number {
   const status =
     !isUp(monitor) && !monitor.pause && monitor.maintenance !== null ? 'maintenance' : statusOf(monitor)
-  const place = statuses.indexOf(status)
-  return place < 0 ? statuses.length : place
+  const rank = statuses.indexOf(status)
+  return rank < 0 ? statuses.length : rank
 }
 
 export function monitorsInOrder(monitors: Iterable<Monitor>): Monitor[] {
@@ -80,15 +80,18 @@ export const showsCustomers = ({
   !hasOneCustomer &&
   (listed.next !== null || new Set([...monitors.values()].map(({ customer_id }) => customer_id)).size > 1)
 
-const calm: readonly string[] = ['maintenance', 'pending', 'paused', 'up']
+const unproblematic: readonly string[] = ['maintenance', 'pending', 'paused', 'up']
 
 /** Whether the monitor needs attention. */
 export const isTroubled = (monitor: Monitor, nowMs: number): boolean =>
-  !calm.includes(countedStatus(monitor, nowMs))
+  !unproblematic.includes(countedStatus(monitor, nowMs))
 
 /** How many monitors need attention. */
 export const troubledCount = ({ standings: counted }: Counts): number =>
-  counted.reduce((sum, { standing, monitors }) => (calm.includes(standing) ? sum : sum + monitors), 0)
+  counted.reduce(
+    (sum, { standing, monitors }) => (unproblematic.includes(standing) ? sum : sum + monitors),
+    0,
+  )
 
 /**
  * Whether the loaded monitors disagree with the coordinator's counts. This happens because there is no event
@@ -102,7 +105,7 @@ export function isOutdated({ counts, monitors, listed }: State, nowMs: number): 
   return statuses.some((status) => {
     const counted = counts.standings.find((count) => count.standing === status)?.monitors ?? 0
     const known = troubled.filter((monitor) => countedStatus(monitor, nowMs) === status).length
-    return !calm.includes(status) && counted !== known
+    return !unproblematic.includes(status) && counted !== known
   })
 }
 
@@ -122,14 +125,14 @@ export const troubledShownMax = 200
 
 /** Newest first, because the user was probably just alerted. Recovering and in-maintenance ones come last. */
 export function openIncidents({ incidents, monitors }: State, nowMs: number): Incident[] {
-  const place = ({ monitor_id }: Incident): number => {
+  const rank = ({ monitor_id }: Incident): number => {
     const monitor = monitors.get(monitor_id)
     const status = monitor === undefined ? null : countedStatus(monitor, nowMs)
     return status === 'maintenance' ? 2 : status === 'recovering' ? 1 : 0
   }
   return [...incidents.values()]
     .filter((incident) => incident.resolved_at === null)
-    .sort((a, b) => place(a) - place(b) || compareText(b.opened_at, a.opened_at))
+    .sort((a, b) => rank(a) - rank(b) || compareText(b.opened_at, a.opened_at))
 }
 
 /** Set if tests pass again and the incident is only waiting for its recovery notification. */
@@ -155,7 +158,7 @@ function messageOf({ id, accepted_at, address, text }: Notification): string {
 
 export const notificationsOf = (state: State, incidentId: string): Notification[] =>
   notificationsInOrder(
-    [...state.pages.values()].filter((notification) => notification.incident_id === incidentId),
+    [...state.notifications.values()].filter((notification) => notification.incident_id === incidentId),
   )
 
 const probeStates: readonly Probe['state'][] = ['lost', 'pending', 'connected', 'retired']

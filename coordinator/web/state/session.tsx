@@ -6,31 +6,31 @@ import { statuses } from '../../core/monitors/display-status.ts'
 import { type Api, type ApiOptions, createApi } from '../api/client.ts'
 import { lastWins, runLive, throttle } from '../api/live.ts'
 import { errorSentence } from '../api/problem.ts'
-import type { Counts, Entrance, Incident, Me, Monitor, Notification, Probe } from '../api/resources.ts'
+import type { Counts, Incident, Me, Monitor, Notification, Probe, SessionInfo } from '../api/resources.ts'
 import { browser } from '../browser.ts'
 import type { Zone } from '../text/time.ts'
 import { statusOf } from '../text/verdicts.ts'
 import { reduce } from './reduce.ts'
 import { type Routing, useRouting } from './route.ts'
 import { changesCounts, isOutdated, type MonitorQuery, troubledCount, troubledShownMax } from './select.ts'
-import { type Action, initialState, type Picture, type State } from './state.ts'
+import { type Action, initialState, type Snapshot, type State } from './state.ts'
 
-export type Opening = {
+export type SessionOptions = {
   me: Me
   publicUrl: string
-  phonesRing: boolean
+  canSendAlerts: boolean
   hasSmsGateway: boolean
   isFirstRun: boolean
   /** If true, the dashboard keeps customers and service levels in the background. */
   hasOneCustomer: boolean
   zone: Zone
   /** Called on each load, because another tab may have signed in or a gateway may have been added. */
-  onRead: (entrance: Entrance) => void
+  onRead: (entrance: SessionInfo) => void
   onRefused: (sentence: string) => void
 }
 
 export type Session = Routing &
-  Opening & {
+  SessionOptions & {
     api: Api
     state: State
     dispatch: (action: Action) => void
@@ -75,11 +75,11 @@ export const createBrowserApi = (onServerClock: ApiOptions['onServerClock'] = ()
     onServerClock,
   })
 
-export function useLiveSession(opening: Opening): Session {
-  const { me, onRead, onRefused } = opening
+export function useLiveSession(options: SessionOptions): Session {
+  const { me, onRead, onRefused } = options
   const [state, dispatch] = useReducer(reduce, initialState)
   const routing = useRouting()
-  const anew = useRef({ load() {}, count() {} })
+  const reloaders = useRef({ load() {}, count() {} })
   const [serverOffsetMs, onServerClock] = useState(0)
   const latest = useRef({ state, serverOffsetMs })
   latest.current = { state, serverOffsetMs }
@@ -87,10 +87,10 @@ export function useLiveSession(opening: Opening): Session {
   useEffect(() => {
     let loadedAtMs = 0
     const loadLast = lastWins(
-      () => Promise.all([loadPicture(api, me, latest.current.state), api.entrance()]),
-      ([picture, entrance]) => {
+      () => Promise.all([loadSnapshot(api, me, latest.current.state), api.entrance()]),
+      ([snapshot, entrance]) => {
         loadedAtMs = browser.wallMs()
-        dispatch({ type: 'loaded', picture })
+        dispatch({ type: 'loaded', snapshot })
         if (entrance.me !== null) onRead(entrance)
       },
     )
@@ -107,7 +107,7 @@ export function useLiveSession(opening: Opening): Session {
       return counts
     }
     const recountSoon = throttle(browser, recountMs, () => void recount().catch(() => undefined))
-    anew.current = { load: () => void load().catch(() => undefined), count: recountSoon }
+    reloaders.current = { load: () => void load().catch(() => undefined), count: recountSoon }
     return runLive(api, browser, {
       onConnecting: () => dispatch({ type: 'connecting' }),
       load,
@@ -126,11 +126,11 @@ export function useLiveSession(opening: Opening): Session {
       onRefused: (error) => onRefused(error.message),
     })
   }, [api])
-  useRecount(state, anew.current.count)
+  useRecount(state, reloaders.current.count)
   const { search = '', standing, customer } = routing.route.params
   const query = { search, customer, standing: statuses.find((one) => one === standing) ?? null }
   return {
-    ...opening,
+    ...options,
     ...routing,
     api,
     state,
@@ -138,7 +138,7 @@ export function useLiveSession(opening: Opening): Session {
     serverOffsetMs,
     query,
     mayAct: me.scope !== 'read',
-    reload: () => anew.current.load(),
+    reload: () => reloaders.current.load(),
   }
 }
 
@@ -156,7 +156,7 @@ function useRecount({ monitors, loads }: State, recount: () => void): void {
 }
 
 /** Loads at least as many monitors as were listed before, so that none disappears while the user reads. */
-async function loadPicture(api: Api, me: Me, { listed }: State): Promise<Picture> {
+async function loadSnapshot(api: Api, me: Me, { listed }: State): Promise<Snapshot> {
   const worstFirst = '/monitors?order=worst_first'
   const [counts, first, open, notifications, probes] = await Promise.all([
     api.get<Counts>('/monitors/counts'),
@@ -175,7 +175,7 @@ async function loadPicture(api: Api, me: Me, { listed }: State): Promise<Picture
       next: rest === null ? first.next : rest.next,
     },
     open: { incidents: open.items, complete: open.complete },
-    pages: notifications.items,
+    notifications: notifications.items,
     probes: probes?.items ?? null,
   }
 }

@@ -18,12 +18,12 @@ export type Link =
 /** A page of monitors, worst first; `next` is the cursor of the next page, null at the end. */
 export type MonitorPage = { monitors: Monitor[]; next: string | null }
 
-export type Picture = {
+export type Snapshot = {
   counts: Counts
   list: MonitorPage
   /** The open incidents, newest first. */
   open: { incidents: Incident[]; complete: boolean }
-  pages: Notification[]
+  notifications: Notification[]
   /** null if this key may not see the probes. */
   probes: Probe[] | null
 }
@@ -47,8 +47,8 @@ export type State = {
   /** More incidents are open than are loaded. */
   moreOpen: boolean
   /** Warnings that have changed since the last complete load. Views load the others themselves. */
-  findings: ReadonlyMap<string, Warning>
-  pages: ReadonlyMap<string, Notification>
+  warnings: ReadonlyMap<string, Warning>
+  notifications: ReadonlyMap<string, Notification>
   probes: ReadonlyMap<string, Probe> | null
   /** Results by monitor, oldest first; only for monitors that a view asked for. */
   results: ReadonlyMap<string, readonly Result[]>
@@ -65,18 +65,18 @@ export type Action =
   | { type: 'connecting' }
   | { type: 'load_started' }
   | { type: 'load_failed' }
-  | { type: 'loaded'; picture: Picture }
+  | { type: 'loaded'; snapshot: Snapshot }
   | { type: 'live'; nowMs: number }
   | { type: 'lost'; retryAtMs: number; sentence: string }
   | { type: 'events'; events: readonly StreamEvent[]; nowMs: number }
   | { type: 'counted'; counts: Counts; nowMs: number }
-  | { type: 'list_continued'; page: MonitorPage }
+  | { type: 'list_continued'; notification: MonitorPage }
   /** Monitors that a view loaded, whether or not they are in the list. */
   | { type: 'monitors_loaded'; monitors: readonly Monitor[] }
   | { type: 'deleted'; id: string }
   | { type: 'results_loaded'; monitorId: string; results: readonly Result[] }
   | { type: 'incidents_loaded'; incidents: readonly Incident[] }
-  | { type: 'pages_loaded'; pages: readonly Notification[] }
+  | { type: 'pages_loaded'; notifications: readonly Notification[] }
 
 export const initialState: State = {
   link: { state: 'connecting', liveAtMs: null },
@@ -88,8 +88,8 @@ export const initialState: State = {
   deleted: new Set(),
   incidents: new Map(),
   moreOpen: false,
-  findings: new Map(),
-  pages: new Map(),
+  warnings: new Map(),
+  notifications: new Map(),
   probes: null,
   results: new Map(),
   duringLoad: null,

@@ -5,7 +5,7 @@ import type { Availability, Monitor } from '../api/resources.ts'
 import { useNow } from './hooks.ts'
 import { useSession } from './session.tsx'
 
-const atOnce = 4
+const concurrency = 4
 
 /** The lower bound of each uptime. Null if there is none or loading failed; absent while loading. */
 export type Uptimes = ReadonlyMap<string, number | null>
@@ -20,7 +20,7 @@ export function useUptimes(monitors: readonly Monitor[]): Uptimes {
   // Runs after every render, so each response starts the next request.
   useEffect(() => {
     const outdated = monitors.filter((monitor) => asked.current.get(monitor.id) !== versionOf(monitor))
-    for (const monitor of outdated.slice(0, atOnce - running.current)) {
+    for (const monitor of outdated.slice(0, concurrency - running.current)) {
       asked.current.set(monitor.id, versionOf(monitor))
       running.current += 1
       void api

@@ -19,7 +19,7 @@ export function useWarnings(filter: WarningFilter, count: number): [Loading<List
   if (loading.state !== 'ready') return [loading, reload]
   const { items, complete } = loading.value
   const oldestId = complete ? '' : (items.at(-1)?.id ?? '')
-  const current = new Map([...items.map((item) => [item.id, item] as const), ...state.findings])
+  const current = new Map([...items.map((item) => [item.id, item] as const), ...state.warnings])
   const shown = [...current.values()]
     .filter((warning) => warning.id >= oldestId && matches(warning, filter))
     .sort((a, b) => (a.id < b.id ? 1 : -1))

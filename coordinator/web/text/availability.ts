@@ -59,10 +59,10 @@ function leftOutText({
     [unobserved_s, 'unobserved'],
     [unconfirmed_s - unconfirmed_failing_s, 'unconfirmed'],
   ]
-  const told = parts
+  const excluded = parts
     .filter(([s]) => s * 1000 >= minuteMs)
     .map(([s, what]) => `${formatDuration(s * 1000)} ${what}`)
-  return told.length === 0 ? null : `excluding ${told.join(' and ')}`
+  return excluded.length === 0 ? null : `excluding ${excluded.join(' and ')}`
 }
 
 /** `Started between 03:00:10 UTC and 03:02:10 UTC, ended between 03:40:10 UTC and 03:42:10 UTC`. */

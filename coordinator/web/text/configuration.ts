@@ -5,7 +5,7 @@ import { followUpTimes } from '../../../common/follow-up.ts'
 import { isService } from '../../../common/monitor-types/kinds.ts'
 import { amount, several } from '../../core/text/numbers.ts'
 import type { Monitor, MonitorCertificate } from '../api/resources.ts'
-import { modeNames, say, targetName, tlsNote } from './kinds.ts'
+import { modeNames, targetName, tlsNote } from './kinds.ts'
 import { seconds, timeOf } from './time.ts'
 
 export type Fact = { term: string; value: string; note: string | null }
@@ -48,7 +48,7 @@ export function monitorFacts(monitor: Monitor, nowMs: number): Fact[] {
     {
       term: 'Permanent errors',
       value: `must persist for ${seconds(monitor.hard_confirm_s)}`,
-      note: `a rejection${say({ mail: ' or bounce', service: '' }, kind)} does not wait for the timeout`,
+      note: `a rejection${isService(kind) ? '' : ' or bounce'} does not wait for the timeout`,
     },
     { term: 'Down', value: downRule(monitor), note: `${modeNames[monitor.mode]}: ${modes[monitor.mode]}` },
     {

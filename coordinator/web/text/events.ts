@@ -7,7 +7,7 @@ import type { VoteView } from '../../core/evaluation/evidence.ts'
 import { asSentence } from '../api/problem.ts'
 import type { IncidentEvent, IncidentLocation, Interval } from '../api/resources.ts'
 import { channelName } from './destinations.ts'
-import { type Said, say } from './kinds.ts'
+import { type KindText, textForKind } from './kinds.ts'
 import { intervalText } from './legs.ts'
 import { plainFacts } from './plain-facts.ts'
 import { dayOf, howLong, timeOf, zonedTime } from './time.ts'
@@ -17,7 +17,7 @@ export type EventText = { title: string; text: string | null; votes: IncidentLoc
 
 type Detail = Readonly<Record<string, unknown>>
 
-const titles: Record<IncidentEventType, (detail: Detail) => Said> = {
+const titles: Record<IncidentEventType, (detail: Detail) => KindText> = {
   opened: (detail) => {
     if (detail.kind === 'unconfirmed') return 'Opened as unconfirmed'
     if (detail.flapping !== true) return 'Incident opened'
@@ -27,12 +27,12 @@ const titles: Record<IncidentEventType, (detail: Detail) => Said> = {
   witnessed: () => 'A quorum of locations is failing, but their self-checks have not passed',
   passes_again: () => 'Tests no longer fail from a quorum of locations',
   returned_late: (detail) =>
-    `A reply arrived late${word(detail.region) === null ? '' : ` at ${word(detail.region)}`}`,
+    `A reply arrived late${nonEmptyText(detail.region) === null ? '' : ` at ${nonEmptyText(detail.region)}`}`,
   paged: (detail) => `Alerting ${names(detail.to) ?? 'contacts'}`,
   team_alerted: () => 'Alerting the operator’s team',
   team_unreached: () => 'The operator’s team was not reached',
   team_acknowledged: () => 'Acknowledged by the operator’s team',
-  joined: (detail) => `Grouped with incident ${word(detail.code) ?? ''}`,
+  joined: (detail) => `Grouped with incident ${nonEmptyText(detail.code) ?? ''}`,
   page_suppressed_by_maintenance: () => 'Alert suppressed during maintenance',
   page_suppressed_by_flapping: () => 'Alert suppressed: two notifications were sent in the past hour',
   page_suppressed_by_blind_spell: () =>
@@ -47,9 +47,10 @@ const titles: Record<IncidentEventType, (detail: Detail) => Said> = {
     return to === null ? 'Escalation policy changed' : `Escalation policy changed: alerting ${to}`
   },
   page_accepted: (detail) =>
-    byChannel(detail, 'sent') ?? `SMS accepted by ${word(detail.gateway) ?? 'the gateway'}`,
+    byChannel(detail, 'sent') ?? `SMS accepted by ${nonEmptyText(detail.gateway) ?? 'the gateway'}`,
   page_failed: (detail) => byChannel(detail, 'not sent') ?? 'No gateway accepted the SMS',
-  page_cancelled: (detail) => (word(detail.channel) === null ? 'SMS cancelled' : 'Notification cancelled'),
+  page_cancelled: (detail) =>
+    nonEmptyText(detail.channel) === null ? 'SMS cancelled' : 'Notification cancelled',
   page_delivered: (detail) =>
     detail.channel === 'voice' ? 'Call answered by a person or voicemail' : 'SMS delivered',
   page_undelivered: (detail) => (detail.channel === 'voice' ? 'Call failed' : 'SMS not delivered'),
@@ -83,11 +84,11 @@ const texts: Partial<Record<IncidentEventType, (detail: Detail) => string | null
     'Both monitors are in the same mail system. Whoever was alerted to that incident gets an update.',
   page_suppressed_by_maintenance: (detail) => untilText(detail),
   page_suppressed_by_blind_spell: (detail) => {
-    const code = word(detail.code)
+    const code = nonEmptyText(detail.code)
     return code === null ? null : `One alert, with code ${code}, covers all affected monitors.`
   },
   page_held_by_fleet_guard: (detail) => {
-    const until = word(detail.until)
+    const until = nonEmptyText(detail.until)
     return until === null
       ? null
       : `The probes may be at fault. Customers are alerted at ${zonedTime(until)} if this is still open.`
@@ -100,7 +101,7 @@ const texts: Partial<Record<IncidentEventType, (detail: Detail) => string | null
   all_clear_waits: () =>
     'It is sent after at least 30 minutes without failures. Escalation stops unless tests fail again.',
   page_accepted: (detail) => toWhom(detail),
-  page_failed: (detail) => [toWhom(detail), word(detail.error)].filter(Boolean).join(': ') || null,
+  page_failed: (detail) => [toWhom(detail), nonEmptyText(detail.error)].filter(Boolean).join(': ') || null,
   page_cancelled: (detail) => toWhom(detail),
   page_delivered: (detail) => toWhom(detail),
   page_undelivered: receiptText,
@@ -116,7 +117,7 @@ export function eventText(
   if (title === undefined)
     return { title: humanise(type), text: plainFacts(detail).join(' · ') || null, votes: [] }
   return {
-    title: say(title(detail), kind),
+    title: textForKind(title(detail), kind),
     text: texts[type as IncidentEventType]?.(detail) ?? null,
     votes: votesOf(detail.votes),
   }
@@ -138,20 +139,20 @@ function votesOf(votes: unknown): IncidentLocation[] {
 }
 
 function receiptText(detail: Detail): string {
-  const via = detail.channel === 'voice' ? '' : ` via ${word(detail.gateway)}`
-  const said = word(detail.said) === null ? '' : `: ${detail.said}`
-  return `${toWhom(detail)}${via}${said}.${detail.moves_on === true ? ' Trying the next gateway.' : ''}`
+  const via = detail.channel === 'voice' ? '' : ` via ${nonEmptyText(detail.gateway)}`
+  const response = nonEmptyText(detail.said) === null ? '' : `: ${detail.said}`
+  return `${toWhom(detail)}${via}${response}.${detail.moves_on === true ? ' Trying the next gateway.' : ''}`
 }
 
 function causeText(detail: Detail): string | null {
-  const text = isObject(detail.cause) ? word(detail.cause.text) : null
+  const text = isObject(detail.cause) ? nonEmptyText(detail.cause.text) : null
   return text === null ? null : asSentence(text)
 }
 
 /** When the reply arrived and where it was delayed, as far as the two clocks allow that to be determined. */
 function returnText({ rtt_ms, stamp_at, place, return_ms, outbound_ms }: Detail): string {
   const after = typeof rtt_ms === 'number' ? `After ${howLong(rtt_ms)}` : 'After the timeout'
-  const stamp = word(stamp_at)
+  const stamp = nonEmptyText(stamp_at)
   const stamped = stamp === null ? '' : `; your server’s timestamp is ${zonedTime(stamp, true)}`
   const legs = isInterval(outbound_ms) && isInterval(return_ms)
   const ways = legs
@@ -164,7 +165,7 @@ const isInterval = (value: unknown): value is Interval =>
   isObject(value) && typeof value.min === 'number' && typeof value.max === 'number'
 
 const untilText = (detail: Detail): string | null => {
-  const until = word(detail.until)
+  const until = nonEmptyText(detail.until)
   if (until === null) return null
   const when = `${dayOf(until, timeOf(until))} ${zonedTime(until)}`
   return `Maintenance ends ${when}. Alerting starts after that if the incident is still open.`
@@ -174,8 +175,10 @@ const untilText = (detail: Detail): string | null => {
 const byChannel = ({ channel }: Detail, verb: string): string | null =>
   typeof channel === 'string' ? `Notification ${verb} by ${channelName(channel)}` : null
 
-const toWhom = (detail: Detail): string | null => (word(detail.to) === null ? null : `To ${word(detail.to)}`)
-const word = (value: unknown): string | null => (typeof value === 'string' && value !== '' ? value : null)
+const toWhom = (detail: Detail): string | null =>
+  nonEmptyText(detail.to) === null ? null : `To ${nonEmptyText(detail.to)}`
+const nonEmptyText = (value: unknown): string | null =>
+  typeof value === 'string' && value !== '' ? value : null
 const names = (value: unknown): string | null =>
   Array.isArray(value) && value.length > 0
     ? value.map((name) => (name === 'operator' ? 'the operator' : String(name))).join(', ')
@@ -184,4 +187,4 @@ const names = (value: unknown): string | null =>
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
-const byWhom = (name: unknown): string => (word(name) === null ? '' : ` by ${word(name)}`)
+const byWhom = (name: unknown): string => (nonEmptyText(name) === null ? '' : ` by ${nonEmptyText(name)}`)

@@ -19,12 +19,13 @@ export function whyStillWaiting(
   const ended = results.filter((result) =>
     verdicts.some(({ probe_id, at }) => probe_id === result.probe_id && at !== null),
   )
-  const said = new Map([
+  const textByRegion = new Map([
     ...ended.map((result) => [result.region, failure(result, kind)] as const),
     ...underWay.map((test) => [test.region, soFar(test, kind)] as const),
   ])
-  if (said.size === 0) return [`The first tests are running. They can take up to ${seconds(timeout_s)}.`]
-  const alike = Map.groupBy([...said.keys()].sort(), (region) => said.get(region))
+  if (textByRegion.size === 0)
+    return [`The first tests are running. They can take up to ${seconds(timeout_s)}.`]
+  const alike = Map.groupBy([...textByRegion.keys()].sort(), (region) => textByRegion.get(region))
   return [...alike].map(([text, regions]) => `From ${regions.join(', ')}: ${text}`)
 }
 

@@ -6,7 +6,7 @@ import { untilText } from './maintenance.ts'
 import { ago, howLong, moment, timeOf } from './time.ts'
 import { type DisplayStatus, statusMark, type Tone } from './verdicts.ts'
 
-export type StatusSentence = { tone: Tone; standing: DisplayStatus | null; text: string; rest: string | null }
+export type StatusSentence = { tone: Tone; status: DisplayStatus | null; text: string; rest: string | null }
 
 type Only = Pick<Monitor, 'name' | 'maintenance'>
 type Count = Counts['standings'][number]
@@ -22,15 +22,15 @@ export function statusSentence({ monitors, standings }: Counts, nowMs: number, o
   const alarming = standings.filter(isAlarming)
   const worst = alarming.find(({ standing }) => standing !== 'paused') ?? alarming[0]
   if (worst === undefined)
-    return { tone: 'idle', standing: null, text: quietSentence(monitors, nowMs, only), rest: null }
-  const { standing, monitors: affected, flapping } = worst
-  const state = standing === 'down' && flapping === affected ? flaps : states[standing]
+    return { tone: 'idle', status: null, text: quietSentence(monitors, nowMs, only), rest: null }
+  const { standing: status, monitors: affected, flapping } = worst
+  const state = status === 'down' && flapping === affected ? flaps : states[status]
   const since = sinceText(worst, nowMs)
   const verb = affected === 1 && since !== '' ? 'has been' : be(affected)
   const text = `${counted(affected, monitors, only)} ${verb} ${state}${since}`
   return {
-    tone: statusMark(standing).tone,
-    standing,
+    tone: statusMark(status).tone,
+    status,
     text,
     rest: restSentence(standings.filter((count) => count !== worst)),
   }
@@ -66,8 +66,8 @@ const states: Record<DisplayStatus, string> = {
 const flaps = 'flapping'
 
 /** The headline gives a start time only for statuses that cause or follow an alert. */
-function sinceText({ standing, monitors, since }: Alarming, nowMs: number): string {
-  if (standing !== 'down' && standing !== 'unconfirmed' && standing !== 'recovering') return ''
+function sinceText({ standing: status, monitors, since }: Alarming, nowMs: number): string {
+  if (status !== 'down' && status !== 'unconfirmed' && status !== 'recovering') return ''
   const firstMs = timeOf(since)
   if (Number.isNaN(firstMs)) return ''
   const unbroken = (text: string) => text.replaceAll(' ', '\u00a0')
@@ -118,8 +118,8 @@ export function tabTitle({ standings }: Counts, isLive: boolean): string {
     standings.reduce((sum, { standing, monitors }) => (which.includes(standing) ? sum + monitors : sum), 0)
   const [down, doubt] = [number('down'), number('suspected', 'unconfirmed')]
   const state = down > 0 ? `✕ ${amount(down)} down` : doubt > 0 ? `? ${amount(doubt)} uncertain` : null
-  const told = isLive ? state : state === null ? 'Not live' : `${state}, not live`
-  return told === null ? 'Mailscout' : `${told} · Mailscout`
+  const prefix = isLive ? state : state === null ? 'Not live' : `${state}, not live`
+  return prefix === null ? 'Mailscout' : `${prefix} · Mailscout`
 }
 
 /** Explains, below the headline, why some monitors cannot be evaluated. */

@@ -37,28 +37,28 @@ export function gapsBetween(gaps: readonly Gap[], fromMs: number, toMs: number) 
     Math.max(0, Math.min(toMs, timeOf(to)) - Math.max(fromMs, timeOf(from)))
   return Object.entries(gapMarks).flatMap(([reason, { tone, word }]) => {
     const ms = gaps.reduce((sum, gap) => sum + (gap.reason === reason ? shared(gap) : 0), 0)
-    return ms === 0 ? [] : { tone, ms, words: ms === toMs - fromMs ? word : `${word} for ${howLong(ms)}` }
+    return ms === 0 ? [] : { tone, ms, text: ms === toMs - fromMs ? word : `${word} for ${howLong(ms)}` }
   })
 }
 
 export const daysShown = 30
 
 /** The last `daysShown` days in the displayed time zone, oldest first. */
-export function daysOf({ gaps, to }: Pick<History, 'gaps' | 'to'>): { tone: Tone; words: string }[] {
+export function daysOf({ gaps, to }: Pick<History, 'gaps' | 'to'>): { tone: Tone; text: string }[] {
   const nowMs = timeOf(to)
   // Count from noon, because a day may have 23 or 25 hours.
   const startOf = (daysAgo: number) => dayStart(dayStart(nowMs) + (0.5 - daysAgo) * dayMs)
   return Array.from({ length: daysShown }, (_, index) => {
     const [fromMs, toMs] = [startOf(daysShown - 1 - index), Math.min(nowMs, startOf(daysShown - 2 - index))]
-    const its = gapsBetween(gaps, fromMs, toMs)
-    const wasUp = its.reduce((sum, { ms }) => sum + ms, 0) < toMs - fromMs
-    const said = [
-      ...its.map(({ words }) => words),
-      ...(wasUp ? [its.length > 0 ? 'otherwise up' : 'up'] : []),
+    const dayGaps = gapsBetween(gaps, fromMs, toMs)
+    const wasUp = dayGaps.reduce((sum, { ms }) => sum + ms, 0) < toMs - fromMs
+    const parts = [
+      ...dayGaps.map(({ text }) => text),
+      ...(wasUp ? [dayGaps.length > 0 ? 'otherwise up' : 'up'] : []),
     ]
     return {
-      tone: its.find(({ tone }) => tone !== 'idle')?.tone ?? (wasUp ? 'good' : 'idle'),
-      words: `${dayOf(fromMs, nowMs)}: ${said.join(', ')}`,
+      tone: dayGaps.find(({ tone }) => tone !== 'idle')?.tone ?? (wasUp ? 'good' : 'idle'),
+      text: `${dayOf(fromMs, nowMs)}: ${parts.join(', ')}`,
     }
   })
 }

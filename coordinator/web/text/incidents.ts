@@ -2,7 +2,7 @@
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import { asSentence } from '../api/problem.ts'
 import type { Incident, Monitor } from '../api/resources.ts'
-import { say } from './kinds.ts'
+import { textForKind } from './kinds.ts'
 import { howLong, moment, timeOf } from './time.ts'
 import { evaluatedStatusMark } from './verdicts.ts'
 
@@ -35,7 +35,7 @@ export function recoverySentence(
   kind: Kind = 'roundtrip',
 ): string {
   const closes = `The incident resolves at ${moment(closes_at, nowMs)} if tests keep passing.`
-  const isBack = say({ mail: 'Mail has been working', service: 'The service has been up' }, kind)
+  const isBack = textForKind({ mail: 'Mail has been working', service: 'The service has been up' }, kind)
   return `${isBack} since ${moment(since, nowMs)}. ${closes}`
 }
 
@@ -55,7 +55,7 @@ export function resolvesItself(
  * Screen reader announcements for the changes between two versions of an incident. An incident that is
  * already resolved when first loaded is not announced.
  */
-export function incidentNews(before: Incident | undefined, after: Incident): string[] {
+export function incidentAnnouncements(before: Incident | undefined, after: Incident): string[] {
   const name = incidentName(after)
   if (before === undefined) {
     return after.resolved_at === null
@@ -65,10 +65,10 @@ export function incidentNews(before: Incident | undefined, after: Incident): str
   const news: string[] = []
   if (before.acknowledged_at === null && after.acknowledged_at !== null)
     news.push(`${name} was acknowledged.`)
-  if (before.resolved_at === null && after.resolved_at !== null) news.push(endedNews(after))
+  if (before.resolved_at === null && after.resolved_at !== null) news.push(endedAnnouncement(after))
   return news
 }
 
-export const endedNews = (incident: Incident): string => `${incidentName(incident)} is resolved.`
+export const endedAnnouncement = (incident: Incident): string => `${incidentName(incident)} is resolved.`
 
 const incidentName = ({ code, monitor_name }: Incident): string => `Incident ${code}, ${monitor_name}`

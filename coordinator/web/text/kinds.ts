@@ -6,21 +6,21 @@ import { isService, type Kind } from '../../../common/monitor-types/kinds.ts'
 import { inUnicode } from '../../core/text/international-domains.ts'
 import type { Monitor } from '../api/resources.ts'
 
-export type Said = string | { mail: string; service: string }
+export type KindText = string | { mail: string; service: string }
 
 const smtpPort = 25
 
 /** Picks the variant for this kind of monitor. */
-export function say(said: Said, kind: Kind): string {
-  if (typeof said === 'string') return said
-  return isService(kind) ? said.service : said.mail
+export function textForKind(variants: KindText, kind: Kind): string {
+  if (typeof variants === 'string') return variants
+  return isService(kind) ? variants.service : variants.mail
 }
 
 export const labels = {
   duration: { mail: 'Round trip', service: 'Response' },
   durations: { mail: 'Round-trip time', service: 'Response time' },
   started: { mail: 'Sent', service: 'Started' },
-} satisfies Record<string, Said>
+} satisfies Record<string, KindText>
 
 export const modeNames: Record<Monitor['mode'], string> = {
   seed: 'Retry first',

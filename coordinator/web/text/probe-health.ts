@@ -13,9 +13,9 @@ export function healthText({ state, health }: Pick<Probe, 'state' | 'health'>): 
   text: string
 } {
   if (health === null) return { tone: 'idle', text: 'not reported' }
-  const said = reported(health)
+  const lastReport = reported(health)
   // The last report is out of date, but may help to explain why the probe is offline.
-  return state === 'lost' ? { tone: 'idle', text: `${said.text} (before it went offline)` } : said
+  return state === 'lost' ? { tone: 'idle', text: `${lastReport.text} (before it went offline)` } : lastReport
 }
 
 function reported(health: NonNullable<Probe['health']>): { tone: Tone; text: string } {

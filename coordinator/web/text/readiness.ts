@@ -36,15 +36,15 @@ export function testText({ state, address, attempts }: SmsTest): { tone: Mark['t
   const said = attempts
     .map(({ gateway, outcome, said }) => said ?? `${gateway}: ${outcome.replaceAll('_', ' ')}`)
     .join('; ')
-  const taken = attempts.at(-1)
+  const lastAttempt = attempts.at(-1)
   const withText = (text: string) => (said === '' ? `${text}.` : `${text}. ${said}`)
   switch (state) {
     case 'accepted':
       return {
         tone: 'good',
         text:
-          taken?.said === null
-            ? `Accepted for ${address} by ${taken.gateway}.`
+          lastAttempt?.said === null
+            ? `Accepted for ${address} by ${lastAttempt.gateway}.`
             : withText(`Accepted for ${address}`),
       }
     case 'not_accepted':

@@ -2,10 +2,10 @@
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { EvaluationReason } from '../../core/evaluation/evidence.ts'
 import type { VerdictReason } from '../../core/evaluation/verdict.ts'
-import { type Said, say } from './kinds.ts'
+import { type KindText, textForKind } from './kinds.ts'
 import { humanise } from './verdicts.ts'
 
-const decisionReasons: Record<EvaluationReason, Said> = {
+const decisionReasons: Record<EvaluationReason, KindText> = {
   no_return_yet: { mail: 'No reply received yet', service: 'No test has passed yet' },
   first_return: { mail: 'First reply received', service: 'First test passed' },
   all_well: { mail: 'Replies arrive on time', service: 'The service responds on time' },
@@ -28,7 +28,7 @@ const decisionReasons: Record<EvaluationReason, Said> = {
   resolved_by_hand: 'Resolved manually',
 }
 
-const verdictReasons: Record<VerdictReason | 'retest_awaited', Said> = {
+const verdictReasons: Record<VerdictReason | 'retest_awaited', KindText> = {
   returned: { mail: 'the reply arrived on time', service: 'the service responded on time' },
   returned_slow: { mail: 'the reply was slow', service: 'the service responded slowly' },
   failed: { mail: 'no reply was received', service: 'the service check failed' },
@@ -49,5 +49,5 @@ export const statusReason = (code: string, kind: Kind = 'roundtrip'): string =>
 export const verdictReason = (code: string, kind: Kind = 'roundtrip'): string =>
   lookup(verdictReasons, code, kind)
 
-const lookup = (table: Readonly<Record<string, Said>>, code: string, kind: Kind): string =>
-  Object.hasOwn(table, code) ? say(table[code] ?? humanise(code), kind) : humanise(code)
+const lookup = (table: Readonly<Record<string, KindText>>, code: string, kind: Kind): string =>
+  Object.hasOwn(table, code) ? textForKind(table[code] ?? humanise(code), kind) : humanise(code)

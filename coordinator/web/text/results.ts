@@ -41,9 +41,9 @@ export function explanation(result: Explained): string | null {
   if (detail.relay !== undefined && outcome === 'not_run') return detail.reason ?? null
   // The server's response is only its greeting. The reason names the exceeded limit.
   if (outcome === 'over_limit' && detail.reason) return detail.reason
-  const said = relayText(detail) ?? detail.server_words ?? detail.dsn_words ?? detail.reason ?? null
+  const response = relayText(detail) ?? detail.server_words ?? detail.dsn_words ?? detail.reason ?? null
   const where = detail.mx ?? detail.address ?? null
-  const text = said === null || where === null ? said : `${said.replace(/\.$/, '')} (${where})`
+  const text = response === null || where === null ? response : `${response.replace(/\.$/, '')} (${where})`
   const parts = [text, loginText(result), lateText(result)].filter((part) => part !== null)
   return parts.length === 0 ? null : (directionText[detail.direction ?? ''] ?? '') + parts.join('. ')
 }

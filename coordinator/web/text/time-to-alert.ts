@@ -23,12 +23,12 @@ export function noAlertsMark(
 }
 
 /** The current maximum time to alert, and the configured one if it differs. */
-export function boundSentence(monitor: Monitor): string {
+export function timeToAlertSentence(monitor: Monitor): string {
   const { detection_bound_s: contractS, detection_bound_now_s: nowS, maintenance, decision } = monitor
   if (monitor.pause) return 'No alerts: the monitor is paused.'
   if (maintenance?.ends_at === null) return 'No alerts: the maintenance window has no end time.'
-  const silence = silenceSentence(monitor.detection_bound_lacks)
-  if (silence !== null) return silence
+  const noAlerts = noAlertsSentence(monitor.detection_bound_lacks)
+  if (noAlerts !== null) return noAlerts
   const from = maintenance === null ? 'from the start of an outage' : 'from the end of maintenance'
   const time = (boundS: number) => seconds(Math.ceil(boundS))
   const usual = `the maximum time to alert is ${time(contractS)}`
@@ -36,8 +36,8 @@ export function boundSentence(monitor: Monitor): string {
     return `No alerts: no escalation policy. With one, ${usual}.`
   const notYet = decision === 'pending' ? 'No alerts until the first test passes. ' : ''
   const obstacle = obstacleTo(monitor)
-  if (obstacle !== null)
-    return `${notYet}There is no maximum time to alert right now: ${obstacle} ${whenWell(monitor)}, ${usual}.`
+  const noMaximum = 'There is no maximum time to alert right now'
+  if (obstacle !== null) return `${notYet}${noMaximum}: ${obstacle} ${onceHealthy(monitor)}, ${usual}.`
   if (decision === 'pending') return `${notYet}After that, ${usual} ${from}.`
   if (nowS === null || nowS === contractS) return `Maximum time to alert: ${time(contractS)} ${from}.`
   return (
@@ -49,12 +49,12 @@ export function boundSentence(monitor: Monitor): string {
 /** Why there is currently no maximum time to alert. Null if there is one. */
 function obstacleTo(monitor: Monitor): string | null {
   const lacks = monitor.detection_bound_lacks
-  if (lacks.includes('proof')) return unproven
+  if (lacks.includes('proof')) return selfCheckFailing
   return lacks.includes('vantages') ? tooFewLocations(monitor) : null
 }
 
 /** Reasons why no alert would reach anyone, regardless of test results. */
-const silences: Partial<Record<Lack, string>> = {
+const noAlertReasons: Partial<Record<Lack, string>> = {
   policy: 'this monitor has no escalation policy',
   contact: 'no contact in its escalation policy has a working destination',
   gateway: 'no SMS gateway is configured',
@@ -62,20 +62,20 @@ const silences: Partial<Record<Lack, string>> = {
 }
 
 /** Null if alerts can be sent, or if only the policy is missing, which `timeToAlertSentence` handles. */
-function silenceSentence(lacks: readonly Lack[]): string | null {
-  const reasons = lacks.flatMap((lack) => silences[lack] ?? [])
+function noAlertsSentence(lacks: readonly Lack[]): string | null {
+  const reasons = lacks.flatMap((lack) => noAlertReasons[lack] ?? [])
   if (reasons.length === 0 || (reasons.length === 1 && lacks.includes('policy'))) return null
   return `No alerts: ${reasons.join(', and ')}.`
 }
 
-const unproven =
+const selfCheckFailing =
   'too few probes pass their self-check, because no reference server replies to them. ' +
   'A failed test could be a probe problem, so the operator is alerted instead.'
 
-const whenWell = ({ vantages }: Monitor): string =>
+const onceHealthy = ({ vantages }: Monitor): string =>
   vantages === 1 ? 'Once the location is healthy' : `Once all ${vantages} locations are healthy`
 
-export const boundExceptions =
+export const timeToAlertExceptions =
   'If many domains fail at once, alerts may be held for up to 3 min longer, ' +
   'in case the probes are at fault.'
 
@@ -86,8 +86,8 @@ function missingLocations({ vantages, verdicts }: Monitor): string {
 }
 
 function tooFewLocations({ vantages, quorum, verdicts }: Monitor): string {
-  const told = 'The operator is alerted if a test fails or results stay missing.'
+  const operatorAlerted = 'The operator is alerted if a test fails or results stay missing.'
   if (vantages === 1)
-    return `the location ${verdicts.length === 0 ? 'has no probe' : 'is not working'}. ${told}`
-  return `fewer than the required ${quorum} independent locations are working. ${told}`
+    return `the location ${verdicts.length === 0 ? 'has no probe' : 'is not working'}. ${operatorAlerted}`
+  return `fewer than the required ${quorum} independent locations are working. ${operatorAlerted}`
 }

@@ -2,7 +2,7 @@
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { NotificationKind } from '../../core/alerts/alert.ts'
 import type { Decision, Monitor, Notification, Outcome, Probe, VerdictWord } from '../api/resources.ts'
-import { type Said, say } from './kinds.ts'
+import { type KindText, textForKind } from './kinds.ts'
 
 export type Tone = 'good' | 'warn' | 'bad' | 'unsure' | 'idle'
 export type Shape =
@@ -25,8 +25,8 @@ const mark = (tone: Tone, shape: Shape, word: string, meaning: string): Mark => 
   meaning,
 })
 /** A mark whose text depends on the kind of monitor. */
-type MarkByKind = Omit<Mark, 'word' | 'meaning'> & { word: Said; meaning: Said }
-const byKind = (tone: Tone, shape: Shape, word: Said, meaning: Said): MarkByKind => ({
+type MarkByKind = Omit<Mark, 'word' | 'meaning'> & { word: KindText; meaning: KindText }
+const byKind = (tone: Tone, shape: Shape, word: KindText, meaning: KindText): MarkByKind => ({
   tone,
   shape,
   word,
@@ -34,8 +34,8 @@ const byKind = (tone: Tone, shape: Shape, word: Said, meaning: Said): MarkByKind
 })
 const markOf = ({ word, meaning, ...shown }: MarkByKind, kind: Kind): Mark => ({
   ...shown,
-  word: say(word, kind),
-  meaning: say(meaning, kind),
+  word: textForKind(word, kind),
+  meaning: textForKind(meaning, kind),
 })
 
 /** For an unknown status from a newer coordinator. */

@@ -26,7 +26,7 @@ export function AuditLog() {
   )
 }
 
-const spoken = (name: string) =>
+const readable = (name: string) =>
   name.replaceAll('_', ' ').replace(/^(api|sms)\b/, (word) => word.toUpperCase())
 
 const irregular: Record<string, string> = {
@@ -43,7 +43,7 @@ function Line({ at, actor, action, object, object_name, detail }: AuditLine) {
   const isSettings = kind === 'settings' || kind === 'branding'
   const what = isSettings
     ? `the ${kind}`
-    : `${isWarning ? 'a warning of' : spoken(kind)} ${object_name ?? `…${id.slice(-6)}`}`
+    : `${isWarning ? 'a warning of' : readable(kind)} ${object_name ?? `…${id.slice(-6)}`}`
   const href = isWarning
     ? monitorHref(String(detail.monitor_id))
     : isSettings

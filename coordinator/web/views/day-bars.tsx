@@ -24,7 +24,7 @@ export function DayBars({
   return useMemo(() => {
     if (loading.state !== 'ready') return <div class="days" />
     const days = daysOf(loading.value)
-    const troubled = days.filter(({ tone }) => tone !== 'good' && tone !== 'idle').map(({ words }) => words)
+    const troubled = days.filter(({ tone }) => tone !== 'good' && tone !== 'idle').map(({ text }) => text)
     return (
       <svg
         class="days"
@@ -33,9 +33,9 @@ export function DayBars({
         role="img"
         aria-label={`Last ${daysShown} days: ${troubled.join('; ') || 'no outages'}`}
       >
-        {days.map(({ tone, words }, index) => (
+        {days.map(({ tone, text }, index) => (
           <rect
-            key={words}
+            key={text}
             class={`tone-${tone}`}
             x={index * 6}
             y={20 - heights[tone]}
@@ -43,7 +43,7 @@ export function DayBars({
             height={heights[tone]}
             rx="1"
           >
-            <title>{words}</title>
+            <title>{text}</title>
           </rect>
         ))}
       </svg>

@@ -4,7 +4,7 @@ import { amount } from '../../core/text/numbers.ts'
 import type { Incident } from '../api/resources.ts'
 import { StateShape } from '../parts/mark.tsx'
 import { Empty, Panel } from '../parts/panel.tsx'
-import { SmsList } from '../parts/sms.tsx'
+import { NotificationList } from '../parts/sms.tsx'
 import { useNow } from '../state/hooks.ts'
 import { byServer } from '../state/incident-groups.ts'
 import { notificationsInOrder, openIncidents, showsCustomers } from '../state/select.ts'
@@ -19,11 +19,11 @@ import { MonitorList } from './monitors/monitor-list.tsx'
 import { ProbeList } from './probe-list.tsx'
 import { ReadinessList } from './readiness.tsx'
 
-const pagesShown = 6
+const notificationsShown = 6
 
 export function Overview() {
   const { state } = useSession()
-  const pages = notificationsInOrder(state.pages.values())
+  const notifications = notificationsInOrder(state.notifications.values())
   return (
     <main class="overview">
       <Status />
@@ -37,13 +37,16 @@ export function Overview() {
         </div>
         <div class="column column-side">
           {state.probes !== null && <ProbeList />}
-          <Panel title="Notifications" note={pages.length > pagesShown ? `latest ${pagesShown}` : undefined}>
-            {pages.length === 0 ? (
+          <Panel
+            title="Notifications"
+            note={notifications.length > notificationsShown ? `latest ${notificationsShown}` : undefined}
+          >
+            {notifications.length === 0 ? (
               <Empty title="No notifications yet.">
                 <p>Alerts and recovery notifications appear here as they are sent.</p>
               </Empty>
             ) : (
-              <SmsList pages={pages.slice(0, pagesShown)} />
+              <NotificationList notifications={notifications.slice(0, notificationsShown)} />
             )}
           </Panel>
         </div>
@@ -126,7 +129,7 @@ function Status() {
   const sentence = statusSentence(state.counts, now, only)
   const probes = probeSentence(state.probes === null ? null : [...state.probes.values()])
   const facts = [
-    sentence.standing === 'unconfirmed' ? whyUnconfirmed(openIncidents(state, now)) : null,
+    sentence.status === 'unconfirmed' ? whyUnconfirmed(openIncidents(state, now)) : null,
     sentence.rest,
   ].filter((fact) => fact !== null)
   // While disconnected, a good status may be out of date.
@@ -134,7 +137,7 @@ function Status() {
   const text = lastKnown ? `Last known status: ${sentence.text}` : sentence.text
   return (
     <section class={`status tone-${lastKnown ? 'idle' : sentence.tone}`} aria-label="Status">
-      <StateShape shape={sentence.standing === null ? 'ring' : statusMark(sentence.standing).shape} />
+      <StateShape shape={sentence.status === null ? 'ring' : statusMark(sentence.status).shape} />
       <div>
         <h1>{text}</h1>
         <p class="status-facts">

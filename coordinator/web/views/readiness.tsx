@@ -18,7 +18,7 @@ export function ReadinessList() {
 }
 
 function Loaded() {
-  const { api, phonesRing } = useSession()
+  const { api, canSendAlerts } = useSession()
   const now = useNow()
   const [loading, reload] = useLoad(
     () => api.get<Readiness>('/readiness'),
@@ -31,7 +31,7 @@ function Loaded() {
   const { status, items } = known.current
   const mark = readinessMark(status)
   const open = items.filter((item) => item.status !== 'ok')
-  const well = items.filter((item) => item.status === 'ok' && !item.suggestion)
+  const passed = items.filter((item) => item.status === 'ok' && !item.suggestion)
   const suggestions = <Suggestions items={items.filter((item) => item.suggestion)} onChange={reload} />
   if (open.length === 0) {
     return (
@@ -39,13 +39,13 @@ function Loaded() {
         <summary>
           <span class="mark tone-good">
             <StateShape shape={mark.shape} />
-            {phonesRing
+            {canSendAlerts
               ? readinessHeadline(known.current)
               : 'Ready for a demo: SMS are printed in the terminal'}
           </span>
         </summary>
         {suggestions}
-        <WellItems items={well} />
+        <PassedItems items={passed} />
       </details>
     )
   }
@@ -62,8 +62,8 @@ function Loaded() {
       </ul>
       {suggestions}
       <details class="disclose">
-        <summary>Passed checks ({well.length})</summary>
-        <WellItems items={well} />
+        <summary>Passed checks ({passed.length})</summary>
+        <PassedItems items={passed} />
       </details>
     </section>
   )
@@ -80,7 +80,7 @@ function Suggestions({ items, onChange }: { items: readonly ReadinessItem[]; onC
   )
 }
 
-function WellItems({ items }: { items: readonly ReadinessItem[] }) {
+function PassedItems({ items }: { items: readonly ReadinessItem[] }) {
   return (
     <dl class="facts">
       {items.map(({ id, title, finding }) => (
@@ -94,17 +94,17 @@ function WellItems({ items }: { items: readonly ReadinessItem[] }) {
 }
 
 /** For each readiness item, the page where it can be fixed. */
-const pages: Record<string, { href: string; words: string }> = {
-  independent_probes: { href: '#/probes/new', words: 'Add a probe here, or use the commands below' },
-  monitors: { href: '#/monitors/new', words: 'Add a monitor here, or use the commands below' },
-  public_url: { href: settingsHref('public-url'), words: 'Go to the public URL in Settings' },
-  policies: { href: '#/escalation-policies', words: 'Go to escalation policies' },
-  contacts: { href: '#/contacts', words: 'Go to contacts' },
-  destinations: { href: '#/contacts', words: 'Go to contacts' },
-  sms_gateways: { href: settingsHref(), words: 'Go to the SMS gateways in Settings' },
-  operator_phone: { href: settingsHref(), words: 'Go to the operator alerts in Settings' },
-  references: { href: settingsHref(), words: 'Go to the reference servers in Settings' },
-  sms_per_day: { href: '#/service-levels', words: 'Go to service levels' },
+const pages: Record<string, { href: string; text: string }> = {
+  independent_probes: { href: '#/probes/new', text: 'Add a probe here, or use the commands below' },
+  monitors: { href: '#/monitors/new', text: 'Add a monitor here, or use the commands below' },
+  public_url: { href: settingsHref('public-url'), text: 'Go to the public URL in Settings' },
+  policies: { href: '#/escalation-policies', text: 'Go to escalation policies' },
+  contacts: { href: '#/contacts', text: 'Go to contacts' },
+  destinations: { href: '#/contacts', text: 'Go to contacts' },
+  sms_gateways: { href: settingsHref(), text: 'Go to the SMS gateways in Settings' },
+  operator_phone: { href: settingsHref(), text: 'Go to the operator alerts in Settings' },
+  references: { href: settingsHref(), text: 'Go to the reference servers in Settings' },
+  sms_per_day: { href: '#/service-levels', text: 'Go to service levels' },
 }
 
 function OpenItem({ item, onChange }: { item: ReadinessItem; onChange: () => void }) {
@@ -112,7 +112,7 @@ function OpenItem({ item, onChange }: { item: ReadinessItem; onChange: () => voi
   const page =
     item.concerns.first.some(({ id }) => id === builtInProbeId) &&
     ['outgoing_mail', 'inboxes'].includes(item.id)
-      ? { href: settingsHref('mail-account'), words: 'Go to the mail account' }
+      ? { href: settingsHref('mail-account'), text: 'Go to the mail account' }
       : pages[item.id]
   const monitors = item.concerns.first.filter(({ kind }) => kind === 'monitor')
   return (
@@ -139,7 +139,7 @@ function OpenItem({ item, onChange }: { item: ReadinessItem; onChange: () => voi
           )}
           {page && (
             <p>
-              <a href={page.href}>{page.words}</a>
+              <a href={page.href}>{page.text}</a>
             </p>
           )}
           {item.testable.map((what) => (

@@ -150,7 +150,7 @@ function AllCustomers({ asked }: { asked: Params }) {
   )
   return (
     <>
-      <PagedList<CustomerUsage> key={path} path={path} atOnce={100} empty="No customers yet.">
+      <PagedList<CustomerUsage> key={path} path={path} pageSize={100} empty="No customers yet.">
         {(rows) => (
           // biome-ignore lint/a11y/noNoninteractiveTabindex: on a phone it scrolls sideways, also by keyboard
           <section class="usage" aria-label="All customers" tabIndex={0}>

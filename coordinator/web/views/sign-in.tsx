@@ -23,7 +23,7 @@ function SingleSignOn({ url }: { url: string }) {
         Continue with single sign-on
       </a>
       {error !== undefined && (
-        <p class="field-fault" role="alert">
+        <p class="field-error" role="alert">
           {error}
         </p>
       )}
@@ -85,7 +85,7 @@ export function SignIn({
           Stay signed in for 30 days instead of 12 hours
         </label>
         {error !== null && (
-          <p class="field-fault" role="alert">
+          <p class="field-error" role="alert">
             {error}
           </p>
         )}

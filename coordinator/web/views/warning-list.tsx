@@ -11,7 +11,7 @@ import { useWarnings } from '../state/warnings.ts'
 import { warningKinds } from '../text/warnings.ts'
 import { WarningRow } from './warning-row.tsx'
 
-const atOnce = 50
+const pageSize = 50
 const choices = [
   { name: 'state', label: 'Status', none: 'Open', options: optionsFrom({ closed: 'Closed', any: 'Any' }) },
   { name: 'kind', label: 'Type', none: 'Any', options: optionsFrom(warningKinds) },
@@ -21,7 +21,7 @@ const choices = [
 export function WarningList() {
   const { route, setParams } = useSession()
   const { customer, state = 'open', kind, muted } = route.params
-  const [count, setCount] = useState(atOnce)
+  const [count, setCount] = useState(pageSize)
   const filter = { customer_id: customer, state: state === 'any' ? undefined : state, kind, muted }
   return (
     <Page title="Warnings" about="Problems that need attention but are not outages. A muted one is not sent.">
@@ -44,11 +44,11 @@ export function WarningList() {
               {items.length === 0 && complete && <Empty title="No warnings found." />}
               <ul class="warning-rows">
                 {items.map((warning) => (
-                  <WarningRow key={warning.id} finding={warning} named />
+                  <WarningRow key={warning.id} warning={warning} named />
                 ))}
               </ul>
               {!complete && (
-                <button type="button" class="button button-wide" onClick={() => setCount(count + atOnce)}>
+                <button type="button" class="button button-wide" onClick={() => setCount(count + pageSize)}>
                   Show more
                 </button>
               )}
@@ -61,13 +61,13 @@ export function WarningList() {
 }
 
 export function MonitorWarnings({ monitor }: { monitor: Monitor }) {
-  const [loading, reload] = useWarnings({ monitor_id: monitor.id, state: 'open' }, atOnce)
+  const [loading, reload] = useWarnings({ monitor_id: monitor.id, state: 'open' }, pageSize)
   if (loading.state === 'failed') return <Failure sentence={loading.sentence} onRetry={reload} />
   if (loading.state === 'loading' || loading.value.items.length === 0) return null
   return (
     <ul class="monitor-warnings" aria-label="Warnings">
       {loading.value.items.map((warning) => (
-        <WarningRow key={warning.id} finding={warning} />
+        <WarningRow key={warning.id} warning={warning} />
       ))}
     </ul>
   )

@@ -17,28 +17,28 @@ function toneOf({ state, muted, urgency }: Warning) {
 }
 
 /** With `named`, the row includes the monitor's name. */
-export function WarningRow({ finding, named = false }: { finding: Warning; named?: boolean }) {
+export function WarningRow({ warning, named = false }: { warning: Warning; named?: boolean }) {
   const session = useSession()
   return (
-    <li class={`warning-row tone-${toneOf(finding)}`}>
-      <StateShape shape={finding.state === 'open' ? 'alert' : 'check'} />
+    <li class={`warning-row tone-${toneOf(warning)}`}>
+      <StateShape shape={warning.state === 'open' ? 'alert' : 'check'} />
       <div>
         {named && (
           <h3>
-            <a href={monitorHref(finding.monitor_id)}>{finding.monitor_name}</a>{' '}
-            {showsCustomers(session) && <span class="quiet small">{finding.customer_name}</span>}
+            <a href={monitorHref(warning.monitor_id)}>{warning.monitor_name}</a>{' '}
+            {showsCustomers(session) && <span class="quiet small">{warning.customer_name}</span>}
           </h3>
         )}
-        <p>{asSentence(finding.text)}</p>
-        <History finding={finding} />
+        <p>{asSentence(warning.text)}</p>
+        <History warning={warning} />
       </div>
-      <Actions finding={finding} />
+      <Actions warning={warning} />
     </li>
   )
 }
 
-function History({ finding }: { finding: Warning }) {
-  const { kind, since, flapping, unobserved_since, close_reason, closed_at, muted_by } = finding
+function History({ warning }: { warning: Warning }) {
+  const { kind, since, flapping, unobserved_since, close_reason, closed_at, muted_by } = warning
   return (
     <p class="quiet small">
       {warningKinds[kind]} · since <Moment time={since} />
@@ -55,22 +55,22 @@ function History({ finding }: { finding: Warning }) {
           · {closedBecause[close_reason]}: <Moment time={closed_at} />
         </>
       )}
-      {finding.escalating && ' · escalating'}
-      {finding.acknowledged_by !== null && ` · acknowledged by ${finding.acknowledged_by}`}
+      {warning.escalating && ' · escalating'}
+      {warning.acknowledged_by !== null && ` · acknowledged by ${warning.acknowledged_by}`}
       {muted_by !== null && ` · muted by ${muted_by}`}
     </p>
   )
 }
 
-function Actions({ finding }: { finding: Warning }) {
-  if (!useSession().mayAct || finding.state === 'closed') return null
+function Actions({ warning }: { warning: Warning }) {
+  if (!useSession().mayAct || warning.state === 'closed') return null
   return (
     <div class="warning-actions">
-      {finding.escalating && <ActionButton id={finding.id} verb="acknowledge" label="Acknowledge" />}
+      {warning.escalating && <ActionButton id={warning.id} verb="acknowledge" label="Acknowledge" />}
       <ActionButton
-        id={finding.id}
-        verb={finding.muted ? 'unmute' : 'mute'}
-        label={finding.muted ? 'Unmute' : 'Mute'}
+        id={warning.id}
+        verb={warning.muted ? 'unmute' : 'mute'}
+        label={warning.muted ? 'Unmute' : 'Mute'}
       />
     </div>
   )

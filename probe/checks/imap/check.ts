@@ -12,8 +12,8 @@ export const checkImap: Check<'imap'> = (target, options) =>
     const session = new ImapSession(talkOptions, login)
     const { talk } = session
     return await talk.run(async () => {
-      const words = await talk.opening(() => session.open(target.tls, target.verify_tls ?? true))
-      if (login === undefined) return { ...talk.report, words }
+      const response = await talk.opening(() => session.open(target.tls, target.verify_tls ?? true))
+      if (login === undefined) return { ...talk.report, response }
       await talk.during('auth', () => session.logIn(login))
       // Open read-only, so that no message loses its \Recent flag.
       const folder = await talk.during('select', () =>
@@ -21,7 +21,7 @@ export const checkImap: Check<'imap'> = (target, options) =>
       )
       options.onContents?.({ folder })
       const measures = await measure(session, folder, target, runtime.wallMs())
-      return { ...talk.report, words, measures }
+      return { ...talk.report, response, measures }
     })
   })
 

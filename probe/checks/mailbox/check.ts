@@ -31,11 +31,11 @@ type How = { budgetMs: number; signal: AbortSignal }
 export type LookOutcome = Extract<TestEvent, { kind: 'returned' | 'unread' }>
 
 /** The first pauses are short, because most mail arrives in seconds. Each POP3 poll needs a new login. */
-const restMsMin = 5000
-const restMsMax = { imap: 20_000, pop3: 60_000 } as const
+const pauseMsMin = 5000
+const pauseMsMax = { imap: 20_000, pop3: 60_000 } as const
 /** How long before the latency threshold and the timeout the mailbox is polled once more. */
 const beforeMarkMsMax = 10_000
-const lookMsMax = 60_000
+const pollMsMax = 60_000
 
 export function createMailboxes({ mailer, checker, ...parts }: Parts): {
   send(order: MailboxOrder, startedAt: Instant, how: How): Promise<SendingOutcome>
@@ -97,7 +97,7 @@ export function createMailboxes({ mailer, checker, ...parts }: Parts): {
             leftMs: logins.delayLeftMs(order.plan),
           }
           const rest = (ms: number) => reader.rest(ms)
-          const foundAt = await lookUntil({ look, rest }, order.plan, delay, { ...how, runtime })
+          const foundAt = await pollUntil({ look, rest }, order.plan, delay, { ...how, runtime })
           const login_delay_s = delay.everyMs / 1000
           const back = {
             stampAtMs: null,
@@ -173,7 +173,7 @@ async function openReader(
  * mailbox is still unreadable at the end. `delay` is the server's LOGIN-DELAY and how much of it remains
  * since our last login.
  */
-async function lookUntil(
+async function pollUntil(
   reader: Pick<Reader, 'look' | 'rest'>,
   { target, timeout_s, slow_s }: PlanOf<'mailbox'>,
   delay: { everyMs: number; leftMs: number },
@@ -190,27 +190,27 @@ async function lookUntil(
     return reader.rest(restMs + delay.everyMs > untilLastMs ? untilLastMs : restMs)
   }
   // Polling before the message is delivered would waste a whole LOGIN-DELAY.
-  if (delay.everyMs > 0) await rest(Math.max(delay.leftMs, Math.min(restMsMin, delay.everyMs / 4)))
-  let fault: unknown
-  for (let looks = 0; ; looks += 1) {
+  if (delay.everyMs > 0) await rest(Math.max(delay.leftMs, Math.min(pauseMsMin, delay.everyMs / 4)))
+  let lastError: unknown
+  for (let polls = 0; ; polls += 1) {
     const nowMs = runtime.monotonicMs()
     const leftMs = endMs - nowMs
     const nextMark = marks.find((markMs) => markMs > nowMs)
     try {
-      const foundAt = await reader.look(Math.min(lookMsMax, leftMs))
+      const foundAt = await reader.look(Math.min(pollMsMax, leftMs))
       if (foundAt !== undefined) return foundAt
-      fault = undefined
+      lastError = undefined
     } catch (error) {
       const { outcome, cutOff } = failureOf(error)
       if (outcome === 'auth') throw error
       // If our own deadline cut this poll short, keep the result of the previous one.
-      if (looks === 0 || !cutOff || leftMs >= lookMsMax) fault = error
+      if (polls === 0 || !cutOff || leftMs >= pollMsMax) lastError = error
     }
     if (nextMark === undefined || signal.aborted) {
-      if (fault !== undefined) throw fault
+      if (lastError !== undefined) throw lastError
       return undefined
     }
-    const restMs = Math.min(restMsMin * 2 ** looks, restMsMax[target.mailbox.protocol])
+    const restMs = Math.min(pauseMsMin * 2 ** polls, pauseMsMax[target.mailbox.protocol])
     await rest(Math.max(delay.everyMs, Math.min(restMs, nextMark - runtime.monotonicMs())))
   }
 }

@@ -38,7 +38,7 @@ export class ImapReader implements Reader {
   readonly #refused = new Set<number>()
   #hasTidied = false
   #messages = 0
-  #news = new AbortController()
+  #newMail = new AbortController()
   #announced: Instant | undefined
   #foundAt: Instant | undefined
 
@@ -71,9 +71,9 @@ export class ImapReader implements Reader {
 
   async rest(ms: number): Promise<void> {
     const { runtime, signal } = this.#options
-    const pause = sleep(runtime, ms, AbortSignal.any([signal, this.#news.signal])).catch(() => {})
+    const pause = sleep(runtime, ms, AbortSignal.any([signal, this.#newMail.signal])).catch(() => {})
     const session = this.#open?.session
-    if (session?.supports('IDLE') && !this.#news.signal.aborted) {
+    if (session?.supports('IDLE') && !this.#newMail.signal.aborted) {
       // If IDLE fails, the next poll still finds the message.
       const idling = session.idle(pause).catch(() => {})
       await pause
@@ -91,7 +91,7 @@ export class ImapReader implements Reader {
     const { login } = this.#options
     const { tls, verify_tls = true } = this.#mailbox
     this.#folder = undefined
-    this.#news = new AbortController()
+    this.#newMail = new AbortController()
     return atService(this.#mailbox, { ...this.#options, deadlineMs }, async (talkOptions) => {
       const session = new ImapSession(talkOptions, login)
       const { talk } = session
@@ -135,7 +135,7 @@ export class ImapReader implements Reader {
         await removeMessages(session, ours).catch(ifRefused)
         // The trash folder may be selected at this point, where no new mail is announced, so poll again at
         // once.
-        this.#news.abort()
+        this.#newMail.abort()
       }
       if (refusal !== undefined) throw refusal
     })
@@ -144,7 +144,7 @@ export class ImapReader implements Reader {
   /** Reselects the folder for every poll, because some servers show new messages only then. */
   async #select(session: ImapSession): Promise<OpenFolder> {
     session.onData = undefined
-    this.#news = new AbortController()
+    this.#newMail = new AbortController()
     this.#announced = undefined
     this.#folder = await (this.#folder === undefined
       ? openFolder(session, 'SELECT', this.#mailbox.folder ?? 'INBOX')
@@ -165,7 +165,7 @@ export class ImapReader implements Reader {
     const count = what.toUpperCase() === 'EXISTS' ? Number(number) : this.#messages - 1
     if (count > this.#messages) {
       this.#announced ??= instantNow(this.#options.runtime)
-      this.#news.abort()
+      this.#newMail.abort()
     }
     this.#messages = count
   }

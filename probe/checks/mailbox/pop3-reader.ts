@@ -71,11 +71,11 @@ export class Pop3Reader implements Reader {
     const listed = await session.messageIds()
     const arrived = listed.filter(({ id }) => known?.has(id) === false)
     const older = listed.filter(({ id }) => known?.has(id) !== false).slice(-olderMax)
-    let fault: unknown
+    let firstError: unknown
     const skip = (error: unknown) => {
       // Another test may have deleted its message since the session began. Ours may still follow.
       if (!(error instanceof DialogueError) || error.reply === undefined) throw error
-      fault ??= error
+      firstError ??= error
     }
     for (const mails of [arrived, older]) {
       const isNeeded = () => mails === older || this.#foundAt === undefined
@@ -85,7 +85,7 @@ export class Pop3Reader implements Reader {
         if (this.#read.get(mail.id) === 'headers' && this.#foundAt === undefined)
           await this.#readBody(session, mail, at).catch(skip)
     }
-    if (fault !== undefined) throw fault
+    if (firstError !== undefined) throw firstError
   }
 
   async #readHeaders(session: Pop3Session, mail: Listed, at: Instant): Promise<void> {

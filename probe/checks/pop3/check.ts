@@ -9,8 +9,8 @@ export const checkPop3: Check<'pop3'> = (target, options) =>
     const session = new Pop3Session(talkOptions, login)
     const { talk } = session
     return await talk.run(async () => {
-      const words = await talk.opening(() => session.open(target))
-      if (login === undefined) return { ...talk.report, words }
+      const response = await talk.opening(() => session.open(target))
+      if (login === undefined) return { ...talk.report, response }
       const askDelay = async () => options.onLoginDelay?.(await session.loginDelayS())
       await talk
         .during('auth', () => session.logIn(login))
@@ -26,6 +26,6 @@ export const checkPop3: Check<'pop3'> = (target, options) =>
       }
       // Ask after the login, because the delay may differ per user.
       await askDelay()
-      return { ...talk.report, words, measures: { messages } }
+      return { ...talk.report, response, measures: { messages } }
     })
   })

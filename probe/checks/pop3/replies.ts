@@ -22,7 +22,7 @@ export class Pop3Parser implements ReplyParser<string> {
     this.#asksForList = asksForList
   }
 
-  get fault(): Error | undefined {
+  get error(): Error | undefined {
     if (this.#list === undefined && this.#rest.length > statusCharsMax)
       return new Error(`The server sent a line of more than ${statusCharsMax} bytes.`)
     return this.#listChars + this.#rest.length > listCharsMax

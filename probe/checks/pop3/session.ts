@@ -2,7 +2,6 @@
 import { createHash } from 'node:crypto'
 import { type Credentials, type Endpoint, redactor } from '../../../common/dialogue/credentials.ts'
 import { DialogueError, redacted } from '../../../common/dialogue/failure.ts'
-import { isForNow } from '../../../common/dialogue/for-now.ts'
 import {
   asUnsupported,
   blamesMethod,
@@ -13,6 +12,7 @@ import {
   SaslExchange,
 } from '../../../common/dialogue/sasl.ts'
 import { Talk, type TalkOptions } from '../../../common/dialogue/talk.ts'
+import { isTemporaryLoginFailure } from '../../../common/dialogue/temporary-login-failure.ts'
 import { responseCharsMax } from '../../../common/limits.ts'
 import { printable } from '../../../common/printable.ts'
 import type { TargetOf } from '../../../common/wire/assignment.ts'
@@ -166,9 +166,15 @@ export class Pop3Session {
   }
 
   #error(reply: string): DialogueError {
-    const told = redacted({ text: reply }, this.#response(reply))
-    const category = !/^-ERR\b/i.test(reply) ? 'protocol' : isForNow(reply) ? 'temporary' : 'permanent'
-    return new DialogueError(category, `The server responded ${JSON.stringify(told.text)}.`, { reply: told })
+    const redactedReply = redacted({ text: reply }, this.#response(reply))
+    const category = !/^-ERR\b/i.test(reply)
+      ? 'protocol'
+      : isTemporaryLoginFailure(reply)
+        ? 'temporary'
+        : 'permanent'
+    return new DialogueError(category, `The server responded ${JSON.stringify(redactedReply.text)}.`, {
+      reply: redactedReply,
+    })
   }
 
   #response(octets: string): string {

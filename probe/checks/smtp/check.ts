@@ -32,7 +32,7 @@ export const checkSmtp: Check<'smtp'> = (target, { login, sender, ...options }) 
         await dialogue.mailFrom(envelope, noMail, capabilities)
         response = await dialogue.rcptTo(envelope, capabilities)
       }
-      return { ...talk.report, words: formatResponse(response) }
+      return { ...talk.report, response: formatResponse(response) }
     })
   })
 }

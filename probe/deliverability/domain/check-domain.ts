@@ -29,7 +29,7 @@ type Context = DomainCheckOptions & DomainNetwork
 type OwnOutcomes = Record<'mx' | 'spf' | 'dmarc' | 'mta_sts' | 'dane', Outcome>
 
 /** Time reserved after I/O is aborted, for the checks to report what is unfinished. */
-const windUpMs = 1000
+const wrapUpMs = 1000
 
 /** Never rejects. What is unfinished at the time limit, or when `signal` aborts, is `unknown`. */
 export async function checkDomain(
@@ -38,7 +38,7 @@ export async function checkDomain(
   connect: (options: DomainCheckOptions) => DomainNetwork = createNetwork,
 ): Promise<DomainCheckReport> {
   const deadline = new AbortController()
-  const cancel = options.runtime.setTimer(limits.ms - windUpMs, () => deadline.abort())
+  const cancel = options.runtime.setTimer(limits.ms - wrapUpMs, () => deadline.abort())
   const bounded = { ...options, signal: AbortSignal.any([options.signal, deadline.signal]) }
   setMaxListeners(0, bounded.signal)
   const context = { ...bounded, ...connect(bounded) }

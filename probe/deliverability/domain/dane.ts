@@ -10,12 +10,12 @@ import {
   absent,
   bad,
   good,
-  gravest,
   lookupFailed,
   type Outcome,
   outcome,
   unknown,
   type Verdict,
+  worstVerdict,
 } from './verdict.ts'
 
 type Context = { domain: string; network: DomainNetwork; nowMs: number }
@@ -29,7 +29,8 @@ export async function checkDane(hosts: readonly Host[], context: Context): Promi
   const verdicts = outcomes.map(({ verdict }) => verdict)
   // A host with unusable records still receives mail, so it must not hide a host that receives none.
   const rejecting = verdicts.filter(({ status, code }) => status === 'bad' && code !== 'dane_unusable')
-  const verdict = gravest(rejecting) ?? gravest(verdicts) ?? absent('dane_missing', 'There is no MX host.')
+  const verdict =
+    worstVerdict(rejecting) ?? worstVerdict(verdicts) ?? absent('dane_missing', 'There is no MX host.')
   return outcome(verdict, ...outcomes.flatMap(({ records }) => records))
 }
 

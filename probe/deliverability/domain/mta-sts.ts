@@ -8,7 +8,6 @@ import {
   absent,
   bad,
   good,
-  gravest,
   listed,
   lookupFailed,
   type Outcome,
@@ -17,6 +16,7 @@ import {
   tooLong,
   unknown,
   type Verdict,
+  worstVerdict,
 } from './verdict.ts'
 
 type Policy = ReturnType<typeof parsePolicy>
@@ -90,15 +90,15 @@ async function checkHosts(policy: Policy, hosts: readonly Host[], network: Domai
       ? bad('mta_sts_mx_missing', `${allows} the MX host ${listed(uncovered)}.`)
       : await checkCertificates(hosts.slice(0, visitedHostsMax), network)
   const detail = `The MTA-STS mode is ${policy.mode}. ${verdict.detail}`
-  const isDemo = verdict.status === 'bad' && policy.mode === 'testing'
-  return isDemo ? bad('mta_sts_testing_fails', detail) : { ...verdict, detail }
+  const failsInTestingMode = verdict.status === 'bad' && policy.mode === 'testing'
+  return failsInTestingMode ? bad('mta_sts_testing_fails', detail) : { ...verdict, detail }
 }
 
 async function checkCertificates(hosts: readonly Host[], network: DomainNetwork): Promise<Verdict> {
   const verdicts = await Promise.all(
     hosts.map(async (host) => evaluateVisit(host.name, await network.visit(host))),
   )
-  return gravest(verdicts) ?? unknown('There is no MX host to compare with the policy.')
+  return worstVerdict(verdicts) ?? unknown('There is no MX host to compare with the policy.')
 }
 
 function evaluateVisit(host: string, visit: Visit): Verdict {

@@ -15,7 +15,7 @@ export type SpfTerm = {
 export const spfRecords = (texts: readonly string[]): string[] =>
   texts.filter((text) => /^v=spf1(?: |$)/i.test(text))
 
-const textOf = (record: string): string[] =>
+const termsOf = (record: string): string[] =>
   record
     .split(' ')
     .filter((word) => word !== '')
@@ -23,15 +23,15 @@ const textOf = (record: string): string[] =>
 
 /** Completes "The SPF record …". One bad term anywhere invalidates the whole record. */
 export function syntaxError(record: string): string | undefined {
-  const text = textOf(record)
-  const invalid = text.find((word) => /[^ -~]/.test(word) || validateTerms([word]) !== false)
+  const terms = termsOf(record)
+  const invalid = terms.find((word) => /[^ -~]/.test(word) || validateTerms([word]) !== false)
   if (invalid !== undefined) return `has the invalid term ${quoted(invalid)}`
-  return validateTerms(text) === false ? undefined : 'has more than one redirect or exp'
+  return validateTerms(terms) === false ? undefined : 'has more than one redirect or exp'
 }
 
 /** The terms of a valid record that a receiver evaluates for an address that matches none, in order. */
 export function evaluatedTerms(record: string): SpfTerm[] {
-  const terms = textOf(record).map((text) => {
+  const terms = termsOf(record).map((text) => {
     const [, qualifier, name = '', separator, rest = ''] = /^([-+~?]?)([^:/=]*)([:=]?)(.*)$/.exec(text) ?? []
     const target = separator === '' ? undefined : rest.replace(/(?:\/\d{1,3})?(?:\/\/\d{1,3})?$/, '')
     return {

@@ -39,15 +39,15 @@ export type Match = 'match' | 'mismatch' | 'wrong_name' | 'expired'
 export function matchTlsa(record: Tlsa, { chain, names, nowMs }: Presented): Match {
   const [leaf] = chain
   if (leaf === undefined) return 'mismatch'
-  const isMeant = (certificate: X509Certificate) =>
+  const matchesRecord = (certificate: X509Certificate) =>
     dataOf(certificate, record.selector, record.matchingType) === record.data
   // §3.1.1: the name and the validity dates are ignored.
-  if (record.usage === endEntity) return isMeant(leaf) ? 'match' : 'mismatch'
+  if (record.usage === endEntity) return matchesRecord(leaf) ? 'match' : 'mismatch'
   const path = pathFrom(leaf, chain)
   const key = anchorKey(record)
   const top = path.findIndex((certificate, at) => {
     const issuer = path[at + 1]
-    return (issuer !== undefined && isMeant(issuer)) || (key !== undefined && certificate.verify(key))
+    return (issuer !== undefined && matchesRecord(issuer)) || (key !== undefined && certificate.verify(key))
   })
   if (top < 0) return 'mismatch'
   const isCurrent = ({ validFromDate, validToDate }: X509Certificate) =>

@@ -46,7 +46,7 @@ export function listed(items: readonly string[]): string {
 }
 
 /** The worst verdict, in the order bad, unknown, good, absent. Details of equivalent verdicts are joined. */
-export function gravest(verdicts: readonly Verdict[]): Verdict | undefined {
+export function worstVerdict(verdicts: readonly Verdict[]): Verdict | undefined {
   const [first] = (['bad', 'unknown', 'good', 'absent'] as const).flatMap((status) =>
     verdicts.filter((verdict) => verdict.status === status),
   )

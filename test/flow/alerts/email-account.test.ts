@@ -8,7 +8,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import type { SmtpAccount } from '../../../coordinator/channels/email/account.ts'
 import { directNetwork } from '../../../coordinator/channels/http/network.ts'
-import { outgoingOfOwn, sendTo } from '../../../coordinator/channels/kinds.ts'
+import { sendTo, standaloneMessage } from '../../../coordinator/channels/kinds.ts'
 import { makeCertificate } from '../../support/certificate.ts'
 
 const certificate = makeCertificate()
@@ -42,7 +42,7 @@ async function account(options: SMTPServerOptions) {
       ...changes,
     }
     const outlets = { gateways: [], smtp, voice: null, network: directNetwork }
-    const outgoing = outgoingOfOwn('page-1', { type: 'probe_rejected', name, rejected_by: 3 }, 0)
+    const outgoing = standaloneMessage('page-1', { type: 'probe_rejected', name, rejected_by: 3 }, 0)
     return sendTo({ kind: 'email', address: 'ann@example.org' }, outgoing, {
       outlets,
       runtime,

@@ -13,7 +13,7 @@ import { inTransaction } from '../../../coordinator/flow/context.ts'
 import { endIncidentByHand } from '../../../coordinator/flow/incidents/incident.ts'
 import type { ClaimedNotification } from '../../../coordinator/store/alerts/outbox.ts'
 import { readBacklog } from '../../../coordinator/store/fleet/backlog.ts'
-import { beat } from '../../../coordinator/store/fleet/probe-link.ts'
+import { saveHeartbeat } from '../../../coordinator/store/fleet/probe-link.ts'
 import { dropEarlierAlerts } from '../../support/alert-time.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
 import { reviewAlerts, type SendContext, sendNextNotification } from '../../support/sending.ts'
@@ -359,7 +359,7 @@ describe('sending', () => {
   test('if a coordinator dies while sending, another resends the alert, marked as a repeat', async () => {
     const { monitor, sending } = await down()
     const vanished = { ...monitor.context, coordinatorId: newId() }
-    await beat(monitor.sql, vanished.coordinatorId)
+    await saveHeartbeat(monitor.sql, vanished.coordinatorId)
     const hanging: Gateway = { name: 'hanging', kind: 'played', send: () => new Promise(() => {}) }
     void sendNextNotification(sendingThrough(vanished, [hanging]))
     await expect.poll(async () => (await monitor.pages()).map(({ state }) => state)).toEqual(['sending'])
@@ -374,7 +374,7 @@ describe('sending', () => {
 
   test('an alert whose claim or outcome was lost in a database failure is resent by the same coordinator, marked as a repeat', async () => {
     const { monitor, sending } = await down()
-    await beat(monitor.sql, monitor.context.coordinatorId)
+    await saveHeartbeat(monitor.sql, monitor.context.coordinatorId)
     const sound = gateway('sound', 'accepts')
     const context = sending(sound)
     // The claim is committed, but the outcome cannot be.
@@ -389,7 +389,7 @@ describe('sending', () => {
 
   test('a dispatcher does not reclaim what it has just claimed', async () => {
     const { monitor, sending } = await down()
-    await beat(monitor.sql, monitor.context.coordinatorId)
+    await saveHeartbeat(monitor.sql, monitor.context.coordinatorId)
     const sound = gateway('sound', 'accepts')
     const dispatcher = startDispatcher(sending(sound))
     onTestFinished(dispatcher.stop)

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { MailscoutError } from '../../../common/errors.ts'
 import { createGateways, parseGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
-import { beat } from '../../../coordinator/store/fleet/probe-link.ts'
+import { saveHeartbeat } from '../../../coordinator/store/fleet/probe-link.ts'
 import { dropEarlierAlerts } from '../../support/alert-time.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
@@ -47,7 +47,7 @@ const gateway = (name: string, way: Way): Played => ({
 /** Sends due notifications as a new coordinator, which has no state besides the store. */
 async function send(...gateways: Gateway[]): Promise<void> {
   const coordinatorId = newId()
-  await beat(monitor.sql, coordinatorId)
+  await saveHeartbeat(monitor.sql, coordinatorId)
   const context: SendContext = sendingThrough({ ...monitor.context, coordinatorId }, gateways)
   while (await sendNextNotification(context));
 }
@@ -85,7 +85,7 @@ describe('a gateway that queues an alert but cannot send it', () => {
   test('is not tried again if its coordinator dies before the next gateway responds', async () => {
     const kannel = gateway('kannel', 'queues')
     const died = newId()
-    await beat(monitor.sql, died)
+    await saveHeartbeat(monitor.sql, died)
     const hanging: Gateway = { name: 'next', kind: 'played', send: () => new Promise(() => {}) }
     void sendNextNotification(sendingThrough({ ...monitor.context, coordinatorId: died }, [kannel, hanging]))
     await expect.poll(async () => (await notification())?.queued_by).toEqual(['kannel'])

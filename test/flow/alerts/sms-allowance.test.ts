@@ -6,7 +6,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import { reviewSmsAllowances } from '../../../coordinator/flow/alerts/sms-allowance.ts'
-import { listOverdrafts } from '../../../coordinator/store/alerts/sms-allowance.ts'
+import { listSmsOverages } from '../../../coordinator/store/alerts/sms-allowance.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
 import { sendNextNotification } from '../../support/sending.ts'
 import { sendingThrough } from '../../support/settings.ts'
@@ -53,11 +53,11 @@ test('the operator is notified once a day, and the alerts are still sent', async
       /^\+61400000000 SMS LIMIT Example: 2 in 24 h, small allows 1\. Alerts are still sent\. Code \w{4}$/,
     ),
   ])
-  expect(await listOverdrafts(own.admin)).toMatchObject([{ name: 'Example', sms: 2, sms_per_day: 1 }])
+  expect(await listSmsOverages(own.admin)).toMatchObject([{ name: 'Example', sms: 2, sms_per_day: 1 }])
 
   await own.admin`update customers set sms_exceeded_at = now() - interval '25 hours'`
   await reviewSmsAllowances(monitor.context)
   expect(await sendAll()).toHaveLength(1)
   await own.admin`update pages set accepted_at = accepted_at - interval '25 hours'`
-  expect(await listOverdrafts(own.admin)).toEqual([])
+  expect(await listSmsOverages(own.admin)).toEqual([])
 })

@@ -11,7 +11,7 @@ import {
   noteQueued,
 } from '../../../coordinator/store/alerts/outbox.ts'
 import { findPhoneLink, insertPhoneLink } from '../../../coordinator/store/alerts/phone-links.ts'
-import { beat } from '../../../coordinator/store/fleet/probe-link.ts'
+import { saveHeartbeat } from '../../../coordinator/store/fleet/probe-link.ts'
 import { alive, other, storedMonitor } from '../../support/stored-monitor.ts'
 import { newId } from '../../support/watched-monitor.ts'
 
@@ -37,7 +37,7 @@ async function claimed(): Promise<ClaimedNotification> {
 
 /** An alert that a live coordinator has claimed. */
 async function inFlight(): Promise<ClaimedNotification> {
-  await beat(stage.sql, alive)
+  await saveHeartbeat(stage.sql, alive)
   await addNotification(await open())
   return await claimed()
 }
@@ -50,22 +50,22 @@ describe('a notification', () => {
     expect((await nextNotificationDue(stage.sql))?.due_ms).toBe(dueMs)
     expect(await claim()).toBeUndefined()
     await stage.passTime(10)
-    await beat(stage.sql, alive)
+    await saveHeartbeat(stage.sql, alive)
     const first = await holding((sql) => claimDueNotifications(sql, claimOf(alive)))
     expect(first.value).toMatchObject([{ incident_id, attempts: 1, doubts: 0 }])
     expect(await claim(other)).toBeUndefined()
     await first.end()
     await stage.passTime(110)
-    await beat(stage.sql, alive)
+    await saveHeartbeat(stage.sql, alive)
     expect(await claim(other)).toBeUndefined()
     await stage.passTime(11)
-    await beat(stage.sql, alive)
+    await saveHeartbeat(stage.sql, alive)
     expect(await claim(other)).toMatchObject({ attempts: 2, doubts: 1 })
   })
 
   test('whose sender is offline is claimed by another after five seconds, marked as possibly sent', async () => {
     const { id } = await inFlight()
-    await beat(stage.sql, alive)
+    await saveHeartbeat(stage.sql, alive)
     await stage.passTime(3)
     expect(await claim(other)).toBeUndefined()
     await stage.passTime(2)

@@ -132,10 +132,13 @@ describe('monitors', () => {
       { period_s: 60, open_period_s: 60, vantages: 5, mode: 'fast' },
       ['period_s', 'open_period_s', 'vantages', 'mode'],
     ],
-  ])('%s than the service level allows is rejected with SERVICE_LEVEL_EXCEEDED', async (_, change, fields) => {
-    const refused = await ask('POST', '/v1/monitors', { ...monitor, ...change })
-    expect(refused).toMatchObject({ ...refusal(422, ...fields), body: { code: 'SERVICE_LEVEL_EXCEEDED' } })
-  })
+  ])(
+    '%s than the service level allows is rejected with SERVICE_LEVEL_EXCEEDED',
+    async (_, change, fields) => {
+      const refused = await ask('POST', '/v1/monitors', { ...monitor, ...change })
+      expect(refused).toMatchObject({ ...refusal(422, ...fields), body: { code: 'SERVICE_LEVEL_EXCEEDED' } })
+    },
+  )
 
   test('a single location allows only the seed mode', async () => {
     const refused = await ask('POST', '/v1/monitors', { ...monitor, vantages: 1, mode: 'fast' })

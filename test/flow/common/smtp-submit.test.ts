@@ -197,18 +197,21 @@ describe('a server with broken TLS, when TLS is optional', () => {
   })
 
   const certificate = makeCertificate()
-  it.skipIf(certificate === undefined)('gets TLS again once it is repaired and rejects plain text', async () => {
-    const repaired: Step[] = [
-      ...starttls.slice(0, 2),
-      { expect: /^STARTTLS/, say: '220 go', tls: createSecureContext(certificate) },
-      ...acceptingScript().slice(1),
-    ]
-    await using server = await scriptServer(insisting, repaired)
-    const options = { ...base(server.port), brokenTls: new BrokenTls(systemRuntime) }
-    options.brokenTls.add('127.0.0.1', server.port)
-    expect(outcomes(await deliverToHosts(hosts, options))).toEqual(['mail', 'accepted'])
-    expect((await deliverToHosts(hosts, options)).tls?.protocol).toBe('TLSv1.3')
-  })
+  it.skipIf(certificate === undefined)(
+    'gets TLS again once it is repaired and rejects plain text',
+    async () => {
+      const repaired: Step[] = [
+        ...starttls.slice(0, 2),
+        { expect: /^STARTTLS/, say: '220 go', tls: createSecureContext(certificate) },
+        ...acceptingScript().slice(1),
+      ]
+      await using server = await scriptServer(insisting, repaired)
+      const options = { ...base(server.port), brokenTls: new BrokenTls(systemRuntime) }
+      options.brokenTls.add('127.0.0.1', server.port)
+      expect(outcomes(await deliverToHosts(hosts, options))).toEqual(['mail', 'accepted'])
+      expect((await deliverToHosts(hosts, options)).tls?.protocol).toBe('TLSv1.3')
+    },
+  )
 
   it.skipIf(certificate === undefined)('gets plain text too if its TLS is too old', async () => {
     const context = createSecureContext({

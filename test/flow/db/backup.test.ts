@@ -9,7 +9,7 @@ import { loadCoordinatorKeys } from '../../../coordinator/keys/signing-keys.ts'
 import type { DatabaseAddress, SqlPool } from '../../../coordinator/store/db/connection.ts'
 import { openDatabase } from '../../../coordinator/store/db/database.ts'
 import { migrationsFolder } from '../../../coordinator/store/db/migrate.ts'
-import { beat } from '../../../coordinator/store/fleet/probe-link.ts'
+import { saveHeartbeat } from '../../../coordinator/store/fleet/probe-link.ts'
 import { emptyDatabase, everyRow, freshDatabase, type TestDatabase } from '../../support/database.ts'
 import { uuidOf } from '../../support/plans.ts'
 import { temporaryDirectory } from '../../support/probe-parts.ts'
@@ -95,7 +95,7 @@ test('every row and key is restored, with assignments newer than any that a prob
 test('an unused installation is replaced once it has stopped, and its old keys are kept', async () => {
   const target = await made(freshDatabase)
   rootOf('started')
-  await beat(target.admin, uuidOf(2))
+  await saveHeartbeat(target.admin, uuidOf(2))
   await expect(restore(site('started', target), file)).rejects.toThrow('stop it first')
   await target.admin`delete from coordinators`
   await restore(site('started', target), file)
@@ -104,20 +104,23 @@ test('an unused installation is replaced once it has stopped, and its old keys a
   await expect(restore(site('started', target), file)).rejects.toThrow('has customers or probes')
 })
 
-test.each([18, 35])('a release with %i migrations is backed up without migrating, and opens intact after a restore', async (count) => {
-  for (const name of readdirSync(migrationsFolder).sort().slice(0, count))
-    cpSync(join(migrationsFolder, name), at(`released/${name}`))
-  const [old, target] = [await made(emptyDatabase), await made(emptyDatabase)]
-  await (await openDatabase({ address: old.address, logger, runtime, migrations: at('released') })).close()
-  await fill(old.admin)
-  await backUp(site('source', old), at('old'))
-  expect(await old.admin`select from schema_migrations`).toHaveLength(count)
-  await restore(site('upgraded', target), at('old'))
-  const database = await openDatabase({ address: target.address, logger, runtime })
-  const names = (n: number) => database.asCustomer(uuidOf(n), (sql) => sql`select name from monitors`)
-  expect([await names(1), await names(2)]).toEqual([[{ name: awkward }], []])
-  await database.close()
-})
+test.each([18, 35])(
+  'a release with %i migrations is backed up without migrating, and opens intact after a restore',
+  async (count) => {
+    for (const name of readdirSync(migrationsFolder).sort().slice(0, count))
+      cpSync(join(migrationsFolder, name), at(`released/${name}`))
+    const [old, target] = [await made(emptyDatabase), await made(emptyDatabase)]
+    await (await openDatabase({ address: old.address, logger, runtime, migrations: at('released') })).close()
+    await fill(old.admin)
+    await backUp(site('source', old), at('old'))
+    expect(await old.admin`select from schema_migrations`).toHaveLength(count)
+    await restore(site('upgraded', target), at('old'))
+    const database = await openDatabase({ address: target.address, logger, runtime })
+    const names = (n: number) => database.asCustomer(uuidOf(n), (sql) => sql`select name from monitors`)
+    expect([await names(1), await names(2)]).toEqual([[{ name: awkward }], []])
+    await database.close()
+  },
+)
 
 test.each<[string, (bytes: Buffer) => Buffer, string]>([
   ['cut in half', (bytes) => bytes.subarray(0, bytes.length / 2), 'not a complete backup'],

@@ -72,11 +72,14 @@ describe('customer isolation', () => {
     await unset.end()
   })
 
-  test.each(['*', '', 'x', alice.toUpperCase(), `${alice}' or '1'='1`])('%j is not a valid customer', async (id) => {
-    await expect(own.database.asCustomer(id, (sql) => sql`select 1`)).rejects.toMatchObject({
-      code: 'REQUEST_INVALID',
-    })
-  })
+  test.each(['*', '', 'x', alice.toUpperCase(), `${alice}' or '1'='1`])(
+    '%j is not a valid customer',
+    async (id) => {
+      await expect(own.database.asCustomer(id, (sql) => sql`select 1`)).rejects.toMatchObject({
+        code: 'REQUEST_INVALID',
+      })
+    },
+  )
 
   test('a failed transaction leaves nothing behind', async () => {
     const failing = own.database.asCustomer(alice, async (sql) => {

@@ -15,7 +15,7 @@ import {
   type EmbeddedPostgres,
   startEmbeddedPostgres,
 } from '../../../coordinator/store/embedded/embedded.ts'
-import { isAlive, processLife } from '../../../coordinator/store/embedded/processes.ts'
+import { isAlive, processStartTime } from '../../../coordinator/store/embedded/processes.ts'
 import { adminSession } from '../../support/database-address.ts'
 
 const isRoot = process.getuid?.() === 0
@@ -118,9 +118,7 @@ async function killHard(child: ChildProcess): Promise<void> {
 
 // Concurrent, because startup is bound by the disk, not the CPU.
 describe.concurrent('the embedded database', () => {
-  test('keeps its data across a restart, and accepts no network connections', async ({
-    home: { start },
-  }) => {
+  test('keeps its data across a restart, and accepts no network connections', async ({ home: { start } }) => {
     const first = await start()
     await run(first.connection, 'create table kept as select 42 as answer')
     expect(await run(first.connection, 'show listen_addresses')).toEqual([{ listen_addresses: '' }])
@@ -199,7 +197,7 @@ describe.concurrent('the embedded database', () => {
     home: { dataDir, start },
   }) => {
     const owner = join(dataDir, 'postgres/supervisor')
-    await writeFile(owner, `${process.ppid} ${await processLife(process.ppid)}\n`)
+    await writeFile(owner, `${process.ppid} ${await processStartTime(process.ppid)}\n`)
     await expect(start()).rejects.toMatchObject({ code: 'CONFLICT' })
     await writeFile(owner, `${process.ppid} 1\n`)
     await start()
@@ -231,7 +229,9 @@ describe.concurrent('the embedded database', () => {
     expect(exits).toEqual(['SIGKILL'])
   })
 
-  test('an interrupted first start is redone from scratch', async ({ home: { dataDir, forgetMadeBefore, start } }) => {
+  test('an interrupted first start is redone from scratch', async ({
+    home: { dataDir, forgetMadeBefore, start },
+  }) => {
     await forgetMadeBefore()
     await mkdir(join(dataDir, 'postgres', 'data.unfinished', 'base'), { recursive: true })
     const { connection } = await start()

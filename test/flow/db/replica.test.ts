@@ -13,7 +13,7 @@ import { readCoordinatorConfig } from '../../../coordinator/config.ts'
 import { connect } from '../../../coordinator/store/db/connection.ts'
 import { openDatabase } from '../../../coordinator/store/db/database.ts'
 import { openReplica, type Replica } from '../../../coordinator/store/db/replica.ts'
-import { beat } from '../../../coordinator/store/fleet/probe-link.ts'
+import { saveHeartbeat } from '../../../coordinator/store/fleet/probe-link.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
 import { adminSession } from '../../support/database-address.ts'
 import { DatabaseRelay } from '../../support/database-relay.ts'
@@ -83,7 +83,7 @@ const problem = () => expect.poll(() => replica.check().then(replica.problem), {
 /** Lets the standby catch up, then stops replication. */
 async function freezeStandby(): Promise<void> {
   await standby.administer('select pg_wal_replay_resume()')
-  await beat(api.admin, coordinatorId)
+  await saveHeartbeat(api.admin, coordinatorId)
   await problem().toBeNull()
   await standby.administer('select pg_wal_replay_pause()')
   await expect
@@ -135,7 +135,9 @@ test('a request survives a standby that hangs or stops', async () => {
   await problem().toContain('cannot be read')
 })
 
-test('coordinator, doctor and backup accept a URL that lists the standby first', async ({ onTestFinished }) => {
+test('coordinator, doctor and backup accept a URL that lists the standby first', async ({
+  onTestFinished,
+}) => {
   await standby.start({ ...streaming, primary_conninfo: urlOf(primary) })
   const url = `postgres://postgres@127.0.0.1:${standby.port},127.0.0.1:${primary.port}/postgres`
   const env = {

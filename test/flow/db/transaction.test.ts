@@ -61,20 +61,23 @@ test.each([
       throw new Error('the work failed')
     },
   ],
-])('the database disconnects while the transaction awaits something else, %s: it is a connection error', async (_what, rest) => {
-  const { relay, pool } = await behindRelay(null)
-  const transaction = pool.begin(async (sql) => {
-    await mark(sql, 'orphan')
-    await relay.drop()
-    // The pool detects the disconnect a little later.
+])(
+  'the database disconnects while the transaction awaits something else, %s: it is a connection error',
+  async (_what, rest) => {
+    const { relay, pool } = await behindRelay(null)
+    const transaction = pool.begin(async (sql) => {
+      await mark(sql, 'orphan')
+      await relay.drop()
+      // The pool detects the disconnect a little later.
+      await once(AbortSignal.timeout(50), 'abort')
+      return await rest(sql)
+    })
+    expect(await failed(transaction)).toSatisfy(isConnectionError)
     await once(AbortSignal.timeout(50), 'abort')
-    return await rest(sql)
-  })
-  expect(await failed(transaction)).toSatisfy(isConnectionError)
-  await once(AbortSignal.timeout(50), 'abort')
-  expect(await pool.begin(async (sql) => (await sql`select 1 as one`).count)).toBe(1)
-  expect(await own.admin`select mark from marks where mark = 'orphan'`).toEqual([])
-})
+    expect(await pool.begin(async (sql) => (await sql`select 1 as one`).count)).toBe(1)
+    expect(await own.admin`select mark from marks where mark = 'orphan'`).toEqual([])
+  },
+)
 
 test('a transaction that throws is rolled back, and its own error is reported', async () => {
   const { pool } = await behindRelay(null)

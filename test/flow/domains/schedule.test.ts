@@ -1,6 +1,6 @@
 /** Which probes are asked to check a domain, when, and for what. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { hastenChecksForIncidents } from '../../../coordinator/store/domains/schedule.ts'
+import { expediteChecksForIncidents } from '../../../coordinator/store/domains/schedule.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
 import { checkedDomain, result } from '../../support/checked-domain.ts'
 import { addIncident } from '../../support/records.ts'
@@ -68,9 +68,9 @@ test('a user or an incident triggers a check, at most every 30 seconds', async (
     'DNS3',
   )
   await api.admin`update incidents set opened_at = now() where id = ${incident}`
-  await hastenChecksForIncidents(monitor.sql)
+  await expediteChecksForIncidents(monitor.sql)
   expect(await asked(30)).toEqual(both)
-  await hastenChecksForIncidents(monitor.sql)
+  await expediteChecksForIncidents(monitor.sql)
   expect(await asked(0)).toEqual([])
 })
 

@@ -63,7 +63,7 @@ async function connect(capabilities: Session['capabilities'] = []) {
     probe: await findProbe(own.admin, monitor.probe('eu').id),
     version: '0.2.0',
     capabilities,
-    shelves: [],
+    buckets: [],
     jobsSent: new Map(),
     socket: {
       sendFrame(frame: CoordinatorFrame) {
@@ -74,7 +74,7 @@ async function connect(capabilities: Session['capabilities'] = []) {
   } as unknown as Session
   await sendManifest(context, session)
   const assignments = () =>
-    [...chunksOn(session.shelves, manifests.at(-1)?.page_hashes ?? [])].flatMap(
+    [...chunksOn(session.buckets, manifests.at(-1)?.page_hashes ?? [])].flatMap(
       ({ page }) => bodyOf<Chunk>(page).assignments,
     )
   return { session, manifests, jobs, assignments }
@@ -123,12 +123,12 @@ test('locations take turns on one mailbox: the next job is sent 5 s later', asyn
 
 test('ending an assignment re-signs one chunk, and a new session gets the same assignments', async () => {
   const { session, manifests, assignments } = await connect()
-  const before = new Set(session.shelves.values())
+  const before = new Set(session.buckets.values())
   const ended = await own.admin`
     update assignments set last_slot = 7 where monitor_id = ${monitor.id} returning spot`
   for (let times = 0; times < 2; times++) await sendManifest(context, session, [ended[0]?.spot])
   expect(manifests).toHaveLength(2)
-  expect([before.size, new Set(session.shelves.values()).difference(before).size]).toEqual([4, 1])
+  expect([before.size, new Set(session.buckets.values()).difference(before).size]).toEqual([4, 1])
   expect(assignments()).toHaveLength(many + 1)
   expect(assignments().filter(({ last_slot }) => last_slot === 7)).toHaveLength(1)
   const { version, page_hashes } = manifests[1] ?? {}
@@ -222,7 +222,7 @@ test('a chunk of the longest targets still fits into a frame', async () => {
     where id in (select id from assignments where withdrawn_at is null offset 1000)`
   await own.admin`update assignments set plan = plan || ${long}`
   const { session, manifests, assignments } = await connect()
-  for (const chunk of chunksOn(session.shelves, manifests[0]?.page_hashes ?? []))
+  for (const chunk of chunksOn(session.buckets, manifests[0]?.page_hashes ?? []))
     expect(readCoordinatorFrame(writeFrame({ v: 1, type: 'page', ...chunk })).type).toBe('page')
   expect(assignments().filter(({ plan }) => plan.kind === 'mailbox')).toHaveLength(1000)
 })

@@ -122,21 +122,24 @@ describe('a probe whose clock is', () => {
     },
   )
 
-  test.each([700, 86_400])('%i s behind is disconnected, and the log and the probe list say why', async (behindS) => {
-    const probe = await enrolled()
-    const { prove } = await meet(probe, () => -behindS * secondMs)
-    await expect(prove()).rejects.toMatchObject({
-      code: 'DOCUMENT_EXPIRED',
-      message: expect.stringMatching(/s in the past/),
-    })
-    expect(Number(await lackOf(probe)) / secondMs).toBeCloseTo(behindS, -1)
-    expect(lines.findLast(({ level }) => level === 50)).toMatchObject({
-      probe: probe.probeId,
-      // The timestamp in the probe's handshake is in whole seconds.
-      behind_s: expect.toSatisfy((seconds: number) => Math.abs(seconds - behindS) <= 2),
-      msg: expect.stringContaining('NTP'),
-    })
-  })
+  test.each([700, 86_400])(
+    '%i s behind is disconnected, and the log and the probe list say why',
+    async (behindS) => {
+      const probe = await enrolled()
+      const { prove } = await meet(probe, () => -behindS * secondMs)
+      await expect(prove()).rejects.toMatchObject({
+        code: 'DOCUMENT_EXPIRED',
+        message: expect.stringMatching(/s in the past/),
+      })
+      expect(Number(await lackOf(probe)) / secondMs).toBeCloseTo(behindS, -1)
+      expect(lines.findLast(({ level }) => level === 50)).toMatchObject({
+        probe: probe.probeId,
+        // The timestamp in the probe's handshake is in whole seconds.
+        behind_s: expect.toSatisfy((seconds: number) => Math.abs(seconds - behindS) <= 2),
+        msg: expect.stringContaining('NTP'),
+      })
+    },
+  )
 
   test.each([-540, -90, 0, 50])('%i s ahead is accepted, and can report', async (aheadS) => {
     const { prove, report, heard } = await meet(await enrolled(), () => aheadS * secondMs)

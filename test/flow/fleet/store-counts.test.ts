@@ -99,19 +99,19 @@ test('has one monitoring outage state, which transactions access serially', asyn
   })
   const looking = lockMonitoringOutage(stage.sql)
   await saving.end()
-  expect((await looking).spell).toEqual(spell)
+  expect((await looking).outage).toEqual(spell)
   await saveMonitoringOutage(stage.sql, null)
-  expect((await lockMonitoringOutage(stage.sql)).spell).toBeNull()
+  expect((await lockMonitoringOutage(stage.sql)).outage).toBeNull()
 })
 
 test('has one mass-outage hold state, which transactions access serially', async () => {
-  const guard = { since_ms: await stage.nowMs(), seen_ms: await stage.nowMs() }
+  const hold = { since_ms: await stage.nowMs(), seen_ms: await stage.nowMs() }
   const saving = await holding(async (sql) => {
-    await saveMassOutageHold(sql, guard, (await lockFleet(sql, windowMs)).fleet)
+    await saveMassOutageHold(sql, hold, (await lockFleet(sql, windowMs)).fleet)
   })
   const looking = look()
   await saving.end()
-  expect((await looking).guard).toEqual(guard)
+  expect((await looking).hold).toEqual(hold)
   await saveMassOutageHold(stage.sql, { since_ms: null, seen_ms: null }, { failing: 0, watched: 0 })
-  expect((await look()).guard).toEqual({ since_ms: null, seen_ms: null })
+  expect((await look()).hold).toEqual({ since_ms: null, seen_ms: null })
 })

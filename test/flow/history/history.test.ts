@@ -8,7 +8,7 @@ import { silentLogger as logger } from '../../../common/log.ts'
 import { systemRuntime as runtime, uuidv7 } from '../../../common/runtime.ts'
 import { figuresOf } from '../../../coordinator/core/history/percentiles.ts'
 import { within } from '../../../coordinator/core/time/spans.ts'
-import { rollUpNext, turnWeeks } from '../../../coordinator/flow/history/history.ts'
+import { rollUpNext, rotateWeeks } from '../../../coordinator/flow/history/history.ts'
 import { loadSnapshot, openSnapshot } from '../../../coordinator/store/db/backup.ts'
 import type { Sql } from '../../../coordinator/store/db/connection.ts'
 import { openDatabase } from '../../../coordinator/store/db/database.ts'
@@ -147,18 +147,18 @@ test('an old week is dropped once it is rolled up, and the evidence of its incid
     values (${id}, ${id}, ${id}, 'K7QX', 'down', ${sinceMs}, ${sinceMs}, ${sinceMs + hourMs}, '{}', '[]')`
   await admin`update history set rolled_up_until = ${daysAgo(100)}`
   for (let hour = 0; hour < 24; hour++) {
-    await turnWeeks({ database, logger }, null)
+    await rotateWeeks({ database, logger }, null)
     await rollUpNext({ database, logger })
   }
   expect(await places(admin)).toHaveLength(3)
   expect(await rollups(fresh, 'hour')).toHaveLength(2)
   await admin`update history set rolled_up_until = ${daysAgo(1) - hourMs}`
   await rollUp(fresh)
-  await turnWeeks({ database, logger }, Number.POSITIVE_INFINITY)
+  await rotateWeeks({ database, logger }, Number.POSITIVE_INFINITY)
   expect(await places(admin)).toHaveLength(3)
-  await turnWeeks({ database, logger }, null)
+  await rotateWeeks({ database, logger }, null)
   expect(await places(admin)).toEqual(['apart', 'week'])
-  await turnWeeks({ database, logger }, 14)
+  await rotateWeeks({ database, logger }, 14)
   expect(await admin`select outcome from results`).toEqual([{ outcome: 'timeout' }])
   expect([await rollups(fresh, 'hour'), await rollups(fresh, 'day')]).toEqual([
     [],

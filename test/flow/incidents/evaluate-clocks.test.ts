@@ -16,8 +16,8 @@ afterAll(() => own?.drop())
 async function testsOf(monitor: WatchedMonitor): Promise<TestFact[]> {
   const claimed = await lockMonitor(monitor.sql, monitor.customerId, monitor.id)
   if (claimed === null) throw new Error('the monitor is not there')
-  const { vantages } = await loadEvidence(monitor.sql, claimed)
-  return vantages.flatMap(({ tests }) => tests)
+  const { locations } = await loadEvidence(monitor.sql, claimed)
+  return locations.flatMap(({ tests }) => tests)
 }
 
 /** How many seconds ago the newest test in the evidence began, in corrected time. */

@@ -40,9 +40,9 @@ async function healthIn(monitor: WatchedMonitor) {
   const claimed = await lockMonitor(monitor.sql, monitor.customerId, monitor.id)
   if (claimed === null) throw new Error('the monitor is not there')
   const { doubted, proved, port_suspect } =
-    (await loadEvidence(monitor.sql, claimed)).vantages[0]?.tests[0] ?? {}
+    (await loadEvidence(monitor.sql, claimed)).locations[0]?.tests[0] ?? {}
   const [shown] = await findMonitors(monitor.sql, monitor.customerId, [monitor.id])
-  expect(shown?.standing[0]?.test).toMatchObject({ doubted, proved })
+  expect(shown?.latest[0]?.test).toMatchObject({ doubted, proved })
   return { doubted: doubted || port_suspect === true, proved }
 }
 

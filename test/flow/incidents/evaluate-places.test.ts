@@ -1,7 +1,7 @@
 /** Every failure stage, from the probes' reports to the incident, the API and the SMS. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Outcome, ResultDetail, TestResult } from '../../../common/wire/results.ts'
-import { places } from '../../../coordinator/core/alerts/diagnosis.ts'
+import { failureStages } from '../../../coordinator/core/alerts/diagnosis.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
 import { type ResultSpec, WatchedMonitor } from '../../support/watched-monitor.ts'
 
@@ -18,7 +18,7 @@ const taken: ResultDetail = { server_words: '250 2.0.0 Ok: queued as 4F1', mx }
 const lateS = 700
 
 /** What both probes report, and the expected text. */
-const cases: [(typeof places)[number], Seen, string][] = [
+const cases: [(typeof failureStages)[number], Seen, string][] = [
   ['name_resolution', { outcome: 'dns' }, 'no mail server found in DNS'],
   ['connection', { outcome: 'unreachable', detail: { stage: 'connect', mx } }, 'no connection to mx.example'],
   [
@@ -131,5 +131,5 @@ test('our_side', async () => {
 })
 
 test('every failure stage has a test case', () => {
-  expect(new Set([...cases.map(([place]) => place), 'our_side'])).toEqual(new Set(places))
+  expect(new Set([...cases.map(([place]) => place), 'our_side'])).toEqual(new Set(failureStages))
 })

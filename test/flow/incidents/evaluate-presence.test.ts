@@ -1,6 +1,6 @@
 /** Presence: since when a coordinator can receive results, and when a probe was last seen. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { beat, touchSessions } from '../../../coordinator/store/fleet/probe-link.ts'
+import { saveHeartbeat, touchSessions } from '../../../coordinator/store/fleet/probe-link.ts'
 import { claimDueMonitor } from '../../../coordinator/store/incidents/evaluation.ts'
 import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
@@ -34,14 +34,14 @@ describe('the observation period', () => {
 
   test('begins at the start of the oldest coordinator with an uninterrupted heartbeat', async () => {
     await sinceDay(1)
-    await beat(own.database.system, monitor.context.coordinatorId)
-    await beat(own.database.system, newId())
+    await saveHeartbeat(own.database.system, monitor.context.coordinatorId)
+    await saveHeartbeat(own.database.system, newId())
     expect(await observedForMs()).toBeGreaterThan(86_000_000)
   })
 
   test('restarts after a heartbeat gap, even if the coordinator kept running without its database', async () => {
     await sinceDay(60)
-    await beat(own.database.system, monitor.context.coordinatorId)
+    await saveHeartbeat(own.database.system, monitor.context.coordinatorId)
     expect(await observedForMs()).toBeLessThan(10_000)
   })
 
@@ -56,7 +56,7 @@ describe('a probe', () => {
     (await touchSessions(own.database.system, [{ probe_id: monitor.probe('eu').id, id, silent_ms }])).has(id)
 
   const session = newId()
-  const lost = async () => (await evidence()).vantages.find(({ region }) => region === 'eu')?.lost
+  const lost = async () => (await evidence()).locations.find(({ region }) => region === 'eu')?.lost
   const heard = (agoS: number) =>
     own.admin`update probes
       set session_id = ${session}, last_seen_at = now() - ${agoS} * interval '1 second'

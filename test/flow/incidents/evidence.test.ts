@@ -41,8 +41,8 @@ describe.each([
   const about = (ms: number | null): number | null =>
     ms === null ? null : Math.round((ground.startMs - ms) / 60_000)
   const location = async (region: Region, state: Partial<MonitorState> = {}): Promise<LocationEvidence> => {
-    const { vantages } = await ground.evidence(state)
-    const found = vantages.find(({ probe_id }) => probe_id === ground.probeId(region))
+    const { locations } = await ground.evidence(state)
+    const found = locations.find(({ probe_id }) => probe_id === ground.probeId(region))
     if (found === undefined) throw new Error(`${region} is no vantage`)
     return found
   }
@@ -59,8 +59,8 @@ describe.each([
 
   describe('a location', () => {
     test('is a probe that is assigned the monitor, with its failure domain', async () => {
-      const { vantages } = await ground.evidence()
-      expect(vantages.map(({ region }) => region).sort()).toEqual(['ap', 'eu', 'us'])
+      const { locations } = await ground.evidence()
+      expect(locations.map(({ region }) => region).sort()).toEqual(['ap', 'eu', 'us'])
       const { assigned_ms, slot_started_ms: _, connected_ms, ...eu } = await location('eu')
       expect(eu).toEqual({
         probe_id: ground.probeId('eu'),

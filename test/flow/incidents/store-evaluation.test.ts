@@ -1,7 +1,7 @@
 /** Claiming a monitor for evaluation, and saving the result. */
 
 import { expect, test } from 'vitest'
-import { beat } from '../../../coordinator/store/fleet/probe-link.ts'
+import { saveHeartbeat } from '../../../coordinator/store/fleet/probe-link.ts'
 import {
   claimDueMonitor,
   lockMonitor,
@@ -105,17 +105,17 @@ test('the observation period begins at the earliest start among live coordinator
     expect(ms).toBeLessThan((seconds + 4) * 1000)
   }
   await expectSince(0)
-  await beat(stage.sql, alive)
+  await saveHeartbeat(stage.sql, alive)
   await stage.passTime(8)
-  await beat(stage.sql, alive)
-  await beat(stage.sql, other)
+  await saveHeartbeat(stage.sql, alive)
+  await saveHeartbeat(stage.sql, other)
   await expectSince(8)
   await stage.passTime(9)
-  await beat(stage.sql, other)
+  await saveHeartbeat(stage.sql, other)
   await expectSince(17)
   await stage.passTime(9)
   await expectSince(18)
   await stage.passTime(2)
-  await beat(stage.sql, alive)
+  await saveHeartbeat(stage.sql, alive)
   await expectSince(0)
 })

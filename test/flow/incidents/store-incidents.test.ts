@@ -14,10 +14,10 @@ import {
 } from '../../../coordinator/store/incidents/incident-log.ts'
 import { listUnloggedReturns } from '../../../coordinator/store/incidents/late-returns.ts'
 import {
+  acknowledgeAsOperator,
   corroborateIncident,
   countUnevaluatedSystems,
   listUnevaluated,
-  putOffIncident,
   readOperatorNotification,
 } from '../../../coordinator/store/incidents/unconfirmed.ts'
 import { cause, storedMonitor } from '../../support/stored-monitor.ts'
@@ -162,7 +162,7 @@ describe('an unconfirmed incident', () => {
   ])('is acknowledged by the operator once, and %s', async (_, progress, acknowledged_by) => {
     const id = await open('unconfirmed')
     await saveProgress(stage.sql, customerId(), id, progress)
-    const putOff = () => putOffIncident(stage.sql, { id }, 'the operator')
+    const putOff = () => acknowledgeAsOperator(stage.sql, { id }, 'the operator')
     expect([await putOff(), await putOff()]).toEqual([true, false])
     expect(await read(id)).toMatchObject({ acknowledged_by, put_off_at: expect.any(Number) })
     expect(await listUnevaluated(stage.sql)).toEqual([])

@@ -1,7 +1,7 @@
 /** Routes are checked hourly, by each location in turn. The results are shown and logged, but never vote. */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import type { Outcome, ResultDetail, RouteTest } from '../../../common/wire/results.ts'
-import type { Refusal } from '../../../coordinator/core/fleet/admission.ts'
+import type { Rejection } from '../../../coordinator/core/fleet/admission.ts'
 import { orderRouteChecks } from '../../../coordinator/flow/monitors/route-checks.ts'
 import { ingestRouteTests } from '../../../coordinator/flow/monitors/route-tests.ts'
 import { moveTarget } from '../../../coordinator/flow/monitors/target.ts'
@@ -76,7 +76,7 @@ const routeTest = (
 }
 
 /** Runs another route check, and reports these results for it. */
-async function tell(...told: ResultSpec[]): Promise<Refusal[]> {
+async function tell(...told: ResultSpec[]): Promise<Rejection[]> {
   const order = await routeCheck()
   if (order === undefined) throw new Error('nobody was asked')
   const routes = told.map((each) => routeTest(order.id, each))

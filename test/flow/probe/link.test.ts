@@ -122,7 +122,7 @@ async function sendAssignments(
   coordinator.send({ v: 1, type: 'page', hash: chunk.hash, page: chunk.jws })
   expect((await coordinator.take('applied')).manifest_version).toBe(version)
 }
-const ids = ({ orders }: Coordination): string[] => orders.current().assignments.map(({ id }) => id)
+const ids = ({ assignments }: Coordination): string[] => assignments.current().assignments.map(({ id }) => id)
 
 describe('a session', () => {
   it("opens once both sides have authenticated, and starts with the probe's health", async () => {

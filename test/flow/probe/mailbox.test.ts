@@ -251,7 +251,7 @@ describe.skipIf(obstacle !== undefined)('a message that must arrive in its mailb
       },
     }
     const plan = testPlan({ kind: 'mailbox', target, timeout_s: 600, slow_s: 300 })
-    const orders: CurrentAssignments = {
+    const assignments: CurrentAssignments = {
       assignments: [],
       references: [],
       validUntilMs: Number.MAX_SAFE_INTEGER,
@@ -262,7 +262,7 @@ describe.skipIf(obstacle !== undefined)('a message that must arrive in its mailb
         ntpServers: [],
         allowTargets: ['127.0.0.0/8'],
       },
-      orders: { current: () => orders, onChange: () => () => {} },
+      assignments: { current: () => assignments, onChange: () => () => {} },
       passwordOf: async () => dovecot.password,
     }
     let machinery = await probe.start(options)

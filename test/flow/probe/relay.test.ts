@@ -36,7 +36,7 @@ async function world(changes: Partial<RelayConfig> = {}, serverChanges = {}) {
       allowTargets: ['127.0.0.0/8'],
       relay: { ...account, perHour: 60, ...changes },
     },
-    orders: {
+    assignments: {
       current: () => ({ assignments: [], references: [], validUntilMs: Number.MAX_SAFE_INTEGER }),
       onChange: () => () => {},
     },

@@ -33,7 +33,7 @@ async function world(order: (plan: TestPlan, nowMs: number) => Assignment[] = ()
     hard_confirm_s: 10,
     open_period_s: 20,
   })
-  const orders: CurrentAssignments = {
+  const assignments: CurrentAssignments = {
     assignments: order(plan, probe.runtime.wallMs()),
     references: [targetOf(reference)],
     validUntilMs: Number.MAX_SAFE_INTEGER,
@@ -44,7 +44,7 @@ async function world(order: (plan: TestPlan, nowMs: number) => Assignment[] = ()
       ntpServers: [time.address],
       allowTargets: ['127.0.0.0/8'],
     },
-    orders: { current: () => orders, onChange: () => () => {} },
+    assignments: { current: () => assignments, onChange: () => () => {} },
   }
   let machinery = await probe.start(options)
 

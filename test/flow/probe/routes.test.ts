@@ -35,7 +35,7 @@ async function world() {
   const policy = createAddressPolicy(['127.0.0.0/8', '2001:db8::/32'])
   const options = {
     config: { dnsServers: [], ntpServers: [], allowTargets: [] },
-    orders: {
+    assignments: {
       current: () => ({ assignments: [], references: [], validUntilMs: Number.MAX_SAFE_INTEGER }),
       onChange: () => () => {},
     },
@@ -46,7 +46,7 @@ async function world() {
       policy,
       passwordOf: noPassword,
     }),
-    survey: createRouteCheck({
+    findRoutes: createRouteCheck({
       runtime: probe.runtime,
       resolver: zone,
       hasWayTo: async (address) => !address.includes(':'),
@@ -57,7 +57,7 @@ async function world() {
     first,
     second,
     spooled: probe.spooled,
-    survey: (timeout_s = 600) =>
+    findRoutes: (timeout_s = 600) =>
       machinery.startJob({
         id: uuidOf(77),
         cause: 'routes',
@@ -84,9 +84,9 @@ async function world() {
 
 describe('a route check of two mail servers', () => {
   it('reports that the backup rejects what the first accepts; an address family that the probe lacks is inconclusive', async () => {
-    const { first, second, survey, told, spooled } = await world()
+    const { first, second, findRoutes, told, spooled } = await world()
     second.mode = 'refuse'
-    survey()
+    findRoutes()
     const routes = await told()
     expect(routes['mx1 ipv4']).toMatchObject({
       outcome: 'ok',
@@ -109,9 +109,9 @@ describe('a route check of two mail servers', () => {
   })
 
   it('does not fall back to another server: a stopped one is unreachable', async () => {
-    const { first, second, survey, told } = await world()
+    const { first, second, findRoutes, told } = await world()
     await second.close()
-    survey(60)
+    findRoutes(60)
     expect((await told())['mx2 ipv4']).toMatchObject({
       outcome: 'unreachable',
       detail: { address: '127.0.0.3' },
@@ -120,25 +120,25 @@ describe('a route check of two mail servers', () => {
   })
 
   it('retries as a mail server does, within the deadline', async () => {
-    const { second, survey, told } = await world()
+    const { second, findRoutes, told } = await world()
     second.mode = 'defer once'
-    survey()
+    findRoutes()
     expect((await told())['mx2 ipv4']).toMatchObject({ outcome: 'ok', detail: { attempts: 2 } })
   })
 
   it('reports a lost message once, with no overdue record, re-test, self-check or late reply', async () => {
-    const { second, survey, told, spooled } = await world()
+    const { second, findRoutes, told, spooled } = await world()
     second.mode = 'hold'
-    survey(60)
+    findRoutes(60)
     expect((await told())['mx2 ipv4']).toMatchObject({ outcome: 'timeout', returned_at: null })
     await second.release(0)
     expect(spooled().map(({ kind }) => kind)).toEqual(['route', 'route', 'route'])
   })
 
   it('continues after a restart of the probe while a message is in flight', async () => {
-    const { second, survey, told, restart } = await world()
+    const { second, findRoutes, told, restart } = await world()
     second.mode = 'hold'
-    survey()
+    findRoutes()
     await told(2)
     await expect.poll(() => second.taken).not.toHaveLength(0)
     await restart()

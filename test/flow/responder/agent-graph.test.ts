@@ -46,7 +46,7 @@ test('among 10,000 other messages, test messages are answered once and removed w
   deliver(2, 'junkemail')
   graph.faults.push([/skiptoken=4000/, refusal(401, 'InvalidAuthenticationToken')])
   const { agent } = start()
-  expect([await agent.look(), await agent.look()]).toEqual([0, 0])
+  expect([await agent.poll(), await agent.poll()]).toEqual([0, 0])
   answered(1, 2)
   expect(JSON.stringify([...graph.mails])).toBe(before)
   expect(provider.asked).toMatchObject(
@@ -55,13 +55,13 @@ test('among 10,000 other messages, test messages are answered once and removed w
   expect(graph.asked.splice(0).filter((line) => line.endsWith('$value'))).toHaveLength(
     2 * lookAlikes.length + 5,
   )
-  await agent.look()
+  await agent.poll()
   expect(graph.asked).toEqual(Array(3).fill(expect.stringContaining('$deltatoken')))
 })
 
 test('the timestamp is the time of receipt, and the wait for the agent is reported separately', async () => {
   deliver(0)
-  await start().agent.look()
+  await start().agent.poll()
   expect(graph.sent.map(asReturned)).toMatchObject([{ stampMs: receivedAtMs, mailboxWaitMs: 7123 }])
 })
 
@@ -70,12 +70,12 @@ test('a message that could not be removed is not answered again, after a 410 or 
   const broken = refusal(500, 'InternalServerError')
   graph.faults.push([/permanentDelete/, broken], [/permanentDelete/, broken])
   const { agent } = start()
-  expect(await agent.look()).toBe(1)
+  expect(await agent.poll()).toBe(1)
   graph.faults.push([/inbox.*deltatoken/, refusal(410, 'SyncStateNotFound')])
   runtime.advance(15_000)
-  expect(await agent.look()).toBe(1)
+  expect(await agent.poll()).toBe(1)
   expect(graph.asked.filter((line) => /inbox.*filter/.test(line))).toHaveLength(2)
-  expect(await start().agent.look()).toBe(0)
+  expect(await start().agent.poll()).toBe(0)
   answered(1)
   expect(graph.mails.size).toBe(0)
 })
@@ -85,14 +85,14 @@ test('a rejected reply delays no other, and is sent later', async () => {
   deliver(2)
   graph.faults.push([/sendMail/, refusal(403, 'ErrorAccessDenied')])
   const { agent, entries } = start()
-  await agent.look()
+  await agent.poll()
   answered(1)
   expect(entries[0]).toMatchObject({
     msg: 'not sent',
     error: expect.stringContaining('403 ErrorAccessDenied'),
   })
   runtime.advance(15_000)
-  await agent.look()
+  await agent.poll()
   answered(1, 2)
 })
 
@@ -120,19 +120,19 @@ test.each([
 
 test('an expired test message is removed without a reply', async () => {
   graph.deliver('inbox', testMailOf(1), nowMs - 2 * dayMs)
-  await start().agent.look()
+  await start().agent.poll()
   expect([graph.sent.length, graph.mails.size]).toEqual([0, 0])
 })
 
 test("a message that has waited for hours counts against the current hour's budget", async () => {
   graph.deliver('inbox', testMailOf(1), nowMs - dayMs / 2)
-  await start().agent.look()
+  await start().agent.poll()
   expect(readdirSync(`${state.path}/budget`)).toEqual([new Date(nowMs).toISOString().slice(0, 13)])
 })
 
 test('a link to another server is not followed', async () => {
   graph.faults.push([/delta/, { status: 200, body: { value: [], '@odata.nextLink': provider.checkUrl } }])
-  await expect(start().agent.look()).rejects.toThrow(`does not point to ${graph.url}`)
+  await expect(start().agent.poll()).rejects.toThrow(`does not point to ${graph.url}`)
 })
 
 test('the built program reports a wrong secret, replies with the right one, and exits on SIGTERM', async () => {
@@ -168,7 +168,7 @@ test.each([
   deliver(1)
   graph.faults.push([/permanentDelete/, refusal(status, code)])
   const { agent } = start()
-  expect([await agent.look(), await agent.look()]).toEqual([0, 0])
+  expect([await agent.poll(), await agent.poll()]).toEqual([0, 0])
   answered(1)
   expect(graph.mails.size).toBe(0)
   expect(graph.asked.filter((line) => line.endsWith('permanentDelete'))).toHaveLength(1)

@@ -109,7 +109,7 @@ describe.skipIf(obstacle !== undefined)('the agent by IMAP', () => {
     const { agent } = agentWith({
       oauth: { token_url: provider.tokenUrl, client_id: 'app', client_secret: 'let+me/in~' },
     })
-    expect([await agent.look(), await agent.look()]).toEqual([0, 0])
+    expect([await agent.poll(), await agent.poll()]).toEqual([0, 0])
     expect(sent).toMatchObject(Array(2).fill({ login: `XOAUTH2 ${target}`, from: target, to: returnAddress }))
     expect(sent.map(({ mail }) => asReturned(mail))).toMatchObject(
       [1, 2].map((n) => ({ token: { tid: uuidOf(n) }, stampMs: receivedS * 1000 })),
@@ -122,8 +122,8 @@ describe.skipIf(obstacle !== undefined)('the agent by IMAP', () => {
     put([testMailOf(1)])
     for (const folder of ['.Sent', '.Trash']) put([], { folder })
     const { agent } = agentWith({ service_account: provider.serviceAccount() })
-    await agent.look()
-    await agent.look()
+    await agent.poll()
+    await agent.poll()
     expect(sent).toMatchObject([{ login: `XOAUTH2 ${target}` }])
     expect(files()).toEqual([])
   })
@@ -131,11 +131,11 @@ describe.skipIf(obstacle !== undefined)('the agent by IMAP', () => {
   test('logs in by password after STARTTLS, and again when the server was restarted', async () => {
     await start()
     const { agent } = agentWith({ password, imap: { host: `127.0.0.1:${dovecot.imapPort}` } })
-    await agent.look()
+    await agent.poll()
     await dovecot.stop()
     put([testMailOf(1)])
     await dovecot.start()
-    await agent.look()
+    await agent.poll()
     expect(sent).toMatchObject([{ login: `PLAIN ${target}` }])
   })
 
@@ -146,7 +146,7 @@ describe.skipIf(obstacle !== undefined)('the agent by IMAP', () => {
     mkdirSync(join(directory.path, 'state'))
     const client = { token_url: microsoft.tokenUrl, client_id: 'app', client_secret: 'let+me/in~' }
     const oauth = { ...client, tenant: 'acme.example', refresh_token: 'given' }
-    for (const _ of [1, 2]) expect(await agentWith({ oauth }).agent.look()).toBe(0)
+    for (const _ of [1, 2]) expect(await agentWith({ oauth }).agent.poll()).toBe(0)
     expect(microsoft.asked.map(({ refresh_token }) => refresh_token)).toEqual(['given', 'refresh-1'])
   })
 
@@ -166,8 +166,8 @@ describe.skipIf(obstacle !== undefined)('the agent by IMAP', () => {
     const imap = { host: '127.0.0.1', port: (old.address() as AddressInfo).port, tls: 'implicit' }
     const settings = { password, imap, ca_file: undefined, ca: certificate?.cert.replaceAll('\n', ' ') }
     put([testMailOf(1)])
-    await expect(agentWith(settings).agent.look()).rejects.toThrow(/legacy_tls/)
-    await agentWith({ ...settings, legacy_tls: 'true' }).agent.look()
+    await expect(agentWith(settings).agent.poll()).rejects.toThrow(/legacy_tls/)
+    await agentWith({ ...settings, legacy_tls: 'true' }).agent.poll()
     expect(sent).toHaveLength(1)
   })
 
@@ -176,7 +176,7 @@ describe.skipIf(obstacle !== undefined)('the agent by IMAP', () => {
     put(letters(1), { marks: 'T' })
     put([testMailOf(1)])
     const { agent, submitted } = agentWith({ password, smtp: undefined })
-    await agent.look()
+    await agent.poll()
     expect(submitted).toMatchObject([{ from: '', to: returnAddress }])
     expect(files()).toEqual(Array(2).fill(expect.stringContaining(':2,T ')))
   })
@@ -186,16 +186,16 @@ describe.skipIf(obstacle !== undefined)('the agent by IMAP', () => {
     put([testMailOf(1)])
     put([], { folder: '.Sent' })
     writeFileSync(join(dovecot.mailDirectory, target, '.Sent/dovecot-acl'), 'owner l\n')
-    await agentWith({ password }).agent.look()
+    await agentWith({ password }).agent.poll()
     expect(sent).toHaveLength(1)
   })
 
   test('backs off after a wrong password, and sends none to an untrusted server', async () => {
     await start()
-    await expect(agentWith({ password: 'wrong' }).agent.look()).rejects.toMatchObject({
+    await expect(agentWith({ password: 'wrong' }).agent.poll()).rejects.toMatchObject({
       restMs: 180_000,
       message: expect.stringMatching(/cannot log in at 127.0.0.1 .*AUTHENTICATIONFAILED/),
     })
-    await expect(agentWith({ password, ca_file: undefined }).agent.look()).rejects.toThrow(/certificate/)
+    await expect(agentWith({ password, ca_file: undefined }).agent.poll()).rejects.toThrow(/certificate/)
   })
 })

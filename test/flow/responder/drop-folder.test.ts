@@ -138,22 +138,22 @@ describe('with a fake clock', () => {
     const half = mail.indexOf('-----END')
     write('slow.eml', mail.slice(0, half))
     for (let looks = 0; looks < 5; looks++) {
-      await dropFolder.look()
+      await dropFolder.poll()
       runtime.advance(1000)
     }
     expect([sent, files()]).toEqual([[], ['slow.eml']])
     appendFileSync(join(folder, 'slow.eml'), mail.slice(half))
-    await dropFolder.look()
+    await dropFolder.poll()
     expect([sent.length, files()]).toEqual([1, []])
   })
 
   test('a file with a temporary name is left for its writer to rename', async () => {
     const dropFolder = open()
     write('one.tmp', makeTestMail())
-    await dropFolder.look()
+    await dropFolder.poll()
     expect(files()).toEqual(['one.tmp'])
     renameSync(join(folder, 'one.tmp'), join(folder, 'one.eml'))
-    await dropFolder.look()
+    await dropFolder.poll()
     expect([sent.length, files()]).toEqual([1, []])
   })
 
@@ -166,9 +166,9 @@ describe('with a fake clock', () => {
   ])('a message %s is answered', async (_, change) => {
     const dropFolder = open()
     write('one.eml', change(makeTestMail()))
-    await dropFolder.look()
+    await dropFolder.poll()
     runtime.advance(10_000)
-    await dropFolder.look()
+    await dropFolder.poll()
     expect([sent.length, files()]).toEqual([1, []])
   })
 
@@ -176,9 +176,9 @@ describe('with a fake clock', () => {
     const dropFolder = open()
     for (const text of ['first', 'second']) {
       write('letter.eml', `Subject: hello\n\n${text}\n`)
-      await dropFolder.look()
+      await dropFolder.poll()
       runtime.advance(10_000)
-      await dropFolder.look()
+      await dropFolder.poll()
     }
     const aside = join(folder, 'not-answered')
     const kept = readdirSync(aside).map((name) => readFileSync(join(aside, name), 'utf8').slice(16))
@@ -196,7 +196,7 @@ describe('with a fake clock', () => {
     const tries = async (seconds: number) => {
       const before = journal.length
       for (let second = 0; second < seconds; second++) {
-        await dropFolder.look()
+        await dropFolder.poll()
         runtime.advance(1000)
       }
       return journal.length - before
@@ -204,14 +204,14 @@ describe('with a fake clock', () => {
     expect([await tries(60), await tries(600), files()]).toEqual([6, 4, ['one.eml']])
     isAway = false
     runtime.advance(300_000)
-    await dropFolder.look()
+    await dropFolder.poll()
     expect([sent.length, files()]).toEqual([1, []])
 
     isAway = true
     write('two.eml', makeTestMail())
-    await dropFolder.look()
+    await dropFolder.poll()
     runtime.advance(25 * 3_600_000)
-    await dropFolder.look()
+    await dropFolder.poll()
     expect(existsSync(join(folder, 'not-answered/two.eml'))).toBe(true)
   })
 
@@ -250,7 +250,7 @@ describe('with a fake clock', () => {
     write('one.eml', `${header}\r\n${makeTestMail()}`)
     const fileTime = new Date('2026-11-23T15:33:45Z')
     utimesSync(join(folder, 'one.eml'), fileTime, fileTime)
-    await dropFolder.look()
+    await dropFolder.poll()
     expect(stamps()).toEqual([stamp])
     expect(journal).toMatchObject([{ msg: 'answered', ...told }])
   })

@@ -5,10 +5,10 @@
 import { isoTime } from '../../../common/durations.ts'
 import { withTheirGroups } from '../../../coordinator/core/alerting/groups.ts'
 import { maintenanceStatus } from '../../../coordinator/core/alerting/holds.ts'
-import type { Entry, Look, Progress, Subject } from '../../../coordinator/core/alerting/inputs.ts'
+import type { Entry, Progress, RunInput, Subject } from '../../../coordinator/core/alerting/inputs.ts'
 import type { Message } from '../../../coordinator/core/alerting/outcome.ts'
 import { planAlerts } from '../../../coordinator/core/alerting/plan.ts'
-import { unreachedNotice } from '../../../coordinator/core/alerting/unreached.ts'
+import { unreachedNotification } from '../../../coordinator/core/alerting/unreached.ts'
 import { retryInMs } from '../../../coordinator/core/alerts/retries.ts'
 import {
   covers,
@@ -61,7 +61,7 @@ class Player {
   readonly #outbox: Queued[] = []
   readonly #played: Played = { arrivals: [], failures: [], notices: [] }
   readonly #calls = new Map<string, number>()
-  #told: Parameters<typeof unreachedNotice>[1] = null
+  #told: Parameters<typeof unreachedNotification>[1] = null
   #now = startMs
 
   constructor(history: History) {
@@ -139,11 +139,11 @@ class Player {
       Object.assign(live.find(({ outage }) => outage.id === id) ?? {}, {
         progress: JSON.parse(JSON.stringify(progress)),
         is_new: false,
-        wake_ms: plan.wakes.get(id),
+        wake_ms: plan.nextRuns.get(id),
       })
   }
 
-  #surroundings(owner: string): Omit<Look, 'subjects'> {
+  #surroundings(owner: string): Omit<RunInput, 'subjects'> {
     const { people, shifts, massOutages } = this.#history
     const now_ms = this.#now
     const contacts = people
@@ -316,7 +316,7 @@ class Player {
       )
       .toSorted((a, b) => b.since_ms - a.since_ms)
     const unreached = all.map(({ name }) => name)
-    const alert = unreachedNotice(all, this.#told, this.#now)
+    const alert = unreachedNotification(all, this.#told, this.#now)
     if (alert !== null) {
       this.#told = { alert, written_ms: this.#now, has_failed: false }
       this.#played.notices.push({ at: this.#now, unreached })

@@ -90,7 +90,9 @@ describe('other servers', { timeout }, () => {
     t.diagnostic((await lab.database.query(outcomes, 'mailscout')).replaceAll('\n', ', '))
   })
 
-  test('that cannot check passwords cause alerts, and recovery notifications when they can again', { timeout }, async () => {
+  test('that cannot check passwords cause alerts, and recovery notifications when they can again', {
+    timeout,
+  }, async () => {
     await servers.runner.authdaemon.stop()
     await Promise.all(
       runner.map(async ({ name }) => {

@@ -7,8 +7,8 @@ import {
   addLink,
   closedText,
   downText,
-  fleetText,
   markRepeat,
+  massOutageText,
   maybeDownText,
   monitoringOutageOverText,
   monitoringOutageText,
@@ -65,7 +65,7 @@ describe('the text of an SMS alert', () => {
       'WAS DOWN Mail of Example 03:12 UTC 24 Nov for 50 min 30 s, reported late: mail accepted, not back in 10 min. Seen by: eu, us. Code K7QX',
     ],
     [
-      fleetText({ failing: 12, watched: 40 }, facts.since_ms, 'K7QX'),
+      massOutageText({ failing: 12, watched: 40 }, facts.since_ms, 'K7QX'),
       'FLEET 12 of 40 mail domains failing at once. Customer alerts held until 03:12 UTC 24 Nov. Check the probes. Code K7QX',
     ],
     [

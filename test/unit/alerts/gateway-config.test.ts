@@ -49,7 +49,7 @@ describe('MAILSCOUT_SMS_GATEWAYS', () => {
     expect(defaultGateways).toEqual([{ kind: 'console', name: 'console' }])
   })
 
-  const faults: [string, unknown, ...string[]][] = [
+  const errors: [string, unknown, ...string[]][] = [
     ['no JSON', '[{"kind": secret}]', 'is not JSON'],
     ['no array', { kind: 'console' }, 'must be a JSON array of 1 to 10'],
     ['an empty array', [], 'must be a JSON array of 1 to 10'],
@@ -125,7 +125,7 @@ describe('MAILSCOUT_SMS_GATEWAYS', () => {
       '.provider_id is not',
     ],
   ]
-  test.each(faults)('%s is refused, with the position of the error', (_, value, ...text) => {
+  test.each(errors)('%s is refused, with the position of the error', (_, value, ...text) => {
     const told = errorsOf(value)
     for (const word of text) expect(told).toContain(word)
   })

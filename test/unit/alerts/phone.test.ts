@@ -137,9 +137,9 @@ describe('a stored number is classified as it is', () => {
     ['+61912345678', 'doubtful', 'not in a known number range'],
     ['+610412345678', 'impossible', 'did you mean +61412345678?'],
     ['+6141234567', 'impossible', 'has too few digits'],
-  ])('%s is %s', (stored, standing, why) => {
+  ])('%s is %s', (stored, status, why) => {
     expect(evaluatePhone(stored)).toEqual({
-      standing,
+      status,
       why: why === null ? null : expect.stringContaining(why),
     })
   })

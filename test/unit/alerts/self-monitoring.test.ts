@@ -19,16 +19,16 @@ import { startWatchdog } from '../../../coordinator/self-monitoring/watchdog.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 import { testSettings } from '../../support/settings.ts'
 
-/** Records every text, and then fails with `fault` if that is set. */
+/** Records every text, and then fails with `error` if that is set. */
 function fakeGateway(name = 'first') {
   const gateway = {
     name,
     kind: 'test',
     given: [] as string[],
-    fault: null as ErrorCode | null,
+    error: null as ErrorCode | null,
     async send({ text }: { text: string }) {
       gateway.given.push(text)
-      if (gateway.fault !== null) throw new MailscoutError(gateway.fault, 'on purpose')
+      if (gateway.error !== null) throw new MailscoutError(gateway.error, 'on purpose')
       return {}
     },
   }
@@ -100,16 +100,16 @@ describe('alerts about the coordinator itself', () => {
   test('an alert that no gateway accepted is retried until one does', async () => {
     const gateway = fakeGateway()
     const process = machine([gateway]).start()
-    gateway.fault = 'GATEWAY_UNAVAILABLE'
+    gateway.error = 'GATEWAY_UNAVAILABLE'
     await process.spend(100, 'unavailable')
-    gateway.fault = null
+    gateway.error = null
     await process.spend(200, 'unavailable')
     expect(gateway.given).toEqual(Array(3).fill(down('its database is unavailable')))
   })
 
   test('after a gateway that gave no answer, the next one sends it as a repeat', async () => {
     const [first, second] = [fakeGateway(), fakeGateway('second')]
-    first.fault = 'GATEWAY_OUTCOME_UNKNOWN'
+    first.error = 'GATEWAY_OUTCOME_UNKNOWN'
     await machine([first, second]).start().spend(300, 'read_only')
     expect(keywords([...first.given, ...second.given])).toEqual(['MAILSCOUT DOWN', '(repeat) MAILSCOUT DOWN'])
   })
@@ -117,9 +117,9 @@ describe('alerts about the coordinator itself', () => {
   test('an alert that may have arrived is followed by its recovery', async () => {
     const gateway = fakeGateway()
     const process = machine([gateway]).start()
-    gateway.fault = 'GATEWAY_OUTCOME_UNKNOWN'
+    gateway.error = 'GATEWAY_OUTCOME_UNKNOWN'
     await process.spend(65, 'unavailable')
-    gateway.fault = null
+    gateway.error = null
     await process.spend(60, null)
     expect(keywords(gateway.given)).toEqual(['MAILSCOUT DOWN', '(repeat) MAILSCOUT DOWN', 'MAILSCOUT UP'])
   })
@@ -224,7 +224,7 @@ describe('the heartbeat', () => {
     ['GATEWAY_UNAVAILABLE', null, true],
     ['GATEWAY_REFUSED', 'GATEWAY_REFUSED', true],
   ] as const)('after gateways have answered %s and %s, it continues: %s', async (one, other, goesOn) => {
-    const fakes = [one, other].map((fault, index) => Object.assign(fakeGateway(`no-${index}`), { fault }))
+    const fakes = [one, other].map((error, index) => Object.assign(fakeGateway(`no-${index}`), { error }))
     const runtime = new FakeRuntime()
     const reach = new GatewayReach(runtime)
     const gateways = fakes.map((fake) => reach.watch(fake))

@@ -29,6 +29,6 @@ test.each(['* OK more\r\n', 'no line end', '* 1 FETCH {99999999}\r\n'])(
   (text) => {
     const parser = new ImapParser(false)
     parser.push(Buffer.from(text.repeat(100_000)))
-    expect(parser.fault?.message).toMatch(/keeps sending data/)
+    expect(parser.error?.message).toMatch(/keeps sending data/)
   },
 )

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { jsonError } from '../../../common/json.ts'
-import { asMeant } from '../../../coordinator/api/as-meant.ts'
+import { normalizeInput } from '../../../coordinator/api/normalize-input.ts'
 import { parseGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
 import { nodeOf } from '../../../coordinator/contract/expectation.ts'
 import { NewMonitor } from '../../../coordinator/contract/monitors/monitors.ts'
@@ -23,7 +23,7 @@ test.each([
   ['[{"a": []}', 'line 1, column 11: it ends before its closing ]'],
   ['```json\n{}\n```', 'line 1, column 1: remove the lines with ```'],
   ['{}}', 'line 1, column 3: remove what follows the end'],
-])('%j is refused at %s', (text, fault) => expect(jsonError(text)).toContain(fault))
+])('%j is refused at %s', (text, error) => expect(jsonError(text)).toContain(error))
 
 test('the parser agrees with JSON.parse on every single-character change', () => {
   const sample = '{"a": [1, -0.5e+3, true, null, {}, [], "\\u00e9\\n"], "b": {"c": "[,"}}'
@@ -46,7 +46,7 @@ test('nesting has no limit', () => expect(jsonError('['.repeat(200_000))).toCont
 
 test('numbers and booleans may be strings, and strings that look like them stay strings', () => {
   const target = { port: ' 2525', verify_tls: 'False', auth: { user: '1234', password: 'true' } }
-  expect(asMeant(nodeOf(NewMonitor), { name: '42', period_s: '300', target })).toEqual({
+  expect(normalizeInput(nodeOf(NewMonitor), { name: '42', period_s: '300', target })).toEqual({
     name: '42',
     period_s: 300,
     target: { ...target, port: 2525, verify_tls: false },

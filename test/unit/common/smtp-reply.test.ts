@@ -11,7 +11,7 @@ import {
 
 const parse = (text: string) => {
   const parser = new SmtpReplyParser()
-  return { replies: parser.push(Buffer.from(text)), fault: parser.fault?.message, inReply: parser.inReply }
+  return { replies: parser.push(Buffer.from(text)), error: parser.error?.message, inReply: parser.inReply }
 }
 
 describe('reading replies', () => {
@@ -40,7 +40,7 @@ describe('reading replies', () => {
       [{ code: 550, lines: ['a b c d'] }],
     ],
   ])('%s', (_, text, replies) => {
-    expect(parse(text)).toEqual({ replies, fault: undefined, inReply: false })
+    expect(parse(text)).toEqual({ replies, error: undefined, inReply: false })
   })
 
   it('waits for the end of a reply', () => {
@@ -59,7 +59,7 @@ describe('reading replies', () => {
     ['a long line with an end', `250 ${'x'.repeat(replyLineBytesMax)}\r\n`, /line of more than/],
     ['a reply without end', '250-0123456789\r\n'.repeat(replyBytesMax / 15), /reply of more than/],
   ])('refuses %s', (_, text, message) => {
-    expect(parse(text)).toMatchObject({ replies: [], fault: expect.stringMatching(message) })
+    expect(parse(text)).toMatchObject({ replies: [], error: expect.stringMatching(message) })
   })
 
   it('returns the replies before an error and none after it', () => {
@@ -100,8 +100,8 @@ describe('reading replies', () => {
             at += length
           }
           expect(replies).toEqual(expected)
-          expect(parts.fault?.message).toBe(whole.fault?.message)
-          if (whole.fault === undefined) expect(parts.inReply).toBe(whole.inReply)
+          expect(parts.error?.message).toBe(whole.error?.message)
+          if (whole.error === undefined) expect(parts.inReply).toBe(whole.inReply)
         },
       ),
     )

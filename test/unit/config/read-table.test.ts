@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { readRows } from '../../../coordinator/api/config/read-rows.ts'
 import { decodeTable, readTable } from '../../../coordinator/api/config/read-table.ts'
-import { freePlaces } from '../../../coordinator/core/imports/discovered.ts'
+import { freeDiscoverySlots } from '../../../coordinator/core/imports/discovered.ts'
 
 const rowsOf = (file: string | Buffer) => readRows(readTable(decodeTable(Buffer.from(file))).rows)
 const requestsOf = (file: string | Buffer) => rowsOf(file).map((row) => row.request ?? row.outcome.error)
@@ -84,6 +84,11 @@ test.each([
 
 test('an import leaves spare capacity on each probe, and avoids those without port 25', () => {
   const probe = (id: string, running: number, port_25_blocked = false) => ({ id, running, port_25_blocked })
-  expect(freePlaces([probe('a', 5), probe('b', 3), probe('c', 0, true)])).toEqual(['b', 'b', 'a', 'b'])
-  expect(freePlaces([probe('c', 4, true)])).toEqual(['c', 'c'])
+  expect(freeDiscoverySlots([probe('a', 5), probe('b', 3), probe('c', 0, true)])).toEqual([
+    'b',
+    'b',
+    'a',
+    'b',
+  ])
+  expect(freeDiscoverySlots([probe('c', 4, true)])).toEqual(['c', 'c'])
 })

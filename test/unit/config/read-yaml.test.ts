@@ -16,9 +16,9 @@ test('only the tag !env reads a variable', () => {
   const name = ['$', '{SECRET}'].join('')
   expect(read(`password: !env SECRET\nname: ${name}\nuser: "!env SECRET"`)).toMatchObject({
     config: { password: ' two  blanks ', name, user: '!env SECRET' },
-    faults: [],
+    errors: [],
   })
-  expect(read(`password: ${name}`).faults).toEqual([
+  expect(read(`password: ${name}`).errors).toEqual([
     { line: 1, message: 'to read a variable, write password: !env SECRET' },
   ])
 })
@@ -50,9 +50,9 @@ test.each([
   [`a: ${'['.repeat(50)}${']'.repeat(50)}`, 1, 'too deeply'],
   [['a0: &a0 xxxxxxxx', ...bomb].join('\n'), 14, 'over 10 MiB'],
 ])('a mistake is reported with its line: %#', (text, line, words) => {
-  const { faults } = read(text)
-  expect(faults).toEqual([{ line, message: expect.stringContaining(words) }])
-  expect(JSON.stringify(faults)).not.toContain('hunter2')
+  const { errors } = read(text)
+  expect(errors).toEqual([{ line, message: expect.stringContaining(words) }])
+  expect(JSON.stringify(errors)).not.toContain('hunter2')
 })
 
 test.each([

@@ -5,14 +5,14 @@ import {
   admit,
   admitRouteTest,
   type GivenJob,
-  type Holding,
+  type HeldAssignment,
 } from '../../../coordinator/core/fleet/admission.ts'
 import { uuidOf } from '../../support/plans.ts'
 import { routeTestOf } from '../../support/probe-parts.ts'
 import { uptimeOf } from '../../support/uptime.ts'
 
 const nowMs = Date.UTC(2026, 10, 23, 12)
-const holding: Holding = {
+const holding: HeldAssignment = {
   customer_id: 'customer',
   monitor_id: uuidOf(1),
   target_domain: 'customer.example',

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { shareFate } from '../../../coordinator/core/evaluation/failure-domain.ts'
+import { shareFailureDomain } from '../../../coordinator/core/evaluation/failure-domain.ts'
 import {
   type Candidate,
   chooseLocations,
@@ -110,7 +110,7 @@ describe('filling positions', () => {
                 (other, j) =>
                   j !== i &&
                   other !== undefined &&
-                  shareFate(other.domain, holding[i]?.domain ?? other.domain),
+                  shareFailureDomain(other.domain, holding[i]?.domain ?? other.domain),
               ),
           )
           const others = newcomers.filter(

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { estimateLackMs } from '../../../coordinator/core/fleet/probe-clock.ts'
+import { estimateOffsetMs } from '../../../coordinator/core/fleet/probe-clock.ts'
 
 const estimate = (sealedAgoMs: number) =>
-  estimateLackMs({ sealedAtMs: 1e12 - sealedAgoMs, receivedAtMs: 1e12 })
+  estimateOffsetMs({ sealedAtMs: 1e12 - sealedAgoMs, receivedAtMs: 1e12 })
 
 it.each([
   ['is behind', 200_400, 199_900],

@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest'
 import type { Outcome } from '../../../common/wire/results.ts'
 import {
-  healthBeside,
+  healthDuring,
   type NewestReturn,
   type OtherFailure,
   type OwnTest,
   referenceAnswers,
   type SelfCheck,
 } from '../../../coordinator/core/fleet/probe-health.ts'
-import { type SelfCheckCase, selfCheckCases } from '../../support/control-trip-cases.ts'
+import { type SelfCheckCase, selfCheckCases } from '../../support/self-check-cases.ts'
 
 /** Mutants refer to these tests by their full names. */
 const named = selfCheckCases.map((known): [string, SelfCheckCase] => [known.what, known])
@@ -45,7 +45,7 @@ const tripsOf = ({
 }
 const customer = { domain: 'customer.example', system: 'customer.example' }
 const besideOf = (ran: OwnTest, known: Parameters<typeof tripsOf>[0], returns: NewestReturn[] = []) =>
-  healthBeside(ran, { trips: tripsOf(known), returns, failures: [] }, customer)
+  healthDuring(ran, { selfChecks: tripsOf(known), returns, failures: [] }, customer)
 
 describe('the self-checks around a test', () => {
   test.each(named)('%s', (_, { doubted, proved, outcome = 'timeout', ...known }) => {
@@ -64,7 +64,7 @@ describe('the self-checks around a test', () => {
   test.each(['another boot', null])(
     'from another boot do not count, and a test with boot id %j has none',
     (boot_id) => {
-      const trips: Parameters<typeof tripsOf>[0] = {
+      const selfChecks: Parameters<typeof tripsOf>[0] = {
         trips: [
           { to: 'a', atS: 10, lost: true },
           { to: 'a', atS: 17 },
@@ -77,18 +77,22 @@ describe('the self-checks around a test', () => {
         reached: null,
       }
       const nothing = { doubted: false, proved: false, proved_since: false }
-      expect(besideOf({ ...own('timeout', 60), boot_id }, trips, [newest])).toEqual(nothing)
+      expect(besideOf({ ...own('timeout', 60), boot_id }, selfChecks, [newest])).toEqual(nothing)
     },
   )
 
   test.each(['ok', 'slow'] as const)('are not needed if the message came back (%s)', (outcome) => {
-    const trips: Parameters<typeof tripsOf>[0] = {
+    const selfChecks: Parameters<typeof tripsOf>[0] = {
       trips: [
         { to: 'a', atS: 10, lost: true },
         { to: 'a', atS: 17 },
       ],
     }
-    expect(besideOf(own(outcome, 60), trips)).toEqual({ doubted: false, proved: false, proved_since: false })
+    expect(besideOf(own(outcome, 60), selfChecks)).toEqual({
+      doubted: false,
+      proved: false,
+      proved_since: false,
+    })
   })
 })
 
@@ -131,13 +135,13 @@ describe('the evidence that a failing test needs depends on its outcome', () => 
   })
   const isBelieved = (
     ran: OwnTest,
-    trips: SelfCheck[],
+    selfChecks: SelfCheck[],
     failures: OtherFailure[] = [],
     system = customer.system,
   ) => {
-    const { doubted, proved, proved_since } = healthBeside(
+    const { doubted, proved, proved_since } = healthDuring(
       ran,
-      { trips, returns: [], failures },
+      { selfChecks, returns: [], failures },
       { ...customer, system },
     )
     return !doubted && (proved || proved_since)
@@ -169,8 +173,8 @@ describe('the evidence that a failing test needs depends on its outcome', () => 
     ['another refused, and one took the mail', [trip('refused'), trip('timeout')], [], true],
     ['another did not answer at all: that is another trouble', [trip('unreachable')], [], true],
     ['a reference that nobody had an answer from said no', [trip('refused', { dead: true })], [], true],
-  ])('a rejection, where %s', (_, trips, failures, believed) => {
-    expect(isBelieved(own('refused', 1), trips, failures)).toBe(believed)
+  ])('a rejection, where %s', (_, selfChecks, failures, believed) => {
+    expect(isBelieved(own('refused', 1), selfChecks, failures)).toBe(believed)
   })
 
   test('rejections by one provider for several domains cast no doubt on each other', () => {

@@ -46,7 +46,7 @@ describe('the readiness list', () => {
   it('with console-only alerts is green in the demo, where the terminal is watched, but not otherwise', () => {
     const { gateways, operator_tests, public_url } = bareFacts
     const printing = { ...readyFacts, gateways, operator_tests, public_url }
-    expect(statuses({ ...printing, trial: true })).toEqual({})
+    expect(statuses({ ...printing, isDemo: true })).toEqual({})
     expect(statuses(printing)).toEqual({
       public_url: 'warning',
       sms_gateways: 'failing',
@@ -60,7 +60,7 @@ describe('the readiness list', () => {
     name: 'Alice',
     customer: 'Acme',
     address: '+61412345000',
-    fault: null,
+    error: null,
     test: null,
   }
   it.each<[string, Partial<ReadinessFacts>, string, string, string]>([
@@ -104,14 +104,14 @@ describe('the readiness list', () => {
     ],
     [
       'a reference that does not answer',
-      { probes: [probeFact('eu', { trips: [tripTo('timeout'), tripTo('timeout')] }), probeFact('us')] },
+      { probes: [probeFact('eu', { selfChecks: [tripTo('timeout'), tripTo('timeout')] }), probeFact('us')] },
       'references',
       'failing',
       'scout@reference.example does not reply to eu-1 (message accepted, no reply), last reply 1 min ago.',
     ],
     [
       'a reference that was never asked',
-      { probes: [probeFact('eu', { trips: [] }), probeFact('us', { trips: [] })] },
+      { probes: [probeFact('eu', { selfChecks: [] }), probeFact('us', { selfChecks: [] })] },
       'references',
       'warning',
       'scout@reference.example has not replied to eu-1 and us-1 yet.',
@@ -153,14 +153,14 @@ describe('the readiness list', () => {
     ],
     [
       'a number that cannot exist',
-      { operator_phone: { address: '+6141', fault: 'is too short' } },
+      { operator_phone: { address: '+6141', error: 'is too short' } },
       'operator_phone',
       'failing',
       '+6141 is too short.',
     ],
     [
       'monitors without a policy',
-      { monitors: { count: 9, quorum_max: 2, sending: 1, unpaged: { count: 7, first: [named] } } },
+      { monitors: { count: 9, quorum_max: 2, sending: 1, withoutAlerts: { count: 7, first: [named] } } },
       'monitors',
       'warning',
       'Without an escalation policy: Head office and 6 more.',
@@ -181,7 +181,7 @@ describe('the readiness list', () => {
     ],
     [
       'a contact whose number is wrong',
-      { untested: { count: 3, first: [{ ...phone, fault: 'is too short' }, phone] } },
+      { untested: { count: 3, first: [{ ...phone, error: 'is too short' }, phone] } },
       'contacts',
       'failing',
       '+61412345000 of Alice is too short.',
@@ -277,7 +277,7 @@ it('the gateway examples are settings that the coordinator accepts', async () =>
 })
 
 it('says when the reference servers cannot prove that DNS or TLS works', () => {
-  const probes = [probeFact('eu', { trips: [{ ...tripTo('ok'), reached: ['ehlo', 'verified_tls'] }] })]
+  const probes = [probeFact('eu', { selfChecks: [{ ...tripTo('ok'), reached: ['ehlo', 'verified_tls'] }] })]
   expect(
     evaluateReadiness({ ...readyFacts, probes }).items.find(({ id }) => id === 'references'),
   ).toMatchObject({

@@ -16,7 +16,7 @@ test.each([
   const health = healthOf(
     failed,
     {
-      trips: [],
+      selfChecks: [],
       greetings: [],
       returns: [{ ...later, domain: 'reference.example', reached: ['lookup', 'ehlo'] }],
       failures: [

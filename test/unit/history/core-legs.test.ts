@@ -22,7 +22,7 @@ type Passage = {
   outMs: number
   returnMs: number
   /** The real error of the probe's clock as a fraction of the bound that it reports, from −1 to 1. */
-  fault: number
+  error: number
 }
 type World = {
   aheadMs: number
@@ -43,7 +43,7 @@ function corroborated(
   const tests = world.passages.map((passage, index): StampedTest => {
     nowMs += passage.waitMs
     const probeClock = (ms: number) =>
-      Math.floor(ms - world.clockOffsetMs + passage.fault * world.clockErrorMs)
+      Math.floor(ms - world.clockOffsetMs + passage.error * world.clockErrorMs)
     const sentMs = nowMs + passage.dialogueMs
     const stampedMs = sentMs + passage.outMs
     const returnedMs = stampedMs + passage.returnMs
@@ -69,7 +69,7 @@ const passage = fc.record({
   dialogueMs: ms(0, 5000),
   outMs: leg,
   returnMs: leg,
-  fault: ms(-1, 1),
+  error: ms(-1, 1),
 })
 const world: fc.Arbitrary<World> = fc.record({
   aheadMs: ms(-2 * hourMs, 2 * hourMs),
@@ -115,7 +115,7 @@ describe('a clock step', () => {
       dialogueMs: ms(0, 500),
       outMs: ms(0, 3000),
       returnMs: ms(0, 3000),
-      fault: ms(-1, 1),
+      error: ms(-1, 1),
     })
     const worlds = fc.record({
       before: fc.array(quick, { minLength: 1, maxLength: 20 }),

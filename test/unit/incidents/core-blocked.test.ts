@@ -1,13 +1,13 @@
 /** Which warnings are open after tests that were rejected by policy. */
 import { describe, expect, test } from 'vitest'
 import type { Outcome } from '../../../common/wire/results.ts'
-import { blockedNotification, findBlocked } from '../../../coordinator/core/evaluation/blocked.ts'
+import { blockedWarning, findBlocked } from '../../../coordinator/core/evaluation/blocked.ts'
 import type { Evidence, LocationEvidence } from '../../../coordinator/core/evaluation/evidence.ts'
 
 /** Newest first. The tests were sent one second apart, counting from the oldest. */
 const locationOf = (outcomes: Outcome[], planned = true): Evidence =>
   ({
-    vantages: [
+    locations: [
       {
         ...({ probe_id: 'eu', planned } as LocationEvidence),
         tests: outcomes.map((outcome, index) => {
@@ -67,7 +67,7 @@ describe('a location', () => {
 })
 
 test('a warning omits unknown details', () => {
-  expect(blockedNotification({ region: 'eu', sender: null, server: null, words: null })).toBe(
+  expect(blockedWarning({ region: 'eu', sender: null, server: null, words: null })).toBe(
     'the mail server rejects our probe in eu by policy. These tests count only if all locations are rejected: allowlist our probe and the IP address in the SMTP response',
   )
 })

@@ -8,8 +8,8 @@ import { describeCause } from '../../../coordinator/core/alerts/cause.ts'
 import {
   diagnose,
   type EvidenceKind,
-  type Place,
-  places,
+  type FailureStage,
+  failureStages,
   rules,
   type TestEvidence,
 } from '../../../coordinator/core/alerts/diagnosis.ts'
@@ -26,7 +26,7 @@ const span = (min: number, max: number) => ({ min, max })
 const late = { rtt_ms: 840_000, legs: null }
 
 /** The result, the failure stage that it indicates, and what the incident says. */
-const cases: [string, EvidenceKind, Place | null, Partial<TestEvidence>, string][] = [
+const cases: [string, EvidenceKind, FailureStage | null, Partial<TestEvidence>, string][] = [
   [
     'lost behind a relay',
     'relayed',
@@ -347,7 +347,7 @@ describe('the failure stage', () => {
     expect(new Set(cases.map(([, evidence]) => evidence))).toEqual(
       new Set(rules.map(({ evidence }) => evidence)),
     )
-    expect(new Set(rules.map(({ place }) => place))).toEqual(new Set([...places, null]))
+    expect(new Set(rules.map(({ place }) => place))).toEqual(new Set([...failureStages, null]))
   })
 
   it('table in docs/internals/evaluation-rules.md matches the code', () => {

@@ -54,8 +54,15 @@ const location = (region: string, tests: TestFact[]): LocationEvidence => ({
   passed_ms: at(-9999),
   address_since_ms: null,
 })
-const evidence = (vantages: LocationEvidence[], late_since_ms: number | null = null): Evidence => ({
-  ...{ vantages, pool: [], observing_since_ms: at(-99_999), late_since_ms, told_ms: [], incident_told: true },
+const evidence = (locations: LocationEvidence[], late_since_ms: number | null = null): Evidence => ({
+  ...{
+    locations,
+    pool: [],
+    observing_since_ms: at(-99_999),
+    late_since_ms,
+    told_ms: [],
+    incident_told: true,
+  },
 })
 const up: MonitorState = {
   ...initialMonitorState(at(-9999)),

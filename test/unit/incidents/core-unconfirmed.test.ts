@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { isSeenByQuorum } from '../../../coordinator/core/evaluation/corroboration.ts'
 import type { Location, VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
-import { customerWord, type Unconfirmed } from '../../../coordinator/core/evaluation/unconfirmed.ts'
+import { customerNotification, type Unconfirmed } from '../../../coordinator/core/evaluation/unconfirmed.ts'
 import type { CastVote } from '../../../coordinator/core/evaluation/votes.ts'
 
 const minuteMs = 60_000
@@ -30,14 +30,17 @@ describe('the customer is notified', () => {
     ['with five only that his mail is not watched', { unjudged_systems: 5 }, 'not_watched', 60],
     ['and so where no quorum saw it', { witnessed_ms: null }, 'not_watched', 60],
   ])('%s', (_, changes, kind, minutes) => {
-    expect(customerWord({ ...seen, ...changes }, 10 * minuteMs)).toEqual({ kind, at_ms: minutes * minuteMs })
+    expect(customerNotification({ ...seen, ...changes }, 10 * minuteMs)).toEqual({
+      kind,
+      at_ms: minutes * minuteMs,
+    })
   })
 })
 
 describe('an outage is corroborated', () => {
   const cast = (region: string, vote: VoteView['vote'], reason: VoteView['reason']): CastVote => ({
     ...{ probe_id: region, region, vote, reason, outcome: 'timeout', test_id: null, test: null },
-    vantage: { domain: { region, asn: null, return_domain: `${region}.example` } } as Location,
+    location: { domain: { region, asn: null, return_domain: `${region}.example` } } as Location,
   })
   const unproven = (region: string) => cast(region, 'abstain', 'probe_unproven')
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { fleetOf } from '../../../coordinator/core/fleet/mass-outage-hold.ts'
+import { outageCountsOf } from '../../../coordinator/core/fleet/mass-outage-hold.ts'
 import { type Contacted, serverOf } from '../../../coordinator/core/monitors/servers.ts'
 
 const relayed = { mx: 'smtp.example', address: '192.0.2.1', relay: 'smtp.example' }
@@ -49,6 +49,6 @@ test.each<[string, Omit<Contacted, 'port'>[] | Contacted[], string | null, strin
 })
 
 test('many servers that fail at once are a large share, however many domains they have', () => {
-  expect(fleetOf({ domains: 990, servers: 6 }, 1000)).toEqual({ failing: 6, watched: 16 })
-  expect(fleetOf({ domains: 1, servers: 6 }, 10)).toEqual({ failing: 1, watched: 10 })
+  expect(outageCountsOf({ domains: 990, servers: 6 }, 1000)).toEqual({ failing: 6, watched: 16 })
+  expect(outageCountsOf({ domains: 1, servers: 6 }, 10)).toEqual({ failing: 1, watched: 10 })
 })

@@ -18,7 +18,7 @@ import {
   modesGranted,
   needsReassignment,
 } from '../../../coordinator/manage/monitors/monitor-rules.ts'
-import { goesElsewhere } from '../../../coordinator/manage/monitors/target-identity.ts'
+import { isDifferentTarget } from '../../../coordinator/manage/monitors/target-identity.ts'
 
 const request = { name: 'M', kind: 'roundtrip', target: { address: 'scout@x.example' } } as const
 
@@ -118,7 +118,7 @@ test.each<[string, Partial<TargetOf<'roundtrip'>>, Partial<TargetOf<'roundtrip'>
   ['encryption', {}, { tls: 'required' }, false],
 ])('whether mail goes elsewhere: %s', (_, before, after, elsewhere) => {
   const address = 'scout@x.example'
-  expect(goesElsewhere({ address, ...before }, { address, ...after })).toBe(elsewhere)
+  expect(isDifferentTarget({ address, ...before }, { address, ...after })).toBe(elsewhere)
 })
 
 describe('another spelling of a target', () => {
@@ -140,8 +140,8 @@ describe('another spelling of a target', () => {
     ['verify_tls written out', {}, { verify_tls: true }, false],
   ])('%s', (_, before, after, elsewhere) => {
     const [one, other] = [before, after].map((changes) => ({ ...imap, ...changes }))
-    expect(goesElsewhere(one as MonitorTarget, other as MonitorTarget)).toBe(elsewhere)
-    expect(goesElsewhere(sentTo({ ...one }), sentTo({ ...other }))).toBe(elsewhere)
+    expect(isDifferentTarget(one as MonitorTarget, other as MonitorTarget)).toBe(elsewhere)
+    expect(isDifferentTarget(sentTo({ ...one }), sentTo({ ...other }))).toBe(elsewhere)
   })
 
   test.each<[TargetOf<'roundtrip'>, TargetOf<'roundtrip'>]>([
@@ -149,11 +149,11 @@ describe('another spelling of a target', () => {
     [{ address: 'scout@[192.0.2.1]' }, { address: 'scout@[192.0.2.1]', host: '192.0.2.1' }],
     [{ address: 'scout@x.example.' }, { address: 'scout@x.example' }],
   ])('%j is %j', (before, after) => {
-    expect(goesElsewhere(before, after)).toBe(false)
+    expect(isDifferentTarget(before, after)).toBe(false)
   })
 
   test('another protocol on the same port is another target', () => {
-    expect(goesElsewhere(sentTo(imap), sentTo({ ...imap, protocol: 'pop3' }))).toBe(true)
+    expect(isDifferentTarget(sentTo(imap), sentTo({ ...imap, protocol: 'pop3' }))).toBe(true)
   })
 })
 
@@ -187,10 +187,10 @@ describe('a mailbox monitor', () => {
   test('starts over with another mailbox, and gets new assignments only on a change', () => {
     const monitor = monitorOf(imap)
     const other = monitorOf({ ...imap, host: 'other.x.example' })
-    expect(goesElsewhere(monitor.target, other.target)).toBe(true)
+    expect(isDifferentTarget(monitor.target, other.target)).toBe(true)
     const ofAnother = monitorOf({ ...imap, auth: { ...auth, user: 'other' } })
-    expect(goesElsewhere(monitor.target, ofAnother.target)).toBe(true)
-    expect(goesElsewhere(monitor.target, monitorOf({ ...imap, verify_tls: false }).target)).toBe(false)
+    expect(isDifferentTarget(monitor.target, ofAnother.target)).toBe(true)
+    expect(isDifferentTarget(monitor.target, monitorOf({ ...imap, verify_tls: false }).target)).toBe(false)
     const asStored = monitorOf({ ...imap, auth: { secret: auth.secret, user: auth.user } })
     expect(needsReassignment(asStored, monitor)).toBe(false)
     expect(needsReassignment(monitor, other)).toBe(true)

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import { noticeFromMs } from '../../../common/certificate-warning.ts'
+import { warnFromMs } from '../../../common/certificate-warning.ts'
 import { dayMs } from '../../../common/durations.ts'
 import {
+  type CertificateTest,
   certificatesOf,
-  expiryNotice,
-  type Meeting,
-  needsNotice,
+  expiryWarning,
+  needsExpiryWarning,
   urgencyOf,
 } from '../../../coordinator/core/monitors/certificates.ts'
 
@@ -16,7 +16,12 @@ const lasting = (days: number, leftDays: number) => ({
   valid_from: nowMs + (leftDays - days) * dayMs,
   valid_until: nowMs + leftDays * dayMs,
 })
-const met = (host: string, address: string, leftDays: number, more: Partial<Meeting> = {}): Meeting => ({
+const met = (
+  host: string,
+  address: string,
+  leftDays: number,
+  more: Partial<CertificateTest> = {},
+): CertificateTest => ({
   probe_id: 'p',
   region: 'eu',
   port: 993,
@@ -33,7 +38,7 @@ it.each([
   [6, 1.5],
 ])('a certificate valid for %d days has a warning for the last %d', (days, noticeDays) => {
   const certificate = lasting(days, 0)
-  expect((certificate.valid_until - noticeFromMs(certificate)) / dayMs).toBe(noticeDays)
+  expect((certificate.valid_until - warnFromMs(certificate)) / dayMs).toBe(noticeDays)
 })
 
 it.each([
@@ -49,12 +54,12 @@ it.each([
   const [seen] = certificatesOf([met('mail.acme.example', '192.0.2.1', leftDays)])
   if (seen === undefined) throw new Error('nothing was seen')
   expect(urgencyOf(seen, nowMs)).toBe(urgency)
-  expect(expiryNotice(seen, nowMs)).toBe(
+  expect(expiryWarning(seen, nowMs)).toBe(
     `the certificate of mail.acme.example on port 993 ${end}: renew it and make sure that the server uses the new one`,
   )
 })
 
-it.each<[string, number, Partial<Meeting>, string, boolean]>([
+it.each<[string, number, Partial<CertificateTest>, string, boolean]>([
   ['that ends soon', 5, {}, 'R11', true],
   ['that has long to go', 60, {}, 'R11', false],
   ['that has expired, and other mail servers take it', -5, { port: 25 }, 'R11', true],
@@ -62,7 +67,7 @@ it.each<[string, number, Partial<Meeting>, string, boolean]>([
   ['that is self-signed, and taken all the same', -900, { port: 25 }, 'mail.acme.example', false],
 ])('a certificate %s', (_, leftDays, more, issuer, isTold) => {
   const [seen] = certificatesOf([met('mail.acme.example', '192.0.2.1', leftDays, more)])
-  expect(seen && needsNotice({ ...seen, issuer }, nowMs)).toBe(isTold)
+  expect(seen && needsExpiryWarning({ ...seen, issuer }, nowMs)).toBe(isTold)
 })
 
 it('each machine behind a name counts with its latest certificate, and identical ones count once', () => {

@@ -8,12 +8,12 @@ import type { Mode } from '../../../coordinator/core/evaluation/evidence.ts'
 import type { FailureDomain } from '../../../coordinator/core/evaluation/failure-domain.ts'
 import { phaseMs } from '../../../coordinator/core/fleet/placement.ts'
 import {
+  activeLocations,
   boundS,
   type CurrentLocation,
   detectionBoundS,
   detectionBudgetS,
   type Timing,
-  watchersNow,
 } from '../../../coordinator/core/time-to-alert/detection-bound.ts'
 import { boundMs, independentCount } from '../../sim/oracle.ts'
 import { promptWorld } from '../../sim/sweep.ts'
@@ -97,37 +97,40 @@ describe('the maximum time to alert while some locations are offline', () => {
     const timing = three(mode)
     const status = allOf(timing, (index) => ({ lost: index === 1 }))
     expect(detectionBoundS(timing)).toBe(contract)
-    expect(boundS(timing, watchersNow(allOf(timing)))).toBe(contract)
-    expect(boundS(timing, watchersNow(status))).toBe(now)
+    expect(boundS(timing, activeLocations(allOf(timing)))).toBe(contract)
+    expect(boundS(timing, activeLocations(status))).toBe(now)
   })
 
   test.each(['abstain', 'no_data'] as const)(
     'a location whose latest result is %s counts as offline',
     (verdict) => {
       const status = allOf(three('seed'), (index) => (index === 2 ? { verdict } : {}))
-      expect(boundS(three('seed'), watchersNow(status))).toBe(2060)
+      expect(boundS(three('seed'), activeLocations(status))).toBe(2060)
     },
   )
 
-  test.each(['slow', 'fail'] as const)('a location whose latest result is %s counts as healthy', (verdict) => {
-    const status = allOf(three('seed'), (index) => (index === 2 ? { verdict } : {}))
-    expect(boundS(three('seed'), watchersNow(status))).toBe(1660)
-  })
+  test.each(['slow', 'fail'] as const)(
+    'a location whose latest result is %s counts as healthy',
+    (verdict) => {
+      const status = allOf(three('seed'), (index) => (index === 2 ? { verdict } : {}))
+      expect(boundS(three('seed'), activeLocations(status))).toBe(1660)
+    },
+  )
 
   test('is undefined while the healthy locations are too few or not independent', () => {
     const timing = three('seed')
     expect(boundS(timing, [])).toBeNull()
-    expect(boundS(timing, watchersNow(allOf(timing, (index) => ({ lost: index > 0 }))))).toBeNull()
-    expect(boundS(timing, watchersNow(allOf(timing, () => ({ domain: ownDomain(0) }))))).toBeNull()
+    expect(boundS(timing, activeLocations(allOf(timing, (index) => ({ lost: index > 0 }))))).toBeNull()
+    expect(boundS(timing, activeLocations(allOf(timing, () => ({ domain: ownDomain(0) }))))).toBeNull()
   })
 
   test('fewer probes than locations leave a gap where the others would be', () => {
-    expect(boundS(three('seed'), watchersNow(allOf(three('seed')).slice(0, 2)))).toBe(2060)
+    expect(boundS(three('seed'), activeLocations(allOf(three('seed')).slice(0, 2)))).toBe(2060)
   })
 
   test('a probe whose clock is behind starts late, and widens the gap by that much', () => {
     const status = allOf(three('seed'), (index) => (index === 1 ? { start_ms: 460_000 } : {}))
-    expect(boundS(three('seed'), watchersNow(status))).toBe(1720)
+    expect(boundS(three('seed'), activeLocations(status))).toBe(1720)
   })
 
   test('is never shorter than the nominal time', () => {
@@ -135,7 +138,7 @@ describe('the maximum time to alert while some locations are offline', () => {
       for (const mode of modes)
         for (const quorum of [2, 3]) {
           const timing = { ...sampleTimes, vantages: 8, quorum, mode }
-          const now = boundS(timing, watchersNow(subset.map((index) => locationOf(timing, index))))
+          const now = boundS(timing, activeLocations(subset.map((index) => locationOf(timing, index))))
           if (now !== null) expect(now).toBeGreaterThanOrEqual(detectionBoundS(timing))
         }
   })
@@ -184,7 +187,7 @@ describe("the simulator's independent oracle allows the same time", () => {
           independentCount(subset.map(domainOf)) < quorum
             ? null
             : boundMs({ ...setting, probes }, healthy) / 1000
-        expect(boundS(rules, watchersNow(status)), `vantages ${subset}`).toBe(allowed)
+        expect(boundS(rules, activeLocations(status)), `vantages ${subset}`).toBe(allowed)
       }
     },
   )

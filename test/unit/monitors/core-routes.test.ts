@@ -5,7 +5,7 @@ import type { Outcome } from '../../../common/wire/results.ts'
 import {
   type RouteFact,
   recordOf,
-  routeNotice,
+  routeWarning,
   statusOf,
 } from '../../../coordinator/core/monitors/mail-routes.ts'
 
@@ -104,6 +104,6 @@ describe('the warning about a failing route', () => {
       'mx2.example.com over IPv6 has accepted mail without a reply since 12:03 UTC 24 Nov, last tried from eu: 250 2.0.0 queued; mail still arrives by other routes',
     ],
   ])('says what was observed: %s', (outcome, words, arrives, text) => {
-    expect(routeNotice({ ...seen, outcome, words }, arrives)).toBe(text)
+    expect(routeWarning({ ...seen, outcome, words }, arrives)).toBe(text)
   })
 })

@@ -50,9 +50,9 @@ async function openBook(options: { store?: Store; runtime?: FakeRuntime; admit?:
     const signed = await sign(version, chunks, changes)
     const answer = await book.acceptManifest(signed.manifest)
     if (answer.type !== 'want_pages') return answer
-    let last: Awaited<ReturnType<AssignmentBook['acceptNotification']>>
+    let last: Awaited<ReturnType<AssignmentBook['acceptChunk']>>
     for (const { hash, jws } of signed.pages)
-      if (answer.hashes.includes(hash)) last = await book.acceptNotification(hash, jws)
+      if (answer.hashes.includes(hash)) last = await book.acceptChunk(hash, jws)
     return last
   }
   return {
@@ -77,9 +77,9 @@ describe('assignments', () => {
       type: 'want_pages',
       hashes: [first.hash, second.hash],
     })
-    expect(await book.acceptNotification(second.hash, second.jws)).toBeUndefined()
+    expect(await book.acceptChunk(second.hash, second.jws)).toBeUndefined()
     expect(ids()).toEqual([])
-    expect(await book.acceptNotification(first.hash, first.jws)).toEqual({
+    expect(await book.acceptChunk(first.hash, first.jws)).toEqual({
       v: 1,
       type: 'applied',
       manifest_version: 1,
@@ -172,20 +172,20 @@ describe('assignments', () => {
     if (chunk === undefined) throw new Error('one page')
     await book.acceptManifest(manifest)
     const other = await home.page(two, probeId)
-    await expect(book.acceptNotification(chunk.hash, other.jws)).rejects.toMatchObject({
+    await expect(book.acceptChunk(chunk.hash, other.jws)).rejects.toMatchObject({
       code: 'SIGNATURE_INVALID',
     })
-    await expect(book.acceptNotification(other.hash, other.jws)).rejects.toMatchObject({
+    await expect(book.acceptChunk(other.hash, other.jws)).rejects.toMatchObject({
       code: 'FRAME_UNEXPECTED',
     })
     expect(ids()).toEqual([])
-    expect(await book.acceptNotification(chunk.hash, chunk.jws)).toMatchObject({ type: 'applied' })
+    expect(await book.acceptChunk(chunk.hash, chunk.jws)).toMatchObject({ type: 'applied' })
 
     const forged = await stranger.page(two, probeId, { issuer: home.name })
     await book.acceptManifest(
       await home.manifest({ version: 2, page_hashes: [forged.hash] }, probeId, runtime.wallMs()),
     )
-    await expect(book.acceptNotification(forged.hash, forged.jws)).rejects.toMatchObject({
+    await expect(book.acceptChunk(forged.hash, forged.jws)).rejects.toMatchObject({
       code: 'ISSUER_UNKNOWN',
     })
     expect(ids()).toEqual([uuidOf(101)])
@@ -250,7 +250,7 @@ describe('assignments after a restart', () => {
     const { store, book, sign, runtime } = await openBook()
     const { manifest, pages } = await sign(1, [one, two])
     await book.acceptManifest(manifest)
-    await book.acceptNotification(pages[0]?.hash ?? '', pages[0]?.jws ?? '')
+    await book.acceptChunk(pages[0]?.hash ?? '', pages[0]?.jws ?? '')
     const again = await openBook({ store, runtime })
     expect(await again.book.acceptManifest(manifest)).toMatchObject({
       type: 'want_pages',

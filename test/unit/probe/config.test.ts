@@ -69,22 +69,22 @@ describe("the probe's configuration", () => {
     ['smtps://hunter2@relay.example', 'the user or the password is missing'],
     ['smtps://ann:hunter2@relay.example:587', 'must start with smtp:// for port 587'],
   ])('refuses the relay %s without repeating the password', (MAILSCOUT_RELAY, cause) => {
-    const fault = errorOf({ ...sound, MAILSCOUT_RELAY })
-    expect(fault).toContain(cause)
-    expect(fault).not.toContain('hunter2')
+    const error = errorOf({ ...sound, MAILSCOUT_RELAY })
+    expect(error).toContain(cause)
+    expect(error).not.toContain('hunter2')
   })
 
   it('reports all errors at once', () => {
-    const fault = errorOf({
+    const error = errorOf({
       MAILSCOUT_INBOX: 'http://x',
       MAILSCOUT_DNS: 'dns.example',
       LOG_LEVEL: 'loud',
       PORT: '0',
     })
     for (const name of ['COORDINATORS', 'RETURN_ADDRESS', 'INBOX', 'DNS'])
-      expect(fault).toContain(`MAILSCOUT_${name} `)
-    expect(fault).toContain('LOG_LEVEL must be one of')
-    expect(fault).toContain('PORT must be a whole number')
+      expect(error).toContain(`MAILSCOUT_${name} `)
+    expect(error).toContain('LOG_LEVEL must be one of')
+    expect(error).toContain('PORT must be a whole number')
   })
 
   it.each([
@@ -107,13 +107,13 @@ describe("the probe's configuration", () => {
   })
 
   it('quotes no password or token in an error', () => {
-    const fault = errorOf({
+    const error = errorOf({
       ...sound,
       MAILSCOUT_INBOX: 'pop3://u:hunter2@host',
       MAILSCOUT_ENROLMENT_TOKEN: 'mse1.secret',
     })
-    expect(fault).not.toContain('hunter2')
-    expect(fault).not.toContain('mse1.secret')
+    expect(error).not.toContain('hunter2')
+    expect(error).not.toContain('mse1.secret')
   })
 
   it('accepts a well-formed enrolment token', () => {

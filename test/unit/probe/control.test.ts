@@ -1,18 +1,18 @@
 import { describe, expect, test } from 'vitest'
-import { ControlTurns } from '../../../probe/schedule/self-checks.ts'
+import { SelfCheckRounds } from '../../../probe/schedule/self-checks.ts'
 
 const a = { address: 'rt@a.example' }
 const b = { address: 'rt@b.example' }
 const c = { address: 'rt@c.example' }
 
 const turns = (...references: { address: string }[]) => {
-  const control = new ControlTurns()
+  const control = new SelfCheckRounds()
   control.setReferences(references)
   return control
 }
 
 /** Starts the self-checks that are due, named after their reference servers, and returns those names. */
-const start = (control: ControlTurns, nowMs: number): string[] => {
+const start = (control: SelfCheckRounds, nowMs: number): string[] => {
   const turn = control.next(nowMs)
   const hosts = turn?.references.map(({ address }) => address.slice(3, 4)) ?? []
   if (turn !== undefined) control.started(hosts, turn, nowMs)
@@ -80,7 +80,7 @@ describe('self-checks', () => {
   })
 
   test('run at once and then every two minutes, answered or not, if the probe has nothing to test', () => {
-    const control = new ControlTurns()
+    const control = new SelfCheckRounds()
     control.setReferences([a], { idle: true })
     expect(start(control, 5000)).toEqual(['a'])
     control.ended('a', false)

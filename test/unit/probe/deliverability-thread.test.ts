@@ -35,10 +35,10 @@ describe('the deliverability thread', () => {
     ['crash', 'crashed on purpose'],
     ['leak', 'memory limit'],
     ['hang', 'did not answer in time'],
-  ] as const)('is restarted after a %s, with a pause', async ([fault, text]) => {
+  ] as const)('is restarted after a %s, with a pause', async ([error, text]) => {
     const { runtime, thread, logged, run } = host()
-    const lost = Promise.all([run(fault), run('fine')])
-    await runtime.advanceAsync(fault === 'hang' ? hangMs : 0)
+    const lost = Promise.all([run(error), run('fine')])
+    await runtime.advanceAsync(error === 'hang' ? hangMs : 0)
     expect(await lost).toEqual([undefined, undefined])
     await logged(text)
     const next = run('fine')
@@ -91,7 +91,7 @@ describe('sampling', () => {
 
   it('samples the next reply of each monitor of the requested customer and domain', () => {
     const sampling = new Sampling()
-    const takes = (changes = {}) => sampling.takes({ ...reply, ...changes }, 0)
+    const takes = (changes = {}) => sampling.shouldSample({ ...reply, ...changes }, 0)
     expect(takes()).toBe(false)
     sampling.request('acme', 'Acme.example')
     expect([takes(), takes(), takes({ monitorId: 'm2' })]).toEqual([true, false, true])
@@ -101,7 +101,7 @@ describe('sampling', () => {
 
   it('samples four sender changes an hour, a requested reply always, and a lasting change later', () => {
     const sampling = new Sampling()
-    const takes = (sender: string, atMs = 0) => sampling.takes({ ...reply, sender }, atMs)
+    const takes = (sender: string, atMs = 0) => sampling.shouldSample({ ...reply, sender }, atMs)
     expect([...'aabcdef'].map((sender) => takes(sender))).toEqual([
       false,
       false,
@@ -124,6 +124,6 @@ describe('sampling', () => {
     const sampling = new Sampling()
     sampling.request('acme', 'acme.example')
     for (let n = 0; n < 50_000; n++) sampling.request('other', `${n}.example`)
-    expect(sampling.takes(reply, 0)).toBe(false)
+    expect(sampling.shouldSample(reply, 0)).toBe(false)
   })
 })

@@ -38,15 +38,15 @@ describe('connecting to the return mailbox', () => {
 
   it('retries soon if the server could not check the password', () => {
     const parts = { authenticationFailed: true, serverResponseCode: 'UNAVAILABLE', responseText: 'Later' }
-    const fault = Object.assign(new Error('Command failed'), parts)
-    expect(backoffMs(1, fault, new FakeRuntime())).toBeLessThanOrEqual(1000)
+    const error = Object.assign(new Error('Command failed'), parts)
+    expect(backoffMs(1, error, new FakeRuntime())).toBeLessThanOrEqual(1000)
   })
 
   it("quotes the server's response, truncated and without control characters", () => {
-    const fault = Object.assign(new Error('Command failed'), {
+    const error = Object.assign(new Error('Command failed'), {
       responseText: `no\r\n\u001b[31mred${'x'.repeat(999)}`,
     })
-    expect(imapMessage(fault)).toMatch(/^Command failed: no {3}\[31mred/)
-    expect(imapMessage(fault)).toHaveLength(300)
+    expect(imapMessage(error)).toMatch(/^Command failed: no {3}\[31mred/)
+    expect(imapMessage(error)).toHaveLength(300)
   })
 })

@@ -85,14 +85,14 @@ describe('an invalid inbox', () => {
     ],
     [`${exchange}?client_secret=hunter2%`, /invalid percent-encoding/],
   ])('is refused with the reason, without quoting its secrets: %s', (text, why) => {
-    const fault = (() => {
+    const error = (() => {
       try {
         return JSON.stringify(parseInbox(text))
       } catch (error) {
         return errorMessage(error)
       }
     })()
-    expect(fault).toMatch(why)
-    expect(fault).not.toContain('hunter2')
+    expect(error).toMatch(why)
+    expect(error).not.toContain('hunter2')
   })
 })

@@ -10,7 +10,7 @@ function following() {
   const jobs = followJobs({
     runtime,
     stateOf: (id) => (id === 'over' ? undefined : state),
-    tell: (id, { so_far }) => told.push(`${id} ${so_far}`),
+    report: (id, { so_far }) => told.push(`${id} ${so_far}`),
   })
   return { runtime, state, told, jobs }
 }

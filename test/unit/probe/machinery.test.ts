@@ -112,7 +112,7 @@ function probe(assignments: Assignment[], options: { references?: Reference[]; t
           spool.put(record)
         },
       },
-      orders: {
+      assignments: {
         current: () => world.orders,
         onChange(callback) {
           listeners.add(callback)

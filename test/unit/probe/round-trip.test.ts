@@ -4,17 +4,17 @@ import { timesFor } from '../../../common/follow-up.ts'
 import { retryOffsetsMs } from '../../../probe/runner/retry.ts'
 import { begin, nextWakeAt, step } from '../../../probe/runner/round-trip.ts'
 import type {
-  Back,
-  Course,
   Failure,
   Instant,
+  ReceivedReply,
   RoundTrip,
+  RoundTripRules,
   Sent,
   Step,
   TestEvent,
 } from '../../../probe/runner/round-trip-state.ts'
 
-const course: Course = { timeoutMs: 600_000, slowMs: 120_000, acceptEcho: false, kind: 'test' }
+const course: RoundTripRules = { timeoutMs: 600_000, slowMs: 120_000, acceptEcho: false, kind: 'test' }
 const wallStartMs = Date.UTC(2026, 10, 23, 12)
 const instant = (seconds: number): Instant => ({
   wallMs: wallStartMs + seconds * 1000,
@@ -26,7 +26,11 @@ const sentAt = (seconds: number): Sent => ({
   stages: [],
   detail: {},
 })
-const backAt = (seconds: number): Back => ({ at: instant(seconds), stampAtMs: wallStartMs, detail: {} })
+const backAt = (seconds: number): ReceivedReply => ({
+  at: instant(seconds),
+  stampAtMs: wallStartMs,
+  detail: {},
+})
 const failure = (outcome: Failure['outcome'], permanent = false): Failure => ({
   outcome,
   permanent,
@@ -54,7 +58,7 @@ type Moment = [
  * Runs a test from start to end, firing every timer that it sets, and returns the events as `m:ss what`
  * lines.
  */
-function story(moments: Moment[], changes: Partial<Course> = {}): string[] {
+function story(moments: Moment[], changes: Partial<RoundTripRules> = {}): string[] {
   const lines: string[] = []
   const clock = (seconds: number) =>
     `${Math.floor(seconds / 60)}:${String(Math.floor(seconds % 60)).padStart(2, '0')}`
@@ -127,7 +131,7 @@ function eventOf(what: Moment[1], attempt: number, seconds: number): TestEvent {
 }
 
 describe('a test with a follow-up', () => {
-  const ending = (moments: Moment[], changes: Partial<Course> = {}) =>
+  const ending = (moments: Moment[], changes: Partial<RoundTripRules> = {}) =>
     story(moments, { followUp: timesFor(30), ...changes }).filter(
       (line) => !/control|send|overdue/.test(line),
     )
@@ -175,282 +179,283 @@ describe('a test with a follow-up', () => {
 })
 
 describe('one round trip', () => {
-  const stories: [name: string, moments: Moment[], expected: string[], changes?: Partial<Course>][] = [
+  const stories: [name: string, moments: Moment[], expected: string[], changes?: Partial<RoundTripRules>][] =
     [
-      'is ok when the stamped mail is back at once',
       [
-        [1, 'accepted'],
-        [2, 'returned'],
-      ],
-      ['0:00 send 1', '0:00 control trip', '0:02 ok'],
-    ],
-    [
-      'waits for the end of a dialogue that the returned mail overtook',
-      [
-        [1, 'returned'],
-        [2, 'accepted'],
-      ],
-      ['0:00 send 1', '0:00 control trip', '0:02 ok'],
-    ],
-    [
-      'is looked for in its mailbox, where nobody returns it',
-      [
-        [1, 'accepted'],
-        [2, 'returned'],
-      ],
-      ['0:00 send 1', '0:00 control trip', '0:01 look', '0:02 ok'],
-      { inMailbox: true },
-    ],
-    [
-      'says what is wrong with a mailbox that could not be read',
-      [
-        [1, 'accepted'],
-        [90, 'unread'],
-      ],
-      ['0:00 send 1', '0:00 control trip', '0:01 look', '1:30 unreachable', '1:30 control trip'],
-      { inMailbox: true },
-    ],
-    [
-      'says why the mail was put off, where that left no time to look for it',
-      [
-        [1, failure('deferred')],
-        [571, 'accepted'],
-        [599, 'unread'],
+        'is ok when the stamped mail is back at once',
+        [
+          [1, 'accepted'],
+          [2, 'returned'],
+        ],
+        ['0:00 send 1', '0:00 control trip', '0:02 ok'],
       ],
       [
-        '0:00 send 1',
-        '0:00 control trip',
-        '0:30 send 2',
-        '2:00 overdue',
-        '2:00 control trip',
-        '9:00 control trip',
-        '9:31 look',
-        '10:00 deferred',
-        '10:00 control trip',
-      ],
-      { inMailbox: true },
-    ],
-    [
-      'has not run if a restart has broken off the search in its mailbox',
-      [
-        [1, 'accepted'],
-        [90, 'restart'],
-      ],
-      ['0:00 send 1', '0:00 control trip', '0:01 look', '1:30 not_run'],
-      { inMailbox: true },
-    ],
-    ['waits no longer than 5 s for it', [[1, 'returned']], ['0:00 send 1', '0:00 control trip', '0:06 ok']],
-    [
-      'is slow from the slow mark on, after word of it and a proof of health',
-      [
-        [1, 'accepted'],
-        [121, 'returned'],
-      ],
-      ['0:00 send 1', '0:00 control trip', '2:00 overdue', '2:00 control trip', '2:01 slow'],
-    ],
-    [
-      'times out at the deadline, with control trips at the start, at the slow mark, 60 s before and at the end',
-      [[1, 'accepted']],
-      [
-        '0:00 send 1',
-        '0:00 control trip',
-        '2:00 overdue',
-        '2:00 control trip',
-        '9:00 control trip',
-        '10:00 timeout',
-        '10:00 control trip',
-      ],
-    ],
-    [
-      'takes its last control trip midway between slow mark and deadline where the time is short',
-      [[1, 'accepted']],
-      [
-        '0:00 send 1',
-        '0:00 control trip',
-        '0:04 overdue',
-        '0:04 control trip',
-        '0:12 control trip',
-        '0:20 timeout',
-        '0:20 control trip',
-      ],
-      { timeoutMs: 20_000, slowMs: 4000 },
-    ],
-    [
-      'ends at once when the mail is refused for good',
-      [[1, failure('refused', true)]],
-      ['0:00 send 1', '0:00 control trip', '0:01 refused, hard', '0:01 control trip'],
-    ],
-    [
-      'ends at once when the domain does not exist',
-      [[1, failure('dns', true)]],
-      ['0:00 send 1', '0:00 control trip', '0:01 dns, hard', '0:01 control trip'],
-    ],
-    [
-      'asks for no proof of health where our address is blocked',
-      [[1, failure('blocked', true)]],
-      ['0:00 send 1', '0:00 control trip', '0:01 blocked'],
-    ],
-    [
-      'does not run against a forbidden target',
-      [[0, failure('not_run', true)]],
-      ['0:00 send 1', '0:00 control trip', '0:00 not_run'],
-    ],
-    [
-      'tries again after a 4xx, and the wait shows in the round-trip time',
-      [
-        [1, failure('deferred')],
-        [31, failure('deferred')],
-        [91, 'accepted'],
-        [95, 'returned'],
-      ],
-      ['0:00 send 1', '0:00 control trip', '0:30 send 2', '1:30 send 3', '1:35 ok'],
-    ],
-    [
-      'tries as a mail server would and is unreachable at the deadline',
-      [1, 31, 91, 211, 331, 451, 571].map((seconds): Moment => [seconds, failure('unreachable')]),
-      [
-        '0:00 send 1',
-        '0:00 control trip',
-        '0:30 send 2',
-        '1:30 send 3',
-        '2:00 overdue',
-        '2:00 control trip',
-        '3:30 send 4',
-        '5:30 send 5',
-        '7:30 send 6',
-        '9:00 control trip',
-        '9:30 send 7',
-        '10:00 unreachable',
-        '10:00 control trip',
-      ],
-    ],
-    [
-      'is unreachable when the first attempt hangs until the deadline',
-      [],
-      ['0:00 send 1', '0:00 control trip', '0:02 unreachable', '0:02 control trip'],
-      { timeoutMs: 2000, slowMs: 2000 },
-    ],
-    [
-      'is bounced at once by a failure notice',
-      [
-        [1, 'accepted'],
-        [5, 'bounce'],
-      ],
-      ['0:00 send 1', '0:00 control trip', '0:05 bounced, hard', '0:05 control trip'],
-    ],
-    [
-      'takes a notice of delay as evidence only',
-      [
-        [1, 'accepted'],
-        [60, 'delayed'],
-        [100, 'returned'],
-      ],
-      ['0:00 send 1', '0:00 control trip', '1:40 ok'],
-    ],
-    [
-      'holds an unstamped copy until the deadline',
-      [
-        [1, 'accepted'],
-        [2, 'echo'],
+        'waits for the end of a dialogue that the returned mail overtook',
+        [
+          [1, 'returned'],
+          [2, 'accepted'],
+        ],
+        ['0:00 send 1', '0:00 control trip', '0:02 ok'],
       ],
       [
-        '0:00 send 1',
-        '0:00 control trip',
-        '2:00 overdue',
-        '2:00 control trip',
-        '9:00 control trip',
-        '10:00 echo',
-        '10:00 control trip',
-      ],
-    ],
-    [
-      'passes when the stamped mail follows the unstamped copy',
-      [
-        [1, 'accepted'],
-        [2, 'echo'],
-        [3, 'returned'],
-      ],
-      ['0:00 send 1', '0:00 control trip', '0:03 ok'],
-    ],
-    [
-      'takes an unstamped copy as a pass where the monitor says so',
-      [
-        [1, 'accepted'],
-        [2, 'echo'],
-      ],
-      ['0:00 send 1', '0:00 control trip', '0:02 ok'],
-      { acceptEcho: true },
-    ],
-    [
-      'takes a return after an attempt that seemed to fail',
-      [
-        [1, failure('deferred')],
-        [2, 'returned'],
-      ],
-      ['0:00 send 1', '0:00 control trip', '0:02 ok'],
-    ],
-    [
-      'goes on after a restart of the probe once the mail was accepted',
-      [
-        [1, 'accepted'],
-        [3, 'restart'],
-        [5, 'returned'],
-      ],
-      ['0:00 send 1', '0:00 control trip', '0:05 ok'],
-    ],
-    [
-      'has not run where the mail might have come back during a restart',
-      [
-        [1, 'accepted'],
-        [3, 'restart'],
+        'is looked for in its mailbox, where nobody returns it',
+        [
+          [1, 'accepted'],
+          [2, 'returned'],
+        ],
+        ['0:00 send 1', '0:00 control trip', '0:01 look', '0:02 ok'],
+        { inMailbox: true },
       ],
       [
-        '0:00 send 1',
-        '0:00 control trip',
-        '2:00 overdue',
-        '2:00 control trip',
-        '9:00 control trip',
-        '10:00 not_run',
+        'says what is wrong with a mailbox that could not be read',
+        [
+          [1, 'accepted'],
+          [90, 'unread'],
+        ],
+        ['0:00 send 1', '0:00 control trip', '0:01 look', '1:30 unreachable', '1:30 control trip'],
+        { inMailbox: true },
       ],
-    ],
-    [
-      'goes on between two attempts after a restart',
       [
-        [1, failure('deferred')],
-        [3, 'restart'],
-        [31, 'accepted'],
-        [32, 'returned'],
+        'says why the mail was put off, where that left no time to look for it',
+        [
+          [1, failure('deferred')],
+          [571, 'accepted'],
+          [599, 'unread'],
+        ],
+        [
+          '0:00 send 1',
+          '0:00 control trip',
+          '0:30 send 2',
+          '2:00 overdue',
+          '2:00 control trip',
+          '9:00 control trip',
+          '9:31 look',
+          '10:00 deferred',
+          '10:00 control trip',
+        ],
+        { inMailbox: true },
       ],
-      ['0:00 send 1', '0:00 control trip', '0:30 send 2', '0:32 ok'],
-    ],
-    [
-      'has not run when a restart cut its dialogue off',
-      [[1, 'restart']],
-      ['0:00 send 1', '0:00 control trip', '0:01 not_run'],
-    ],
-    [
-      'has not run when the machine was started again',
       [
-        [1, 'accepted'],
-        [3, 'reboot'],
+        'has not run if a restart has broken off the search in its mailbox',
+        [
+          [1, 'accepted'],
+          [90, 'restart'],
+        ],
+        ['0:00 send 1', '0:00 control trip', '0:01 look', '1:30 not_run'],
+        { inMailbox: true },
       ],
-      ['0:00 send 1', '0:00 control trip', '0:03 not_run'],
-    ],
-    [
-      'keeps a return that was written down before the restart',
+      ['waits no longer than 5 s for it', [[1, 'returned']], ['0:00 send 1', '0:00 control trip', '0:06 ok']],
       [
-        [1, 'returned'],
-        [3, 'reboot'],
+        'is slow from the slow mark on, after word of it and a proof of health',
+        [
+          [1, 'accepted'],
+          [121, 'returned'],
+        ],
+        ['0:00 send 1', '0:00 control trip', '2:00 overdue', '2:00 control trip', '2:01 slow'],
       ],
-      ['0:00 send 1', '0:00 control trip', '0:03 ok'],
-    ],
-    [
-      'says nothing about itself where it is a control trip',
-      [[1, 'accepted']],
-      ['0:00 send 1', '1:00 timeout'],
-      { kind: 'control', timeoutMs: 60_000, slowMs: 30_000 },
-    ],
-  ]
+      [
+        'times out at the deadline, with control trips at the start, at the slow mark, 60 s before and at the end',
+        [[1, 'accepted']],
+        [
+          '0:00 send 1',
+          '0:00 control trip',
+          '2:00 overdue',
+          '2:00 control trip',
+          '9:00 control trip',
+          '10:00 timeout',
+          '10:00 control trip',
+        ],
+      ],
+      [
+        'takes its last control trip midway between slow mark and deadline where the time is short',
+        [[1, 'accepted']],
+        [
+          '0:00 send 1',
+          '0:00 control trip',
+          '0:04 overdue',
+          '0:04 control trip',
+          '0:12 control trip',
+          '0:20 timeout',
+          '0:20 control trip',
+        ],
+        { timeoutMs: 20_000, slowMs: 4000 },
+      ],
+      [
+        'ends at once when the mail is refused for good',
+        [[1, failure('refused', true)]],
+        ['0:00 send 1', '0:00 control trip', '0:01 refused, hard', '0:01 control trip'],
+      ],
+      [
+        'ends at once when the domain does not exist',
+        [[1, failure('dns', true)]],
+        ['0:00 send 1', '0:00 control trip', '0:01 dns, hard', '0:01 control trip'],
+      ],
+      [
+        'asks for no proof of health where our address is blocked',
+        [[1, failure('blocked', true)]],
+        ['0:00 send 1', '0:00 control trip', '0:01 blocked'],
+      ],
+      [
+        'does not run against a forbidden target',
+        [[0, failure('not_run', true)]],
+        ['0:00 send 1', '0:00 control trip', '0:00 not_run'],
+      ],
+      [
+        'tries again after a 4xx, and the wait shows in the round-trip time',
+        [
+          [1, failure('deferred')],
+          [31, failure('deferred')],
+          [91, 'accepted'],
+          [95, 'returned'],
+        ],
+        ['0:00 send 1', '0:00 control trip', '0:30 send 2', '1:30 send 3', '1:35 ok'],
+      ],
+      [
+        'tries as a mail server would and is unreachable at the deadline',
+        [1, 31, 91, 211, 331, 451, 571].map((seconds): Moment => [seconds, failure('unreachable')]),
+        [
+          '0:00 send 1',
+          '0:00 control trip',
+          '0:30 send 2',
+          '1:30 send 3',
+          '2:00 overdue',
+          '2:00 control trip',
+          '3:30 send 4',
+          '5:30 send 5',
+          '7:30 send 6',
+          '9:00 control trip',
+          '9:30 send 7',
+          '10:00 unreachable',
+          '10:00 control trip',
+        ],
+      ],
+      [
+        'is unreachable when the first attempt hangs until the deadline',
+        [],
+        ['0:00 send 1', '0:00 control trip', '0:02 unreachable', '0:02 control trip'],
+        { timeoutMs: 2000, slowMs: 2000 },
+      ],
+      [
+        'is bounced at once by a failure notice',
+        [
+          [1, 'accepted'],
+          [5, 'bounce'],
+        ],
+        ['0:00 send 1', '0:00 control trip', '0:05 bounced, hard', '0:05 control trip'],
+      ],
+      [
+        'takes a notice of delay as evidence only',
+        [
+          [1, 'accepted'],
+          [60, 'delayed'],
+          [100, 'returned'],
+        ],
+        ['0:00 send 1', '0:00 control trip', '1:40 ok'],
+      ],
+      [
+        'holds an unstamped copy until the deadline',
+        [
+          [1, 'accepted'],
+          [2, 'echo'],
+        ],
+        [
+          '0:00 send 1',
+          '0:00 control trip',
+          '2:00 overdue',
+          '2:00 control trip',
+          '9:00 control trip',
+          '10:00 echo',
+          '10:00 control trip',
+        ],
+      ],
+      [
+        'passes when the stamped mail follows the unstamped copy',
+        [
+          [1, 'accepted'],
+          [2, 'echo'],
+          [3, 'returned'],
+        ],
+        ['0:00 send 1', '0:00 control trip', '0:03 ok'],
+      ],
+      [
+        'takes an unstamped copy as a pass where the monitor says so',
+        [
+          [1, 'accepted'],
+          [2, 'echo'],
+        ],
+        ['0:00 send 1', '0:00 control trip', '0:02 ok'],
+        { acceptEcho: true },
+      ],
+      [
+        'takes a return after an attempt that seemed to fail',
+        [
+          [1, failure('deferred')],
+          [2, 'returned'],
+        ],
+        ['0:00 send 1', '0:00 control trip', '0:02 ok'],
+      ],
+      [
+        'goes on after a restart of the probe once the mail was accepted',
+        [
+          [1, 'accepted'],
+          [3, 'restart'],
+          [5, 'returned'],
+        ],
+        ['0:00 send 1', '0:00 control trip', '0:05 ok'],
+      ],
+      [
+        'has not run where the mail might have come back during a restart',
+        [
+          [1, 'accepted'],
+          [3, 'restart'],
+        ],
+        [
+          '0:00 send 1',
+          '0:00 control trip',
+          '2:00 overdue',
+          '2:00 control trip',
+          '9:00 control trip',
+          '10:00 not_run',
+        ],
+      ],
+      [
+        'goes on between two attempts after a restart',
+        [
+          [1, failure('deferred')],
+          [3, 'restart'],
+          [31, 'accepted'],
+          [32, 'returned'],
+        ],
+        ['0:00 send 1', '0:00 control trip', '0:30 send 2', '0:32 ok'],
+      ],
+      [
+        'has not run when a restart cut its dialogue off',
+        [[1, 'restart']],
+        ['0:00 send 1', '0:00 control trip', '0:01 not_run'],
+      ],
+      [
+        'has not run when the machine was started again',
+        [
+          [1, 'accepted'],
+          [3, 'reboot'],
+        ],
+        ['0:00 send 1', '0:00 control trip', '0:03 not_run'],
+      ],
+      [
+        'keeps a return that was written down before the restart',
+        [
+          [1, 'returned'],
+          [3, 'reboot'],
+        ],
+        ['0:00 send 1', '0:00 control trip', '0:03 ok'],
+      ],
+      [
+        'says nothing about itself where it is a control trip',
+        [[1, 'accepted']],
+        ['0:00 send 1', '1:00 timeout'],
+        { kind: 'control', timeoutMs: 60_000, slowMs: 30_000 },
+      ],
+    ]
   it.each(stories)('%s', (_, moments, expected, changes) => {
     expect(story(moments, changes)).toEqual(expected)
   })
@@ -479,7 +484,7 @@ describe('one round trip', () => {
     },
   )
 
-  it.each<{ kind: Course['kind']; word: Failure['outcome']; takenS: number; outcome: string }>([
+  it.each<{ kind: RoundTripRules['kind']; word: Failure['outcome']; takenS: number; outcome: string }>([
     { kind: 'test', word: 'blocked', takenS: 570, outcome: 'blocked' },
     { kind: 'test', word: 'deferred', takenS: 570, outcome: 'deferred' },
     { kind: 'test', word: 'unreachable', takenS: 570, outcome: 'unreachable' },

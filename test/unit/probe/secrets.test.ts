@@ -37,7 +37,7 @@ async function connected(...named: string[]) {
     runtime,
     identity: { probeId, keyPair: createKeyPair(), installation: home.name },
     keys,
-    orders: {
+    assignments: {
       current: () => ({ assignments, references: [], validUntilMs: 0 }),
       onChange: (callback) => {
         changed = callback

@@ -5,14 +5,14 @@ import type { MailResolver } from '../../../common/smtp/mx.ts'
 import type { TargetOf } from '../../../common/wire/assignment.ts'
 import { createRouteCheck } from '../../../probe/runner/find-routes.ts'
 
-const fault = (code: string) => Promise.reject(Object.assign(new Error(code), { code }))
+const error = (code: string) => Promise.reject(Object.assign(new Error(code), { code }))
 type Zone = { mx?: [string, number][]; a?: Record<string, string[]>; aaaa?: Record<string, string[]> }
 
 const resolverOf = ({ mx = [], a = {}, aaaa = {} }: Zone): MailResolver => ({
   resolveMx: async () =>
-    mx.length === 0 ? fault('ENODATA') : mx.map(([exchange, priority]) => ({ exchange, priority })),
-  resolve4: async (host) => a[host] ?? fault('ENODATA'),
-  resolve6: async (host) => aaaa[host] ?? fault('ENODATA'),
+    mx.length === 0 ? error('ENODATA') : mx.map(([exchange, priority]) => ({ exchange, priority })),
+  resolve4: async (host) => a[host] ?? error('ENODATA'),
+  resolve6: async (host) => aaaa[host] ?? error('ENODATA'),
 })
 
 async function routesOf(

@@ -144,7 +144,7 @@ describe('the timetable of a probe', () => {
     const timetable = timetableOf([assignmentOf()], minutes(0))
     timetable.replace([], minutes(1))
     expect(timetable.nextWakeAt()).toBeNull()
-    expect(timetable.holderOf(assignmentOf().plan.monitor_id, minutes(1))).toBeUndefined()
+    expect(timetable.assignmentOf(assignmentOf().plan.monitor_id, minutes(1))).toBeUndefined()
   })
 
   it('keeps ten thousand assignments in order', () => {

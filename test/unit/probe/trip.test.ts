@@ -1,12 +1,12 @@
 /** The times in a test's result: a wall clock step during the test does not change them. */
 import { describe, expect, test } from 'vitest'
 import { begin, step } from '../../../probe/runner/round-trip.ts'
-import type { Course, Instant, RoundTrip } from '../../../probe/runner/round-trip-state.ts'
+import type { Instant, RoundTrip, RoundTripRules } from '../../../probe/runner/round-trip-state.ts'
 import type { MonitorOrder } from '../../../probe/runner/test-order.ts'
 import { resultOf, selfCheckOf } from '../../../probe/runner/test-result.ts'
 import { testPlan, uuidOf } from '../../support/plans.ts'
 
-const course: Course = { timeoutMs: 600_000, slowMs: 120_000, acceptEcho: false, kind: 'test' }
+const course: RoundTripRules = { timeoutMs: 600_000, slowMs: 120_000, acceptEcho: false, kind: 'test' }
 const startMs = 1_795_000_000_000
 /** `aheadS`: how far the wall clock has been stepped since the start. */
 const at = (seconds: number, aheadS = 0): Instant => ({

@@ -4,8 +4,8 @@ import { findingLines } from '../../../common/doctor/finding.ts'
 import {
   asSelfCheck,
   type DoctorParts,
-  type Ended,
   examine,
+  type ProcessResult,
   type Section,
 } from '../../../responder/doctor/doctor.ts'
 import { readPlainFile } from '../../../responder/doctor/read-plain-file.ts'
@@ -35,9 +35,9 @@ const sendmail: Host = {
   '/proc/7/comm': 'sendmail-mta\n',
 }
 
-const well: Ended = { status: 0, stdout: 'Warning: jitless\nok     Node runs it.\n', stderr: '' }
+const well: ProcessResult = { status: 0, stdout: 'Warning: jitless\nok     Node runs it.\n', stderr: '' }
 
-function examineHost(host: Host, { uid = 0, ended = well }: { uid?: number; ended?: Ended } = {}) {
+function examineHost(host: Host, { uid = 0, ended = well }: { uid?: number; ended?: ProcessResult } = {}) {
   const runs: string[] = []
   const file = (path: string) => {
     const entry = host[path]
@@ -127,7 +127,7 @@ describe('the user and the command are those of', () => {
 
 describe('a problem is reported with its remedy', () => {
   const at = '/home/scout/.forward'
-  const failing = (stderr: string, status = 127): { ended: Ended } => ({
+  const failing = (stderr: string, status = 127): { ended: ProcessResult } => ({
     ended: { status, stdout: '', stderr },
   })
   test.each<[string, Host, Parameters<typeof examineHost>[1], RegExp]>([

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { findingLines } from '../../../common/doctor/finding.ts'
-import { type Decision, decide, type Memory, type Question } from '../../../responder/decide.ts'
+import { type Decision, type DecisionInput, decide, type Memory } from '../../../responder/decide.ts'
 import { explain } from '../../../responder/doctor/explain.ts'
 import {
   type Changes,
@@ -23,7 +23,7 @@ const config = {
   from: undefined,
   envelopeFrom: 'bounces@customer.example',
 }
-const ask = (mail: string, changes: Partial<Question> = {}): Question => ({
+const ask = (mail: string, changes: Partial<DecisionInput> = {}): DecisionInput => ({
   raw: Buffer.from(mail, 'latin1'),
   delivery: { sender: returnAddress, recipients: [target] },
   receivedAtMs: nowMs,
@@ -33,9 +33,9 @@ const ask = (mail: string, changes: Partial<Question> = {}): Question => ({
   version: '0.1.0',
   ...changes,
 })
-const from = (sender: string): Partial<Question> => ({ delivery: { sender, recipients: [target] } })
+const from = (sender: string): Partial<DecisionInput> => ({ delivery: { sender, recipients: [target] } })
 const mailWith = (changes: Changes) => makeTestMail(makeToken(changes))
-const answerTo = (question: Question): string => {
+const answerTo = (question: DecisionInput): string => {
   const decision: Decision = decide(question)
   return decision.action === 'answer' ? decision.mail : ''
 }
@@ -57,7 +57,7 @@ note   The reply would go to ${returnAddress}, from the envelope sender <bounces
   )
 })
 
-test.each<[string, Partial<Question>, RegExp]>([
+test.each<[string, Partial<DecisionInput>, RegExp]>([
   ['delivered again', { memory: { ...fresh, firstStamp: () => nowMs - 1 } }, /already had a reply/],
   ['saved last year', { receivedAtMs: nowMs + 365 * 86_400_000 }, /clock.*2027-11-23T15:33:48.*has expired/],
 ])('an authentic message %s is still answered, with a remark', (_, changes, text) => {
@@ -71,7 +71,7 @@ test.each<[string, Partial<Question>, RegExp]>([
 describe('the deciding check says what it found and what to do', () => {
   const hops = 'Received: from a.example\r\n'.repeat(26)
   const open = { ...config, addresses: [], envelopeFrom: undefined }
-  test.each<[string, string, Partial<Question>, number, RegExp, RegExp]>([
+  test.each<[string, string, Partial<DecisionInput>, number, RegExp, RegExp]>([
     ['a letter', 'Subject: hello\r\n\r\nhello\r\n', {}, 2, /no Mailscout token/, /filter that rewrites/],
     ['an answer', answerTo(ask(makeTestMail())), {}, 0, /itself a reply/, /forward or a wrong route/],
     [

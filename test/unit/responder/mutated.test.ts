@@ -22,9 +22,9 @@ async function* asInput(mail: string) {
   yield Buffer.from(mail, 'latin1')
 }
 
-test('a mutated message exits with 0, and is answered only for its authentic token', { timeout: count * 20 }, async ({
-  annotate,
-}) => {
+test('a mutated message exits with 0, and is answered only for its authentic token', {
+  timeout: count * 20,
+}, async ({ annotate }) => {
   const ends: Record<string, number> = {}
   for (const { mail, token } of mutatedMails(1, count)) {
     let decision = { action: 'ignore', reason: 'no_token' } as Decision

@@ -6,10 +6,10 @@ import { recipientHash } from '../../../common/mail/token.ts'
 import {
   answersPerHourMax,
   type Decision,
+  type DecisionInput,
   decide,
   type Memory,
   probeAnswersPerHourMax,
-  type Question,
   stampFor,
 } from '../../../responder/decide.ts'
 import {
@@ -52,7 +52,7 @@ const config = {
   from: undefined,
   envelopeFrom: undefined,
 }
-const ask = (mail: string, changes: Partial<Question> = {}): Decision =>
+const ask = (mail: string, changes: Partial<DecisionInput> = {}): Decision =>
   decide({
     raw: Buffer.from(mail, 'latin1'),
     delivery: { sender: returnAddress, recipients: [target] },

@@ -4,9 +4,9 @@ import {
   Copies,
   type Copy,
   copiesBytesMax,
-  patienceMs,
   refreshMs,
   trustedMs,
+  waitMsMax,
 } from '../../../coordinator/api/status/copies.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 
@@ -43,7 +43,7 @@ test('while a read hangs, the cached copy is served at once, first unchanged and
   await runtime.advanceAsync(trustedMs - refreshMs)
   expect(await copies.get('a', 'acme')).toBe('stale A')
   const newcomer = copies.get('b', 'acme')
-  await runtime.advanceAsync(patienceMs)
+  await runtime.advanceAsync(waitMsMax)
   expect(await newcomer).toBeNull()
   expect(reads).toHaveLength(2)
 })

@@ -5,7 +5,7 @@ import { nodeOf } from '../../../coordinator/contract/expectation.ts'
 import { monitorSettings } from '../../../coordinator/contract/monitors/monitor-settings.ts'
 import { partial } from '../../../coordinator/contract/schemas.ts'
 import { timeLabels, timeTicks } from '../../../coordinator/web/charts/ticks.ts'
-import { errorSentence, hintOf } from '../../../coordinator/web/forms/labels.ts'
+import { fieldErrorSentence, hintOf } from '../../../coordinator/web/forms/labels.ts'
 import { count, dateAndTime, duration } from '../../../coordinator/web/forms/typed.ts'
 import { changes, errorsOf, settable, withValue } from '../../../coordinator/web/forms/values.ts'
 import { byCustomer, monitorsInOrder } from '../../../coordinator/web/state/select.ts'
@@ -22,9 +22,9 @@ test.each(['90 min', ' 1H30m ', '1,5 hours', '1.5\u00a0h', '５４００ｓ', '5
 )
 
 test.each(['20', '5 ms', '1 month', '-5 s', '1,200 s', '1:30'])('%j is refused, not guessed', (text) =>
-  expect(errorsOf(schema, { period_s: duration.read(text) }).map((fault) => errorSentence(fault))).toEqual([
-    'Interval must be a duration with a unit, from 1 s to 1 d, like 20 min.',
-  ]),
+  expect(
+    errorsOf(schema, { period_s: duration.read(text) }).map((error) => fieldErrorSentence(error)),
+  ).toEqual(['Interval must be a duration with a unit, from 1 s to 1 d, like 20 min.']),
 )
 
 test.each([
@@ -109,7 +109,7 @@ test('days begin at midnight on both sides of a clock change', () => {
   expect(
     daysOf({ gaps: [gap], to })
       .slice(-5)
-      .map(({ words }) => words),
+      .map(({ text }) => text),
   ).toEqual([
     '24 Oct: up',
     '25 Oct: down',

@@ -3,11 +3,11 @@ import { describe, expect, it, test } from 'vitest'
 import type { Monitor } from '../../../coordinator/web/api/resources.ts'
 import { monitorFacts } from '../../../coordinator/web/text/configuration.ts'
 import { eventText } from '../../../coordinator/web/text/events.ts'
+import { pathSteps, placeMeaning } from '../../../coordinator/web/text/failure-stages.ts'
 import { recoverySentence, resolvesItself } from '../../../coordinator/web/text/incidents.ts'
 import { targetName } from '../../../coordinator/web/text/kinds.ts'
-import { placeMeaning, stations } from '../../../coordinator/web/text/places.ts'
 import { statusReason, verdictReason } from '../../../coordinator/web/text/reasons.ts'
-import { boundSentence } from '../../../coordinator/web/text/time-to-alert.ts'
+import { timeToAlertSentence } from '../../../coordinator/web/text/time-to-alert.ts'
 import { outcomeMark, statusMark, verdictMark } from '../../../coordinator/web/text/verdicts.ts'
 import { at, nightMs, sampleIncident, sampleMonitor } from '../../support/web-samples.ts'
 
@@ -44,7 +44,7 @@ describe.each(['smtp', 'imap', 'pop3'] as const)('of %s', (kind) => {
       ),
       recoverySentence(recovery, nightMs, kind),
       resolvesItself(sampleIncident({ flapping: true }), null, nightMs, kind),
-      boundSentence(sampleMonitor({ kind, decision: 'pending' })),
+      timeToAlertSentence(sampleMonitor({ kind, decision: 'pending' })),
     ]
     const mails = [...said, ...others].filter((text) =>
       /\bmail\b(?! server)|\bback\b|return|repl(y|ies)/i.test(text),
@@ -59,9 +59,9 @@ it('keeps the mail wording for round trips', () => {
 })
 
 it('ends the stages of a service check at its server', () => {
-  expect(stations('refused', 'imap').map(({ name }) => name)).toEqual(['DNS', 'connection', 'server'])
-  expect(stations('refused')).toHaveLength(6)
-  const delivery = stations('accepted_then_lost', 'mailbox')
+  expect(pathSteps('refused', 'imap').map(({ name }) => name)).toEqual(['DNS', 'connection', 'server'])
+  expect(pathSteps('refused')).toHaveLength(6)
+  const delivery = pathSteps('accepted_then_lost', 'mailbox')
   expect(delivery.map(({ name, mark }) => `${name} ${mark.word}`).slice(2)).toEqual([
     'server passed',
     'mailbox failed here',

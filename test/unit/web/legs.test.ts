@@ -1,9 +1,9 @@
 /** The dashboard's wording for delivery and return times, and for the failure stage. */
 import { describe, expect, it } from 'vitest'
-import { places } from '../../../coordinator/core/alerts/diagnosis.ts'
+import { failureStages } from '../../../coordinator/core/alerts/diagnosis.ts'
 import type { LegsReading, Place } from '../../../coordinator/web/api/resources.ts'
+import { pathSteps, placeBeside, placeMeaning } from '../../../coordinator/web/text/failure-stages.ts'
 import { clockText, intervalText, legsExplanation } from '../../../coordinator/web/text/legs.ts'
-import { placeBeside, placeMeaning, stations } from '../../../coordinator/web/text/places.ts'
 import { lost, sampleResult } from '../../support/web-samples.ts'
 
 const reading = (given: Partial<LegsReading>): LegsReading => ({
@@ -50,7 +50,7 @@ describe('delivery and return times', () => {
 })
 
 describe('the failure stage', () => {
-  const way = (place: Place) => stations(place).map(({ name, mark }) => `${name} ${mark.word}`)
+  const way = (place: Place) => pathSteps(place).map(({ name, mark }) => `${name} ${mark.word}`)
   it('is one stage, or two that cannot be distinguished', () => {
     expect(way('tls').slice(0, 3)).toEqual(['DNS passed', 'TLS failed here', 'server not reached'])
     expect(way('accepted_then_lost').slice(2)).toEqual([
@@ -64,7 +64,7 @@ describe('the failure stage', () => {
   })
 
   it('has a text for every stage, and shows the code of one from a newer coordinator', () => {
-    for (const place of places) expect(placeMeaning(place)).not.toBe('')
+    for (const place of failureStages) expect(placeMeaning(place)).not.toBe('')
     expect(placeBeside(lost({ place: 'lost_in_space' as Place }))).toBe('Lost in space')
   })
 

@@ -11,7 +11,7 @@ import { availabilityText, outageText } from '../../../coordinator/web/text/avai
 import { eventText } from '../../../coordinator/web/text/events.ts'
 import { statusSentence, tabTitle } from '../../../coordinator/web/text/headline.ts'
 import { maintenanceMark, nextText, scheduleText } from '../../../coordinator/web/text/maintenance.ts'
-import { boundSentence } from '../../../coordinator/web/text/time-to-alert.ts'
+import { timeToAlertSentence } from '../../../coordinator/web/text/time-to-alert.ts'
 import { countsOf } from '../../support/dashboard-counts.ts'
 import { at, nightMs, sampleMonitor } from '../../support/web-samples.ts'
 
@@ -83,7 +83,7 @@ describe('a monitor in maintenance', () => {
     const maintained = sampleMonitor({ maintenance: { id: 'w1', ends_at: null } })
     expect(maintenanceMark(maintained, nightMs)?.word).toBe('Maintenance with no end time')
     expect(sentenceOf([maintained]).text).toBe('Head office mail is in maintenance with no end time')
-    expect(boundSentence(maintained)).toBe('No alerts: the maintenance window has no end time.')
+    expect(timeToAlertSentence(maintained)).toBe('No alerts: the maintenance window has no end time.')
   })
 
   it('is left out of the tab title, and is sorted below monitors that need attention', () => {

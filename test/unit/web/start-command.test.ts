@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { expect, test } from 'vitest'
 import { writeEnrolmentToken } from '../../../common/wire/enrolment-token.ts'
 import {
-  type ReturnWay,
+  type ReturnMethod,
   startCommand,
   type Typed,
 } from '../../../coordinator/web/setup/probes/start-command.ts'
@@ -10,11 +10,11 @@ import { readProbeConfig } from '../../../probe/config.ts'
 
 const token = writeEnrolmentToken(new Uint8Array(32), 'k'.repeat(43))
 const blank = { domain: '', address: '', user: '', password: '', smtp: '', imap: '', networks: '' }
-const start = (way: ReturnWay, typed: Partial<Typed>) =>
+const start = (way: ReturnMethod, typed: Partial<Typed>) =>
   startCommand('https://scout.example', token, way, { ...blank, ...typed })
 
 /** What a probe reads when a shell runs the command. */
-function configOf(way: ReturnWay, typed: Partial<Typed>) {
+function configOf(way: ReturnMethod, typed: Partial<Typed>) {
   const script = start(way, typed).command?.replace(/mailscout probe$/, '/usr/bin/env') ?? ''
   const lines = execFileSync('/bin/sh', ['-c', script], { env: {}, encoding: 'utf8' })
   return readProbeConfig(
@@ -49,12 +49,12 @@ test('the command can give the probe its own inbox, or none', () => {
   expect(configOf('none', { domain: 'eu.probe.example' }).returnAddress).toBeUndefined()
 })
 
-test.each<[ReturnWay, Partial<Typed>]>([
+test.each<[ReturnMethod, Partial<Typed>]>([
   ['inbox', { domain: 'eu.probe.example;x' }],
   ['none', { networks: 'office' }],
   ['relay', { address: "o'brien@p.example" }],
   ['relay', { smtp: 'ann:secret@smtp.p.example' }],
 ])('%s with %o gives an error and no command', (way, typed) => {
-  const { command, faults } = start(way, typed)
-  expect([command, Object.keys(faults)]).toEqual([undefined, Object.keys(typed)])
+  const { command, errors } = start(way, typed)
+  expect([command, Object.keys(errors)]).toEqual([undefined, Object.keys(typed)])
 })

@@ -12,7 +12,7 @@ import {
 import type { Incident, Monitor, Notification } from '../../../coordinator/web/api/resources.ts'
 import {
   mergeResults,
-  pagesMax,
+  notificationsMax,
   reduce,
   resultsPerMonitorMax,
 } from '../../../coordinator/web/state/reduce.ts'
@@ -31,7 +31,7 @@ import {
 import {
   type Action,
   initialState,
-  type Picture,
+  type Snapshot,
   type State,
   type StreamEvent,
 } from '../../../coordinator/web/state/state.ts'
@@ -61,17 +61,17 @@ const picture = ({
   incidents = [],
   complete = true,
   pages = [],
-}: Told): Picture => ({
+}: Told): Snapshot => ({
   counts: countsOf(monitors, incidents, nightMs),
   list: { monitors, next },
   open: { incidents, complete },
-  pages,
+  notifications: pages,
   probes: [sampleProbe()],
 })
 
 const play = (...actions: Action[]): State => actions.reduce(reduce, initialState)
 const events = (...list: StreamEvent[]): Action => ({ type: 'events', events: list, nowMs: nightMs })
-const loaded = (given: Told = {}): Action => ({ type: 'loaded', picture: picture(given) })
+const loaded = (given: Told = {}): Action => ({ type: 'loaded', snapshot: picture(given) })
 
 describe('the dashboard state', () => {
   it('takes a changed monitor from the stream', () => {
@@ -103,7 +103,7 @@ describe('the dashboard state', () => {
       ['an event', events({ kind: 'monitor', resource: sampleMonitor() })],
       ['a load', loaded({ monitors })],
       ['a read', { type: 'monitors_loaded', monitors }],
-      ['a page of the list', { type: 'list_continued', page: { monitors, next: null } }],
+      ['a page of the list', { type: 'list_continued', notification: { monitors, next: null } }],
     ])('%s that was in flight does not bring the monitor back', (_, late) => {
       expect(listedMonitors(play(loaded({ monitors }), { type: 'deleted', id }, late))).toEqual([other])
     })
@@ -155,12 +155,12 @@ describe('the dashboard state', () => {
   })
 
   it('drops the oldest notifications', () => {
-    const many = Array.from({ length: pagesMax + 5 }, (_, index) =>
+    const many = Array.from({ length: notificationsMax + 5 }, (_, index) =>
       sampleNotification({ id: `s${index}`, due_at: at(1000 - index) }),
     )
     const state = play(loaded({ pages: many }))
-    expect(state.pages.size).toBe(pagesMax)
-    expect(state.pages.has('s0')).toBe(false)
+    expect(state.notifications.size).toBe(notificationsMax)
+    expect(state.notifications.has('s0')).toBe(false)
   })
 
   it('announces a new incident to screen readers, but not those that were already open', () => {
@@ -230,7 +230,7 @@ describe('with very many monitors', () => {
     expect(asked.monitors.has('x')).toBe(true)
     expect(names(asked)).toEqual(['b', 'c'])
     expect(
-      names(reduce(asked, { type: 'list_continued', page: { monitors: [up('x')], next: null } })),
+      names(reduce(asked, { type: 'list_continued', notification: { monitors: [up('x')], next: null } })),
     ).toEqual(['b', 'c', 'x'])
   })
 

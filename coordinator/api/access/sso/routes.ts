@@ -13,7 +13,7 @@ import { insertSession } from '../../../store/access/sessions.ts'
 import type { ApiContext, ApiServer } from '../../context.ts'
 import { RateLimited } from '../../problem.ts'
 import { TokenBuckets } from '../../rate-limit.ts'
-import { replaceSession, shiftS } from '../session.ts'
+import { replaceSession, sessionS } from '../session.ts'
 import { readAttemptCookie, writeAttemptCookie } from '../session-cookie.ts'
 import { createProvider } from './provider.ts'
 
@@ -72,12 +72,12 @@ export function registerSingleSignOn(app: ApiServer, context: ApiContext, settin
     const token = random()
     const admitted = await database.system.begin(async (sql) => {
       const key = await admitPerson({ ...context, sql }, person, role)
-      if (key !== null) await insertSession(sql, hashKey(token), key.id, shiftS)
+      if (key !== null) await insertSession(sql, hashKey(token), key.id, sessionS)
       return key
     })
     if (admitted === null) return refuse(reply, 'no_customer', { name, customer: role.customer })
     for (const id of admitted.revoked) authenticator.forget(id)
-    await replaceSession(context, request, reply, { token, lastsS: shiftS, origin: setup.publicUrl })
+    await replaceSession(context, request, reply, { token, lastsS: sessionS, origin: setup.publicUrl })
     const asked = Buffer.from(page, 'base64url').toString()
     return reply.redirect(`${setup.publicUrl}/${pagePattern.test(asked) ? asked : '#/'}`, 303)
   })

@@ -25,7 +25,7 @@ export const elks46 = httpKind({
     const message = parsed(Message, answer)
     if (message === undefined) return unreadable
     const { id: providerId, status = 'created' } = message
-    return { outcome: status === 'failed' ? 'refused' : outcome, providerId, words: status }
+    return { outcome: status === 'failed' ? 'refused' : outcome, providerId, response: status }
   },
   callbacks: ({ url = urlDefault, receipts }) => ({
     givesReceipts: (publicUrl) => receipts ?? canCallBack(url, publicUrl),

@@ -25,12 +25,12 @@ export const bulksms = httpKind({
     const outcome = outcomeOf(answer.status)
     if (outcome !== 'accepted') {
       const refusal = parsed(Refusal, answer)
-      return { outcome, words: refusal && [refusal.title, refusal.detail].filter(Boolean).join(': ') }
+      return { outcome, response: refusal && [refusal.title, refusal.detail].filter(Boolean).join(': ') }
     }
     const [message] = parsed(Messages, answer) ?? []
     if (message === undefined || message.status.type === 'UNKNOWN') return unreadable
     const { type, subtype } = message.status
-    if (type === 'FAILED') return { outcome: 'refused', words: `${type} ${subtype ?? ''}` }
-    return { outcome, providerId: message.id, words: type }
+    if (type === 'FAILED') return { outcome: 'refused', response: `${type} ${subtype ?? ''}` }
+    return { outcome, providerId: message.id, response: type }
   },
 })

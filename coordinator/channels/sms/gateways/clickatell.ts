@@ -32,11 +32,11 @@ export const clickatell = httpKind({
     const said = parsed(Messages, answer)
     const [message] = said?.messages ?? []
     const error = message?.error ?? said?.error
-    const words = error ? `${error.code} ${error.description ?? ''}` : undefined
-    if (outcome !== 'accepted') return { outcome, words }
+    const response = error ? `${error.code} ${error.description ?? ''}` : undefined
+    if (outcome !== 'accepted') return { outcome, response }
     const isRefused = Boolean(error) || message?.accepted === false
-    if (isRefused) return { outcome: outcomes[error?.code ?? ''] ?? 'refused', words }
+    if (isRefused) return { outcome: outcomes[error?.code ?? ''] ?? 'refused', response }
     if (message?.accepted !== true) return unreadable
-    return { outcome, providerId: message.apiMessageId ?? undefined, words: 'accepted' }
+    return { outcome, providerId: message.apiMessageId ?? undefined, response: 'accepted' }
   },
 })

@@ -6,9 +6,9 @@
 import { type TProperties, Type } from 'typebox'
 import { Value } from 'typebox/value'
 import { errorMessage } from '../../../../common/errors.ts'
-import { parseJson, unstringed } from '../../../../common/json.ts'
+import { coerceString, parseJson } from '../../../../common/json.ts'
 import type { Gateway } from './gateway.ts'
-import type { Kind, Surroundings } from './kind.ts'
+import type { GatewayContext, Kind } from './kind.ts'
 import { kinds } from './kinds.ts'
 
 type KindName = keyof typeof kinds
@@ -49,26 +49,26 @@ export function parseGateways(text: string): GatewaySettings[] {
   if (!Array.isArray(value) || value.length < 1 || value.length > gatewaysMax) {
     throw new Error(`must be a JSON array of 1 to ${gatewaysMax} gateways, e.g. [{"kind":"console"}]`)
   }
-  const { settings, faults } = readGateways(value)
-  if (faults.length > 0) throw new Error(`has ${faults.length} error(s): ${faults.join('; ')}`)
+  const { settings, errors } = readGateways(value)
+  if (errors.length > 0) throw new Error(`has ${errors.length} error(s): ${errors.join('; ')}`)
   return settings
 }
 
 /**
  * Each error starts with its path, like `[0].url must …`. The settings are valid only if there are no errors.
  */
-export function readGateways(value: readonly unknown[]): { settings: GatewaySettings[]; faults: string[] } {
+export function readGateways(value: readonly unknown[]): { settings: GatewaySettings[]; errors: string[] } {
   const items = value
     .map(tidied)
     .map((item) => (isKind(item?.kind) ? (typed(item, gatewaySchemas[item.kind] as Shape) as Item) : item))
-  const faults = items.flatMap((item, index) => faultsOf(item).map((error) => `[${index}]${error}`))
+  const errors = items.flatMap((item, index) => itemErrors(item).map((error) => `[${index}]${error}`))
   const settings = items.map((item) => ({ ...item, name: item?.name ?? item?.kind })) as GatewaySettings[]
   settings.forEach(({ name }, index) => {
     const first = settings.findIndex((other) => other.name === name)
     if (name !== undefined && first < index)
-      faults.push(`[${index}].name must differ from the name of [${first}] (the default name is the kind)`)
+      errors.push(`[${index}].name must differ from the name of [${first}] (the default name is the kind)`)
   })
-  return { settings, faults }
+  return { settings, errors }
 }
 
 function readJson(text: string): unknown {
@@ -84,7 +84,8 @@ type Shape = { type?: string; items?: Shape; properties?: Record<string, Shape> 
 /** Converts strings to numbers and booleans where the schema expects those. */
 function typed(value: unknown, { type, items, properties }: Shape = {}): unknown {
   if (Array.isArray(value)) return value.map((item) => typed(item, items))
-  if (typeof value !== 'object' || value === null || properties === undefined) return unstringed(value, type)
+  if (typeof value !== 'object' || value === null || properties === undefined)
+    return coerceString(value, type)
   return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, typed(one, properties[name])]))
 }
 
@@ -101,7 +102,7 @@ function tidied(item: unknown): Item {
   )
 }
 
-function faultsOf(item: Item): string[] {
+function itemErrors(item: Item): string[] {
   const kind = item?.kind
   if (!isKind(kind)) {
     const given = typeof kind === 'string' ? `, not ${JSON.stringify(kind.slice(0, 40))}` : ''
@@ -132,7 +133,7 @@ function describeError({ instancePath, keyword, message, params }: SchemaError, 
 
 export function createGateways(
   settings: readonly GatewaySettings[],
-  surroundings: Omit<Surroundings, 'isDemo'>,
+  surroundings: Omit<GatewayContext, 'isDemo'>,
 ): Gateway[] {
   const around = { ...surroundings, isDemo: settings.every(({ kind }) => kind === 'console') }
   return settings.map((gateway) => ({

@@ -71,7 +71,7 @@ export const unknownLast = (gateways: readonly Gateway[], name: string): Gateway
 ]
 
 /** Rotates the list, so that each attempt starts one gateway further down. */
-export function inTurn(gateways: readonly Gateway[], turn: number): Gateway[] {
+export function rotateGateways(gateways: readonly Gateway[], turn: number): Gateway[] {
   const first = turn % Math.max(1, gateways.length)
   return [...gateways.slice(first), ...gateways.slice(0, first)]
 }

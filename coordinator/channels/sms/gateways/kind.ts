@@ -4,7 +4,7 @@ import type { Runtime } from '../../../../common/runtime.ts'
 import type { Network } from '../../http/network.ts'
 import type { Gateway } from './gateway.ts'
 
-export type Surroundings = {
+export type GatewayContext = {
   runtime: Runtime
   /** By default `directNetwork`. */
   network?: Network
@@ -23,14 +23,14 @@ export type KindOf<P extends TProperties> = {
   fields: P
   /** Errors that the schemas in `fields` cannot detect, like `.url must …`. They quote no values. */
   errorsOf?: (settings: SettingsOf<P>) => string[]
-  create: (settings: SettingsOf<P>, surroundings: Surroundings) => Gateway
+  create: (settings: SettingsOf<P>, surroundings: GatewayContext) => Gateway
 }
 
 /** A kind with untyped settings, which the caller must validate first. */
 export type Kind = {
   fields: TProperties
   errorsOf?: (settings: never) => string[]
-  create: (settings: never, surroundings: Surroundings) => Gateway
+  create: (settings: never, surroundings: GatewayContext) => Gateway
 }
 
 export const Secret = Type.String({ minLength: 1, maxLength: 1000 })

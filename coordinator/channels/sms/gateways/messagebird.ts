@@ -22,13 +22,13 @@ export const messagebird = httpKind({
   read(answer) {
     const outcome = outcomeOf(answer.status)
     const [error] = parsed(Errors, answer)?.errors ?? []
-    const words = error && `${error.code} ${error.description}`
-    if (outcome !== 'accepted') return { outcome, words }
-    if (error) return { outcome: 'refused', words }
+    const response = error && `${error.code} ${error.description}`
+    if (outcome !== 'accepted') return { outcome, response }
+    if (error) return { outcome: 'refused', response }
     const message = parsed(Message, answer)
     if (message === undefined) return unreadable
     const status = message.recipients?.items[0]?.status
-    if (status === 'delivery_failed') return { outcome: 'refused', words: status }
-    return { outcome, providerId: message.id, words: status ?? 'created' }
+    if (status === 'delivery_failed') return { outcome: 'refused', response: status }
+    return { outcome, providerId: message.id, response: status ?? 'created' }
   },
 })

@@ -14,7 +14,7 @@ import type { Sms } from './gateway.ts'
 import type { KindOf } from './kind.ts'
 import { bareNumber, needsUnicode } from './numbers.ts'
 
-const lookMs = 250
+const pollMs = 250
 /** A modem needs ten seconds per message. If a message waits this long, the modem is not working. */
 const stuckMs = 5 * 60_000
 
@@ -34,15 +34,15 @@ async function send(folder: string, sms: Sms, runtime: Runtime): Promise<Accepta
   const file = join(folder, name)
   await handOver(file, messageFile(sms))
   const untilMs = runtime.monotonicMs() + gatewayMsMax
-  while (await isThere(file)) {
-    if (runtime.monotonicMs() >= untilMs && (await isWithdrawn(file))) {
+  while (await exists(file)) {
+    if (runtime.monotonicMs() >= untilMs && (await tryWithdraw(file))) {
       const waited = `within ${gatewayMsMax / 1000} s`
       throw unavailable(`smsd did not pick up the message from ${folder} ${waited}: is it running?`)
     }
-    await sleep(runtime, lookMs)
+    await sleep(runtime, pollMs)
   }
   // The file is missing for a moment while smsd adds its reason to it.
-  await sleep(runtime, lookMs)
+  await sleep(runtime, pollMs)
   const reason = await refusalOf(join(dirname(folder), 'failed', name))
   if (reason !== undefined) throw new MailscoutError('GATEWAY_REFUSED', `smsd rejected it: ${reason}`)
   await assertModemWorks(join(dirname(folder), 'checked'), runtime)
@@ -73,8 +73,8 @@ async function handOver(file: string, message: Buffer): Promise<void> {
   }
 }
 
-const isThere = (file: string): Promise<boolean> => succeeds(stat(file))
-const isWithdrawn = (file: string): Promise<boolean> => succeeds(unlink(file))
+const exists = (file: string): Promise<boolean> => succeeds(stat(file))
+const tryWithdraw = (file: string): Promise<boolean> => succeeds(unlink(file))
 const succeeds = (work: Promise<unknown>): Promise<boolean> =>
   work.then(
     () => true,

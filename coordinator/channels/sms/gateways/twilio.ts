@@ -10,7 +10,7 @@ import { Account, BaseUrl, Receipts, Secret, Sender, senderDefault } from './kin
 import { plusNumber } from './numbers.ts'
 
 /** Twilio may accept the request although the message has already failed. */
-const lost: readonly string[] = ['failed', 'undelivered', 'canceled']
+const failedStatuses: readonly string[] = ['failed', 'undelivered', 'canceled']
 
 export const twilio = httpKind({
   fields: {
@@ -31,12 +31,14 @@ export const twilio = httpKind({
     const outcome = outcomeOf(answer.status)
     if (outcome !== 'accepted') {
       const refusal = parsed(Refusal, answer)
-      return { outcome, words: refusal && `${refusal.code} ${refusal.message}` }
+      return { outcome, response: refusal && `${refusal.code} ${refusal.message}` }
     }
     const message = parsed(Created, answer)
     if (message === undefined) return unreadable
     const { sid: providerId, status } = message
-    return lost.includes(status) ? { outcome: 'refused' } : { outcome, providerId, words: status }
+    return failedStatuses.includes(status)
+      ? { outcome: 'refused' }
+      : { outcome, providerId, response: status }
   },
   callbacks: ({ url = urlDefault, receipts, ...keys }) => ({
     givesReceipts: (publicUrl) => receipts ?? canCallBack(url, publicUrl),
@@ -44,7 +46,7 @@ export const twilio = httpKind({
     readReceipt(callback) {
       const { MessageStatus: status = '', ErrorCode: code } = fieldsOf(callback)
       if (status === 'delivered' || status === 'read') return { delivery: 'delivered', said: status }
-      return lost.includes(status)
+      return failedStatuses.includes(status)
         ? { delivery: 'failed', said: code ? `${status}, error ${code}` : status }
         : null
     },

@@ -20,7 +20,7 @@ const Parts = Type.Object({ messages: Type.Array(Part, { minItems: 1 }) })
 const outcomes: Record<string, Verdict['outcome']> = { 0: 'accepted', 1: 'unavailable', 5: 'unknown' }
 
 /** `accepted`, `buffered` and `unknown` are not final. */
-const lost: readonly string[] = ['failed', 'rejected', 'expired']
+const failedStatuses: readonly string[] = ['failed', 'rejected', 'expired']
 /** Vonage accepts callback URLs of up to 100 characters, and our path has 56. */
 const publicUrlLengthMax = 44
 const urlDefault = 'https://rest.nexmo.com'
@@ -51,11 +51,11 @@ export const vonage = httpKind({
     const parts = parsed(Parts, answer)?.messages
     if (parts === undefined) return unreadable
     const failed = parts.find(({ status }) => status !== '0')
-    const words = failed ? `status ${failed.status} ${failed['error-text'] ?? ''}` : 'status 0'
+    const response = failed ? `status ${failed.status} ${failed['error-text'] ?? ''}` : 'status 0'
     const isMixed = failed !== undefined && parts.some(({ status }) => status === '0')
-    if (isMixed) return { outcome: 'unknown', words, note: 'part of the message was accepted' }
+    if (isMixed) return { outcome: 'unknown', response, note: 'part of the message was accepted' }
     const providerId = parts[0]?.['message-id']
-    return { outcome: outcomes[failed?.status ?? '0'] ?? 'refused', words, providerId }
+    return { outcome: outcomes[failed?.status ?? '0'] ?? 'refused', response, providerId }
   },
   callbacks: ({ url = urlDefault, receipts, signature_secret: key }) => ({
     givesReceipts: (publicUrl) =>
@@ -65,7 +65,7 @@ export const vonage = httpKind({
     readReceipt(callback) {
       const { status = '', 'err-code': code } = fieldsOf(callback)
       if (status === 'delivered') return { delivery: 'delivered', said: status }
-      return lost.includes(status)
+      return failedStatuses.includes(status)
         ? { delivery: 'failed', said: code ? `${status}, error ${code}` : status }
         : null
     },

@@ -1,11 +1,11 @@
 /** A certificate expires soon. It is one warning, however many servers present it. */
-import { noticeFromMs } from '../../../../common/certificate-warning.ts'
+import { warnFromMs } from '../../../../common/certificate-warning.ts'
 import { dayMs } from '../../../../common/durations.ts'
 import type { Certificate } from '../../../../common/wire/results.ts'
 import {
-  expiryNotice,
   expiryStepsMs,
-  needsNotice,
+  expiryWarning,
+  needsExpiryWarning,
   type SeenCertificate,
   urgencyOf,
 } from '../../monitors/certificates.ts'
@@ -21,13 +21,13 @@ const serverOf = ({ host, port }: SeenCertificate): string => `${host} on port $
 export const certificateExpires: Kind<{ servers: SeenCertificate[] }> = {
   observe({ certificates, now_ms }) {
     const expiring = certificates
-      .filter((certificate) => needsNotice(certificate, now_ms))
+      .filter((certificate) => needsExpiryWarning(certificate, now_ms))
       .toSorted((a, b) => a.host.localeCompare(b.host))
     return [...Map.groupBy(expiring, keyOf)].flatMap(([key, servers]) =>
       servers.slice(0, 1).map((first) => ({
         key,
         urgency: urgencyOf(first, now_ms),
-        since_ms: Math.floor(noticeFromMs(first)),
+        since_ms: Math.floor(warnFromMs(first)),
         facts: { servers },
       })),
     )
@@ -42,14 +42,14 @@ export const certificateExpires: Kind<{ servers: SeenCertificate[] }> = {
 
   describe: ({ servers }, { now_ms }) =>
     withOthers(
-      servers.map((server) => expiryNotice(server, now_ms)),
+      servers.map((server) => expiryWarning(server, now_ms)),
       servers.map(serverOf),
     ),
   notices: ({ servers }, { now_ms }) =>
-    servers.map((server) => ({ ...server, text: expiryNotice(server, now_ms) })),
+    servers.map((server) => ({ ...server, text: expiryWarning(server, now_ms) })),
   isSuggestedBy: ({ outcome, detail: { certificate } }, nowMs) =>
     certificate !== undefined &&
-    needsNotice({ ...certificate, refused: outcome === 'tls' }, nowMs + lookAheadMs),
+    needsExpiryWarning({ ...certificate, refused: outcome === 'tls' }, nowMs + lookAheadMs),
   changesAt: ({ certificates }) => certificates.flatMap(expiryStepsMs),
   spansMonitors: true,
 }

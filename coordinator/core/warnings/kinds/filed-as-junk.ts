@@ -1,5 +1,5 @@
 /** Replies land in the spam folder of one or more probes. */
-import { filingOf, junkNotice } from '../../monitors/junk-returns.ts'
+import { filingOf, spamFolderWarning } from '../../monitors/junk-returns.ts'
 import { acrossLocations, type JunkLocation, type Kind } from '../kind.ts'
 
 export const filedAsJunk: Kind<{ locations: JunkLocation[] }> = {
@@ -7,8 +7,8 @@ export const filedAsJunk: Kind<{ locations: JunkLocation[] }> = {
   // A location stays in the evidence until a reply reaches its inbox.
   isOver: () => true,
   describe: ({ locations }) =>
-    junkNotice([...new Set(locations.map(({ return_address }) => return_address))].join(', ')),
+    spamFolderWarning([...new Set(locations.map(({ return_address }) => return_address))].join(', ')),
   notices: ({ locations }) =>
-    locations.map((location) => ({ ...location, text: junkNotice(location.return_address) })),
+    locations.map((location) => ({ ...location, text: spamFolderWarning(location.return_address) })),
   isSuggestedBy: (test) => filingOf(test) === 'junk',
 }

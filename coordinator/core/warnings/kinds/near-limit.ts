@@ -1,18 +1,18 @@
 /** A mailbox has reached a `warn` threshold. */
 import type { LimitExcess as Reading } from '../../../../common/wire/results.ts'
 import { isPass } from '../../evaluation/verdict.ts'
-import { limitNotice } from '../../monitors/mailbox-limits.ts'
+import { limitWarning } from '../../monitors/mailbox-limits.ts'
 import type { Kind, Location, WarningEvidence } from '../kind.ts'
 
 /** All locations read the same mailbox, so only the latest test that could read it matters. */
-const latestLook = ({ tests }: WarningEvidence) =>
+const latestReading = ({ tests }: WarningEvidence) =>
   tests
     .filter(({ outcome }) => isPass(outcome) || outcome === 'over_limit')
     .toSorted((a, b) => b.finished_ms - a.finished_ms)[0]
 
 export const nearLimit: Kind<Location & Reading> = {
   observe(evidence) {
-    const test = latestLook(evidence)
+    const test = latestReading(evidence)
     if (test === undefined) return []
     const { probe_id, region, finished_ms: since_ms, detail } = test
     const warned = (detail.findings ?? []).filter(({ level }) => level === 'warn')
@@ -26,11 +26,11 @@ export const nearLimit: Kind<Location & Reading> = {
 
   // It is not over if the value has reached the `fail` threshold.
   isOver({ what }, evidence) {
-    const test = latestLook(evidence)
+    const test = latestReading(evidence)
     return test !== undefined && !test.detail.findings?.some((reading) => reading.what === what)
   },
 
-  describe: limitNotice,
-  notices: (facts) => [{ ...facts, text: limitNotice(facts) }],
+  describe: limitWarning,
+  notices: (facts) => [{ ...facts, text: limitWarning(facts) }],
   isSuggestedBy: ({ detail }) => detail.findings?.some(({ level }) => level === 'warn') === true,
 }

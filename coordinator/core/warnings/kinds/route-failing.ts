@@ -1,5 +1,5 @@
 /** One MX host or address family fails its per-MX check. */
-import { routeNotice, routeStaleMs, type SeenRoute, statusOf } from '../../monitors/mail-routes.ts'
+import { routeStaleMs, routeWarning, type SeenRoute, statusOf } from '../../monitors/mail-routes.ts'
 import type { Kind } from '../kind.ts'
 
 export const routeFailing: Kind<SeenRoute & { probe_id: string }> = {
@@ -18,8 +18,8 @@ export const routeFailing: Kind<SeenRoute & { probe_id: string }> = {
     return route === undefined ? mail_arrives : statusOf(route, now_ms) === 'ok'
   },
 
-  describe: (route, { mail_arrives }) => routeNotice(route, mail_arrives),
-  notices: (route, { mail_arrives }) => [{ ...route, text: routeNotice(route, mail_arrives) }],
+  describe: (route, { mail_arrives }) => routeWarning(route, mail_arrives),
+  notices: (route, { mail_arrives }) => [{ ...route, text: routeWarning(route, mail_arrives) }],
   changesAt: ({ routes }) =>
     routes.flatMap(({ failing_since_ms, spoke_ms }) =>
       failing_since_ms === null || spoke_ms === null ? [] : [spoke_ms + routeStaleMs + 1],

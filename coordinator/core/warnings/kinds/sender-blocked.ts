@@ -1,5 +1,5 @@
 /** The mail server rejects the address of one or more probes by policy. */
-import { blockedNotification } from '../../evaluation/blocked.ts'
+import { blockedWarning } from '../../evaluation/blocked.ts'
 import { acrossLocations, type BlockedLocation, type Kind, withOthers } from '../kind.ts'
 
 export const senderBlocked: Kind<{ locations: BlockedLocation[] }> = {
@@ -8,9 +8,8 @@ export const senderBlocked: Kind<{ locations: BlockedLocation[] }> = {
   isOver: () => true,
   describe: ({ locations }) =>
     withOthers(
-      locations.map(blockedNotification),
+      locations.map(blockedWarning),
       locations.map(({ region }) => region),
     ),
-  notices: ({ locations }) =>
-    locations.map((location) => ({ ...location, text: blockedNotification(location) })),
+  notices: ({ locations }) => locations.map((location) => ({ ...location, text: blockedWarning(location) })),
 }

@@ -6,7 +6,7 @@ import { inUnicode } from '../../../core/text/international-domains.ts'
 import { ApiError, readProblem } from '../../api/problem.ts'
 import type { Discovery, MailSystem, Monitor, Proposal } from '../../api/resources.ts'
 import { browser } from '../../browser.ts'
-import { errorSentence } from '../../forms/labels.ts'
+import { fieldErrorSentence } from '../../forms/labels.ts'
 import { valueAt } from '../../forms/values.ts'
 import { withQuery } from '../../links.ts'
 import { Failure, Loaded } from '../../parts/panel.tsx'
@@ -161,7 +161,7 @@ function Choices({
         customerId={customerId}
         policyId={system?.monitors[0]?.escalation_policy_id ?? null}
         submit="Create monitors"
-        fault={errorOf(selection)}
+        error={errorOf(selection)}
         onChosen={(policyId) => create(monitorsOf(selection), policyId)}
       />
     </>
@@ -208,17 +208,20 @@ function Login({ selection, isAppPassword, onType }: LoginProps) {
 /** A new mail system is created with all its monitors at once. An existing one gets them one by one. */
 function useCreate(customer_id: string, system: { id?: string; name: string }) {
   const { api, dispatch, reload } = useSession()
-  const once = useMemo(browser.randomId, [])
+  const idempotencyKey = useMemo(browser.randomId, [])
   const added = useMemo(() => new Map<string, Monitor>(), [])
   const send = async (monitors: NewMonitor[], escalation_policy_id: string | null): Promise<Monitor[]> => {
     const shared = { customer_id, escalation_policy_id }
     if (system.id === undefined) {
       const body = { ...shared, name: system.name, monitors }
-      return (await api.send<{ monitors: Monitor[] }>('POST', '/mail-systems', body, once)).monitors
+      return (await api.send<{ monitors: Monitor[] }>('POST', '/mail-systems', body, idempotencyKey)).monitors
     }
     for (const monitor of monitors.filter(({ name }) => !added.has(name))) {
       const body = { ...shared, ...monitor, mail_system_id: system.id }
-      added.set(monitor.name, await api.send<Monitor>('POST', '/monitors', body, `${once}-${added.size}`))
+      added.set(
+        monitor.name,
+        await api.send<Monitor>('POST', '/monitors', body, `${idempotencyKey}-${added.size}`),
+      )
     }
     return [...added.values()]
   }
@@ -234,6 +237,6 @@ function useCreate(customer_id: string, system: { id?: string; name: string }) {
 /** The API names fields such as `monitors.2.target.address`, which this page does not show. */
 function asText(error: unknown): unknown {
   if (!(error instanceof ApiError) || error.errors.length === 0) return error
-  const detail = [...new Set(error.errors.map((error) => errorSentence(error)))].join(' ')
+  const detail = [...new Set(error.errors.map((error) => fieldErrorSentence(error)))].join(' ')
   return new ApiError(readProblem(error.status, { detail }))
 }

@@ -8,16 +8,16 @@ import { tlsText } from '../../text/kinds.ts'
 import { mailAccountPath } from '../settings/mail-account.tsx'
 import { monitoredNetworks } from '../settings/networks.tsx'
 
-type Remedy = { href: string; words: string }
+type Remedy = { href: string; text: string }
 
 /** The settings pages configure only the built-in probe. Other probes get their settings at startup. */
 function remedyFor(code: Discovery['advice'][number]['code'], hasBuiltIn: boolean): Remedy | undefined {
   if (code === 'port_25_blocked' || code === 'no_return_mail')
     return hasBuiltIn
-      ? { href: settingsHref(mailAccountPath), words: 'Set up the mail account' }
-      : { href: '#/probes/new', words: 'Add a probe with a relay' }
+      ? { href: settingsHref(mailAccountPath), text: 'Set up the mail account' }
+      : { href: '#/probes/new', text: 'Add a probe with a relay' }
   if (code === 'private_address' && hasBuiltIn)
-    return { href: settingsHref(monitoredNetworks.path), words: 'Allow private networks' }
+    return { href: settingsHref(monitoredNetworks.path), text: 'Allow private networks' }
   return undefined
 }
 
@@ -25,7 +25,7 @@ export function AdviceList({ discovery }: { discovery: Discovery }) {
   const { me, state, route } = useSession()
   const byHand = {
     href: withQuery('#/monitors/new/single', { customer: route.params.customer, kind: 'imap' }),
-    words: 'Add a monitor with OAuth by hand',
+    text: 'Add a monitor with OAuth by hand',
   }
   const hasBuiltIn = (state.probes?.get(builtInProbeId)?.state ?? 'retired') !== 'retired'
   const minor = discovery.advice.filter(({ code }) => code === 'source_unusable')
@@ -39,7 +39,7 @@ export function AdviceList({ discovery }: { discovery: Discovery }) {
           return (
             <p key={code} class="notice tone-warn discovered">
               <span>
-                {text} {remedy && <a href={remedy.href}>{remedy.words}</a>}
+                {text} {remedy && <a href={remedy.href}>{remedy.text}</a>}
               </span>
             </p>
           )

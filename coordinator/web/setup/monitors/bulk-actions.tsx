@@ -224,7 +224,7 @@ function Run({ submit, tasks, close, children }: RunProps) {
       {children}
       <p role="status">{progress}</p>
       {errors.length > 0 && (
-        <ul class="action-fault" role="alert">
+        <ul class="action-error" role="alert">
           {errors.map((error) => (
             <li key={error}>{error}</li>
           ))}

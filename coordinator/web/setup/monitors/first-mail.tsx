@@ -7,7 +7,7 @@ import { useLoad, useNow } from '../../state/hooks.ts'
 import { useFetchMonitor } from '../../state/monitors.ts'
 import { useSession } from '../../state/session.tsx'
 import { whyStillWaiting } from '../../text/first-mail.ts'
-import { boundSentence } from '../../text/time-to-alert.ts'
+import { timeToAlertSentence } from '../../text/time-to-alert.ts'
 import { EscalationPanel } from '../../views/incidents/escalation.tsx'
 import { TestNow } from '../../views/monitors/monitor-actions.tsx'
 import { Guide } from '../../views/monitors/responder-guide.tsx'
@@ -19,7 +19,7 @@ export function FirstMail({ monitor }: { monitor: Monitor }) {
   return (
     <Step at="First test">
       <Progress done={done} title={done ? 'The first test passed' : 'Waiting for the first test…'}>
-        {done ? <p>{boundSentence(monitor)}</p> : <Reasons monitor={monitor} />}
+        {done ? <p>{timeToAlertSentence(monitor)}</p> : <Reasons monitor={monitor} />}
         <div class="actions">
           {!done && <Remedies monitor={monitor} />}
           <a class={done ? 'button button-primary' : 'button'} href={monitorHref(id)}>
@@ -56,7 +56,7 @@ export function Remedies({ monitor }: { monitor: Monitor }) {
 }
 
 /** A test's progress has no event, so it is polled. */
-const askMs = 2000
+const pollMs = 2000
 
 export function Reasons({ monitor }: { monitor: Monitor }) {
   const { api } = useSession()
@@ -69,7 +69,7 @@ export function Reasons({ monitor }: { monitor: Monitor }) {
         api.get<{ tests: TestUnderWay[] }>(`${path}/progress`),
         fetchMonitor(),
       ]),
-    String(Math.floor(useNow() / askMs)),
+    String(Math.floor(useNow() / pollMs)),
   )
   const [results, progress] = loading.state === 'ready' ? loading.value : []
   const reasons = whyStillWaiting(monitor, results?.items.toReversed() ?? [], progress?.tests ?? [])

@@ -69,7 +69,7 @@ export function MonitorSettings({ monitor }: { monitor: Monitor }) {
 }
 
 /** Settings with a custom field. Every other setting in the schema automatically gets a generic one. */
-const placed = [
+const customFields = [
   'name',
   'kind',
   'target',
@@ -83,7 +83,7 @@ function Fields({ monitor: { id, kind, customer_id, detection_bound_s } }: { mon
   const isOperator = useSession().me.customer_id === null
   const rules = Object.keys(useForm().schema.properties ?? {}).filter(
     (name) =>
-      !placed.includes(name) &&
+      !customFields.includes(name) &&
       (name !== 'accept_echo' || kind === 'roundtrip') &&
       (name !== 'follow_up' || !isService(kind)),
   )

@@ -4,7 +4,7 @@ import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
 import { amount } from '../../../core/text/numbers.ts'
 import type { MonitorPreview } from '../../api/resources.ts'
 import { type Params, withQuery } from '../../links.ts'
-import { useLoad, useSettled } from '../../state/hooks.ts'
+import { useDebounced, useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { seconds } from '../../text/time.ts'
 
@@ -51,7 +51,7 @@ function figureText({ detection_bound_s: boundS, messages_per_day, period_s }: F
 /** `queries` has one preview query per monitor that gets the preset. Returns undefined until loaded. */
 export function usePresetPreviews(queries: readonly Params[]) {
   const { api } = useSession()
-  const settled = useSettled(JSON.stringify(queries), 200)
+  const settled = useDebounced(JSON.stringify(queries), 200)
   const [loading] = useLoad(async () => {
     const asked: Params[] = JSON.parse(settled)
     const together = String(asked.length - 1)

@@ -3,12 +3,12 @@
 import { several } from '../../../core/text/numbers.ts'
 import type { MonitorPreview } from '../../api/resources.ts'
 import { useForm } from '../../forms/form.tsx'
-import { choiceLabel, errorSentence } from '../../forms/labels.ts'
+import { choiceLabel, fieldErrorSentence } from '../../forms/labels.ts'
 import { errorsOf, type FieldError, settable } from '../../forms/values.ts'
 import { type Params, withQuery } from '../../links.ts'
 import { Loaded } from '../../parts/panel.tsx'
 import { SettingWarnings } from '../../parts/setting-warnings.tsx'
-import { useLoad, useSettled } from '../../state/hooks.ts'
+import { useDebounced, useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { volumeText } from '../../text/configuration.ts'
 import { seconds } from '../../text/time.ts'
@@ -26,15 +26,18 @@ export function Preview({ customerId, beforeS, monitorId }: Props) {
     customer_id: customerId,
     monitor_id: monitorId,
   })
-  const faults = errorsOf(schema, asked)
-  const path = useSettled(faults.length > 0 ? '' : withQuery('/monitors/preview', asked as Params), 200)
+  const fieldErrors = errorsOf(schema, asked)
+  const path = useDebounced(
+    fieldErrors.length > 0 ? '' : withQuery('/monitors/preview', asked as Params),
+    200,
+  )
   const within = (boundS: number) => seconds(Math.ceil(boundS))
   const preview = useLoad(() => api.get<MonitorPreview>(path), path || null)
   // Invalid settings are not sent, so there is no response to wait for.
-  if (faults.length > 0 && preview[0].state !== 'ready')
+  if (fieldErrors.length > 0 && preview[0].state !== 'ready')
     return (
       <div class="promise field-wide" role="status">
-        <Errors of={faults} />
+        <Errors of={fieldErrors} />
       </div>
     )
   return (
@@ -50,8 +53,8 @@ export function Preview({ customerId, beforeS, monitorId }: Props) {
           ...more
         }) => (
           <>
-            {boundS === null || faults.length > 0 ? (
-              <Errors of={faults.length > 0 ? faults : errors} />
+            {boundS === null || fieldErrors.length > 0 ? (
+              <Errors of={fieldErrors.length > 0 ? fieldErrors : errors} />
             ) : (
               <p>
                 Maximum time to alert: {within(boundS)}
@@ -77,5 +80,5 @@ export function Preview({ customerId, beforeS, monitorId }: Props) {
 }
 
 function Errors({ of }: { of: readonly FieldError[] }) {
-  return <p class="field-fault">{of.map((error) => errorSentence(error)).join(' ')}</p>
+  return <p class="field-error">{of.map((error) => fieldErrorSentence(error)).join(' ')}</p>
 }

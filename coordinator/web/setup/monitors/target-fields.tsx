@@ -14,7 +14,7 @@ export function TargetFields({ kind }: { kind: Kind }) {
   const { fields, form } = monitorTypes[kind]
   const rest = fields.filter((name) => !form.first.includes(name))
   const [open, setOpen] = useState(rest.some((name) => valueAt(values, `target.${name}`) !== undefined))
-  const member = (name: string) => {
+  const renderField = (name: string) => {
     if (name === 'address')
       return <Field key={name} name="target.address" label="Test address" hint={form.addressHint ?? ''} />
     if (name === 'tls')
@@ -27,18 +27,18 @@ export function TargetFields({ kind }: { kind: Kind }) {
           options={tlsModesOf(kind).map((id) => ({ id, name: choiceLabel(id) }))}
         />
       )
-    return <Member key={name} name={`target.${name}`} />
+    return <TargetField key={name} name={`target.${name}`} />
   }
   return (
     <>
-      {form.first.map(member)}
+      {form.first.map(renderField)}
       <details
         class="disclose field-wide"
         open={open}
         onToggle={(event) => setOpen(event.currentTarget.open)}
       >
         <summary>Advanced settings</summary>
-        <div class="fields">{rest.map(member)}</div>
+        <div class="fields">{rest.map(renderField)}</div>
       </details>
     </>
   )
@@ -47,7 +47,7 @@ export function TargetFields({ kind }: { kind: Kind }) {
 /** Few servers need these, so they are collapsed within a group too. */
 const rare = ['verify_tls', 'ca', 'legacy_tls']
 
-function Member({ name }: { name: string }) {
+function TargetField({ name }: { name: string }) {
   const { schema, values } = useForm()
   const { properties } = nodeAt(schema, name)
   const [wasSet] = useState(rare.some((inner) => valueAt(values, `${name}.${inner}`) !== undefined))
@@ -55,17 +55,17 @@ function Member({ name }: { name: string }) {
   if (name.endsWith('.ca')) return <TextArea name={name} />
   if (properties === undefined)
     return name.endsWith('tls') ? <Field name={name} none="Default" /> : <Field name={name} />
-  const members = (isRare: boolean) =>
+  const renderFields = (isRare: boolean) =>
     Object.keys(properties)
       .filter((inner) => rare.includes(inner) === isRare)
-      .map((inner) => <Member key={inner} name={`${name}.${inner}`} />)
+      .map((inner) => <TargetField key={inner} name={`${name}.${inner}`} />)
   return (
     <Group title={labelOf(name)}>
-      {members(false)}
+      {renderFields(false)}
       {'ca' in properties && (
         <details class="disclose field-wide" open={wasSet}>
           <summary>Certificate and TLS options</summary>
-          <div class="fields">{members(true)}</div>
+          <div class="fields">{renderFields(true)}</div>
         </details>
       )}
     </Group>

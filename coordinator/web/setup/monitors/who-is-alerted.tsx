@@ -17,7 +17,7 @@ import { Step } from '../steps.tsx'
 /** The third step of adding a monitor by hand. */
 export function WhoIsAlerted({ monitor: { id, customer_id, escalation_policy_id } }: { monitor: Monitor }) {
   const { api, route, dispatch } = useSession()
-  const follow = async (policyId: string | null) => {
+  const assignPolicy = async (policyId: string | null) => {
     const changed = await api.send<Monitor>('PATCH', `/monitors/${id}`, { escalation_policy_id: policyId })
     dispatch({ type: 'monitors_loaded', monitors: [changed] })
     location.assign(withQuery(`${monitorHref(id)}/install`, route.params))
@@ -29,7 +29,7 @@ export function WhoIsAlerted({ monitor: { id, customer_id, escalation_policy_id 
           customerId={customer_id}
           policyId={escalation_policy_id}
           submit="Next"
-          onChosen={follow}
+          onChosen={assignPolicy}
         />
       </div>
     </Step>
@@ -42,7 +42,7 @@ type Props = {
   policyId: string | null
   submit: string
   /** An error in the caller that blocks submitting. No contact is created until it is fixed. */
-  fault?: string | undefined
+  error?: string | undefined
   /** If it rejects, the reason is shown and the choice can be submitted again. */
   onChosen: (policyId: string | null) => Promise<void>
 }
@@ -62,7 +62,7 @@ export function ChooseAlerting(props: Props) {
 }
 
 function Choice(props: Props & { policies: EscalationPolicy[]; contacts: Contact[] }) {
-  const { customerId: customer_id, policyId, submit, fault, onChosen, policies, contacts } = props
+  const { customerId: customer_id, policyId, submit, error, onChosen, policies, contacts } = props
   const { api, hasSmsGateway, reload } = useSession()
   const showSecrets = useShowSecrets()
   const hasOwnPolicy = (contact: Contact) =>
@@ -74,8 +74,8 @@ function Choice(props: Props & { policies: EscalationPolicy[]; contacts: Contact
     { id: '', name: 'No one (dashboard only)' },
   ]
   const [chosen, choose] = useState(policyId ?? options[0]?.id)
-  const once = useMemo(browser.randomId, [])
-  const wake = async (contact: Contact) => {
+  const idempotencyKey = useMemo(browser.randomId, [])
+  const createPolicyFor = async (contact: Contact) => {
     const policy = {
       customer_id,
       name: contact.name,
@@ -83,18 +83,19 @@ function Choice(props: Props & { policies: EscalationPolicy[]; contacts: Contact
       repeat_until_acknowledged: true,
     }
     await onChosen(
-      (await api.send<EscalationPolicy>('POST', '/escalation-policies', policy, once + contact.id)).id,
+      (await api.send<EscalationPolicy>('POST', '/escalation-policies', policy, idempotencyKey + contact.id))
+        .id,
     )
   }
   const onCreated = (contact: Contact) => {
     showSecrets(contact.methods)
-    return wake(contact).finally(reload)
+    return createPolicyFor(contact).finally(reload)
   }
   const contact = contacts.find((one) => one.id === chosen)
-  const [doing, goOn] = useAction(() => (contact ? wake(contact) : onChosen(chosen || null)))
-  const obstacle = fault && (
-    <p class="field-fault" role="status">
-      {fault}
+  const [doing, goOn] = useAction(() => (contact ? createPolicyFor(contact) : onChosen(chosen || null)))
+  const obstacle = error && (
+    <p class="field-error" role="status">
+      {error}
     </p>
   )
   return (
@@ -103,7 +104,7 @@ function Choice(props: Props & { policies: EscalationPolicy[]; contacts: Contact
         <Select label="Send alerts to" options={options} value={chosen} onChange={choose} />
       </div>
       {chosen === 'new' ? (
-        <div onSubmitCapture={(event) => fault && refuse(event)}>
+        <div onSubmitCapture={(event) => error && blockSubmit(event)}>
           <Form
             request="POST /contacts"
             initial={{
@@ -123,7 +124,7 @@ function Choice(props: Props & { policies: EscalationPolicy[]; contacts: Contact
         </div>
       ) : (
         <div class="actions">
-          <button type="button" class="button button-primary" disabled={Boolean(fault)} onClick={goOn}>
+          <button type="button" class="button button-primary" disabled={Boolean(error)} onClick={goOn}>
             {submit}
           </button>
           {obstacle}
@@ -134,7 +135,7 @@ function Choice(props: Props & { policies: EscalationPolicy[]; contacts: Contact
   )
 }
 
-function refuse(event: Event): void {
+function blockSubmit(event: Event): void {
   event.preventDefault()
   event.stopPropagation()
 }

@@ -6,7 +6,7 @@ import { CopyBlock } from '../../parts/copy.tsx'
 import { Mark } from '../../parts/mark.tsx'
 import { Loaded, Panel } from '../../parts/panel.tsx'
 import { TextInput } from '../../parts/text-input.tsx'
-import { useLoad, useSettled } from '../../state/hooks.ts'
+import { useDebounced, useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import type { Mark as MarkText } from '../../text/verdicts.ts'
 
@@ -29,7 +29,7 @@ export function DnsRecords({ probeId, domain }: { probeId: string; domain: strin
   const [typed, setTyped] = useState('')
   const address = typed.trim()
   const query = { domain, address: isAddress(address) ? address : undefined }
-  const path = useSettled(withQuery(`/probes/${probeId}/dns`, query), 500)
+  const path = useDebounced(withQuery(`/probes/${probeId}/dns`, query), 500)
   const [checks, setChecks] = useState(0)
   const key = `${path} ${checks}`
   const loading = useLoad(async () => ({ key, ...(await api.get<ProbeRecords>(path)) }), key)
@@ -48,7 +48,7 @@ export function DnsRecords({ probeId, domain }: { probeId: string; domain: strin
           <TextInput
             label="IP address of the probe (optional)"
             hint="Without it, the records are checked against the domain’s own address"
-            fault={address === '' || isAddress(address) ? undefined : 'Enter an address like 192.0.2.21.'}
+            error={address === '' || isAddress(address) ? undefined : 'Enter an address like 192.0.2.21.'}
             value={typed}
             onInput={setTyped}
           />

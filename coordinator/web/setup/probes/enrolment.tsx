@@ -13,15 +13,15 @@ import { browserUrl } from '../settings/public-url.tsx'
 import { Progress } from '../steps.tsx'
 import { DnsRecords } from './dns-records.tsx'
 import { RolloutPanel } from './rollout.tsx'
-import { type ReturnWay, readDomain, startCommand, type Typed } from './start-command.ts'
+import { type ReturnMethod, readDomain, startCommand, type Typed } from './start-command.ts'
 
-const ways: Record<ReturnWay, string> = {
+const returnMethodNames: Record<ReturnMethod, string> = {
   inbox: 'Own inbox on port 25',
   relay: 'Relay and IMAP mailbox',
   none: 'Service checks only',
 }
 
-const abouts: Record<ReturnWay, string> = {
+const returnMethodHints: Record<ReturnMethod, string> = {
   inbox: 'The probe sends and receives mail itself. Its host needs port 25 open in both directions.',
   relay:
     'The probe uses an outside mail account, and needs neither port 25 nor DNS records. Probes with the ' +
@@ -32,13 +32,13 @@ const abouts: Record<ReturnWay, string> = {
 export const useLive = (probe: Probe): Probe => useSession().state.probes?.get(probe.id) ?? probe
 
 /** A probe that re-enrolls defaults to its previous return method. */
-const wayOf = ({ abilities }: Probe): ReturnWay =>
+const returnMethodOf = ({ abilities }: Probe): ReturnMethod =>
   abilities?.relay ? 'relay' : abilities?.return_mail === false ? 'none' : 'inbox'
 
 export function Enrolment({ item }: { item: Probe }) {
   const { publicUrl } = useSession()
   const probe = useLive(item)
-  const [way, setWay] = useState(wayOf(item))
+  const [way, setWay] = useState(returnMethodOf(item))
   const [typed, setTyped] = useState<Typed>({
     domain: (way === 'inbox' && item.return_address?.split('@')[1]) || '',
     address: (way === 'relay' && item.return_address) || '',
@@ -50,11 +50,11 @@ export function Enrolment({ item }: { item: Probe }) {
     )
   // Without PUBLIC_URL, the URL in this browser is the better guess.
   const address = isLocal(publicUrl) ? browserUrl() : publicUrl
-  const { command, faults } = startCommand(address, item.enrolment_token, way, typed)
+  const { command, errors } = startCommand(address, item.enrolment_token, way, typed)
   const domain = way === 'inbox' ? readDomain(typed.domain) : undefined
   const bound = (name: keyof Typed) => ({
     value: typed[name],
-    fault: faults[name],
+    error: errors[name],
     onInput: (value: string) => setTyped((old) => ({ ...old, [name]: value })),
   })
   const isConnected = probe.state === 'connected'
@@ -64,11 +64,11 @@ export function Enrolment({ item }: { item: Probe }) {
         <div class="fields">
           <Select
             label="Test messages"
-            options={optionsFrom(ways)}
+            options={optionsFrom(returnMethodNames)}
             value={way}
-            onChange={(chosen) => setWay(chosen as ReturnWay)}
+            onChange={(chosen) => setWay(chosen as ReturnMethod)}
           />
-          <p class="quiet field-wide">{abouts[way]}</p>
+          <p class="quiet field-wide">{returnMethodHints[way]}</p>
           {way === 'inbox' && (
             <TextInput
               label="Probe domain"
@@ -108,7 +108,7 @@ export function Enrolment({ item }: { item: Probe }) {
   )
 }
 
-type Bound = (name: keyof Typed) => Pick<Parameters<typeof TextInput>[0], 'value' | 'fault' | 'onInput'>
+type Bound = (name: keyof Typed) => Pick<Parameters<typeof TextInput>[0], 'value' | 'error' | 'onInput'>
 
 function AccountFields({ bound }: { bound: Bound }) {
   return (
@@ -137,7 +137,7 @@ function AccountFields({ bound }: { bound: Bound }) {
   )
 }
 
-function Command({ command, way, address }: { command: string; way: ReturnWay; address: string }) {
+function Command({ command, way, address }: { command: string; way: ReturnMethod; address: string }) {
   return (
     <>
       <p>

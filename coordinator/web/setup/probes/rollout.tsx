@@ -16,13 +16,13 @@ type Step = Rollout['data'][number]
 /** Empty result pages are skipped, up to this limit. The rest remain available through the API. */
 const pagesMax = 5
 /** Tests from an unassigned probe have no event, so they are polled. */
-const askMs = 3000
+const pollMs = 3000
 const awaitTestsMs = 2 * 60_000
 
-async function firstWork(api: Api, cursor?: string, pages = 1): Promise<Rollout> {
+async function firstNonEmptyPage(api: Api, cursor?: string, pages = 1): Promise<Rollout> {
   const page = await api.get<Rollout>(withQuery('/rollout', { cursor }))
   if (page.data.length > 0 || page.next_cursor === null || pages === pagesMax) return page
-  return await firstWork(api, page.next_cursor, pages + 1)
+  return await firstNonEmptyPage(api, page.next_cursor, pages + 1)
 }
 
 export function RolloutPanel() {
@@ -32,9 +32,9 @@ export function RolloutPanel() {
   const [cursor, setCursor] = useState<string>()
   const [raised, setRaised] = useState(0)
   const connected = [...(state.probes?.values() ?? [])].filter((probe) => probe.state === 'connected')
-  const turn = Math.floor(now / (now < testedMs + awaitTestsMs ? askMs : 10 * askMs))
+  const turn = Math.floor(now / (now < testedMs + awaitTestsMs ? pollMs : 10 * pollMs))
   const [loading, reload] = useLoad(
-    () => firstWork(api, cursor),
+    () => firstNonEmptyPage(api, cursor),
     JSON.stringify([connected.map(({ id, abilities }) => [id, abilities]), turn, cursor]),
   )
   const steps = loading.state === 'ready' ? loading.value.data : []

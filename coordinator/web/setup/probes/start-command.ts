@@ -1,12 +1,12 @@
 /** Builds a new probe's start command from the user's input. Pure: nothing is sent to the coordinator. */
 import { ownInbox, probeCommand } from '../../../core/readiness/commands.ts'
 
-export type ReturnWay = 'inbox' | 'relay' | 'none'
+export type ReturnMethod = 'inbox' | 'relay' | 'none'
 export type Typed = Record<'domain' | 'address' | 'user' | 'password' | 'smtp' | 'imap' | 'networks', string>
 export type FieldErrors = Partial<Record<keyof Typed, string>>
 
 /** `command` is absent while a field is empty or invalid. Only invalid fields have an error. */
-export type Start = { command?: string; faults: FieldErrors }
+export type Start = { command?: string; errors: FieldErrors }
 
 /** Accepts only host names, because the value goes into a shell command. */
 function readServer(typed: string): { host: string; port: string } | undefined {
@@ -40,25 +40,25 @@ const encoded = (text: string): string =>
     (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`,
   )
 
-export function startCommand(publicUrl: string, token: string, way: ReturnWay, typed: Typed): Start {
-  const faults: FieldErrors = {}
+export function startCommand(publicUrl: string, token: string, method: ReturnMethod, typed: Typed): Start {
+  const errors: FieldErrors = {}
   const read = <T>(name: keyof Typed, reader: (text: string) => T | undefined, error: string) => {
     const value = reader(typed[name])
-    if (value === undefined && typed[name].trim() !== '') faults[name] = error
+    if (value === undefined && typed[name].trim() !== '') errors[name] = error
     return value
   }
   const networks = read('networks', readNetworks, 'Enter networks like 10.0.0.0/8, separated by commas.')
-  const mail = mailSettings(way, typed, read)
-  if (mail === undefined || networks === undefined) return { faults }
+  const mail = mailSettings(method, typed, read)
+  if (mail === undefined || networks === undefined) return { errors }
   const settings = { ...mail, ...(networks && { MAILSCOUT_ALLOW_TARGETS: networks }) }
-  return { command: probeCommand(publicUrl, token, settings, 'mailscout probe'), faults }
+  return { command: probeCommand(publicUrl, token, settings, 'mailscout probe'), errors }
 }
 
 type Read = <T>(name: keyof Typed, reader: (text: string) => T | undefined, error: string) => T | undefined
 
-function mailSettings(way: ReturnWay, typed: Typed, read: Read): Record<string, string> | undefined {
-  if (way === 'none') return {}
-  if (way === 'inbox') {
+function mailSettings(method: ReturnMethod, typed: Typed, read: Read): Record<string, string> | undefined {
+  if (method === 'none') return {}
+  if (method === 'inbox') {
     const domain = read('domain', readDomain, 'Enter a domain, like eu.probe.example.')
     return domain === undefined ? undefined : ownInbox(domain)
   }

@@ -48,7 +48,7 @@ export const schedules: Collection<Schedule> = {
       <Feed schedule={item} onChange={reload} />
     </>
   ),
-  Loss: () => <p>Its contacts are kept. Remove it from all escalation policies first.</p>,
+  DeleteWarning: () => <p>Its contacts are kept. Remove it from all escalation policies first.</p>,
 }
 
 function lastMonday(nowMs: number): string {

@@ -67,7 +67,7 @@ export function BrandingPage() {
 }
 
 async function readFile(file: File): Promise<ReturnType<typeof readLogo>> {
-  if (file.size > logoBytesMax) return { fault: logoTooLarge(file.size) }
+  if (file.size > logoBytesMax) return { error: logoTooLarge(file.size) }
   const bytes = Array.from(new Uint8Array(await file.arrayBuffer()), (byte) => String.fromCharCode(byte))
   return readLogo(`data:;base64,${btoa(bytes.join(''))}`)
 }
@@ -75,12 +75,12 @@ async function readFile(file: File): Promise<ReturnType<typeof readLogo>> {
 function LogoField() {
   const hint = `PNG or JPEG, at most ${logoBytesMax / 1024} KiB and ${logoPixelsMax} pixels in each direction`
   const { id, label, value, set, attributes, note } = useField({ name: 'logo', hint })
-  const [refusal, setRefusal] = useState('')
+  const [fileError, setFileError] = useState('')
   const choose = async (input: HTMLInputElement) => {
     const [file] = input.files ?? []
     if (file === undefined) return
-    const read = await readFile(file).catch(() => ({ fault: 'could not be read' }))
-    setRefusal('fault' in read ? `${file.name} ${read.fault}.` : '')
+    const read = await readFile(file).catch(() => ({ error: 'could not be read' }))
+    setFileError('error' in read ? `${file.name} ${read.error}.` : '')
     if ('logo' in read) set(read.logo)
     // So that the same file can be chosen again.
     input.value = ''
@@ -104,9 +104,9 @@ function LogoField() {
         onChange={(event) => choose(event.currentTarget)}
       />
       {note}
-      {refusal !== '' && (
-        <p class="field-fault" role="alert">
-          {refusal}
+      {fileError !== '' && (
+        <p class="field-error" role="alert">
+          {fileError}
         </p>
       )}
     </div>

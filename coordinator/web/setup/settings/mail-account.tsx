@@ -9,7 +9,7 @@ import { Confirm } from '../../parts/dialog.tsx'
 import { StateShape } from '../../parts/mark.tsx'
 import { Page } from '../../parts/page.tsx'
 import { Panel } from '../../parts/panel.tsx'
-import { useSettled } from '../../state/hooks.ts'
+import { useDebounced } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { EditLink } from './edit-link.tsx'
 import { Locked } from './locked.tsx'
@@ -167,7 +167,7 @@ function useProvider(): string | null {
   const latest = useRef(form)
   latest.current = form
   const [filled, setFilled] = useState<MailProvider | null>(null)
-  const address = useSettled(String(form.values.address ?? ''), 400)
+  const address = useDebounced(String(form.values.address ?? ''), 400)
   const hostsOf = (values: unknown) => ['smtp.host', 'imap.host'].map((name) => valueAt(values, name)).join()
   useEffect(() => {
     if (!/@.+\../.test(address)) return

@@ -88,7 +88,7 @@ function Shown({ section, ...props }: SummaryProps & { section: Section }) {
 function Edit({ section, settings }: { section: Section; settings: Settings }) {
   const session = useSession()
   const showSecrets = useShowSecrets()
-  const { member, title, about, loss, Fields } = section
+  const { member, title, about, removeWarning, Fields } = section
   const isNew = isUnset(section, settings)
   const onDone = (saved: Settings) => {
     showSecrets(saved.operator_destinations)
@@ -102,10 +102,10 @@ function Edit({ section, settings }: { section: Section; settings: Settings }) {
       title={title}
       about={about}
       tools={
-        loss !== undefined &&
+        removeWarning !== undefined &&
         !isNew && (
           <Confirm button="Remove" title="Remove the account?" act={remove}>
-            <p>{loss}</p>
+            <p>{removeWarning}</p>
           </Confirm>
         )
       }

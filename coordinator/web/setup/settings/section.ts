@@ -22,5 +22,5 @@ export type Section = {
   /** Additional validation that the request's schema cannot express. */
   check?: (values: Values, forms: Forms) => FieldError[]
   /** For an account that is removed as a whole: says what stops working. */
-  loss?: string
+  removeWarning?: string
 }

@@ -32,5 +32,5 @@ export const smtp: Section = {
       <Field name="smtp.password" label="Password (optional)" hint="Enter it again if you change the host" />
     </>
   ),
-  loss: 'No alerts are sent by e-mail until you add another one.',
+  removeWarning: 'No alerts are sent by e-mail until you add another one.',
 }

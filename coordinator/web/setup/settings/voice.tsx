@@ -39,7 +39,7 @@ export const voice: Section = {
       <Countries />
     </>
   ),
-  loss: 'No alerts are sent by phone call until you add another one.',
+  removeWarning: 'No alerts are sent by phone call until you add another one.',
 }
 
 /** There are too many countries for checkboxes, so only the selected ones get one. */

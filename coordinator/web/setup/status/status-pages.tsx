@@ -28,7 +28,7 @@ export const statusPages: Collection<StatusPage> = {
       </Panel>
     </>
   ),
-  Loss: () => <p>Its address, feed and badge stop working, and its updates are deleted.</p>,
+  DeleteWarning: () => <p>Its address, feed and badge stop working, and its updates are deleted.</p>,
 }
 
 function Fields({ customerId }: FieldsProps) {

@@ -10,7 +10,7 @@ import { Mark } from '../../parts/mark.tsx'
 import { Page, PagedList } from '../../parts/page.tsx'
 import { Panel } from '../../parts/panel.tsx'
 import { optionsFrom, Select } from '../../parts/select.tsx'
-import { useLoad, useNow, useSettled } from '../../state/hooks.ts'
+import { useDebounced, useLoad, useNow } from '../../state/hooks.ts'
 import { useCustomers } from '../../state/lists.ts'
 import { showsCustomers } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
@@ -22,7 +22,7 @@ const about = 'Whether other servers accept the mail of each domain with a round
 export function DomainList() {
   const session = useSession()
   const { customer, bad, search = '' } = session.route.params
-  const path = withQuery('/domains', { customer_id: customer, bad, search: useSettled(search, 300) })
+  const path = withQuery('/domains', { customer_id: customer, bad, search: useDebounced(search, 300) })
   return (
     <Page title="Domains" about={about}>
       <div class="filters">
@@ -36,7 +36,7 @@ export function DomainList() {
           onChange={(value) => session.setParams({ bad: value })}
         />
       </div>
-      <PagedList<Domain> key={path} path={path} atOnce={100} empty="No domains found.">
+      <PagedList<Domain> key={path} path={path} pageSize={100} empty="No domains found.">
         {(domains) => (
           <ul class="rows">
             {domains.map((domain) => (

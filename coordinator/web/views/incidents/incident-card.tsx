@@ -3,7 +3,7 @@ import { asSentence } from '../../api/problem.ts'
 import type { Incident, Monitor } from '../../api/resources.ts'
 import { incidentHref, monitorHref } from '../../links.ts'
 import { IncidentActions } from '../../parts/incident-actions.tsx'
-import { Way } from '../../parts/mail-way.tsx'
+import { StagePath } from '../../parts/mail-way.tsx'
 import { Badge } from '../../parts/mark.tsx'
 import { Moment } from '../../parts/time.tsx'
 import { VoteChips } from '../../parts/votes.tsx'
@@ -73,8 +73,8 @@ function Trouble({ incident, kind }: { incident: Incident; kind: Monitor['kind']
     <>
       {failing !== null && <p>{failing}</p>}
       {cause !== null && <p class="incident-cause">{asSentence(cause.text)}</p>}
-      {cause !== null && cause.place !== null && <Way place={cause.place} kind={kind} />}
-      <VoteChips vantages={vantages} kind={kind} />
+      {cause !== null && cause.place !== null && <StagePath place={cause.place} kind={kind} />}
+      <VoteChips locations={vantages} kind={kind} />
     </>
   )
 }

@@ -5,10 +5,10 @@ import type { Incident, IncidentEvent, Notification } from '../../api/resources.
 import { monitorHref } from '../../links.ts'
 import { IncidentActions } from '../../parts/incident-actions.tsx'
 import { BackLink, LoadingPage } from '../../parts/loading-page.tsx'
-import { Way } from '../../parts/mail-way.tsx'
+import { StagePath } from '../../parts/mail-way.tsx'
 import { Badge } from '../../parts/mark.tsx'
 import { Empty, Failure, Panel, Waiting } from '../../parts/panel.tsx'
-import { SmsList } from '../../parts/sms.tsx'
+import { NotificationList } from '../../parts/sms.tsx'
 import { VoteChips } from '../../parts/votes.tsx'
 import { IncidentUpdates } from '../../setup/status/updates.tsx'
 import { useLoad, useNow } from '../../state/hooks.ts'
@@ -45,12 +45,12 @@ function LoadedIncident({ incident }: { incident: Incident }) {
   const failing = failingSentence(incident)
   const { mark, maintenance, recovery, kind } = useIncidentMarks(incident)
   const notifications = notificationsOf(state, incident.id)
-  const [pagesLoading] = useLoad(async () => {
+  const [notificationsLoading] = useLoad(async () => {
     const { items } = await api.list<Notification>(
       `/pages?incident_id=${encodeURIComponent(incident.id)}`,
       100,
     )
-    dispatch({ type: 'pages_loaded', pages: items })
+    dispatch({ type: 'pages_loaded', notifications: items })
   }, incident.id)
   return (
     <main class="page">
@@ -93,21 +93,21 @@ function LoadedIncident({ incident }: { incident: Incident }) {
           <Panel title="Cause">
             {incident.cause !== null && <p class="incident-cause">{asSentence(incident.cause.text)}</p>}
             {incident.cause !== null && incident.cause.place !== null && (
-              <Way place={incident.cause.place} kind={kind} />
+              <StagePath place={incident.cause.place} kind={kind} />
             )}
-            <VoteChips vantages={incident.vantages} kind={kind} />
+            <VoteChips locations={incident.vantages} kind={kind} />
             {incident.outage !== null && (
               <p class="quiet num">{asSentence(outageText(incident.outage, now))}</p>
             )}
             <Acknowledgement incident={incident} />
           </Panel>
           <Panel title="Notifications">
-            {notifications.length === 0 && pagesLoading.state !== 'loading' && (
+            {notifications.length === 0 && notificationsLoading.state !== 'loading' && (
               <Empty title="No notifications for this incident.">
                 <p>Either no alert is due yet, or the timeline shows why none was sent.</p>
               </Empty>
             )}
-            <SmsList pages={notifications} />
+            <NotificationList notifications={notifications} />
           </Panel>
         </div>
       </div>
@@ -169,7 +169,7 @@ function TimelineEvent({ event, kind, day }: EventProps) {
       <div>
         <p class="timeline-type">{title}</p>
         {text !== null && <p class="quiet">{text}</p>}
-        {votes.length > 0 && <VoteChips vantages={votes} kind={kind} />}
+        {votes.length > 0 && <VoteChips locations={votes} kind={kind} />}
       </div>
     </li>
   )

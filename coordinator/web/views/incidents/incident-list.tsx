@@ -4,7 +4,7 @@ import { withQuery } from '../../links.ts'
 import { CustomerFilter, TextFilter } from '../../parts/filters.tsx'
 import { Page, PagedList } from '../../parts/page.tsx'
 import { optionsFrom, Select } from '../../parts/select.tsx'
-import { useSettled } from '../../state/hooks.ts'
+import { useDebounced } from '../../state/hooks.ts'
 import { useCustomers } from '../../state/lists.ts'
 import { useSession } from '../../state/session.tsx'
 import { fromShown } from '../../text/time.ts'
@@ -33,7 +33,7 @@ export function IncidentList() {
     from: edgeOf(from, '00:00'),
     to: edgeOf(to, '24:00'),
   }
-  const path = useSettled(withQuery('/incidents', asked), 250)
+  const path = useDebounced(withQuery('/incidents', asked), 250)
   const ownerOf = ({ customer_id }: Incident) =>
     customers.length > 1 ? customers.find(({ id }) => id === customer_id)?.name : undefined
   // Reload the list when a new incident appears.

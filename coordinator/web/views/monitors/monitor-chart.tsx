@@ -21,7 +21,7 @@ import { ThemeContext } from '../../parts/theme.ts'
 import { type Loading, useLoad, useNow } from '../../state/hooks.ts'
 import { resultsPerMonitorMax, resultTimeMs } from '../../state/reduce.ts'
 import { useSession } from '../../state/session.tsx'
-import { labels, say } from '../../text/kinds.ts'
+import { labels, textForKind } from '../../text/kinds.ts'
 import { moment } from '../../text/time.ts'
 import { MonitorHistory, useHistory } from '../history.tsx'
 
@@ -47,7 +47,7 @@ export function MonitorChart({ monitor, incidents }: Props) {
   const untested = history[0].state === 'ready' ? history[0].value.untested : undefined
   const tools = <ChartTools lengthS={lengthS} onLength={choose} scale={scale} onScale={setScale} />
   return (
-    <Panel key={zone} title={say(labels.durations, monitor.kind)} tools={tools} class="chart-panel">
+    <Panel key={zone} title={textForKind(labels.durations, monitor.kind)} tools={tools} class="chart-panel">
       {!isLong && (
         <Tests
           monitor={monitor}

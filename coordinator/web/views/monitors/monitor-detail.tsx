@@ -15,7 +15,7 @@ import { monitorFacts } from '../../text/configuration.ts'
 import { targetName } from '../../text/kinds.ts'
 import { statusReason } from '../../text/reasons.ts'
 import { howLong, moment, timeOf } from '../../text/time.ts'
-import { boundExceptions, boundSentence, noAlertsMark } from '../../text/time-to-alert.ts'
+import { noAlertsMark, timeToAlertExceptions, timeToAlertSentence } from '../../text/time-to-alert.ts'
 import { statusMark, statusOf } from '../../text/verdicts.ts'
 import { AvailabilityLine } from '../availability-line.tsx'
 import { DeliverabilityPanel } from '../domains/domain-list.tsx'
@@ -142,8 +142,8 @@ function Configuration({ monitor }: { monitor: Monitor }) {
   return (
     <Panel title="Configuration">
       <p class="promise">
-        {boundSentence(monitor)}
-        {monitor.detection_bound_now_s !== null && <span class="fact-note">{boundExceptions}</span>}
+        {timeToAlertSentence(monitor)}
+        {monitor.detection_bound_now_s !== null && <span class="fact-note">{timeToAlertExceptions}</span>}
       </p>
       <dl class="facts">
         {monitorFacts(monitor, now).map((fact) => (

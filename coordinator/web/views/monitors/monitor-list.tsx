@@ -15,7 +15,7 @@ import { type MonitorList as List, pageRows, useMonitorList } from '../../state/
 import {
   byCustomer,
   bySystem,
-  isAsked,
+  hasFilter,
   isTroubled,
   showsCustomers,
   troubledCount,
@@ -38,7 +38,7 @@ export function MonitorList() {
   const session = useSession()
   const { state, query, mayAct } = session
   const customers = useCustomers()
-  const asked = isAsked(query)
+  const asked = hasFilter(query)
   const list = useMonitorList(query)
   const all = state.counts.monitors
   const { monitors, more } = list
@@ -150,12 +150,12 @@ function ByCustomer({ monitors }: { monitors: readonly Monitor[] }) {
 
 function BySystem({ monitors }: { monitors: readonly Monitor[] }) {
   return bySystem(monitors).map((together) => (
-    <Together key={together[0]?.mail_system_id ?? together[0]?.id} monitors={together} />
+    <SystemGroup key={together[0]?.mail_system_id ?? together[0]?.id} monitors={together} />
   ))
 }
 
 /** The monitors of one mail system below its name, or a single monitor without a mail system. */
-function Together({ monitors }: { monitors: readonly Monitor[] }) {
+function SystemGroup({ monitors }: { monitors: readonly Monitor[] }) {
   const rows = monitors.map((monitor) => <MonitorRow key={monitor.id} monitor={monitor} />)
   const name = monitors[0]?.mail_system_name
   if (!name) return rows
@@ -172,7 +172,7 @@ function MonitorRow({ monitor }: { monitor: Monitor }) {
   const seen = useSeen(row)
   const results = useRecentResults(monitor.id, seen)
   const mark = statusMark(statusOf(monitor), monitor.kind)
-  const unpaged = noAlertsMark(monitor)
+  const noAlerts = noAlertsMark(monitor)
   return (
     <li class="monitor" ref={row}>
       <div class="monitor-name">
@@ -187,7 +187,7 @@ function MonitorRow({ monitor }: { monitor: Monitor }) {
       <div class="monitor-state">
         <MaintenanceBadge monitor={monitor} />
         <Badge mark={mark} />
-        {unpaged !== null && <Badge mark={unpaged} />}
+        {noAlerts !== null && <Badge mark={noAlerts} />}
         <p class="quiet small">
           {monitor.decision_reason === null
             ? mark.meaning

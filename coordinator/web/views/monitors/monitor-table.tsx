@@ -106,7 +106,7 @@ type CellProps = { monitor: Monitor; uptime: number | null | undefined; withCust
 
 function Cells({ monitor, uptime, withCustomer }: CellProps) {
   const latency = monitor.pause ? null : latencyOf(monitor)
-  const unpaged = noAlertsMark(monitor)
+  const noAlerts = noAlertsMark(monitor)
   return (
     <>
       <th scope="row" class="of-name">
@@ -122,7 +122,7 @@ function Cells({ monitor, uptime, withCustomer }: CellProps) {
       <td class="of-status">
         <Mark mark={statusMark(statusOf(monitor), monitor.kind)} />
         {monitor.maintenance !== null && <InMaintenance monitor={monitor} />}
-        {unpaged !== null && <Mark mark={{ ...unpaged, word: 'No alerts', meaning: unpaged.word }} />}
+        {noAlerts !== null && <Mark mark={{ ...noAlerts, word: 'No alerts', meaning: noAlerts.word }} />}
       </td>
       <td class="of-uptime num">{uptime === undefined ? '…' : uptime === null ? '–' : percent(uptime)}</td>
       <td class="of-latency num">{latency === null ? '–' : measured(latency)}</td>

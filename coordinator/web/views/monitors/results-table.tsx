@@ -9,8 +9,8 @@ import { Mark } from '../../parts/mark.tsx'
 import { Empty, Panel, Waiting } from '../../parts/panel.tsx'
 import { Moment } from '../../parts/time.tsx'
 import { useSession } from '../../state/session.tsx'
-import { labels, say } from '../../text/kinds.ts'
-import { placeBeside, placeMeaning } from '../../text/places.ts'
+import { placeBeside, placeMeaning } from '../../text/failure-stages.ts'
+import { labels, textForKind } from '../../text/kinds.ts'
 import { causeWord, explanation, relayNote, stageWord } from '../../text/results.ts'
 import { outcomeMark } from '../../text/verdicts.ts'
 
@@ -46,11 +46,11 @@ export function ResultsTable({ monitor }: { monitor: Monitor }) {
         <table class="results">
           <thead>
             <tr>
-              <th scope="col">{say(labels.started, monitor.kind)}</th>
+              <th scope="col">{textForKind(labels.started, monitor.kind)}</th>
               <th scope="col">Location</th>
               <th scope="col">Result</th>
               <th scope="col" class="right">
-                {say(labels.duration, monitor.kind)}
+                {textForKind(labels.duration, monitor.kind)}
               </th>
               <th scope="col">Stages</th>
             </tr>
@@ -73,7 +73,7 @@ export function ResultsTable({ monitor }: { monitor: Monitor }) {
 }
 
 function ResultRow({ result, kind }: { result: Result; kind: Kind }) {
-  const said = explanation(result)
+  const explanationText = explanation(result)
   const place = placeBeside(result)
   const cause = causeWord(result)
   return (
@@ -99,7 +99,7 @@ function ResultRow({ result, kind }: { result: Result; kind: Kind }) {
       <td class="result-rtt right num">{measured(result.rtt_ms)}</td>
       <td class="result-stages">
         <Stages stages={result.stages} />
-        {said !== null && <p class="words">{said}</p>}
+        {explanationText !== null && <p class="words">{explanationText}</p>}
         {result.hops.length > 0 && (
           <details class="result-hops">
             <summary>{several(result.hops.length, 'hop')}</summary>

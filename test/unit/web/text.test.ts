@@ -14,7 +14,7 @@ import {
 } from '../../../coordinator/web/text/headline.ts'
 import {
   failingSentence,
-  incidentNews,
+  incidentAnnouncements,
   incidentSpan,
   resolvesItself,
 } from '../../../coordinator/web/text/incidents.ts'
@@ -24,7 +24,7 @@ import { clockText, healthText } from '../../../coordinator/web/text/probe-healt
 import { statusReason } from '../../../coordinator/web/text/reasons.ts'
 import { explanation } from '../../../coordinator/web/text/results.ts'
 import { ago, clockOffset, howLong, measuredShort, moment } from '../../../coordinator/web/text/time.ts'
-import { boundSentence, noAlertsMark } from '../../../coordinator/web/text/time-to-alert.ts'
+import { noAlertsMark, timeToAlertSentence } from '../../../coordinator/web/text/time-to-alert.ts'
 import {
   evaluatedStatusMark,
   humanise,
@@ -68,9 +68,7 @@ describe('times', () => {
     [47 * 3600, '47 h ago'],
     [49 * 3600, '2 d ago'],
     [-90, 'in 1 min'],
-  ])('writes an age of %s s as %s', (secondsAgo, text) =>
-    expect(ago(at(secondsAgo), nightMs)).toBe(text),
-  )
+  ])('writes an age of %s s as %s', (secondsAgo, text) => expect(ago(at(secondsAgo), nightMs)).toBe(text))
 
   it('says never if there is no time', () => expect(ago(null, nightMs)).toBe('never'))
   it('names the day only if it is not today', () => {
@@ -228,16 +226,16 @@ describe('the text of an incident', () => {
   })
   it('announces an opening, an acknowledgement and the end, and nothing that is long over', () => {
     const open = sampleIncident()
-    expect(incidentNews(undefined, open)).toEqual([
+    expect(incidentAnnouncements(undefined, open)).toEqual([
       'Incident K7QX, Head office mail: mail accepted, not back in 10 min.',
     ])
-    expect(incidentNews(open, { ...open, acknowledged_at: at(5) })).toEqual([
+    expect(incidentAnnouncements(open, { ...open, acknowledged_at: at(5) })).toEqual([
       'Incident K7QX, Head office mail was acknowledged.',
     ])
-    expect(incidentNews(open, { ...open, resolved_at: at(5) })).toEqual([
+    expect(incidentAnnouncements(open, { ...open, resolved_at: at(5) })).toEqual([
       'Incident K7QX, Head office mail is resolved.',
     ])
-    expect(incidentNews(undefined, { ...open, resolved_at: at(5) })).toEqual([])
+    expect(incidentAnnouncements(undefined, { ...open, resolved_at: at(5) })).toEqual([])
   })
   it('describes its events, with the votes as verdicts', () => {
     const votes = [
@@ -313,42 +311,42 @@ describe('a monitor and its parts', () => {
     ).toBe('when the re-test also fails')
   })
   it('states the maximum time to alert, and that it is longer while a location is unhealthy', () => {
-    expect(boundSentence(sampleMonitor())).toBe(
+    expect(timeToAlertSentence(sampleMonitor())).toBe(
       'Maximum time to alert: 27 min 40 s from the start of an outage.',
     )
-    expect(boundSentence(sampleMonitor({ detection_bound_now_s: 2060 }))).toBe(
+    expect(timeToAlertSentence(sampleMonitor({ detection_bound_now_s: 2060 }))).toBe(
       'Maximum time to alert: currently 34 min 20 s from the start of an outage, ' +
         'because only 2 of 3 locations have a probe. With all locations healthy, it is 27 min 40 s.',
     )
-    expect(boundSentence(sampleMonitor({ vantages: 2, detection_bound_now_s: 2060 }))).toContain(
+    expect(timeToAlertSentence(sampleMonitor({ vantages: 2, detection_bound_now_s: 2060 }))).toContain(
       'because some locations are unhealthy. With all locations healthy, it is',
     )
   })
   it('states no time without a healthy quorum, before the first reply, or in maintenance', () => {
     const tooFew: Partial<Monitor> = { detection_bound_now_s: null, detection_bound_lacks: ['vantages'] }
-    expect(boundSentence(sampleMonitor(tooFew))).toBe(
+    expect(timeToAlertSentence(sampleMonitor(tooFew))).toBe(
       'There is no maximum time to alert right now: fewer than the required 2 independent locations are ' +
         'working. The operator is alerted if a test fails or results stay missing. Once all 3 locations ' +
         'are healthy, the maximum time to alert is 27 min 40 s.',
     )
-    expect(boundSentence(sampleMonitor({ vantages: 1, quorum: 1, ...tooFew }))).toBe(
+    expect(timeToAlertSentence(sampleMonitor({ vantages: 1, quorum: 1, ...tooFew }))).toBe(
       'There is no maximum time to alert right now: the location is not working. The operator is alerted ' +
         'if a test fails or results stay missing. Once the location is healthy, the maximum time to alert ' +
         'is 27 min 40 s.',
     )
-    expect(boundSentence(sampleMonitor({ vantages: 1, quorum: 1, verdicts: [], ...tooFew }))).toContain(
+    expect(timeToAlertSentence(sampleMonitor({ vantages: 1, quorum: 1, verdicts: [], ...tooFew }))).toContain(
       'the location has no probe.',
     )
-    expect(boundSentence(sampleMonitor({ decision: 'pending', detection_bound_now_s: null }))).toBe(
+    expect(timeToAlertSentence(sampleMonitor({ decision: 'pending', detection_bound_now_s: null }))).toBe(
       'No alerts until the first test passes. After that, the maximum time to alert is 27 min 40 s ' +
         'from the start of an outage.',
     )
-    expect(boundSentence(sampleMonitor({ maintenance: { id: 'w1', ends_at: at(-600) } }))).toBe(
+    expect(timeToAlertSentence(sampleMonitor({ maintenance: { id: 'w1', ends_at: at(-600) } }))).toBe(
       'Maximum time to alert: 27 min 40 s from the end of maintenance.',
     )
   })
   it('announces no SMS that nobody would get', () => {
-    expect(boundSentence(sampleMonitor({ escalation_policy_id: null }))).toBe(
+    expect(timeToAlertSentence(sampleMonitor({ escalation_policy_id: null }))).toBe(
       'No alerts: no escalation policy. With one, the maximum time to alert is 27 min 40 s.',
     )
   })
@@ -363,7 +361,7 @@ describe('a monitor and its parts', () => {
     [['gateway_answer'], 'No alerts: SMS sending is currently failing.'],
   ] as const)('states no time if nobody would be notified: %s', (lacks, sentence) => {
     const monitor = sampleMonitor({ detection_bound_now_s: null, detection_bound_lacks: [...lacks] })
-    expect(boundSentence(monitor)).toBe(sentence)
+    expect(timeToAlertSentence(monitor)).toBe(sentence)
   })
 
   it('warns of a monitor for which nobody can be alerted', () => {
@@ -377,7 +375,7 @@ describe('a monitor and its parts', () => {
 
   it('states no time if the probes cannot check themselves', () => {
     const monitor = sampleMonitor({ detection_bound_now_s: null, detection_bound_lacks: ['proof'] })
-    expect(boundSentence(monitor)).toContain(
+    expect(timeToAlertSentence(monitor)).toContain(
       'There is no maximum time to alert right now: too few probes pass their self-check, because no ' +
         'reference server replies to them.',
     )

@@ -6,7 +6,7 @@ import { recipientHash } from '../../common/mail/token.ts'
 import { firstGenuine } from '../decide.ts'
 import type { Place } from './mailbox.ts'
 
-export type Fate =
+export type Disposition =
   | { action: 'leave'; reason: 'no_token' | 'not_genuine' | 'other_recipient' | 'only_quoted' }
   | { action: 'remove'; reason: 'sent_copy' | 'too_old'; tid: string }
   /**
@@ -15,10 +15,10 @@ export type Fate =
    */
   | { action: 'answer'; tid: string; isOurs: boolean }
 
-export function fateOf(
+export function dispositionOf(
   mail: { raw: Uint8Array; place: Place; ageMs: number },
   { address, rootKeysX }: { address: string; rootKeysX: readonly string[] },
-): Fate {
+): Disposition {
   const message = readMessage(mail.raw)
   const candidates = findTokens(message)
   if (candidates.length === 0) return { action: 'leave', reason: 'no_token' }
@@ -27,7 +27,7 @@ export function fateOf(
   const { tid, mid, rcpt } = verified.token
   if (rcpt !== recipientHash(address)) return { action: 'leave', reason: 'other_recipient' }
 
-  const quoted: Fate = { action: 'leave', reason: 'only_quoted' }
+  const quoted: Disposition = { action: 'leave', reason: 'only_quoted' }
   if (mail.place === 'sent') {
     const isAnswer =
       headerValue(message, 'in-reply-to') === mid && findStamp(message, texts(message), tid) !== undefined

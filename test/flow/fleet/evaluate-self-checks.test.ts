@@ -7,8 +7,8 @@ import { recordHealthEvidence } from '../../../coordinator/store/fleet/ingest.ts
 import { lockMonitor } from '../../../coordinator/store/incidents/evaluation.ts'
 import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
 import { findMonitors } from '../../../coordinator/store/monitors/monitors.ts'
-import { type SelfCheckCase, selfCheckCases } from '../../support/control-trip-cases.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { type SelfCheckCase, selfCheckCases } from '../../support/self-check-cases.ts'
 import { startUptimeOf } from '../../support/uptime.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
 
@@ -60,17 +60,14 @@ describe('the self-checks around a test', () => {
     const claimed = await lockMonitor(monitor.sql, monitor.customerId, monitor.id)
     if (claimed === null) throw new Error('the monitor is not there')
     const evidence = await loadEvidence(monitor.sql, claimed)
-    expect(evidence.vantages[0]?.tests).toMatchObject([{ outcome, doubted, proved }])
+    expect(evidence.locations[0]?.tests).toMatchObject([{ outcome, doubted, proved }])
     const [shown] = await findMonitors(monitor.sql, monitor.customerId, [monitor.id])
-    expect(shown?.standing[0]?.test).toMatchObject({ doubted, proved })
+    expect(shown?.latest[0]?.test).toMatchObject({ doubted, proved })
   }
 
   test.each(selfCheckCases)('$what', (known) => expectIn(known))
 
-  test.each([-3600, 584])(
-    'still match the test if the clock was set by %i s meanwhile',
-    async (setS) => {
-      for (const known of selfCheckCases.filter(({ trips }) => trips.length < 5)) await expectIn(known, setS)
-    },
-  )
+  test.each([-3600, 584])('still match the test if the clock was set by %i s meanwhile', async (setS) => {
+    for (const known of selfCheckCases.filter(({ trips }) => trips.length < 5)) await expectIn(known, setS)
+  })
 })

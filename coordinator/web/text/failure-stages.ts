@@ -1,10 +1,10 @@
 /** The failure stage (`place`) of a test, as text and as a position on the message's path. */
 import { isService, type Kind } from '../../../common/monitor-types/kinds.ts'
 import type { Place, Result } from '../api/resources.ts'
-import { type Said, say } from './kinds.ts'
+import { type KindText, textForKind } from './kinds.ts'
 import { humanise, type Mark } from './verdicts.ts'
 
-const places: Record<Place, { word: string; meaning: Said }> = {
+const places: Record<Place, { word: string; meaning: KindText }> = {
   name_resolution: {
     word: 'DNS lookup',
     meaning: 'The domain’s mail server could not be found in DNS.',
@@ -53,7 +53,7 @@ const places: Record<Place, { word: string; meaning: Said }> = {
 
 export const placeWord = (place: Place): string => places[place]?.word ?? humanise(place)
 export const placeMeaning = (place: Place, kind: Kind = 'roundtrip'): string =>
-  say(places[place]?.meaning ?? '', kind)
+  textForKind(places[place]?.meaning ?? '', kind)
 
 /** The labels of these outcomes already imply the failure stage. */
 const plainOutcomes: readonly Result['outcome'][] = [
@@ -72,10 +72,10 @@ export function placeBeside({ outcome, place }: Pick<Result, 'outcome' | 'place'
   return plainOutcomes.includes(outcome) && !mayDiffer ? null : placeWord(place)
 }
 
-export type Station = { name: string; mark: Pick<Mark, 'tone' | 'shape' | 'word'> }
+export type PathStep = { name: string; mark: Pick<Mark, 'tone' | 'shape' | 'word'> }
 
 const passed = { tone: 'good', shape: 'check', word: 'passed' } as const
-const died = { tone: 'bad', shape: 'cross', word: 'failed here' } as const
+const failedHere = { tone: 'bad', shape: 'cross', word: 'failed here' } as const
 const unsure = { tone: 'unsure', shape: 'question', word: 'may have failed here' } as const
 const beyond = { tone: 'idle', shape: 'ring', word: 'not reached' } as const
 
@@ -92,18 +92,18 @@ const spans: Partial<Record<Place, readonly [number, number]>> = {
 }
 
 /** The path of a service check ends at the server, and that of a mailbox monitor at the mailbox. */
-const stationsOf = (kind: Kind): number => (isService(kind) ? 3 : kind === 'mailbox' ? 4 : 6)
+const stepCount = (kind: Kind): number => (isService(kind) ? 3 : kind === 'mailbox' ? 4 : 6)
 
 /** The steps of the message's path. Empty if the failure stage is not on that path. */
-export function stations(place: Place, kind: Kind = 'roundtrip'): Station[] {
+export function pathSteps(place: Place, kind: Kind = 'roundtrip'): PathStep[] {
   const span = spans[place]
   if (span === undefined) return []
   const all = ['DNS', place === 'tls' ? 'TLS' : 'connection', 'server', 'mailbox', 'responder', 'reply']
-  const names = all.slice(0, stationsOf(kind))
+  const names = all.slice(0, stepCount(kind))
   const [first, last] = [span[0], Math.min(span[1], names.length - 1)]
   return names.map((name, index) => {
     if (index < first) return { name, mark: passed }
     if (index > last) return { name, mark: beyond }
-    return { name, mark: first === last ? died : unsure }
+    return { name, mark: first === last ? failedHere : unsure }
   })
 }

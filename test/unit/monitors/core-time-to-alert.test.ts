@@ -1,10 +1,10 @@
 /** A maximum time to alert is stated only while somebody would be notified within it. */
 
 import { describe, expect, it } from 'vitest'
-import { gatewayStatus, smsWay, type TestOfWay } from '../../../coordinator/core/sms/way.ts'
+import { gatewayStatus, type OperatorSmsTest, smsDelivery } from '../../../coordinator/core/sms/delivery.ts'
 import {
-  type Backing,
   canSelfCheck,
+  type Installation,
   type Reach,
   type TimedLocation,
   timeToAlert,
@@ -24,14 +24,14 @@ const location = (region: string, changes: Partial<TimedLocation> = {}): TimedLo
   domain: { region, asn: null, return_domain: `${region}.probe.example` },
   lost: false,
   verdict: 'pass',
-  trips: [trip(reference)],
+  selfChecks: [trip(reference)],
   contradicted: 0,
   monitors_held: 1,
   ...changes,
 })
 const both = [location('eu'), location('us')]
 const atOnce: Reach = [{ after_s: 0, has_phone: true }]
-const backing: Backing = {
+const backing: Installation = {
   sms: 'gateway',
   without_account: [],
   has_other_channels: false,
@@ -92,7 +92,7 @@ describe("a monitor's maximum time to alert", () => {
     ],
     [
       'the reference was never asked',
-      [monitor, [location('eu'), location('us', { trips: [] })], atOnce, backing],
+      [monitor, [location('eu'), location('us', { selfChecks: [] })], atOnce, backing],
       null,
       ['proof'],
     ],
@@ -152,7 +152,7 @@ describe('a probe can check itself', () => {
 describe('the delivery path of an SMS', () => {
   const kannel = { name: 'kannel', kind: 'http' }
   const print = { name: 'console', kind: 'console' }
-  const tested = (outcome: string, arrived: boolean | null = null, gateway = 'kannel'): TestOfWay => ({
+  const tested = (outcome: string, arrived: boolean | null = null, gateway = 'kannel'): OperatorSmsTest => ({
     created_ms: 1,
     attempts: [{ gateway, outcome, said: `${gateway} said ${outcome}` }],
     arrived,
@@ -171,20 +171,20 @@ describe('the delivery path of an SMS', () => {
     ['a page that nobody takes', [kannel], [], { count: 1, since_ms: 0, error: 'x' }, 'failing'],
     ['the console alone', [print], [], null, 'console'],
   ])('%s', (_what, gateways, tests, stuck, way) => {
-    expect(smsWay({ gateways, trial: false }, tests, stuck)).toBe(way)
+    expect(smsDelivery({ gateways, isDemo: false }, tests, stuck)).toBe(way)
   })
 
   it('ends at the terminal in the demo', () => {
-    expect(smsWay({ gateways: [print], trial: true }, [], null)).toBe('terminal')
+    expect(smsDelivery({ gateways: [print], isDemo: true }, [], null)).toBe('terminal')
   })
 
   it('is known for each gateway from the newest test that used it', () => {
     const tests = [tested('accepted', true, 'b'), tested('unavailable')]
-    expect(gatewayStatus('b', tests)).toEqual({ standing: 'proven', at_ms: 1 })
+    expect(gatewayStatus('b', tests)).toEqual({ status: 'proven', at_ms: 1 })
     expect(gatewayStatus('kannel', tests)).toMatchObject({
-      standing: 'refusing',
+      status: 'refusing',
       said: 'kannel said unavailable',
     })
-    expect(gatewayStatus('c', tests)).toEqual({ standing: 'untested' })
+    expect(gatewayStatus('c', tests)).toEqual({ status: 'untested' })
   })
 })

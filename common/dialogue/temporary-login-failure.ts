@@ -10,7 +10,7 @@ const codes = /\[(UNAVAILABLE|INUSE|LIMIT|SERVERBUG|CONTACTADMIN|SYS\/TEMP|IN-US
 const otherCodes = /\[(AUTH|AUTHENTICATIONFAILED|AUTHORIZATIONFAILED|EXPIRED|SYS\/PERM)\]/i
 
 /** Many servers send no code, or a generic one: Courier, Exchange, UW IMAP, Qpopper, Cyrus SASL. */
-const troubles = anyOf(
+const serverProblems = anyOf(
   '\\b(temporary|internal|server|system) (\\w+ )?(error|failure|problem)\\b',
   '\\b(server|service|system) (is )?(\\w+ )?(unavailable|busy)\\b',
   '\\bgeneric failure\\b|\\bconnection lost\\b|\\bno such file\\b|\\bchdir\\b',
@@ -18,7 +18,7 @@ const troubles = anyOf(
   '\\b(too many|maximum number of) (\\w+ )?connections\\b',
 )
 /** An account that was locked after too many logins must not get another attempt. */
-const blame = anyOf('\\b(accounts?|attempts|passwords?|credentials)\\b')
+const accountWords = anyOf('\\b(accounts?|attempts|passwords?|credentials)\\b')
 
-export const isForNow = (reply: string): boolean =>
-  codes.test(reply) || (!otherCodes.test(reply) && troubles.test(reply) && !blame.test(reply))
+export const isTemporaryLoginFailure = (reply: string): boolean =>
+  codes.test(reply) || (!otherCodes.test(reply) && serverProblems.test(reply) && !accountWords.test(reply))

@@ -3,9 +3,9 @@
 import { teamId } from '../../core/access/team.ts'
 import { targetIdsOf } from '../../core/alerting/escalation.ts'
 import { withTheirGroups } from '../../core/alerting/groups.ts'
-import { maintenanceMemoryMs, maintenanceStatus } from '../../core/alerting/holds.ts'
-import type { Look, Subject } from '../../core/alerting/inputs.ts'
-import { freshLookMs } from '../../core/monitors/maintenance.ts'
+import { maintenanceLookbackMs, maintenanceStatus } from '../../core/alerting/holds.ts'
+import type { RunInput, Subject } from '../../core/alerting/inputs.ts'
+import { maintenanceGraceMs } from '../../core/monitors/maintenance.ts'
 import { byCoverage } from '../../core/monitors/maintenance-coverage.ts'
 import { isMailArriving } from '../../core/warnings/kind.ts'
 import { alertOf } from '../../core/warnings/notify.ts'
@@ -23,10 +23,10 @@ import { windowsBetween } from '../../store/monitors/maintenance.ts'
 import { findWarnings, type WarningRow } from '../../store/warnings/warnings.ts'
 import type { Transaction } from '../context.ts'
 import { readPeople } from './people.ts'
-import { screen } from './safeguards.ts'
+import { applySafeguards } from './safeguards.ts'
 
 /** `shownAcknowledged`: the customer's incidents that show an acknowledgement. */
-export type LoadedLook = Look & { shownAcknowledged: Set<string> }
+export type LoadedReview = RunInput & { shownAcknowledged: Set<string> }
 
 /** Reading and saving a subject costs as much as this many of its notifications. */
 const subjectSize = 4
@@ -34,10 +34,10 @@ const subjectSize = 4
 /** Reading a schedule with its overrides costs as much as this many notifications. */
 const scheduleSize = 50
 
-export class LookTooLarge extends Error {}
+export class ReviewTooLarge extends Error {}
 
 /** A run that reaches `sizeMax` throws. Subjects beyond `subjectsMax` are left for later runs. */
-export type LookLimits = { sizeMax?: number; subjectsMax?: number }
+export type ReviewLimits = { sizeMax?: number; subjectsMax?: number }
 
 /** How many of the owner's subjects fit into a run of this size, assuming that every step is executed. */
 export const subjectsIn = async (sql: Sql, ownerId: string, size: number): Promise<number> =>
@@ -47,16 +47,16 @@ export const subjectsIn = async (sql: Sql, ownerId: string, size: number): Promi
  * The size of a run is the length of its longest list, or its subjects times their destinations and windows.
  * @throws ReviewTooLarge
  */
-export async function readLook(
+export async function loadReview(
   tx: Transaction,
   ownerId: string,
   now_ms: number,
-  limits: LookLimits,
-): Promise<LoadedLook> {
+  limits: ReviewLimits,
+): Promise<LoadedReview> {
   const { sql } = tx
   const { sizeMax = null, subjectsMax } = limits
   const refuseAt = (size: number) => {
-    if (sizeMax !== null && size >= sizeMax) throw new LookTooLarge()
+    if (sizeMax !== null && size >= sizeMax) throw new ReviewTooLarge()
   }
   const is_team = ownerId === teamId
   const reviews = await takeDueReviews(sql, ownerId)
@@ -81,7 +81,7 @@ export async function readLook(
   ])
   const fromMs = rows.reduce(
     (ms, { end, since_ms }) => (end === null ? ms : Math.min(ms, since_ms)),
-    now_ms - maintenanceMemoryMs,
+    now_ms - maintenanceLookbackMs,
   )
   const methodIds = [...log.values()].flatMap((entries) =>
     entries.flatMap((entry) => entry.contact_method_id ?? []),
@@ -113,7 +113,8 @@ export async function readLook(
       },
       policy: policyOf.get(policy_id ?? '') ?? null,
     }
-    if (incident !== null) return [{ ...common, incident, warning: null, grace_ms: freshLookMs(times) }]
+    if (incident !== null)
+      return [{ ...common, incident, warning: null, grace_ms: maintenanceGraceMs(times) }]
     const warning = warningOf.get(id)
     if (warning === undefined) return []
     // The team gets a warning only if the customer has no policy.
@@ -121,7 +122,7 @@ export async function readLook(
     return [{ ...common, ...asWarning(warning), policy }]
   })
   const shown = rows.flatMap(({ id, shows_acknowledged }) => (shows_acknowledged && !is_team ? id : []))
-  const safeguards = await screen(
+  const safeguards = await applySafeguards(
     tx,
     ownerId,
     subjects,

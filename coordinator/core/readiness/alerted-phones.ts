@@ -13,12 +13,12 @@ export function reviewPhones(
   policies: readonly UsedPolicy[],
   phones: readonly ContactPhone[],
   reached: readonly ContactPhone[],
-  isPossible: (address: string) => boolean,
+  isValidNumber: (address: string) => boolean,
   reachable: ReadonlySet<string>,
   rotations: Rotations,
 ): { silent: SilentStep[]; untested: ContactPhone[] } {
   const withPhone = new Set(
-    phones.flatMap(({ contact_id, address }) => (isPossible(address) ? contact_id : [])),
+    phones.flatMap(({ contact_id, address }) => (isValidNumber(address) ? contact_id : [])),
   )
   const reaches = alertsOneOf(withPhone.union(reachable), rotations)
   const silent = policies.flatMap(({ id, steps }) =>
@@ -26,11 +26,11 @@ export function reviewPhones(
   )
   const keyOf = ({ contact_id, address }: ContactPhone) => `${contact_id} ${address}`
   const arrived = new Set(reached.map(keyOf))
-  const rung = contactsIn(policies, rotations)
-  const untested = phones.filter((phone) => rung.has(phone.contact_id) && !arrived.has(keyOf(phone)))
-  const [possible, impossible] = [true, false].map((wanted) =>
-    untested.filter(({ address }) => isPossible(address) === wanted),
+  const alerted = contactsIn(policies, rotations)
+  const untested = phones.filter((phone) => alerted.has(phone.contact_id) && !arrived.has(keyOf(phone)))
+  const [valid, invalid] = [true, false].map((wanted) =>
+    untested.filter(({ address }) => isValidNumber(address) === wanted),
   )
   // Wrong numbers come first.
-  return { silent, untested: [...(impossible ?? []), ...(possible ?? [])] }
+  return { silent, untested: [...(invalid ?? []), ...(valid ?? [])] }
 }

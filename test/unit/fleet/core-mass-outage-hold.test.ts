@@ -4,17 +4,17 @@
  */
 import { describe, expect, test } from 'vitest'
 import {
-  type Fleet,
   type MassOutageHold,
+  type OutageCounts,
   reviewMassOutageHold,
 } from '../../../coordinator/core/fleet/mass-outage-hold.ts'
 
 const min = 60_000
 const none: MassOutageHold = { since_ms: null, seen_ms: null }
-const mass: Fleet = { failing: 10, watched: 40 }
+const mass: OutageCounts = { failing: 10, watched: 40 }
 
 describe('a mass outage', () => {
-  test.each<[string, Fleet, boolean]>([
+  test.each<[string, OutageCounts, boolean]>([
     ['four of ten: too few to be one', { failing: 4, watched: 10 }, false],
     ['five of fifty: a tenth', { failing: 5, watched: 50 }, true],
     ['five of fifty-one: less than a tenth', { failing: 5, watched: 51 }, false],
@@ -27,36 +27,36 @@ describe('a mass outage', () => {
 
   test('holds any alert until three minutes after it began, and notifies the operator once', () => {
     const first = reviewMassOutageHold(none, mass, 0)
-    expect(first).toEqual({ guard: { since_ms: 0, seen_ms: 0 }, holdUntilMs: 3 * min, begins: true })
-    const second = reviewMassOutageHold(first.guard, mass, 2 * min)
+    expect(first).toEqual({ hold: { since_ms: 0, seen_ms: 0 }, holdUntilMs: 3 * min, begins: true })
+    const second = reviewMassOutageHold(first.hold, mass, 2 * min)
     expect(second).toMatchObject({ holdUntilMs: 3 * min, begins: false })
-    expect(reviewMassOutageHold(second.guard, mass, 3 * min)).toMatchObject({
+    expect(reviewMassOutageHold(second.hold, mass, 3 * min)).toMatchObject({
       holdUntilMs: null,
       begins: false,
     })
   })
 
   test('that continues holds no further alerts, however long it lasts', () => {
-    let guard = reviewMassOutageHold(none, mass, 0).guard
+    let hold = reviewMassOutageHold(none, mass, 0).hold
     for (let at = 3 * min; at < 600 * min; at += min) {
-      const next = reviewMassOutageHold(guard, mass, at)
+      const next = reviewMassOutageHold(hold, mass, at)
       expect(next).toMatchObject({ holdUntilMs: null, begins: false })
-      guard = next.guard
+      hold = next.hold
     }
   })
 
   test('counts as a new one only after half an hour without one', () => {
-    const { guard } = reviewMassOutageHold(none, mass, 0)
-    expect(reviewMassOutageHold(guard, mass, 30 * min).begins).toBe(false)
-    expect(reviewMassOutageHold(guard, mass, 30 * min + 1)).toMatchObject({
+    const { hold } = reviewMassOutageHold(none, mass, 0)
+    expect(reviewMassOutageHold(hold, mass, 30 * min).begins).toBe(false)
+    expect(reviewMassOutageHold(hold, mass, 30 * min + 1)).toMatchObject({
       begins: true,
       holdUntilMs: 33 * min + 1,
     })
-    expect(reviewMassOutageHold(guard, { failing: 1, watched: 40 }, 31 * min).guard).toEqual(none)
+    expect(reviewMassOutageHold(hold, { failing: 1, watched: 40 }, 31 * min).hold).toEqual(none)
   })
 
   test('also holds the alerts of a few later failures within its three minutes', () => {
-    const { guard } = reviewMassOutageHold(none, mass, 0)
-    expect(reviewMassOutageHold(guard, { failing: 1, watched: 40 }, min).holdUntilMs).toBe(3 * min)
+    const { hold } = reviewMassOutageHold(none, mass, 0)
+    expect(reviewMassOutageHold(hold, { failing: 1, watched: 40 }, min).holdUntilMs).toBe(3 * min)
   })
 })
