@@ -6,7 +6,6 @@ import { build } from 'esbuild'
 const inRoot = (path: string): string => fileURLToPath(new URL(`../${path}`, import.meta.url))
 export const responderBundle = inRoot('dist/mailscout-responder.cjs')
 
-/** Writes the executable file and returns its path. */
 export async function buildResponder(outFile: string = responderBundle): Promise<string> {
   const { version } = JSON.parse(readFileSync(inRoot('package.json'), 'utf8')) as { version: string }
   await build({

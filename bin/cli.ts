@@ -10,11 +10,8 @@ type Command = {
   program: string
   /** The program takes the command's name as its first argument. */
   named?: true
-  /** The command's subfolder of the data directory. */
   data?: string
-  /**
-   * A smaller value saves memory at some cost in speed. Node's default on a large machine uses 150 MB more.
-   */
+  /** A smaller value saves memory but costs speed. Node's default on a large machine uses 150 MB more. */
   semiSpaceMb?: number
 }
 

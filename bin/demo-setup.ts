@@ -102,7 +102,6 @@ export async function setUpMonitor(api: Api, server: { host: string; port: numbe
   return monitor.id
 }
 
-/** Publishes a status page with the demo monitor, and returns its URL. */
 export async function setUpStatusPage(api: Api, monitor_id: string): Promise<string> {
   type StatusPage = { url: string }
   // Accept any existing page, because the user may have edited the demo's.

@@ -1,7 +1,4 @@
-/**
- * `doctor probe [ADDRESS …]` and `doctor coordinator`, using that component's settings. Exits with 1 if a
- * check fails.
- */
+/** `doctor probe [ADDRESS …]` and `doctor coordinator`, with its settings. Exits with 1 if a check fails. */
 import { printFindings } from '../common/doctor/examine.ts'
 import { type Finding, failed } from '../common/doctor/finding.ts'
 import { errorMessage } from '../common/errors.ts'

@@ -19,7 +19,6 @@ export function decodeJson(bytes: Uint8Array, declared?: string): string {
   throw new Error(`is not ${encoding.toUpperCase()} (see ${positionAfter(before)}): save it as UTF-8`)
 }
 
-/** The encodings to try, most likely first. */
 function encodingsOf([first, second]: Uint8Array, declared: string | undefined): string[] {
   if (first === 0xff && second === 0xfe) return ['utf-16le']
   if (first === 0xfe && second === 0xff) return ['utf-16be']

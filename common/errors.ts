@@ -72,9 +72,7 @@ export const errorCodes = {
   STORE_UNREADABLE: false,
   GATEWAY_REFUSED: false,
   GATEWAY_UNAVAILABLE: true,
-  /**
-   * The gateway has the message but cannot send it yet. It may still go out, so a retry could duplicate it.
-   */
+  /** The gateway queued it but cannot send it yet. It may still go out, so a retry could duplicate it. */
   GATEWAY_QUEUED: false,
   /** The request was sent but got no response. A retry could duplicate the message. */
   GATEWAY_OUTCOME_UNKNOWN: false,

@@ -7,9 +7,7 @@ export const overdueSMin = 30
 export type FollowUpTimes = {
   /** When the other locations are asked to confirm. */
   overdueS: number
-  /**
-   * When the same location sends again: late enough that a one-minute restart cannot affect both messages.
-   */
+  /** When the same location sends again: so late that a one-minute restart cannot affect both messages. */
   sendS: number
   /** How long the follow-up must have gone unanswered. */
   waitS: number

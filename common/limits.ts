@@ -1,6 +1,4 @@
-/**
- * Limits on external input, each with its reason. A limit that only one part uses is defined in that part.
- */
+/** Limits on external input, each with its reason. Limits of a single part are defined there. */
 import { dayMs, hourMs, minuteMs } from './durations.ts'
 
 /** The year 2200, in ms since 1970. No time on the wire is later. */

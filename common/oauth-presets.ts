@@ -17,9 +17,7 @@ export const google = {
   scope: 'https://mail.google.com/',
 }
 
-/**
- * The defaults for a mailbox: Microsoft's if there is a tenant, Google's for its hosts, and otherwise none.
- */
+/** The defaults for a mailbox: Microsoft's if there is a tenant, Google's for its hosts, or else none. */
 export function oauthPreset(
   tenant: string | undefined,
   host: string,

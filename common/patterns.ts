@@ -1,6 +1,5 @@
 /** Builds long patterns from lists of short ones, which are easier to read and extend. */
 
-/** Matches any of the sources, ignoring case. */
 export const anyOf = (...sources: readonly string[]): RegExp => new RegExp(sources.join('|'), 'i')
 
 /** Matches one word from each list, in order, at most `gapMax` characters apart. */

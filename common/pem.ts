@@ -1,6 +1,4 @@
-/**
- * Reads certificates and keys as people supply them: on one line, with `\n` written out, or among other text.
- */
+/** Reads certificates and keys as pasted: on one line, with `\n` written out, or among other text. */
 import { X509Certificate } from 'node:crypto'
 
 export function pemBlocks(text: string): { label: string; der: Buffer }[] {

@@ -8,9 +8,7 @@ import { readFileSync } from 'node:fs'
 export type Runtime = {
   /** UTC wall clock, milliseconds since the epoch. For display, signatures and schedules; it may jump. */
   wallMs(): number
-  /**
-   * Milliseconds since this machine booted. Never jumps. Processes may compare it under the same `bootId`.
-   */
+  /** Milliseconds since boot. Never jumps. Processes may compare it under the same `bootId`. */
   monotonicMs(): number
   /** Identifies the boot that `monotonicMs` counts from. */
   readonly bootId: string

@@ -99,9 +99,7 @@ function meantBy(name: string): string | null {
   )
 }
 
-/**
- * The Levenshtein distance. Implemented here, because the responder uses this file and has no npm packages.
- */
+/** The Levenshtein distance. Written here, as the responder uses this file and has no npm packages. */
 function editDistance(a: string, b: string): number {
   let row = Array.from({ length: b.length + 1 }, (_, index) => index)
   for (let i = 1; i <= a.length; i++) {

@@ -12,7 +12,6 @@ const invisibleAtEnds = new RegExp(`^[${invisible}]+|(?<![${invisible}])[${invis
 /** A tab, a line break or several spaces inside the text. A single space of any kind is kept. */
 const innerBreaks = /\s*[\t-\r\u0085\u2028\u2029]\s*|\s{2,}/g
 
-/** Trims the text, joins it into one line, and normalizes it to NFC. */
 export const oneLine = (text: string): string =>
   text.normalize('NFC').replace(invisibleAtEnds, '').replace(innerBreaks, ' ')
 

@@ -53,19 +53,14 @@ export type CoordinatorConfig = {
   allowTargets: string[] | null
   operatorPhone: string | null
   operatorWaitMs: number
-  /**
-   * Requested every minute while alerts can be sent. It is a secret, because anyone who has it can fake the
-   * heartbeat.
-   */
+  /** Requested every minute while alerts can be sent. A secret, as it lets anyone fake the heartbeat. */
   heartbeatUrl: URL | null
   /** How long results are kept. Null: the installation's default. */
   retentionDays: number | null
   backups: BackupSettings
   /** The limits of one task in a worker process, and the variables that such a process starts with. */
   workers: { timeoutMs: number; heapMb: number; environment: Environment }
-  /**
-   * A person is watching the terminal, as with `npm start`, so SMS printed there count as reaching someone.
-   */
+  /** A person is watching the terminal, as with `npm start`, so SMS printed there reach someone. */
   isDemo: boolean
   unread: UnreadSetting[]
 }
@@ -155,10 +150,7 @@ function parseDatabaseUrl(text: string, environment: Environment): string {
   return url
 }
 
-/**
- * At least 14 days: delayed results are accepted for a week, and roll-ups are then rebuilt from the stored
- * results.
- */
+/** At least 14 days: results may arrive a week late, and roll-ups are then rebuilt from stored ones. */
 function parseRetention(text: string): number {
   if (/^for ?ever$/i.test(text)) return Number.POSITIVE_INFINITY
   const days = Number(/^(\d{1,5}) ?(d|days)?$/i.exec(text)?.[1])

@@ -27,9 +27,7 @@ const written = (part: Part): string => {
 export const html = (strings: TemplateStringsArray, ...parts: Part[]): Html =>
   new Html(String.raw({ raw: strings }, ...parts.map(written)))
 
-/**
- * A page's `style` element, and the Content-Security-Policy that allows it. `more`: additional directives.
- */
+/** A page's `style` element, and the Content-Security-Policy that allows it. `more`: extra directives. */
 export function inlineStyle(files: string | string[], ...more: string[]): { style: Html; policy: string } {
   // Browsers hash the text with LF line endings, but a checkout may have converted them.
   const text = [files]

@@ -80,9 +80,7 @@ function tokenUrlOf(given: string | undefined, preset: string | undefined): stri
   throw new Error('needs a tenant= for Exchange Online, or the token_url= of another provider')
 }
 
-/**
- * Parses a percent-encoded query string. A plus sign is not decoded as a space, because secrets contain it.
- */
+/** Parses a percent-encoded query string. A plus sign is kept, because secrets contain it. */
 export function optionsOf<Name extends string>(
   url: URL,
   known: readonly Name[],

@@ -37,7 +37,6 @@ export type ProbeOptions = {
   config: ProbeConfig
   runtime: Runtime
   logger: Logger
-  /** Aborts an enrollment that is waiting for the coordinator. */
   signal: AbortSignal
 }
 

@@ -21,9 +21,7 @@ async function end(code: number): Promise<void> {
   process.exit(code)
 }
 
-/**
- * Exits without a graceful shutdown: after an unexpected error the disk can be trusted, but memory cannot.
- */
+/** Exits without a graceful shutdown: after an unexpected error the disk can be trusted, but not memory. */
 function fail(error: unknown): void {
   if (stopping.signal.aborted && error === stopping.signal.reason) process.exit(0)
   const coded = isMailscoutError(error)

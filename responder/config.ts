@@ -75,10 +75,7 @@ export const overSmtp = (submission: Submission): Submission =>
     ? { kind: 'host', host: '127.0.0.1', port: 25, tls: 'opportunistic' }
     : submission
 
-/**
- * Reads the configuration file. Throws CONFIG_INVALID, which also lists environment variables that look
- * misspelt.
- */
+/** Reads the configuration file. Throws CONFIG_INVALID, which also lists misspelt environment variables. */
 export function readResponderConfig(environment: Environment): ResponderConfig {
   try {
     const config = loadResponderConfig(responderConfigPath(environment))

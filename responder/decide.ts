@@ -66,10 +66,7 @@ export type Decision =
       clockSuspect: boolean
     }
 
-/**
- * A check and its input, yielded before the check runs. If another step or a reply follows, the check has
- * passed.
- */
+/** A check and its input, yielded before it runs. If another step or a reply follows, it has passed. */
 export type DecisionStep =
   | { check: 'loop'; sender: string | undefined; hops: number }
   | { check: 'envelope_sender'; sender: string; own: string }

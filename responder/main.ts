@@ -1,8 +1,5 @@
 #!/usr/bin/env node
-/**
- * Entry point for all modes. `pipe` is the default and runs for every message, so the rest is loaded on
- * demand.
- */
+/** Entry point. `pipe` is the default and runs for every message, so the rest loads on demand. */
 import { errorMessage } from '../common/errors.ts'
 import { systemRuntime as runtime } from '../common/runtime.ts'
 import { complaint, runPipe, watchdogMs } from './pipe.ts'

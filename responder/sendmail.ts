@@ -1,7 +1,4 @@
-/**
- * Sends through the local `sendmail`, which is always available, queues messages, and works where SELinux
- * forbids sockets.
- */
+/** The local `sendmail` is always available, queues messages, and works where SELinux forbids sockets. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { accessSync, constants } from 'node:fs'

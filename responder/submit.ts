@@ -7,10 +7,7 @@ import { BrokenTls } from '../common/smtp/broken-tls.ts'
 import type { HostPort, ResponderConfig } from './config.ts'
 import { handToSendmail } from './sendmail.ts'
 
-/**
- * `from` is the envelope sender. The empty string is the null sender, which never gets a bounce or
- * auto-reply.
- */
+/** `from` is the envelope sender. Empty is the null sender, which never gets a bounce or auto-reply. */
 export type Answer = { mail: string; from: string; to: string }
 export type Submit = (answer: Answer, deadlineMs: number) => Promise<void>
 

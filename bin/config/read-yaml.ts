@@ -126,9 +126,7 @@ class Reader {
     return read
   }
 
-  /**
-   * A map's own fields take precedence over those merged with `<<`, and an earlier merge over a later one.
-   */
+  /** A map's own fields override those merged with `<<`, and an earlier merge overrides a later one. */
   #map(node: YAMLMap.Parsed, depth: number): Read {
     const [members, lines] = [new Map<string, unknown>(), new Map<string, number>()]
     let size = 2

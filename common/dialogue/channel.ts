@@ -18,7 +18,6 @@ import { reportTls, type TlsReport } from './certificate.ts'
 import { DialogueError } from './failure.ts'
 import { tlsProblem } from './tls-problem.ts'
 
-/** What a channel needs to know about its protocol. */
 export type Protocol<Reply> = {
   createParser: () => ReplyParser<Reply>
   /** The command that ends a session. */
@@ -205,7 +204,6 @@ export class Channel<Reply> {
     if (secure.getProtocol() === 'TLSv1.3') await this.#ticketOr(ticket, options.ticketMs)
   }
 
-  /** An unsolicited reply, if there is one. */
   get unasked(): Reply | undefined {
     return this.#replies[0]
   }
@@ -299,9 +297,7 @@ export class Channel<Reply> {
     })
   }
 
-  /**
-   * A promise that rejects when the channel ends. `start` may return a cleanup function, which always runs.
-   */
+  /** Rejects when the channel ends. `start` may return a cleanup function, which always runs. */
   #until<T>(start: (resolve: (value: T) => void) => (() => void) | undefined): Promise<T> {
     return new Promise<T>((resolve, reject) => {
       if (this.#error !== undefined) return reject(this.#error)

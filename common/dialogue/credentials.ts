@@ -46,7 +46,6 @@ export function redactor(login: Credentials | undefined, server?: Endpoint): (te
   return (text) => secrets.reduce(without, text)
 }
 
-/** Escapes text for an IMAP quoted string. */
 export const quoted = (text: string): string => text.replace(/[\\"]/g, '\\$&')
 
 /** Preserves string offsets: the lower case of İ would be two characters. */

@@ -29,9 +29,7 @@ export function responseIn(error: unknown): string {
 export const formatResponse = ({ code, text }: ServerResponse): string =>
   (code === undefined ? text : `${code} ${text}`).trimEnd()
 
-/**
- * How far an attempt got, whatever its outcome: the server responded as a mail server, or TLS was verified.
- */
+/** How far an attempt got, even if it failed: the server responded as a mail server, or TLS was verified. */
 export type Reached = 'ehlo' | 'verified_tls'
 
 /** How long a stage took, in milliseconds of the monotonic clock. */
@@ -100,7 +98,6 @@ export function noLoginMethod(
   return new DialogueError('unsupported', message, reply && { reply })
 }
 
-/** One attempt at one address, for display. */
 export type Attempt = { host: string; address: string; port: number; outcome: string }
 
 export const neverConnected = ({ outcome }: Attempt): boolean => /^(connect|not tried):/.test(outcome)
@@ -118,7 +115,6 @@ type Details = {
 export class DialogueFailure extends MailscoutError {
   readonly stage: string
   readonly category: FailureCategory
-  /** The server's response, if there was one. */
   readonly reply: ServerResponse | undefined
   /** Every stage that was begun; the last one is the one that failed, timed up to the failure. */
   readonly stages: readonly StageTime[]

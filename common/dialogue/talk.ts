@@ -29,7 +29,6 @@ export type TalkOptions = TlsChoices & {
   openingMs?: number | undefined
   /** The timeout for the TLS handshake alone, which leaves time to fall back to plain text. */
   handshakeMs?: number | undefined
-  /** The local IP address to connect from. */
   localAddress?: string | undefined
   /** Aborts the attempt early, as the deadline would. */
   signal?: AbortSignal | undefined
@@ -43,15 +42,11 @@ export type TalkReport = {
 }
 
 const connectMsDefault = 30_000
-/**
- * A server that has begun its greeting is alive, so it gets this long even if other servers remain to try.
- */
+/** A server that has begun its greeting is alive, so it gets this long even if other servers remain. */
 const slowGreetingMsMax = 60_000
 /** After its certificate was rejected, a server gets this long to greet, so that we can quit properly. */
 const partingMsMax = 1000
-/**
- * A session ticket arrives within a round trip of the handshake. A server without tickets costs this much.
- */
+/** A session ticket arrives within a round trip of the handshake. A server without tickets costs as much. */
 const ticketMs = (connectTookMs: number): number => Math.min(2 * connectTookMs + 25, 500)
 
 export class Talk<Reply> {
@@ -59,7 +54,6 @@ export class Talk<Reply> {
   readonly stages: StageTime[] = []
   readonly #options: TalkOptions
   #stage = 'connect'
-  /** The server has answered in its protocol. */
   greeted = false
   /** The server may have carried out the request, although its response is missing. */
   acceptedUnknown = false
@@ -166,9 +160,7 @@ export class Talk<Reply> {
     }
   }
 
-  /**
-   * Ends the attempt if `work` takes longer than `limitMs`. If that is undefined, only the deadline applies.
-   */
+  /** Ends the attempt if `work` takes longer than `limitMs`. Without it, only the deadline applies. */
   async within<T>(limitMs: number | undefined, work: () => Promise<T>): Promise<T> {
     if (limitMs === undefined) return await work()
     const cancel = this.#options.runtime.setTimer(limitMs, () => this.#notReady(limitMs))

@@ -44,9 +44,7 @@ export function evaluateClock(behindMs: number, by: string): Finding {
   )
 }
 
-/**
- * Checks that the coordinator is reachable at this probe link URL. Returns its time, within half a second.
- */
+/** Reaches the coordinator at this probe link URL. Returns its time, within half a second. */
 export async function reachCoordinator(link: string, proxies: Proxies): Promise<number> {
   const signal = AbortSignal.timeout(answerMsMax)
   const url = new URL('readyz', link.replace(/^ws/, 'http'))

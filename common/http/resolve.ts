@@ -10,7 +10,6 @@ const resolverOptions = { timeout: 1500, tries: 2 }
 
 export const isLocalhost = (host: string): boolean => host === 'localhost' || host.endsWith('.localhost')
 
-/** The addresses of a host that are known without DNS. */
 export function localAddresses(host: string): string[] {
   if (isIP(host) !== 0) return [host]
   return isLocalhost(host) ? ['127.0.0.1', '::1'] : addressesInHostsFile(readHostsFile(), host)

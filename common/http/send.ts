@@ -38,9 +38,7 @@ export async function sendRequest(request: HttpRequest, options: SendOptions): P
   }
 }
 
-/**
- * Plain HTTP also prefers a tunnel, the only way to distinguish a server that is down from a lost response.
- */
+/** Plain HTTP also prefers a tunnel, the only way to distinguish a dead server from a lost response. */
 async function open(url: URL, options: SendOptions): Promise<Connection> {
   const proxy = chooseProxy(url, options.proxies, options.addresses)
   try {

@@ -26,7 +26,6 @@ const string = '"(?:[^"\\\\]|\\\\.)*"'
 const listLine = new RegExp(`^\\* LIST \\(([^)]*)\\) +(\\S+) +(${string}|\\S+)`, 'i')
 const namespaceLine = new RegExp(`^\\* NAMESPACE \\(\\((${string}|\\{\\d+\\}) *(${string})?`, 'i')
 
-/** The folders in the response to LIST that can be opened. */
 export const listedFolders = (data: readonly ImapData[]): ListedFolder[] =>
   data.flatMap(({ text, literals }) => {
     const [, marks, delimiter = '', name = ''] = listLine.exec(text) ?? []

@@ -1,4 +1,3 @@
-/** Opens a folder by the name that the user typed. */
 import { encodeFolder, findFolder, listedFolders, personalPrefix } from './folders.ts'
 import { textIn } from './reply.ts'
 import { type ImapSession, isRefused } from './session.ts'

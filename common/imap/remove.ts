@@ -26,9 +26,7 @@ export async function removeMessages(session: ImapSession, uids: readonly number
 const trashOf = async (session: ImapSession): Promise<string | undefined> =>
   listedFolders(await session.optional('LIST "" "*"')).find(({ marks }) => /\\Trash\b/i.test(marks))?.name
 
-/**
- * Without UID EXPUNGE (RFC 4315) messages are only flagged: EXPUNGE would also delete those a user flagged.
- */
+/** Without UID EXPUNGE (RFC 4315) messages are just flagged: EXPUNGE would delete what a user flagged. */
 async function expunge(session: ImapSession, set: string): Promise<void> {
   await session.command(`UID STORE ${set} +FLAGS.SILENT (\\Deleted)`)
   if (session.supports('UIDPLUS')) await session.command(`UID EXPUNGE ${set}`)

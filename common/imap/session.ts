@@ -246,9 +246,7 @@ export class ImapSession {
 export const isRefused = (error: unknown): error is DialogueError =>
   error instanceof DialogueError && /^(NO|BAD)\b/i.test(responseIn(error)) && error.category === 'permanent'
 
-/**
- * Exchange does not announce LOGINDISABLED but responds BAD, which concerns the command, not the password.
- */
+/** Exchange does not announce LOGINDISABLED but responds BAD, about the command, not the password. */
 function isAboutMethod(error: unknown): boolean {
   const response = responseIn(error)
   return (

@@ -51,9 +51,7 @@ export function isMailAddress(value: unknown): value is string {
   )
 }
 
-/**
- * Also allows an IP address in brackets (RFC 5321 §4.1.3), which is valid for a recipient but not a sender.
- */
+/** Also allows an IP address in brackets (RFC 5321 §4.1.3), which only a recipient may have. */
 export const isRecipient = (value: unknown): value is string =>
   isMailAddress(value) ||
   (typeof value === 'string' &&

@@ -101,9 +101,7 @@ export function blocks(text: string, label: string): string[] {
   return found
 }
 
-/**
- * The values of one of our headers, in the message's own header or quoted in a text by a relay or a bounce.
- */
+/** The values of one of our headers, in the header itself or quoted in a text by a relay or a bounce. */
 export function ownHeaderValues(message: Message, bodyTexts: readonly string[], name: string): string[] {
   const quoted = new RegExp(`^[> \\t]*${name}:(.*(?:\\r?\\n[> \\t]*[ \\t].*)*)`, 'gim')
   const inTexts = bodyTexts.flatMap((text) =>
@@ -122,7 +120,6 @@ export function findTokens(message: Message, bodyTexts: readonly string[] = text
   return [...new Set(candidates)].slice(0, candidatesMax)
 }
 
-/** Wraps the lines in the BEGIN and END markers of this label. */
 export function block(label: string, lines: readonly string[]): string[] {
   return [`-----BEGIN MAILSCOUT ${label}-----`, ...lines, `-----END MAILSCOUT ${label}-----`]
 }

@@ -8,7 +8,6 @@ import type { VerifiedToken } from './token.ts'
 
 export type ReturnedMail = {
   verified: VerifiedToken
-  /** The test message's subject, or empty. */
   originalSubject: string
   /** The test message's Received headers, newest first. */
   receivedLines: readonly string[]
@@ -92,9 +91,7 @@ function bodyLines(mail: ReturnedMail, stamp: Stamp): string[] {
   ]
 }
 
-/**
- * Quotes whole hops with `> `, up to 16 KiB. Runs of hyphens are shortened so that none looks like a marker.
- */
+/** Quotes whole hops with `> `, up to 16 KiB. Runs of hyphens are shortened so none looks like a marker. */
 function traceLines(receivedLines: readonly string[]): string[] {
   const lines: string[] = []
   let chars = 0

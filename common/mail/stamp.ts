@@ -8,13 +8,9 @@ export type Stamp = {
   tid: string
   /** When the responder received this copy; UTC by its own clock, milliseconds since 1970. */
   atMs: number
-  /**
-   * Only in a reply to a duplicate: when the responder received the first copy. Prefer it for calculations.
-   */
+  /** Only in a reply to a duplicate: when the first copy was received. Prefer it for calculations. */
   firstMs?: number
-  /**
-   * Only from a mailbox agent: when it read the message, by its own clock. `atMs` is by the mail server's.
-   */
+  /** Mailbox agent only: when it read the message, by its own clock. `atMs` is by the mail server's. */
   readMs?: number
   /** The token's times and the responder's clock do not agree. */
   clockSuspect: boolean

@@ -7,7 +7,6 @@ import { shortTestId } from './token.ts'
 export type TestMail = {
   /** `certificate~token`. */
   token: string
-  /** The return address. */
   from: string
   /** The target address. */
   to: string

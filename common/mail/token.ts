@@ -71,9 +71,7 @@ export function verifyCertificate(text: string, rootKeysX: readonly string[]): C
   return claims
 }
 
-/**
- * Checks both signatures and formats, and that the certificate covers the token's claims. Checks no times.
- */
+/** Checks both signatures and formats, and that the certificate covers the token's claims. Ignores times. */
 export function verifyToken(text: string, rootKeysX: readonly string[]): VerifiedToken {
   const parts = text.split('~')
   const [certificateText, tokenText] = parts
@@ -101,16 +99,13 @@ export function verifyToken(text: string, rootKeysX: readonly string[]): Verifie
   return { certificate, token, text }
 }
 
-/** The parts of a verified token that hold its times. */
 export type TimedToken = {
   certificate: Pick<CertificateClaims, 'nbf' | 'exp'>
   token: Pick<TokenClaims, 'iat' | 'exp'>
 }
 export type Timeliness = 'timely' | 'not_yet_valid' | 'expired'
 
-/**
- * Checks the validity periods against the reader's clock. A genuine message gets a reply whatever the result.
- */
+/** Checks the validity periods against the reader's clock. A genuine message gets a reply regardless. */
 export function timeliness({ certificate, token }: TimedToken, nowMs: number): Timeliness {
   if (nowMs < Math.max(certificate.nbf, token.iat) * 1000 - clockToleranceMs) return 'not_yet_valid'
   if (nowMs > Math.min(certificate.exp, token.exp) * 1000 + clockToleranceMs) return 'expired'
@@ -124,7 +119,6 @@ export const recipientHash = (address: string): string =>
 export const returnDomainPinned = (ret: string, domains: readonly string[]): boolean =>
   isMailAddress(ret) && isWithin(domainOf(ret), domains)
 
-/** The Message-ID of a test message, in the sender's domain. */
 export const testMessageId = (tid: string, returnAddress: string): string =>
   `<${tid}@${domainOf(returnAddress)}>`
 

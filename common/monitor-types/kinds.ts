@@ -1,4 +1,3 @@
-/** All monitor types, by their `kind` in the API. */
 import { imap } from './imap.ts'
 import { mailbox } from './mailbox.ts'
 import type { MonitorType, TlsMode } from './monitor-type.ts'
@@ -22,6 +21,5 @@ export const serviceKinds = kinds.filter(isService)
 
 export const tlsModesOf = (kind: Kind) => Object.keys(monitorTypes[kind].ports) as TlsMode[]
 
-/** The service that usually listens on this port. */
 export const serviceOnPort = (port: number): ServiceKind | undefined =>
   serviceKinds.find((kind) => Object.values(monitorTypes[kind].ports).includes(port))

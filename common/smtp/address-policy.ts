@@ -125,10 +125,7 @@ function reservedAs(address: string): string | undefined {
 
 const leadsToIpv4 = (address: string): boolean => contains(nat64, address) || contains(sixToFour, address)
 
-/**
- * The IPv4 address inside an IPv4-mapped, NAT64 (RFC 6052 §2.1: the last four bytes) or 6to4 address (RFC
- * 3056: bytes 2 to 5).
- */
+/** From an IPv4-mapped, NAT64 (RFC 6052 §2.1: last four bytes) or 6to4 (RFC 3056: bytes 2 to 5) address. */
 function embeddedIpv4(address: string): string {
   const groups = ipv6Groups(address)
   const [high = 0, low = 0] = contains(sixToFour, address) ? groups.slice(1, 3) : groups.slice(6)

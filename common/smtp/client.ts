@@ -5,25 +5,6 @@ import { checkAddress, type DsnRequest, type Envelope, encodeBody } from './comm
 import { type SessionOptions, SmtpDialogue } from './dialogue.ts'
 import type { Capabilities, SmtpResponse } from './reply.ts'
 
-/**
- * The stages of one attempt, in order. With implicit TLS `tls` comes before `banner`. Without TLS there is no
- * `starttls`, `tls` or `ehlo2`, without credentials no `auth`. `accept` runs from the final dot to the
- * server's answer.
- */
-export const smtpStages = [
-  'connect',
-  'banner',
-  'ehlo',
-  'starttls',
-  'tls',
-  'ehlo2',
-  'auth',
-  'mail',
-  'rcpt',
-  'data',
-  'accept',
-] as const
-
 export type SendOptions = SessionOptions & {
   envelope: Envelope
   /** Recipients in addition to `envelope.to`. The message is sent if the server accepts any recipient. */
@@ -42,7 +23,6 @@ export type SendResult = TalkReport & {
   endOfDataMonotonicMs: number
   greeting: SmtpResponse
   capabilities: Capabilities
-  /** The response with which the server accepted the message. */
   reply: SmtpResponse
   /** The recipients that the server rejected. */
   rejected: string[]

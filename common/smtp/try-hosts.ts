@@ -34,7 +34,6 @@ export type Tried<T> = T & {
   host: string
   address: string
   port: number
-  /** All attempts in order, the successful one last. */
   attempts: readonly Attempt[]
 }
 
@@ -138,10 +137,7 @@ const isAboutTls = ({ tls }: Route, { stage, category, reply }: DialogueFailure)
 /** Some servers disconnect at STARTTLS, or at the first command after the handshake. */
 const afterTlsStages: readonly string[] = ['starttls', 'ehlo2']
 
-/**
- * A rejection in these stages concerns the server, not the message or the mailbox. Like Postfix, we try the
- * next server.
- */
+/** A rejection in these stages concerns the server, not the message. Like Postfix, we try the next one. */
 const openingStages: ReadonlySet<string> = new Set([
   'connect',
   'banner',

@@ -1,6 +1,4 @@
-/**
- * What a probe is asked to test: assignments, one-off jobs, and the reference servers for its self-checks.
- */
+/** What a probe is asked to test: assignments, one-off jobs, and reference servers for self-checks. */
 
 import { type Static, type TObject, type TSchema, Type } from 'typebox'
 import { caCharsMax } from '../limits.ts'
@@ -68,7 +66,6 @@ export type Mailbox = Static<typeof Mailbox>
 const Submission = strict(server)
 export type Submission = Static<typeof Submission>
 
-/** The fields from which each monitor type picks its target. */
 const targetFields = {
   address: Recipient,
   /** Where to connect. Default: the MX of the address's domain. */
@@ -140,9 +137,7 @@ export type Access = Partial<
 export const accessOf = (target: MonitorTarget): Access =>
   ('mailbox' in target ? target.mailbox : target) as Access
 
-/**
- * The ids of a test's secrets: a password, or the credentials with which the coordinator gets access tokens.
- */
+/** The ids of a test's secrets: a password, or the credentials for getting access tokens. */
 export function secretsOf({ target }: { target: MonitorTarget }): string[] {
   const { auth } = accessOf(target)
   return auth === undefined ? [] : [auth.secret]
@@ -184,14 +179,11 @@ export const Job = strict({
   cause: JobCause,
   plan: TestPlan,
   customer_id,
-  /**
-   * Ends the backoff, as another location has logged in since this one failed. Capability `login_backoff`.
-   */
+  /** Ends the backoff, as another location logged in since this one failed. Capability `login_backoff`. */
   retry_login: Type.Optional(Type.Literal(true)),
 })
 export type Job = Static<typeof Job>
 
-/** A reference server for self-checks. */
 export const Reference = strict({
   address: MailAddress,
   host: Type.Optional(HostName),

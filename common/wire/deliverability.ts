@@ -70,7 +70,6 @@ export const DomainCheckReport = strict({
 })
 export type DomainCheckReport = Static<typeof DomainCheckReport>
 
-/** The authentication results of one returned message. */
 export const MessageSample = strict({
   monitor_id: Uuid,
   test_id: Uuid,

@@ -1,6 +1,4 @@
-/**
- * The signed documents of the probe link. Each has its own `typ`, so that none can be mistaken for another.
- */
+/** The signed documents of the probe link. Each has its own `typ`, so none can be mistaken for another. */
 
 import { type Static, Type } from 'typebox'
 import { assignmentsPerChunkMax, resultsPerBatchMax, secretsPerFrameMax } from '../limits.ts'

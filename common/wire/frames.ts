@@ -76,9 +76,7 @@ export const probeFrames = {
   want_secrets: frame('want_secrets', { request: CompactJws }),
   /** Capability `connect_options`. */
   want_token: frame('want_token', { request: CompactJws }),
-  /** Answers `discover`. */
   discovered: frame('discovered', { report: CompactJws }),
-  /** Answers `check_domain`. */
   domain_checked: frame('domain_checked', { report: CompactJws }),
   /** Capability `deliverability`. */
   sample: frame('sample', { sample: CompactJws }),

@@ -14,9 +14,7 @@ import {
   Uuid,
 } from './schema.ts'
 
-export const outcomes = [
-  'ok',
-  'slow',
+const failures = [
   'timeout',
   'echo',
   'bounced',
@@ -27,28 +25,13 @@ export const outcomes = [
   'dns',
   'auth',
   'over_limit',
-  'blocked',
-  'not_run',
 ] as const
+export const outcomes = ['ok', 'slow', ...failures, 'blocked', 'not_run'] as const
 export const Outcome = literals(...outcomes)
 export type Outcome = (typeof outcomes)[number]
 
-const failures: ReadonlySet<Outcome> = new Set([
-  'timeout',
-  'echo',
-  'bounced',
-  'refused',
-  'deferred',
-  'unreachable',
-  'tls',
-  'dns',
-  'auth',
-  'over_limit',
-])
-/**
- * Whether the outcome is a failure of the customer's mail. `blocked` and `not_run` are problems on our side.
- */
-export const isFailure = (outcome: Outcome): boolean => failures.has(outcome)
+/** Whether the outcome is a failure of the customer's mail. `blocked` and `not_run` are on our side. */
+export const isFailure = (outcome: Outcome): boolean => (failures as readonly Outcome[]).includes(outcome)
 
 /**
  * Why the test ran: the schedule, the probe's own re-test, the shorter interval after a failed re-test, a
@@ -87,7 +70,6 @@ export type Certificate = Static<typeof Certificate>
 export const ResultDetail = strict({
   /** The mail server's response, verbatim. */
   server_words: Type.Optional(Text),
-  /** The stage that failed. */
   stage: Type.Optional(Type.String({ maxLength: 20 })),
   /** The name and address of the mail server that was contacted. */
   mx: Type.Optional(Type.String({ maxLength: 255 })),
@@ -103,7 +85,6 @@ export const ResultDetail = strict({
   clock_suspect: Type.Optional(Type.Boolean()),
   /** When the responder received the first copy, if the delivery was repeated. */
   first_stamp_at: Type.Optional(TimeMs),
-  /** The maximum error of `clock_offset_ms`. */
   clock_error_ms: Type.Optional(Type.Number({ minimum: 0, maximum: 1e12 })),
   via: Type.Optional(literals('smtp', 'imap')),
   /** The reply arrived in the spam folder. Omitted for a coordinator that does not know the field. */
@@ -183,7 +164,6 @@ export const TestResult = strict({
 })
 export type TestResult = Static<typeof TestResult>
 
-/** One route to a target: a mail server and an address family. */
 export const MailRoute = strict({ mx: HostName, family: literals('ipv4', 'ipv6') })
 export type MailRoute = Static<typeof MailRoute>
 

@@ -33,7 +33,6 @@ export const Port = Type.Integer({ minimum: 1, maximum: 65_535 })
 export const nullable = <T extends TSchema>(schema: T) => Type.Union([schema, Type.Null()])
 export const literals = <T extends string>(...values: T[]) => Type.Unsafe<T>(Type.Enum(values))
 
-/** An object that rejects unknown fields. */
 export const strict = <T extends Record<string, TSchema>>(properties: T) =>
   Type.Object(properties, { additionalProperties: false })
 

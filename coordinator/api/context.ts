@@ -24,7 +24,6 @@ export type ApiContext = RouteContext & {
   live: LiveHub
   setup: Setup
   settings: InstallationSettings
-  /** Path of the built responder. */
   responderPath: string
   /** Rate-limits "Test now" per monitor, because each test sends a message from every location. */
   testNow: TokenBuckets

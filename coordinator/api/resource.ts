@@ -1,6 +1,4 @@
-/**
- * Builds a resource's standard routes (list, show, create, change, delete) from the functions in `manage`.
- */
+/** Builds a resource's standard routes (list, show, create, change, delete) from `manage`. */
 import type { FastifyReply, FastifyRequest, HTTPMethods } from 'fastify'
 import { type Static, type TSchema, Type } from 'typebox'
 import { ById as IdParameter, listOf, OwnedListQuery } from '../contract/schemas.ts'

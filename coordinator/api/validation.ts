@@ -1,7 +1,4 @@
-/**
- * Validates requests against their route schemas, after `normalizeInput`. No fields are added to a body or
- * removed from it.
- */
+/** Validates requests by their route schemas, after `normalizeInput`. It adds and removes no fields. */
 import type { FastifySchemaCompiler } from 'fastify'
 import type { TSchema } from 'typebox'
 import { Compile } from 'typebox/compile'

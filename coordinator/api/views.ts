@@ -1,5 +1,3 @@
-/** Results, notifications and probes as the API and the event stream show them. */
-
 import type { Static } from 'typebox'
 import { isoTime } from '../../common/durations.ts'
 import { isReturnAddress } from '../../common/wire/abilities.ts'

@@ -1,7 +1,4 @@
-/**
- * The `backup`, `restore` and `move` commands, which transfer an installation's database and keys in one
- * file.
- */
+/** The `backup`, `restore` and `move` commands, which transfer the database and keys in one file. */
 import { existsSync, readdirSync, readFileSync, renameSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'

@@ -36,9 +36,7 @@ export async function writeBackup(
   }
 }
 
-/**
- * Throws CONFIG_INVALID or DOCUMENT_MALFORMED. Iterating `rows` may throw the latter, even at the very end.
- */
+/** Throws CONFIG_INVALID or DOCUMENT_MALFORMED. Iterating `rows` may throw the latter, even at the end. */
 export async function readBackup(path: string, passphrase: string | null): Promise<Backup> {
   const objects = objectsIn(path, passphrase)
   const head = (await objects.next()).value as (Backup & { format: string }) | undefined

@@ -1,4 +1,3 @@
-/** Shows the progress of a backup or restore on one terminal line. */
 import type { Runtime } from '../../common/runtime.ts'
 import { several } from '../core/text/numbers.ts'
 import type { Rows, Snapshot } from '../store/db/backup.ts'

@@ -23,10 +23,7 @@ export type ProbeRun = {
 }
 
 export type ProbeHost = {
-  /**
-   * The environment variable that sets how the probe sends and receives mail. Null if the stored account is
-   * used.
-   */
+  /** The environment variable that sets the probe's mail account. Null if the stored one is used. */
   readonly mailVariable: string | null
   /** Whether the probe's folder has an identity for this plan, with the keys that the coordinator knows. */
   isEnrolled(plan: ProbePlan, known: { rootX: string; probeX: string }): boolean

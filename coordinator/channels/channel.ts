@@ -44,10 +44,7 @@ export type OutgoingMessage = {
   escalated: boolean
   /** For a call: the URL for the provider's status callbacks. */
   receiptUrl?: string | undefined
-  /**
-   * For an SMS: what earlier attempts may have left at the gateways, and a callback to record another queued
-   * copy.
-   */
+  /** For an SMS: what earlier attempts may have left at gateways, and how to record another queued copy. */
   earlier?: {
     doubts: number
     queued_by?: readonly string[]
@@ -85,9 +82,7 @@ export type Sent = {
   /** The provider has agreed to report the delivery. */
   givesReceipt?: boolean | undefined
   retryAfterMs?: number | null | undefined
-  /**
-   * For an SMS: the gateway that accepted it, the gateways that were tried, and the text without its link.
-   */
+  /** For an SMS: the gateway that accepted it, those that were tried, and the text without its link. */
   gateway?: string
   attempts?: Attempt[]
   text?: string

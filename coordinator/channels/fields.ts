@@ -1,4 +1,3 @@
-/** Fields that several channels share. */
 import { unquoted } from '../../common/typed.ts'
 import type { Field } from './channel.ts'
 

@@ -1,5 +1,3 @@
-/** Every channel, by its name in the API. */
-
 import { errorMessage } from '../../common/errors.ts'
 import { printable } from '../../common/printable.ts'
 import { storableText } from '../../common/storable.ts'

@@ -1,7 +1,4 @@
-/**
- * Settings that the operator can change while a coordinator runs. Read a field when it is needed, and keep no
- * copy.
- */
+/** Settings that can change while a coordinator runs. Read a field when it is needed, and keep no copy. */
 
 import type { BlocklistSetting } from '../../common/deliverability/blocklists.ts'
 import type { Reference } from '../../common/wire/assignment.ts'

@@ -32,10 +32,7 @@ export function shownOf(destination: Destination, fingerprint: (text: string) =>
   return { kind, address: `${host}***${fingerprint(`${kind} ${address}`)}`, options }
 }
 
-/**
- * The URL that receives the destination's secrets. Null for the provider's default server or the operator's
- * account.
- */
+/** Where the destination's secrets go. Null for the provider's default server or the operator's account. */
 export const urlOf = ({ kind, address, url }: Destination): URL | null =>
   url !== undefined
     ? new URL(url)

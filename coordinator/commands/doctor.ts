@@ -1,7 +1,4 @@
-/**
- * `mailscout doctor coordinator`: checks the machine, the database, the local and public URLs, and the
- * readiness list.
- */
+/** `mailscout doctor coordinator`: checks the machine, database, local and public URLs, and readiness. */
 
 import { accessSync, constants } from 'node:fs'
 import { isIPv6 } from 'node:net'
@@ -77,10 +74,7 @@ async function storedUrl(url: string): Promise<string | undefined> {
   return (session as { public_url?: string } | undefined)?.public_url
 }
 
-/**
- * The operator of `mailscout serve` has no key, so this signs in with a link, makes the request and signs
- * out.
- */
+/** The operator of `mailscout serve` has no key, so this signs in with a link, asks and signs out. */
 async function askSignedIn(url: string, path: string, config: CoordinatorConfig, runtime: Runtime) {
   const address =
     config.databaseUrl ?? (await runningConnection({ dataDir: config.dataDir, logger, runtime }))
@@ -104,9 +98,7 @@ async function askSignedIn(url: string, path: string, config: CoordinatorConfig,
 
 const kinds = { ok: 'ok', warning: 'note', failing: 'fault' } as const
 
-/**
- * The readiness list covers the probes, their clocks and inboxes, the reference servers and alert delivery.
- */
+/** Readiness covers the probes, their clocks and inboxes, the reference servers and alert delivery. */
 async function readiness(url: string, config: CoordinatorConfig, runtime: Runtime): Promise<Finding[]> {
   const path = '/v1/readiness'
   const answer = await (config.operatorKey === null

@@ -15,10 +15,7 @@ export type Typed<T> = {
   verbatim?: boolean
 }
 
-/**
- * Copies a schema with a description for this use, and an example that is consistent with the adjacent
- * fields.
- */
+/** Copies a schema with a description for this use, and an example that fits the adjacent fields. */
 export const field = <T extends TSchema>(schema: T, description: string, example?: Static<T>): T =>
   Type.With(schema, example === undefined ? { description } : { description, examples: [example] }) as T
 
@@ -66,10 +63,7 @@ export const OwnerFilter = Type.Optional(
   field(CustomerId, 'Filter by customer. A customer key only ever sees its own data'),
 )
 
-/**
- * Names appear in SMS, so they must not contain control characters, lone surrogates, line separators or
- * bidirectional controls.
- */
+/** Names appear in SMS: no control characters, lone surrogates, line separators or bidi controls. */
 const unfitForNames = '\\p{Cc}\\p{Cs}\\p{Zl}\\p{Zp}\\u202a-\\u202e\\u2066-\\u2069'
 export const Name = Type.String({
   minLength: 1,
@@ -111,9 +105,7 @@ function nameError(name: string): string | undefined {
   return `contains the invisible character U+${code}: remove it`
 }
 
-/**
- * Accepts a space for the T, missing seconds, and a space for the + (which URL decoding turns into a space).
- */
+/** Accepts a space for the T, missing seconds, and a space for the + (as after URL decoding). */
 function readTime(text: string): string {
   const parts = /^(\d{4}-\d\d-\d\d)[Tt ](\d\d:\d\d)(:\d\d(?:\.\d+)?)?(?: ?[Zz]|([ +-])(\d\d):?(\d\d))$/.exec(
     text,
@@ -181,10 +173,7 @@ export const pagingQuery = {
 export const query = <T extends Record<string, TSchema>>(properties: T) =>
   Type.Object(properties, { additionalProperties: false })
 
-/**
- * The body of a PATCH: all fields are optional, and unknown ones are rejected, which Type.Partial does not
- * do.
- */
+/** A PATCH body: all fields are optional, and unknown ones are rejected, unlike with Type.Partial. */
 export const partial = <T extends Record<string, TSchema>>(properties: T) =>
   query(Type.Partial(Type.Object(properties)).properties)
 

@@ -23,7 +23,6 @@ export type WorkerOptions = {
   logger: Logger
   /** Does one piece of due work; false if there was none. */
   runOne: () => Promise<boolean>
-  /** When the next piece is due, or null. */
   nextDue: () => Promise<Due | null>
   /** How many pieces may run side by side. */
   concurrency: number
@@ -32,10 +31,7 @@ export type WorkerOptions = {
 const pollMs = 1_000
 const pauseAfterErrorMs = 500
 
-/**
- * The lanes are independent, so slow work, such as a request to an unresponsive gateway, blocks only one
- * lane.
- */
+/** The lanes are independent, so slow work, such as an unresponsive gateway, blocks only one lane. */
 export function startWorker(options: WorkerOptions): Worker {
   const lanes = Array.from({ length: options.concurrency }, () => startLane(options))
   return {

@@ -1,7 +1,4 @@
-/**
- * Sends a probe the access token for a login in its assignments or jobs, encrypted to a key that only the
- * probe has.
- */
+/** Sends a probe the access token for a login in its assignments or jobs, encrypted to the probe's key. */
 import type { TokenAnswer } from '../../common/wire/access-token.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { open, seal } from '../../common/wire/seal.ts'

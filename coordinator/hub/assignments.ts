@@ -1,5 +1,3 @@
-/** Sends a connected probe its manifest, assignment chunks and jobs. */
-
 import { setImmediate } from 'node:timers/promises'
 import { errorMessage } from '../../common/errors.ts'
 import { jobStartMsMax, manifestValidMs } from '../../common/limits.ts'
@@ -105,9 +103,7 @@ export async function sendJobs(context: HubContext, session: Session): Promise<v
   )
 }
 
-/**
- * The query by customer reads the whole backlog, so it runs only once per this multiple of its own duration.
- */
+/** Querying by customer reads the whole backlog, so it runs once per this multiple of its own duration. */
 const fairReadRestFactor = 20
 
 /** Reads the oldest jobs. Jobs expire, so during a backlog each customer's first jobs are added as well. */
@@ -125,10 +121,7 @@ async function readWaitingJobs({ database, runtime }: HubContext, session: Sessi
 /** Jobs that become due this close together are read by one query. */
 const coalesceMs = 100
 
-/**
- * Sets a timer for the next delayed job. The job is a row, so if the timer is lost with its session, the next
- * session sends it.
- */
+/** Sets a timer for the next delayed job. If the session ends first, the next session sends the job. */
 function sendAtNextTurn(context: HubContext, session: Session, waiting: readonly JobToSend[]): void {
   const waits = waiting.flatMap(({ wait_ms }) => (wait_ms > 0 ? wait_ms : []))
   if (waits.length === 0) return

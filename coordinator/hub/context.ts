@@ -21,14 +21,11 @@ export type Bucket = { size: number; mark: string | null; chunks: [hash: string,
 export type Session = {
   id: string
   probe: LinkedProbe
-  /** The probe's software version. */
   version: string
-  /** The capabilities that both sides support. */
   capabilities: Capabilities
   socket: Pick<WebSocket, 'close'> & { sendFrame(frame: CoordinatorFrame): void }
   /** The buckets of the last manifest. The probe requests the chunks that it lacks. */
   buckets: readonly Bucket[]
-  /** The version of the manifest last sent. */
   manifestVersion: number
   /** Recently sent jobs with their expiry, so that none is sent twice before the probe responds. */
   jobsSent?: Map<string, number>
@@ -36,8 +33,6 @@ export type Session = {
   takenUntilMore: number
   /** During a backlog of jobs: the monotonic time of the next query for each customer's first jobs. */
   nextFairReadMs?: number
-  /** The deliverability reports that wait to be stored. */
   checkReports?: { waiting: number }
-  /** Cancels the timer for the next delayed job. */
   cancelNextTurn?: () => void
 }

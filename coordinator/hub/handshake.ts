@@ -1,6 +1,4 @@
-/**
- * Enrollment of new probes, and mutual authentication. common/wire/frames.ts shows the order of the frames.
- */
+/** Enrollment of new probes, and mutual authentication. common/wire/frames.ts shows the frame order. */
 import { MailscoutError } from '../../common/errors.ts'
 import { batchAgeMsMax, certificateRenewMs, clockToleranceMs } from '../../common/limits.ts'
 import { publicKeyFromX, thumbprint } from '../../common/mail/jws.ts'
@@ -114,9 +112,7 @@ export async function challenge(
   }
 }
 
-/**
- * Checks that the probe holds its key and that its clock is close to ours. Otherwise throws a MailscoutError.
- */
+/** Checks that the probe holds its key and that its clock is close to ours. Throws otherwise. */
 export async function checkProof(
   context: HubContext,
   challenged: Challenged,

@@ -25,9 +25,7 @@ export function keepAlive(context: HubContext, sockets: ReadonlySet<ProbeSocket>
   return () => cancel()
 }
 
-/**
- * Updates all due sessions in one statement. With thousands of probes, one each would crowd out other work.
- */
+/** Updates all due sessions in one statement. With thousands of probes, one each would crowd out others. */
 async function beat(context: HubContext, due: ProbeSocket[], nowMs: number): Promise<void> {
   const alive: [ProbeSocket, Session][] = []
   for (const socket of due) {

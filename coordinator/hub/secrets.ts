@@ -42,9 +42,7 @@ export async function sendSecrets(
   session.socket.sendFrame({ v: wireVersion, type: 'secrets', secrets })
 }
 
-/**
- * Returns the passwords by secret id. Those that cannot be decrypted are left out, and the reason is logged.
- */
+/** Returns the passwords by secret id. Those that cannot be decrypted are left out and logged. */
 function readPasswords(
   { secretKeys, logger }: HubContext,
   probe: string,

@@ -43,7 +43,7 @@ export async function startHub(
     context: { ...context, counts, tokens: new MonitorTokens(context) },
     all: new Set(),
     sessions: new Map(),
-    strangers: new Set(),
+    unauthenticated: new Set(),
   }
 
   const note = (error: Error) => logger.debug({ reason: error.message }, 'probe link')
@@ -53,7 +53,7 @@ export async function startHub(
     socket.on('error', note)
     if (request.url?.split('?', 1)[0] !== '/probe' || isForOtherHost(request))
       return dismiss(socket, '404 Not Found')
-    if (open.strangers.size >= unauthenticatedMax)
+    if (open.unauthenticated.size >= unauthenticatedMax)
       return dismiss(socket, '503 Service Unavailable\r\nRetry-After: 10')
     // From here on, `ws` handles errors.
     socket.off('error', note)

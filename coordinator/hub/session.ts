@@ -1,7 +1,4 @@
-/**
- * Handles the frames of one connection: first the handshake, then reports. Each handler checks the sender's
- * authority.
- */
+/** Handles a connection's frames: the handshake, then reports. Each handler checks the sender's authority. */
 
 import { MailscoutError } from '../../common/errors.ts'
 import { uuidv7 } from '../../common/runtime.ts'

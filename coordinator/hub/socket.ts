@@ -18,12 +18,12 @@ import { type Connection, receive } from './session.ts'
  */
 const framesQueuedMax = 200
 
-/** The open connections. `sessions` is keyed by probe id, and `strangers` are not yet authenticated. */
+/** The open connections. `sessions` is keyed by probe id, and `unauthenticated` are not yet authenticated. */
 export type Open = {
   context: LinkContext
   all: Set<ProbeSocket>
   sessions: Map<string, Session>
-  strangers: Set<ProbeSocket>
+  unauthenticated: Set<ProbeSocket>
 }
 
 export class ProbeSocket extends WebSocket implements Connection {
@@ -39,7 +39,7 @@ export class ProbeSocket extends WebSocket implements Connection {
   serve(open: Open): void {
     this.#open = open
     open.all.add(this)
-    open.strangers.add(this)
+    open.unauthenticated.add(this)
     this.#noteActivity()
     this.beatMs = this.lastReceivedMs
     this.renewedMs = this.lastReceivedMs
@@ -62,8 +62,8 @@ export class ProbeSocket extends WebSocket implements Connection {
   /** A probe has only one session, so a new one closes the previous one. */
   opened(session: Session): void {
     if (this.readyState === this.CLOSED) return
-    const { context, sessions, strangers } = this.#open
-    strangers.delete(this)
+    const { context, sessions, unauthenticated } = this.#open
+    unauthenticated.delete(this)
     sessions.get(session.probe.id)?.socket.close(closeCodes.superseded, 'a newer session has taken over')
     sessions.set(session.probe.id, session)
     context.logger.info({ probe: session.probe.id, name: session.probe.name }, 'probe connected')
@@ -77,11 +77,11 @@ export class ProbeSocket extends WebSocket implements Connection {
   }
 
   #leave(): void {
-    const { context, all, sessions, strangers } = this.#open
+    const { context, all, sessions, unauthenticated } = this.#open
     const probe = this.session?.probe
     this.session?.cancelNextTurn?.()
     all.delete(this)
-    strangers.delete(this)
+    unauthenticated.delete(this)
     if (probe === undefined || sessions.get(probe.id)?.socket !== this) return
     sessions.delete(probe.id)
     context.logger.info({ probe: probe.id, name: probe.name }, 'probe disconnected')

@@ -23,7 +23,6 @@ export type CoordinatorKeys = {
   signing: KeyPair
   /** Derives the tokens in providers' callback URLs. */
   callbackKey: Uint8Array
-  /** The root key's certificate for `signing`. */
   certificate(): Promise<string>
   /** Certifies a probe's key and its one return address; null if the root key is off-line. */
   certifyProbe(probe: { id: string; x: string; returnAddress: string }): ProbeCertificate | null

@@ -24,9 +24,7 @@ export type ManageContext = DatabaseContext & {
 /** An open transaction. The caller commits it, or rolls it back for a dry run. */
 export type Tx = ManageContext & {
   sql: Sql
-  /**
-   * The caller checks the customer's limits after all its changes, so that one object can replace another.
-   */
+  /** The caller checks the customer's limits after all its changes, so one object can replace another. */
   countsAtEnd?: true
 }
 
@@ -44,9 +42,7 @@ export const systemActor: Actor = { key_id: '', scope: 'operator', customer_id: 
 
 export type ById = { id: string }
 
-/**
- * The customer for whom something is created. An operator must specify it, and a customer's key implies it.
- */
+/** The customer for whom something is created. An operator must name it, and a customer's key implies it. */
 export function customerOf({ customer_id: own }: Actor, named: string | undefined): string {
   const field = 'customer_id'
   if (own !== null && named !== undefined && named !== own)

@@ -3,7 +3,6 @@ import { isDuplicate } from '../store/db/errors.ts'
 
 export type FieldError = { field: string; message: string }
 
-/** Reports all invalid fields of a request at once. */
 export class RequestError extends MailscoutError {
   readonly errors: FieldError[]
 
@@ -24,7 +23,6 @@ export const fieldError = (
 export const notFound = (what: string): MailscoutError =>
   new MailscoutError('NOT_FOUND', `No ${what} with this id exists, or your key has no access to it`)
 
-/** Returns the row, or throws NOT_FOUND. */
 export function found<Row>(row: Row | undefined, what: string): Row {
   if (row === undefined) throw notFound(what)
   return row

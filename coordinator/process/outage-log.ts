@@ -1,7 +1,4 @@
-/**
- * When the database is unavailable, everything fails at once. This filter reduces those errors to one line a
- * minute.
- */
+/** When the database is down, everything fails at once. This reduces those errors to one line a minute. */
 import { minuteMs } from '../../common/durations.ts'
 import { errorMessage } from '../../common/errors.ts'
 import type { LogFilter } from '../../common/log.ts'

@@ -31,9 +31,7 @@ export class DirectAlert {
     return this.#doubtfulRounds > 0
   }
 
-  /**
-   * Tries all destinations, unless it is too early to retry. Returns true once it must not be called again.
-   */
+  /** Tries all destinations, unless it is too early to retry. True once it must not be called again. */
   async send(): Promise<boolean> {
     const { runtime, settings } = this.#context
     if (runtime.monotonicMs() < this.#retryAtMs) return false

@@ -4,9 +4,7 @@ import { isMailscoutError } from '../../common/errors.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { Gateway } from '../channels/sms/gateways/gateway.ts'
 
-/**
- * An alert that no gateway accepted is retried every minute, so a lasting failure recurs within this time.
- */
+/** An alert that no gateway took is retried every minute, so a lasting failure recurs within this time. */
 const failureValidMs = 2 * minuteMs
 
 export class GatewayReach {

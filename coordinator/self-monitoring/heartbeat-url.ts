@@ -16,10 +16,7 @@ export function heartbeatTo(url: URL, options: ExchangeOptions, logger: Logger):
   }
 }
 
-/**
- * Returns the reason for a failure, or null. It omits error messages and responses, which may quote the
- * secret URL.
- */
+/** The reason for a failure, or null. Omits error messages and responses, which may quote the secret URL. */
 async function request(url: URL, options: ExchangeOptions): Promise<string | null> {
   try {
     const { status } = await exchange('heartbeat', { url, method: 'GET', headers: {} }, options)

@@ -1,6 +1,4 @@
-/**
- * Notifies the operator when this coordinator cannot send alerts, and when it can again. Uses no database.
- */
+/** Tells the operator when this coordinator cannot send alerts, and when it can again. Needs no database. */
 
 import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'

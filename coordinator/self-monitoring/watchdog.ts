@@ -5,9 +5,7 @@ import { heartbeatTo } from './heartbeat-url.ts'
 import { type SelfAlertOptions, SelfAlerts } from './self-alerts.ts'
 
 export type Watchdog = {
-  /**
-   * Stops the watchdog before the process exits because of this problem, and sends an alert if one is due.
-   */
+  /** Stops the watchdog before the process exits because of this problem, and sends an alert if due. */
   stopWith(problem: Problem): Promise<void>
   stop: Stop
 }

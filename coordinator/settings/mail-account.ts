@@ -1,7 +1,4 @@
-/**
- * An account at an outside provider, through which the built-in probe sends test messages and receives
- * replies.
- */
+/** An outside account through which the built-in probe sends test messages and receives replies. */
 export type MailServer = { host: string; port: number; tls: 'implicit' | 'starttls' }
 
 export type MailAccount = {

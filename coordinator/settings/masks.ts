@@ -26,10 +26,7 @@ const hostOf = ({ kind, host, url }: Entry): string =>
 
 export type MaskError = { field: string; message: string }
 
-/**
- * Replaces the masks in `typed` with the secrets from `stored`. A secret is restored only if the host is
- * unchanged.
- */
+/** Replaces the masks in `typed` with the secrets from `stored`, but only if the host is unchanged. */
 export function withoutMasks<E extends object>(
   typed: E,
   stored: object | null | undefined,

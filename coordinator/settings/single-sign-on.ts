@@ -1,7 +1,4 @@
-/**
- * Single sign-on settings. They come only from the environment, so that nobody can grant themselves a role
- * through the API.
- */
+/** Single sign-on is set only by the environment, so that nobody can gain a role through the API. */
 import type { SettingsReader } from '../../common/config.ts'
 import { parseRoleRules, type RoleRule } from '../core/access/role-rules.ts'
 

@@ -1,6 +1,4 @@
-/**
- * The settings that are kept in the database. Each is one encrypted document, as most of them hold secrets.
- */
+/** The settings kept in the database. Each is one encrypted document, as most of them hold secrets. */
 
 import type { BlocklistSetting } from '../../common/deliverability/blocklists.ts'
 import type { Reference } from '../../common/wire/assignment.ts'
@@ -22,10 +20,7 @@ export type StoredSettings = {
   references: Reference[]
   blocklists: BlocklistSetting[]
   operator_destinations: StoredDestination[]
-  /**
-   * The contact whose methods were copied to the operator's destinations. `none`: the operator chose the
-   * destinations.
-   */
+  /** The contact whose methods were copied to the operator's destinations; `none` if set by hand. */
   operator_contact_id: string | null
   public_url: string | null
   /** Null until the operator has been asked. */

@@ -1,5 +1,3 @@
-/** The interface that every service check implements. */
-
 import type { Credentials } from '../../common/dialogue/credentials.ts'
 import type { TalkOptions, TalkReport } from '../../common/dialogue/talk.ts'
 import type { OpenFolder } from '../../common/imap/open-folder.ts'

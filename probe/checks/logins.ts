@@ -10,7 +10,6 @@ type Memory = {
   secret: string | undefined
   usedMs: number
   backoff?: LoginBackoff | undefined
-  /** A login is in progress. */
   isTrying?: boolean
   loggedInMs?: number
   /** The last session logged in and succeeded. */
@@ -69,10 +68,7 @@ export class Logins {
     return this.#of(plan).isWorking === true
   }
 
-  /**
-   * After a rejected login, the early retry is due at the same time as the re-test
-   * (probe/schedule/retest.ts).
-   */
+  /** After a rejected login, the early retry is due together with the re-test (probe/schedule/retest.ts). */
   failed(plan: TestPlan, outcome: Outcome, testStartedMs: number): void {
     const memory = this.#of(plan)
     memory.isWorking = false

@@ -18,7 +18,6 @@ import type { Checked, CheckOptions } from './check.ts'
 import { runCheck } from './kinds.ts'
 import type { Measures } from './limits.ts'
 
-/** The kind and the target of a monitor. */
 export type Service = { [K in ServiceKind]: { kind: K; target: TargetOf<K> } }[ServiceKind]
 
 export type ServiceResult = {

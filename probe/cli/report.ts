@@ -50,9 +50,7 @@ export function reportDomain(typed: string, discovery: Discovery, context: Diagn
   return { status, summary, provider, services, notes }
 }
 
-/**
- * Raises the status to WARNING at most, as in the dashboard. CRITICAL is reserved for services that are down.
- */
+/** Raises the status to WARNING at most, as in the dashboard. CRITICAL is for services that are down. */
 export function withDeliverability(report: Report, checked: DomainCheckReport): Report {
   const deliverability = reportDeliverability(checked)
   const problem = deliverabilityProblem(deliverability)

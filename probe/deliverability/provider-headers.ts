@@ -82,10 +82,7 @@ function recordOf(message: Message, index: number, entry: ProviderRecord['entry'
   }
 }
 
-/**
- * Postfix writes the null sender as MAILER-DAEMON. An SRS address has the provider's domain, not the
- * sender's.
- */
+/** Postfix writes the null sender as MAILER-DAEMON. An SRS address has the provider's domain instead. */
 function senderIn(returnPath: string): string | null {
   const sender = returnPath.replace(/^<|>$/g, '').trim()
   if (/^(?:MAILER-DAEMON)?$/i.test(sender)) return ''

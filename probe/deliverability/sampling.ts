@@ -3,9 +3,7 @@ import { hourMs } from '../../common/durations.ts'
 
 /** Large providers use a different address for nearly every message. */
 const changesPerHourMax = 4
-/**
- * Five times the monitors that a probe is sized for. Beyond that, the least recently used entry is evicted.
- */
+/** Five times the monitors that a probe is sized for. Then the least recently used entry is evicted. */
 const entriesMax = 50_000
 
 export type SeenReply = {

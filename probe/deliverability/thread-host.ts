@@ -41,7 +41,6 @@ export class ThreadHost {
     this.#options = options
   }
 
-  /** How often the thread has been started. */
   get starts(): number {
     return this.#starts
   }

@@ -1,4 +1,3 @@
-/** The mail services that discovery looks for, and their standard ports. */
 import type { Service } from '../checks/service.ts'
 
 /** `mx` receives mail from other servers, `submission` from users. */

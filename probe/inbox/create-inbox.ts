@@ -1,4 +1,3 @@
-/** Creates the inbox that the settings specify. */
 import type { Logger } from '../../common/log.ts'
 import { domainOf } from '../../common/mail/headers.ts'
 import type { Runtime } from '../../common/runtime.ts'

@@ -4,9 +4,7 @@
 export const triesMax = 5
 /** The maximum number of messages per round. The rest follow in the next round. */
 export const batchMax = 100
-/**
- * If a server keeps refusing to purge, only this many messages are remembered. The rest stay in the mailbox.
- */
+/** If a server keeps refusing to purge, only this many messages are remembered. The rest stay there. */
 const purgeMax = 1000
 
 export class ImapCursor {

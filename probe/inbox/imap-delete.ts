@@ -33,9 +33,7 @@ async function trashOf(client: ImapFlow): Promise<string | undefined> {
   return trashes.get(client)
 }
 
-/**
- * Without UID EXPUNGE (RFC 4315), only flags them: EXPUNGE would also remove messages that a user flagged.
- */
+/** Without UID EXPUNGE (RFC 4315), only flags them: EXPUNGE would also remove what a user flagged. */
 const expunge = (client: ImapFlow, uids: readonly number[]): Promise<boolean> =>
   supports(client, 'UIDPLUS')
     ? client.messageDelete(uids.join(','), { uid: true })

@@ -115,10 +115,7 @@ export class ImapFolder {
     }
   }
 
-  /**
-   * Deletes our recorded messages. Returns true if it had to leave the folder, and so may have missed new
-   * mail.
-   */
+  /** Deletes our recorded messages. True if it had to leave the folder, and so may have missed new mail. */
   async #purge(client: ImapFlow): Promise<boolean> {
     const uids = this.#cursor.purgeable()
     if (uids.length === 0) return false

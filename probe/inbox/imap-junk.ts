@@ -7,9 +7,7 @@ import type { ImapFolder } from './imap-folder.ts'
 export type JunkFolderOptions = {
   /** The main folder. */
   mailbox: string
-  /**
-   * The spam folder's name. Defaults to the folder that the server marks as such. False disables reading it.
-   */
+  /** The spam folder's name. Default: the one that the server marks as such. False disables reading it. */
   junk?: string | false
   folderAt: (name: string) => ImapFolder
   logger: Logger

@@ -50,9 +50,7 @@ class ImapInbox implements Inbox {
     ...folderCounters,
     connects: 0,
     connects_failed: 0,
-    /**
-     * Messages that the server announced only during a poll. More than a few mean that IDLE does not work.
-     */
+    /** Messages announced only during a poll. More than a few mean that IDLE does not work. */
     idle_deaf: 0,
   }
   #state: InboxState
@@ -154,9 +152,7 @@ class ImapInbox implements Inbox {
     return undefined
   }
 
-  /**
-   * Reads what is there, then again whenever mail is announced or the poll is due, until the connection ends.
-   */
+  /** Reads now, and again whenever mail is announced or the poll is due, until the connection ends. */
   async #listen(client: ImapFlow, token: AccessToken | undefined): Promise<'renewed' | undefined> {
     const { host, mailbox, runtime, pollMs = pollMsDefault, reopenMs = reopenMsDefault } = this.#options
     const canIdle = supports(client, 'IDLE')
@@ -186,9 +182,7 @@ class ImapInbox implements Inbox {
     return undefined
   }
 
-  /**
-   * Servers end a session when its token expires, so a new token is fetched while the old one still works.
-   */
+  /** Servers end a session when its token expires, so a new one is fetched while the old one still works. */
   async #hasRenewed(token: AccessToken): Promise<boolean> {
     const { accessTokens, runtime, logger } = this.#options
     if (accessTokens === undefined || runtime.monotonicMs() < token.renewAtMs) return false

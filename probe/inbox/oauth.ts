@@ -19,7 +19,6 @@ export function createAccessTokens(options: {
   store: Store
   runtime: Runtime
   proxies?: Proxies
-  /** Where the latest refresh token is kept. */
   table?: 'refresh_token' | 'relay_refresh_token'
 }): AccessTokens {
   const { client, store, runtime, proxies = noProxies, table = 'refresh_token' } = options

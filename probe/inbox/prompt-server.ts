@@ -1,6 +1,4 @@
-/**
- * An SMTP server that greets without delay, and tracks when each session was opened and whether TLS failed.
- */
+/** An SMTP server that greets without delay, and tracks when each session began and whether TLS failed. */
 import type { Socket } from 'node:net'
 import { SMTPServer, type SMTPServerOptions, type SMTPServerSession } from 'smtp-server'
 import { SMTPConnection, type SMTPConnectionOptions } from 'smtp-server/lib/smtp-connection.js'
@@ -41,7 +39,6 @@ class PromptConnection extends SMTPConnection {
   }
 }
 
-/** An SMTPServer that uses PromptConnection. */
 export class PromptServer extends SMTPServer {
   readonly #runtime: Runtime
 

@@ -8,7 +8,6 @@ import { hasFailedTls } from './prompt-server.ts'
 /** How many addresses with failed TLS are remembered. Any further ones are still offered TLS. */
 const withoutTlsMax = 1000
 
-/** An error that smtp-server sends to the client with this reply code. */
 export const reply = (responseCode: number, message: string): Error =>
   Object.assign(new Error(message), { responseCode })
 

@@ -35,10 +35,7 @@ export type SmtpInbox = Inbox & { address(): { host: string; port: number } | un
 /** A mail system needs only a few connections for its replies. Any more have to wait. */
 const connectionsPerAddressMaxDefault = 20
 const connectionsMaxDefault = 200
-/**
- * RFC 5321 §4.5.3.2 allows a sender minutes, but with our small messages a minute of silence means it is
- * gone.
- */
+/** RFC 5321 §4.5.3.2 allows a sender minutes, but with small messages a minute of silence is fatal. */
 const idleMsMax = 60_000
 const closeMsMax = 500
 

@@ -224,10 +224,7 @@ export class AssignmentBook implements AssignmentSet {
   }
 }
 
-/**
- * The same version again is a renewal. It must not expire sooner, or a replay could end the assignments
- * early.
- */
+/** The same version is a renewal. It must not expire sooner, or a replay could end the assignments early. */
 function checkSuccession(manifest: Manifest, newest: Manifest | undefined, nowMs: number): void {
   if (manifest.valid_until <= nowMs) {
     throw new MailscoutError(

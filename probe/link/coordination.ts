@@ -28,7 +28,6 @@ import { Reporter } from './report-results.ts'
 import { Secrets } from './secrets.ts'
 import { createSpool, type Spool } from './spool.ts'
 
-/** Callbacks provided by the rest of the probe. */
 type Parts = {
   health: () => Health
   /** Called once per job, after it has been recorded. The job must start before `startBeforeMs` (UTC). */
@@ -48,7 +47,6 @@ export type Coordination = {
   takesSamples(): boolean
   /** The sample is dropped unless `takesSamples()` is true. */
   reportSample(sample: MessageSample): Promise<void>
-  /** Starts connecting. */
   start(parts: Parts): void
   /** Call after adding records to the spool. */
   wake(isRoutine?: boolean): void

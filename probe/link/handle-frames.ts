@@ -1,5 +1,3 @@
-/** Dispatches the frames of an open session. */
-
 import { secondMs } from '../../common/durations.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'

@@ -1,6 +1,4 @@
-/**
- * Verifies one-off test requests and accepts each only once, even across restarts or under a new signature.
- */
+/** Verifies one-off test requests and accepts each once, even across restarts or under a new signature. */
 import { decodeJwt } from 'jose'
 import { MailscoutError } from '../../common/errors.ts'
 import { clockToleranceMs, jobStartMsMax } from '../../common/limits.ts'

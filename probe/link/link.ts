@@ -27,9 +27,7 @@ import { dial, type Socket } from './socket.ts'
 const handshakeMsMax = 15_000
 
 export type LinkHandlers = {
-  /**
-   * A session has opened, and its `welcome` frame follows. `version` is the coordinator's, if it sent one.
-   */
+  /** A session has opened, and its `welcome` frame follows. `version` is the coordinator's, if sent. */
   opened(version: string | undefined, capabilities: Capabilities): void
   closed(): void
   /** One frame of an open session. If this throws a coded error, the coordinator is sent an error frame. */
@@ -171,9 +169,7 @@ export class Link {
     handlers.opened(next.deliver?.type === 'welcome' ? next.deliver.version : undefined, session.capabilities)
   }
 
-  /**
-   * In an open session, an error rejects only the frame. During the handshake, it rejects the coordinator.
-   */
+  /** In an open session, an error rejects only the frame. In the handshake, it rejects the coordinator. */
   #refuse(session: Session, error: MailscoutError): void {
     const { logger } = this.#options
     const { code, message } = error
@@ -213,10 +209,7 @@ export const freshNonce = (runtime: Pick<Runtime, 'randomBytes'>): string =>
 const endsSession = (code: string): boolean =>
   ['SESSION_SUPERSEDED', 'PROBE_UNKNOWN', 'VERSION_UNSUPPORTED'].includes(code)
 
-/**
- * Handshake proofs are freshly signed, so one that seems expired or not yet valid means that a clock is
- * wrong.
- */
+/** Handshake proofs are freshly signed, so one that seems expired or not yet valid means a wrong clock. */
 export const isClockFault = (code: ErrorCode): boolean =>
   code === 'DOCUMENT_NOT_YET_VALID' || code === 'DOCUMENT_EXPIRED'
 export const clockAdvice =

@@ -15,7 +15,6 @@ export const fromCoordinator = (
   nowMs,
 })
 
-/** For a document that this probe signs for its installation. */
 export const toCoordinator = (
   identity: Pick<Identity, 'probeId' | 'installation' | 'keyPair'>,
   issuedAtMs: number,

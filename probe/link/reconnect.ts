@@ -20,7 +20,6 @@ const supersededMs = 60_000
 const stableMs = 10_000
 
 export type Attempts = {
-  /** The index of the next address to try. */
   readonly next: number
   /** Consecutive disconnects or failed attempts since the last stable session. */
   readonly failures: number
@@ -28,12 +27,9 @@ export type Attempts = {
   readonly heldUntilMs: readonly number[]
 }
 
-/** How a session or connection attempt ended. */
 export type End = { code: ErrorCode; openForMs: number }
 
-/**
- * Permanent errors: the coordinator does not know us, or cannot prove that it belongs to our installation.
- */
+/** Permanent errors: the coordinator does not know us, or cannot prove it belongs to our installation. */
 const refusals: ReadonlySet<ErrorCode> = new Set([
   'PROBE_UNKNOWN',
   'VERSION_UNSUPPORTED',

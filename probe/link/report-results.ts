@@ -47,9 +47,7 @@ type Batch = { seqs: number[]; cancelTimeout: () => void }
 export class Reporter {
   readonly #options: ReporterOptions
   readonly #inFlight = new Map<string, Batch>()
-  /**
-   * The open session. Each gets a new object, so that work left over from the previous one can be detected.
-   */
+  /** The open session. Each gets a new object, so leftover work from the previous one can be detected. */
   #session: Receiver | undefined
   /** Everything up to here has been sent in this session. */
   #sentSeq = 0

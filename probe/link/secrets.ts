@@ -19,9 +19,7 @@ import type { CoordinatorKeys } from './coordinator-keys.ts'
 import type { Identity } from './identity.ts'
 import { fromCoordinator, toCoordinator } from './parties.ts'
 
-/**
- * How long a job's password is kept. Its re-tests need it too, and there may be no assignment that uses it.
- */
+/** How long a job's password is kept. Its re-tests need it too, even without an assignment. */
 const jobMsMax = hourMs
 /** A refused password is requested again after this long, because the cause may have been fixed. */
 const refusalMs = 5 * minuteMs
@@ -47,7 +45,6 @@ export class Secrets {
   #askAgainMs = 0
   /** The secrets of OAuth logins, which have no password (access-tokens.ts). */
   readonly #ofOAuth = new Set<string>()
-  /** Per secret, the callers waiting for it. */
   readonly #waiting = new Map<string, Set<() => void>>()
   /** Unanswered requests in the open session, or undefined if no coordinator can be asked. */
   #asked: Set<string> | undefined
@@ -153,9 +150,7 @@ export class Secrets {
     if (asked === this.#asked) send({ v: wireVersion, type: 'want_secrets', request })
   }
 
-  /**
-   * Resolves when the coordinator answers or after `waitMs`, or at once if the secret was already refused.
-   */
+  /** Resolves on an answer or after `waitMs`, or at once if the secret was already refused. */
   async #waitForAnswer(secret: string, waitMs: number): Promise<void> {
     this.#ask([secret, ...this.#refusals.keys()])
     if (this.#refusals.has(secret) && !this.#asked?.has(secret)) return

@@ -39,9 +39,7 @@ export type Step = {
   send?: ProbeFrame
   /** A frame to pass on to the frame handler. */
   deliver?: Delivery
-  /** The certificate of the coordinator that has just authenticated. */
   coordinatorCertificate?: string
-  /** The capabilities that both sides support. */
   capabilities?: Capabilities
 }
 

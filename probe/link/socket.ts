@@ -1,7 +1,4 @@
-/**
- * A WebSocket to a coordinator. Delivers text frames one at a time, and limits their size, their backlog and
- * the idle time.
- */
+/** A WebSocket to a coordinator. Delivers text frames in turn, and limits size, backlog and idle time. */
 
 import { WebSocket } from 'ws'
 import { webSocketProxy } from '../../common/http/connect.ts'
@@ -28,9 +25,7 @@ export type SocketHandlers = {
 
 export type Socket = {
   send(text: string): void
-  /**
-   * Starts the closing handshake, and terminates soon after. No handler except `closed` is called afterwards.
-   */
+  /** Starts the closing handshake, and terminates soon after. No handler except `closed` runs afterwards. */
   close(why: string): void
 }
 

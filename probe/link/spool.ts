@@ -9,9 +9,7 @@ import type { Store } from '../store.ts'
 /** Three weeks' worth at 1,000 tests an hour. Results older than a week are rejected anyway. */
 const spoolRowsMax = 500_000
 const spoolBytesMax = 512 * 1024 * 1024
-/**
- * What a full spool drops first. Test results go last, starting with the customer who uses the most space.
- */
+/** What a full spool drops first. Test results go last, starting with the customer using the most space. */
 const evictionOrder = [
   "kind IN ('overdue', 'control', 'route')",
   "kind = 'late'",
@@ -176,9 +174,7 @@ const spoolTable = `
     UNIQUE (kind, id)
   )`
 
-/**
- * Rebuilds an older table whose CHECK rejects `route` records, keeping its rows. SQLite cannot alter a CHECK.
- */
+/** Rebuilds an older table whose CHECK bars `route` records, with its rows. SQLite cannot alter a CHECK. */
 function migrateTable(store: Store): void {
   const { database } = store
   const made = database.prepare("SELECT sql FROM sqlite_master WHERE type = 'table' AND name = 'spool'").get()

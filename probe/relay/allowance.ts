@@ -4,9 +4,7 @@
  */
 import { hourMs } from '../../common/durations.ts'
 
-/**
- * Routine tests cannot use this share, so that a customer at the limit can still have a failure confirmed.
- */
+/** Routine tests cannot use this share, so a customer at the limit can still have a failure confirmed. */
 const reservedShare = 1 / 3
 
 export class Allowance {

@@ -91,10 +91,7 @@ export class Relay {
 /** RFC 3463: no such mailbox, no such domain, a null MX. Any other error is a problem of our relay. */
 const aboutRecipient = /^\d{3}[ -][45]\.1\.(1|2|10)\b/
 
-/**
- * The failure is never retried within the test, because the wait would make the customer's mail look slow.
- * Pure.
- */
+/** The failure is not retried within the test, as the wait would make the customer's mail look slow. Pure. */
 export function failureOf(
   { stages, stage, smtpStage, code = 0, response }: Rejection,
   relay: string,

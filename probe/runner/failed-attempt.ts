@@ -84,7 +84,6 @@ export function detailOf(error: DialogueFailure): ResultDetail {
   }
 }
 
-/** The result detail that identifies the server of an attempt. */
 export function serverAt(server: {
   host: string
   address: string

@@ -17,10 +17,7 @@ type Options = {
 
 /** A healthy mail system has replied by then. */
 const pollMs = 5000
-/**
- * Nobody watches thousands of new monitors. Beyond this, the oldest job of the customer with the most is
- * dropped.
- */
+/** Nobody watches thousands of new monitors. Beyond this, the busiest customer's oldest job is dropped. */
 const followedMax = 20
 
 export function followJobs({ runtime, stateOf, report }: Options) {

@@ -123,9 +123,7 @@ function sequenceJournal(database: Store['database'], bootId: string): SequenceJ
   }
 }
 
-/**
- * The second unique index keeps overlapping assignment generations from testing a monitor twice at one time.
- */
+/** The second unique index keeps overlapping assignment generations from testing a monitor twice at once. */
 function createTables(store: Store): void {
   store.database.exec(`
     CREATE TABLE IF NOT EXISTS tests (

@@ -131,10 +131,7 @@ function withHops(
   return hops.length === 0 ? event : { ...event, back: { ...back, detail: { ...back.detail, hops } } }
 }
 
-/**
- * Reports a test's first late reply as a separate record, without changing the result. Anything else is a
- * duplicate.
- */
+/** Reports a test's first late reply separately from its result. Anything else is a duplicate. */
 function noteLate(options: MatcherOptions, past: PastTest, event: TestEvent): MailOutcome {
   const { runtime, store, journal, spool, onRecord } = options
   if (event.kind !== 'returned' || past.returned) return 'duplicate'

@@ -1,13 +1,10 @@
-/** The state, events and effects of a round trip, as plain data. */
 import type { FollowUpTimes } from '../../common/follow-up.ts'
 import type { Instant } from '../../common/runtime.ts'
 import type { Outcome, Reach, ResultDetail, Stage } from '../../common/wire/results.ts'
 
 export type { Instant } from '../../common/runtime.ts'
 
-/** The times and rules of one round trip. */
 export type RoundTripRules = {
-  /** The overall timeout, from the start of the test. */
   timeoutMs: number
   slowMs: number
   acceptEcho: boolean
@@ -29,10 +26,7 @@ export type RoundTripRules = {
 /** A session that ended in acceptance, or broke off after the final dot. The message must not be resent. */
 export type Sent = {
   startedAt: Instant
-  /**
-   * Service checks only: time spent waiting for a password or a locked mailbox, which does not count as
-   * latency.
-   */
+  /** Service checks only: time spent waiting for a password or a locked mailbox, which is not latency. */
   waitedMs?: number
   /** When the last byte was sent. */
   at: Instant
@@ -69,9 +63,7 @@ export type RoundTrip = {
   readonly sent: Sent | null
   readonly failure: Failure | null
   readonly back: ReceivedReply | null
-  /**
-   * A copy that came back without a responder timestamp. It is the outcome only if no reply follows in time.
-   */
+  /** A copy returned without a responder timestamp. It is the outcome only if no reply follows in time. */
   readonly echo: ReceivedReply | null
   /** The detail of a delay DSN. It is reported as evidence, but does not decide the outcome. */
   readonly notice: ResultDetail | null

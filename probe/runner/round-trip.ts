@@ -40,9 +40,7 @@ import type {
   TestReason,
 } from './round-trip-state.ts'
 
-/**
- * If the reply arrives first, how long to wait for the response to the final dot, to get the stage timings.
- */
+/** If the reply arrives first, how long to wait for the response to the final dot, for the stage timings. */
 const answerWaitMs = 5000
 
 export function begin(course: RoundTripRules, now: Instant): Step {
@@ -270,9 +268,7 @@ function withLateEvent(state: RoundTrip, event: TestEvent): RoundTrip {
   return state
 }
 
-/**
- * These outcomes are transient or caused by the probe, so the alert delay after a rejection does not apply.
- */
+/** These outcomes are transient or caused by the probe, so the delay after a rejection does not apply. */
 const softOutcomes: ReadonlySet<Failure['outcome']> = new Set(['unreachable', 'blocked', 'not_run'])
 
 const failureToReport = (state: RoundTrip, failure: Failure): Failure =>

@@ -55,9 +55,7 @@ type Due = { order: TestOrder; alongside?: ((afterCommit: AfterCommit) => void) 
 /** `isWait`: it is polling a mailbox, which may take minutes and can be aborted at any time. */
 type Dialogue = { abort: AbortController; done: PromiseLike<void>; isWait: boolean }
 
-/**
- * A scheduled test that passed, with an interval so long that reporting it a second later does not matter.
- */
+/** A passed scheduled test, with an interval so long that reporting it a second later does not matter. */
 const isRoutine = ({ order, state }: RunningTest): boolean =>
   order.kind === 'test' &&
   order.cause === 'slot' &&
@@ -71,9 +69,7 @@ export class RunningTests {
   readonly #queue = new Heap<string>()
   readonly #dialogues = new Map<string, Dialogue>()
   readonly #retries = new Set<() => void>()
-  /**
-   * Self-checks are exempt from these limits, so that no customer can keep the probe from checking itself.
-   */
+  /** Self-checks are exempt from these limits, so no customer can keep the probe from checking itself. */
   readonly #places = { test: new FairShare<string>(), route: new FairShare<string>() }
   #stopping = false
   #stopped = false
@@ -100,7 +96,6 @@ export class RunningTests {
     return true
   }
 
-  /** The number of running tests of this monitor. */
   testsOf(monitorId: string): number {
     let count = 0
     for (const { order } of this.#tests.values())
@@ -154,7 +149,6 @@ export class RunningTests {
     return began.length
   }
 
-  /** Resumes the tests that were running before a restart. */
   resume(): void {
     const { journal, runtime } = this.#options
     for (const { order, state, bootId } of journal.underWay()) {
@@ -196,7 +190,6 @@ export class RunningTests {
     this.#options.onChange()
   }
 
-  /** Applies an event to every relayed test. */
   reportRelayed(event: TestEvent): void {
     for (const { order, state } of [...this.#tests.values()])
       if (state.course.relayed) this.dispatch(order.id, event)

@@ -1,4 +1,3 @@
-/** The message of a test, with its signed token. */
 import { buildTestMail } from '../../common/mail/test-mail.ts'
 import { mintToken, recipientHash, testMessageId } from '../../common/mail/token.ts'
 import type { Identity } from '../link/identity.ts'

@@ -36,7 +36,6 @@ export type MonitorOrder = {
   slot: { assignmentId: string; number: number; atMs: number } | null
   /** Log in even during the back-off after a failed login. */
   forcesLogin?: true
-  /** A user requested this test. */
   requested?: true
   /** The host to submit the message to, instead of the target's mail servers. */
   relay?: string

@@ -7,7 +7,6 @@ import { rttMs } from './round-trip.ts'
 import type { Instant, ReceivedReply, RoundTrip } from './round-trip-state.ts'
 import type { MonitorOrder, RouteOrder, RunningTest, SelfCheckOrder } from './test-order.ts'
 
-/** The record for a test that has ended. */
 export function recordOf(
   { order, state }: RunningTest,
   clock: ClockReading | null,

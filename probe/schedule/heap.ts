@@ -24,7 +24,6 @@ export class Heap<T> {
     entries[index] = entry
   }
 
-  /** The first entry, if it is due. */
   popDue(nowMs: number): T | undefined {
     const first = this.#entries[0]
     if (first === undefined || first.atMs > nowMs) return undefined

@@ -19,7 +19,6 @@ export class Sequences {
     return this.#byMonitor.size
   }
 
-  /** Loads the sequences from the journal after a restart. */
   load(bootId: string, now: Instant): void {
     for (const saved of this.#journal.sequences())
       this.#keep(resumed(saved.sequence, saved.bootId === bootId, now))

@@ -10,9 +10,7 @@ import type { Ending, Instant } from '../runner/round-trip-state.ts'
 export type Sequence = {
   monitorId: string
   firstTestId: string
-  /**
-   * When the first failing test started. Null if that was in an earlier boot, and so before all newer tests.
-   */
+  /** When the first failing test started. Null if in an earlier boot, and so before all newer tests. */
   firstStartedAt: Instant | null
   /** The kind of the next test: the single re-test, or one at the incident interval (`open`). */
   cause: 'retest' | 'open'
@@ -23,7 +21,6 @@ export type Sequence = {
   waitMs?: number
 }
 
-/** The fields of an ended test that sequences need. */
 export type EndedTest = {
   id: string
   monitorId: string
@@ -33,9 +30,7 @@ export type EndedTest = {
   ending: Ending
 }
 
-/**
- * Returns a monitor's sequence after one of its tests has ended, or undefined if there is none to continue.
- */
+/** Returns a monitor's sequence after one of its tests has ended, or undefined if it ends. */
 export function afterTest(
   sequence: Sequence | undefined,
   test: EndedTest,
@@ -58,10 +53,7 @@ export function afterTest(
 const isSentSince = ({ startedAt }: EndedTest, { firstStartedAt }: Sequence): boolean =>
   firstStartedAt === null || startedAt.monotonicMs >= firstStartedAt.monotonicMs
 
-/**
- * Returns the sequence after its due test has started. Tests at the incident interval keep their pace,
- * whatever the outcome.
- */
+/** After the due test has started. Tests at the incident interval keep their pace, whatever the outcome. */
 export function afterBegin(sequence: Sequence, plan: TestPlan, now: Instant): Sequence {
   if (sequence.cause === 'retest') return { ...sequence, due: null }
   return { ...sequence, attempt: sequence.attempt + 1, ...dueAfter(now, openPeriodMs(plan)) }

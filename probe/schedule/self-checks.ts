@@ -21,7 +21,6 @@ const idleMs = 2 * 60_000
 /** A round of self-checks: those still running, and whether any has returned. */
 type Round = { startedMs: number; timeoutMs: number; underWay: Set<string>; returned: boolean }
 
-/** The reference servers to test concurrently. */
 export type SelfCheckRound = { references: readonly Reference[]; timeoutMs: number }
 
 /** All times monotonic, in ms. */

@@ -49,10 +49,7 @@ export type TesterOptions = MailAccessOptions & {
 
 export type TesterCounts = SchedulerCounts & { mails: Readonly<Partial<Record<MailOutcome, number>>> }
 
-/**
- * A probe with 10,000 monitors runs about 30 tests at once, and this many only if most monitors fail
- * together.
- */
+/** A probe with 10,000 monitors runs about 30 tests at once, and this many if most monitors fail together. */
 const testsMaxDefault = 2000
 /** Route tests are limited to a quarter of `testsMax`. */
 const routeTestsShare = 4

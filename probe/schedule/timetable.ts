@@ -30,9 +30,7 @@ const delayShare = 1 / 20
 /** Times are UTC in ms. `slotAtMs` is the scheduled time, and `startAtMs` adds the start delay. */
 export type DueSlot = { assignment: Assignment; slot: number; slotAtMs: number; startAtMs: number }
 
-/**
- * How long after its scheduled time a slot starts. Service checks are not batched, as they would seem slow.
- */
+/** How long after its scheduled time a slot starts. Service checks are not batched, as they'd seem slow. */
 export function startDelayMs(assignment: Assignment, slot: number): number {
   const { plan } = assignment
   if (!isOfKind(plan, 'roundtrip') && !isOfKind(plan, 'mailbox')) return 0
@@ -45,9 +43,7 @@ type Entry = { assignment: Assignment; slot: number }
 export class Timetable {
   #entries = new Map<string, Entry>()
   #generations = new Map<string, Assignment[]>()
-  /**
-   * When each monitor's latest slot was due, so that a newer assignment that arrives late does not rerun it.
-   */
+  /** When each monitor's latest slot was due, so a newer assignment arriving late does not rerun it. */
   #newestMs = new Map<string, number>()
   #queue = new Heap<Entry>()
   #askedMs = Number.NEGATIVE_INFINITY
@@ -91,10 +87,7 @@ export class Timetable {
       )
   }
 
-  /**
-   * Dequeues a limited number of due slots, earliest first. Each is returned once, unless the clock is set
-   * back.
-   */
+  /** Dequeues a limited number of due slots, earliest first. Each comes once, unless the clock goes back. */
   due(nowMs: number): DueSlot[] {
     // After the clock is set back, no slot would otherwise start until it has caught up. The journal prevents
     // slots from running twice.

@@ -5,9 +5,7 @@ import { isOutsideAddress } from '../deliverability/provider-headers.ts'
 
 const addressesMax = 8
 
-/**
- * `ofDomain`: the return domain's addresses, if it points at this probe. Behind NAT, only these are public.
- */
+/** `ofDomain`: the return domain's addresses, if it points here. Behind NAT, only these are public. */
 export function sendingAddresses(
   ofInterfaces: readonly string[],
   ofDomain: readonly string[],

@@ -24,7 +24,6 @@ export type ImapAccount = Polled & {
   user: string
   imap: Server
   smtp: Server | undefined
-  /** A password, or the OAuth client that obtains tokens. */
   secret: string | OAuthClient
   /** For both servers. */
   tlsChoices: TlsChoices

@@ -49,9 +49,7 @@ export class Agent {
     }
   }
 
-  /**
-   * Returns how many messages must be retried. Throws if the mailbox cannot be listed, or requires a backoff.
-   */
+  /** Returns how many messages must be retried. Throws if the mailbox cannot be listed, or asks to wait. */
   async poll(stopping?: AbortSignal): Promise<number> {
     const { mailbox, journal, runtime } = this.#options
     const listed = (await mailbox.list()).map((mail): [ListedMail, Work] => [

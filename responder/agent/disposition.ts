@@ -9,10 +9,7 @@ import type { Place } from './mailbox.ts'
 export type Disposition =
   | { action: 'leave'; reason: 'no_token' | 'not_genuine' | 'other_recipient' | 'only_quoted' }
   | { action: 'remove'; reason: 'sent_copy' | 'too_old'; tid: string }
-  /**
-   * `isOurs`: this is the test message itself, which is removed after the reply, and not a message that
-   * quotes it.
-   */
+  /** `isOurs`: this is the test message itself, which is removed after the reply, not one that quotes it. */
   | { action: 'answer'; tid: string; isOurs: boolean }
 
 export function dispositionOf(

@@ -2,10 +2,7 @@
 import { listedFolders } from '../../common/imap/folders.ts'
 import type { ImapData } from '../../common/imap/reply.ts'
 
-/**
- * Uses the special-use attribute (RFC 6154), or else the usual name. Names are returned as the server lists
- * them.
- */
+/** Uses the special-use attribute (RFC 6154), or else the usual name. Names are as the server lists them. */
 export function foldersIn(data: readonly ImapData[]): Record<'junk' | 'sent', string | undefined> {
   const folders = listedFolders(data)
   const find = (mark: RegExp, usual: RegExp) =>

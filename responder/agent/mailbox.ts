@@ -26,10 +26,7 @@ export const subjectMark = 'Mailscout test'
 export const lookBackMs = 7 * dayMs
 export const requestMsMax = 60 * secondMs
 
-/**
- * The agent must stop using the server for a while, because the server asked for that or would lock the
- * account.
- */
+/** The agent must stop using the server for a while, as the server asked for it or would lock the account. */
 export class BackoffError extends Error {
   readonly restMs: number
 

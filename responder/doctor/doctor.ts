@@ -27,7 +27,6 @@ export type DoctorParts = {
 /** `checked`: the output of the responder's self-check. */
 export type Section = { title: string; findings: Finding[]; checked?: string }
 
-/** The arguments that start the responder's self-check. */
 export const selfCheckText = 'doctor --here'
 
 export function examine({ files, uid, runAs }: DoctorParts, named?: Pipe): Section[] {
@@ -95,10 +94,7 @@ function examinePipe(pipe: Pipe, server: MailServer | undefined, parts: DoctorPa
   return section
 }
 
-/**
- * Matches the program name, with or without its path, but not a variable assignment before it or a log file
- * after it.
- */
+/** Matches the program, with any path, but not a variable assignment before it or a log file after it. */
 const program = /(?<![^\s'"])(?:[^\s'"=<>|;&]*\/)?mailscout-responder[^\s'"/|;&]*(?=$|[\s'"|;&])/
 
 /** `… mailscout-responder || exit 75` → `… mailscout-responder doctor --here || exit 75` */

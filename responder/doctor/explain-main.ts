@@ -1,7 +1,4 @@
-/**
- * The `explain` command: prints how the responder would handle a message. It sends nothing and changes no
- * state.
- */
+/** The `explain` command: prints how the responder would handle a message. It sends and changes nothing. */
 import { existsSync } from 'node:fs'
 import { failed, findingLines } from '../../common/doctor/finding.ts'
 import { errorMessage } from '../../common/errors.ts'
@@ -13,9 +10,7 @@ import { type AnswerOptions, deliveryOf } from '../pipe-answer.ts'
 import { responderVersion } from '../version.ts'
 import { explain } from './explain.ts'
 
-/**
- * `status` is 0 with an explanation, otherwise 75, so that no message bounces if this is used in an alias.
- */
+/** `status` is 0 with an explanation, otherwise 75, so no message bounces if this is used in an alias. */
 export type Explained = { text: string; status: 0 | 75 }
 
 export async function runExplain(

@@ -55,7 +55,6 @@ const knownServers: readonly Known[] = [
   },
 ]
 
-/** Returns a running mail server, or else an installed one. */
 export function findMailServer(files: HostFiles): MailServer | undefined {
   const running = new Set(
     files

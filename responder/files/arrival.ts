@@ -1,7 +1,4 @@
-/**
- * Determines when a message in a file arrived: from the mail server's header, the file's time, or the time of
- * reading.
- */
+/** When a message in a file arrived: by the mail server's header, the file's time, or the time of reading. */
 import { dayMs } from '../../common/durations.ts'
 import { headerValue, type Message } from '../../common/mail/message.ts'
 

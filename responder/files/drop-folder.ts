@@ -72,10 +72,7 @@ export class DropFolder {
     }
   }
 
-  /**
-   * The state of a file, which is reset if the file has changed. Undefined if it is missing or not a regular
-   * file.
-   */
+  /** The state of a file, reset if the file changed. Undefined if it is missing or not a regular file. */
   async #current(name: string): Promise<Seen | undefined> {
     const stat = await lstat(join(this.#parts.folder, name)).catch(() => undefined)
     if (!stat?.isFile()) return undefined
@@ -139,9 +136,6 @@ export class DropFolder {
   }
 }
 
-/**
- * A test message ends with its token block. A file with a temporary name is still to be renamed by its
- * writer.
- */
+/** A test message ends with its token block. A file with a temporary name awaits renaming by its writer. */
 const isComplete = (name: string, message: Message): boolean =>
   !/\.(tmp|part)$/i.test(name) && texts(message).some((text) => blocks(text, 'TOKEN').length > 0)

@@ -27,10 +27,7 @@ export function readImailArguments(args: readonly string[]): ImailArguments {
   return { file: unquoted(file), server, from }
 }
 
-/**
- * Applies the mail server and envelope sender from IMail's arguments. `remark` explains why a sender was
- * ignored.
- */
+/** Takes the mail server and envelope sender from IMail. `remark` says why a sender was ignored. */
 export function configFor(
   { server, from }: ImailArguments,
   config: ResponderConfig,

@@ -3,10 +3,7 @@ import { open, stat } from 'node:fs/promises'
 import { MailscoutError } from '../../common/errors.ts'
 import { messageBytesMax } from '../../common/mail/message.ts'
 
-/**
- * Returns the beginning of the message, which is all that a decision needs. Throws unless the path is a
- * readable regular file.
- */
+/** The start of the message, which is enough for a decision. Throws unless it is a readable regular file. */
 export async function readMailFile(path: string): Promise<Buffer> {
   // Reading a device or a pipe might never end.
   if (!(await stat(path)).isFile()) throw new MailscoutError('MAIL_MALFORMED', `${path} is not a file`)

@@ -25,10 +25,7 @@ export type SinkParts = {
 
 export type Sink = {
   address: { host: string; port: number }
-  /**
-   * Stops accepting messages and gives open sessions at most 10 s to end. Resolves when all connections are
-   * closed.
-   */
+  /** Stops accepting messages and gives open sessions at most 10 s to end. Resolves when all are closed. */
   close(): Promise<void>
 }
 
@@ -37,10 +34,7 @@ const idleMsMax = 60_000
 const sessionMsMax = 10 * 60_000
 const drainMsMax = 10_000
 const lingerMsMax = 2000
-/**
- * Below the client's 10 min timeout (RFC 5321 §4.5.3.2.6), and short enough for the reply to count in its
- * test.
- */
+/** Below the client's 10 min timeout (RFC 5321 §4.5.3.2.6), and short enough for the reply to count. */
 const submitMsMax = 20_000
 
 /** Rejects if it cannot listen on the address. */

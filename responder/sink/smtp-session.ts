@@ -186,10 +186,7 @@ export class SmtpSession {
     return '354 End with <CRLF>.<CRLF>'
   }
 
-  /**
-   * Only CRLF.CRLF ends a message. A bare CR or LF cannot smuggle anything, because content is never
-   * forwarded.
-   */
+  /** Only CRLF.CRLF ends a message. A bare CR or LF cannot smuggle anything, as content is not forwarded. */
   #readData(incoming: Incoming): boolean {
     const end = this.#input.indexOf(endOfData)
     if (end < 0) {

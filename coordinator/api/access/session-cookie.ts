@@ -1,6 +1,4 @@
-/**
- * The session cookie that replaces the API key in a browser, and the origin check for requests that use it.
- */
+/** The session cookie that replaces the API key in a browser, and the origin check for such requests. */
 import type { IncomingHttpHeaders } from 'node:http'
 import { MailscoutError } from '../../../common/errors.ts'
 
@@ -22,10 +20,7 @@ export const writeCookie = (rootKid: string, origin: string, token: string, last
 export const readAttemptCookie = (rootKid: string, { cookie = '' }: IncomingHttpHeaders): string =>
   new RegExp(`(?:^|; *)${nameOf(rootKid)}_sso=([\\w.-]+)`).exec(cookie)?.[1] ?? ''
 
-/**
- * The cookie for a single sign-on in progress. It is Lax because the browser returns from the provider's
- * site.
- */
+/** For a single sign-on in progress. It is Lax as the browser returns from the provider's site. */
 export const writeAttemptCookie = (rootKid: string, origin: string, value: string, lastsS: number): string =>
   cookieOf(`${nameOf(rootKid)}_sso=${value}`, origin, lastsS, 'Lax')
 

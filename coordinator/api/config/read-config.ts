@@ -88,9 +88,7 @@ const readLists = (owner: Fields, path: string, lists: readonly OwnedList[], err
 const readList = (list: List, value: unknown, path: string, errors: FieldError[]): Entry[] =>
   itemsOf(value, path, errors).flatMap(([item, itemPath]) => readEntry(list, item, itemPath, errors))
 
-/**
- * A key without a value is not an empty list: the file may be truncated, and pruning would delete everything.
- */
+/** A key without a value is not an empty list: in a truncated file, pruning would delete everything. */
 function itemsOf(value: unknown, path: string, errors: FieldError[]): [Fields, string][] {
   if (!Array.isArray(value)) {
     errors.push({ field: path, message: 'must be a list whose entries begin with "- ", or [] for none' })

@@ -90,9 +90,7 @@ function readCustomer(cells: Cells, earlier: Map<string, RowRequest['customer']>
   return shared
 }
 
-/**
- * The `contact` column holds a name or, if the other contact columns are empty, an address or phone number.
- */
+/** The `contact` column holds a name or, if the other contact columns are empty, an address or number. */
 function readContact({ contact, contact_email, contact_phone }: Cells): Pick<RowRequest, 'contact'> {
   const isAlone = contact !== undefined && contact_email === undefined && contact_phone === undefined
   const email = isAlone && contact.includes('@') ? contact : contact_email

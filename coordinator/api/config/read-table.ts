@@ -5,9 +5,7 @@ import { oneLine } from '../../../common/typed.ts'
 import { type Cells, columnOf, isHeader } from '../../core/imports/columns.ts'
 import { importRowsMax } from '../../core/imports/rows.ts'
 
-/**
- * `number` is the spreadsheet's row number. `surplus` is set if the row has cells beyond the last heading.
- */
+/** `number` is the spreadsheet's row number. `surplus` means that it has cells beyond the last heading. */
 export type TableRow = { number: number; cells: Cells; surplus: boolean }
 export type Table = { rows: TableRow[]; ignored_columns: string[] }
 

@@ -141,5 +141,4 @@ function agentGuide(input: GuideInput, { prepare, account, fillIn }: System): Gu
   }
 }
 
-/** Quotes a string for PowerShell. */
 const inQuotes = (text: string): string => `'${text.replaceAll("'", "''")}'`

@@ -22,7 +22,6 @@ export type GuideInput = {
 export type Guide = {
   /** Shell commands for the mail server, or null if the installation is manual. */
   install: string | null
-  /** The files that exist after the installation. */
   files: GuideFile[]
   steps: string[]
 }
@@ -77,7 +76,6 @@ WantedBy=multi-user.target
 `,
 })
 
-/** Shell commands that write these files. */
 export const writeCommands = (files: readonly GuideFile[]): string =>
   files
     .map(({ path, mode, content }) => `install -D -m ${mode} /dev/stdin ${path} <<'END'\n${content}END\n`)

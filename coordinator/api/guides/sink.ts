@@ -1,6 +1,4 @@
-/**
- * Setup guide for running the responder as its own SMTP server, for mail systems that cannot run programs.
- */
+/** Guide to running the responder as its own SMTP server, for mail systems that cannot run programs. */
 import {
   configFile,
   configPath,

@@ -87,7 +87,6 @@ export function metricsOf(monitors: readonly MeasuredMonitor[], nowMs: number): 
   return gaugesText([decision, incidents, paused, duration, passed, certificate])
 }
 
-/** Keeps the last item for each key. */
 const lastOf = <T>(items: readonly T[], keyOf: (item: T) => string): T[] => [
   ...new Map(items.map((item) => [keyOf(item), item])).values(),
 ]

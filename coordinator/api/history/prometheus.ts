@@ -3,7 +3,6 @@
  * second with thousands of monitors.
  */
 export type Labels = Record<string, string | number>
-/** One metric, with one line per series. */
 export type Metric = { name: string; help: string; lines: string[] }
 
 const escapes: Record<string, string> = { '\\': '\\\\', '"': '\\"', '\n': '\\n' }

@@ -1,5 +1,3 @@
-/** Acknowledges the incidents of a group in one request. */
-
 import { Type } from 'typebox'
 import { Incident } from '../../contract/incidents/incidents.ts'
 import { IncidentId, query } from '../../contract/schemas.ts'

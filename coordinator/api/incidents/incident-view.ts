@@ -1,5 +1,3 @@
-/** An incident as the API and the event stream show it. */
-
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import type { Incident } from '../../contract/incidents/incidents.ts'

@@ -17,7 +17,7 @@ import {
 } from '../../contract/schemas.ts'
 import { acknowledge } from '../../flow/alerts/acknowledge.ts'
 import { endIncidentByHand } from '../../flow/incidents/incident.ts'
-import { audit } from '../../manage/actor.ts'
+import { audit, type Tx } from '../../manage/actor.ts'
 import { found } from '../../manage/errors.ts'
 import { readTime } from '../../manage/read-time.ts'
 import type { Sql } from '../../store/db/connection.ts'
@@ -28,7 +28,7 @@ import {
   listIncidents,
   type ReadIncident,
 } from '../../store/incidents/incidents.ts'
-import { rightsOf } from '../access/auth.ts'
+import { type Identity, rightsOf } from '../access/auth.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
 import { limitOf, pageOf, readIdCursor } from '../cursor.ts'
@@ -119,63 +119,35 @@ function addReads(app: ApiServer, context: ApiContext): void {
 }
 
 function addChanges(app: ApiServer, context: ApiContext): void {
-  app.post(
-    '/incidents/:id/acknowledge',
-    {
-      config: { needs: 'write' },
-      schema: {
-        ...schema,
-        summary: 'Acknowledge an incident',
-        description:
-          'Stops the escalation and cancels alerts that no gateway has accepted yet. Safe to repeat. ' +
-          "Where a policy of the operator's team runs too, an operator's key stops only that, and a " +
-          "customer's key only the customer's.",
-        params: ById,
-        body: query({}),
-        response: { 200: Incident },
-      },
-    },
-    async (request, reply) => {
-      const whose = request.identity.customer_id
-      return change(context, { request, reply }, async (tx) => {
-        const { sql } = tx
-        const incident = await known(sql, whose, request.params.id)
-        const { identity } = request
-        await acknowledge(
-          tx,
-          incident,
-          identity.name,
-          rightsOf(identity) === 'operator' ? 'team' : 'customer',
-        )
-        await audit(tx, request.identity, 'incident.acknowledge', incident)
-        return showIncident(await known(sql, whose, incident.id))
-      })
-    },
+  type Act = (tx: Tx, incident: ReadIncident, identity: Identity) => Promise<unknown>
+  const common = { ...schema, params: ById, body: query({}), response: { 200: Incident } }
+  const add = (verb: string, summary: string, description: string, act: Act) =>
+    app.post(
+      `/incidents/:id/${verb}`,
+      { config: { needs: 'write' }, schema: { ...common, summary, description } },
+      async (request, reply) =>
+        change(context, { request, reply }, async (tx) => {
+          const { identity } = request
+          const incident = await known(tx.sql, identity.customer_id, request.params.id)
+          await act(tx, incident, identity)
+          await audit(tx, identity, `incident.${verb}`, incident)
+          return showIncident(await known(tx.sql, identity.customer_id, incident.id))
+        }),
+    )
+  add(
+    'acknowledge',
+    'Acknowledge an incident',
+    'Stops the escalation and cancels alerts that no gateway has accepted yet. Safe to repeat. ' +
+      "Where a policy of the operator's team runs too, an operator's key stops only that, and a " +
+      "customer's key only the customer's.",
+    (tx, incident, identity) =>
+      acknowledge(tx, incident, identity.name, rightsOf(identity) === 'operator' ? 'team' : 'customer'),
   )
-
-  app.post(
-    '/incidents/:id/resolve',
-    {
-      config: { needs: 'write' },
-      schema: {
-        ...schema,
-        summary: 'Resolve an incident manually',
-        description: 'The next failed test may open a new one. Safe to repeat.',
-        params: ById,
-        body: query({}),
-        response: { 200: Incident },
-      },
-    },
-    async (request, reply) => {
-      const whose = request.identity.customer_id
-      return change(context, { request, reply }, async (tx) => {
-        const { sql } = tx
-        const incident = await known(sql, whose, request.params.id)
-        await endIncidentByHand(tx, incident, 'resolved_by_hand', request.identity.name)
-        await audit(tx, request.identity, 'incident.resolve', incident)
-        return showIncident(await known(sql, whose, incident.id))
-      })
-    },
+  add(
+    'resolve',
+    'Resolve an incident manually',
+    'The next failed test may open a new one. Safe to repeat.',
+    (tx, incident, { name }) => endIncidentByHand(tx, incident, 'resolved_by_hand', name),
   )
 }
 

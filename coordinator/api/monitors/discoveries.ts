@@ -68,10 +68,7 @@ export function registerDiscoveries(app: ApiServer, context: ApiContext): void {
 
 const restartMsMax = 10_000
 
-/**
- * Waits for the built-in probe, which restarts when its mail account is saved. Users add a monitor right
- * after.
- */
+/** Waits for the built-in probe, which restarts when its account is saved. Users add a monitor next. */
 async function awaitBuiltInProbe({ setup, database, runtime }: ApiContext): Promise<void> {
   const untilMs = runtime.monotonicMs() + restartMsMax
   const isComing = () => ['starting', 'running'].includes(setup.builtIn?.status.state ?? '')

@@ -1,5 +1,3 @@
-/** A monitor as the API and the event stream show it. */
-
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { sendsMail } from '../../../common/monitor-types/kinds.ts'

@@ -1,4 +1,3 @@
-/** Pauses and resumes one monitor, or all monitors of a customer. */
 import { Type } from 'typebox'
 import { NewPause } from '../../contract/monitors/monitors.ts'
 import { ById, field, Int, query } from '../../contract/schemas.ts'

@@ -20,9 +20,7 @@ import type { ApiContext } from '../context.ts'
  */
 export type Answer = { kind: 'have'; codes?: string[] } | { kind: 'next'; step: number; round: number }
 
-/**
- * Parses `answer=have`, or `answer=next&step=1&round=0` with the step that the page showed. Otherwise null.
- */
+/** Parses `answer=have`, or `answer=next&step=1&round=0` with the step shown. Otherwise null. */
 export function readAnswer(form: URLSearchParams): Answer | null {
   if (form.get('answer') === 'have') return { kind: 'have', codes: form.get('codes')?.split(' ') ?? [] }
   const [step, round] = [form.get('step') ?? '', form.get('round') ?? '']
@@ -53,7 +51,6 @@ export async function applyAnswer(
   return done
 }
 
-/** Returns a copy of the link for each incident that the answer applies to. */
 async function linksPerIncident(sql: Sql, link: PhoneLink, codes: readonly string[] | undefined) {
   if (codes?.length === 0 || link.is_operator) return [link]
   return (await readListed(sql, link.page_id, codes !== undefined))

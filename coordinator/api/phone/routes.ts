@@ -22,10 +22,7 @@ import { screenOf } from './text.ts'
 /** Large enough for the codes of all incidents in a group. */
 const formBytesMax = 4096
 const callerRate = { burst: 30, perSecond: 0.5 }
-/**
- * A second, higher limit per peer address. A proxy serves many callers, but a direct client can forge
- * X-Forwarded-For.
- */
+/** A higher limit per peer. A proxy serves many callers, but a client can forge X-Forwarded-For. */
 const connectionRate = { burst: 300, perSecond: 20 }
 
 type Addressed = { Params: { token: string } }
@@ -95,9 +92,7 @@ async function asRecipient<T>(
     : database.asCustomer(link.customer_id, work)
 }
 
-/**
- * Checks that the form was submitted from this page. Old browsers do not send the header, and are accepted.
- */
+/** Whether the form came from this page. Old browsers do not send the header, and are accepted. */
 const isSameOrigin = ({ headers }: FastifyRequest): boolean =>
   ['same-origin', undefined].includes(headers['sec-fetch-site'] as string)
 

@@ -17,7 +17,6 @@ export type Copy<Files> = { files: Files; stale: Files; bytes: number }
 
 type Entry<Files> = {
   copy: (Copy<Files> & { readMs: number }) | null
-  /** When the last read ended, successfully or not. */
   triedMs: number
   /** Set during a read. Resolves when the read ends, or after `waitMsMax`. */
   awaited: Promise<void> | null
@@ -48,9 +47,7 @@ export class Copies<Files> {
     return this.#trusted(entry) ?? this.#wait(entry)
   }
 
-  /**
-   * The copy is not kept even as a fallback, because it may contain something that its owner has withdrawn.
-   */
+  /** The copy is not kept even as a fallback, because it may contain what its owner has withdrawn. */
   forget(id: string): void {
     const entry = this.#entries.get(id)
     if (entry === undefined) return

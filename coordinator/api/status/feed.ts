@@ -1,6 +1,4 @@
-/**
- * The Atom feed (RFC 4287). Each event is a separate entry, because feed readers announce only new entries.
- */
+/** The Atom feed (RFC 4287). Each event is an entry, because feed readers announce only new entries. */
 import { hash } from 'node:crypto'
 import type { PublicIncident, PublicStatus } from '../../contract/status/public-status.ts'
 import { fileNames } from '../../core/status/address.ts'

@@ -30,10 +30,7 @@ export async function renderStatus({ database, setup }: TaskContext, { page, bra
 
 export const statusTask = { module: import.meta.url, run: renderStatus }
 
-/**
- * Returns null if the page is no longer published at this URL, so that the old link cannot reveal the new
- * one.
- */
+/** Null if the page is no longer published at this URL, so that the old link cannot reveal the new one. */
 export async function readStatus(
   sql: Sql,
   address: PageAddress,

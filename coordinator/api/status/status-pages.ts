@@ -1,4 +1,3 @@
-/** The routes for managing status pages and their updates. */
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { query } from '../../contract/schemas.ts'

@@ -1,4 +1,3 @@
-/** Warnings as the API and the event stream show them. */
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import type { Notice } from '../../contract/monitors/monitor-warnings.ts'

@@ -4,7 +4,6 @@ const secretName = /pass|pwd|secret|key|token|auth/i
 /** Shorter secrets would also remove parts of ordinary words. */
 const lengthMin = 4
 
-/** Returns a function that masks every secret of these settings in a text. */
 export function withoutSecrets(settings: object): (text: string) => string {
   const isSecret = (text: string) => text.length >= lengthMin && !text.includes('{')
   const secrets = new Set(secretsIn(settings).filter(isSecret))

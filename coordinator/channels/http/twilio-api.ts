@@ -4,7 +4,6 @@ import { basicLogin, formRequest, type HttpRequest } from './request.ts'
 
 export const urlDefault = 'https://api.twilio.com'
 
-/** A message or a call that Twilio has created. */
 export const Created = Type.Object({ sid: Type.String(), status: Type.String() })
 export const Refusal = Type.Object({ code: Type.Number(), message: Type.String() })
 

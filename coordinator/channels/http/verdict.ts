@@ -24,10 +24,7 @@ export function outcomeOf(status: number): Verdict['outcome'] {
   return statusesToRetry.includes(status) ? 'unavailable' : 'refused'
 }
 
-/**
- * Parses the body. Returns undefined if it does not match the schema, like a truncated body or a proxy's
- * error page.
- */
+/** Undefined if the body does not match the schema, like a truncated one or a proxy's error page. */
 export function parsed<S extends TSchema>(schema: S, { body }: Answer): Static<S> | undefined {
   try {
     const value: unknown = JSON.parse(body)
@@ -43,7 +40,6 @@ export const unreadable: Verdict = {
   note: "the response does not match the provider's documented format",
 }
 
-/** How much of the response is quoted in messages. */
 const quotedCharactersMax = 200
 
 const codes = {
@@ -69,7 +65,6 @@ export function conclude(
 }
 
 export type Acceptance = {
-  /** The provider's id of the message, if it gave one. */
   providerId?: string
   /** The gateway's response, shortened and printable. */
   said?: string

@@ -1,7 +1,4 @@
-/**
- * Publishes to ntfy. JSON is posted to the server's root, because at the topic's URL it would become the
- * message text.
- */
+/** JSON is posted to the ntfy server's root, because at the topic's URL it would become the message text. */
 import { Type } from 'typebox'
 import type { Channel } from '../channel.ts'
 import { matching, readUrl } from '../fields.ts'

@@ -28,9 +28,7 @@ function dedupKeyOf({ id, alert, incident }: OutgoingMessage): string {
   return 'cause' in alert ? incident.id : id
 }
 
-/**
- * A past outage or a test is triggered and resolved at once, so that it leaves a record but no open alert.
- */
+/** A past outage or a test is triggered and resolved at once, to leave a record but no open alert. */
 export function eventsOf(outgoing: OutgoingMessage): [object, object?] {
   const { alert, message, link } = outgoing
   const event = (event_action: string) => ({ event_action, dedup_key: dedupKeyOf(outgoing) })

@@ -1,4 +1,3 @@
-/** An incoming webhook of Slack or Mattermost. */
 import type { Channel } from '../channel.ts'
 import { secretUrl } from '../fields.ts'
 import { post, postJson } from '../http/post.ts'

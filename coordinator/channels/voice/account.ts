@@ -1,4 +1,3 @@
-/** The operator's Twilio account for calls. */
 import { parsePhoneNumberFromString } from 'libphonenumber-js/max'
 
 export type VoiceAccount = {
@@ -23,7 +22,5 @@ export function callError({ countries }: Pick<VoiceAccount, 'countries'>, number
     : null
 }
 
-/**
- * Voice addresses are stored as `tel:` URIs, so that calls and SMS to one number are separate destinations.
- */
+/** Voice addresses are stored as `tel:` URIs, so calls and SMS to one number are separate destinations. */
 export const numberOf = (address: string): string => address.replace(/^tel:/, '')

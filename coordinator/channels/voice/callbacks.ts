@@ -1,4 +1,3 @@
-/** What Twilio reports about a call. */
 import type { Receipt } from '../../core/alerts/receipts.ts'
 import type { Callback } from '../http/callback.ts'
 

@@ -40,9 +40,7 @@ const gather = (keyUrl: string, xml: string): string =>
   `<Gather numDigits="1" timeout="10" action="${escapeXml(keyUrl)}">${xml}</Gather>` +
   say('The alert has not been acknowledged. Goodbye.')
 
-/**
- * The text is spoken twice. `keyUrl` receives the key press, and is null if there is nothing to acknowledge.
- */
+/** The text is spoken twice. `keyUrl` receives the key press, or is null with nothing to acknowledge. */
 export function twimlOf({ message }: Pick<OutgoingMessage, 'message'>, keyUrl: string | null): string {
   const reading = say(readingOf(message.title, message.details)) + (keyUrl === null ? '' : prompt)
   const twice = pause + reading + pause + reading

@@ -1,5 +1,3 @@
-/** Imports of customers and their monitors from a spreadsheet. */
-
 import { type Static, Type } from 'typebox'
 import { importStates, rowStates } from '../../core/imports/rows.ts'
 import { Preset } from '../monitors/monitor-settings.ts'

@@ -1,4 +1,3 @@
-/** The DNS records that a location needs. */
 import { Type } from 'typebox'
 import { readServer } from '../../../common/typed.ts'
 import { recordStatuses, recordTypes } from '../../core/fleet/probe-records.ts'

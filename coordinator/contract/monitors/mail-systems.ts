@@ -1,4 +1,3 @@
-/** Mail systems: monitors that belong together. */
 import { type Static, Type } from 'typebox'
 import { CustomerId, field, Name, NewOwner, partial, query, SystemId } from '../schemas.ts'
 import { monitorSettings, Preset } from './monitor-settings.ts'

@@ -124,10 +124,7 @@ export const monitorSettings = Object.fromEntries(
   [K in SettingName]: (typeof settings)[K]['schema']
 }
 
-/**
- * The stored form, in which the target refers to a password instead of containing it
- * (manage/monitors/login.ts).
- */
+/** As stored: the target refers to a password instead of containing it (manage/monitors/login.ts). */
 export type MonitorSettings = {
   [K in SettingName]: K extends 'target' ? MonitorTarget : Static<(typeof monitorSettings)[K]>
 }

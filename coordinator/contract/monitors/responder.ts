@@ -1,4 +1,3 @@
-/** How to install the responder for a monitor. */
 import { Type } from 'typebox'
 import { field, oneOf, orNull, Text } from '../schemas.ts'
 

@@ -1,6 +1,4 @@
-/**
- * The API schema of a monitor's target: the wire format, plus the alternative notations that users may enter.
- */
+/** The API schema of a monitor's target: the wire format, plus other notations that users may enter. */
 
 import { type Static, Type } from 'typebox'
 import { domainError, mailboxError, readMailbox } from '../../../common/typed.ts'
@@ -26,10 +24,7 @@ function limit(description: string, usual: number, Amount = Type.Integer({ minim
 }
 
 type WithPassword<T> = Omit<T, 'auth'> & { auth?: Static<typeof Login> }
-/**
- * A monitor's target in requests and responses. manage/monitors/login.ts converts to and from the stored
- * form.
- */
+/** A monitor's target in requests and responses. manage/monitors/login.ts converts the stored form. */
 export type ApiTarget =
   | WithPassword<Exclude<MonitorTarget, TargetOf<'mailbox'>>>
   | (Omit<TargetOf<'mailbox'>, 'mailbox'> & { mailbox: WithPassword<TargetOf<'mailbox'>['mailbox']> })
@@ -62,25 +57,27 @@ const folder = (description: string) =>
     }),
   )
 
-const verifyTls = Type.Optional(
-  field(Type.Boolean(), 'Require a valid, trusted certificate. On by default', true),
-)
+const connection = (examplePort: number, exampleTls: 'implicit' | 'starttls', defaultTls: string) => ({
+  port: Type.Optional(port(examplePort)),
+  tls: Type.Optional(
+    field(
+      { ...oneOf('implicit', 'starttls', 'none'), read: readTls },
+      `The TLS mode. Default: ${defaultTls}`,
+      exampleTls,
+    ),
+  ),
+  verify_tls: Type.Optional(
+    field(Type.Boolean(), 'Require a valid, trusted certificate. On by default', true),
+  ),
+  ...tlsOptions,
+})
 
 const Mailbox = Type.Unsafe<WithPassword<TargetOf<'mailbox'>['mailbox']>>({
   ...Type.Object(
     {
       protocol: field(oneOf('imap', 'pop3'), 'How to read the mailbox. IMAP sees new mail at once', 'imap'),
       host: host('The server that hosts the mailbox', 'imap.acme.example'),
-      port: Type.Optional(port(993)),
-      tls: Type.Optional(
-        field(
-          { ...oneOf('implicit', 'starttls', 'none'), read: readTls },
-          'The TLS mode. Default: the usual mode for the port, otherwise `implicit`',
-          'implicit',
-        ),
-      ),
-      verify_tls: verifyTls,
-      ...tlsOptions,
+      ...connection(993, 'implicit', 'the usual mode for the port, otherwise `implicit`'),
       auth: Login,
       folder: folder('IMAP only: the folder that the test message is delivered to. Default: INBOX'),
     },
@@ -95,16 +92,7 @@ const Submission = Type.Unsafe<NonNullable<TargetOf<'mailbox'>['submission']>>({
   ...Type.Object(
     {
       host: host('The server through which the user of the mailbox sends mail', 'smtp.acme.example'),
-      port: Type.Optional(port(587)),
-      tls: Type.Optional(
-        field(
-          { ...oneOf('implicit', 'starttls', 'none'), read: readTls },
-          'The TLS mode. Default: `implicit` on port 465, otherwise `starttls`',
-          'starttls',
-        ),
-      ),
-      verify_tls: verifyTls,
-      ...tlsOptions,
+      ...connection(587, 'starttls', '`implicit` on port 465, otherwise `starttls`'),
     },
     { additionalProperties: false },
   ),
@@ -180,19 +168,14 @@ export const Target = Type.Unsafe<ApiTarget>({
 
 const schemePorts: Record<string, number> = { imap: 143, imaps: 993, pop3: 110, pop3s: 995 }
 
-/**
- * The port implied by a scheme such as `imaps://`. Delivery to an address ignores `smtps://` and uses port
- * 25.
- */
+/** The port of a scheme like `imaps://`. Delivery to an address ignores `smtps://` and uses port 25. */
 function schemePort({ address, port, tls }: TargetRequest, host: string): number | undefined {
   const scheme = /^\W*(\w+):\/\//.exec(host)?.[1]?.toLowerCase() ?? ''
   if (port !== undefined || tls !== undefined) return undefined
   return scheme === 'smtps' && address === undefined ? 465 : schemePorts[scheme]
 }
 
-/**
- * Splits `host:port`. If that conflicts with `port`, the target is left unchanged for validation to reject.
- */
+/** Splits `host:port`. If that conflicts with `port`, the target is left for validation to reject. */
 function readTarget(target: TargetRequest): TargetRequest {
   if (typeof target.host !== 'string') return target
   const { host, port = schemePort(target, target.host) } = readPastedHost(target.host)

@@ -72,10 +72,7 @@ function isAcknowledgementDue(
   return has(entries, 'down', knewBefore) && !has(entries, 'resolved')
 }
 
-/**
- * When the reminder is due, or null for none. It goes to those now on duty, or else to those who were
- * alerted.
- */
+/** When the reminder is due, or null. It goes to those now on duty, or else to those alerted. */
 function reminderMs({ out }: Context, { subject, due }: Escalated, to: Addressee, entries: readonly Entry[]) {
   const { acknowledged, policy, end, is_failing } = subject
   if (acknowledged === null || !policy?.remind_after_s || end !== null || !is_failing) return null

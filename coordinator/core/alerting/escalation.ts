@@ -8,7 +8,6 @@ export type StepCursor = { step: number; round: number; due_ms: number }
 export const targetIdsOf = ({ contact_ids, schedule_ids = [] }: StepTargets): string[] =>
   contact_ids.concat(schedule_ids)
 
-/** The last step that was taken. */
 export type TakenStep = Pick<StepCursor, 'step' | 'round'> & { taken_ms: number }
 
 /** The pause between two rounds, in addition to the first step's own delay. */

@@ -1,4 +1,3 @@
-/** The inputs of the alerting engine (plan.ts). */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { Ending, NotificationKind, WarningAlert } from '../alerts/alert.ts'
 import type { ChannelKind } from '../alerts/channels.ts'
@@ -82,9 +81,7 @@ export type Incident = {
   notices_ms: number[]
 }
 
-/**
- * An incident or an escalating warning, with the escalation state of one owner (the customer or the team).
- */
+/** An incident or escalating warning, with the escalation state of one owner (the customer or the team). */
 export type Subject = Groupable & {
   customer: { id: string; name: string }
   monitor_name: string

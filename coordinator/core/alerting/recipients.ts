@@ -44,7 +44,6 @@ export class Recipients {
     )
 }
 
-/** A contact with several methods is named once. */
 export const namesOf = (methods: readonly Method[]): string[] => [
   ...new Set(methods.map(({ contact_name }) => contact_name)),
 ]

@@ -14,9 +14,7 @@ import { factsOf, unconfirmedEnd } from './wording.ts'
 
 const isToOperator = ({ recipient }: Entry): boolean => recipient === 'operator'
 
-/**
- * The destinations notified that the status is unknown but not that this has ended, each with its entries.
- */
+/** The destinations notified that the status is unknown but not that this has ended, with their entries. */
 function awaitingEnd(out: Outcome, { log }: IncidentSubject, ofOperator: boolean): [Entry, Entry[]][] {
   const entries = log.filter(
     (entry) => isToOperator(entry) === ofOperator && !out.cancelled.has(entry.message_id),

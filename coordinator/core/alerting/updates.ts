@@ -38,7 +38,6 @@ export function updatePerson(context: Context, to: Addressee, members: readonly 
   if (message !== null) out.messages.push(message)
 }
 
-/** Whether to present the subject to this person as down. */
 const isDown = ({ subject: { incident, end, is_failing, progress }, entries }: Member): boolean =>
   incident !== null &&
   end === null &&

@@ -47,9 +47,7 @@ function incidentAlert(subject: IncidentSubject, kind: Line['kind'], nowMs: numb
   return { type: 'down', ...facts, up_from_ms: earliestRecoveryMs(incident, earlierMs, nowMs) }
 }
 
-/**
- * `named`: the subjects with the same notification kind as the first line. `stillDown`, `ended`: the others.
- */
+/** `named`: subjects with the first line's notification kind. `stillDown`, `ended`: the others. */
 type Contents = { named: Subject[]; stillDown?: Subject[]; ended?: Subject[] }
 
 export function alertAbout(input: RunInput, { subject, kind }: Line, contents?: Contents): Alert {

@@ -1,6 +1,4 @@
-/**
- * How many notifications one coordinator sends at a time, so that a slow destination delays no other.
- */
+/** How many notifications one coordinator sends at a time, so a slow destination delays no other. */
 import { type ChannelKind, isSystem } from './channels.ts'
 
 type InFlight = { channel: ChannelKind; customer_id: string | null; recipient: string; address: string }
@@ -54,7 +52,6 @@ export function saturatedBy(inFlight: readonly InFlight[]): Saturated {
   }
 }
 
-/** Returns one notification from each group that has reached its maximum. */
 const saturatedGroups = (
   notifications: readonly InFlight[],
   keyOf: (notification: InFlight) => string | null,

@@ -1,5 +1,3 @@
-/** Which alert types each channel supports. */
-
 import type { Alert } from './alert.ts'
 import type { ChannelKind } from './channels.ts'
 

@@ -1,5 +1,3 @@
-/** Describes the cause and the failure stage of an outage for the recipient of an alert. */
-
 import { formatDuration } from '../../../common/durations.ts'
 import { relayCapOf } from '../../../common/wire/relay-cap.ts'
 import type { Outcome } from '../../../common/wire/results.ts'

@@ -64,7 +64,6 @@ type Rule = {
   evidence: EvidenceKind
   /** Null if the evidence does not show the failure stage. */
   place: FailureStage | null
-  /** A description of the evidence. */
   means: string
   holds: (test: TestEvidence) => boolean
 }

@@ -1,4 +1,3 @@
-/** Evaluates the delivery receipts of a notification that a provider has accepted. */
 import { minuteMs } from '../../../common/durations.ts'
 import { type GatewayName, isConsole } from '../sms/delivery.ts'
 import type { ChannelKind } from './channels.ts'

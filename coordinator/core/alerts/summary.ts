@@ -37,9 +37,7 @@ const headlines: Record<SummaryAlert['of'], [Level, string]> = {
   resolved: ['warning', 'STILL DOWN'],
 }
 
-/**
- * The headline is UP only if nothing is still down. Incidents that a person closed are not known to be up.
- */
+/** The headline is UP only if nothing is still down. Incidents closed by hand are not known to be up. */
 export function headlineOf(alert: SummaryAlert): { level: Level; word: string; subject: string } {
   const { of, place, is_server, named, still_down, up, closed, customer } = alert
   const isOver = of === 'resolved' && still_down.count === 0

@@ -1,5 +1,3 @@
-/** Size limits for one configuration file. */
-
 export const configBytesMax = 10 * 2 ** 20
 /** Customers, monitors, contacts and so on, together. */
 export const configEntriesMax = 20_000

@@ -1,4 +1,3 @@
-/** What a discovery proposes, as plain data. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { DiscoveredService } from '../../../common/wire/discovery.ts'
 

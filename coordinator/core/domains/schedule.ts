@@ -1,14 +1,10 @@
-/**
- * Schedules domain checks: hourly from one location in rotation, and from all locations when a result needs
- * confirmation.
- */
+/** Schedules domain checks: hourly from one location in rotation, and from all to confirm a result. */
 import { hourMs, minuteMs, secondMs } from '../../../common/durations.ts'
 
 /** `repeats`: how often all locations were asked since the last routine check. */
 export type Schedule = { due_ms: number; ask_all: boolean; repeats: number }
 
 export type DueDomain = Schedule & {
-  /** The connected probes that can check the domain. */
   probe_ids: readonly string[]
   last_probe_id: string | null
   was_checked: boolean

@@ -17,7 +17,6 @@ export function statusOf(tally: Tally): { status: Status; seen: Observation | un
   return { status: seen.status === 'good' ? 'good' : 'advice', seen }
 }
 
-/** The worst status of each check. */
 export function mergeSummaries(summaries: readonly Summary[]): Summary {
   const worstLast = summaries
     .flatMap((summary) => Object.entries(summary))

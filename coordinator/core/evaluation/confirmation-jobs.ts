@@ -15,12 +15,9 @@ const neverMs = Number.POSITIVE_INFINITY
 /** The longest time from requesting a test until its result arrives. */
 export const resultWaitMs = (rules: MonitorRules): number => rules.timeout_s * 1000 + reportGraceMs
 
-/** What an open confirmation waits for, besides the votes. */
 export type Waiting = {
   deadlineMs: number
-  /**
-   * When the hard failures will have lasted long enough, or null if the confirmation is not waiting for that.
-   */
+  /** When the hard failures will have lasted long enough, or null if nothing waits for that. */
   holdEndsMs: number | null
   /** An unconfirmed incident is open, so locations are asked every `open_period_s`. */
   incidentOpen: boolean
@@ -138,9 +135,7 @@ function mayHaveLostJob(
   )
 }
 
-/**
- * A passing location is asked again when another has begun to fail since, and regularly during an incident.
- */
+/** A passing location is asked again when another has since failed, and regularly during an incident. */
 function passingAskMs(
   { test, location }: CastVote,
   askedMs: number | undefined,

@@ -1,7 +1,4 @@
-/**
- * Evaluates the confirmation of a suspected outage. A failing test starts it, and the votes or its deadline
- * end it.
- */
+/** Confirms a suspected outage. A failing test starts it, and the votes or its deadline end it. */
 import { requestMissingVotes, resultWaitMs } from './confirmation-jobs.ts'
 import { otherRounds, roundMs } from './confirmation-round.ts'
 import { isBeyondConfirmation, isSeenByQuorum } from './corroboration.ts'

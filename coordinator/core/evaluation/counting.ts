@@ -79,9 +79,7 @@ function hasProvenOutage({ tests, passed_ms }: LocationEvidence): boolean {
 /** A connected probe reports a failure within this time. */
 const reportMsMax = 10_000
 
-/**
- * The result was delayed by a reconnect although a coordinator was running, so the probe's network was down.
- */
+/** The result was delayed by a reconnect while a coordinator ran, so the probe's network was down. */
 function wasCutOff({ connected_ms }: LocationEvidence, test: TestFact, evidence: Evidence): boolean {
   const { started_ms, finished_ms, reported_ms = finished_ms } = test
   const waited = reported_ms > finished_ms + reportMsMax && (connected_ms ?? 0) > finished_ms

@@ -72,9 +72,7 @@ export const isSteadilyUp = ({
   late === null &&
   Object.keys(blocked).length === 0
 
-/**
- * One evaluation step can lead straight to another (down → the incident's first step). This bounds the loop.
- */
+/** One evaluation step can trigger another (down → the incident's first step). This bounds the loop. */
 const stepsMax = 5
 
 /** Repeats evaluation steps until the state is stable, and returns the effects of all steps in order. */
@@ -108,7 +106,6 @@ export function evaluate(
   return { ...withLoginRetries(all, real, nowMs), awaiting_proof }
 }
 
-/** Each step evaluates the state that the previous one returned. */
 export function evaluateSteps(state: MonitorState, first: Moment): [Evaluation, ...Evaluation[]] {
   let moment = first
   const steps: [Evaluation, ...Evaluation[]] = [evaluateOnce(state, moment)]

@@ -7,7 +7,6 @@ import type { TestFact, TestWithVerdict, VerdictReason } from './verdict.ts'
 export type Mode = 'seed' | 'fast' | 'hedged'
 export type MonitorStatus = 'pending' | 'up' | 'slow' | 'suspected' | 'partial' | 'down' | 'unconfirmed'
 
-/** The monitor settings that evaluation uses. */
 export type MonitorRules = {
   period_s: number
   timeout_s: number
@@ -48,7 +47,6 @@ export type LocationEvidence<Test = TestFact> = {
   monitors_held: number
 }
 
-/** A location with a verdict for each of its tests (counting.ts). */
 export type Location = LocationEvidence<TestWithVerdict>
 
 export type Evidence<Test = TestFact> = {
@@ -63,7 +61,6 @@ export type Evidence<Test = TestFact> = {
   told_ms: number[]
   /** An alert about the open incident has been sent or queued. */
   incident_told: boolean
-  /** No reference server is configured. */
   without_references?: boolean
 }
 
@@ -107,15 +104,11 @@ export type MonitorState = {
   watched: boolean
   suspicion: Confirmation | null
   incident: OpenIncident | null
-  /**
-   * Set during early confirmation (hedge.ts): which probes were asked because a message is overdue, and when.
-   */
+  /** Set during early confirmation (hedge.ts): which probes were asked about an overdue message, and when. */
   hedge: { asked: Record<string, number> } | null
   /** By probe: tests that started up to this time have been evaluated, and start no new confirmation. */
   settled: Record<string, number>
-  /**
-   * The same for all locations. Set when a person resolves an incident, and when a past outage is reported.
-   */
+  /** The same for all locations. Set on a manual resolution, and when a past outage is reported. */
   settled_all_ms: number
   /**
    * By probe, the locations that the target rejects by policy (blocked.ts): since when, and the newest
@@ -137,9 +130,7 @@ export type DelayedResults = {
    */
   settled: MonitorState['settled']
   settled_all_ms: number
-  /**
-   * The past outages reported since `seen_ms`. Any failure during one belongs to it, from whichever location.
-   */
+  /** The past outages reported since `seen_ms`. Any failure during one belongs to it, from any location. */
   told: { since_ms: number; ended_ms: number }[]
 }
 
@@ -204,9 +195,7 @@ export type Effect =
     }
   /** The open incident no longer counts as flapping, and the customer has not been alerted to it yet. */
   | { kind: 'series_over' }
-  /**
-   * A past outage, opened and resolved at once. `withheld`: the flapping limit suppresses its notification.
-   */
+  /** A past outage, opened and resolved together. `withheld`: the flapping limit suppresses its alert. */
   | {
       kind: 'past_incident'
       since_ms: number
@@ -223,9 +212,7 @@ export type Effect =
     }
   /** `well_since_ms`: since when the votes show a recovery, or null if the outage was never confirmed. */
   | { kind: 'resolve_incident'; well_since_ms: number | null; votes: VoteView[] }
-  /**
-   * The target rejects this location's address by policy, until a test passes or the location is unassigned.
-   */
+  /** The target rejects this location by policy, until a test passes or the location is unassigned. */
   | { kind: 'sender_blocked'; probe_id: string; test_id: string }
   | { kind: 'block_ended'; probe_id: string }
 

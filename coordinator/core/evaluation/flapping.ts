@@ -33,9 +33,7 @@ export function notificationAllowedMs(notified: NotificationHistory, nowMs: numb
   return earliest === undefined ? nowMs : earliest + notificationWindowMs
 }
 
-/**
- * An incident that has not been notified yet stops flapping once the earlier notifications are an hour old.
- */
+/** An incident not yet notified stops flapping once the earlier notifications are an hour old. */
 export const isFlappingOver = (
   incident: Pick<OpenIncident, 'flapping'>,
   evidence: Pick<Evidence, 'told_ms' | 'incident_told'>,

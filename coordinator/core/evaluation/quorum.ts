@@ -5,9 +5,7 @@ export type Vote = 'fail' | 'pass' | 'abstain' | 'missing'
 export type Ballot = { domain: FailureDomain; vote: Vote }
 
 export type Tally = {
-  /** Independent locations in which a probe fails and none passes. */
   failing: number
-  /** Independent locations in which a probe passes. */
   passing: number
   /** Probes that have not voted yet. */
   missing: number

@@ -26,9 +26,7 @@ export function settleUpTo(untilMs: number, state: MonitorState, evidence: Evide
   return { ...state, settled: { ...state.settled, ...Object.fromEntries(settled) } }
 }
 
-/**
- * The start of the newest pass. Later failures stay unsettled, because they may be the start of an outage.
- */
+/** The start of the newest pass. Later failures stay unsettled, as they may be the start of an outage. */
 export const lastPassMs = (votes: readonly CastVote[]): number =>
   Math.max(
     ...votes.map(({ vote, test }) =>

@@ -123,17 +123,13 @@ function startsByMs({ assigned_ms, lost, tests }: Location, evidence: Evidence):
 const agesFromMs = (location: Location, rules: MonitorRules): number =>
   (lastUsableResultMs(location) ?? 0) + (abstains(location) ? rules.period_s * 1000 : 0)
 
-/**
- * The end of the newest test or, if that abstains, the start of the last passing one. Null if there is none.
- */
+/** The end of the newest test or, if that abstains, the start of the last passing one. Or null. */
 const lastUsableResultMs = (location: Location): number | null =>
   (abstains(location) ? location.passed_ms : location.tests.slice(0, 1).map(currentUntilMs)[0]) ?? null
 
 const abstains = ({ tests }: Location): boolean => tests[0]?.verdict === 'abstain'
 
-/**
- * Too few locations have usable results. The monitor becomes `unconfirmed`, for the operator to investigate.
- */
+/** Too few locations have usable results. The monitor becomes `unconfirmed`, and the operator is alerted. */
 function evaluateMissingResults(
   state: MonitorState,
   independentCount: number,

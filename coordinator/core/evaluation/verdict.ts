@@ -29,9 +29,7 @@ export type TestFact = {
   outcome: Outcome
   /** The stage of the dialogue with the server in which the test failed, if any. */
   stage?: string | null
-  /**
-   * A self-check failed while the test ran, and not because of the reference server: the probe was unhealthy.
-   */
+  /** A self-check failed while the test ran, not due to the reference server: the probe was unhealthy. */
   doubted: boolean
   /** A self-check that started during the test, or within `selfCheckWaitMs` after it, has passed. */
   proved: boolean
@@ -66,7 +64,6 @@ export type LocationContext = {
   rejected_by?: number
   /** The number of unrelated mail domains that fail for this probe but pass later from another region. */
   contradicted: number
-  /** The number of monitors assigned to the probe. */
   monitors_held: number
 }
 

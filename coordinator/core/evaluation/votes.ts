@@ -139,7 +139,6 @@ export function beganToFail(location: Location, sinceMs: number): TestFact | nul
   return first !== undefined && passBefore !== null && first.started_ms >= sinceMs ? first : null
 }
 
-/** The vote is missing, and the location is offline. */
 export const isAbsent = ({ vote, location }: CastVote): boolean => vote === 'missing' && location.lost
 
 /**
@@ -205,9 +204,7 @@ export const hardFailureLasted = (
 const ranUntilTimeout = ({ outcome, started_ms, finished_ms }: TestFact, rules: MonitorRules): boolean =>
   outcome !== 'bounced' && finished_ms - started_ms >= rules.timeout_s * 1000 - roundingMs
 
-/**
- * A test that cannot deliver its message retries until it ends. A bounce reflects only the time of sending.
- */
+/** A test that cannot deliver retries until it ends. A bounce reflects only the time of sending. */
 const failedUntilMs = ({ outcome, started_ms, finished_ms }: TestFact): number =>
   outcome === 'bounced' ? started_ms : finished_ms
 
@@ -220,9 +217,7 @@ const dependsOnRejections = (votes: readonly CastVote[], quorum: number): boolea
 export const decisiveVotes = (votes: readonly CastVote[], quorum: number): readonly CastVote[] =>
   dependsOnRejections(votes, quorum) ? votes.filter(isRejection) : votes
 
-/**
- * A quorum that depends on rejections also needs no pass, no pending vote, and two probes that saw a failure.
- */
+/** A quorum that needs rejections also requires no pass, no pending vote, and two failing probes. */
 export const rejectionsInsufficient = (votes: readonly CastVote[], quorum: number): boolean =>
   dependsOnRejections(votes, quorum) &&
   (votes.some(({ vote, location }) => vote === 'pass' || (vote === 'missing' && !location.lost)) ||

@@ -1,7 +1,4 @@
-/**
- * Checks that a probe reports only scheduled tests of a monitor generation that was assigned to it, and jobs
- * that it was given.
- */
+/** A probe may report only scheduled tests of a monitor generation assigned to it, and its own jobs. */
 import type { ErrorCode } from '../../../common/errors.ts'
 import { resultAgeMsMax } from '../../../common/limits.ts'
 import { slotStartMs } from '../../../common/timetable.ts'

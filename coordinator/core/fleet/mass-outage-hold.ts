@@ -4,9 +4,7 @@
  * done.
  */
 
-/**
- * `since_ms`: when the mass outage began. `seen_ms`: when it was last seen. Both are null if there is none.
- */
+/** `since_ms`: when the mass outage began. `seen_ms`: when it was last seen. Both are null without one. */
 export type MassOutageHold = { since_ms: number | null; seen_ms: number | null }
 /** `failing`: how many mail domains have an open outage that was first reported within the window. */
 export type OutageCounts = { failing: number; watched: number }

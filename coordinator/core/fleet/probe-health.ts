@@ -62,9 +62,7 @@ export type ProbeRecord = {
   returns: readonly NewestReturn[]
   failures: readonly OtherFailure[]
 }
-/**
- * `domain`: the mail domain of the test's recipient; `system`: the mail system behind it (contradiction.ts).
- */
+/** `domain`: the mail domain of the recipient; `system`: the mail system behind it (contradiction.ts). */
 export type TestedSystem = { domain: string; system: string }
 
 export type HealthEvidence = { doubted: boolean; proved: boolean; proved_since: boolean }
@@ -109,9 +107,7 @@ function requiredEvidence({ outcome, stage }: Pick<OwnTest, 'outcome' | 'stage'>
 export const needsCorroboration = (test: OwnTest): boolean =>
   needsSelfCheck(test) && requiredEvidence(test) !== 'none'
 
-/**
- * Stages from common/smtp/client.ts. Until EHLO is answered, it is not certain that a mail server is there.
- */
+/** Stages from common/smtp/client.ts. Until EHLO is answered, it may not be a mail server. */
 const beforeDialogue: ReadonlySet<string> = new Set(['connect', 'banner', 'ehlo'])
 
 /**
@@ -128,9 +124,7 @@ export function healthDuring(test: OwnTest, record: ProbeRecord, target: TestedS
   return healthByEvidence(test, required, record, target)
 }
 
-/**
- * Everything that the probe has tried since failed in the same way, so its host may intercept the mail port.
- */
+/** All that the probe tried since failed in the same way, so its host may intercept the mail port. */
 function failsAlike(
   test: OwnTest,
   { selfChecks, returns, failures }: ProbeRecord,

@@ -4,7 +4,6 @@ import type { TestPlan } from '../../../common/wire/assignment.ts'
 import { knowsPlan } from '../../../common/wire/knows.ts'
 import { type FailureDomain, independentLocations } from '../evaluation/failure-domain.ts'
 
-/** A connected probe and its results for one monitor. */
 export type RolloutLocation = FailureDomain & {
   probe_id: string
   name: string
@@ -14,13 +13,11 @@ export type RolloutLocation = FailureDomain & {
   passed: boolean
   /** The responder is not known to answer it (core/evaluation/counting.ts). */
   unanswered: boolean
-  /** The outcome of its newest test of the monitor. */
   last_outcome: string | null
 }
 
 export type RolloutMonitor = Pick<TestPlan, 'kind' | 'target'> & {
   quorum: number
-  /** The number of locations that its service level allows. */
   vantages_max: number
   locations: readonly RolloutLocation[]
 }
@@ -30,9 +27,7 @@ export type RolloutStep = {
   missing_domains: string[]
   /** The locations from which a test has yet to pass. */
   waiting_for: RolloutLocation[]
-  /**
-   * The number of locations to offer for a quorum of two. Null if that is not possible, or already in use.
-   */
+  /** The number of locations to offer for a quorum of two. Null if impossible or already in use. */
   vantages: number | null
 }
 

@@ -23,9 +23,7 @@ export type Greeting = {
   reached: readonly Reach[] | null
 }
 
-/**
- * `port`: the service's port, or null if a message was sent. `address`: the server that was tried, if any.
- */
+/** `port`: the service's port, or null if a message was sent. `address`: the server tried, if any. */
 export type Tested = TestedSystem & { port: number | null; address?: string | null }
 
 export function healthOf(

@@ -62,7 +62,6 @@ export type Availability = {
   unconfirmed_failing_ms: number
   down_min_ms: number
   down_max_ms: number
-  /** The number of outages that overlap the observed time. */
   outages: number
 }
 
@@ -133,16 +132,11 @@ const possibleSpan = (bounds: OutageBounds): Span => ({
   end_ms: bounds.latest_end_ms ?? Number.POSITIVE_INFINITY,
 })
 
-/**
- * A single failing test has no certain duration, but counts as an outage if it falls in the observed time.
- */
+/** A single failing test has no certain duration, but is an outage if it falls in the observed time. */
 const overlaps = (observed: readonly Span[], { start_ms, end_ms }: Span): boolean =>
   observed.some((span) => start_ms < span.end_ms && span.start_ms < Math.max(end_ms, start_ms + 1))
 
-/**
- * When the status was unknown: from the first failing test, or since results stopped, until the votes
- * decided.
- */
+/** When the status was unknown: from the first failing test, or the last result, until the votes decided. */
 export function unconfirmedSpans({ kind, since_ms, opened_ms, resolved_ms }: Incident): Span[] {
   if (kind === 'unconfirmed') return [{ start_ms: since_ms, end_ms: resolved_ms ?? Number.POSITIVE_INFINITY }]
   // An unconfirmed incident that became an outage stays unconfirmed up to the first failing test.

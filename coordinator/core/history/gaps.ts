@@ -45,10 +45,7 @@ export type Past<Known extends Incident = PastIncident> = {
   exact_since_ms: number
 }
 
-/**
- * The only computation of uptime, used by the dashboard, reports and status pages. `past` must cover
- * `period`.
- */
+/** The only computation of uptime, for the dashboard, reports and status pages. `past` covers `period`. */
 export const uptimeIn = (period: Span, past: Past): Availability =>
   availability(
     period,

@@ -11,9 +11,7 @@
  */
 import { dayMs, formatDuration, minuteMs, secondMs } from '../../../common/durations.ts'
 
-/**
- * The fields of a test that legs need. Times are by the probe's wall clock, `rtt_ms` by its monotonic one.
- */
+/** What legs need of a test. Times are by the probe's wall clock, `rtt_ms` by its monotonic one. */
 export type StampedTest = {
   id: string
   started_at: number
@@ -38,11 +36,8 @@ export type LegRun = {
   /** By the responder's clock. */
   stamp_ms: number
   in_seconds?: true
-  /** The maximum error of `sent_ms`. */
   error_ms: number
-  /**
-   * The probe did not know its clock error, so `assumedErrorMs` is used and the bounds are not guaranteed.
-   */
+  /** The probe did not know its clock error, so `assumedErrorMs` is used and the bounds are uncertain. */
   assumed: boolean
 }
 
@@ -117,9 +112,7 @@ export function legRunOf(test: StampedTest): LegRun {
   }
 }
 
-/**
- * Computes the legs at `nowMs`. The runs may be in any order, and those older than the window are ignored.
- */
+/** Computes the legs at `nowMs`. The runs may be in any order, and those before the window are ignored. */
 export function readLegs(runs: readonly LegRun[], nowMs: number): LegsReading {
   const recent = runs.filter((run) => run.sent_ms >= nowMs - windowMs)
   const usable = recent.filter((run) => run.error_ms <= errorMsMax)

@@ -1,5 +1,3 @@
-/** The columns of a spreadsheet, recognized by their headings. */
-
 const headings = {
   customer: ['customer', 'customer name', 'client', 'client name', 'company', 'company name', 'organization'],
   domain: ['domain', 'domain name', 'mail domain', 'email domain', 'domain or address'],

@@ -7,7 +7,6 @@ import { calendarDay, dayMs } from '../../../common/durations.ts'
 import type { Certificate, Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { CheckedRoute } from './mail-routes.ts'
 
-/** A test that may have seen a certificate. */
 export type CertificateTest = {
   probe_id: string
   region: string

@@ -12,7 +12,6 @@ import { greylistMemoryMs, isPass } from '../evaluation/verdict.ts'
 
 export type RouteFact = {
   id: string
-  /** The route check that this test belongs to. */
   job_id: string
   probe_id: string
   started_ms: number
@@ -46,10 +45,7 @@ export type RouteStatus = 'ok' | 'failing' | 'unknown'
 
 /** One failed check is not enough, because the mail server may just be restarting. */
 const routeChecksToFail = 2
-/**
- * After this long without a conclusive check, a route's status is unknown. Checks from some probes may be
- * inconclusive.
- */
+/** A route's status is unknown after this long without a conclusive check, which some probes cannot make. */
 export const routeStaleMs = 6 * hourMs
 /** A route that no route check has found for this long no longer leads to the target. */
 export const routeGoneMs = dayMs

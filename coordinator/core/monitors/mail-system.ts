@@ -9,7 +9,6 @@ export type Member = {
   decision: MonitorStatus
   /** The start of its newest passing test, or null if there was none in the last two days. */
   passed_ms: number | null
-  /** Its open incident. */
   incident: {
     kind: 'down' | 'unconfirmed'
     /** Tests pass again, and the recovery notification is waiting. */
@@ -21,9 +20,7 @@ export type Member = {
   } | null
 }
 
-/**
- * Ignore passes this soon after an outage began: services stop one after another, and probe clocks differ.
- */
+/** Ignore passes this soon after an outage began: services stop in turn, and probe clocks differ. */
 const shutdownMs = 60_000
 
 type Outage = NonNullable<Member['incident']>

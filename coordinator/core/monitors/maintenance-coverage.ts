@@ -5,9 +5,7 @@ import { type Maintenance, type MaintenanceWindow, maintenanceLookup } from './m
 export type CoveringWindow = MaintenanceWindow & { customer_id: string; monitor_ids: string[] | null }
 type Monitor = { customer_id: string; id: string }
 
-/**
- * Returns a function that applies `compute` to a monitor's windows, cached for monitors with the same ones.
- */
+/** Applies `compute` to a monitor's windows, cached for monitors with the same ones. */
 export function byCoverage<W extends CoveringWindow, T>(
   windows: readonly W[],
   compute: (covering: W[], customerId: string) => T,

@@ -92,7 +92,6 @@ export const maintenanceGraceMs = (times: {
   timeout_s: number
 }): number => Math.min(times.open_period_s + times.slow_s, times.timeout_s) * secondMs
 
-/** When maintenance last ended within the span, or null. */
 export function lastEnded(windows: readonly MaintenanceWindow[], { start_ms, end_ms }: Span): number | null {
   const ends = maintenanceSpans(windows, { start_ms, end_ms }).map((span) => span.end_ms)
   return ends.findLast((endedMs) => endedMs > start_ms && endedMs <= end_ms) ?? null

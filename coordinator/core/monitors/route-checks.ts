@@ -11,7 +11,6 @@ export type RouteCheckCase = {
   has_incident: boolean
   /** The locations that are assigned to the monitor. */
   vantages: { probe_id: string; lost: boolean }[]
-  /** The probe that ran the last route check. */
   last_probe_id: string | null
 }
 

@@ -7,10 +7,7 @@ const invisible = /\p{Cf}/gu
 /** More words would narrow the search no further. */
 const wordsMax = 10
 
-/**
- * ` <Scout@Example.com.> K7QX` becomes `scout@example.com` and `k7qx`. A monitor is found if it has each of
- * them.
- */
+/** ` <Scout@Example.com.> K7QX` becomes `scout@example.com` and `k7qx`. A match must contain each. */
 export const searchWords = (text: string): string[] =>
   text
     .normalize('NFC')

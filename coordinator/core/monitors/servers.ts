@@ -35,10 +35,7 @@ function serverOfTest({ mx, address, relay, port, domain_mx }: Contacted): Serve
   }
 }
 
-/**
- * Null if the failed tests reached no server, as after a DNS failure. Locations may have tried different
- * ones.
- */
+/** Null if the failed tests reached no server, as after a DNS failure. Locations may differ. */
 export function serverOf(failedTests: readonly Contacted[]): Server {
   const servers = failedTests
     .map(serverOfTest)

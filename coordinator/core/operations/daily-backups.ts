@@ -26,10 +26,7 @@ export const bytesNeeded = (files: readonly BackupFile[]): number =>
 export const leftovers = (files: readonly BackupFile[]): string[] =>
   files.map(({ name }) => name).filter((name) => unfinished.test(name))
 
-/**
- * The backups to delete once `made` is complete. `made` is kept even if a wrong clock gave others later
- * dates.
- */
+/** The backups to delete once `made` is complete. `made` is kept even if a wrong clock dated others later. */
 export function outdated(files: readonly BackupFile[], made: string, keep: number): string[] {
   const others = backupsAmong(files).filter(({ name }) => name !== made)
   return others.slice(0, Math.max(0, others.length + 1 - keep)).map(({ name }) => name)

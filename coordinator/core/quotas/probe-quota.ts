@@ -68,9 +68,7 @@ export const probeLimits = (probe: LoadedProbe) =>
 /** A monitor that is not part of the load yet, and the accounts that it would use. */
 export type Addition = { period_s: number } & Record<keyof ProbeLoad, boolean>
 
-/**
- * The suggested interval is for the `added` monitor if there is one, or else for all of the probe's monitors.
- */
+/** The suggested interval is for the `added` monitor if any, or else for all of the probe's monitors. */
 export function probeExcesses(probe: LoadedProbe, added?: Addition): Excess[] {
   return parts.flatMap(({ part, direction, accountOf, words, verb }) => {
     const [account, load] = [accountOf(probe), probe.load?.[part]]

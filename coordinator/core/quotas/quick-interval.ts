@@ -14,7 +14,6 @@ export const quickLocationsEnough = 3
 /** A monitor that gets the preset. `use.period_s`: its usual interval. */
 export type Candidate = { customer_id: string; use: MailboxUse; is_relayed: boolean }
 
-/** The existing load, without the candidates. */
 export type ExistingLoad = {
   others: readonly Pick<Candidate, 'customer_id' | 'use'>[]
   probes: readonly LoadedProbe[]

@@ -44,10 +44,7 @@ function timeUntilFull(disk: DiskUse, nowMs: number): number | null {
   return perMs === 0 ? 0 : room / perMs
 }
 
-/**
- * Based on the newest week that was observed for long enough. Roll-ups grow until the first hourly ones
- * expire.
- */
+/** Based on the newest week observed for long enough. Roll-ups grow until the first hourly ones expire. */
 function growthPerMs({ weeks, rollup_bytes, began_ms }: DiskUse, nowMs: number): number {
   if (began_ms === null || nowMs - began_ms < observedMsMin) return 0
   const observed = weeks.map(({ until_ms, bytes }, index) => {

@@ -1,5 +1,3 @@
-/** The facts that the readiness list is made from. */
-
 import type { Reach } from '../../../common/wire/results.ts'
 import type { UnreachedIncident } from '../alerting/unreached.ts'
 import type { ChannelKind } from '../alerts/channels.ts'
@@ -69,7 +67,6 @@ export type ReadinessFacts = {
   unanswered: Some<Named>
   /** `error`: why the number is invalid. */
   operator_phone: { address: string; error: string | null } | null
-  /** The operator's destinations on other channels than SMS. */
   operator_others: readonly { channel: ChannelKind; works: boolean }[]
   /** Whether the policies of monitors use SMS, and any other channel that works. */
   in_use: { sms: boolean; others: boolean }

@@ -1,15 +1,12 @@
-/** The parts of the readiness list, and wording that its items share. */
 import { formatDuration, secondMs } from '../../../common/durations.ts'
 
 export type Named = { id: string; name: string }
-/** How many there are, and the first few. */
 export type Some<T> = { count: number; first: T[] }
 
 export type Status = 'ok' | 'warning' | 'failing'
 
 export type Step = {
   text: string
-  /** Text to copy and paste, and its label. */
   code: string | null
   label: string | null
 }

@@ -81,7 +81,6 @@ function probesWarning({ probes }: ReadinessFacts, online: readonly ProbeFact[],
   return `${plural(online.length, 'probe')} are connected but count as ${groups}: ${what}.`
 }
 
-/** Describes what two probes share, if anything. */
 function sharing(a: ProbeFact, b: ProbeFact): string[] {
   if (!shareFailureDomain(domainOf(a), domainOf(b))) return []
   const what = [
@@ -244,9 +243,7 @@ const outcomeTexts: Readonly<Record<string, string>> = {
 
 const notReached: readonly string[] = ['unreachable', 'dns', 'tls']
 
-/**
- * Describes a reference server that has failed a probe's two newest self-checks. Null if it replies to all.
- */
+/** A reference server that failed a probe's two newest self-checks. Null if it replies to all. */
 function referenceProblem(
   facts: ReadinessFacts,
   online: readonly ProbeFact[],

@@ -1,4 +1,3 @@
-/** Readiness items about SMS: gateways, the operator's phone, and the contacts' phones. */
 import { formatDuration } from '../../../common/durations.ts'
 import { type GatewayName, gatewayStatus, isConsole, smsDelivery } from '../sms/delivery.ts'
 import { call, setting, withKey } from './commands.ts'

@@ -1,6 +1,4 @@
-/**
- * Everybody whom the policies in use may alert: their contacts, and all members of their on-call rotations.
- */
+/** Everybody that policies in use may alert: their contacts, and all members of their on-call rotations. */
 import type { PolicyStep } from '../alerting/escalation.ts'
 
 export type UsedPolicy = { id: string; steps: readonly PolicyStep[] }

@@ -1,4 +1,3 @@
-/** Which incidents a report lists, and how long each counts. */
 import { outageBounds } from '../history/availability.ts'
 import { type Past, type PastIncident, uptimeIn } from '../history/gaps.ts'
 import type { Span } from '../time/spans.ts'
@@ -6,9 +5,7 @@ import type { Span } from '../time/spans.ts'
 /** `end_ms` is infinite while it is open. */
 export type Listed = Span & { incident: PastIncident }
 
-/**
- * The outages, each with its longest possible span, and the unconfirmed incidents in which every test failed.
- */
+/** The outages, each with its longest possible span, and unconfirmed incidents where every test failed. */
 export function incidentsIn(period: Span, past: Past): Listed[] {
   return past.incidents
     .filter(({ kind, every_test_failed }) => kind === 'down' || every_test_failed)

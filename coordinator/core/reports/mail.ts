@@ -9,10 +9,7 @@ export type MailState = (typeof mailStates)[number]
 export const retryMs = 30 * minuteMs
 const triedForMs = 7 * dayMs
 
-/**
- * `dueMs`: the `due_ms` of the previous call, or null for the first. `month`: the report to queue now, if
- * any.
- */
+/** `dueMs`: the `due_ms` of the previous call, or null. `month`: the report to queue now, if any. */
 export function nextMail(
   dueMs: number | null,
   timeZone: string,

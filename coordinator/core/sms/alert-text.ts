@@ -1,4 +1,3 @@
-/** Renders any alert as an SMS. */
 import type { Alert, Monitors, SummaryAlert } from '../alerts/alert.ts'
 import { fullNameOf, headlineOf, unreachedSubject } from '../alerts/summary.ts'
 import { smsExceededText } from './allowance.ts'

@@ -1,7 +1,4 @@
-/**
- * The GSM 7-bit alphabet (3GPP TS 23.038), in which an SMS holds 160 septets, and how to write other
- * characters in it.
- */
+/** The GSM 7-bit alphabet (3GPP TS 23.038), 160 septets per SMS, and substitutes for other characters. */
 
 const basic = new Set(
   '@£$¥èéùìòÇ\nØø\rÅåΔ_ΦΓΛΩΠΨΣΘΞÆæßÉ !"#¤%&\'()*+,-./0123456789:;<=>?' +

@@ -18,9 +18,7 @@ import examples from 'libphonenumber-js/mobile/examples'
 export type Country = CountryCode
 export const countries: readonly Country[] = getCountries()
 
-/**
- * `impossible`: no phone has it. `doubtful`: an SMS may get through. `why` completes the sentence "NUMBER …".
- */
+/** `impossible`: no phone has it. `doubtful`: an SMS may get through. `why` completes "NUMBER …". */
 export type PhoneStatus = { status: 'good'; why: null } | { status: 'doubtful' | 'impossible'; why: string }
 
 /**

@@ -1,5 +1,3 @@
-/** The test SMS, which has the same text for everybody. */
-
 /** One SMS in the GSM alphabet. The caller cannot change the text, as it may go to a mistyped number. */
 export const testSmsText =
   'TEST: Mailscout monitors e-mail and will send outage alerts to this phone. ' +

@@ -28,9 +28,7 @@ export function downText(facts: NotificationFacts, linkRoom = 0): string {
   )
 }
 
-/**
- * UNSTABLE follows two notifications within the hour, so tell the reader that the next one will be delayed.
- */
+/** UNSTABLE follows two notifications within the hour, so say that the next one will be delayed. */
 function nextUpHint({ flapping, up_from_ms }: NotificationFacts): Piece {
   if (!flapping || up_from_ms === undefined) return fixed('')
   const time = shortTime(up_from_ms).slice(0, 'hh:mm'.length)
@@ -53,7 +51,6 @@ export function resolvedText(facts: NotificationFacts & { resolved_ms: number })
   return compose(['UP ', name, when, ...stillOthers(system), ...who, codeOf(facts)])
 }
 
-/** The incident is acknowledged but still open. */
 export function stillOpenText(facts: NotificationFacts & { by: string }): string {
   const who = labeledList('. Acknowledged by ', facts.by)
   return compose(['STILL DOWN ', nameOf(facts), since(facts), ': ', causeOf(facts), who, codeOf(facts)])

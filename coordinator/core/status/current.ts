@@ -44,9 +44,7 @@ export function statusOf(monitor: Evaluated, inMaintenance: boolean, nowMs: numb
 export const worstOf = (monitors: readonly { status: Status }[]): Status =>
   statuses.find((status) => monitors.some((monitor) => monitor.status === status)) ?? 'unknown'
 
-/**
- * For a cached page that could not be refreshed: its history is still valid, but its current status is not.
- */
+/** For a cached page that could not be refreshed: its history is still valid, but not its status. */
 export const asUnknown = <Page extends { monitors: { status: Status }[] }>(page: Page): Page => ({
   ...page,
   status: 'unknown',

@@ -23,9 +23,7 @@ export const periodOf = (days: readonly Day[]): Span => ({
   end_ms: days.at(-1)?.end_ms ?? 0,
 })
 
-/**
- * `isCutOff`: the oldest incidents are missing from `past`, so uptime before the first one in it is unknown.
- */
+/** `isCutOff`: the oldest incidents are missing from `past`, so earlier uptime is unknown. */
 export function uptimeByDay(days: readonly Day[], past: Past, isCutOff: boolean) {
   const knownSinceMs = isCutOff ? (past.incidents[0]?.opened_ms ?? 0) : 0
   const measure = (span: Span) => (span.start_ms < knownSinceMs ? null : uptimeIn(span, touching(past, span)))

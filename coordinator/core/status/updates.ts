@@ -1,5 +1,3 @@
-/** What people write on a status page. */
-
 export const updateStates = ['investigating', 'identified', 'monitoring', 'resolved', 'info'] as const
 export type UpdateState = (typeof updateStates)[number]
 

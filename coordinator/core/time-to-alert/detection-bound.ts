@@ -12,24 +12,14 @@
  */
 
 import { followUpTimes } from '../../../common/follow-up.ts'
-import type { Mode } from '../evaluation/evidence.ts'
+import type { MonitorRules } from '../evaluation/evidence.ts'
 import { type FailureDomain, independentLocations } from '../evaluation/failure-domain.ts'
 import type { Verdict } from '../evaluation/verdict.ts'
 import { effectiveMode } from '../evaluation/votes.ts'
 import { phaseMs } from '../fleet/placement.ts'
 
-export type Timing = {
-  period_s: number
-  timeout_s: number
-  slow_s: number
-  retest_wait_s: number
-  hard_confirm_s: number
-  vantages: number
-  quorum: number
-  mode: Mode
-  /** Set if follow-up tests are on, and all of its probes can send them. */
-  overdue_s?: number | null
-}
+/** `overdue_s` is set only if all of the monitor's probes can send follow-up tests. */
+export type Timing = Omit<MonitorRules, 'open_period_s'>
 
 /**
  * Seconds for a test to start (3), evaluation (2), gateway and failover (20), and a busy machine (5). If a
@@ -43,10 +33,7 @@ export const detectionBudgetS = 30
  */
 export type ActiveLocation = { start_ms: number; group: number }
 
-/**
- * A location's current state. `start_ms`: the offset of its tests within the interval, corrected for any
- * known clock error.
- */
+/** `start_ms`: the offset of the location's tests within the interval, corrected for known clock error. */
 export type CurrentLocation = { start_ms: number; domain: FailureDomain; lost: boolean; verdict: Verdict }
 
 /** The contractual maximum in seconds, with all assigned locations healthy. */

@@ -24,11 +24,9 @@ export type Installation = {
   has_other_channels: boolean
   /** The addresses of the reference servers. */
   references: readonly string[]
-  /** The number of monitored mail domains. */
   watched_domains: number
 }
 
-/** A finished self-check. */
 export type ReferenceSelfCheck = { reference: string; domain: string; returned: boolean }
 
 export type TimedLocation = CurrentLocation & {

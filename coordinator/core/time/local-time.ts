@@ -1,7 +1,4 @@
-/**
- * Turns local times of IANA time zones into instants, also when the clocks change. Pure: zone and instant are
- * always given.
- */
+/** Converts local times in IANA time zones to instants, also when the clocks change. Pure. */
 import { dayMs, minuteMs } from '../../../common/durations.ts'
 
 /**
@@ -31,10 +28,7 @@ function formatOf(timeZone: string): Intl.DateTimeFormat {
   return made
 }
 
-/**
- * Whether this machine's time zone data know the name: `Australia/Sydney`, `UTC`; never a bare offset such as
- * `+10:00`.
- */
+/** Whether the time zone is known: `Australia/Sydney`, `UTC`; not a bare offset such as `+10:00`. */
 export function isTimeZone(name: string): boolean {
   if (!/^[A-Za-z][A-Za-z0-9_+/-]{0,63}$/.test(name)) return false
   try {
@@ -45,9 +39,7 @@ export function isTimeZone(name: string): boolean {
   }
 }
 
-/**
- * How far the zone's clocks are ahead of UTC at that instant, in ms. Throws RangeError for an unknown zone.
- */
+/** How far the zone is ahead of UTC at that instant, in ms. An unknown zone throws RangeError. */
 export function offsetMs(timeZone: string, atMs: number): number {
   const dayStartMs = Math.floor(atMs / dayMs) * dayMs
   const before = offsetAtDay(timeZone, dayStartMs)

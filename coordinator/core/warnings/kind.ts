@@ -1,4 +1,3 @@
-/** The interface of a warning kind, and the evidence that it works on. */
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { Location, Tally } from '../domains/tally.ts'
 import type { SeenBlock } from '../evaluation/blocked.ts'
@@ -19,7 +18,6 @@ export type Situation = {
 
 /** What is known about one monitor's present target. */
 export type WarningEvidence = Situation & {
-  /** The latest test of each location. */
   tests: readonly (Location & TestOutcome & { finished_ms: number })[]
   certificates: readonly SeenCertificate[]
   routes: readonly CheckedRoute[]
@@ -36,7 +34,6 @@ export type Condition<Facts> = { key: string; urgency: Urgency; since_ms: number
 export type LocalNotice = Location & { text: string; since_ms?: number }
 
 export type Kind<Facts> = {
-  /** The conditions that the evidence shows. */
   observe(evidence: WarningEvidence): Condition<Facts>[]
   /** For a condition that is not observed any more: true if it is over, false if the evidence cannot tell. */
   isOver(facts: Facts, evidence: WarningEvidence): boolean

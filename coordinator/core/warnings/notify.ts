@@ -1,5 +1,3 @@
-/** When a warning is sent, and by which channels. */
-
 import { minuteMs } from '../../../common/durations.ts'
 import type { WarningAlert } from '../alerts/alert.ts'
 import { type ChannelKind, isPaid } from '../alerts/channels.ts'

@@ -61,7 +61,6 @@ export async function reviewAlertsNext(
   }
 }
 
-/** One run of the engine in a worker process. */
 export const reviewOwner = (context: DatabaseContext, ownerId: string): Promise<void> =>
   inTransaction(context, async (tx) => {
     await lockOwner(tx.sql, ownerId)

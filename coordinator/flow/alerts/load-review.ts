@@ -1,5 +1,3 @@
-/** Loads the inputs for one run of the alerting engine. */
-
 import { teamId } from '../../core/access/team.ts'
 import { targetIdsOf } from '../../core/alerting/escalation.ts'
 import { withTheirGroups } from '../../core/alerting/groups.ts'

@@ -39,10 +39,7 @@ export async function findNextCall(sql: Sql, link: PhoneLink): Promise<NextCall 
   return null
 }
 
-/**
- * `shown` is the step that the person saw. Returns false if that step is already due or done, or the
- * escalation has stopped.
- */
+/** `shown` is the step that the person saw. False if it is already due or done, or the escalation ended. */
 export async function callNext(tx: Transaction, link: PhoneLink, shown: Pick<StepCursor, 'step' | 'round'>) {
   const { sql } = tx
   const { customer_id, incident_id: id, who, is_team } = link

@@ -10,10 +10,7 @@ import type { DatabaseContext } from '../context.ts'
 export const phonePath = '/a'
 export const linkedKinds: readonly NotificationKind[] = ['down', 'unconfirmed', 'fleet', 'blind']
 
-/**
- * Whether the notification asks for an acknowledgement. For an unconfirmed incident, only the operator's
- * does.
- */
+/** Whether the notification asks for an acknowledgement. If unconfirmed, only the operator's does. */
 const needsAcknowledgement = ({ kind, recipient, listed }: ClaimedNotification): boolean =>
   (listed ?? []).length > 0 ||
   (linkedKinds.includes(kind) && (kind !== 'unconfirmed' || recipient === 'operator'))
@@ -27,9 +24,7 @@ const baseOfLinks = ({ publicUrl, settings }: Linking): string | null => setting
 
 const thisMachine = /^(localhost|.+\.localhost|127(\.\d+){3}|\[::1\])$/
 
-/**
- * A phone cannot open a loopback URL, so such a URL is used only if every SMS is printed on this terminal.
- */
+/** A phone cannot open a loopback URL, so it is used only if every SMS is printed on this terminal. */
 export function urlForPhones(context: Linking): string | null {
   const publicUrl = baseOfLinks(context)
   if (publicUrl === null) return null

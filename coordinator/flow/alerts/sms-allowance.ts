@@ -1,7 +1,4 @@
-/**
- * Notifies the operator, once a day, if a customer got more SMS than its service level allows. No alert is
- * withheld.
- */
+/** Notifies the operator, once a day, if a customer exceeded its SMS allowance. No alert is withheld. */
 
 import { dayMs } from '../../../common/durations.ts'
 import { claimSmsOverages } from '../../store/alerts/sms-allowance.ts'

@@ -12,7 +12,6 @@ import { insertIncidentEvents } from '../../store/incidents/incident-log.ts'
 import type { Transaction } from '../context.ts'
 import { linkRoom } from './phone-link.ts'
 
-/** The owner of a notification, and the id of its incident. */
 type NotificationScope = { customer_id: string | null; id: string | null }
 type Draft = { kind: NotificationKind; alert: Alert; round?: number }
 
@@ -26,15 +25,15 @@ export const operatorsOf = ({ settings }: Transaction): Destination[] =>
 
 export function buildNotification(
   tx: Transaction,
-  filed: NotificationScope,
+  scope: NotificationScope,
   { kind, alert, round = 0 }: Draft,
   to: Destination,
 ): NewNotification {
   const { recipient, contact_method_id, channel, address } = to
   return {
     ...{ id: uuidv7(tx.runtime), kind, step: 0, round, recipient, contact_method_id, channel, address },
-    ...{ customer_id: filed.customer_id, incident_id: filed.id, facts: alert },
-    about_id: ('customer' in alert ? alert.customer?.id : undefined) ?? filed.customer_id,
+    ...{ customer_id: scope.customer_id, incident_id: scope.id, facts: alert },
+    about_id: ('customer' in alert ? alert.customer?.id : undefined) ?? scope.customer_id,
     finding_id: 'finding_id' in alert ? alert.finding_id : null,
     text: channel === 'sms' ? smsText(alert, linkRoom(tx)) : wholeText(describeAlert(alert, null)),
   }
@@ -43,7 +42,7 @@ export function buildNotification(
 /** For notifications that do not come from the alerting engine. The caller must prevent duplicates. */
 export async function writeNotifications(
   tx: Transaction,
-  filed: NotificationScope,
+  scope: NotificationScope,
   draft: Draft,
   to: readonly Destination[],
 ) {
@@ -51,11 +50,10 @@ export async function writeNotifications(
   const distinct = [...new Map(to.map((one) => [one.address, one])).values()]
   const notifications = distinct
     .filter(({ channel }) => supportsAlert(channel, draft.alert))
-    .map((one) => buildNotification(tx, filed, draft, one))
+    .map((one) => buildNotification(tx, scope, draft, one))
   await insertNotifications(tx.sql, notifications, await databaseNowMs(tx.sql))
 }
 
-/** Writes a notification that belongs to no incident. */
 export const writeNotices = (
   tx: Transaction,
   customer_id: string | null,

@@ -1,6 +1,4 @@
-/**
- * Schedules blocklist lookups for the probes' addresses, and notifies the operator of a listing once a day.
- */
+/** Schedules blocklist lookups for the probes, and notifies the operator of a listing once a day. */
 import { addProbeChecks, claimListedProbes } from '../../store/domains/listed-probes.ts'
 import { writeNotices } from '../alerts/write-notifications.ts'
 import type { DatabaseContext } from '../context.ts'

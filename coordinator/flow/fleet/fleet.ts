@@ -1,7 +1,4 @@
-/**
- * Fleet-wide checks: holds alerts while many mail systems fail at once, and finds probes that fail for many
- * domains.
- */
+/** Holds alerts while many mail systems fail at once, and finds probes that fail for many domains. */
 
 import { isoTime } from '../../../common/durations.ts'
 import type { IncidentSubject, RunInput } from '../../core/alerting/inputs.ts'
@@ -21,10 +18,7 @@ import {
 import { notifyOperator } from '../alerts/write-notifications.ts'
 import type { DatabaseContext, Transaction } from '../context.ts'
 
-/**
- * Runs every few seconds, so that a probe that fails for many monitors is found before its votes cause an
- * alert.
- */
+/** Runs every few seconds, to find a probe that fails for many monitors before its votes cause an alert. */
 export async function reviewFleet({ database, logger }: DatabaseContext): Promise<void> {
   const { system } = database
   await countWatchedDomains(system)

@@ -11,10 +11,7 @@ import { ingestBatch } from './ingest.ts'
 
 type Context = DatabaseContext & { counts: { setAside: number } }
 
-/**
- * Self-checks come first, because the failures that depend on them are evaluated as soon as they are
- * committed.
- */
+/** Self-checks come first, because the failures that depend on them are evaluated on commit. */
 const kinds = ['controls', 'results', 'overdues', 'lates', 'routes'] as const
 type BatchRecord = NonNullable<ResultBatch[(typeof kinds)[number]]>[number]
 

@@ -1,5 +1,3 @@
-/** Determines the cause of an incident from the tests behind it. */
-
 import { type Cause, describeCause, leadingFailures } from '../../core/alerts/cause.ts'
 import type { TestEvidence } from '../../core/alerts/diagnosis.ts'
 import type { VoteView } from '../../core/evaluation/evidence.ts'

@@ -99,10 +99,7 @@ export async function evaluateMonitor(tx: Transaction, monitor: ClaimedMonitor):
   return evaluation
 }
 
-/**
- * Ignores failures that may be the probe's own. Otherwise one broken probe would trigger early tests of all
- * mail systems.
- */
+/** Ignores failures that may be the probe's own, or one broken probe would trigger tests of all systems. */
 const serviceBeginsToFail = ({ port, state }: ClaimedMonitor, evaluation: Evaluation): boolean =>
   port !== null &&
   ['up', 'slow', 'suspected'].includes(state.decision) &&
@@ -179,9 +176,9 @@ async function logBlocked(
   { probe_id, test_id }: Extract<Effect, { kind: 'sender_blocked' }>,
 ): Promise<void> {
   const detail = (await readTestEvidence(tx.sql, customer_id, [test_id])).get(test_id)?.detail
-  const said = { server: detail?.mx, words: detail?.dsn_words ?? detail?.server_words }
+  const rejection = { server: detail?.mx, words: detail?.dsn_words ?? detail?.server_words }
   tx.logger.warn(
-    { monitor: monitor_id, probe: probe_id, ...said },
+    { monitor: monitor_id, probe: probe_id, ...rejection },
     'a mail server rejects the probe by policy',
   )
   await announce(tx.sql, 'live', { kind: 'monitor', customer_id, id: monitor_id })

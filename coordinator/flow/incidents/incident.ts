@@ -204,10 +204,7 @@ async function freeCode(tx: Transaction): Promise<string> {
   }
 }
 
-/**
- * Ends the open incident of a deleted or paused monitor. Locks first, because an evaluation may be opening an
- * incident.
- */
+/** For a deleted or paused monitor. Locks first, because an evaluation may be opening an incident. */
 export async function endOpenIncident(
   tx: Transaction,
   { customer_id, monitor_id }: { customer_id: string; monitor_id: string },

@@ -1,7 +1,4 @@
-/**
- * Alerts the operator about monitors that cannot be evaluated: individually, or once for many in a monitoring
- * outage.
- */
+/** Alerts the operator about monitors that cannot be evaluated: singly, or once per monitoring outage. */
 import type { IncidentSubject } from '../../core/alerting/inputs.ts'
 import { factsOf } from '../../core/alerting/wording.ts'
 import { isMonitoringOutageOver, reportUnevaluated } from '../../core/fleet/monitoring-outage.ts'
@@ -10,10 +7,7 @@ import { lockMonitoringOutage, saveMonitoringOutage } from '../../store/fleet/fl
 import { logIncidentEvent, notifyOperator, writeNotifications } from '../alerts/write-notifications.ts'
 import type { Transaction } from '../context.ts'
 
-/**
- * `subjects`: unconfirmed incidents that are not on hold, oldest first. The stored count already includes all
- * of them.
- */
+/** `subjects`: unconfirmed incidents not on hold, oldest first. The stored count already includes them. */
 export async function notifyUnevaluated(
   tx: Transaction,
   subjects: readonly IncidentSubject[],

@@ -16,10 +16,7 @@ import { type EncryptedSecret, replaceSecret } from '../../store/monitors/secret
 import type { DatabaseContext } from '../context.ts'
 
 export type OAuthSecrets = { client_secret?: string; refresh_token?: string; private_key?: string }
-/**
- * The grant is stored inside the secret, so that the credentials can only go to the URL they were entered
- * for.
- */
+/** The grant is stored inside the secret, so the credentials go only to the URL they were entered for. */
 export type StoredOAuth = OAuthGrant & OAuthSecrets & { user: string }
 
 /** Times are monotonic. No new token is requested before `renewAtMs`. */

@@ -8,9 +8,7 @@ import { deleteSecrets } from '../../store/monitors/secrets.ts'
 import type { DatabaseContext } from '../context.ts'
 import { endOpenIncident } from '../incidents/incident.ts'
 
-/**
- * Ends the monitor's tests and open incident, and deletes its password. The caller holds the lock on its row.
- */
+/** Ends the monitor's tests and open incident, and deletes its password. The caller has locked its row. */
 export async function removeMonitor(
   context: DatabaseContext,
   sql: Sql,

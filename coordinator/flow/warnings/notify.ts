@@ -1,7 +1,4 @@
-/**
- * Sends the notification that a warning has opened or cleared, or passes an escalating warning to the
- * alerting engine.
- */
+/** Notifies that a warning has opened or cleared, or passes an escalating one to the alerting engine. */
 
 import { Recipients } from '../../core/alerting/recipients.ts'
 import type { WarningAlert } from '../../core/alerts/alert.ts'

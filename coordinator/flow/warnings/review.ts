@@ -22,10 +22,7 @@ import { announceWarnings, saveWarning, warningsToReview } from '../../store/war
 import type { DatabaseContext } from '../context.ts'
 import { notifyOf } from './notify.ts'
 
-/**
- * Large enough to amortize the commit, and small enough that an edit to one of the monitors does not wait
- * long.
- */
+/** Large enough to amortize the commit, and small enough that an edit to a monitor does not wait long. */
 const reviewsAtOnce = 100
 const pauseAfterErrorMsMax = 60_000
 

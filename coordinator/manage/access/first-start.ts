@@ -23,10 +23,7 @@ const ownLevel: ServiceLevel = {
   monitors_max: null,
 }
 
-/**
- * Probes are never deleted, so the built-in probe's row marks this as done, and a deleted customer is not
- * recreated.
- */
+/** Probes are never deleted, so the built-in one marks this as done, and a deleted customer stays deleted. */
 export async function setUpFirstStart(tx: Tx): Promise<void> {
   const { sql, runtime } = tx
   if (!(await insertBuiltInProbe(sql, 'built-in', 'local'))) return

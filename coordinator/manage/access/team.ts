@@ -8,9 +8,7 @@ import type { Actor } from '../actor.ts'
 import { fieldError } from '../errors.ts'
 import { requireCustomer } from './known-customer.ts'
 
-/**
- * For objects that a customer or the team can own. `customerOf` prevents customers from specifying the team.
- */
+/** For objects that a customer or the team can own. `customerOf` prevents customers from naming the team. */
 export const requireOwner = (sql: Sql, ownerId: string): Promise<void> =>
   ownerId === teamId ? ensureTeamRow(sql) : requireCustomer(sql, ownerId)
 

@@ -140,7 +140,6 @@ async function readMethods(
   return methods
 }
 
-/** The contact's methods with their secrets decrypted. */
 export async function openMethods(tx: Tx, contact: ContactRow): Promise<KnownDestination[]> {
   const secrets = await readMethodSecrets(tx.sql, contact)
   return contact.methods.map((method) => {

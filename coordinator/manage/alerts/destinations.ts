@@ -63,10 +63,7 @@ export function readDestinations(
   return all
 }
 
-/**
- * Re-enables destinations that changed in any field, so that correcting a token works even though the address
- * is the same.
- */
+/** Re-enables destinations that changed in any field, such as a corrected token for the same address. */
 export async function enableChanged(
   sql: Sql,
   customer_id: string | null,

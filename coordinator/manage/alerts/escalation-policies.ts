@@ -108,9 +108,7 @@ const asStored = ({
   ...(schedule_ids.length > 0 && { schedule_ids }),
 })
 
-/**
- * Throws unless every contact and schedule belongs to this customer, and every contact has a contact method.
- */
+/** Throws unless every contact and schedule belongs to this customer, and every contact has a method. */
 async function checkSteps(sql: Sql, customerId: string, steps: PolicyStep[]): Promise<void> {
   const reachable = await lockContacts(sql, customerId, [
     ...new Set(steps.flatMap((step) => step.contact_ids)),

@@ -100,9 +100,7 @@ const lockedSchedule = ({ sql }: Tx, actor: Actor, id: string): Promise<Schedule
     (schedule) => lockScheduleForChange(sql, schedule),
   )
 
-/**
- * Requests an alerting run, so that a person who takes over during an unacknowledged incident is alerted now.
- */
+/** Requests an alerting run, so a person who takes over during an unacknowledged incident is alerted now. */
 async function replace(tx: Tx, schedule: StoredSchedule): Promise<ScheduleRow> {
   await reviewAfterEdit(tx.sql, schedule.customer_id)
   return await save(tx, schedule)

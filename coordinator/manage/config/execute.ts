@@ -134,7 +134,6 @@ class Run {
   readonly errors: FieldError[]
   readonly #tx: Tx
   readonly #actor: Actor
-  /** Maps placeholders to real ids. */
   readonly #createdIds = new Map<string, string>()
 
   constructor(tx: Tx, actor: Actor, errors: FieldError[]) {
@@ -155,10 +154,7 @@ class Run {
     }
   }
 
-  /**
-   * The exceeded limits of the customers that these steps change. Customers that do not exist yet are
-   * skipped.
-   */
+  /** The exceeded limits of the customers that these steps change. Customers not yet created are skipped. */
   excess(steps: readonly Step[]) {
     const owners = steps.flatMap(({ owner }) =>
       owner === null ? [] : (this.#createdIds.get(owner) ?? owner),
@@ -167,7 +163,6 @@ class Run {
     return readExcess(this.#tx.sql, ids, ids.length === 0 ? [] : (Object.keys(customerLimits) as Limited[]))
   }
 
-  /** Returns the steps with the ids of their monitors. */
   async writeMonitors(steps: readonly Step[]): Promise<Step[]> {
     const resolved = steps.flatMap((step) => this.#withIds(step) ?? [])
     const { change = [], create = [] } = Object.groupBy(resolved, ({ action }) => action)

@@ -1,6 +1,4 @@
-/**
- * Exports the stored configuration as a file, without secrets and without settings that equal their defaults.
- */
+/** Exports the stored configuration as a file, without secrets or default values. */
 
 import { MailscoutError } from '../../../common/errors.ts'
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'

@@ -125,9 +125,7 @@ function completeCustomer(given: Fields, before: Fields | undefined, levels: Lev
   return { ...fields, service_level }
 }
 
-/**
- * A customer's key may manage its own objects, but not the customer's settings, service level or team policy.
- */
+/** A customer's key manages its own objects, but not its settings, service level or team policy. */
 function withinRights(list: List, given: Fields, before: Fields | undefined): Fields {
   if (list === 'monitors') return { ...given, team_policy_id: before?.team_policy_id ?? null }
   if (list !== 'customers') return given

@@ -30,10 +30,7 @@ type Before = MonitorSettings & WithTeam
 const atOnce = 50
 const perStatement = 500
 
-/**
- * Waits for the whole group even if one item fails, because a statement sent after the rollback would be
- * committed.
- */
+/** Waits for the whole group even after a failure: a statement sent after the rollback would be committed. */
 export async function inGroups<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
   for (let first = 0; first < items.length; first += atOnce)
     for (const outcome of await Promise.allSettled(items.slice(first, first + atOnce).map(work)))
@@ -49,7 +46,6 @@ export function isMoved({ fields, before }: Step): boolean {
   )
 }
 
-/** Returns the steps with the ids of their monitors. */
 export async function writeNewMonitors(tx: Tx, actor: Actor, steps: readonly Step[]): Promise<Step[]> {
   const written: Step[] = []
   for (let first = 0; first < steps.length; first += perStatement) {

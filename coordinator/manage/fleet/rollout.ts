@@ -38,9 +38,7 @@ export async function testFromNewLocations(
   return tested
 }
 
-/**
- * Status and history are kept, because the target does not change. Returns the ids of the changed monitors.
- */
+/** Status and history are kept, as the target is the same. Returns the ids of the changed monitors. */
 export async function raiseQuorum(tx: Tx, actor: Actor, monitors: readonly RolloutRow[]): Promise<string[]> {
   const changed: string[] = []
   for (const monitor of monitors) {

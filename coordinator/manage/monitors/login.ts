@@ -81,13 +81,11 @@ function reentryReason(before: MonitorTarget, after: MonitorTarget): string | un
   return undefined
 }
 
-/** The target as API responses and the audit log show it. */
 export function showTarget(target: MonitorTarget): ApiTarget {
   const { auth } = accessOf(target)
   return withLogin(target, auth && { user: auth.user, ...(auth.oauth && showOAuth(auth.oauth)) }) as ApiTarget
 }
 
-/** Returns the target with its login replaced by `auth`. */
 function withLogin(target: MonitorTarget | ApiTarget, auth: object | undefined): object {
   if ('mailbox' in target) return { ...target, mailbox: withLogin(target.mailbox as MonitorTarget, auth) }
   const { auth: _, ...rest } = target as { auth?: object }
@@ -112,9 +110,7 @@ function withTlsOptionsRead(part: TlsPart, path: string, errors: FieldError[]): 
 
 type Server = Access & { name: string; safety: number }
 
-/**
- * The servers that receive the secret. A server without a host is found through the domain of the address.
- */
+/** The servers that receive the secret. A server without a host is found by the address's domain. */
 function serversOf(target: MonitorTarget): Server[] {
   const domain = 'address' in target ? target.address?.split('@')[1] : undefined
   const submission = 'submission' in target && target.submission ? [target.submission] : []
@@ -125,10 +121,7 @@ function serversOf(target: MonitorTarget): Server[] {
   }))
 }
 
-/**
- * How well a secret is protected in transit: 2 with verified TLS, 1 with unverified TLS, 0 if it may be sent
- * unencrypted.
- */
+/** Protection in transit: 2 for verified TLS, 1 for unverified TLS, 0 if it may be unencrypted. */
 function safetyOf({ tls, verify_tls }: Access): number {
   if (verify_tls !== false) return 2
   return tls === 'none' || tls === 'opportunistic' ? 0 : 1

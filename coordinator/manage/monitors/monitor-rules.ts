@@ -56,7 +56,6 @@ export function timingErrors(monitor: Timing): FieldError[] {
   return errors
 }
 
-/** Errors for settings that exceed the service level. */
 export function beyondLevel(monitor: Timing, level: ServiceLevel): FieldError[] {
   const errors: FieldError[] = []
   const error = (field: string, message: string) =>
@@ -70,9 +69,7 @@ export function beyondLevel(monitor: Timing, level: ServiceLevel): FieldError[] 
   return errors
 }
 
-/**
- * Whether the change requires new assignments, because the test plan or its slots in the timetable differ.
- */
+/** Whether it needs new assignments, because the test plan or its slots in the timetable differ. */
 export const needsReassignment = (before: MonitorSettings, after: MonitorSettings): boolean =>
   [...planSettings, 'vantages' as const, 'follow_up' as const].some(
     (name) => canonical(before[name]) !== canonical(after[name]),

@@ -125,9 +125,7 @@ async function saveChange(
   })
 }
 
-/**
- * Changes the monitors together, so that they share their sending limits evenly. Separate changes would not.
- */
+/** Changes the monitors together, so they share their sending limits evenly. Single changes would not. */
 export async function applyPreset(
   tx: Tx,
   actor: Actor,
@@ -243,7 +241,6 @@ export const monitorForChange = async (sql: Sql, whose: Whose, id: string) =>
 
 /** The monitor as requested. Its target may contain a password. */
 export type NewMonitorRequest = Omit<MonitorRequest, 'target'> & { target: ApiTarget }
-/** A monitor with all its settings, and its separately stored password. */
 export type PreparedMonitor = { monitor: MonitorSettings; taken: TakenTarget }
 
 async function checkMonitor(

@@ -10,10 +10,7 @@ import { readRsaKey } from './pem.ts'
 /** `secrets` is absent if the request has none. The fields of `errors` are relative to the login. */
 export type TakenOAuth = { grant: OAuthGrant; secrets?: OAuthSecrets; errors: FieldError[] }
 
-/**
- * `host` is the mail server, and `held` is the login's previous grant. Returns undefined for a password
- * login.
- */
+/** `host` is the mail server, and `held` is the login's previous grant. Undefined for a password login. */
 export function takeOAuth(login: Login, host: string | undefined, held?: OAuthGrant): TakenOAuth | undefined {
   if (login.service_account !== undefined) return takeServiceAccount(login.service_account)
   if (login.oauth === undefined) return undefined
@@ -73,10 +70,7 @@ function urlErrors(field: string, text: string): FieldError[] {
   return isValid ? [] : [{ field, message: 'must be an https:// address without a user name' }]
 }
 
-/**
- * The grant in the form that the API accepts. Values implied by the tenant are omitted, so that changing the
- * tenant is enough.
- */
+/** As the API accepts it. What the tenant implies is omitted, so that changing the tenant is enough. */
 export function showOAuth({ grant, token_url, client_id, scope }: OAuthGrant): Omit<Login, 'user'> {
   if (grant === 'service_account')
     return { service_account: { client_email: client_id, token_uri: token_url } }
@@ -87,7 +81,6 @@ export function showOAuth({ grant, token_url, client_id, scope }: OAuthGrant): O
   }
 }
 
-/** The field that contains the secret for this kind of login. */
 export const secretField = (oauth: OAuthGrant | undefined): string =>
   ({
     password: 'password',

@@ -26,10 +26,7 @@ export async function pauseOrResumeMonitor(
   return await knownMonitor(sql, actor.customer_id, id)
 }
 
-/**
- * The customer's monitors are changed afterwards, in steps (flow/access/customer-actions.ts). Returns their
- * number.
- */
+/** Its monitors are changed afterwards, in steps (flow/access/customer-actions.ts). Returns their number. */
 export async function pauseOrResumeCustomer(
   tx: Tx,
   actor: Actor,

@@ -36,10 +36,7 @@ type Filled = Partial<
   Pick<MonitorSettings, 'follow_up' | 'period_s' | 'open_period_s' | 'timeout_s' | 'slow_s'>
 >
 
-/**
- * Returns the settings in the order of the drafts, which share their sending limits evenly. Service checks
- * get none.
- */
+/** Settings in the order of the drafts, which share their sending limits evenly. Service checks get none. */
 export async function presetSettings(
   tx: Tx,
   preset: Preset,

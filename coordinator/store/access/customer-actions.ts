@@ -1,4 +1,3 @@
-/** Pending actions on all monitors of a customer (flow/access/customer-actions.ts). */
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, only } from '../db/listing.ts'
@@ -33,9 +32,7 @@ export async function claimCustomerAction(
   return action
 }
 
-/**
- * The `monitors m` that the saved action has yet to change. Individually paused monitors keep their pause.
- */
+/** The `monitors m` that the saved action has yet to change. Singly paused monitors keep their pause. */
 function remaining(sql: Sql, { customer_id, action }: CustomerAction) {
   const saved = sql`from customer_actions where customer_id = ${customer_id}`
   const applies = {

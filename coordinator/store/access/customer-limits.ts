@@ -1,4 +1,3 @@
-/** Counts what customers have, for core/access/customer-limits.ts. */
 import { customerLimits, type Excess, type Limited } from '../../core/access/customer-limits.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { notOver } from '../monitors/maintenance.ts'

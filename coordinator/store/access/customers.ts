@@ -14,11 +14,9 @@ type Settings = {
 
 export type CustomerRow = Settings & {
   id: string
-  /** The name of the level. */
   service_level: string
   created_at: number
   monitors: number
-  /** The monitors that were paused by pausing the customer. */
   monitors_paused: number
 }
 

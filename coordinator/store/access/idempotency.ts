@@ -41,7 +41,6 @@ export async function saveIdempotentResponse(
     where api_key_id = ${claim.api_key_id} and key = ${claim.key}`
 }
 
-/** Returns the number of deleted rows. */
 export async function purgeIdempotencyKeys(sql: Sql): Promise<number> {
   return (await sql`delete from idempotency_keys where created_at < now() - interval '24 hours'`).count
 }

@@ -1,4 +1,3 @@
-/** Claims due notifications for all channels. */
 import type { NotificationKind } from '../../core/alerts/alert.ts'
 import { accountChannels, type Saturated } from '../../core/alerts/capacity.ts'
 import { type Due, earliestDue } from '../db/clock.ts'

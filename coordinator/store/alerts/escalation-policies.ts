@@ -90,7 +90,6 @@ export async function replaceEscalationPolicy(sql: Sql, policy: EscalationPolicy
     where customer_id = ${policy.customer_id} and id = ${policy.id}`
 }
 
-/** The names of the policies that would alert this contact. */
 export async function policiesWithContact(
   sql: Sql,
   customerId: string,

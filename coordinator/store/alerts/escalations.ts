@@ -69,9 +69,7 @@ export async function saveProgress(sql: Sql, ownerId: string, id: string, progre
     where subject_id = ${id} and owner_id = ${ownerId}`
 }
 
-/**
- * Only the customer's acknowledgement is copied to the incident. False if already resolved or acknowledged.
- */
+/** Only the customer's acknowledgement is copied to the incident. False if resolved or acknowledged. */
 export async function acknowledgeEscalation(
   sql: Sql,
   ownerId: string,
@@ -114,9 +112,7 @@ export async function listUnreached(sql: Sql): Promise<UnreachedIncident[]> {
   }))
 }
 
-/**
- * The last notification about unreached incidents to this operator address. Locks until the transaction ends.
- */
+/** The last notification about unreached incidents to this operator address. Locks until commit. */
 export async function lockLastUnreached(sql: Sql, address: string) {
   await sql`select pg_advisory_xact_lock(hashtext('unreached'))`
   const [row] = await sql<{ alert: UnreachedAlert; written_ms: number; has_failed: boolean }[]>`

@@ -22,7 +22,6 @@ export type NewNotification = Destination & {
   round: number
   /** Null in merged rows, and in those of versions before 0.3, which are sent as their `text`. */
   facts: Alert | null
-  /** The message text, kept for the log. */
   text: string
   merged_into?: string | null
   listed?: string[] | null
@@ -134,9 +133,7 @@ export const failAttempt = (
       due_at = now() + ${delayMs ?? 0} * interval '1 millisecond', doubts = doubts + ${inDoubt ? 1 : 0}`,
   )
 
-/**
- * The gateway has queued the message but cannot send it yet. It may go out at any time, so skip that gateway.
- */
+/** The gateway queued it but cannot send it yet. It may go out at any time, so skip that gateway. */
 export async function noteQueued(
   sql: Sql,
   { id }: ClaimedNotification,
@@ -175,9 +172,7 @@ export async function countQueued(sql: Sql, { customer_id, id }: { customer_id: 
   return rows.length
 }
 
-/**
- * Cancels queued alerts about a monitoring outage that has ended. Returns who needs a recovery notification.
- */
+/** Cancels queued alerts about an ended monitoring outage. Returns who needs a recovery notification. */
 export async function withdrawMonitoringOutage(sql: Sql, incidentId: string): Promise<Destination[]> {
   const ofMonitoringOutage = sql`incident_id = ${incidentId} and kind = 'blind'`
   await changeNotifications(

@@ -1,5 +1,3 @@
-/** The links in alerts, and their recipients. */
-
 import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
 import { teamId } from '../../core/access/team.ts'
 import type { NotificationKind } from '../../core/alerts/alert.ts'
@@ -18,7 +16,6 @@ export type PhoneLink = {
   /** The contact's name, or `operator`. */
   who: string
   is_operator: boolean
-  /** A contact of the operator's team. */
   is_team: boolean
 }
 
@@ -45,9 +42,7 @@ export const findAlerted = (
 ): Promise<PhoneLink | null> =>
   findRecipient(sql, sql`p.id = ${notificationId} and ${isAcknowledgeable(sql, kinds)}`)
 
-/**
- * The recipient at one of these addresses who was, or may have been, alerted for this code's open incident.
- */
+/** The recipient at one of these addresses who may have been alerted for this code's open incident. */
 export const findAlertedByCode = (
   sql: Sql,
   code: string,

@@ -1,5 +1,3 @@
-/** Delivery receipts of notifications. */
-
 import { storable } from '../../../common/storable.ts'
 import type { NotificationKind } from '../../core/alerts/alert.ts'
 import {
@@ -11,9 +9,7 @@ import {
 import type { Sql } from '../db/connection.ts'
 import { changeNotifications } from './outbox.ts'
 
-/**
- * Keeps each gateway's first receipt, and marks it due if the notification is accepted. False if not found.
- */
+/** Keeps each gateway's first receipt, and marks it due if the notification is accepted. False if missing. */
 export async function addReceipt(sql: Sql, id: string, gateway: string, receipt: Receipt): Promise<boolean> {
   const { count } = await sql`
     update pages set receipts = ${sql.json({ [gateway]: storable(receipt) })}::jsonb || receipts,

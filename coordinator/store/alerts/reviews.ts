@@ -88,9 +88,7 @@ const dueOf = (sql: Sql, ownerId: string) => sql`ctid = any(array(
   select ctid from alert_reviews where owner_id = ${ownerId} and due_at <= now()
   order by due_at limit ${reviewsAtOnce}))`
 
-/**
- * Oldest first. Removes requests caused by edits, which have no subject. `dropReviews` removes the others.
- */
+/** Oldest first. Removes requests from edits, which have no subject. `dropReviews` removes the others. */
 export const takeDueReviews = (sql: Sql, ownerId: string) =>
   sql<{ customer_id: string; subject_id: string | null }[]>`
     with due as (select ctid as place, * from alert_reviews where ${dueOf(sql, ownerId)}),
@@ -116,9 +114,7 @@ export async function dropReviews(sql: Sql, ownerId: string, ids: readonly strin
   await sql`delete from alert_reviews where owner_id = ${ownerId} and subject_id = any(${ids}::uuid[])`
 }
 
-/**
- * Delays each request randomly, so that a subject that makes the run fail does not keep blocking the others.
- */
+/** Delays each request randomly, so that a subject that makes the run fail stops blocking the others. */
 export async function postponeReviews(sql: Sql, ownerId: string, msMax: number): Promise<void> {
   await sql`
     update alert_reviews set due_at = now() + random() * ${msMax} * interval '1 ms'

@@ -1,4 +1,3 @@
-/** On-call schedules. */
 import type { OnCallSchedule } from '../../core/on-call/shifts.ts'
 import { ofListedOwner } from '../access/team.ts'
 import type { Part, Sql } from '../db/connection.ts'

@@ -106,7 +106,6 @@ export async function readLog(
   return { log: Map.groupBy(entries, ({ subject_id }) => subject_id), size: entries[0]?.size ?? 0 }
 }
 
-/** The owner's policies for these subjects. */
 export const readPolicies = (sql: Sql, ownerId: string, ids: readonly string[]) =>
   sql<Policy[]>`
     select id, steps, repeat, repeat_until_acknowledged, remind_after_s from escalation_policies

@@ -12,19 +12,15 @@ export type Spots = readonly number[] | 'all'
 export type Channels = {
   /** Monitors are marked for evaluation. */
   judge: undefined
-  /** The alerting engine has work. */
   alerts: undefined
   /** Notifications are due. */
   pages: undefined
-  /** The operator has changed the settings. */
   settings: undefined
   /** This status page or its updates have changed. A null id means that the shared branding has changed. */
   status_page: { id: string | null }
   /** Monitors need assignments. */
   assign: undefined
-  /**
-   * A probe or its jobs have changed, and its session must reload them. `orders`: so have its assignments.
-   */
+  /** A probe or its jobs changed, and its session must reload them. `orders`: so have its assignments. */
   probe: { probe_id: string; orders?: Spots; discoveries?: true; domains?: true }
   /** Something that the dashboards show has changed. */
   live:

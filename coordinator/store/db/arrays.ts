@@ -5,8 +5,6 @@ import type { Part, Sql } from './connection.ts'
 export const arrayOf = <T>(rows: T[], read: (row: T) => string | number | null): string =>
   `{${rows.map((row) => read(row) ?? 'null').join(',')}}`
 
-/**
- * A text array of strings without line breaks, such as JSON. The final break preserves a lone empty string.
- */
+/** An array of strings without line breaks, such as JSON. The final break preserves a lone empty string. */
 export const linesOf = <T>(sql: Sql, rows: T[], read: (row: T) => string): Part =>
   sql`trim_array(string_to_array(${`${rows.map(read).join('\n')}\n`}, chr(10)), 1)`

@@ -102,7 +102,6 @@ async function becomeOwner(sql: Sql): Promise<void> {
   await sql`set local extra_float_digits = 3`
 }
 
-/** Our tables, each with its list of writable columns. */
 async function listTables(sql: Sql): Promise<Map<string, string>> {
   const tables = await sql<{ name: string; columns: string }[]>`
     select relname::text as name, string_agg(quote_ident(attname), ', ') as columns

@@ -1,12 +1,9 @@
-/** The database's clock, which all coordinators share. */
 import type { Part, Sql } from './connection.ts'
 
 /** The due time and the current time, both by the database's clock, because a coordinator's may be wrong. */
 export type Due = { due_ms: number; now_ms: number }
 
-/**
- * The earliest `time` of the rows that `from` selects (a table with its conditions); null if there is none.
- */
+/** The earliest `time` of the rows that `from` selects (a table with its conditions); or null. */
 export async function earliestDue(sql: Sql, time: Part, from: Part): Promise<Due | null> {
   const [due] = await sql<Due[]>`
     select min(${time}) as due_ms, clock_timestamp() as now_ms

@@ -53,7 +53,6 @@ export type DatabaseOptions = {
   address: DatabaseAddress
   logger: Logger
   runtime: Runtime
-  /** Another folder of migrations, for tests. */
   migrations?: string
   /** How long to wait for a server that is not up yet, for example if both are started together. */
   waitMs?: number

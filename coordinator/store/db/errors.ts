@@ -1,4 +1,3 @@
-/** Classifies database errors. */
 import { MailscoutError } from '../../../common/errors.ts'
 import type { DatabaseProblem } from '../../core/operations/self-monitoring.ts'
 

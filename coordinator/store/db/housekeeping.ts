@@ -9,9 +9,7 @@ import { isExpiredDiscovery } from '../monitors/discoveries.ts'
 import { purgeJunk } from '../monitors/junk-returns.ts'
 import type { Part, Sql } from './connection.ts'
 
-/**
- * The expiry condition for each table. Results are accepted for 7 days, so rows they depend on last longer.
- */
+/** When rows expire, by table. Results are accepted for 7 days, so rows they depend on last longer. */
 const expiryConditions = (sql: Sql): Record<string, Part> => ({
   overdues: sql`at < now() - interval '7 days'`,
   control_trips: sql`started_at < now() - interval '7 days'`,

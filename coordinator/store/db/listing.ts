@@ -14,9 +14,7 @@ export type Paging = {
 /** A customer id, or null for the rows of all customers (the operator). */
 export type Whose = string | null
 
-/**
- * Filters by customer. Row-level security does too, but cannot use an index. `column` is never user input.
- */
+/** Row-level security also filters by customer, but cannot use an index. `column` must be trusted. */
 export const ofCustomer = (sql: Sql, whose: Whose, column = 'customer_id') =>
   whose === null ? sql`true` : sql`${sql(column)} = ${whose}`
 

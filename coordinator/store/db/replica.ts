@@ -16,7 +16,6 @@ export type Replica = {
   problem(): string | null
   /** Works as on the primary. `*` sees the rows of all customers. */
   asCustomer: Database['asCustomer']
-  /** Runs the periodic check immediately. */
   check(): Promise<void>
   close(): Promise<void>
 }

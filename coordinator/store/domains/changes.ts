@@ -1,4 +1,3 @@
-/** The history of a domain's records. */
 import type { RecordChange } from '../../core/domains/records.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { olderThan, type Paging } from '../db/listing.ts'

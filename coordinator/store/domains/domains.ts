@@ -1,4 +1,3 @@
-/** Domains as the API shows them. */
 import type { KnownRecord } from '../../core/domains/records.ts'
 import type { Summary } from '../../core/domains/status.ts'
 import type { Tally } from '../../core/domains/tally.ts'

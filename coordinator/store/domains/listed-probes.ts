@@ -1,4 +1,3 @@
-/** The blocklist checks of the probes' own addresses. */
 import type { Part, Sql } from '../db/connection.ts'
 import { isBad, sendingAddresses } from './schedule.ts'
 

@@ -1,4 +1,3 @@
-/** The probes that check a domain. */
 import type { Location } from '../../core/domains/tally.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { isConnected } from '../fleet/probes.ts'

@@ -103,9 +103,7 @@ async function cleanUp(place: Place, releaseOwnership: () => Promise<void>): Pro
   await releaseOwnership()
 }
 
-/**
- * The first start creates the data folder under another name, so that an interrupted initdb is never used.
- */
+/** The first start creates the data folder under another name, so an interrupted initdb is never used. */
 async function ensureCluster(place: Place, binaries: Binaries, logger: Logger): Promise<void> {
   if (await stat(place.data).catch(() => undefined)) return refuseOtherMajor(place, binaries)
 

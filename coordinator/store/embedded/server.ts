@@ -25,17 +25,11 @@ type Start = { binaries: Binaries; place: Place; settings: ServerSettings; logge
 
 /** Crash recovery replays the WAL since the last checkpoint, which takes a few minutes at most. */
 const startMsMax = 5 * 60_000
-/**
- * If the postmaster was killed, its processes end within a second or two. A new server cannot start before
- * that.
- */
+/** If the postmaster was killed, its processes end within a second or two. A new one must wait for that. */
 const leftoverMsMax = 15_000
 const lastOutputLinesMax = 20
 
-/**
- * Resolves when the server accepts connections. Throws DATABASE_UNAVAILABLE with the server's last log
- * lines.
- */
+/** Resolves when the server accepts connections. Throws DATABASE_UNAVAILABLE with its last log lines. */
 export async function startServer(start: Start): Promise<Server> {
   const { runtime } = start
   const startedMs = runtime.monotonicMs()
@@ -101,9 +95,7 @@ function collectOutput(child: ChildProcess, logger: Logger): string[] {
   return output
 }
 
-/**
- * An ERROR is a failed statement, which its caller reports. Only FATAL and PANIC concern the server itself.
- */
+/** An ERROR is a failed statement, which its caller reports. Only FATAL and PANIC concern the server. */
 function logLevel(line: string): 'error' | 'warn' | 'debug' {
   if (/^(PANIC):/.test(line)) return 'error'
   return /^(FATAL|WARNING):/.test(line) ? 'warn' : 'debug'
@@ -133,19 +125,13 @@ async function readyOrExit(
   return exit
 }
 
-/**
- * Line 8 of postmaster.pid is `ready`, padded with spaces. If line 1 is not our child's id, the file is
- * stale.
- */
+/** Line 8 of postmaster.pid is `ready`, padded with spaces. If line 1 is not our child, it is stale. */
 async function isReady(place: Place, pid: number): Promise<boolean> {
   const lines = (await readFile(join(place.data, 'postmaster.pid'), 'utf8').catch(() => '')).split('\n')
   return lines[0] === String(pid) && lines[7]?.trim() === 'ready'
 }
 
-/**
- * Fast shutdown: transactions are rolled back. If that hangs, immediate shutdown, with recovery at the next
- * start.
- */
+/** Fast shutdown rolls transactions back. If it hangs, immediate shutdown, with recovery at next start. */
 async function stop(
   child: ChildProcess,
   exited: Promise<ServerExit>,

@@ -1,5 +1,3 @@
-/** Current and past assignments of monitors to probes. */
-
 import type { Assignment } from '../../../common/wire/assignment.ts'
 import type { CurrentAssignment, MonitorToAssign, ProbeCandidate } from '../../core/fleet/succession.ts'
 import { type Due, earliestDue } from '../db/clock.ts'
@@ -59,7 +57,6 @@ export const readCandidates = async (sql: Sql) =>
       from ${candidates(sql)}`,
   )
 
-/** The current assignments, by monitor. */
 export async function readCurrentAssignments(
   sql: Sql,
   monitors: readonly MonitorToAssign[],
@@ -76,7 +73,6 @@ export async function readCurrentAssignments(
   return Map.groupBy(rows, ({ monitor_id }) => monitor_id)
 }
 
-/** The position at which a probe's assignments have changed. */
 export type AssignmentChange = { probe_id: string; spot: number }
 
 export const endAssignments = (

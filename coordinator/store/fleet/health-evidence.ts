@@ -55,10 +55,7 @@ function bootsOf(tests: readonly ReportedTest[]): Boot[] {
 
 type SelfCheckRow = SelfCheck & { probe_id: string }
 
-/**
- * In a long outage the time spans of most tests overlap. They are merged, so that no part of the index is
- * read twice.
- */
+/** In a long outage the time spans of most tests overlap. Merging them avoids reading the index twice. */
 async function readSelfChecks(sql: Sql, boots: readonly Boot[]): Promise<SelfCheckRow[]> {
   const spans = boots.flatMap(({ probe_id, boot_id, tests }) =>
     merged(tests.map(spanOfSelfChecks)).map((span) => ({ probe_id, boot_id, ...span })),
@@ -120,10 +117,7 @@ function readFailures(sql: Sql, boots: readonly Boot[]): Promise<(OtherFailure &
       order by f.started_at desc limit ${failuresMax}) as f`
 }
 
-/**
- * For each port, the two newest greetings (from different mail systems), plus the two newest with a verified
- * certificate.
- */
+/** Per port, the two newest greetings (from different mail systems), and the two newest with verified TLS. */
 function readGreetings(sql: Sql, boots: readonly Boot[]): Promise<(Greeting & { probe_id: string })[]> {
   return sql<(Greeting & { probe_id: string })[]>`
     select probe_id, boot_id, port, domain, started_uptime_ms, reached

@@ -191,7 +191,6 @@ export type NewRecords = {
   told: readonly { customer_id: string; monitor_id: string }[]
   /** Monitors with a new record other than a clean pass. */
   troubled: readonly { customer_id: string; monitor_id: string }[]
-  /** Monitors whose reply arrived late. */
   returned: readonly { customer_id: string; monitor_id: string }[]
   /** Failures that were reported late (core/evaluation/past-outage.ts), with clock-corrected start times. */
   late: readonly { monitor_id: string; started_at: number }[]

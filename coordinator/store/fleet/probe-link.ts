@@ -1,5 +1,3 @@
-/** Probes, certificates and jobs as the probe link reads and writes them. */
-
 import type { JobCause, TestPlan } from '../../../common/wire/assignment.ts'
 import { withoutFollowUps } from '../../../common/wire/assignment.ts'
 import type { Capabilities } from '../../../common/wire/capabilities.ts'

@@ -14,7 +14,6 @@ export type ProbeRow = {
   return_address: string | null
   enrolled_at: number | null
   retired_at: number | null
-  /** See `isConnected`. */
   connected: boolean
   health: Health | null
   clock_offset_ms: number | null

@@ -4,10 +4,7 @@ import type { RelayLoad } from '../../core/quotas/relay-cap.ts'
 import type { Sql } from '../db/connection.ts'
 import { relayOf } from './probes.ts'
 
-/**
- * A null `customerIds` means all customers. A monitor without an assignment may go to any probe, so it counts
- * for each.
- */
+/** Null `customerIds`: all customers. An unassigned monitor may go to any probe, so it counts for each. */
 export const listRelayLoads = (
   sql: Sql,
   customerIds: readonly string[] | null,

@@ -9,7 +9,6 @@ export type RolloutRow = RolloutMonitor & { id: string; customer_id: string; nam
 
 export type RolloutScope = {
   limit: number
-  /** Only monitors with a smaller id. */
   before?: string | undefined
   customer_id?: string | undefined
   monitor_ids?: readonly string[] | undefined

@@ -48,9 +48,7 @@ const firstMondayMs = 4 * dayMs
 /** With the limited range of weeks open to compact results, this keeps `ingested_ms` within its 24 days. */
 const idErrorMsMax = 2 * dayMs
 
-/**
- * Null if the result must be stored in full, because it is not a plain pass or would not read back exactly.
- */
+/** Null if the result must be stored in full, as it is not a plain pass or would not read back exactly. */
 export function pack(result: AdmittedResult, region: string): Packed | null {
   if (result.outcome !== 'ok' || result.job_id !== null || result.first_test_id !== null) return null
   const idMs = Number.parseInt(result.id.slice(0, 8) + result.id.slice(9, 13), 16)
@@ -142,9 +140,7 @@ function leb128(numbers: number[]): string {
   return Buffer.from(bytes).toString('hex')
 }
 
-/**
- * Encodes the difference for the column `words_change`, in hex. Usually only a queue id or a time differs.
- */
+/** Encodes the difference for `words_change`, in hex. Usually only a queue id or a time differs. */
 export function changeOfText(stored: string | null, text: string | null): string {
   if (stored === null || text === null || stored === text) return ''
   const shorter = Math.min(stored.length, text.length)

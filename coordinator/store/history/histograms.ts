@@ -9,7 +9,6 @@ import type { MonitorKey } from '../monitors/pauses.ts'
 import { resultsOfMonitor, startedIn } from './result-rows.ts'
 import { binOf, passedMs } from './rollups.ts'
 
-/** A monitor's tests in one period, by probe. */
 export type Tested = { monitor_id: string; start_ms: number; samples: (Sample & { probe_id: string })[] }
 
 export const rolledUpUntil = async (sql: Sql): Promise<number> =>

@@ -8,7 +8,6 @@ import { storeShapes } from './result-shapes.ts'
 type Probe = { id: string; region: string }
 type Added = { customer_id: string; monitor_id: string }
 
-/** Inserts the results that are new, and returns their monitors. */
 export async function insertResults(sql: Sql, probe: Probe, results: AdmittedResult[]): Promise<Added[]> {
   if (results.length === 0) return []
   const packed = results.flatMap((result) => pack(result, probe.region) ?? [])
@@ -25,16 +24,13 @@ export async function insertResults(sql: Sql, probe: Probe, results: AdmittedRes
   return [...compact, ...(await insertFull(sql, probe, rest))]
 }
 
-/**
- * Marks hours as stale for rows in `added` that arrived too late for their roll-up, or that it would miss.
- */
+/** Marks hours as stale for rows in `added` that came too late for their roll-up, or that it would miss. */
 const markStale = (sql: Sql, monitorId: Part): Part => sql`
   insert into stale_rollups (customer_id, monitor_id, hour)
   select distinct customer_id, ${monitorId}, date_trunc('hour', started_at) from added
   where started_at < (select date_trunc('hour', now() - ${lateAfterMs} * interval '1 millisecond'))
     or is_stray(id, started_at)`
 
-/** Returns the results that were stored. */
 async function insertCompact(sql: Sql, probe: Probe, all: Packed[]): Promise<AdmittedResult[]> {
   if (all.length === 0) return []
   const stored = await storeShapes(

@@ -64,9 +64,7 @@ export async function recordOutageEnd(
 /** How many incidents of one monitor are read at most. */
 export const incidentsMax = 5_000
 
-/**
- * How long after an outage its incident can still be opened, because results that old are still evaluated.
- */
+/** How long after an outage its incident can still be opened, as results that old are still evaluated. */
 const openedAfterMs = resultAgeMsMax + dayMs
 
 /**

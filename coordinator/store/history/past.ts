@@ -1,6 +1,4 @@
-/**
- * Reads a period's history apart from its tests, in a fixed number of statements for any number of monitors.
- */
+/** A period's history without its tests, in a fixed number of statements for any number of monitors. */
 import { type Past, resultWaitMs, untestedSpans } from '../../core/history/gaps.ts'
 import { maintenanceSpans } from '../../core/monitors/maintenance.ts'
 import { byCoverage } from '../../core/monitors/maintenance-coverage.ts'

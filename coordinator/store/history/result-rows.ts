@@ -19,7 +19,6 @@ export const locationOf = (sql: Sql, monitor: string, probe: string): Location =
 export const startedIn = (sql: Sql, fromMs: number, toMs: number): Part =>
   sql`r.started_at >= ${fromMs} and r.started_at < ${toMs}`
 
-/** The first `count` rows in that order. */
 type First = { order: Part; count: number }
 
 const ending = (sql: Sql, first: First | undefined, count?: Part): Part =>

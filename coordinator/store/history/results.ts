@@ -36,9 +36,7 @@ const columns = (sql: Sql) => sql`
 /** `isPass` of core/evaluation/verdict.ts for a row of `results` or `route_tests`. */
 export const isPassed = (sql: Sql, row: string): Part => sql`${sql(row)}.outcome in ('ok', 'slow')`
 
-/**
- * True if the test in this `results` row skipped its login after a failed one (core/evaluation/logins.ts).
- */
+/** Whether this `results` row skipped its login after a failed one (core/evaluation/logins.ts). */
 export const isBackedOff = (sql: Sql, row: string): Part =>
   sql`(${sql(row)}.outcome = 'not_run' and ${sql(row)}.detail @> '{"login_skipped": "backoff"}')`
 

@@ -1,7 +1,4 @@
-/**
- * Selects the tests that an evaluation reads from a backlog of results that were reported long after they
- * ran.
- */
+/** Selects the tests that an evaluation reads from a backlog of results reported long after they ran. */
 import { dayMs } from '../../../common/durations.ts'
 import { resultAgeMsMax } from '../../../common/limits.ts'
 import type { MonitorRules } from '../../core/evaluation/evidence.ts'

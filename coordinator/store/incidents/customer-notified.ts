@@ -1,7 +1,4 @@
-/**
- * The notifications sent to the customer or team about a monitor, and when a recovery notification may
- * follow.
- */
+/** Notifications sent to the customer or team about a monitor, and when a recovery may follow. */
 
 import type { OpenIncident } from '../../core/evaluation/evidence.ts'
 import { notificationWindowMs, recoveryMs } from '../../core/evaluation/flapping.ts'

@@ -1,7 +1,4 @@
-/**
- * Loads the inputs of an evaluation: the tests from each location, and evidence that their probes are
- * healthy.
- */
+/** Loads the inputs of an evaluation: each location's tests, and evidence that their probes are healthy. */
 import { followUpTimes } from '../../../common/follow-up.ts'
 import { canRun, type KnownAbilities } from '../../../common/wire/abilities.ts'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
@@ -106,9 +103,7 @@ export async function loadEvidence(
   }
 }
 
-/**
- * Messages that probes report as overdue. Start times are clock-corrected, and capped at the latest possible.
- */
+/** Messages reported as overdue. Start times are clock-corrected, and capped at the latest possible. */
 function loadOverdue(
   sql: Sql,
   { customer_id, monitor_id, rules }: ClaimedMonitor,

@@ -32,9 +32,7 @@ export async function insertIncident(
     witnessed_at?: number | null
     cause: Cause
     vantages: VoteView[]
-    /**
-     * For an outage that had ended before it was detected. Its incident is never open, so another one may be.
-     */
+    /** For an outage that ended before its detection. Its incident is never open, so another one may be. */
     end?: { resolved_at: number; last_fail_at: number; first_pass_at: number | null }
   },
 ): Promise<void> {
@@ -89,7 +87,6 @@ export async function confirmIncident(
     where customer_id = ${incident.customer_id} and id = ${incident.id}`
 }
 
-/** Stops treating the incident as part of a flapping series. */
 export async function endIncidentSeries(sql: Sql, customerId: string, incidentId: string): Promise<void> {
   await sql`update incidents set flapping = false where customer_id = ${customerId} and id = ${incidentId}`
 }

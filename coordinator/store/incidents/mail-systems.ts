@@ -1,4 +1,3 @@
-/** Reads the monitors of a mail system for an alert about one of them. */
 import type { Member } from '../../core/monitors/mail-system.ts'
 import { clockCorrection } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'

@@ -1,5 +1,3 @@
-/** Corroborating, counting and acknowledging unconfirmed incidents. */
-
 import type { Cause } from '../../core/alerts/cause.ts'
 import type { VoteView } from '../../core/evaluation/evidence.ts'
 import type { Sql } from '../db/connection.ts'
@@ -73,7 +71,6 @@ export async function acknowledgeAsOperator(sql: Sql, { id }: { id: string }, by
   return count > 0
 }
 
-/** The unconfirmed incidents that nobody has acknowledged. */
 export const listUnevaluated = (sql: Sql) =>
   sql<{ customer_id: string; id: string; monitor_id: string }[]>`
     select customer_id, id, monitor_id from ${unevaluatedIncidents(sql)} and put_off_at is null

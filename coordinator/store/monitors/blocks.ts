@@ -37,7 +37,6 @@ export async function blocksOfMonitors(
   return new Map([...byMonitor].map(([id, blocks]) => [id, blocks.map(({ row }) => row)]))
 }
 
-/** How many monitors' servers reject each probe. */
 export async function countBlocked(sql: Sql): Promise<{ probe: string; count: number }[]> {
   return await sql<{ probe: string; count: number }[]>`
     select p.name as probe, count(*) as count

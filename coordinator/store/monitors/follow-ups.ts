@@ -33,9 +33,7 @@ export async function canFollowUp(sql: Sql, monitorId: string | null): Promise<b
   return row?.can ?? true
 }
 
-/**
- * False while the monitor is being edited: waiting would deadlock, and the edit causes another evaluation.
- */
+/** False while the monitor is being edited: waiting would deadlock, and the edit triggers an evaluation. */
 export async function saveOverdue(
   sql: Sql,
   { customer_id, id }: Monitor,

@@ -42,9 +42,7 @@ export async function insertJunkReturns(
   return rows.flatMap(({ is_first, ...monitor }) => (is_first ? [monitor] : []))
 }
 
-/**
- * Records that these tests' replies reached the inbox. Returns the monitors whose earlier replies did not.
- */
+/** Records that these replies reached the inbox. Returns the monitors whose earlier replies did not. */
 export async function endJunkReturns(
   sql: Sql,
   probeId: string,

@@ -23,7 +23,6 @@ export type RouteTestRow = RouteKey & {
   detail: ResultDetail
 }
 
-/** Inserts the tests that are new, and returns their ids. */
 export async function insertRouteTests(sql: Sql, tests: readonly RouteTestRow[]): Promise<Set<string>> {
   if (tests.length === 0) return new Set()
   const rows = tests.map(({ detail, ...test }) => ({ ...test, detail: sql.json(detail) }))

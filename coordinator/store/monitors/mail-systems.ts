@@ -1,4 +1,3 @@
-/** A mail system is a named group of monitors. */
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 
@@ -47,7 +46,6 @@ export async function lockMailSystemAgainstDeletion(
   return rows.length > 0
 }
 
-/** The monitors of these systems, sorted by name. */
 export function monitorsOfSystems(
   sql: Sql,
   systems: readonly MailSystemRow[],

@@ -131,7 +131,6 @@ export const windowsBetween = (
   limit: number | null = null,
 ) => windowsOf(sql, monitors, appliedBetween(sql, span), limit)
 
-/** The current maintenance of each of these monitors. */
 export async function readMaintenanceOf(sql: Sql, monitors: readonly (MonitorKey & { now_ms: number })[]) {
   const windows = monitors.length === 0 ? [] : await currentWindows(sql, monitors)
   return maintenanceByMonitor(windows, monitors[0]?.now_ms ?? 0)

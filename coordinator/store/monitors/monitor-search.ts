@@ -1,4 +1,3 @@
-/** Filters monitors by search words and status, and lists them worst first. */
 import { statuses } from '../../core/monitors/display-status.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
@@ -77,7 +76,6 @@ function has(sql: Sql, { text, ascii }: SearchWord, { decision }: StatusColumns)
 /** For any other word, `decision` is not read, which is faster. */
 const decisions: readonly string[] = statuses
 
-/** The pagination cursor of the worst-first list. */
 export type WorstFirstCursor = { place: number; id: string }
 
 /** 1-based, like PostgreSQL arrays. Monitors that are up get this rank even during maintenance. */

@@ -50,7 +50,6 @@ export type LatestTest = {
   /** Its probe is new enough for follow-up tests. */
   follows_up: boolean
   test: (TestFact & { maybe_ignored: boolean }) | null
-  /** The detail of `test`. */
   detail: ResultDetail | null
   rtt_ms: number | null
   passed_ms: number | null
@@ -85,7 +84,6 @@ export type MonitorRow = MonitorSettings & {
   relay_loads: RelayLoad[]
   /** The open warnings that the latest tests still show. */
   warnings: Warning[]
-  /** The routes to the target, if there are several. */
   routes: CheckedRoute[]
   /** The steps of its escalation policy, or else of the team's. Null if it has neither. */
   steps: StoredStep[] | null
@@ -168,7 +166,6 @@ export const planColumns = (sql: Sql) =>
 export const domainOf = (sql: Sql, target: Part): Part => sql`lower(coalesce(
   split_part(${target}->>'address', '@', 2),
   regexp_replace(${target}->>'host', '^[^.:]*[^.:0-9][^.:]*\\.(?=[^.:]+\\.[^:]+$)', '')))`
-/** The mail domain of the target of `monitors m`. */
 export const targetDomain = (sql: Sql): Part => domainOf(sql, sql`m.target`)
 /**
  * The port of the tested service, or null for monitors that send a message. A mailbox check's result names
@@ -436,7 +433,6 @@ export async function targetAddresses(sql: Sql, customerId: string, domain: stri
   return rows.map((row) => row.address)
 }
 
-/** The probes that are currently assigned to the monitor. */
 export async function assignedProbes(sql: Sql, customerId: string, monitorId: string): Promise<string[]> {
   const rows = await sql<{ probe_id: string }[]>`
     select probe_id from assignments a

@@ -1,5 +1,3 @@
-/** Current and past pauses of monitors. */
-
 import type { Span } from '../../core/time/spans.ts'
 import type { Sql } from '../db/connection.ts'
 import { eachMonitor } from '../db/listing.ts'

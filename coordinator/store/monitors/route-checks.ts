@@ -1,4 +1,3 @@
-/** The schedule of route checks. */
 import type { MonitorStatus } from '../../core/evaluation/evidence.ts'
 import { nextRouteCheckMs, type RouteCheckCase } from '../../core/monitors/route-checks.ts'
 import type { Sql } from '../db/connection.ts'
@@ -8,7 +7,6 @@ import type { MonitorKey } from './pauses.ts'
 type Named = { customer_id: string; monitor_id: string }
 export type DueRouteCheck = Named & RouteCheckCase & { now_ms: number }
 
-/** How many route checks are requested in one transaction. */
 export const routeChecksAtOnce = 500
 
 /** Locks the route checks that have been due longest, skipping those that another coordinator has locked. */

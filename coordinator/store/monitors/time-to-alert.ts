@@ -20,9 +20,7 @@ import type { Sql } from '../db/connection.ts'
 type Reachability = { has_phone: boolean; channels: ChannelKind[] }
 export type StoredStep = Reachability & { after_s: number }
 
-/**
- * Yields to the event loop so that alerts can go out: one list can have 500 policies with 500 targets each.
- */
+/** Yields to the event loop to let alerts out: one list can have 500 policies with 500 targets each. */
 async function* withPauses<T>(policies: readonly T[]): AsyncGenerator<T> {
   for (const [index, policy] of policies.entries()) {
     if (index % 50 === 49) await setImmediate()
@@ -92,7 +90,6 @@ export async function stepsOfTeam(
 /** Two self-checks with each of a few reference servers show which of them reply. */
 const selfChecksRead = 8
 
-/** The latest self-checks of each probe, newest first. */
 export async function newestSelfChecks(
   sql: Sql,
   probeIds: readonly string[],

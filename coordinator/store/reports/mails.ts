@@ -1,4 +1,3 @@
-/** The monthly reports that are sent by e-mail. */
 import { type MailState, retryMs } from '../../core/reports/mail.ts'
 import type { Sql } from '../db/connection.ts'
 

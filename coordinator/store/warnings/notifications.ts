@@ -1,5 +1,3 @@
-/** The notifications sent about a warning. */
-
 import type { Destination } from '../../core/alerting/inputs.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import { disabledReason } from '../alerts/destinations.ts'

@@ -57,9 +57,7 @@ export async function scheduleReviews(sql: Sql, reviews: (OfMonitor & { due_ms: 
     from jsonb_to_recordset(${sql.json(reviews)}) as r (customer_id uuid, monitor_id uuid, due_ms float8)`
 }
 
-/**
- * Delays each review randomly, so that a monitor whose review fails does not keep failing its whole batch.
- */
+/** Delays each review randomly, so a monitor whose review fails does not keep failing its whole batch. */
 export async function postponeReviews(
   sql: Sql,
   monitors: readonly OfMonitor[],

@@ -27,10 +27,7 @@ export type Api = {
   signInByLink(link: string): Promise<SessionInfo>
   signOut(): Promise<SessionInfo>
   forms(): Promise<Forms>
-  /**
-   * Reads a list from `cursor` on, page by page, until it ends or `itemsMax` are read. `next` is the cursor
-   * for the rest.
-   */
+  /** Reads pages from `cursor` until the list ends or `itemsMax` are read. `next` continues from there. */
   list<T>(
     path: string,
     itemsMax: number,
@@ -39,7 +36,6 @@ export type Api = {
   stream(path: string, signal: AbortSignal): Promise<ReadableStream<Uint8Array>>
 }
 
-/** The API's maximum page size. */
 const pageItemsMax = 500
 const answerMsMax = 20_000
 const slowAnswerMsMax = 180_000

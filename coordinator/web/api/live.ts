@@ -29,9 +29,7 @@ export type LiveRuntime = {
 
 /** The coordinator pings every 15 s: after three missed pings the connection is dead. */
 export const silenceMsMax = 45_000
-/**
- * A coordinator that has lost its database still pings, so only a successful read proves the data is live.
- */
+/** A coordinator without its database still pings, so only a successful read proves the data is live. */
 const refreshMs = 20_000
 /** Events are passed on in batches, so that a burst costs one redraw. */
 const batchMs = 120

@@ -1,7 +1,4 @@
-/**
- * The resources of the HTTP API, derived from its schemas. Only types are imported, so that no schema enters
- * the bundle.
- */
+/** The API's resources, derived from its schemas. Only types are imported, to keep the bundle small. */
 
 import type { Static } from 'typebox'
 import type { MonitorTarget } from '../../../common/wire/assignment.ts'
@@ -47,7 +44,6 @@ type Merged<T> = { [K in T extends unknown ? keyof T : never]?: T extends unknow
 
 export type List<T> = { data: T[]; next_cursor: string | null }
 
-/** The response of /session. */
 export type SessionInfo = Static<typeof keys.Session>
 export type Me = NonNullable<SessionInfo['me']>
 /** `key` is returned only when the key is created. */

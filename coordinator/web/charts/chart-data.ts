@@ -16,9 +16,7 @@ export type Point = { result: Result; kind: PointKind; place: number; atS: numbe
 export type ChartData = {
   /** Seconds since the epoch, ascending. */
   times: number[]
-  /**
-   * One column per series, in milliseconds. `null` breaks the line; `undefined` is another location's test.
-   */
+  /** One column per series, in ms. `null` breaks the line; `undefined` is another location's test. */
   columns: (number | null | undefined)[][]
   /** One per test. The other entries in `times` exist only to break the lines. */
   points: Point[]
@@ -147,7 +145,6 @@ export function incidentSpans(incidents: readonly Incident[], fromMs: number, no
     .filter(({ fromS, toS }) => toS > fromS && toS * 1000 > fromMs)
 }
 
-/** A one-sentence summary of the chart for screen readers. */
 export function chartSummary(data: ChartData, series: readonly Series[], windowName: string): string {
   if (data.points.length === 0) return `No tests in ${windowName}.`
   const failed = data.points.filter((point) => point.kind === 'failed').length

@@ -170,7 +170,6 @@ type ListProps = {
   children: (name: string) => ComponentChildren
 }
 
-/** The same fields for each entry of a list. */
 export function Entries({ name, one, blank, ordered = false, children }: ListProps) {
   const { node, value = [], set } = useField({ name })
   const entries = value as unknown[]

@@ -42,7 +42,6 @@ type Props<T> = {
   send?: (body: Values) => Promise<T>
   submit: string
   onDone: (answer: T) => unknown
-  /** Additional buttons beside the submit button. */
   beside?: ComponentChildren
   children: ComponentChildren
 }

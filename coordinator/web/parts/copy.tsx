@@ -1,4 +1,3 @@
-/** A block of code with a button that copies it. */
 import { useRef, useState } from 'preact/hooks'
 import { browser } from '../browser.ts'
 

@@ -1,4 +1,3 @@
-/** The standard page layout, and a paginated list. */
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { useAction, useLoad } from '../state/hooks.ts'

@@ -1,4 +1,3 @@
-/** A section of a page, and its empty, loading and error states. */
 import type { ComponentChildren } from 'preact'
 import { useId } from 'preact/hooks'
 import type { ActionState, Loading } from '../state/hooks.ts'

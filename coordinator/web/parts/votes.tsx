@@ -42,7 +42,6 @@ export function VerdictChips({ verdicts, kind }: { verdicts: readonly Verdict[];
   )
 }
 
-/** The results, by location, that opened an incident. */
 export function VoteChips({ locations, kind }: { locations: readonly IncidentLocation[]; kind: Kind }) {
   return (
     <ul class="votes" aria-label="Results by location">

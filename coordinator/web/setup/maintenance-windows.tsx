@@ -36,7 +36,6 @@ function comingHour(nowMs: number) {
   return { starts_at: isoTime(startMs), ends_at: isoTime(startMs + hourMs) }
 }
 
-/** The most monitors that a window can list. */
 const monitorsMax = 500
 
 function Fields({ customerId }: FieldsProps) {

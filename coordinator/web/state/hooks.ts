@@ -1,4 +1,3 @@
-/** Hooks that several views use. */
 import { useCallback, useEffect, useRef, useState } from 'preact/hooks'
 import { errorSentence } from '../api/problem.ts'
 import { browser } from '../browser.ts'

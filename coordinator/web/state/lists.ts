@@ -1,4 +1,3 @@
-/** Loads complete lists for menus. */
 import type { Customer } from '../api/resources.ts'
 import { withQuery } from '../links.ts'
 import { useLoad } from './hooks.ts'

@@ -1,4 +1,3 @@
-/** Sorting the table of monitors by one of its columns. Pure. */
 import type { Monitor } from '../api/resources.ts'
 
 export const sortColumns = ['name', 'customer', 'status', 'uptime', 'latency'] as const

@@ -7,7 +7,6 @@ import { type Loading, useDebounced, useLoad, useNow } from './hooks.ts'
 import { hasFilter, listedMonitors, type MonitorQuery, searchMonitors } from './select.ts'
 import { useSession } from './session.tsx'
 
-/** Returns a function that loads the monitor into the state. */
 export function useFetchMonitor(id: string): () => Promise<void> {
   const { api, dispatch } = useSession()
   return async () => {
@@ -58,7 +57,7 @@ export function useMonitorList(query: MonitorQuery): MonitorList {
   const { next } = state.listed
   const more = async () => {
     const { items, next: after } = await api.list<Monitor>('/monitors?order=worst_first', pageRows, next)
-    dispatch({ type: 'list_continued', notification: { monitors: items, next: after } })
+    dispatch({ type: 'list_continued', page: { monitors: items, next: after } })
   }
   return { monitors: listedMonitors(state), more: next === null ? null : more, from: 'all', why: null }
 }

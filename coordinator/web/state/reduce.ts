@@ -48,7 +48,7 @@ function applyAction(state: State, action: Action): State {
     case 'counted':
       return { ...state, counts: action.counts, link: stillLive(state.link, action.nowMs) }
     case 'list_continued': {
-      const { monitors, next } = action.notification
+      const { monitors, next } = action.page
       const listed = { ids: new Set([...state.listed.ids, ...monitors.map(({ id }) => id)]), next }
       return { ...state, monitors: withAll(state.monitors, monitors), listed }
     }
@@ -60,7 +60,7 @@ function applyAction(state: State, action: Action): State {
       return { ...state, results: withResults(state.results, action.monitorId, action.results) }
     case 'incidents_loaded':
       return { ...state, incidents: withAll(state.incidents, action.incidents) }
-    case 'pages_loaded':
+    case 'notifications_loaded':
       return { ...state, notifications: withAll(state.notifications, action.notifications) }
   }
 }

@@ -49,7 +49,6 @@ export function byCustomer(monitors: readonly Monitor[], nowMs: number): Monitor
   return [...together(true), ...together(false)]
 }
 
-/** Groups monitors by mail system, each group at the position of its first monitor. */
 export const bySystem = (monitors: readonly Monitor[]): Monitor[][] => [
   ...Map.groupBy(monitors, ({ id, mail_system_id }) => mail_system_id ?? id).values(),
 ]
@@ -82,7 +81,6 @@ export const showsCustomers = ({
 
 const unproblematic: readonly string[] = ['maintenance', 'pending', 'paused', 'up']
 
-/** Whether the monitor needs attention. */
 export const isTroubled = (monitor: Monitor, nowMs: number): boolean =>
   !unproblematic.includes(countedStatus(monitor, nowMs))
 

@@ -52,9 +52,7 @@ export function useSession(): Session {
   return session
 }
 
-/**
- * The initial list length. It is extended to include all monitors with problems, up to `troubledShownMax`.
- */
+/** The initial list length. It grows to include all monitors with problems, up to `troubledShownMax`. */
 const monitorsFirst = 50
 const monitorsMax = 500
 const incidentsMax = 500
@@ -65,7 +63,6 @@ const reloadMs = 5 * 60_000
 /** Events come in bursts, so counts are read at most this often. */
 const recountMs = 2000
 
-/** The API of the coordinator that served this page. */
 export const createBrowserApi = (onServerClock: ApiOptions['onServerClock'] = () => {}): Api =>
   createApi({
     base: '.',

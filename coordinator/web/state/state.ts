@@ -1,4 +1,3 @@
-/** The dashboard's state and actions. */
 import type { Counts, Incident, Monitor, Notification, Probe, Result, Warning } from '../api/resources.ts'
 
 export type StreamEvent =
@@ -44,7 +43,6 @@ export type State = {
   /** The ids of the resources deleted from this browser tab. */
   deleted: ReadonlySet<string>
   incidents: ReadonlyMap<string, Incident>
-  /** More incidents are open than are loaded. */
   moreOpen: boolean
   /** Warnings that have changed since the last complete load. Views load the others themselves. */
   warnings: ReadonlyMap<string, Warning>
@@ -52,12 +50,9 @@ export type State = {
   probes: ReadonlyMap<string, Probe> | null
   /** Results by monitor, oldest first; only for monitors that a view asked for. */
   results: ReadonlyMap<string, readonly Result[]>
-  /**
-   * Events that arrived during a load, which may be newer than its snapshot. Null when nothing is loading.
-   */
+  /** Events that arrived during a load, which may be newer than its snapshot. Null between loads. */
   duringLoad: readonly StreamEvent[] | null
   lastResultAtMs: number | null
-  /** The latest announcement for screen readers. */
   announcement: Announcement
 }
 
@@ -70,13 +65,13 @@ export type Action =
   | { type: 'lost'; retryAtMs: number; sentence: string }
   | { type: 'events'; events: readonly StreamEvent[]; nowMs: number }
   | { type: 'counted'; counts: Counts; nowMs: number }
-  | { type: 'list_continued'; notification: MonitorPage }
+  | { type: 'list_continued'; page: MonitorPage }
   /** Monitors that a view loaded, whether or not they are in the list. */
   | { type: 'monitors_loaded'; monitors: readonly Monitor[] }
   | { type: 'deleted'; id: string }
   | { type: 'results_loaded'; monitorId: string; results: readonly Result[] }
   | { type: 'incidents_loaded'; incidents: readonly Incident[] }
-  | { type: 'pages_loaded'; notifications: readonly Notification[] }
+  | { type: 'notifications_loaded'; notifications: readonly Notification[] }
 
 export const initialState: State = {
   link: { state: 'connecting', liveAtMs: null },

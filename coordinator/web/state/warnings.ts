@@ -10,7 +10,6 @@ export type WarningFilter = Partial<
 >
 type Listed = { items: Warning[]; complete: boolean }
 
-/** The newest `count` that match the filter. */
 export function useWarnings(filter: WarningFilter, count: number): [Loading<Listed>, () => void] {
   const { api, state } = useSession()
   const path = withQuery('/findings', filter)

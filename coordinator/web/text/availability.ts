@@ -5,9 +5,7 @@ import type { Availability, Outage } from '../api/resources.ts'
 import { howLong, moment, timeOf } from './time.ts'
 
 export type AvailabilityText = {
-  /**
-   * Unconfirmed time in which every test failed. Shown first, so that the rest does not read as "all fine".
-   */
+  /** Unconfirmed time in which every test failed. Shown first, so the rest does not read as "all fine". */
   doubt: string | null
   text: string
   /** Time that is excluded from uptime. */

@@ -1,5 +1,3 @@
-/** Describes a monitor's configuration for its owner. */
-
 import { calendarDay, dayMs } from '../../../common/durations.ts'
 import { followUpTimes } from '../../../common/follow-up.ts'
 import { isService } from '../../../common/monitor-types/kinds.ts'

@@ -1,4 +1,3 @@
-/** Channels, destinations and their test messages. */
 import { type ChannelKind, channelNames } from '../../core/alerts/channels.ts'
 import type { TestMessage } from '../api/resources.ts'
 import type { Mark } from './verdicts.ts'

@@ -1,4 +1,3 @@
-/** Status labels for a domain and its checks. */
 import { checkTitles } from '../../../common/deliverability/checks.ts'
 import type { Domain, DomainCheck } from '../api/resources.ts'
 import type { Mark } from './verdicts.ts'

@@ -1,5 +1,3 @@
-/** The headline of the overview, the facts below it, and the title of the tab. */
-
 import { amount, several } from '../../core/text/numbers.ts'
 import type { Counts, Incident, Monitor, Probe } from '../api/resources.ts'
 import { untilText } from './maintenance.ts'

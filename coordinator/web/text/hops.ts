@@ -1,4 +1,3 @@
-/** Text for the hops of a message. */
 import type { Hop } from '../../contract/history/hops.ts'
 import { howLong, timeOf } from './time.ts'
 

@@ -10,7 +10,6 @@ export type KindText = string | { mail: string; service: string }
 
 const smtpPort = 25
 
-/** Picks the variant for this kind of monitor. */
 export function textForKind(variants: KindText, kind: Kind): string {
   if (typeof variants === 'string') return variants
   return isService(kind) ? variants.service : variants.mail

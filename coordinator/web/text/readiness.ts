@@ -1,4 +1,3 @@
-/** Text for the readiness list and for the outcome of a test SMS. */
 import { formatDuration } from '../../../common/durations.ts'
 import { several } from '../../core/text/numbers.ts'
 import type { Readiness, ReadinessStatus, SmsTest } from '../api/resources.ts'

@@ -1,4 +1,3 @@
-/** Text that explains a result. */
 import type { Result } from '../api/resources.ts'
 import { howLong, timeOf } from './time.ts'
 import { outcomeMark } from './verdicts.ts'

@@ -24,7 +24,6 @@ const mark = (tone: Tone, shape: Shape, word: string, meaning: string): Mark => 
   word,
   meaning,
 })
-/** A mark whose text depends on the kind of monitor. */
 type MarkByKind = Omit<Mark, 'word' | 'meaning'> & { word: KindText; meaning: KindText }
 const byKind = (tone: Tone, shape: Shape, word: KindText, meaning: KindText): MarkByKind => ({
   tone,

@@ -1,4 +1,3 @@
-/** The probes and their health. */
 import type { Probe } from '../api/resources.ts'
 import { Mark } from '../parts/mark.tsx'
 import { Empty, Panel } from '../parts/panel.tsx'

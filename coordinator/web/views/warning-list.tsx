@@ -1,4 +1,3 @@
-/** The list of all warnings, and the warnings on a monitor's page. */
 import { useState } from 'preact/hooks'
 import type { Monitor } from '../api/resources.ts'
 import { CustomerFilter } from '../parts/filters.tsx'

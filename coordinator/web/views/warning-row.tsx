@@ -1,4 +1,3 @@
-/** One warning, with the buttons that acknowledge or mute it. */
 import { asSentence } from '../api/problem.ts'
 import type { Warning } from '../api/resources.ts'
 import { browser } from '../browser.ts'

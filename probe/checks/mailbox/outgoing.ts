@@ -1,6 +1,4 @@
-/**
- * The outgoing direction of a mailbox test: the customer's submission server sends a message to the probe.
- */
+/** The outgoing direction of a mailbox test: the customer's submission server sends to the probe. */
 
 import { credentialsOf } from '../../../common/dialogue/credentials.ts'
 import { formatResponse } from '../../../common/dialogue/failure.ts'

@@ -63,9 +63,7 @@ export class Pop3Reader implements Reader {
     // Each poll closes its own connection.
   }
 
-  /**
-   * Reads likely matches first, so that other people's message bodies are read only while ours is missing.
-   */
+  /** Reads likely matches first, so other people's messages are read only while ours is missing. */
   async #readNew(session: Pop3Session, at: Instant): Promise<void> {
     const known = this.#options.before?.ids
     const listed = await session.messageIds()

@@ -81,7 +81,6 @@ export class Pop3Session {
     return /^\d+$/.test(seconds) ? Math.min(Number(seconds), loginDelaySMax) : 0
   }
 
-  /** The unique id of each message, by its number. */
   async messageIds(): Promise<{ number: string; id: string }[]> {
     return (await this.list('UIDL')).map((line) => {
       const [number = '', id = ''] = line.trim().split(/\s+/)

@@ -97,7 +97,6 @@ async function checkOwnRecords(
   return { spf, dmarc, ...delivery }
 }
 
-/** The checks that depend on the MX hosts. */
 async function checkDelivery(domain: string, { mx, verdict: dnssec }: DnssecOutcome, network: Context) {
   if (mx.status === 'failed') {
     const failure = lookupFailed('MX', domain, mx)
@@ -158,9 +157,7 @@ function checkBlocklists(
   )
 }
 
-/**
- * Unexpected input fails one check, not the whole report. The error is dropped because it may quote a key.
- */
+/** Unexpected input fails one check, not the whole report. The error is dropped as it may quote a key. */
 const safely = (check: Promise<Outcome>): Promise<Outcome> =>
   check.catch(() => outcome(unknown('The check ended with an unexpected error.')))
 

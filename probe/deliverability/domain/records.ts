@@ -22,10 +22,7 @@ export function recordOf(kind: RecordKind, name: string, values: readonly string
   return { kind, name: ascii(name).slice(0, nameCharsMax), values: kept }
 }
 
-/**
- * DNS allows any byte. Escaping makes invisible characters visible and keeps them from controlling a
- * terminal.
- */
+/** DNS allows any byte. Escaping shows invisible characters and keeps them from controlling a terminal. */
 export const ascii = (text: string): string =>
   text.replace(/[^ -~]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`)
 

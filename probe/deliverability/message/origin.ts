@@ -16,9 +16,7 @@ export type Origin = {
   helo: string | null
   /** Empty for the null sender; null if it is not known. */
   envelopeFrom: string | null
-  /**
-   * With a return mailbox: the Authentication-Results of its provider, which may have altered the message.
-   */
+  /** With a return mailbox: the Authentication-Results of its provider, which may have altered it. */
   providerResults?: readonly string[]
   /** The message may not have taken the route of external mail, so no conclusions are drawn from it. */
   isInternal?: true

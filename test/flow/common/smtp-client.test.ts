@@ -4,7 +4,7 @@ import { SMTPServer, type SMTPServerOptions } from 'smtp-server'
 import { describe, expect, it } from 'vitest'
 import { DialogueFailure } from '../../../common/dialogue/failure.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
-import { type SendOptions, sendMail, smtpStages } from '../../../common/smtp/client.ts'
+import { type SendOptions, sendMail } from '../../../common/smtp/client.ts'
 import { makeCertificate } from '../../support/certificate.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 import { freePort } from '../../support/free-port.ts'
@@ -297,7 +297,9 @@ describe.skipIf(context === undefined || trust === undefined)(
     it('starts if offered, and its certificate is reported but not enforced', async () => {
       await using server = await scriptServer([...starttls, secured(), ...afterTls])
       const result = await sendMail(options(server.port))
-      expect(names(result.stages)).toEqual(smtpStages.filter((stage) => stage !== 'auth'))
+      expect(names(result.stages)).toEqual(
+        'connect banner ehlo starttls tls ehlo2 mail rcpt data accept'.split(' '),
+      )
       expect(result.tls).toMatchObject({
         protocol: 'TLSv1.3',
         authorized: false,

@@ -103,7 +103,7 @@ describe('the dashboard state', () => {
       ['an event', events({ kind: 'monitor', resource: sampleMonitor() })],
       ['a load', loaded({ monitors })],
       ['a read', { type: 'monitors_loaded', monitors }],
-      ['a page of the list', { type: 'list_continued', notification: { monitors, next: null } }],
+      ['a page of the list', { type: 'list_continued', page: { monitors, next: null } }],
     ])('%s that was in flight does not bring the monitor back', (_, late) => {
       expect(listedMonitors(play(loaded({ monitors }), { type: 'deleted', id }, late))).toEqual([other])
     })
@@ -230,7 +230,7 @@ describe('with very many monitors', () => {
     expect(asked.monitors.has('x')).toBe(true)
     expect(names(asked)).toEqual(['b', 'c'])
     expect(
-      names(reduce(asked, { type: 'list_continued', notification: { monitors: [up('x')], next: null } })),
+      names(reduce(asked, { type: 'list_continued', page: { monitors: [up('x')], next: null } })),
     ).toEqual(['b', 'c', 'x'])
   })
 

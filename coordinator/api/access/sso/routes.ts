@@ -20,7 +20,6 @@ import { createProvider } from './provider.ts'
 const attemptS = 600
 /** Per IP address, so all users behind a proxy share this limit. */
 const rate = { burst: 200, perSecond: 5 }
-/** The page of the dashboard to return to. */
 const pagePattern = /^#\/[\w/?=&%.+*-]{0,300}$/
 
 export function registerSingleSignOn(app: ApiServer, context: ApiContext, settings: SingleSignOn): void {

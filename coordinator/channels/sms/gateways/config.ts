@@ -54,9 +54,7 @@ export function parseGateways(text: string): GatewaySettings[] {
   return settings
 }
 
-/**
- * Each error starts with its path, like `[0].url must …`. The settings are valid only if there are no errors.
- */
+/** Each error starts with its path, like `[0].url must …`. Any error makes the settings invalid. */
 export function readGateways(value: readonly unknown[]): { settings: GatewaySettings[]; errors: string[] } {
   const items = value
     .map(tidied)

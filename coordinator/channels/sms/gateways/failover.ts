@@ -9,7 +9,6 @@ export type Attempt = {
   readonly gateway: string
   readonly outcome: 'accepted' | 'refused' | 'unavailable' | 'queued' | 'unknown'
   readonly durationMs: number
-  /** The gateway's response, or the error message. */
   readonly error?: string
 }
 

@@ -9,7 +9,6 @@ export type Sms = {
   text: string
   /** Our id of the message, the same for every attempt: some providers recognise repeats by it. */
   reference: string
-  /** The URL for the delivery receipt. */
   receiptUrl?: string | undefined
 }
 
@@ -18,7 +17,6 @@ export type Reply = { id: string; from: string; text: string }
 
 /** How a provider reports back. */
 export type Callbacks = {
-  /** Whether to ask for receipts at this PUBLIC_URL. */
   givesReceipts(publicUrl: string): boolean
   /** Checks the provider's signature, if it sends one. The token in the URL has already been checked. */
   isAuthentic(callback: Callback): boolean

@@ -1,7 +1,4 @@
-/**
- * Base for gateway kinds that send a message with one HTTP request. Each builds the request and parses the
- * response.
- */
+/** Base for gateways that send with one HTTP request. Each builds the request and parses the response. */
 import type { TProperties } from 'typebox'
 import { isMailscoutError } from '../../../../common/errors.ts'
 import { type Answer, exchange } from '../../http/exchange.ts'

@@ -15,7 +15,6 @@ export type GatewayContext = {
 }
 
 type Named = { readonly name: string; readonly kind: string }
-/** The settings of one gateway, as its kind reads them. */
 export type SettingsOf<P extends TProperties> = Static<TObject<P>> & Named
 
 export type KindOf<P extends TProperties> = {

@@ -1,4 +1,3 @@
-/** Every kind of gateway, by its name in the settings. */
 import { elks46 } from './46elks.ts'
 import { bulksms } from './bulksms.ts'
 import { clickatell } from './clickatell.ts'

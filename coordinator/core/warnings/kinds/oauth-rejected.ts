@@ -1,6 +1,4 @@
-/**
- * The provider issues no access token for the monitor's login. That stops its tests, but is not an outage.
- */
+/** The provider issues no access token for the monitor's login. That stops its tests, but is no outage. */
 import { acrossLocations, type Kind, type TestOutcome } from '../kind.ts'
 
 const isRejected = ({ detail }: TestOutcome): boolean => detail.stage === 'oauth'

@@ -45,7 +45,6 @@ export class Driver {
     }
   }
 
-  /** Gives a query its deadline, once it is sent. */
   watch<T>(query: T): T {
     return whenSent(query, (request, outcome) => {
       this.deadlines.add(request)

@@ -22,7 +22,6 @@ export type SqlPool = Omit<postgres.Sql, 'begin' | 'listen' | 'notify' | 'reserv
     /** Fails everything in flight. Later statements get new connections. */
     reconnect(): void
   }
-/** Part of a statement. */
 export type Part = postgres.PendingQuery<postgres.Row[]>
 
 /** A URL, or the socket of the embedded server (the host is the folder of the socket). */
@@ -135,7 +134,6 @@ function openPostgres(
   return postgres(options as postgres.Options<Record<never, never>>)
 }
 
-/** The address without its password, for messages. */
 export function describeAddress(address: DatabaseAddress): string {
   const destination = destinationOf(address)
   return `${describeServers(destination)} (database ${destination.database})`

@@ -61,7 +61,6 @@ export function AdviceList({ discovery }: { discovery: Discovery }) {
 type ListProps = {
   proposals: readonly Proposal[]
   ticked: readonly Proposal[]
-  /** Proposals that already have a monitor. */
   monitored: readonly Proposal[]
   onToggle: (proposal: Proposal) => void
 }

@@ -156,7 +156,6 @@ function Policy({ monitors, close }: DialogProps) {
   )
 }
 
-/** The most monitors that one request accepts. */
 const presetBatch = 500
 
 function Presets({ monitors, close }: DialogProps) {

@@ -1,5 +1,3 @@
-/** The page for editing or deleting a monitor. */
-
 import { isService } from '../../../../common/monitor-types/kinds.ts'
 import type { EscalationPolicy, MailSystem, Monitor } from '../../api/resources.ts'
 import { Field, Group } from '../../forms/fields.tsx'

@@ -1,4 +1,3 @@
-/** Pauses and resumes one monitor, or all monitors of a customer. */
 import { Field } from '../../forms/fields.tsx'
 import { Form, useForm } from '../../forms/form.tsx'
 import { Dialog } from '../../parts/dialog.tsx'

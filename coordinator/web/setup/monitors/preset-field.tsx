@@ -1,4 +1,3 @@
-/** The choice of a preset in a monitor's form. */
 import { useForm } from '../../forms/form.tsx'
 import { errorsOf, settable } from '../../forms/values.ts'
 import type { Params } from '../../links.ts'

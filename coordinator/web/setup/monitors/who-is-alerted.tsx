@@ -38,7 +38,6 @@ export function WhoIsAlerted({ monitor: { id, customer_id, escalation_policy_id 
 
 type Props = {
   customerId: string
-  /** The preselected policy. */
   policyId: string | null
   submit: string
   /** An error in the caller that blocks submitting. No contact is created until it is fixed. */

@@ -1,6 +1,4 @@
-/**
- * Enrolls a new probe: asks how it receives replies, shows its start command, and waits for it to connect.
- */
+/** Enrolls a probe: asks how it receives replies, shows its start command, and waits until it connects. */
 import { useState } from 'preact/hooks'
 import { isLocal } from '../../../core/readiness/commands.ts'
 import type { Probe } from '../../api/resources.ts'

@@ -1,6 +1,4 @@
-/**
- * The URL to enter at each SMS provider for incoming replies. The URLs are secret, so they load on demand.
- */
+/** The URL to enter at each SMS provider for incoming replies. They are secret, so they load on demand. */
 import { useState } from 'preact/hooks'
 import type { SmsGateway } from '../../api/resources.ts'
 import { CopyBlock } from '../../parts/copy.tsx'

@@ -62,9 +62,7 @@ export function ChangesPanel({ domain: { id, checked_at } }: { domain: DomainDet
   )
 }
 
-/**
- * Renders nothing without changes. Polls, because the check that the incident triggers may still find one.
- */
+/** Empty without changes. Polls, because the check triggered by the incident may still find one. */
 export function IncidentChanges({ incident }: { incident: Incident }) {
   const { api } = useSession()
   const round = Math.floor(useNow() / (minuteMs / 4))

@@ -1,4 +1,3 @@
-/** The deliverability checks of a domain, as a summary and one by one. */
 import { checkTitles } from '../../../../common/deliverability/checks.ts'
 import type { Domain, DomainCheck } from '../../api/resources.ts'
 import { Mark } from '../../parts/mark.tsx'

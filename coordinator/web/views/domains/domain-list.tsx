@@ -1,5 +1,3 @@
-/** The list of monitored domains, and the deliverability panel on a monitor's page. */
-
 import { minuteMs } from '../../../../common/durations.ts'
 import { sendsMail } from '../../../../common/monitor-types/kinds.ts'
 import { inUnicode } from '../../../core/text/international-domains.ts'

@@ -5,10 +5,10 @@ import type { Incident, IncidentEvent, Notification } from '../../api/resources.
 import { monitorHref } from '../../links.ts'
 import { IncidentActions } from '../../parts/incident-actions.tsx'
 import { BackLink, LoadingPage } from '../../parts/loading-page.tsx'
-import { StagePath } from '../../parts/mail-way.tsx'
 import { Badge } from '../../parts/mark.tsx'
 import { Empty, Failure, Panel, Waiting } from '../../parts/panel.tsx'
 import { NotificationList } from '../../parts/sms.tsx'
+import { StagePath } from '../../parts/stage-path.tsx'
 import { VoteChips } from '../../parts/votes.tsx'
 import { IncidentUpdates } from '../../setup/status/updates.tsx'
 import { useLoad, useNow } from '../../state/hooks.ts'
@@ -50,7 +50,7 @@ function LoadedIncident({ incident }: { incident: Incident }) {
       `/pages?incident_id=${encodeURIComponent(incident.id)}`,
       100,
     )
-    dispatch({ type: 'pages_loaded', notifications: items })
+    dispatch({ type: 'notifications_loaded', notifications: items })
   }, incident.id)
   return (
     <main class="page">

@@ -1,4 +1,3 @@
-/** The incidents of all monitors, newest first. */
 import type { Incident } from '../../api/resources.ts'
 import { withQuery } from '../../links.ts'
 import { CustomerFilter, TextFilter } from '../../parts/filters.tsx'

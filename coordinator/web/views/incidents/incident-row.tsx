@@ -1,4 +1,3 @@
-/** An incident in a few lines, for lists. */
 import { asSentence } from '../../api/problem.ts'
 import type { Incident } from '../../api/resources.ts'
 import { incidentHref, monitorHref } from '../../links.ts'

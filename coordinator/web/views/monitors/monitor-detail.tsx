@@ -1,5 +1,3 @@
-/** The page of one monitor. */
-
 import { minuteMs } from '../../../../common/durations.ts'
 import type { Incident, Monitor } from '../../api/resources.ts'
 import { BackLink } from '../../parts/loading-page.tsx'

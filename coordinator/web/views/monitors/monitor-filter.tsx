@@ -1,5 +1,3 @@
-/** The search box and status filter of the monitor list. */
-
 import { amount } from '../../../core/text/numbers.ts'
 import type { Counts } from '../../api/resources.ts'
 import { Segments } from '../../parts/segments.tsx'

@@ -1,4 +1,3 @@
-/** A sortable, selectable table for many monitors. */
 import { useEffect, useState } from 'preact/hooks'
 import { amount, measured } from '../../../core/text/numbers.ts'
 import { percent } from '../../../core/text/uptime.ts'

@@ -87,9 +87,7 @@ export function readTls(parameters: Parameters): Tls {
   }
 }
 
-/**
- * Ignored, as they tune other clients or what Mailscout sets itself. `name=value` matches only that value.
- */
+/** Ignored: they tune other clients or what Mailscout sets itself. `name=value` matches only that value. */
 const harmless = new Set(
   `keepalives keepalives_idle keepalives_interval keepalives_count load_balance_hosts sslcompression
   fallback_application_name gssencmode=disable gssencmode=prefer sslcertmode=allow

@@ -1,4 +1,3 @@
-/** A socket to one server, with TLS if asked for. */
 import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
 import { connect, isIP, type Socket } from 'node:net'

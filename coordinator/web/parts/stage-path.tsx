@@ -5,12 +5,12 @@ import { pathSteps, placeMeaning, placeWord } from '../text/failure-stages.ts'
 import { StateShape } from './mark.tsx'
 
 export function StagePath({ place, kind }: { place: Place; kind: Kind }) {
-  const way = pathSteps(place, kind)
+  const steps = pathSteps(place, kind)
   return (
     <div class="way">
-      {way.length > 0 && (
+      {steps.length > 0 && (
         <ol class="way-stations" aria-label="Stages">
-          {way.map(({ name, mark }) => (
+          {steps.map(({ name, mark }) => (
             <li key={name} class={`way-station tone-${mark.tone}`}>
               <StateShape shape={mark.shape} />
               {name}
