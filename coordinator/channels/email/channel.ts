@@ -1,5 +1,6 @@
 /** E-mail, through the operator's SMTP account. */
 
+import { createSecureContext } from 'node:tls'
 import type { SendMailOptions } from 'nodemailer'
 import MailComposer from 'nodemailer/lib/mail-composer'
 import { DialogueFailure, formatResponse } from '../../../common/dialogue/failure.ts'
@@ -53,7 +54,7 @@ export async function sendMail(smtp: SmtpAccount, mail: SendMailOptions, runtime
     const text = (await composed.build()).toString('latin1').replace(/\r\n?|\n/g, '\r\n')
     const { reply, rejected } = await submitMail({
       ...{ host, port, runtime, openingMs, deadlineMs, heloName: machineName() },
-      ...{ tls: tlsModes[tls], verify: tls !== 'none' },
+      ...{ tls: tlsModes[tls], verify: tls !== 'none', tlsContext: createSecureContext() },
       ...(user !== undefined && { auth: { user, password }, isAuthOptional: true }),
       ...{ envelope: { from: from || '', to }, alsoTo, message: Buffer.from(text, 'latin1') },
     })

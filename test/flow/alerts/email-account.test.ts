@@ -66,7 +66,7 @@ withTls.each(['starttls', 'implicit'] as const)(
 
 withTls('a wrong password is retried later, and not quoted', async () => {
   const { send } = await account({})
-  const sent = await send({ tls: 'starttls', password: 'wrong horse' })
+  const sent = await send({ tls: 'starttls', password: 'stale horse' })
   expect(sent).toMatchObject({ outcome: 'unavailable', said: expect.stringContaining('535 … is wrong') })
 })
 
