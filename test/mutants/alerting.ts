@@ -55,14 +55,14 @@ export const alertingMutants: Mutant[] = [
       'alerting/unreached',
       "? ['nobody is on call']",
       '? []',
-      'The operator hears that nobody is on call.',
+      'The operator is notified that nobody is on call.',
     ],
     [
       'failed-contact-unreported',
       'alerting/unreached',
       'errors.includes(null) ? []',
       'errors.length > 0 ? []',
-      'The operator hears of a contact who cannot be reached.',
+      'The operator is notified of a contact who cannot be reached.',
     ],
     [
       'update-forgotten',
@@ -85,7 +85,7 @@ export const alertingMutants: Mutant[] = [
       'alerting/due',
       'if (end === null || !believesDown(entries)) return lines',
       'if (end !== undefined) return lines',
-      'Whoever was alerted hears of the recovery.',
+      'Everybody who was alerted is notified of the recovery.',
     ],
     [
       'all-clear-while-down',

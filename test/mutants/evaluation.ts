@@ -120,7 +120,7 @@ export const confirmationMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/confirmation-jobs.ts',
     find: 'test.finished_ms + probeRecheckMs : askedMs + resultWaitMs(rules)',
     replace: 'test.finished_ms + probeRecheckMs : askedMs + probeRecheckMs',
-    why: 'A vantage that was asked gets time to answer before it is asked again.',
+    why: 'A location that was asked gets time to answer before it is asked again.',
     caughtBy: {
       file: evidence,
       test: 'a test that was not run > is requested again only once, so that the new request has time to finish',
@@ -142,7 +142,7 @@ export const confirmationMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/votes.ts',
     find: 'location.tests.filter((test) => test.started_ms >= sinceMs)',
     replace: 'location.tests.filter((test) => test.finished_ms >= sinceMs)',
-    why: 'Only tests sent since the first failing test of the suspicion vote.',
+    why: "Only tests sent since the confirmation's first failing test vote.",
     caughtBy: { file: transcripts, test: 'votes > a test that was sent before and ends after is no vote' },
   },
   {
@@ -150,7 +150,7 @@ export const confirmationMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/votes.ts',
     find: 'const tests = testsSince(location, sinceMs)',
     replace: 'const tests = testsSince(location, sinceMs).slice(-1)',
-    why: 'The latest test of a vantage votes.',
+    why: "A location's latest test votes.",
     caughtBy: { file: transcripts, test: 'votes > the latest of a vantage counts' },
   },
   {
@@ -169,7 +169,7 @@ export const confirmationMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/confirmation-jobs.ts',
     find: 'if (location.lost) return neverMs',
     replace: '',
-    why: 'A vantage that is not there is not asked.',
+    why: 'An offline location is not asked.',
     caughtBy: {
       file: transcripts,
       test: 'unconfirmed > the operator is paged at the deadline, and the customer never',
@@ -180,7 +180,7 @@ export const confirmationMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/votes.ts',
     find: "const isFirst = effectiveMode(rules) === 'seed'",
     replace: 'const isFirst = rules.vantages === 0',
-    why: 'In mode seed the suspecting vantage fails only after its re-test.',
+    why: 'In mode seed, the first location fails only after its re-test.',
     caughtBy: { file: transcripts, test: 'retest > nobody is woken before the re-test is lost too' },
   },
   {
@@ -188,7 +188,7 @@ export const confirmationMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/votes.ts',
     find: "failures.some(({ cause }) => cause === 'slot' || cause === 'retest')",
     replace: "failures[0]?.cause === 'slot' || failures[0]?.cause === 'retest'",
-    why: 'A vantage that was asked once goes on testing by itself, and need not be asked each time.',
+    why: 'A location that was asked once keeps testing on its own, and need not be asked each time.',
     caughtBy: {
       file: transcripts,
       test: 'incident > whoever does not test by itself is asked every five minutes',
@@ -199,7 +199,7 @@ export const confirmationMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/votes.ts',
     find: '(passBefore === null || isExtra(passBefore))',
     replace: 'true',
-    why: 'Nobody repeats the last tests of the faster rhythm, and the operator would be woken for a re-test that never comes.',
+    why: 'The last tests at the incident interval are not repeated, so no re-test may be awaited for them.',
     caughtBy: {
       file: transcripts,
       test: 'retest > of the faster rhythm, after which that has ended, is asked for',
@@ -210,7 +210,7 @@ export const confirmationMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/confirmation.ts',
     find: 'const awaitsRetest = nowMs < deadlineMs && isRetestAwaited(votes, round)',
     replace: 'const awaitsRetest = nowMs < round.since_ms && isRetestAwaited(votes, round)',
-    why: 'A quorum of the others does not stand in for the re-test of the suspecting vantage.',
+    why: "A quorum of the others does not replace the first location's re-test.",
     caughtBy: { file: transcripts, test: 'retest > a quorum of the others does not stand in for it' },
   },
   {
@@ -218,7 +218,7 @@ export const confirmationMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/votes.ts',
     find: "rules.vantages === 1 ? 'seed' : rules.mode",
     replace: 'rules.mode',
-    why: 'One vantage is always judged by its double test, whatever its mode.',
+    why: 'A single location always needs a re-test, whatever the mode.',
     caughtBy: {
       file: transcripts,
       test: 'one-vantage > in mode fast too',
@@ -237,7 +237,7 @@ export const confirmationMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/confirmation.ts',
     find: 'const unconfirmed = (nowMs >= deadlineMs || isFinal) &&',
     replace: 'const unconfirmed = isFinal &&',
-    why: 'A suspicion whose votes stay out is given up at its deadline, and the operator paged.',
+    why: 'A confirmation with missing votes ends at its deadline, and the operator is alerted.',
     caughtBy: {
       file: transcripts,
       test: 'unconfirmed > the operator is paged at the deadline, and the customer never',
@@ -248,7 +248,7 @@ export const confirmationMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/substitutes.ts',
     find: 'if (probe === undefined) return',
     replace: 'if (probe === undefined || key !== spare) return',
-    why: 'A lost vantage whose vote is out is replaced from the pool at once.',
+    why: 'An offline location whose vote is missing is replaced from the pool at once.',
     caughtBy: {
       file: transcripts,
       test: 'lost-vantage > its substitute is asked at once and votes in its place',
@@ -259,7 +259,7 @@ export const confirmationMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/confirmation-round.ts',
     find: '(!isExtra(test) && ',
     replace: '(',
-    why: 'Vantages that fail do not ask each other, and the customer, again and again.',
+    why: "Failing locations do not trigger each other's tests again and again.",
     caughtBy: {
       file: 'test/unit/incidents/core-settling.test.ts',
       test: 'a requested test > triggers no more requests if its location already failed, which would loop forever',
@@ -281,7 +281,7 @@ export const confirmationMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/confirmation-round.ts',
     find: 'const intervalMs = failedBefore ?',
     replace: 'const intervalMs = !failedBefore ?',
-    why: 'The operator is not paged for a vantage whose next test is not due yet.',
+    why: 'The operator is not alerted about a location whose next test is not due yet.',
     caughtBy: {
       file: transcripts,
       test: 'quorum > a region that fails alone pages nobody where the faster rhythm is slower than a re-test',
@@ -292,7 +292,7 @@ export const confirmationMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/steady-state.ts',
     find: 'Math.max(evidence.observing_since_ms, state.settled_all_ms)',
     replace: 'evidence.observing_since_ms',
-    why: 'A person who ends the incident of a silence is not paged for it again at once.',
+    why: 'After an incident for missing results is resolved by hand, it does not reopen at once.',
     caughtBy: { file: transcripts, test: 'by-hand > a silence that lasts is not told of at once again' },
   },
   {
@@ -330,7 +330,7 @@ export const confirmationMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/steady-state.ts',
     find: "[...asking, { kind: 'open_incident', incident_kind: 'unconfirmed', ...known }]",
     replace: 'asking',
-    why: 'The operator is told when nobody has anything to say.',
+    why: 'The operator is alerted when no location has a usable result.',
     caughtBy: {
       file: transcripts,
       test: 'silence > silence of all is told to the operator, and ends by itself',
@@ -352,7 +352,7 @@ export const confirmationMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/confirmation.ts',
     find: 'evidence.observing_since_ms + resultWaitMs(rules)',
     replace: '0 * evidence.observing_since_ms * resultWaitMs(rules)',
-    why: 'After a break of the coordinator the time to answer starts anew.',
+    why: 'After coordinator downtime, the wait for results restarts.',
     caughtBy: {
       file: transcripts,
       test: 'coordinator-away > a suspicion that was just opened is not given up before all could answer',
@@ -363,7 +363,7 @@ export const confirmationMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/confirmation-jobs.ts',
     find: "if (vote === 'pass') return passingAskMs(cast, askedMs, round)",
     replace: "if (vote === 'pass') return neverMs",
-    why: 'A vantage that passed is asked again when another begins to fail.',
+    why: 'A location that passed is asked again when another begins to fail.',
     caughtBy: {
       file: transcripts,
       test: 'open-question > those that pass find it before their own slots do',
@@ -385,7 +385,7 @@ export const confirmationMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/confirmation.ts',
     find: "inTime === 'open' && nowMs >= deadlineMs ? decideWithoutAbsent",
     replace: "inTime === 'open' && nowMs < 0 ? decideWithoutAbsent",
-    why: 'At the deadline, a quorum that passes does not need the lost vantages.',
+    why: 'At the deadline, a passing quorum does not need the offline locations.',
     caughtBy: { file: transcripts, test: 'unconfirmed > a quorum that passes without a lost vantage is up' },
   },
   {
@@ -393,7 +393,7 @@ export const confirmationMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/confirmation-round.ts',
     find: 'if (newest === undefined || isStale(newest, rules, nowMs)) return []',
     replace: 'if (newest === undefined) return []',
-    why: 'A failure of hours ago opens no suspicion.',
+    why: 'A failure from hours ago starts no confirmation.',
     caughtBy: { file: evidence, test: 'a confirmation round > is not opened by an old failure' },
   },
   {
@@ -401,7 +401,7 @@ export const confirmationMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/evaluate.ts',
     find: 'if (!state.watched) return evaluatePending(state, moment)',
     replace: '',
-    why: 'A monitor that has never returned pages nobody.',
+    why: 'A monitor that has never passed alerts nobody.',
     caughtBy: {
       file: 'test/scenarios/evaluation-properties.test.ts',
       test: 'for any evidence > a monitor that has never passed alerts nobody',
@@ -415,7 +415,7 @@ export const incidentMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/incident.ts',
     find: 'settleUpTo(lastPassMs(votes), state, evidence)',
     replace: 'settleUpTo(Math.max(nowMs, lastPassMs(votes)), state, evidence)',
-    why: 'The all-clear settles no failure that was sent after the passes on which it rests.',
+    why: 'A recovery settles no failure that was sent after the passes on which it rests.',
     caughtBy: {
       file: 'test/unit/incidents/core-settling.test.ts',
       test: 'a recovery settles no failure that was sent after its passing tests',
@@ -437,7 +437,7 @@ export const incidentMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/incident.ts',
     find: 'if (independentVoteCount(votes) > 1) return passing >= 2',
     replace: 'if (independentVoteCount(votes) > 1) return passing >= 1',
-    why: 'Where there are several witnesses, an incident ends when two of them pass.',
+    why: 'With several independent locations, an incident ends when two of them pass.',
     caughtBy: {
       file: transcripts,
       test: 'recovery > two passes from one region end nothing',
@@ -459,7 +459,7 @@ export const incidentMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/incident.ts',
     find: "return vote === 'pass' && previous !== undefined && isPass(previous.outcome)",
     replace: "return vote === 'pass' && previous !== null",
-    why: 'One vantage needs two passes in a row.',
+    why: 'A single location needs two passes in a row.',
     caughtBy: { file: transcripts, test: 'recovery > one vantage: two passes in a row' },
   },
 ]
@@ -470,7 +470,7 @@ export const boundMutants: Mutant[] = [
     file: 'coordinator/core/time-to-alert/detection-bound.ts',
     find: "lost || verdict === 'abstain' || verdict === 'no_data' ? []",
     replace: "verdict === 'abstain' || verdict === 'no_data' ? []",
-    why: 'A vantage that is lost leaves a gap between the starts of the others.',
+    why: 'An offline location leaves a gap between the starts of the others.',
     caughtBy: {
       file: bound,
       test: 'the maximum time to alert while some locations are offline > one of three is offline, seed: 1660 s becomes 2060 s',
@@ -481,7 +481,7 @@ export const boundMutants: Mutant[] = [
     file: 'coordinator/core/time-to-alert/detection-bound.ts',
     find: 'if (new Set(sorted.map(({ group }) => group)).size < quorum) return null',
     replace: 'if (sorted.length < quorum) return null',
-    why: 'Vantages that share their fate are one witness: nothing can be promised where those that are left make no quorum.',
+    why: 'Locations in one failure domain count as one, and without a quorum there is no maximum time to alert.',
     caughtBy: {
       file: bound,
       test: 'the maximum time to alert while some locations are offline > is undefined while the healthy locations are too few or not independent',

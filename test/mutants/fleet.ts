@@ -32,7 +32,7 @@ export const noticeMutants: Mutant[] = [
     file: 'coordinator/store/incidents/customer-notified.ts',
     find: "p.state not in ('cancelled', 'failed')",
     replace: 'true',
-    why: 'What nobody was told of makes no outage one of a series, and holds no all-clear.',
+    why: 'An outage that was never notified does not count towards flapping, and delays no recovery.',
     caughtBy: {
       file: 'test/flow/incidents/store-incidents.test.ts',
       test: 'the flapping limit > counts one notification for all steps and recipients, unless nobody gets it',
@@ -76,7 +76,7 @@ export const noticeMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/past-outage.ts',
     find: 'finishedMs < nowMs - delayedAfterMs',
     replace: 'finishedMs < nowMs - 1000 * 24 * 3600 * delayedAfterMs',
-    why: 'An outage that was over before we heard of it is reported.',
+    why: 'An outage that ended before its results arrived is reported.',
     caughtBy: { file: transcripts, test: 'past-outage > while no coordinator was there' },
   },
   {
@@ -84,7 +84,7 @@ export const noticeMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/past-outage.ts',
     find: 'reported.state = withReported(reported.state, span)',
     replace: 'return reported',
-    why: 'Failures that are heard of later belong to the past outage that was already reported.',
+    why: 'Failures that arrive later belong to the past outage that was already reported.',
     caughtBy: {
       file: transcripts,
       test: 'past-outage > whose other witnesses are heard an hour later is told of once',
@@ -115,7 +115,7 @@ export const noticeMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/past-outage.ts',
     find: 'state.late?.settled_all_ms ?? state.settled_all_ms',
     replace: 'state.settled_all_ms',
-    why: 'A reported past outage settles its own failures, but not earlier ones that are heard of later.',
+    why: 'A reported past outage settles its own failures, but not earlier ones that arrive later.',
     caughtBy: {
       file: transcripts,
       test: 'past-outage > whose witnesses are heard after a later one was told of',
@@ -178,7 +178,7 @@ export const fleetMutants: Mutant[] = [
     file: 'coordinator/core/fleet/mass-outage-hold.ts',
     find: 'holdUntilMs: nowMs < untilMs ? untilMs : null,',
     replace: 'holdUntilMs: nowMs + holdMs,',
-    why: 'The fleet guard holds pages for three minutes and ends by itself.',
+    why: 'The mass-outage hold delays alerts for three minutes and ends by itself.',
     caughtBy: {
       file: guard,
       test: 'a mass outage > that continues holds no further alerts, however long it lasts',
@@ -208,7 +208,7 @@ export const fleetMutants: Mutant[] = [
     file: 'coordinator/store/incidents/incident-log.ts',
     find: ' down_at = clock_timestamp(),',
     replace: '',
-    why: 'What nobody could confirm counts for the fleet guard from when it is confirmed.',
+    why: 'An unconfirmed incident counts for the mass-outage hold from when it is confirmed.',
     caughtBy: {
       file: fleet,
       test: 'a mass outage > that was unconfirmed while the probes were offline counts from its confirmation',
@@ -230,7 +230,7 @@ export const fleetMutants: Mutant[] = [
     file: 'coordinator/core/fleet/monitoring-outage.ts',
     find: 'if (nowMs < outage.told_ms + notifyAgainMs) return',
     replace: 'if (nowMs < outage.told_ms + 1000 * notifyAgainMs) return',
-    why: 'What joins a spell that lasts is told of, once an hour at most.',
+    why: 'Incidents that join a monitoring outage are reported at most once an hour.',
     caughtBy: {
       file: 'test/flow/alerts/transcripts.test.ts',
       test: 'blind-spell > what joins a spell that lasts is told of again, once an hour at most',
@@ -241,7 +241,7 @@ export const fleetMutants: Mutant[] = [
     file: 'coordinator/core/alerting/past.ts',
     find: '|| isInMassOutage(out, subject, input)',
     replace: '',
-    why: 'Of many outages that were over before we heard of them customers are told after the hold, as of others.',
+    why: 'Many past outages are reported to customers after the hold, like other outages.',
     caughtBy: {
       file: fleet,
       test: 'an outage that ended before it was reported > at many mail systems is reported to the operator at once, and to every customer by the end of the hold',

@@ -21,7 +21,7 @@ export const flowMutants: Mutant[] = [
     file: 'coordinator/store/incidents/late-returns.ts',
     find: "and e.type = 'returned_late'",
     replace: "and e.type = 'opened'",
-    why: 'A late return is one line in the log, however often its monitor is judged.',
+    why: 'A late reply is logged once, however often its monitor is evaluated.',
     caughtBy: {
       file: lateReturns,
       test: 'a late reply to a test behind an open incident > is logged once however often it is reported, and each of several replies is logged',
@@ -65,7 +65,7 @@ export const flowMutants: Mutant[] = [
     file: 'coordinator/store/alerts/claim.ts',
     find: "and not exists (select 1 from coordinators c where c.id = claimed_by and c.seen_at > now() - interval '5 seconds'))",
     replace: 'and claimed_by is not null)',
-    why: "A page is its sender's as long as that lives.",
+    why: 'A notification stays claimed for as long as its coordinator is alive.',
     caughtBy: {
       file: pages,
       test: 'sending > if a coordinator dies while sending, another resends the alert, marked as a repeat',

@@ -32,7 +32,7 @@ export const newLocationMutants: Mutant[] = [
     file,
     find: "latest.some(({ verdict }) => verdict === 'fail')",
     replace: 'latest.length > 0',
-    why: 'The only location that could tell may itself be broken.',
+    why: 'The only location with a result may itself be broken.',
     caughtBy: story('they do not confirm a working location that cannot prove its own health'),
   },
   {

@@ -32,7 +32,7 @@ export const commitMutants: Mutant[] = [
     file: 'coordinator/store/incidents/evaluation.ts',
     find: 'order by judge_at limit 1 for update skip locked',
     replace: 'order by judge_at limit 1',
-    why: 'Whoever judges a monitor holds it.',
+    why: 'An evaluation locks its monitor.',
     caughtBy: {
       file: 'test/flow/incidents/store-evaluation.test.ts',
       test: 'a marked monitor is claimed once, and a concurrent worker finds nothing due',
@@ -46,7 +46,7 @@ export const notificationMutants: Mutant[] = [
     file: 'coordinator/core/alerting/holds.ts',
     find: "kind === 'escalation' ? Math.max(at_ms, allowedMs > input.now_ms ? allowedMs : 0) : null",
     replace: "kind === 'escalation' ? at_ms : allowedMs",
-    why: 'Too few healthy vantages are the affair of the operator.',
+    why: 'Too few healthy locations are reported to the operator only.',
     caughtBy: {
       file: 'test/flow/alerts/transcripts.test.ts',
       test: 'unconfirmed > five mail systems at once are our trouble: the customers hear after an hour that they are not watched',
@@ -57,7 +57,7 @@ export const notificationMutants: Mutant[] = [
     file: 'coordinator/core/alerting/notified.ts',
     find: 'countsAsSent(entry) || entry.in_doubt',
     replace: "entry.state !== 'failed'",
-    why: 'The all-clear goes to those who were told of the trouble, and to nobody else.',
+    why: 'The recovery notification goes only to those who were alerted.',
     caughtBy: {
       file: pages,
       test: 'the end of an incident > cancels unsent alerts, and sends no recovery notification to contacts who got no alert',
@@ -68,7 +68,7 @@ export const notificationMutants: Mutant[] = [
     file: 'coordinator/core/alerting/updates.ts',
     find: 'withoutSuperseded(members).flatMap(',
     replace: 'members.flatMap(',
-    why: 'Whoever has heard that mail is gone again is not told afterwards that it is back.',
+    why: 'After an alert about a new outage, the earlier recovery is not sent.',
     caughtBy: { file: 'test/flow/alerts/transcripts.test.ts', test: 'unconfirmed > three notices an hour' },
   },
   {
@@ -76,7 +76,7 @@ export const notificationMutants: Mutant[] = [
     file: 'coordinator/core/alerts/retries.ts',
     find: '!awaited && (inDoubt',
     replace: '(inDoubt',
-    why: 'What tells of an open incident is tried until somebody acknowledges.',
+    why: 'An alert about an open incident is retried until somebody acknowledges.',
     caughtBy: {
       file: 'test/flow/alerts/evaluate-notifications.test.ts',
       test: 'sending > unresponsive gateways are retried with backoff, then hourly until somebody acknowledges',
@@ -109,7 +109,7 @@ export const notificationMutants: Mutant[] = [
     file: 'coordinator/channels/sms/channel.ts',
     find: "outcome === 'queued' || outcome === 'unknown'",
     replace: "outcome === 'queued'",
-    why: 'A page that a gateway may have sent already is marked as a repeat.',
+    why: 'A notification that a gateway may have sent already is marked as a repeat.',
     caughtBy: {
       file: pages,
       test: 'sending > after an unknown outcome, the alert is resent through another gateway, marked as a repeat',
@@ -137,7 +137,7 @@ export const unconfirmedMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/unconfirmed.ts',
     find: 'if (!operator_hears)',
     replace: 'if (operator_hears === null)',
-    why: 'Where no gateway takes the page to the operator, the customer is told at once.',
+    why: "If no gateway accepts the operator's alert, the customer is alerted at once.",
     caughtBy: told("and where no gateway takes the operator's page"),
   },
   {
@@ -153,7 +153,7 @@ export const unconfirmedMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/unconfirmed.ts',
     find: '|| unjudged_systems >= systemsMin',
     replace: '',
-    why: 'Five mail systems that cannot be judged at once are our trouble, and wake no customer.',
+    why: 'Five mail systems that cannot be evaluated at once are our problem, and alert no customer.',
     caughtBy: told(
       'five mail systems at once are our trouble: the customers hear after an hour that they are not watched',
     ),
@@ -163,7 +163,7 @@ export const unconfirmedMutants: Mutant[] = [
     file: 'coordinator/core/alerting/due.ts',
     find: 'progress.asked?.[to.address] ?? 0',
     replace: 'Math.max(progress.asked?.[to.address] ?? 0, incident?.down_ms ?? 0)',
-    why: 'Whoever was told of what may be has no second first page as it is confirmed.',
+    why: 'After MAYBE DOWN, the confirmation sends no second first alert.',
     caughtBy: told('what is confirmed meanwhile goes on, and no phone has a second first page'),
   },
 ]

@@ -88,7 +88,7 @@ export const probeMutants: Mutant[] = [
     replace: `    if (next.state.phase === 'over') journal.end(order.id, next.state.back !== null, this.#now().wallMs)
     store.transaction((afterCommit) => {
       afterCommit`,
-    why: 'A trip is over when its result stands in the spool, not before.',
+    why: 'A test ends only when its result is in the spool.',
     caughtBy: deaths,
   },
   {

@@ -49,7 +49,7 @@ export const routeMutants: Mutant[] = [
           bootId,
         ),
       }`,
-    why: 'A probe tells of mail over one route apart from the results that vote.',
+    why: 'A probe reports route tests separately from the results that vote.',
     caughtBy: {
       file: 'test/flow/probe/routes.test.ts',
       test: 'a route check of two mail servers > reports a lost message once, with no overdue record, re-test, self-check or late reply',
@@ -71,7 +71,7 @@ export const routeMutants: Mutant[] = [
     file: 'coordinator/core/monitors/route-checks.ts',
     find: '!settled.includes(decision) || suspected || has_incident',
     replace: "decision === 'pending'",
-    why: 'In trouble no survey is made: every mail then is one that counts.',
+    why: 'No route check runs during an outage, when every message must count.',
     caughtBy: { file: flow, test: 'a route check > is not run in an incident' },
   },
   {
@@ -79,7 +79,7 @@ export const routeMutants: Mutant[] = [
     file: 'coordinator/core/monitors/mail-routes.ts',
     find: 'const routeChecksToFail = 2',
     replace: 'const routeChecksToFail = 1',
-    why: 'A route fails with its second survey in a row, and not while a mail server is being restarted.',
+    why: 'A route fails with its second check in a row, so a restart of the server does not count.',
     caughtBy: {
       file: 'test/unit/monitors/core-routes.test.ts',
       test: 'a route > of which one mail was lost works still',

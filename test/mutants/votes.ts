@@ -14,7 +14,7 @@ export const quorumMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/quorum.ts',
     find: 'failing >= quorum && failing > passing',
     replace: 'failing >= quorum - 1 && failing > passing',
-    why: 'Nobody is woken on the word of fewer witnesses than the quorum.',
+    why: 'Nobody is alerted by fewer independent locations than the quorum.',
     caughtBy: {
       file: quorum,
       test: 'the status > f _ _, quorum 2: open, because a missing vote is never a failing one',
@@ -25,7 +25,7 @@ export const quorumMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/quorum.ts',
     find: ' => failing >= quorum && failing > passing',
     replace: ' => failing >= quorum && passing >= 0',
-    why: 'Down needs more failing than passing witnesses.',
+    why: 'Down needs more failing than passing independent locations.',
     caughtBy: {
       file: quorum,
       test: 'the status > f f p p, quorum 2: partial, because as many pass as fail',
@@ -55,7 +55,7 @@ export const quorumMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/quorum.ts',
     find: "failing: groupsWith('fail').difference(passing).size",
     replace: "failing: groupsWith('fail').union(groupsWith('abstain')).difference(passing).size",
-    why: 'A vantage that abstains says nothing about the mail of the customer.',
+    why: "A location that abstains is no evidence about the customer's mail.",
     caughtBy: {
       file: quorum,
       test: 'the status > f a a, quorum 2: open, because an abstention neither: too few healthy vantages',
@@ -66,7 +66,7 @@ export const quorumMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/failure-domain.ts',
     find: 'if (shareFailureDomain(a, b)) group',
     replace: 'if (a === b) group',
-    why: 'Two vantages that share a region, a network or a return domain are one witness.',
+    why: 'Two locations that share a region, a network or a return domain count as one.',
     caughtBy: { file: quorum, test: 'the status > ff _, quorum 2: open, because and no quorum of two' },
   },
 ]
@@ -77,7 +77,7 @@ export const verdictMutants: Mutant[] = [
     file: 'coordinator/store/incidents/evidence.ts',
     find: 'and least(o.at + ',
     replace: 'and least(o.at + 0 * ',
-    why: 'How old the word of an overdue mail is, is told by a clock that is put right.',
+    why: 'The age of an overdue report is measured by the corrected clock.',
     caughtBy: {
       file: 'test/flow/incidents/evidence.test.ts',
       test: 'the evidence on PostgreSQL > an overdue message > has its reported send time, corrected for the clock offset',
@@ -129,7 +129,7 @@ export const verdictMutants: Mutant[] = [
     file: 'coordinator/core/fleet/probe-health.ts',
     find: 'started_uptime_ms >= test.started_uptime_ms - selfCheckIntervalMsMin &&',
     replace: 'started_uptime_ms >= test.started_uptime_ms &&',
-    why: 'A test sent right after a lost control trip had none of its own, and is in doubt too.',
+    why: 'A test sent right after a lost self-check had none of its own, and is in doubt too.',
     caughtBy: {
       file: health,
       test: 'the self-checks around a test > one was lost just before, none with it',
@@ -151,7 +151,7 @@ export const verdictMutants: Mutant[] = [
     file: 'coordinator/core/fleet/probe-health.ts',
     find: '(wasSent(outcome) && !wasSent(test.outcome))',
     replace: 'outcome === test.boot_id',
-    why: 'A trip that got out and was lost says nothing about a test whose mail never got out.',
+    why: 'A self-check that was sent and lost says nothing about a test that could not send.',
     caughtBy: {
       file: health,
       test: 'the evidence that a failing test needs depends on its outcome > a lost self-check to a reference server given by address is no evidence about DNS',
@@ -162,7 +162,7 @@ export const verdictMutants: Mutant[] = [
     file: 'coordinator/core/fleet/probe-health.ts',
     find: 'next.started_uptime_ms > selfCheck.started_uptime_ms',
     replace: 'next.started_uptime_ms < selfCheck.started_uptime_ms',
-    why: 'A reference that answers the next trip was not out of order: the probe lost the mail.',
+    why: 'A reference that answers the next self-check was working, so the probe lost the message.',
     caughtBy: {
       file: health,
       test: 'the self-checks around a test > one of two returned at the edge of a gap in our own inbox: the reference of the other answers the next',
@@ -217,7 +217,7 @@ export const verdictMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/corroboration.ts',
     find: 'return failing >= quorum && passing === 0',
     replace: 'return failing >= quorum',
-    why: 'If a vantage sees mail pass, nobody is told that it may be down.',
+    why: 'If a location passes, nobody gets MAYBE DOWN.',
     caughtBy: {
       file: votes,
       test: 'an outage is corroborated > by a quorum with or without self-checks, unless a location passed',
@@ -228,10 +228,10 @@ export const verdictMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/verdict.ts',
     find: 'if (!isDoubted && (isProven(test) || proof_waived))',
     replace: 'if (test.proved || test.proved_since || (!isDoubted && proof_waived))',
-    why: 'A probe that lost its control trip during the test was ill itself, even if it is well again.',
+    why: 'A probe that lost its self-check during the test was unhealthy, even if it has recovered.',
     caughtBy: {
       file: verdict,
-      test: 'a verdict > a probe whose control trip was lost meanwhile has not proved itself by recovering',
+      test: 'a verdict > a probe whose self-check was lost meanwhile is not cleared by recovering',
     },
   },
   {

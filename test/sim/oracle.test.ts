@@ -54,7 +54,7 @@ const rows: Row[] = [
     says: [],
   },
   {
-    what: 'and must be told of',
+    what: 'and must be reported',
     troubles: [{ kind: 'mail', fault: 'return_lost', ...everybody }],
     pages: [],
     says: ['missed'],
@@ -72,7 +72,7 @@ const rows: Row[] = [
     says: ['missed'],
   },
   {
-    what: 'returns that one region alone does not get need not be told of',
+    what: 'replies that only one region misses need not be reported',
     troubles: [{ kind: 'mail', fault: 'return_lost', ...one }],
     pages: [],
     says: [],
@@ -85,7 +85,7 @@ const rows: Row[] = [
     says: ['false_page'],
   },
   {
-    what: 'what a quorum found is news hours later, where a clock kept a probe from being heard until then',
+    what: "a quorum's failures are reported hours later if a wrong clock kept a probe offline until then",
     troubles: [
       {
         kind: 'mail',
@@ -114,13 +114,13 @@ const rows: Row[] = [
     says: ['false_page'],
   },
   {
-    what: 'a brownout need not be told of',
+    what: 'a brownout need not be reported',
     troubles: [{ kind: 'brownout', share: 0.9, ...trouble }],
     pages: [],
     says: [],
   },
   {
-    what: 'it may, where a quorum lost mails in it',
+    what: 'it may be, if a quorum lost messages in it',
     troubles: [{ kind: 'brownout', share: 0.9, ...trouble }],
     pages: [notification],
     lost: both,
@@ -134,14 +134,14 @@ const rows: Row[] = [
     says: ['false_page'],
   },
   {
-    what: 'a quorum that lost mails without one is chance',
+    what: 'a quorum that lost messages without one is chance',
     troubles: [],
     pages: [notification],
     lost: both,
     says: ['coincidence'],
   },
   {
-    what: 'a probe refused by policy is nothing to tell the customer',
+    what: 'a probe rejected by policy is not reported to the customer',
     troubles: [{ kind: 'blocked', way: 'refused', ...one }],
     pages: [notification],
     says: ['false_page'],
@@ -163,7 +163,7 @@ const rows: Row[] = [
     says: [],
   },
   {
-    what: 'the operator may hear of it',
+    what: 'the operator may be notified',
     troubles: [{ kind: 'blocked', way: 'refused', ...everybody }],
     pages: [{ ...notification, kind: 'unconfirmed', votes: [] }],
     says: [],

@@ -160,7 +160,7 @@ describe('the oracle for outage starts', () => {
       wrong: 'no failing test',
     },
     {
-      what: 'names a start of which nobody had told',
+      what: 'names a start that was never reported',
       history: { tests: [good, { ...failing, toldMs: notification.atMs + 1 }] },
       counts: { checked: 0 },
       wrong: 'no failing test',

@@ -171,15 +171,15 @@ describe('the oracle for past outages', () => {
   const missed = counted({ due: 1, missed: 1 })
 
   test.each<Row>([
-    { what: 'finds nothing in what was told', history: {}, says: due },
-    { what: 'names what was told to nobody', history: { pages: [] }, says: missed },
+    { what: 'finds nothing in what was reported', history: {}, says: due },
+    { what: 'names what was never reported', history: { pages: [] }, says: missed },
     {
       what: 'takes no word to the operator for it',
       history: { pages: [{ ...notification, kind: 'unconfirmed' }] },
       says: missed,
     },
     {
-      what: 'nor what was told hours later',
+      what: 'nor what was reported hours later',
       history: { pages: [{ ...notification, atMs: awayUntilMs + 2 * hourMs }] },
       says: missed,
     },
@@ -204,7 +204,7 @@ describe('the oracle for past outages', () => {
       says: counted({ due: 1, withheld: 1 }),
     },
     {
-      what: 'leaves what had to be told of at once to the other oracle',
+      what: 'leaves what had to be reported at once to the other oracle',
       history: {
         outages: [
           { ...outage, must: { countedFrom: 'start', fromMs: startMs, boundMs: hourMs }, detectionMs: null },
@@ -213,13 +213,13 @@ describe('the oracle for past outages', () => {
       says: notAsked('seen'),
     },
     {
-      what: 'asks nothing of what was heard while it lasted',
+      what: 'asks nothing of results that arrived during the outage',
       history: { tests: [{ ...one, toldMs: outage.toMs - minuteMs }, other, again] },
       says: notAsked('heard_meanwhile'),
     },
-    { what: 'nor of what one vantage lost', history: { tests: [one, again] }, says: notAsked('too_little') },
+    { what: 'nor of what one location lost', history: { tests: [one, again] }, says: notAsked('too_little') },
     {
-      what: 'nor of what vantages lost that are one witness',
+      what: 'nor of what locations in one failure domain lost',
       history: { setting: { ...setting, probes: shareOne } },
       says: notAsked('too_little'),
     },
@@ -258,7 +258,7 @@ describe('the oracle for past outages', () => {
       says: notAsked('too_little'),
     },
     {
-      what: 'nor of a vantage that has been replaced',
+      what: 'nor of a location that has been replaced',
       history: { holders: truth.holders.filter(({ probeId }) => probeId !== 'probe-1') },
       says: notAsked('replaced'),
     },
@@ -298,17 +298,17 @@ describe('the oracle for past outages', () => {
       says: missed,
     },
     {
-      what: 'asks nothing of more tests than a judgement reads',
+      what: 'asks nothing of more tests than an evaluation reads',
       history: { tests: [...truth.tests, ...many] },
       says: notAsked('too_many_tests'),
     },
     {
-      what: 'and names it where a later one alone was told of',
+      what: 'and names it if only a later one was reported',
       history: { pages: [{ ...notification, sinceMs: outage.toMs + minuteMs }] },
       says: missed,
     },
     {
-      what: 'asks nothing where more trouble comes before it is judged',
+      what: 'asks nothing if another failure comes before the evaluation',
       history: {
         troubles: [...truth.troubles, ill({ fromMs: awayUntilMs + 3000, toMs: awayUntilMs + hourMs })],
       },

@@ -77,7 +77,7 @@ describe('the oracle catches a broken estimator', () => {
       'that passes over the newest run',
       (runs, nowMs) => readLegs(runs.length > 1 ? runs.slice(0, -1) : runs, nowMs),
     ],
-    ['that tells nothing', (_, nowMs) => readLegs([], nowMs)],
+    ['that reports nothing', (_, nowMs) => readLegs([], nowMs)],
     [
       'that lets runs count from before a step',
       (runs, nowMs) => {

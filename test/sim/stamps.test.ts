@@ -39,7 +39,7 @@ function play(troubles: Trouble[], setting = doubling): World {
 
 describe('a responder', () => {
   const troubles: { what: string; troubles: Trouble[]; suspect: boolean }[] = [
-    { what: 'that is well', troubles: [], suspect: false },
+    { what: 'that is healthy', troubles: [], suspect: false },
     {
       what: 'whose clock is set back by an hour',
       troubles: [{ kind: 'responder_clock', byMs: -hourMs, fromMs, toMs }],

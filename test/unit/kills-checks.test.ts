@@ -244,9 +244,9 @@ describe('notifications', () => {
   })
 
   test.each([
-    ['while its page is held is told to nobody', 125_000, []],
+    ['while its alert is held is not reported', 125_000, []],
     [
-      'long after its page was due was told to nobody',
+      'long after its alert was due was never reported',
       141_000,
       ['a due step was late', 'an incident was not told of'],
     ],

@@ -302,8 +302,8 @@ describe('sending', () => {
   })
 
   test.each([
-    ['a page is tried for as long as what it tells of lasts', down, 'pending'],
-    ['an all-clear is given up after about two hours', recovered, 'failed'],
+    ['an alert is retried for as long as its incident lasts', down, 'pending'],
+    ['a recovery notification is abandoned after about two hours', recovered, 'failed'],
   ])('if no gateway works, %s', async (_what, story, state) => {
     const { monitor, sending } = await story()
     await own.admin`update pages set attempts = 200 where state = 'pending'`
@@ -434,10 +434,10 @@ describe('the end of an incident', () => {
   })
 
   test.each([
-    ['is away: no phone rings', 'GATEWAY_UNAVAILABLE', []],
-    ['refuses: no phone rings', 'GATEWAY_REFUSED', []],
+    ['is unavailable: nobody is notified', 'GATEWAY_UNAVAILABLE', []],
+    ['rejects it: nobody is notified', 'GATEWAY_REFUSED', []],
     [
-      'does not answer: whoever may have been told is told',
+      'does not answer: those who may have got the alert get the recovery',
       'GATEWAY_OUTCOME_UNKNOWN',
       [expect.stringMatching(/ UP /)],
     ],

@@ -98,8 +98,8 @@ describe('monitors', () => {
   test.each([
     ['slow at the timeout', { timeout_s: 60, slow_s: 60 }, 'slow_s'],
     ['an open incident tested more slowly', { period_s: 300, open_period_s: 301 }, 'open_period_s'],
-    ['a quorum beyond the vantages', { vantages: 2, quorum: 3 }, 'quorum'],
-    ['one witness of several', { vantages: 3, quorum: 1 }, 'quorum'],
+    ['a quorum above the number of locations', { vantages: 2, quorum: 3 }, 'quorum'],
+    ['a quorum of one among several locations', { vantages: 3, quorum: 1 }, 'quorum'],
     ['an address without @', { target: { address: 'x.example' } }, 'target.address'],
     ['an address with a space', { target: { address: 'a b@x.example' } }, 'target.address'],
     ['an address with an empty label', { target: { address: 'a@x..example' } }, 'target.address'],
@@ -125,7 +125,7 @@ describe('monitors', () => {
   test.each([
     ['a shorter period', { period_s: 299, open_period_s: 299 }, ['period_s', 'open_period_s']],
     ['a faster rhythm in an open incident', { open_period_s: 1 }, ['open_period_s']],
-    ['more vantages', { vantages: 4 }, ['vantages']],
+    ['more locations', { vantages: 4 }, ['vantages']],
     ['a heavier mode', { mode: 'hedged' }, ['mode']],
     [
       'all of them',
@@ -214,7 +214,12 @@ describe('resources that the operator creates', () => {
       'customer_id',
     ],
     ['a key of an unknown scope', '/v1/api-keys', { scope: 'root' }, 'scope'],
-    ['a level with a quorum beyond its vantages', '/v1/service-levels', { ...level, quorum: 4 }, 'quorum'],
+    [
+      'a level with a quorum above its number of locations',
+      '/v1/service-levels',
+      { ...level, quorum: 4 },
+      'quorum',
+    ],
     ['a probe in a region with a space', '/v1/probes', { name: 'p', region: 'e u' }, 'region'],
     ['a probe with ASN 0', '/v1/probes', { name: 'p', region: 'eu', asn: 0 }, 'asn'],
   ])('%s is refused', async (_, path, body, field) => {

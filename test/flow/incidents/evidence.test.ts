@@ -219,27 +219,27 @@ describe.each([
     test.each([
       { what: 'nothing', trips: [], says: { doubted: false, proved: false, proved_since: false } },
       {
-        what: 'a trip that returned',
+        what: 'a self-check that passed',
         trips: [{ agoMin: 25, outcome: 'ok' as const }],
         says: { doubted: false, proved: true, proved_since: true },
       },
       {
-        what: 'a trip that returned long after',
+        what: 'a self-check that passed long after',
         trips: [{ agoMin: 5, outcome: 'ok' as const }],
         says: { doubted: false, proved: false, proved_since: true },
       },
       {
-        what: 'a trip that returned before',
+        what: 'a self-check that passed before',
         trips: [{ agoMin: 31, outcome: 'ok' as const }],
         says: { doubted: false, proved: false, proved_since: false },
       },
       {
-        what: 'a trip that was lost',
+        what: 'a self-check that was lost',
         trips: [{ agoMin: 25, outcome: 'timeout' as const }],
         says: { doubted: true, proved: false, proved_since: false },
       },
       {
-        what: "a trip that returned from the customer's own domain",
+        what: "a self-check answered from the customer's own domain",
         trips: [{ agoMin: 25, outcome: 'ok' as const, reference: 'echo@customer.example' }],
         says: { doubted: false, proved: false, proved_since: false },
       },

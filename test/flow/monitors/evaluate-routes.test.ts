@@ -132,7 +132,7 @@ describe('a route check', () => {
     ],
     ['in an incident', () => monitor.goDown()],
     [
-      'where all vantages are lost',
+      'if all locations are offline',
       () => monitor.sql`update probes set last_seen_at = now() - interval '2 minutes'`,
     ],
     ['that nobody could order for an hour', async () => {}],

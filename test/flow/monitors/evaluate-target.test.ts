@@ -219,12 +219,12 @@ describe('a message that is deferred until the deadline', () => {
 
   test.each([
     [
-      'is one where the probe has enrolled anew with another return address',
+      'is one where the probe has re-enrolled with another return address',
       'rt@eu.new-probes.example',
       'abstain',
       'up',
     ],
-    ['counts where it has enrolled anew with the same', 'rt@eu.probe.example', 'fail', 'suspected'],
+    ['counts where it has re-enrolled with the same', 'rt@eu.probe.example', 'fail', 'suspected'],
   ])('%s', async (_, returnAddress, verdict, decision) => {
     await passedDaysAgo(1)
     const { id } = monitor.probe('eu')

@@ -378,9 +378,9 @@ describe('an outage that is reported after it has ended', () => {
   })
 
   test.each([
-    ['in it, all of it, is told to nobody, though the window is over', [180, 60], 0, 1],
-    ['and outlasted it is told of', [180, 130], 1, 0],
-    ['and began before it is told of', [130, 60], 1, 0],
+    ['entirely within it is not reported, even after the window', [180, 60], 0, 1],
+    ['and outlasted it is reported', [180, 130], 1, 0],
+    ['and began before it is reported', [130, 60], 1, 0],
   ] as const)('and was %s', async (_, [fromMin, toMin], notifications, suppressed) => {
     const monitor = await WatchedMonitor.create(own, { regions: ['eu', 'us'] })
     await announce(monitor, fromMin, toMin)

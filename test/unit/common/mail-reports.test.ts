@@ -421,7 +421,7 @@ const forms: Form[] = [
     { status: '5.1.1', diagnostic: '550 5.1.1 nobody of that name' },
   ],
   [
-    'a delay that only the words tell (OpenSMTPD)',
+    'a delay that only the text shows (OpenSMTPD)',
     lines(
       daemon,
       '',
@@ -434,7 +434,7 @@ const forms: Form[] = [
     { kind: 'delayed', diagnostic: 'Network error' },
   ],
   [
-    'a delay that only the subject tells (OpenMail)',
+    'a delay that only the subject shows (OpenMail)',
     lines(
       daemon,
       'Subject: Warning: could not send message for past 4 hours',

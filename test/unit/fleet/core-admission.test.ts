@@ -147,7 +147,7 @@ describe('a test of one route', () => {
 
   test.each<[string, Partial<RouteTest>, object]>([
     [
-      'is taken of a survey that was given',
+      'is accepted for a route check that was requested',
       {},
       { customer_id: 'customer', target_domain: 'customer.example', port: null },
     ],

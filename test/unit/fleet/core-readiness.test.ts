@@ -131,7 +131,7 @@ describe('the readiness list', () => {
       'kannel did not accept the test SMS 1 h ago: kannel answered 403: no credit',
     ],
     [
-      'a page that nobody takes',
+      'an alert that no gateway accepts',
       { stuck: { count: 1, since_ms: sampleNowMs - 300_000, error: 'kannel: no connection' } },
       'sms_gateways',
       'failing',

@@ -164,13 +164,13 @@ describe('availability', () => {
       { observed: 970, down: [20, 25], outages: 1 },
     ],
     [
-      'time that could not be judged is left out',
+      'time that could not be evaluated is left out',
       [incident({ kind: 'unconfirmed', good: null, since: 500, resolved: 600 })],
       {},
       { observed: 900, left_out: [0, 0, 100], outages: 0 },
     ],
     [
-      'undecided in maintenance is told once, as maintenance',
+      'undecided time in maintenance counts once, as maintenance',
       [incident({ kind: 'unconfirmed', good: null, since: 500, resolved: 600 })],
       { maintenance: [span(550, 700)] },
       { observed: 800, left_out: [0, 150, 50] },
@@ -182,7 +182,7 @@ describe('availability', () => {
       { left_out: [0, 0, 100], observed: 900, down: [40, 50], outages: 1 },
     ],
     [
-      'an outage within a silence, which was heard of when that was over',
+      'an outage during a gap in results, reported after the gap',
       [
         incident({ kind: 'unconfirmed', good: 499, since: 500, opened: 531, resolved: 600 }),
         incident({ good: 499, since: 520, opened: 600, fail: 540, pass: 560, resolved: 600 }),

@@ -58,7 +58,7 @@ describe('a location', () => {
       ['block_ended'],
     ],
     ['that tests no longer is not', status, locationOf(['blocked'], false), {}, ['block_ended']],
-    ['that only stands in is not told of', {}, locationOf(['blocked'], false), {}, []],
+    ['that is only a substitute is not reported', {}, locationOf(['blocked'], false), {}, []],
   ])('%s', (_, before, evidence, blocked, effects) => {
     const found = findBlocked(before, evidence)
     expect([found.blocked, found.effects.map(({ kind }) => kind)]).toEqual([blocked, effects])

@@ -15,7 +15,7 @@ describe('the reported cause', () => {
 
   test.each<[string, VoteView[], Outcome | undefined]>([
     [
-      'what most failing vantages report',
+      'what most failing locations report',
       [vote('fail', 'refused'), vote('fail', 'timeout'), vote('fail', 'timeout')],
       'timeout',
     ],

@@ -26,11 +26,11 @@ describe('independent locations', () => {
   test.each<[string, FailureDomain[], number]>([
     ['nobody', [], 0],
     ['distinct regions, no ASN known', [place('eu'), place('us'), place('ap')], 3],
-    ['one region is one witness', [place('eu'), place('eu', null, 'other.example')], 1],
-    ['one network is one witness', [place('eu', 64500), place('us', 64500)], 1],
+    ['locations in one region count as one', [place('eu'), place('eu', null, 'other.example')], 1],
+    ['locations in one network count as one', [place('eu', 64500), place('us', 64500)], 1],
     ['an unknown ASN is not shared with another unknown one', [place('eu', null), place('us', null)], 2],
     [
-      'one return-mail domain is one witness',
+      'locations with one return domain count as one',
       [place('eu', 1, 'mail.example'), place('us', 2, 'mail.example')],
       1,
     ],

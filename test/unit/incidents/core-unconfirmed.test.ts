@@ -13,7 +13,7 @@ const seen: Unconfirmed = {
 describe('the customer is notified', () => {
   test.each<[string, Partial<Unconfirmed>, 'escalation' | 'not_watched', number]>([
     ['as of any outage, when the operator has had his ten minutes', {}, 'escalation', 10],
-    ['at once where the operator hears nothing', { operator_hears: false }, 'escalation', 0],
+    ['at once if the operator cannot be reached', { operator_hears: false }, 'escalation', 0],
     [
       'an hour after the operator has said that he looks after it',
       { put_off_ms: 4 * minuteMs },
@@ -26,7 +26,7 @@ describe('the customer is notified', () => {
       'escalation',
       90,
     ],
-    ['with four mail systems that cannot be judged at once', { unjudged_systems: 4 }, 'escalation', 10],
+    ['with four mail systems that cannot be evaluated at once', { unjudged_systems: 4 }, 'escalation', 10],
     ['with five only that his mail is not watched', { unjudged_systems: 5 }, 'not_watched', 60],
     ['and so where no quorum saw it', { witnessed_ms: null }, 'not_watched', 60],
   ])('%s', (_, changes, kind, minutes) => {

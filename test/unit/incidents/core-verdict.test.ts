@@ -64,19 +64,19 @@ describe('a verdict', () => {
       'abstain probe_unproven',
     ],
     [
-      'a probe whose control trip was lost meanwhile has not proved itself by recovering',
+      'a probe whose self-check was lost meanwhile is not cleared by recovering',
       { doubted: true },
       later,
       'abstain probe_unproven',
     ],
     [
-      'a control trip beside it that returned is proof enough',
+      'a concurrent self-check that passed is enough',
       { proved_since: false, proved: true },
       later,
       'fail failed',
     ],
     [
-      'one lost trip outweighs one that returned',
+      'one lost self-check outweighs one that passed',
       { proved: true, doubted: true },
       later,
       'abstain probe_unproven',

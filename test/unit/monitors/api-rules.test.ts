@@ -97,7 +97,7 @@ describe('a new generation of assignments', () => {
     ['a slow mark', { slow_s: 60 }, true],
     ['a wait before the re-test', { retest_wait_s: 10 }, true],
     ['a host', { target: { address: 'scout@x.example', host: 'mx.x.example' } }, true],
-    ['more vantages, because the phases move', { vantages: 5 }, true],
+    ['more locations, because the phases move', { vantages: 5 }, true],
   ])('%s: needed or not', (_, changed, needed) => {
     expect(needsReassignment(monitor, { ...monitor, ...changed })).toBe(needed)
   })

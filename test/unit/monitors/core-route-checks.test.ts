@@ -21,20 +21,20 @@ const lost = (...ids: string[]) =>
 
 describe('a route check', () => {
   test.each<[string, Partial<RouteCheckCase>, string | null, string]>([
-    ['is made by one vantage', {}, 'ap', 'due'],
+    ['is made by one location', {}, 'ap', 'due'],
     ['by the next one', { last_probe_id: 'ap' }, 'eu', 'due'],
     ['and after the last by the first again', { last_probe_id: 'us' }, 'ap', 'due'],
     ['not by one that is lost', { last_probe_id: 'ap', vantages: lost('eu') }, 'us', 'due'],
     ['by the same one where it is alone', { last_probe_id: 'eu', vantages: lost('us', 'ap') }, 'eu', 'due'],
-    ['after one that is no vantage any more by whoever follows', { last_probe_id: 'de' }, 'eu', 'due'],
+    ['after one that is no longer assigned, by the next', { last_probe_id: 'de' }, 'eu', 'due'],
     ['by nobody where all are lost', { vantages: lost('us', 'ap', 'eu') }, null, 'no_vantage'],
     ['also while mail is slow', { decision: 'slow' }, 'ap', 'due'],
-    ['also while some vantages fail', { decision: 'partial' }, 'ap', 'due'],
+    ['also while some locations fail', { decision: 'partial' }, 'ap', 'due'],
     ['not before the first return', { decision: 'pending' }, null, 'in_question'],
     ['not while something is suspected', { decision: 'suspected' }, null, 'in_question'],
     ['not while a question is open', { decision: 'partial', suspected: true }, null, 'in_question'],
     ['not in an incident', { decision: 'down', has_incident: true }, null, 'in_question'],
-    ['not while too few vantages have spoken', { decision: 'unconfirmed' }, null, 'in_question'],
+    ['not while too few locations have reported', { decision: 'unconfirmed' }, null, 'in_question'],
     ['is not caught up', { due_ms: nowMs - 11 * minuteMs }, null, 'missed'],
     ['may be some minutes late', { due_ms: nowMs - 9 * minuteMs }, 'ap', 'due'],
   ])('%s', (_, changes, probe_id, reason) => {

@@ -168,7 +168,7 @@ describe('the delivery path of an SMS', () => {
     ],
     ['one whose test did not arrive', [kannel], [tested('accepted', false)], null, 'failing'],
     ['one of two that refuses', [kannel, { name: 'b', kind: 'http' }], [tested('refused')], null, 'gateway'],
-    ['a page that nobody takes', [kannel], [], { count: 1, since_ms: 0, error: 'x' }, 'failing'],
+    ['an alert that no gateway accepts', [kannel], [], { count: 1, since_ms: 0, error: 'x' }, 'failing'],
     ['the console alone', [print], [], null, 'console'],
   ])('%s', (_what, gateways, tests, stuck, way) => {
     expect(smsDelivery({ gateways, isDemo: false }, tests, stuck)).toBe(way)

@@ -254,7 +254,7 @@ describe('one round trip', () => {
         ['0:00 send 1', '0:00 control trip', '2:00 overdue', '2:00 control trip', '2:01 slow'],
       ],
       [
-        'times out at the deadline, with control trips at the start, at the slow mark, 60 s before and at the end',
+        'times out at the deadline, with self-checks at the start, at the latency threshold, 60 s before and at the end',
         [[1, 'accepted']],
         [
           '0:00 send 1',
@@ -267,7 +267,7 @@ describe('one round trip', () => {
         ],
       ],
       [
-        'takes its last control trip midway between slow mark and deadline where the time is short',
+        'runs its last self-check midway between latency threshold and deadline if time is short',
         [[1, 'accepted']],
         [
           '0:00 send 1',
@@ -450,7 +450,7 @@ describe('one round trip', () => {
         ['0:00 send 1', '0:00 control trip', '0:03 ok'],
       ],
       [
-        'says nothing about itself where it is a control trip',
+        'reports nothing about itself if it is a self-check',
         [[1, 'accepted']],
         ['0:00 send 1', '1:00 timeout'],
         { kind: 'control', timeoutMs: 60_000, slowMs: 30_000 },

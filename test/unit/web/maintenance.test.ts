@@ -32,7 +32,7 @@ describe('a monitor in maintenance', () => {
 
   it.each<[string, [Decision, boolean][], string]>([
     [
-      'is told beside the others',
+      'is mentioned beside the others',
       [
         ['up', false],
         ['up', true],

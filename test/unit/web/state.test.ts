@@ -235,8 +235,8 @@ describe('with very many monitors', () => {
   })
 
   it.each<[string, Monitor, boolean]>([
-    ['a result of one that is well', up('b'), false],
-    ['one that is well and not loaded', up('q'), false],
+    ['a result of a healthy one', up('b'), false],
+    ['a healthy one that is not loaded', up('q'), false],
     ['one that is suspected', { ...up('b'), decision: 'suspected' }, true],
     ['a new one', { ...up('q'), decision: 'pending' }, true],
     ['one whose maintenance has begun', { ...up('b'), maintenance: { id: 'w1', ends_at: null } }, true],
