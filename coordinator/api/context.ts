@@ -4,7 +4,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox'
 import type { FastifyBaseLogger, FastifyInstance, FastifyRequest, RawServerDefault } from 'fastify'
 import type { HeavyWork, TaskContext } from '../flow/heavy-work.ts'
-import type { ReadBacking, Setup } from '../flow/monitors/backing.ts'
+import type { ReadInstallation, Setup } from '../flow/monitors/installation.ts'
 import { customerOf } from '../manage/actor.ts'
 import type { InstallationSettings } from '../settings/installation-settings.ts'
 import type { Sql } from '../store/db/connection.ts'
@@ -16,7 +16,7 @@ import type { TokenBuckets } from './rate-limit.ts'
 import { readAs } from './read-as.ts'
 
 /** The part of the context that is available in a worker process. */
-export type RouteContext = TaskContext & { backing: ReadBacking; heavyWork: HeavyWork }
+export type RouteContext = TaskContext & { backing: ReadInstallation; heavyWork: HeavyWork }
 
 export type ApiContext = RouteContext & {
   version: string

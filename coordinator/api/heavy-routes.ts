@@ -1,7 +1,7 @@
 /** Handles forwarded requests in a worker process, using the same routes on a server that does not listen. */
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http'
 import { inThisProcess, type TaskContext } from '../flow/heavy-work.ts'
-import { createBacking } from '../flow/monitors/backing.ts'
+import { createInstallation } from '../flow/monitors/installation.ts'
 import { registerAuditLog } from './access/audit-log.ts'
 import type { Identity } from './access/auth.ts'
 import { registerEscalationPolicies } from './alerts/escalation-policies.ts'
@@ -64,7 +64,7 @@ export const requestTask = { module: import.meta.url, run: answerRequest }
 
 async function buildServer(given: TaskContext): Promise<ApiServer> {
   // Reload for each request, because a cache here would not be invalidated by the coordinator's changes.
-  const backing = () => createBacking(given, given.setup)()
+  const backing = () => createInstallation(given, given.setup)()
   const context: RouteContext = { ...given, backing, heavyWork: inThisProcess(given) }
   const app = createFramework(context)
   app.addHook('onRoute', (route) => {

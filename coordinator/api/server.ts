@@ -10,7 +10,7 @@
 import { Histogram, type Registry } from 'prom-client'
 import type { DatabaseContext } from '../flow/context.ts'
 import type { HeavyWork } from '../flow/heavy-work.ts'
-import { createBacking, type Setup } from '../flow/monitors/backing.ts'
+import { createInstallation, type Setup } from '../flow/monitors/installation.ts'
 import type { ReadSecretKeys } from '../keys/secret-keys.ts'
 import type { CoordinatorKeys } from '../keys/signing-keys.ts'
 import type { InstallationSettings } from '../settings/installation-settings.ts'
@@ -115,7 +115,7 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
     replica: given.replica && withConnectionShares(given.replica),
   }
   const { runtime, database } = options
-  const backing = createBacking(options, options.setup)
+  const backing = createInstallation(options, options.setup)
   const live = await startLive(options, liveReaders(backing))
   const context: ApiContext = {
     ...options,

@@ -7,7 +7,7 @@ import type { ReadSecretKeys } from '../keys/secret-keys.ts'
 import type { CoordinatorKeys } from '../keys/signing-keys.ts'
 import type { Replica } from '../store/db/replica.ts'
 import type { DatabaseContext } from './context.ts'
-import type { SetupFacts } from './monitors/backing.ts'
+import type { SetupFacts } from './monitors/installation.ts'
 
 /** What a task can use. It includes none of the coordinator's in-memory state. */
 export type TaskContext = DatabaseContext & {

@@ -2,7 +2,7 @@
 import type { Environment } from '../../common/config.ts'
 import type { CoordinatorConfig } from '../config.ts'
 import type { TaskContext } from '../flow/heavy-work.ts'
-import type { SetupFacts } from '../flow/monitors/backing.ts'
+import type { SetupFacts } from '../flow/monitors/installation.ts'
 import type { FromEnvironment } from '../settings/installation-settings.ts'
 import type { DatabaseAccess } from '../store/db/database.ts'
 

@@ -110,7 +110,7 @@ export type TestEffect =
   | { kind: 'report_overdue' }
   | { kind: 'follow_up' }
   /** Ensure that a self-check starts at or after `sinceMs` (monotonic). */
-  | { kind: 'control_trip'; sinceMs: number }
+  | { kind: 'self_check'; sinceMs: number }
   | { kind: 'report_result'; ending: Ending }
 
 export type TestReason =

@@ -62,7 +62,7 @@ export function begin(course: RoundTripRules, now: Instant): Step {
   // Start a self-check with the test, so that an outage of our own inbox loses both. By the slow mark that
   // outage may be over.
   const hasSelfCheck = course.kind === 'test' && !course.relayed
-  const control = hasSelfCheck ? [{ kind: 'control_trip' as const, sinceMs: now.monotonicMs }] : []
+  const control = hasSelfCheck ? [{ kind: 'self_check' as const, sinceMs: now.monotonicMs }] : []
   return { ...first, effects: [...effects, ...control], reason: 'begun' }
 }
 
@@ -246,15 +246,15 @@ function dueEffects(state: RoundTrip, effects: TestEffect[], now: Instant): Omit
   const isTest = next.course.kind === 'test'
   if (!next.told.slow && nowMs >= slowMarkOf(next)) {
     next = { ...next, told: { ...next.told, slow: true } }
-    if (isTest) effects.push({ kind: 'report_overdue' }, { kind: 'control_trip', sinceMs: nowMs })
+    if (isTest) effects.push({ kind: 'report_overdue' }, { kind: 'self_check', sinceMs: nowMs })
   }
   if (nowMs >= followUpMarkOf(next)) {
     next = { ...next, followUp: { startedMs: nowMs } }
-    effects.push({ kind: 'control_trip', sinceMs: nowMs }, { kind: 'follow_up' })
+    effects.push({ kind: 'self_check', sinceMs: nowMs }, { kind: 'follow_up' })
   }
   if (!next.told.control && nowMs >= selfCheckMarkOf(next)) {
     next = { ...next, told: { ...next.told, control: true } }
-    if (isTest) effects.push({ kind: 'control_trip', sinceMs: nowMs })
+    if (isTest) effects.push({ kind: 'self_check', sinceMs: nowMs })
   }
   return { state: next, effects }
 }
@@ -321,7 +321,7 @@ function end(state: RoundTrip, how: Omit<Ending, 'finishedAt'>, now: Instant): S
   if (confirmed !== undefined) return report(state, confirmed)
   return {
     state: { ...state, phase: 'held', retryAtMs: null, held: ending },
-    effects: [{ kind: 'control_trip', sinceMs: selfCheckSinceMs(state, ending) }],
+    effects: [{ kind: 'self_check', sinceMs: selfCheckSinceMs(state, ending) }],
     reason: 'failure_held',
   }
 }
@@ -343,7 +343,7 @@ function whileHeld(before: RoundTrip, held: Ending, event: TestEvent, now: Insta
 function report(state: RoundTrip, ending: Ending): Step {
   const effects: TestEffect[] = [{ kind: 'report_result', ending }]
   if (asksForSelfCheck(state.course) && isFailure(ending.outcome)) {
-    effects.push({ kind: 'control_trip', sinceMs: state.startedAt.monotonicMs })
+    effects.push({ kind: 'self_check', sinceMs: state.startedAt.monotonicMs })
   }
   return { state: { ...state, phase: 'over', retryAtMs: null, ending }, effects, reason: 'ended' }
 }

@@ -248,7 +248,7 @@ export class RunningTests {
       if (effect.kind === 'send') this.#send(test, effect.attempt, effect.budgetMs)
       if (effect.kind === 'look') this.#look(test, effect.budgetMs)
       if (effect.kind === 'follow_up') this.#followUp(test)
-      if (effect.kind === 'control_trip')
+      if (effect.kind === 'self_check')
         this.#options.onControlWanted(effect.sinceMs, test.state.course.timeoutMs, test)
     }
   }

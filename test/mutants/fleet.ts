@@ -41,8 +41,8 @@ export const noticeMutants: Mutant[] = [
   {
     name: 'past-outages-storm',
     file: 'coordinator/core/alerting/past.ts',
-    find: "if (!isFlapping({ told_ms }, out.nowMs)) return 'due'",
-    replace: "if (told_ms.length >= 0) return 'due'",
+    find: "if (!isFlapping({ notified_ms }, out.nowMs)) return 'due'",
+    replace: "if (notified_ms.length >= 0) return 'due'",
     why: 'Past outages wake nobody more often than the hour allows.',
     caughtBy: {
       file: 'test/flow/incidents/evaluate-past.test.ts',

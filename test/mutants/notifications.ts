@@ -135,8 +135,8 @@ export const unconfirmedMutants: Mutant[] = [
   {
     name: 'customer-waits-for-a-deaf-operator',
     file: 'coordinator/core/evaluation/unconfirmed.ts',
-    find: 'if (!operator_hears)',
-    replace: 'if (operator_hears === null)',
+    find: 'if (!operator_reachable)',
+    replace: 'if (operator_reachable === null)',
     why: "If no gateway accepts the operator's alert, the customer is alerted at once.",
     caughtBy: told("and where no gateway takes the operator's page"),
   },
@@ -151,7 +151,7 @@ export const unconfirmedMutants: Mutant[] = [
   {
     name: 'everybody-woken-for-our-fault',
     file: 'coordinator/core/evaluation/unconfirmed.ts',
-    find: '|| unjudged_systems >= systemsMin',
+    find: '|| unevaluated_systems >= systemsMin',
     replace: '',
     why: 'Five mail systems that cannot be evaluated at once are our problem, and alert no customer.',
     caughtBy: told(

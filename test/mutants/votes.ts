@@ -226,8 +226,8 @@ export const verdictMutants: Mutant[] = [
   {
     name: 'doubts-ignored',
     file: 'coordinator/core/evaluation/verdict.ts',
-    find: 'if (!isDoubted && (isProven(test) || proof_waived))',
-    replace: 'if (test.proved || test.proved_since || (!isDoubted && proof_waived))',
+    find: 'if (!isDoubted && (isProven(test) || self_check_waived))',
+    replace: 'if (test.proved || test.proved_since || (!isDoubted && self_check_waived))',
     why: 'A probe that lost its self-check during the test was unhealthy, even if it has recovered.',
     caughtBy: {
       file: verdict,

@@ -62,8 +62,8 @@ const evidence = (locations: LocationEvidence[], changes: Partial<Evidence> = {}
   pool: [],
   observing_since_ms: ago(86_400),
   late_since_ms: null,
-  told_ms: [],
-  incident_told: true,
+  notified_ms: [],
+  incident_notified: true,
   ...changes,
 })
 const up: MonitorState = {

@@ -104,12 +104,12 @@ export class SimCoordinator {
     const before = this.#state
     const evidence = {
       ...this.#results.evidence(before, this.seats, this.#startedMs),
-      told_ms: this.#toldMs,
-      incident_told: true,
+      notified_ms: this.#toldMs,
+      incident_notified: true,
     }
     const { state, effects, wake_ms, votes, awaiting_proof } = evaluate(before, rules, evidence, events.nowMs)
     this.#state = state
-    this.#toldMs = withNotifications(evidence, effects, events.nowMs).told_ms
+    this.#toldMs = withNotifications(evidence, effects, events.nowMs).notified_ms
     this.#results.judged(state)
     this.#awaitingSelfCheck = new Set(awaiting_proof)
     if (state.decision !== before.decision) note(() => `decision ${state.decision} ${state.reason}`)

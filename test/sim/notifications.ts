@@ -60,8 +60,8 @@ function tell({ pages, withheld }: Told, effect: AlertingEffect, votes: VoteView
     })
     return `PAGE past since ${new Date(sinceMs).toISOString()}`
   }
-  if (effect.kind === 'series_over') return 'a series no longer'
-  if (effect.kind === 'witness_incident') {
+  if (effect.kind === 'flapping_over') return 'a series no longer'
+  if (effect.kind === 'corroborate_incident') {
     const open = pages.findLast((notification) => notification.resolvedMs === null)
     if (open !== undefined && effect.witnessed) open.corroboratedMs ??= atMs
     return effect.witnessed ? 'a quorum has seen it' : 'mail passes again for some'

@@ -166,7 +166,7 @@ export class Results {
     state: MonitorState,
     seats: Seats,
     observing_since_ms: number,
-  ): Omit<Evidence, 'told_ms' | 'incident_told'> {
+  ): Omit<Evidence, 'notified_ms' | 'incident_notified'> {
     const { events, probes, lastSeenMs } = this.#around
     const substitutes = Object.values(state.suspicion?.substitutes ?? {})
     const voting = probes.filter(

@@ -233,7 +233,7 @@ export class AlertStory {
     }
     if (what === 'returning' || what === 'failing') return incident_id
     if (what === 'seen' || what === 'unseen') {
-      const effect = { kind: 'witness_incident', witnessed: what === 'seen', votes: failing } as const
+      const effect = { kind: 'corroborate_incident', witnessed: what === 'seen', votes: failing } as const
       await noteCorroboration(tx, monitor, incident_id, effect)
       return incident_id
     }

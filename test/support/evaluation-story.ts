@@ -148,8 +148,8 @@ export class Story {
         .map((probe) => ({ probe_id: probe.region, domain: this.#setting.domainOf(probe.region) })),
       observing_since_ms: this.#observingSinceMs,
       late_since_ms: this.#lateSinceMs,
-      told_ms: this.notices.map((at) => startMs + at * 1000).reverse(),
-      incident_told: this.#held === null,
+      notified_ms: this.notices.map((at) => startMs + at * 1000).reverse(),
+      incident_notified: this.#held === null,
       without_references: this.#setting.withoutReferences,
     }
   }
@@ -221,7 +221,7 @@ export class Story {
         else this.#tell(`PAGE operator, since ${clock(effect.since_ms)}: ${ballots(effect.votes)}`)
         if (effect.witnessed) this.#tell('witnessed')
         break
-      case 'witness_incident':
+      case 'corroborate_incident':
         this.#tell(effect.witnessed ? 'witnessed' : 'witnessed no longer')
         break
       case 'confirm_incident':

@@ -251,8 +251,8 @@ export async function simulatedEvidence(): Promise<EvidenceGround> {
     async evidence(state = {}) {
       return {
         ...results.evidence({ ...initialMonitorState(startMs), ...state }, seats, startMs),
-        told_ms: [],
-        incident_told: false,
+        notified_ms: [],
+        incident_notified: false,
       }
     },
   }

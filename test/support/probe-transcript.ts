@@ -103,7 +103,7 @@ class ProbeStory {
         if (effect.kind === 'send')
           this.#send(cause, effect.attempt, (event) => take(tripStep(state, event, instant(this.#now))))
         else if (effect.kind === 'report_overdue') this.#tell(`${cause} overdue`)
-        else if (effect.kind === 'control_trip') this.#ask(effect.sinceMs)
+        else if (effect.kind === 'self_check') this.#ask(effect.sinceMs)
         else if (effect.kind === 'report_result') {
           this.#tell(`${cause} ${effect.ending.outcome}`)
           const test = { id, monitorId: plan.monitor_id, cause, attempt, startedAt, ending: effect.ending }

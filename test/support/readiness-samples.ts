@@ -35,7 +35,7 @@ export const bareFacts: ReadinessFacts = {
   probes: [],
   watched_domains: 0,
   monitors: { count: 0, quorum_max: 0, sending: 0, withoutAlerts: { count: 0, first: [] } },
-  password_fault: null,
+  password_error: null,
   newest: { customer_id: null, contact_id: null, policy_id: null },
   silent_steps: { count: 0, first: [] },
   untested: { count: 0, first: [] },

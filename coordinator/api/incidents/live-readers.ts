@@ -1,6 +1,6 @@
 /** Loads the resources for the event stream, in the same format as their own routes. */
 
-import type { ReadBacking } from '../../flow/monitors/backing.ts'
+import type { ReadInstallation } from '../../flow/monitors/installation.ts'
 import { findNotifications } from '../../store/alerts/notifications.ts'
 import { findProbes } from '../../store/fleet/probes.ts'
 import { findResults } from '../../store/history/results.ts'
@@ -15,13 +15,13 @@ import type { LiveEvent, LiveKind, LiveReader } from './live.ts'
 
 const idsOf = (events: LiveEvent[]): string[] => events.map((event) => event.id)
 
-export const liveReaders = (backing: ReadBacking): Record<LiveKind, LiveReader> => ({
+export const liveReaders = (installation: ReadInstallation): Record<LiveKind, LiveReader> => ({
   result: async (sql, whose, events) => {
     const keys = events.flatMap(({ customer_id, id }) => (customer_id === null ? [] : [{ customer_id, id }]))
     return (await findResults(sql, whose, keys)).map((row) => showResult(row, null))
   },
   monitor: async (sql, whose, events) => {
-    const behind = await backing()
+    const behind = await installation()
     return (await findMonitors(sql, whose, idsOf(events))).map((row) => showMonitor(row, behind))
   },
   incident: async (sql, whose, events) => (await findIncidents(sql, whose, idsOf(events))).map(showIncident),

@@ -32,10 +32,10 @@ export function registerMailSystems(app: ApiServer, context: RouteContext): void
   const routes = resourceRoutes(app, context, {
     ...{ path: 'mail-systems', name: 'mail system', Shown: MailSystem },
     async view() {
-      const backing = await context.backing()
+      const installation = await context.backing()
       return ({ monitors, ...system }: SystemWithMonitors) => ({
         ...system,
-        monitors: monitors.map((row) => showMonitor(row, backing)),
+        monitors: monitors.map((row) => showMonitor(row, installation)),
       })
     },
   })

@@ -63,8 +63,8 @@ export function registerMonitorLists(app: ApiServer, context: ApiContext): void 
     },
     async (request) => {
       const filter = filterOf(request.query)
-      const backing = await context.backing()
-      const show = (row: MonitorRow) => showMonitor(row, backing)
+      const installation = await context.backing()
+      const show = (row: MonitorRow) => showMonitor(row, installation)
       if (request.query.order !== 'worst_first')
         return showList(
           context,

@@ -41,12 +41,15 @@ export function showMonitor(
     effective_team_policy_id,
     ...row
   }: MonitorRow,
-  backing: Installation,
+  installation: Installation,
 ): Monitor {
-  const known = { proof_waived: isSelfCheckWaived(row, backing), port_confirmed: decision === 'down' }
+  const known = {
+    self_check_waived: isSelfCheckWaived(row, installation),
+    port_confirmed: decision === 'down',
+  }
   const locations = latest.map(({ test, ...location }) => {
-    const weighed = test && { ...test, ...verdictOf(test, location, now_ms, { ...known, ...test }) }
-    return { ...location, test, ...latestVerdict(weighed, row, now_ms) }
+    const withVerdict = test && { ...test, ...verdictOf(test, location, now_ms, { ...known, ...test }) }
+    return { ...location, test, ...latestVerdict(withVerdict, row, now_ms) }
   })
   // Nobody is alerted before the first reply has arrived.
   const watched = {
@@ -57,7 +60,7 @@ export function showMonitor(
     overdue_s: latest.every(({ follows_up }) => follows_up) ? row.overdue_s : null,
   }
   const situation = { now_ms, mail_arrives: isMailArriving(decision) }
-  const alertTime = timeToAlert(watched, locations.map(timedLocation), steps, backing)
+  const alertTime = timeToAlert(watched, locations.map(timedLocation), steps, installation)
   const mx = [...routes.map(({ mx }) => mx), ...latest.flatMap(({ detail }) => detail?.mx ?? [])]
   const use = mailboxUseOf(row, { mx, routes: routes.length })
   const isRelayed = sendsMail(row.kind) && isRelayable(row.target) && pause === null

@@ -28,8 +28,8 @@ export const monitorRoutes = (app: ApiServer, context: ApiContext) =>
   resourceRoutes(app, context, {
     ...{ path: 'monitors', name: 'monitor', Shown: Monitor },
     async view() {
-      const backing = await context.backing()
-      return (row: MonitorRow) => showMonitor(row, backing)
+      const installation = await context.backing()
+      return (row: MonitorRow) => showMonitor(row, installation)
     },
   })
 

@@ -52,7 +52,7 @@ export function dueNotifications(
   if (remindMs !== null) addIfDue('reminder', 'reminder', remindMs)
   if (end === null || !believesDown(entries)) return lines
   // Evaluation keeps a confirmed incident open for the flapping limit. An unconfirmed one waits here.
-  const notified = { told_ms: incident.notices_ms, incident_told: true }
+  const notified = { notified_ms: incident.notified_ms, incident_notified: true }
   addIfDue('resolved', 'resolved', incident.status === 'down' ? 0 : recoveryMs(incident, notified, end.at_ms))
   return lines
 }

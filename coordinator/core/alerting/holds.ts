@@ -68,15 +68,15 @@ export function unconfirmedNotification(
   subject: IncidentSubject,
   { operator, now_ms }: RunInput,
 ): CustomerNotification {
-  const { witnessed_ms, votes, put_off } = subject.incident
+  const { corroborated_ms, votes, put_off } = subject.incident
   const failures = votes.filter(sawFailure)
   const fromMs = maintenanceEndedMs(subject)
   const incident = {
     opened_ms: Math.max(subject.opened_ms, fromMs),
-    witnessed_ms: witnessed_ms === null ? null : Math.max(witnessed_ms, fromMs),
+    corroborated_ms: corroborated_ms === null ? null : Math.max(corroborated_ms, fromMs),
     proven: failures.length > 0 && failures.every(({ final }) => final),
-    unjudged_systems: operator.unjudged_systems,
-    operator_hears: now_ms < operator.hears_until_ms,
+    unevaluated_systems: operator.unevaluated_systems,
+    operator_reachable: now_ms < operator.reachable_until_ms,
     put_off_ms: put_off?.at_ms ?? null,
   }
   return customerNotification(incident, operator.wait_ms)
@@ -89,6 +89,6 @@ export function startMs(subject: Subject, input: RunInput): number | null {
     return Math.max(subject.incident?.down_ms ?? subject.opened_ms, from_ms)
   const { kind, at_ms } = unconfirmedNotification(subject, input)
   // Unlike a confirmed outage, an unconfirmed one waits until the flapping limit allows another notification.
-  const allowedMs = notificationAllowedMs({ told_ms: subject.incident.notices_ms }, input.now_ms)
+  const allowedMs = notificationAllowedMs({ notified_ms: subject.incident.notified_ms }, input.now_ms)
   return kind === 'escalation' ? Math.max(at_ms, allowedMs > input.now_ms ? allowedMs : 0) : null
 }

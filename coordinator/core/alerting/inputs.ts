@@ -74,11 +74,11 @@ export type Incident = {
   flapping: boolean
   down_ms: number | null
   /** While unconfirmed: since when a quorum of locations has been failing. */
-  witnessed_ms: number | null
+  corroborated_ms: number | null
   /** While unconfirmed: the operator's acknowledgement. */
   put_off: Acknowledgement | null
   /** The times of the monitor's notifications that count towards the flapping limit, newest first. */
-  notices_ms: number[]
+  notified_ms: number[]
 }
 
 /** An incident or escalating warning, with the escalation state of one owner (the customer or the team). */
@@ -90,8 +90,8 @@ export type Subject = Groupable & {
   opened_ms: number
   /** False if the subject is still open but the tests do not currently show the problem. */
   is_failing: boolean
-  /** `well_ms`: when it recovered. `votes`: the votes that ended it. */
-  end: { at_ms: number; well_ms: number; by: Ending; votes: VoteView[] } | null
+  /** `recovered_ms`: when it recovered. `votes`: the votes that ended it. */
+  end: { at_ms: number; recovered_ms: number; by: Ending; votes: VoteView[] } | null
   acknowledged: Acknowledgement | null
   policy: Policy | null
   /** A policy of the operator's team applies too. */
@@ -119,6 +119,6 @@ export type RunInput = {
   contacts: ReadonlyMap<string, Contact>
   schedules: ReadonlyMap<string, OnCallSchedule>
   mass_outage: { until_ms: number; failing: number; watched: number } | null
-  /** For unconfirmed incidents. The operator counts as reachable until `hears_until_ms`. */
-  operator: { wait_ms: number; hears_until_ms: number; unjudged_systems: number }
+  /** For unconfirmed incidents. The operator counts as reachable until `reachable_until_ms`. */
+  operator: { wait_ms: number; reachable_until_ms: number; unevaluated_systems: number }
 }

@@ -15,7 +15,7 @@ export function isPast({ incident, end, opened_ms, is_new, policy, progress }: S
 }
 
 export const wasInMaintenance = ({ windows, since_ms, end }: Subject) =>
-  end === null ? null : maintenanceOver(windows, { start_ms: since_ms, end_ms: end.well_ms })
+  end === null ? null : maintenanceOver(windows, { start_ms: since_ms, end_ms: end.recovered_ms })
 
 /** `reported`: the past outages of the same group that this run has already decided to report. */
 export function reportPast(context: Context, subject: IncidentSubject, reported: Subject[]): Escalated {
@@ -54,8 +54,8 @@ function decide({ input, out }: Context, subject: IncidentSubject, justReported:
     return 'dropped'
   }
   if (isInMaintenance(out, subject, true) || isInMassOutage(out, subject, input)) return 'waiting'
-  const told_ms = [...Array<number>(justReported).fill(out.nowMs), ...subject.incident.notices_ms]
-  if (!isFlapping({ told_ms }, out.nowMs)) return 'due'
+  const notified_ms = [...Array<number>(justReported).fill(out.nowMs), ...subject.incident.notified_ms]
+  if (!isFlapping({ notified_ms }, out.nowMs)) return 'due'
   out.log(subject, 'page_suppressed_by_flapping')
   return 'dropped'
 }

@@ -76,7 +76,7 @@ function logMissingPolicy({ out }: Context, subject: Subject): void {
 function start(context: Context, subject: Subject, policy: Policy, leader: Subject | undefined): void {
   const { input, out } = context
   const first = nextStep(context, subject, policy)
-  if (subject.incident?.status === 'unconfirmed') out.scheduleRun(subject, input.operator.hears_until_ms)
+  if (subject.incident?.status === 'unconfirmed') out.scheduleRun(subject, input.operator.reachable_until_ms)
   if (first === null || !out.isDue(subject, first.due_ms) || isInMassOutage(out, subject, input)) return
   if (leader === undefined) {
     takeStep(context, subject, policy, first)

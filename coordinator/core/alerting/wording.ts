@@ -25,8 +25,8 @@ export function factsOf(
 }
 
 function endOf(subject: IncidentSubject, type: 'resolved' | 'confirmed_ok'): IncidentAlert {
-  const { by = 'resolved', well_ms = 0, votes = [] } = subject.end ?? {}
-  const facts = { ...factsOf(subject, votes), resolved_ms: well_ms }
+  const { by = 'resolved', recovered_ms = 0, votes = [] } = subject.end ?? {}
+  const facts = { ...factsOf(subject, votes), resolved_ms: recovered_ms }
   return by === 'resolved' ? { type, ...facts } : { type: 'closed', ...facts, by }
 }
 export const unconfirmedEnd = (subject: IncidentSubject): IncidentAlert => endOf(subject, 'confirmed_ok')
@@ -35,7 +35,7 @@ function incidentAlert(subject: IncidentSubject, kind: Line['kind'], nowMs: numb
   const { incident, acknowledged, end } = subject
   const facts = factsOf(subject)
   if (kind === 'resolved') return endOf(subject, 'resolved')
-  if (kind === 'past') return { type: 'past', ...facts, ended_ms: end?.well_ms ?? nowMs }
+  if (kind === 'past') return { type: 'past', ...facts, ended_ms: end?.recovered_ms ?? nowMs }
   if ((kind === 'acknowledged' || kind === 'reminder') && acknowledged !== null)
     return { type: kind, ...facts, by: acknowledged.by, acknowledged_ms: acknowledged.at_ms }
   if (incident.status === 'unconfirmed') {
@@ -43,7 +43,7 @@ function incidentAlert(subject: IncidentSubject, kind: Line['kind'], nowMs: numb
     return { type: 'maybe_down', ...facts, cause: withoutDoubt(facts.cause), failing_regions }
   }
   if (!incident.flapping) return { type: 'down', ...facts }
-  const earlierMs = incident.notices_ms.filter((atMs) => atMs < (incident.down_ms ?? subject.opened_ms))
+  const earlierMs = incident.notified_ms.filter((atMs) => atMs < (incident.down_ms ?? subject.opened_ms))
   return { type: 'down', ...facts, up_from_ms: earliestRecoveryMs(incident, earlierMs, nowMs) }
 }
 

@@ -34,9 +34,10 @@ export function applyVerdicts(state: Known, rules: MonitorRules, evidence: Evide
       const rejects_all = rejections.some(
         (at) => test.started_ms >= at.start_ms && test.started_ms < at.end_ms,
       )
-      const proof_waived = Boolean(waivesSelfCheck) && !isProven(test) && !wasCutOff(location, test, evidence)
-      const circumstances = { rejects_all, proof_waived, port_confirmed, ...more(test) }
-      return { ...test, proof_waived, ...verdictOf(test, location, nowMs, circumstances) }
+      const self_check_waived =
+        Boolean(waivesSelfCheck) && !isProven(test) && !wasCutOff(location, test, evidence)
+      const circumstances = { rejects_all, self_check_waived, port_confirmed, ...more(test) }
+      return { ...test, self_check_waived, ...verdictOf(test, location, nowMs, circumstances) }
     }),
   })
   const answered = evidence.locations.filter(({ unanswered }) => !unanswered).map((one) => withVerdicts(one))

@@ -58,9 +58,9 @@ export type Evidence<Test = TestFact> = {
   /** The start of the oldest unsettled failing test whose result was delayed, or null. */
   late_since_ms: number | null
   /** The times of the outage and recovery notifications within the flapping window, newest first. */
-  told_ms: number[]
+  notified_ms: number[]
   /** An alert about the open incident has been sent or queued. */
-  incident_told: boolean
+  incident_notified: boolean
   without_references?: boolean
 }
 
@@ -184,7 +184,7 @@ export type Effect =
    * An open unconfirmed incident has become corroborated, or no longer is. `since_ms` is the start of the
    * outage, if the incident was already open only because there were too few locations.
    */
-  | { kind: 'witness_incident'; witnessed: boolean; votes: VoteView[]; since_ms?: number }
+  | { kind: 'corroborate_incident'; witnessed: boolean; votes: VoteView[]; since_ms?: number }
   /** An unconfirmed incident is confirmed by a quorum. */
   | {
       kind: 'confirm_incident'
@@ -194,7 +194,7 @@ export type Effect =
       votes: VoteView[]
     }
   /** The open incident no longer counts as flapping, and the customer has not been alerted to it yet. */
-  | { kind: 'series_over' }
+  | { kind: 'flapping_over' }
   /** A past outage, opened and resolved together. `withheld`: the flapping limit suppresses its alert. */
   | {
       kind: 'past_incident'

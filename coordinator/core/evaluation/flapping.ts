@@ -13,10 +13,10 @@ const steadyMs = 30 * 60_000
 /** An outage is flapping if it follows this many notifications within the window. */
 const flappingThreshold = 2
 
-type NotificationHistory = Pick<Evidence, 'told_ms'>
+type NotificationHistory = Pick<Evidence, 'notified_ms'>
 
-const recent = ({ told_ms }: NotificationHistory, nowMs: number): number[] =>
-  told_ms.filter((atMs) => atMs > nowMs - notificationWindowMs)
+const recent = ({ notified_ms }: NotificationHistory, nowMs: number): number[] =>
+  notified_ms.filter((atMs) => atMs > nowMs - notificationWindowMs)
 
 /**
  * Whether an incident that opens now is flapping. If so, a past outage is not notified, because the hour's
@@ -36,9 +36,9 @@ export function notificationAllowedMs(notified: NotificationHistory, nowMs: numb
 /** An incident not yet notified stops flapping once the earlier notifications are an hour old. */
 export const isFlappingOver = (
   incident: Pick<OpenIncident, 'flapping'>,
-  evidence: Pick<Evidence, 'told_ms' | 'incident_told'>,
+  evidence: Pick<Evidence, 'notified_ms' | 'incident_notified'>,
   nowMs: number,
-): boolean => incident.flapping && !evidence.incident_told && !isFlapping(evidence, nowMs)
+): boolean => incident.flapping && !evidence.incident_notified && !isFlapping(evidence, nowMs)
 
 /**
  * When the recovery notification may be sent, if tests keep passing from `passingSinceMs` on. It must be at
@@ -48,11 +48,11 @@ export const isFlappingOver = (
  */
 export function recoveryMs(
   incident: Pick<OpenIncident, 'flapping'>,
-  { told_ms, incident_told }: Pick<Evidence, 'told_ms' | 'incident_told'>,
+  { notified_ms, incident_notified }: Pick<Evidence, 'notified_ms' | 'incident_notified'>,
   passingSinceMs: number,
 ): number {
-  if (!incident_told) return passingSinceMs
-  const secondNewestMs = told_ms[1]
+  if (!incident_notified) return passingSinceMs
+  const secondNewestMs = notified_ms[1]
   const allowedMs = secondNewestMs === undefined ? passingSinceMs : secondNewestMs + notificationWindowMs
   return Math.max(allowedMs, passingSinceMs + (incident.flapping ? steadyMs : 0))
 }
@@ -62,7 +62,7 @@ export const earliestRecoveryMs = (
   incident: Pick<OpenIncident, 'flapping'>,
   earlierMs: readonly number[],
   nowMs: number,
-): number => recoveryMs(incident, { told_ms: [nowMs, ...earlierMs], incident_told: true }, nowMs)
+): number => recoveryMs(incident, { notified_ms: [nowMs, ...earlierMs], incident_notified: true }, nowMs)
 
 /** Adds the notifications that these effects cause to the evidence. */
 export const withNotifications = <T extends NotificationHistory>(
@@ -79,7 +79,7 @@ export const withNotifications = <T extends NotificationHistory>(
   )
   return notified.length === 0
     ? evidence
-    : { ...evidence, told_ms: [...notified.map(() => nowMs), ...evidence.told_ms] }
+    : { ...evidence, notified_ms: [...notified.map(() => nowMs), ...evidence.notified_ms] }
 }
 
 /** The same moment after these effects, so that the next evaluation step counts their notifications. */

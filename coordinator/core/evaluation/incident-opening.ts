@@ -53,6 +53,8 @@ export function withCorroboration(
   const isReported = isNew || witnessed === (incident.witnessed ?? false)
   return {
     incident: { ...incident, witnessed },
-    effects: isReported ? [] : [{ kind: 'witness_incident', witnessed, votes: votes.map(viewOf), ...since }],
+    effects: isReported
+      ? []
+      : [{ kind: 'corroborate_incident', witnessed, votes: votes.map(viewOf), ...since }],
   }
 }

@@ -53,7 +53,7 @@ export function evaluateIncident(state: MonitorState, incident: OpenIncident, mo
   const reason = endsMs !== null ? 'flapping' : flappingOver ? 'quorum_fails' : state.reason
   return {
     state: withStatus({ ...state, incident: asking.incident }, 'down', reason, nowMs),
-    effects: [...(flappingOver ? [{ kind: 'series_over' as const }] : []), ...asking.effects],
+    effects: [...(flappingOver ? [{ kind: 'flapping_over' as const }] : []), ...asking.effects],
     wake_ms: Math.min(asking.wakeMs, endsMs ?? asking.wakeMs),
     votes: views,
   }

@@ -8,13 +8,13 @@ import { hourMs } from '../../../common/durations.ts'
 export type Unconfirmed = {
   opened_ms: number
   /** Since when the incident has been corroborated (corroboration.ts), or null if it is not. */
-  witnessed_ms: number | null
+  corroborated_ms: number | null
   /** The failing probes are healthy. The outage is unconfirmed only because there are too few of them. */
   proven?: boolean
   /** How many mail systems currently cannot be evaluated. */
-  unjudged_systems: number
+  unevaluated_systems: number
   /** False if the operator has no destination, or none accepts the alert. */
-  operator_hears: boolean
+  operator_reachable: boolean
   /** When the operator first acknowledged the incident. */
   put_off_ms: number | null
 }
@@ -29,13 +29,13 @@ export const postponementMs = hourMs
 
 /** `waitMs`: how long the operator has before the customer is alerted. */
 export function customerNotification(incident: Unconfirmed, waitMs: number): CustomerNotification {
-  const { opened_ms, witnessed_ms, unjudged_systems, operator_hears, put_off_ms } = incident
+  const { opened_ms, corroborated_ms, unevaluated_systems, operator_reachable, put_off_ms } = incident
   // The probes are healthy, so there is nothing for the operator to check first.
-  if (witnessed_ms !== null && incident.proven) return { kind: 'escalation', at_ms: witnessed_ms }
-  if (witnessed_ms === null || unjudged_systems >= systemsMin)
+  if (corroborated_ms !== null && incident.proven) return { kind: 'escalation', at_ms: corroborated_ms }
+  if (corroborated_ms === null || unevaluated_systems >= systemsMin)
     return { kind: 'not_watched', at_ms: opened_ms + postponementMs }
-  if (!operator_hears) return { kind: 'escalation', at_ms: witnessed_ms }
+  if (!operator_reachable) return { kind: 'escalation', at_ms: corroborated_ms }
   const at_ms =
-    put_off_ms === null ? witnessed_ms + waitMs : Math.max(witnessed_ms, put_off_ms + postponementMs)
+    put_off_ms === null ? corroborated_ms + waitMs : Math.max(corroborated_ms, put_off_ms + postponementMs)
   return { kind: 'escalation', at_ms }
 }

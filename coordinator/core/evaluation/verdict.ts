@@ -49,11 +49,11 @@ export type TestFact = {
 
 /** Context for a failure from the monitor's other locations. counting.ts explains each flag. */
 export type Circumstances = Partial<
-  Record<'rejects_all' | 'maybe_ignored' | 'unsupported' | 'port_confirmed' | 'proof_waived', boolean>
+  Record<'rejects_all' | 'maybe_ignored' | 'unsupported' | 'port_confirmed' | 'self_check_waived', boolean>
 >
 
 type TestVerdict = { verdict: Exclude<Verdict, 'no_data'> | 'waiting'; reason: VerdictReason }
-export type TestWithVerdict = TestFact & TestVerdict & Pick<Circumstances, 'proof_waived'>
+export type TestWithVerdict = TestFact & TestVerdict & Pick<Circumstances, 'self_check_waived'>
 
 export type LocationContext = {
   /** The start of the newest passing test from this probe to this recipient, or null if none is known. */
@@ -87,7 +87,7 @@ export function verdictOf(
   test: TestFact,
   context: LocationContext,
   nowMs: number,
-  { rejects_all, maybe_ignored, unsupported, port_confirmed, proof_waived }: Circumstances = {},
+  { rejects_all, maybe_ignored, unsupported, port_confirmed, self_check_waived }: Circumstances = {},
 ): TestVerdict {
   if (test.outcome === 'ok') return { verdict: 'pass', reason: 'returned' }
   if (test.outcome === 'slow') return { verdict: 'slow', reason: 'returned_slow' }
@@ -99,7 +99,7 @@ export function verdictOf(
   if (maybe_ignored) return { verdict: 'abstain', reason: 'responder_not_updated' }
   if (failsWidely(context)) return { verdict: 'abstain', reason: 'fails_widely' }
   const isDoubted = test.doubted || unsupported || (test.port_suspect && !port_confirmed)
-  if (!isDoubted && (isProven(test) || proof_waived)) return { verdict: 'fail', reason: 'failed' }
+  if (!isDoubted && (isProven(test) || self_check_waived)) return { verdict: 'fail', reason: 'failed' }
   if (nowMs < test.finished_ms + selfCheckWaitMs) return { verdict: 'waiting', reason: 'awaiting_proof' }
   return { verdict: 'abstain', reason: 'probe_unproven' }
 }

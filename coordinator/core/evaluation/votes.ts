@@ -108,7 +108,7 @@ export function confirmationVotes(confirmation: Confirmation, moment: Moment): C
         location,
         confirmation.since_ms,
         moment,
-        (test) => isFirst || isAlone || !!test.proof_waived,
+        (test) => isFirst || isAlone || !!test.self_check_waived,
       )
     })
     .filter((vote) => !isAbsent(vote) || confirmation.substitutes[vote.probe_id] === undefined)

@@ -93,7 +93,7 @@ export type ReadinessFacts = {
   busy_mailboxes: readonly (Named & MailboxUse)[]
   loaded_probes: readonly (Named & LoadedProbe)[]
   /** Why stored passwords cannot be read; null: all can. */
-  password_fault: string | null
+  password_error: string | null
   /** The newest customer and what belongs to it, for the next command. */
   newest: { customer_id: string | null; contact_id: string | null; policy_id: string | null }
   unreached: readonly UnreachedIncident[]

@@ -79,7 +79,7 @@ export function monitors(facts: ReadinessFacts): ReadinessItem {
   })
 }
 
-export function passwords({ password_fault: error }: ReadinessFacts): ReadinessItem {
+export function passwords({ password_error: error }: ReadinessFacts): ReadinessItem {
   const title = 'Monitor passwords'
   if (error === null) return item('passwords', title, 'ok', 'All stored passwords can be decrypted.')
   return item('passwords', title, 'failing', `${error}.`, {

@@ -15,7 +15,7 @@ export type Evaluated = {
   period_s: number
   timeout_s: number
   /** When its next evaluation is due. */
-  judge_ms: number | null
+  evaluate_ms: number | null
   /** The end of its newest test, among the probes that still report. */
   tested_ms: number | null
 }
@@ -32,11 +32,11 @@ const byDecision: Record<MonitorStatus, Status> = {
 }
 
 export function statusOf(monitor: Evaluated, inMaintenance: boolean, nowMs: number): Status {
-  const { decision, recovering, paused, judge_ms, tested_ms } = monitor
+  const { decision, recovering, paused, evaluate_ms, tested_ms } = monitor
   if (paused) return 'unknown'
   if (inMaintenance) return 'maintenance'
   const isSilent = tested_ms === null || nowMs - tested_ms > staleAfterMs(monitor)
-  const isLagging = judge_ms !== null && nowMs - judge_ms > delayedAfterMs
+  const isLagging = evaluate_ms !== null && nowMs - evaluate_ms > delayedAfterMs
   if (isSilent || isLagging) return 'unknown'
   return recovering ? 'degraded' : byDecision[decision]
 }

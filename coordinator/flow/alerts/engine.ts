@@ -49,8 +49,8 @@ export async function reviewAlertsNext(
       if (due === undefined) return false
       ownerId = due.owner_id
       if (large?.isLikely(ownerId)) throw new ReviewTooLarge()
-      const look = await loadReview(tx, ownerId, due.now_ms, large ? { sizeMax } : {})
-      await save(tx, ownerId, look, planAlerts(look))
+      const review = await loadReview(tx, ownerId, due.now_ms, large ? { sizeMax } : {})
+      await save(tx, ownerId, review, planAlerts(review))
       return true
     })
   } catch (error) {
@@ -65,8 +65,8 @@ export const reviewOwner = (context: DatabaseContext, ownerId: string): Promise<
   inTransaction(context, async (tx) => {
     await lockOwner(tx.sql, ownerId)
     const subjectsMax = await subjectsIn(tx.sql, ownerId, workerSizeMax)
-    const look = await loadReview(tx, ownerId, await databaseNowMs(tx.sql), { subjectsMax })
-    await save(tx, ownerId, look, planAlerts(look))
+    const review = await loadReview(tx, ownerId, await databaseNowMs(tx.sql), { subjectsMax })
+    await save(tx, ownerId, review, planAlerts(review))
   })
 
 export const reviewTask = { module: import.meta.url, run: reviewOwner }
@@ -82,7 +82,7 @@ export async function postponeAfter(
   throw error
 }
 
-async function save(tx: Transaction, ownerId: string, look: LoadedReview, plan: Plan): Promise<void> {
+async function save(tx: Transaction, ownerId: string, review: LoadedReview, plan: Plan): Promise<void> {
   const { sql, runtime } = tx
   const { messages, events, subjects, nextRuns } = plan
   const cancelled = await cancelNotifications(sql, [...plan.cancelled])
@@ -95,7 +95,7 @@ async function save(tx: Transaction, ownerId: string, look: LoadedReview, plan: 
   )
   const sent = await withMailSystems(
     tx,
-    look,
+    review,
     messages.filter(({ to }) => !busy.has(to.address)),
   )
   const notifications = sent.flatMap(({ to, alert, lines, listed = null, is_update = false }) => {
@@ -121,18 +121,18 @@ async function save(tx: Transaction, ownerId: string, look: LoadedReview, plan: 
   )
   const logged = [...events, ...cancellations].map(({ subject, type, detail }) => ({
     ...{ id: uuidv7(runtime), customer_id: subject.customer.id, incident_id: subject.id },
-    ...{ at_ms: look.now_ms, type, detail },
+    ...{ at_ms: review.now_ms, type, detail },
   }))
   // An unconfirmed incident shows the operator's acknowledgement only until the customer has to acknowledge
   // it.
   const unacknowledged = subjects.filter(
     ({ id, incident, end, acknowledged, progress }) =>
-      look.shownAcknowledged.has(id) &&
+      review.shownAcknowledged.has(id) &&
       end === null &&
       acknowledged === null &&
       (incident?.status === 'down' || progress.last),
   )
-  const before = new Map(look.subjects.map(({ id, progress }) => [id, progress]))
+  const before = new Map(review.subjects.map(({ id, progress }) => [id, progress]))
   const changed = [
     ...[...events.map(({ subject }) => subject), ...unacknowledged],
     ...subjects.filter(
@@ -141,7 +141,7 @@ async function save(tx: Transaction, ownerId: string, look: LoadedReview, plan: 
     ),
   ]
   await Promise.all([
-    insertNotifications(sql, notifications, look.now_ms),
+    insertNotifications(sql, notifications, review.now_ms),
     insertIncidentEvents(sql, logged),
     clearAcknowledgements(
       sql,

@@ -146,7 +146,7 @@ function asWarning(warning: WarningRow) {
     end:
       closed_ms === null
         ? null
-        : { at_ms: closed_ms, well_ms: closed_ms, by: 'resolved' as const, votes: [] },
+        : { at_ms: closed_ms, recovered_ms: closed_ms, by: 'resolved' as const, votes: [] },
     acknowledged: answeredMs === null ? null : { at_ms: answeredMs, by: '' },
   }
 }

@@ -55,14 +55,14 @@ export async function applySafeguards(
     waiting.length === 0 && !fresh.has('down')
       ? null
       : await massOutageHold(tx, fresh.get('down')?.at(-1), nowMs)
-  const operator = { wait_ms: tx.operatorWaitMs, hears_until_ms: 0, unjudged_systems: 0 }
+  const operator = { wait_ms: tx.operatorWaitMs, reachable_until_ms: 0, unevaluated_systems: 0 }
   if (!waiting.some(({ incident }) => incident.status === 'unconfirmed')) return { mass_outage, operator }
   const notification = await readOperatorNotification(sql)
   const isOut =
     notification !== null && notification.state !== 'accepted' && notification.state !== 'cancelled'
   if (settings.operator.length > 0)
-    operator.hears_until_ms = isOut ? notification.created_ms + sendingMsMax : Number.POSITIVE_INFINITY
+    operator.reachable_until_ms = isOut ? notification.created_ms + sendingMsMax : Number.POSITIVE_INFINITY
   // If the problem is on our side, customers are not alerted, but our own team still is.
-  if (isCustomers) operator.unjudged_systems = await countUnevaluatedSystems(sql, ownerId)
+  if (isCustomers) operator.unevaluated_systems = await countUnevaluatedSystems(sql, ownerId)
   return { mass_outage, operator }
 }

@@ -41,7 +41,7 @@ import {
 import { listCapped, listRelayLoads } from '../../store/fleet/relay-caps.ts'
 import { listBusyMailboxes } from '../../store/monitors/volumes.ts'
 import type { HeavyWork, TaskContext } from '../heavy-work.ts'
-import type { SetupFacts } from '../monitors/backing.ts'
+import type { SetupFacts } from '../monitors/installation.ts'
 import { errorOfSecrets } from '../monitors/secrets.ts'
 
 export type ReadinessContext = {
@@ -133,7 +133,7 @@ async function readFacts({
     ...{ now_ms, probes, monitors, newest, overdrafts, operator_tests, stuck, watched_domains, ...phones },
     ...(await readOperatorFacts(sql, settings)),
     unreached: await listUnreached(sql),
-    password_fault: passwordError?.message ?? null,
+    password_error: passwordError?.message ?? null,
     public_url: setup.publicUrl,
     isDemo: setup.isDemo,
     built_in: setup.builtIn?.status ?? null,

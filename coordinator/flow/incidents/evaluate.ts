@@ -143,10 +143,10 @@ async function applyEffects(
       case 'confirm_incident':
         if (incidentId !== null) await confirmOpenIncident(tx, monitor, incidentId, effect)
         break
-      case 'witness_incident':
+      case 'corroborate_incident':
         if (incidentId !== null) await noteCorroboration(tx, monitor, incidentId, effect)
         break
-      case 'series_over':
+      case 'flapping_over':
         if (incidentId !== null) await endSeries(tx, monitor, incidentId)
         break
       case 'resolve_incident':

@@ -115,7 +115,7 @@ export async function noteCorroboration(
   tx: Transaction,
   monitor: ClaimedMonitor,
   id: string,
-  { witnessed, votes, since_ms }: Extract<Effect, { kind: 'witness_incident' }>,
+  { witnessed, votes, since_ms }: Extract<Effect, { kind: 'corroborate_incident' }>,
 ): Promise<void> {
   const { customer_id, now_ms } = monitor
   const since = since_ms === undefined ? {} : { since_ms }

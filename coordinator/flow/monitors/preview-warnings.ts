@@ -15,7 +15,7 @@ import type { Database } from '../../store/db/database.ts'
 import { listLoadedProbes } from '../../store/fleet/probes.ts'
 import { listRelayLoads } from '../../store/fleet/relay-caps.ts'
 import { listAccountUses } from '../../store/monitors/volumes.ts'
-import type { Setup } from './backing.ts'
+import type { Setup } from './installation.ts'
 
 type Context = { database: Database; runtime: Runtime; setup: Setup }
 /** `id`: null for a new monitor. */

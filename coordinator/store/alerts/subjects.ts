@@ -59,7 +59,7 @@ export function readSubjects(sql: Sql, ownerId: string, ids: readonly string[]):
           and s.state #>> '{incident,well_since_ms}' is not null) as is_failing,
       case when i.resolved_at is not null then (
         select jsonb_build_object('at_ms', ${ms(sql, sql`i.resolved_at`)}, 'by', coalesce(type, 'resolved'),
-          'votes', coalesce(detail->'votes', '[]'), 'well_ms', ${ms(
+          'votes', coalesce(detail->'votes', '[]'), 'recovered_ms', ${ms(
             sql,
             sql`coalesce((detail->>'ended_at')::timestamptz, case when not i.closed then i.first_pass_at end,
               i.resolved_at)`,
@@ -69,9 +69,9 @@ export function readSubjects(sql: Sql, ownerId: string, ids: readonly string[]):
         limit 1) end as end,
       case when i.id is not null then jsonb_build_object('status', i.kind, 'code', i.code,
         'cause', i.cause->>'text', 'votes', i.vantages, 'monitor_kind', m.kind, 'flapping', i.flapping,
-        'down_ms', ${ms(sql, sql`i.down_at`)}, 'witnessed_ms', ${ms(sql, sql`i.witnessed_at`)},
+        'down_ms', ${ms(sql, sql`i.down_at`)}, 'corroborated_ms', ${ms(sql, sql`i.witnessed_at`)},
         'put_off', ${acknowledgement(sql`i.put_off_at`, sql`coalesce(i.acknowledged_by, 'the operator')`)},
-        'notices_ms', case when i.kind = 'unconfirmed' or i.flapping or i.resolved_at is not null
+        'notified_ms', case when i.kind = 'unconfirmed' or i.flapping or i.resolved_at is not null
           then ${notificationTimesOf(sql, sql`m.customer_id`, sql`m.id`)} else '[]' end) end as incident
     from ${joined(sql)} join customers c on c.id = e.customer_id
     where e.owner_id = ${ownerId} and e.subject_id = any(${ids}::uuid[])`

@@ -22,17 +22,17 @@ export const notificationTimesOf = (sql: Sql, customerId: Part, monitorId: Part)
 
 type OfMonitor = { customer_id: string; monitor_id: string; incident_id: string | null }
 
-/** `incident_told`: an alert about the open incident was sent, or is on its way. */
+/** `incident_notified`: an alert about the open incident was sent, or is on its way. */
 export async function readNotified(sql: Sql, { customer_id, monitor_id, incident_id }: OfMonitor) {
   return only(
-    await sql<{ told_ms: number[]; incident_told: boolean }[]>`
-      select ${notificationTimesOf(sql, sql`${customer_id}`, sql`${monitor_id}`)} as told_ms,
+    await sql<{ notified_ms: number[]; incident_notified: boolean }[]>`
+      select ${notificationTimesOf(sql, sql`${customer_id}`, sql`${monitor_id}`)} as notified_ms,
         exists (
           select from pages where incident_id = ${incident_id} and kind = 'down'
             and state not in ('cancelled', 'failed'))
         -- A customer's transaction cannot see the team's notifications.
         or exists (select from escalations where subject_id = ${incident_id} and progress ? 'alerted_ms')
-          as incident_told`,
+          as incident_notified`,
   )
 }
 

@@ -14,7 +14,7 @@ export const readTimeZone = async (sql: Sql, customerId: string): Promise<string
 export async function readEvaluated(sql: Sql, keys: readonly MonitorKey[]): Promise<Map<string, Evaluated>> {
   const rows = await sql<(Evaluated & { id: string })[]>`
     select m.id, s.decision, ${asDecided(sql).recovering} as recovering, own.pause is not null as paused,
-      own.period_s, own.timeout_s, s.judge_at as judge_ms, (
+      own.period_s, own.timeout_s, s.judge_at as evaluate_ms, (
         select max(r.finished_at)
         from assignments a
         join probes p on p.id = a.probe_id and not ${isLost(sql)}

@@ -186,7 +186,7 @@ describe('an unconfirmed incident', () => {
 })
 
 describe('the flapping limit', () => {
-  const notices = async () => (await readNotified(stage.sql, { ...stage.key, incident_id: null })).told_ms
+  const notices = async () => (await readNotified(stage.sql, { ...stage.key, incident_id: null })).notified_ms
 
   test('counts one notification for all steps and recipients, unless nobody gets it', async () => {
     const id = await open()

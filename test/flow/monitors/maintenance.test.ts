@@ -94,7 +94,7 @@ async function kinds(monitor: WatchedMonitor): Promise<string[]> {
 async function notices(monitor: WatchedMonitor): Promise<number> {
   const claimed = await lockMonitor(monitor.sql, monitor.customerId, monitor.id)
   if (claimed === null) throw new Error('the monitor has no state')
-  return (await loadEvidence(monitor.sql, claimed)).told_ms.length
+  return (await loadEvidence(monitor.sql, claimed)).notified_ms.length
 }
 
 /** Marks all of the monitor's notifications as sent. */

@@ -175,7 +175,7 @@ class Player {
       ...{ now_ms, is_team: owner === team, schedules: new Map([[owner, rota]]) },
       contacts: new Map(contacts.map((contact) => [contact.id, contact])),
       mass_outage: hold === undefined ? null : { until_ms: hold.to, failing: 5, watched: 5 },
-      operator: { wait_ms: 0, hears_until_ms: 0, unjudged_systems: 0 },
+      operator: { wait_ms: 0, reachable_until_ms: 0, unevaluated_systems: 0 },
     }
   }
 
@@ -242,7 +242,7 @@ class Player {
         opened_ms: from,
         policy: policy === undefined ? null : versionAt(policy.versions, now).value,
       },
-      end: to <= now ? { at_ms: to, well_ms: to, by: 'resolved', votes: [] } : null,
+      end: to <= now ? { at_ms: to, recovered_ms: to, by: 'resolved', votes: [] } : null,
       acknowledged: answeredMs <= now ? { at_ms: answeredMs, by: 'somebody' } : null,
       incident: {
         ...{
@@ -253,7 +253,7 @@ class Player {
           monitor_kind: 'smtp',
           flapping: false,
         },
-        ...{ down_ms: from, witnessed_ms: null, put_off: null, notices_ms: [] },
+        ...{ down_ms: from, corroborated_ms: null, put_off: null, notified_ms: [] },
       },
     }
   }

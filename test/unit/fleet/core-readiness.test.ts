@@ -226,7 +226,7 @@ describe('the readiness list', () => {
     ],
     [
       'passwords whose key is lost',
-      { password_fault: 'Stored passwords with a missing key: 3. Add the key from your backup' },
+      { password_error: 'Stored passwords with a missing key: 3. Add the key from your backup' },
       'passwords',
       'failing',
       'Stored passwords with a missing key: 3. Add the key from your backup.',

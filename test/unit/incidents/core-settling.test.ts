@@ -60,8 +60,8 @@ const evidence = (locations: LocationEvidence[], late_since_ms: number | null = 
     pool: [],
     observing_since_ms: at(-99_999),
     late_since_ms,
-    told_ms: [],
-    incident_told: true,
+    notified_ms: [],
+    incident_notified: true,
   },
 })
 const up: MonitorState = {

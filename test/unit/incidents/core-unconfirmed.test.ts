@@ -7,13 +7,13 @@ import type { CastVote } from '../../../coordinator/core/evaluation/votes.ts'
 
 const minuteMs = 60_000
 const seen: Unconfirmed = {
-  ...{ opened_ms: 0, witnessed_ms: 0, unjudged_systems: 1, operator_hears: true, put_off_ms: null },
+  ...{ opened_ms: 0, corroborated_ms: 0, unevaluated_systems: 1, operator_reachable: true, put_off_ms: null },
 }
 
 describe('the customer is notified', () => {
   test.each<[string, Partial<Unconfirmed>, 'escalation' | 'not_watched', number]>([
     ['as of any outage, when the operator has had his ten minutes', {}, 'escalation', 10],
-    ['at once if the operator cannot be reached', { operator_hears: false }, 'escalation', 0],
+    ['at once if the operator cannot be reached', { operator_reachable: false }, 'escalation', 0],
     [
       'an hour after the operator has said that he looks after it',
       { put_off_ms: 4 * minuteMs },
@@ -22,13 +22,13 @@ describe('the customer is notified', () => {
     ],
     [
       'at once as a quorum sees it later, where the hour of the operator is over',
-      { put_off_ms: 0, witnessed_ms: 90 * minuteMs },
+      { put_off_ms: 0, corroborated_ms: 90 * minuteMs },
       'escalation',
       90,
     ],
-    ['with four mail systems that cannot be evaluated at once', { unjudged_systems: 4 }, 'escalation', 10],
-    ['with five only that his mail is not watched', { unjudged_systems: 5 }, 'not_watched', 60],
-    ['and so where no quorum saw it', { witnessed_ms: null }, 'not_watched', 60],
+    ['with four mail systems that cannot be evaluated at once', { unevaluated_systems: 4 }, 'escalation', 10],
+    ['with five only that his mail is not watched', { unevaluated_systems: 5 }, 'not_watched', 60],
+    ['and so where no quorum saw it', { corroborated_ms: null }, 'not_watched', 60],
   ])('%s', (_, changes, kind, minutes) => {
     expect(customerNotification({ ...seen, ...changes }, 10 * minuteMs)).toEqual({
       kind,

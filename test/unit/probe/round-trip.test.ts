@@ -101,7 +101,7 @@ function said(effect: Step['effects'][number]): string {
       return 'overdue'
     case 'follow_up':
       return 'follow-up'
-    case 'control_trip':
+    case 'self_check':
       return 'control trip'
     case 'report_result':
       return `${effect.ending.outcome}${effect.ending.hard ? ', hard' : ''}`

@@ -12,7 +12,7 @@ import type { Update, UpdateState } from '../../../coordinator/core/status/updat
 const nowMs = Date.parse('2026-11-23T12:00:00Z')
 const up: Evaluated = {
   ...{ decision: 'up', recovering: false, paused: false, period_s: 60, timeout_s: 60 },
-  ...{ judge_ms: nowMs, tested_ms: nowMs },
+  ...{ evaluate_ms: nowMs, tested_ms: nowMs },
 }
 
 test.each<[Partial<Evaluated>, Status]>([
@@ -27,7 +27,7 @@ test.each<[Partial<Evaluated>, Status]>([
   [{ paused: true }, 'unknown'],
   [{ tested_ms: null }, 'unknown'],
   [{ tested_ms: nowMs - 181_000 }, 'unknown'],
-  [{ judge_ms: nowMs - 61_000 }, 'unknown'],
+  [{ evaluate_ms: nowMs - 61_000 }, 'unknown'],
 ])('%o reads %s', (change, status) => expect(statusOf({ ...up, ...change }, false, nowMs)).toBe(status))
 
 test('maintenance covers an outage, and one unknown service keeps the page from being operational', () => {

@@ -43,12 +43,12 @@ export type Setup = SetupFacts & { builtIn?: { readonly host: ProbeHost } }
 
 const freshMs = 5_000
 
-export type ReadBacking = () => Promise<Installation>
+export type ReadInstallation = () => Promise<Installation>
 
-export function createBacking(
+export function createInstallation(
   { database, runtime, settings }: { database: Database; runtime: Runtime; settings: LiveSettings },
   setup: SetupFacts,
-): ReadBacking {
+): ReadInstallation {
   let known: { untilMs: number; backing: Promise<Installation> } | null = null
   settings.subscribe(() => {
     known = null
