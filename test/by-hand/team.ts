@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { setTimeout } from 'node:timers/promises'
 import { SMTPServer } from 'smtp-server'
 import { demoRegions } from '../../bin/demo-setup.ts'
+import { dayMs, isoTime } from '../../common/durations.ts'
 import { client, startIdentityProvider } from '../support/identity-provider.ts'
 import type { Person } from './person.ts'
 import type { Site } from './site.ts'
@@ -94,7 +95,9 @@ export function teamJourney() {
         await ann.see(phone)
       }
       await ann.press('Team', 'Add schedule')
-      await ann.fill({ Name: 'Rota' })
+      // The default is a past Monday, whose turn may have ended already.
+      const firstDay = isoTime(Date.now() - 2 * dayMs).slice(0, 10)
+      await ann.fill({ Name: 'Rota', 'First day': firstDay })
       for (const name of Object.keys(staff)) await ann.field(name).press('Space')
       await ann.press('Add schedule')
       await ann.see('On call: Ann')
