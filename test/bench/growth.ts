@@ -6,7 +6,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { systemRuntime as runtime } from '../../common/runtime.ts'
 import type { Sql } from '../../coordinator/store/db/connection.ts'
-import { planColumns } from '../../coordinator/store/monitors/monitors.ts'
+import { planColumns } from '../../coordinator/store/monitors/monitor-columns.ts'
 import { addCustomers, addMonitors } from '../support/large-installation.ts'
 import { type Coordinator, startCoordinator } from './coordinator.ts'
 import { median, type Row } from './report.ts'

@@ -5,7 +5,7 @@ import { ById } from '../../contract/schemas.ts'
 import type { Availability as Found, Period } from '../../core/history/availability.ts'
 import { uptimeIn } from '../../core/history/gaps.ts'
 import { found } from '../../manage/errors.ts'
-import { findBareMonitor } from '../../store/monitors/monitors.ts'
+import { findBareMonitor } from '../../store/monitors/monitor-rows.ts'
 import { type ApiContext, type ApiServer, readHistory } from '../context.ts'
 import { PeriodQuery, periodOf, readPast } from './past.ts'
 

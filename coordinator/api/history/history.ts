@@ -10,7 +10,7 @@ import { found } from '../../manage/errors.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { findProbes } from '../../store/fleet/probes.ts'
 import { readHistograms, samplesOf, type Tested } from '../../store/history/histograms.ts'
-import { findBareMonitor } from '../../store/monitors/monitors.ts'
+import { findBareMonitor } from '../../store/monitors/monitor-rows.ts'
 import { type ApiContext, type ApiServer, readHistory } from '../context.ts'
 import { PeriodQuery, periodOf, readPast } from './past.ts'
 

@@ -3,7 +3,7 @@ import { TestUnderWay } from '../../contract/history/results.ts'
 import { ById } from '../../contract/schemas.ts'
 import { found } from '../../manage/errors.ts'
 import { readJobProgress } from '../../store/monitors/job-progress.ts'
-import { findBareMonitor } from '../../store/monitors/monitors.ts'
+import { findBareMonitor } from '../../store/monitors/monitor-rows.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 
 const Progress = Type.Object({

@@ -8,7 +8,7 @@ import {
   type SystemWithMonitors,
 } from '../../manage/monitors/mail-systems.ts'
 import { listMailSystems, monitorsOfSystems } from '../../store/monitors/mail-systems.ts'
-import { findMonitors } from '../../store/monitors/monitors.ts'
+import { findMonitors } from '../../store/monitors/monitor-rows.ts'
 import type { ApiServer, RouteContext } from '../context.ts'
 import { resourceRoutes } from '../resource.ts'
 import { showMonitor } from './monitor-view.ts'

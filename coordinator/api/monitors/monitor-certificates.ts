@@ -4,7 +4,7 @@ import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import type { Certificate } from '../../contract/monitors/monitor-warnings.ts'
 import { certificatesSeen } from '../../core/monitors/certificates.ts'
-import type { MonitorRow } from '../../store/monitors/monitors.ts'
+import type { MonitorRow } from '../../store/monitors/monitor-rows.ts'
 
 export function showCertificates({
   target,

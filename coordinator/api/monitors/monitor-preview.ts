@@ -16,7 +16,7 @@ import { customerOf } from '../../manage/actor.ts'
 import { beyondLevel, modesGranted, timingErrors } from '../../manage/monitors/monitor-rules.ts'
 import { presetSettings } from '../../manage/monitors/presets.ts'
 import { canFollowUp, readReplyHistory } from '../../store/monitors/follow-ups.ts'
-import { findBareMonitor } from '../../store/monitors/monitors.ts'
+import { findBareMonitor } from '../../store/monitors/monitor-rows.ts'
 import { stepsOfPolicies } from '../../store/monitors/time-to-alert.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 

@@ -17,7 +17,7 @@ import {
 } from '../../core/time-to-alert/time-to-alert.ts'
 import { isMailArriving } from '../../core/warnings/kind.ts'
 import { showTarget } from '../../manage/monitors/login.ts'
-import type { LatestTest, MonitorRow } from '../../store/monitors/monitors.ts'
+import type { LatestTest, MonitorRow } from '../../store/monitors/monitor-rows.ts'
 import { isoOrNull } from '../views.ts'
 import { showNotices } from '../warnings/warning-view.ts'
 import { showCertificates } from './monitor-certificates.ts'

@@ -16,7 +16,7 @@ import {
   removeMonitor,
   testMonitor,
 } from '../../manage/monitors/monitors.ts'
-import { findMonitor, type MonitorRow } from '../../store/monitors/monitors.ts'
+import { findMonitor, type MonitorRow } from '../../store/monitors/monitor-rows.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { RateLimited } from '../problem.ts'

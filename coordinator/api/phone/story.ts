@@ -14,7 +14,7 @@ import type { Sql } from '../../store/db/connection.ts'
 import type { Recovery } from '../../store/incidents/customer-notified.ts'
 import { readIncident } from '../../store/incidents/incident-log.ts'
 import { findIncident, type ReadIncident } from '../../store/incidents/incidents.ts'
-import { findMonitor } from '../../store/monitors/monitors.ts'
+import { findMonitor } from '../../store/monitors/monitor-rows.ts'
 
 export type Story = {
   link: PhoneLink

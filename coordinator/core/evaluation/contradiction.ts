@@ -33,7 +33,7 @@ export function mailSystemOf(targetDomain: string, mx: string | undefined): stri
 
 /**
  * The mail domain that a monitor tests. For a service with only a host name, this is the parent domain.
- * `domainOf` in store/monitors/monitors.ts is the same in SQL.
+ * `domainOf` in store/monitors/monitor-columns.ts is the same in SQL.
  */
 export const domainOfTarget = (target: { address?: string; host?: string }): string =>
   target.address === undefined

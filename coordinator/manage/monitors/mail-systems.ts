@@ -13,8 +13,8 @@ import {
   monitorsOfSystems,
   renameMailSystem,
 } from '../../store/monitors/mail-systems.ts'
-import type { MonitorRow } from '../../store/monitors/monitors.ts'
-import { findMonitors } from '../../store/monitors/monitors.ts'
+import type { MonitorRow } from '../../store/monitors/monitor-rows.ts'
+import { findMonitors } from '../../store/monitors/monitor-rows.ts'
 import { requireCustomer } from '../access/known-customer.ts'
 import { withinLimits } from '../access/limits.ts'
 import { type Actor, audit, type ById, customerOf, type Tx } from '../actor.ts'

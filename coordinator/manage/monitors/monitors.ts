@@ -17,13 +17,11 @@ import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'
 import { insertJob } from '../../store/incidents/evaluation.ts'
 import { lockMailSystemAgainstDeletion } from '../../store/monitors/mail-systems.ts'
+import { findBareMonitor, findMonitor, type MonitorRow } from '../../store/monitors/monitor-rows.ts'
 import {
   assignedProbes,
-  findBareMonitor,
-  findMonitor,
   insertMonitors,
   lockMonitorForChange,
-  type MonitorRow,
   replaceMonitor,
 } from '../../store/monitors/monitors.ts'
 import { deleteSecrets, insertSecret } from '../../store/monitors/secrets.ts'

@@ -1,7 +1,7 @@
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, only } from '../db/listing.ts'
-import { settingColumns } from '../monitors/monitors.ts'
+import { settingColumns } from '../monitors/monitor-columns.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
 
 export type CustomerAction = {

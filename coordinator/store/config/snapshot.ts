@@ -8,7 +8,7 @@ import type { EscalationPolicyRow } from '../alerts/escalation-policies.ts'
 import type { StoredSchedule } from '../alerts/schedules.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, only, type Whose } from '../db/listing.ts'
-import { settingColumns } from '../monitors/monitors.ts'
+import { settingColumns } from '../monitors/monitor-columns.ts'
 import type { EncryptedSecret } from '../monitors/secrets.ts'
 
 type Named = { id: string; name: string }

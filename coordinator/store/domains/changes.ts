@@ -1,7 +1,7 @@
 import type { RecordChange } from '../../core/domains/records.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { olderThan, type Paging } from '../db/listing.ts'
-import { targetDomain } from '../monitors/monitors.ts'
+import { targetDomain } from '../monitors/monitor-columns.ts'
 
 export type ChangeRow = RecordChange & { id: string; domain_id: string }
 

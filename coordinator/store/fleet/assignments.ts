@@ -4,7 +4,7 @@ import { type Due, earliestDue } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'
-import { planColumns } from '../monitors/monitors.ts'
+import { planColumns } from '../monitors/monitor-columns.ts'
 import { isConnected, isLost, knownAbilitiesOf, relayOf } from './probes.ts'
 
 type DueMonitor = MonitorToAssign & { assign_at: number }

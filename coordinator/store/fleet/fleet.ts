@@ -12,7 +12,7 @@ import { newestResults } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
 import { isIgnoredNewcomer } from '../incidents/unanswered.ts'
 import { unevaluatedIncidents } from '../incidents/unconfirmed.ts'
-import { ofTarget, targetDomain } from '../monitors/monitors.ts'
+import { ofTarget, targetDomain } from '../monitors/monitor-columns.ts'
 
 /**
  * Locks the mass-outage hold until the transaction ends, so that concurrent outages are counted one at a

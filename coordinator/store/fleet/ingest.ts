@@ -5,7 +5,7 @@ import type { GivenJob, HeldAssignment } from '../../core/fleet/admission.ts'
 import { referenceAnswers, sameMomentMs } from '../../core/fleet/probe-health.ts'
 import { arrayOf } from '../db/arrays.ts'
 import type { Sql } from '../db/connection.ts'
-import { domainOf, ofTarget, servicePort, targetDomain } from '../monitors/monitors.ts'
+import { domainOf, ofTarget, servicePort, targetDomain } from '../monitors/monitor-columns.ts'
 import { isJobOf } from './probe-link.ts'
 
 /** The probe's current and past assignments for these monitors. */

@@ -3,7 +3,7 @@ import { withoutFollowUps } from '../../../common/wire/assignment.ts'
 import type { Capabilities } from '../../../common/wire/capabilities.ts'
 import type { Health } from '../../../common/wire/results.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { ofTarget, planColumns } from '../monitors/monitors.ts'
+import { ofTarget, planColumns } from '../monitors/monitor-columns.ts'
 import { relayOf } from './probes.ts'
 
 export type LinkedProbe = {

@@ -1,7 +1,7 @@
 /** Loads the tests from which a monitor's delivery and return times are computed. */
 import type { StampedTest } from '../../core/history/legs.ts'
 import type { Sql } from '../db/connection.ts'
-import { ofTarget } from '../monitors/monitors.ts'
+import { ofTarget } from '../monitors/monitor-columns.ts'
 import { latestOfMonitor } from './result-rows.ts'
 
 export type StampedTestRow = StampedTest & { probe_id: string; region: string }

@@ -3,7 +3,7 @@ import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
-import { ofTarget } from '../monitors/monitors.ts'
+import { ofTarget } from '../monitors/monitor-columns.ts'
 import { locationOf, newestResults } from './result-rows.ts'
 import { isPassed } from './results.ts'
 

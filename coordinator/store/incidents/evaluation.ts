@@ -7,7 +7,7 @@ import { delayedAfterMs } from '../../core/evaluation/past-outage.ts'
 import { type Due, earliestDue } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'
-import { overdueColumn, servicePort, settingColumns, targetDomain } from '../monitors/monitors.ts'
+import { overdueColumn, servicePort, settingColumns, targetDomain } from '../monitors/monitor-columns.ts'
 import { endPending } from '../monitors/targets.ts'
 import { requestReview } from '../warnings/reviews.ts'
 

@@ -1,7 +1,7 @@
 import type { Cause } from '../../core/alerts/cause.ts'
 import type { VoteView } from '../../core/evaluation/evidence.ts'
 import type { Sql } from '../db/connection.ts'
-import { targetDomain } from '../monitors/monitors.ts'
+import { targetDomain } from '../monitors/monitor-columns.ts'
 
 /** The open unconfirmed incidents that are not held for maintenance, as `i`. */
 export const unevaluatedIncidents = (sql: Sql) => sql`

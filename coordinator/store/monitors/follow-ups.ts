@@ -3,7 +3,7 @@ import { type Reply, type ReplyHistory, repliesRead } from '../../core/monitors/
 import type { Part, Sql } from '../db/connection.ts'
 import { latestOfMonitor } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
-import { ofTarget } from './monitors.ts'
+import { ofTarget } from './monitor-columns.ts'
 
 type Monitor = { customer_id: string; id: string }
 

@@ -3,7 +3,7 @@ import type { Progress } from '../../../common/wire/results.ts'
 import type { Sql } from '../db/connection.ts'
 import { isJobOf } from '../fleet/probe-link.ts'
 import { locationOf, newestResults } from '../history/result-rows.ts'
-import { ofTarget } from './monitors.ts'
+import { ofTarget } from './monitor-columns.ts'
 import type { MonitorKey } from './pauses.ts'
 
 export async function saveJobProgress(

@@ -1,6 +1,6 @@
 /**
- * What is kept and what is deleted when a monitor's target changes. `ofTarget` in monitors.ts separates the
- * results of the old and new targets.
+ * What is kept and what is deleted when a monitor's target changes. `ofTarget` in monitor-columns.ts
+ * separates the results of the old and new targets.
  */
 
 import type { Sql } from '../db/connection.ts'

@@ -15,7 +15,7 @@ import { blocksOfMonitors } from '../monitors/blocks.ts'
 import { junkOfMonitors } from '../monitors/junk-returns.ts'
 import { routesOfMonitors } from '../monitors/mail-routes.ts'
 import { readMaintenanceOf } from '../monitors/maintenance.ts'
-import { ofTarget } from '../monitors/monitors.ts'
+import { ofTarget } from '../monitors/monitor-columns.ts'
 import type { OfMonitor } from './reviews.ts'
 
 export type ReviewedPolicy = EscalationPolicy & {

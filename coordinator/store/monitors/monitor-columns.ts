@@ -1,0 +1,33 @@
+/** SQL fragments for a monitor's settings and target. */
+import { planSettings, settingNames } from '../../contract/monitors/monitor-settings.ts'
+import type { Part, Sql } from '../db/connection.ts'
+
+/** The settings of `monitors m`. */
+export const settingColumns = (sql: Sql) => sql(settingNames.map((name) => `m.${name}`))
+/** Null if the follow-up tests of `monitors m` are off. */
+export const overdueColumn = (sql: Sql) => sql`case when m.follow_up then m.overdue_s end as overdue_s`
+/** The settings of `monitors m` that are sent to probes, where null values are dropped. */
+export const planColumns = (sql: Sql) =>
+  sql`${sql(planSettings.map((name) => `m.${name}`))}, ${overdueColumn(sql)}`
+
+/**
+ * The mail domain of a target: `domainOfTarget` of core/evaluation/contradiction.ts in SQL. A host name loses
+ * its first label, unless it has at most two labels or is an IP address.
+ */
+export const domainOf = (sql: Sql, target: Part): Part => sql`lower(coalesce(
+  split_part(${target}->>'address', '@', 2),
+  regexp_replace(${target}->>'host', '^[^.:]*[^.:0-9][^.:]*\\.(?=[^.:]+\\.[^:]+$)', '')))`
+export const targetDomain = (sql: Sql): Part => domainOf(sql, sql`m.target`)
+/**
+ * The port of the tested service, or null for monitors that send a message. A mailbox check's result names
+ * the port itself if the mailbox access decided the outcome.
+ */
+export const servicePort = (sql: Sql, kind: Part, target: Part): Part =>
+  sql`case when ${kind} not in ('roundtrip', 'mailbox') then (${target}->>'port')::int end`
+
+/**
+ * True if the result or job is for the target that has applied since `targetGeneration`. Old rows without a
+ * generation count as the first.
+ */
+export const ofTarget = (sql: Sql, row: Part, targetGeneration: Part): Part =>
+  sql`coalesce(${row}.generation, 1) >= ${targetGeneration}`

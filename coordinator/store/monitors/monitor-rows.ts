@@ -1,0 +1,298 @@
+/** Reads monitors with their status, for display. Evaluation is in ../incidents/evaluation.ts. */
+
+import type { ResultDetail } from '../../../common/wire/results.ts'
+import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
+import { domainOfTarget, mailSystemOf } from '../../core/evaluation/contradiction.ts'
+import type { OpenIncident } from '../../core/evaluation/evidence.ts'
+import type { FailureDomain } from '../../core/evaluation/failure-domain.ts'
+import type { TestFact } from '../../core/evaluation/verdict.ts'
+import type { OwnTest } from '../../core/fleet/probe-health.ts'
+import { healthOf } from '../../core/fleet/service-health.ts'
+import { type CountsByCustomer, countFor } from '../../core/fleet/system-counts.ts'
+import type { CheckedRoute } from '../../core/monitors/mail-routes.ts'
+import type { Maintenance } from '../../core/monitors/maintenance.ts'
+import type { RelayLoad } from '../../core/quotas/relay-cap.ts'
+import type { ReferenceSelfCheck } from '../../core/time-to-alert/time-to-alert.ts'
+import type { Warning } from '../../core/warnings/warning.ts'
+import { teamPolicyOf } from '../access/team.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+import { type HealthRecord, readProbeRecords } from '../fleet/health-evidence.ts'
+import { isLost, relayOf } from '../fleet/probes.ts'
+import { listRelayLoads } from '../fleet/relay-caps.ts'
+import { locationOf, newestResults } from '../history/result-rows.ts'
+import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
+import { type Recovery, readRecovery } from '../incidents/customer-notified.ts'
+import { readUnanswered } from '../incidents/unanswered.ts'
+import { observedWarnings } from '../warnings/warnings.ts'
+import { routesOfMonitors } from './mail-routes.ts'
+import { readMaintained, readMaintenanceOf } from './maintenance.ts'
+import { ofTarget, overdueColumn, servicePort, settingColumns } from './monitor-columns.ts'
+import { findWorstFirst, type MonitorFilter, matches, type WorstFirstCursor } from './monitor-search.ts'
+import type { Pause } from './pauses.ts'
+import { newestSelfChecks, type StoredStep, stepsOfPolicies, stepsOfTeam } from './time-to-alert.ts'
+
+/** One location's newest test, with the inputs of its verdict. */
+export type LatestTest = {
+  probe_id: string
+  probe_name: string
+  region: string
+  domain: FailureDomain
+  phase_ms: number
+  /** The known offset of the probe's wall clock, by which it starts scheduled tests. */
+  clock_offset_ms: number | null
+  /** Retired, or silent for more than a minute. */
+  lost: boolean
+  /** Its probe is new enough for follow-up tests. */
+  follows_up: boolean
+  test: (TestFact & { maybe_ignored: boolean }) | null
+  detail: ResultDetail | null
+  rtt_ms: number | null
+  passed_ms: number | null
+  address_since_ms: number | null
+  contradicted: number
+  monitors_held: number
+  selfChecks: ReferenceSelfCheck[]
+}
+
+export type MonitorRow = MonitorSettings & {
+  id: string
+  customer_id: string
+  customer_name: string
+  mail_system_name: string | null
+  team_policy_id: string | null
+  /** `team_policy_id`, or else that of the customer's service level. */
+  effective_team_policy_id: string | null
+  overdue_s: number | null
+  generation: number
+  created_at: number
+  decision: string
+  decision_reason: string
+  decision_since: number
+  incident_id: string | null
+  /** While set, no alerts are sent. */
+  maintenance: Maintenance | null
+  pause: Pause | null
+  resume_at: number | null
+  recovery: Recovery | null
+  latest: LatestTest[]
+  /** The customer's load at each probe that has a relay. */
+  relay_loads: RelayLoad[]
+  /** The open warnings that the latest tests still show. */
+  warnings: Warning[]
+  routes: CheckedRoute[]
+  /** The steps of its escalation policy, or else of the team's. Null if it has neither. */
+  steps: StoredStep[] | null
+  /** The database's clock when the row was read. */
+  now_ms: number
+}
+
+type ResultColumns = Omit<TestFact, 'doubted' | 'proved' | 'proved_since'> & OwnTest & { port: number | null }
+type LatestTestColumns = Omit<LatestTest, 'test' | 'domain' | 'selfChecks'> &
+  FailureDomain & {
+    monitor_id: string
+    counts_by_customer: CountsByCustomer
+    skipped_until_ms: number | null
+  } & (ResultColumns | { [K in keyof ResultColumns]: null })
+const hasResult = <T extends { id: string | null }>(row: T): row is Extract<T, { id: string }> =>
+  row.id !== null
+
+/** Newest first. */
+export async function listMonitors(
+  sql: Sql,
+  whose: Whose,
+  filter: MonitorFilter,
+  paging: Paging,
+): Promise<MonitorRow[]> {
+  const maintained =
+    filter.statuses === undefined ? { customer_ids: [], monitor_ids: [] } : await readMaintained(sql, whose)
+  return withLatestTests(
+    sql,
+    await sql<BareMonitor[]>`
+      ${bareMonitors(sql)} where ${ofCustomer(sql, whose, 'm.customer_id')}
+        and ${olderThan(sql, paging, 'm.id')} and deleted_at is null
+        and ${matches(sql, filter, maintained)}
+      order by m.id desc limit ${paging.limit + 1}`,
+  )
+}
+
+/** `next` is the cursor for the next page, or null on the last page. */
+export async function listMonitorsWorstFirst(
+  sql: Sql,
+  whose: Whose,
+  filter: MonitorFilter,
+  paging: { after: WorstFirstCursor | undefined; limit: number },
+): Promise<{ rows: MonitorRow[]; next: WorstFirstCursor | null }> {
+  const found = await findWorstFirst(sql, whose, filter, paging)
+  const page = found.slice(0, paging.limit)
+  const ids = page.map(({ id }) => id)
+  const rows = await findMonitors(sql, whose, ids)
+  const next = found.length > page.length ? (page.at(-1) ?? null) : null
+  return { rows, next }
+}
+
+/** In the order of `ids`. Monitors that do not exist are omitted. */
+export async function findMonitors(sql: Sql, whose: Whose, ids: string[]): Promise<MonitorRow[]> {
+  const rows = await sql<BareMonitor[]>`
+    ${bareMonitors(sql)} where m.id = any(${ids}::uuid[]) and ${ofCustomer(sql, whose, 'm.customer_id')}
+      and deleted_at is null`
+  const places = new Map(ids.map((id, place) => [id, place]))
+  return withLatestTests(
+    sql,
+    rows.toSorted((a, b) => (places.get(a.id) ?? 0) - (places.get(b.id) ?? 0)),
+  )
+}
+
+export async function findMonitor(sql: Sql, whose: Whose, id: string): Promise<MonitorRow | undefined> {
+  return (await findMonitors(sql, whose, [id]))[0]
+}
+
+export type BareMonitor = Omit<
+  MonitorRow,
+  'latest' | 'maintenance' | 'recovery' | 'warnings' | 'routes' | 'steps' | 'relay_loads'
+> & {
+  open_incident: OpenIncident | null
+}
+
+const bareMonitors = (sql: Sql) => sql`
+  select m.id, m.customer_id, (select name from customers where id = m.customer_id) as customer_name, (
+      select name from mail_systems y
+      where y.customer_id = m.customer_id and y.id = m.mail_system_id) as mail_system_name,
+    ${settingColumns(sql)}, ${overdueColumn(sql)},
+    generation, m.created_at, s.decision, s.decision_reason, s.decision_since,
+    s.incident_id, s.state->'incident' as open_incident,
+    m.team_policy_id, ${teamPolicyOf(sql)} as effective_team_policy_id,
+    m.pause, m.resume_at, clock_timestamp() as now_ms
+  from monitors m join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id`
+
+/** Omits the per-location status, which takes ten more queries. */
+export async function findBareMonitor(sql: Sql, whose: Whose, id: string): Promise<BareMonitor | undefined> {
+  const [row] = await sql<BareMonitor[]>`
+    ${bareMonitors(sql)} where m.id = ${id} and ${ofCustomer(sql, whose, 'm.customer_id')}`
+  return row
+}
+
+/** Each location's newest test takes one index lookup, however many results there are. */
+async function withLatestTests(sql: Sql, monitors: readonly BareMonitor[]): Promise<MonitorRow[]> {
+  if (monitors.length === 0) return []
+  const current = ofTarget(sql, sql`r`, sql`m.target_generation`)
+  const newest = (where: Part) => newestResults(sql, locationOf(sql, 'm', 'p'), 1, where)
+  const rows = await sql<LatestTestColumns[]>`
+    select a.monitor_id, a.probe_id, a.phase_ms, p.name as probe_name, p.region, p.asn,
+      ${relayOf(sql)} as relay, coalesce('follow_ups' = any(p.capabilities), false) as follows_up,
+      split_part(p.return_address, '@', 2) as return_domain, p.retired_at is not null
+      or ${isLost(sql)} as lost, p.clock_offset_ms, p.return_address_since as address_since_ms,
+      p.contradicted, p.monitors_held, r.id, r.cause, r.attempt, r.first_test_id, r.started_at as started_ms,
+      r.finished_at as finished_ms, r.outcome, r.rtt_ms, r.boot_id, r.started_uptime_ms, r.finished_uptime_ms,
+      r.detail, ${failedStage(sql)} as stage, r.detail->>'mx' as mx, p.counts_by_customer,
+      case when r.outcome = 'auth' then (
+        select finished_at from ${newest(sql`true`)} b) end as skipped_until_ms,
+      coalesce((r.detail->>'port')::int, ${servicePort(sql, sql`m.kind`, sql`m.target`)}) as port,
+      case when r.outcome = 'deferred' then (
+        select started_at from ${newest(sql`${current} and ${isPassed(sql, 'r')}`)} b) end as passed_ms
+    from unnest(${monitors.map((row) => row.customer_id)}::uuid[],
+      ${monitors.map((row) => row.id)}::uuid[]) as wanted (customer_id, id)
+    join monitors m on m.customer_id = wanted.customer_id and m.id = wanted.id
+    join assignments a on a.customer_id = m.customer_id and a.monitor_id = m.id and a.withdrawn_at is null
+      and a.last_slot is null
+    join probes p on p.id = a.probe_id
+    left join lateral ${newest(sql`not ${isBackedOff(sql, 'r')} and ${current}`)} r on true
+    order by p.region, p.id`
+  const byMonitor = Map.groupBy(rows, (row) => row.monitor_id)
+  const recordOf = await readProbeRecords(sql, rows.filter(hasResult))
+  // Before the first reply and during an outage, messages from all locations time out alike.
+  const lostAlone = monitors
+    .filter(({ decision }) => decision !== 'pending' && decision !== 'down')
+    .flatMap(({ id }) => byMonitor.get(id)?.filter(({ outcome }) => outcome === 'timeout') ?? [])
+  const ignored = new Set(await readUnanswered(sql, lostAlone, []))
+  const maintenanceOf = await readMaintenanceOf(sql, monitors)
+  const warnings = await observedWarnings(
+    sql,
+    monitors.map(({ id }) => id),
+  )
+  const routes = await routesOfMonitors(sql, monitors)
+  const steps = await stepsOfPolicies(sql, monitors)
+  const teamSteps = await stepsOfTeam(sql, monitors)
+  const selfChecks = await newestSelfChecks(
+    sql,
+    rows.map(({ probe_id }) => probe_id),
+  )
+  const loads = await listRelayLoads(sql, [...new Set(monitors.map(({ customer_id }) => customer_id))])
+  const recoveries = await Promise.all(
+    monitors.map((monitor) =>
+      readRecovery(sql, { ...monitor, monitor_id: monitor.id }, monitor.open_incident),
+    ),
+  )
+  return monitors.map(({ open_incident: _, ...monitor }, index) => ({
+    ...monitor,
+    recovery: recoveries[index] ?? null,
+    relay_loads: loads.filter(({ customer }) => customer.id === monitor.customer_id),
+    maintenance: maintenanceOf(monitor),
+    warnings: warnings.get(monitor.id) ?? [],
+    routes: routes.get(monitor.id) ?? [],
+    steps:
+      steps.get(monitor.escalation_policy_id ?? '') ??
+      teamSteps.get(monitor.effective_team_policy_id ?? '') ??
+      null,
+    latest: (byMonitor.get(monitor.id) ?? []).map((row) => ({
+      ...latestTestOf(row, monitor, recordOf, ignored.has(row)),
+      selfChecks: selfChecks.get(row.probe_id) ?? [],
+    })),
+  }))
+}
+
+function latestTestOf(
+  row: LatestTestColumns,
+  { target, customer_id }: Pick<BareMonitor, 'target' | 'customer_id'>,
+  recordOf: (probeId: string) => HealthRecord,
+  maybe_ignored: boolean,
+): Omit<LatestTest, 'selfChecks'> {
+  const {
+    monitor_id: _,
+    probe_id,
+    probe_name,
+    region,
+    asn,
+    return_domain,
+    relay,
+    phase_ms,
+    clock_offset_ms,
+    lost,
+    follows_up,
+    rtt_ms,
+    detail,
+    ...rest
+  } = row
+  const {
+    passed_ms,
+    address_since_ms,
+    contradicted: all,
+    counts_by_customer,
+    monitors_held,
+    skipped_until_ms,
+    ...result
+  } = rest
+  const contradicted = countFor(customer_id, all, counts_by_customer.contradicted)
+  const location = {
+    probe_id,
+    probe_name,
+    region,
+    domain: { region, asn, return_domain, ...(relay ? { relay } : {}) },
+    phase_ms,
+    clock_offset_ms,
+    lost,
+    follows_up,
+  }
+  const status = { ...location, rtt_ms, detail, passed_ms, address_since_ms, contradicted, monitors_held }
+  if (!hasResult(result)) return { ...status, test: null }
+  const { boot_id: __, started_uptime_ms: ___, finished_uptime_ms: ____, ...shown } = result
+  const { mx, port, ...test } = shown
+  const domain = domainOfTarget(target)
+  const system = mailSystemOf(domain, mx ?? undefined)
+  const health = healthOf(result, recordOf(probe_id), { domain, system, port })
+  const login = {
+    login_skipped: detail?.login_skipped ?? null,
+    ...(skipped_until_ms ? { skipped_until_ms } : {}),
+  }
+  return { ...status, test: { ...test, ...health, ...login, maybe_ignored } }
+}
