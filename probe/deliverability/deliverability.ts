@@ -10,8 +10,7 @@ import type { Logger } from '../../common/log.ts'
 import { domainOf, isDomain } from '../../common/mail/headers.ts'
 import { readMessage } from '../../common/mail/message.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import type { AddressPolicy } from '../../common/smtp/address-policy.ts'
-import { createAddressPolicy } from '../../common/smtp/address-policy.ts'
+import { type AddressPolicy, createAddressPolicy } from '../../common/smtp/address-policy.ts'
 import type {
   DomainCheckReport,
   DomainCheckRequest,

@@ -1,6 +1,5 @@
 /** The weekly partitions of results. Migration 0059 has the two functions that may create and drop them. */
-import type { Sql, SqlPool } from '../db/connection.ts'
-import { setStatementTimeout } from '../db/connection.ts'
+import { type Sql, type SqlPool, setStatementTimeout } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 
 /** Creates this week and the next, which leaves a week to retry a failed attempt. */

@@ -4,8 +4,7 @@
  */
 import { dayMs, hourMs, minuteMs } from '../../../common/durations.ts'
 import { keptMs, type Period, rolledUpAfterMs, stepsPerDoubling } from '../../core/history/history.ts'
-import type { Part, Sql } from '../db/connection.ts'
-import { setStatementTimeout } from '../db/connection.ts'
+import { type Part, type Sql, setStatementTimeout } from '../db/connection.ts'
 import { coverageOfResult, coverageOfRollup } from './coverage.ts'
 import { resultsOfCustomers, resultsOfMonitor, startedIn } from './result-rows.ts'
 import { isPassed } from './results.ts'
