@@ -1,5 +1,7 @@
 /** The dashboard's pages, and who may open each. */
 
+import { AccountPage } from './account/account-page.tsx'
+import { PeoplePage } from './account/people-page.tsx'
 import type { Me } from './api/resources.ts'
 import { LoadingPage } from './parts/loading-page.tsx'
 import { Page } from './parts/page.tsx'
@@ -76,8 +78,10 @@ const tabsFor = (hasOneCustomer: boolean) =>
     Settings: [
       { path: 'settings', title: 'General', isFor: operators, View: SettingsPages },
       ofCollection(probes, operators),
+      { path: 'people', title: 'People', isFor: admins, View: PeoplePage },
       ofCollection(apiKeys, admins),
       { path: 'audit-log', title: 'Audit log', isFor: admins, View: AuditLog },
+      { path: 'account', title: 'Your account', isFor: everybody, View: AccountPage },
       ...(hasOneCustomer ? ofCustomers : []),
     ],
   })
