@@ -79,7 +79,6 @@ export async function startCoordinator(options: CoordinatorOptions): Promise<Run
       logger,
       settings,
       reach,
-      heartbeatUrl: config.heartbeatUrl,
       host: hostname(),
       // Several coordinators may share the folder.
       outageFile: join(config.dataDir, `outage-${hostname()}-${config.port}.json`),
@@ -120,6 +119,7 @@ function createSettings(
       references: config.references.length === 0 ? null : config.references,
       operator_phone: config.operatorPhone,
       public_url: config.hasPublicUrl ? config.publicUrl : null,
+      heartbeat_url: config.heartbeatUrl?.href ?? null,
       destination_networks: config.allowTargets,
     },
     network,

@@ -87,19 +87,22 @@ export type AddressClass =
 
 /** Classifies an address regardless of protocol. The rules for mail and for HTTP both build on it. */
 export function classifyAddress(address: string, policy: AddressPolicy): AddressClass {
-  const version = isIP(address)
-  if (version === 0) return { kind: 'forbidden', name: 'not an IP address' }
+  if (isIP(address) === 0) return { kind: 'forbidden', name: 'not an IP address' }
   // A zone (fe80::1%eth0) names an interface of this machine: no global address has one.
   if (address.includes('%')) return { kind: 'forbidden', name: 'link-local' }
 
-  // ::ffff:10.0.0.1 is 10.0.0.1 itself. A NAT64 or 6to4 address leads to the IPv4 address inside it.
-  const plain = version === 6 && contains(mapped, address) ? embeddedIpv4(address) : address
+  // A NAT64 or 6to4 address leads to the IPv4 address inside it.
+  const plain = unmapped(address)
   const forms = isIP(plain) === 6 && leadsToIpv4(plain) ? [plain, embeddedIpv4(plain)] : [plain]
   if (forms.some((form) => contains(metadata, form))) return { kind: 'forbidden', name: 'a metadata service' }
   if (contains(policy.allowed, plain)) return { kind: 'allowed' }
   const name = forms.map(reservedAs).find((found) => found !== undefined)
   return name === undefined ? { kind: 'public' } : { kind: 'private', name }
 }
+
+/** ::ffff:10.0.0.1 is 10.0.0.1 itself. */
+export const unmapped = (address: string): string =>
+  isIP(address) === 6 && contains(mapped, address) ? embeddedIpv4(address) : address
 
 /** Whether we may connect to a mail server at this address and port. `reason` is for display. */
 export function checkTarget(address: string, port: number, policy: AddressPolicy): TargetVerdict {

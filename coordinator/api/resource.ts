@@ -27,8 +27,11 @@ type Resource<Row, Shown extends TSchema> = {
 
 type Operation = { summary: string; description?: string; needs?: Needs; heavy?: true }
 type Changing<Body extends TSchema> = Operation & { body: Body }
-/** `prepare` normalizes the body before a repeated request is compared with the original. */
-type Prepare<Body extends TSchema> = { prepare?: (actor: Actor, body: Static<Body>) => Promise<void> }
+/**
+ * `prepare` runs before the transaction. On creation, it may normalize the body before a repeated request is
+ * compared with the original.
+ */
+type Prepare<Input> = { prepare?: (actor: FastifyRequest['identity'], input: Input) => Promise<void> }
 /** `after` runs once the change is committed. */
 type After = { after?: (id: string) => unknown }
 type Request<Body, Query> = FastifyRequest<{ Params: ById; Body: Body; Querystring: Query }>
@@ -86,7 +89,7 @@ export function resourceRoutes<Row extends ById, Shown extends TSchema>(
     },
 
     create<Body extends TSchema>(
-      { prepare, ...operation }: Changing<Body> & Prepare<Body>,
+      { prepare, ...operation }: Changing<Body> & Prepare<Static<Body>>,
       create: (tx: Tx, actor: Actor, input: Static<Body>) => Promise<Row>,
     ): void {
       route('POST', '', { ...operation, response: { 201: Shown } }, async (request, reply) => {
@@ -102,7 +105,12 @@ export function resourceRoutes<Row extends ById, Shown extends TSchema>(
 
     /** With a `verb`, it is `POST /:id/VERB` instead of `PATCH /:id`. */
     change<Body extends TSchema>(
-      { verb, after, ...operation }: Changing<Body> & After & { verb?: string },
+      {
+        verb,
+        prepare,
+        after,
+        ...operation
+      }: Changing<Body> & Prepare<ById & Static<Body>> & After & { verb?: string },
       apply: (tx: Tx, actor: Actor, input: ById & Static<Body>) => Promise<Row>,
     ): void {
       const [method, tail] = verb === undefined ? ['PATCH', '/:id'] : ['POST', `/:id/${verb}`]
@@ -112,6 +120,7 @@ export function resourceRoutes<Row extends ById, Shown extends TSchema>(
           request.body as Static<Body> & object,
           request.params,
         ]
+        await prepare?.(actor, { ...body, id })
         const show = await view()
         const shown = await change(context, { request, reply }, async (tx) =>
           show(await apply(tx, actor, { ...body, id })),

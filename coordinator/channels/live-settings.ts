@@ -8,6 +8,9 @@ import type { Destination, Outlets } from './channel.ts'
 /** `address` is safe to display. */
 export type OperatorDestination = { address: string; destination: Destination }
 
+/** `isGuarded`: it was entered through the API, so it may lead only where a contact's URL may. */
+export type Heartbeat = { url: string; isGuarded: boolean }
+
 export type LiveSettings = Outlets & {
   /** Recipients of alerts about Mailscout itself. If there are none, these alerts are only logged. */
   readonly operator: readonly OperatorDestination[]
@@ -15,6 +18,7 @@ export type LiveSettings = Outlets & {
   readonly blocklists: readonly BlocklistSetting[]
   /** Null if not set. */
   readonly publicUrl: string | null
+  readonly heartbeat: Heartbeat | null
   /** Calls `listener` after each change. Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void
 }

@@ -194,6 +194,11 @@ export const ProblemSchema = Type.Object({
       Type.Object({
         field: field(Text, 'The path of the field, such as `methods.0.address`', 'methods.0.address'),
         message: field(Text, 'The error message, written to follow the field name', tooShort),
+        allowable_addresses: Type.Optional(
+          field(Type.Array(Text), 'For a private URL: what to add to `destination_networks` to allow it', [
+            '192.168.1.5',
+          ]),
+        ),
       }),
       { description: 'The invalid fields, if the request failed validation' },
     ),

@@ -1,7 +1,7 @@
 import { type ErrorCode, MailscoutError } from '../../common/errors.ts'
 import { isDuplicate } from '../store/db/errors.ts'
 
-export type FieldError = { field: string; message: string }
+export type FieldError = { field: string; message: string; allowable_addresses?: string[] }
 
 export class RequestError extends MailscoutError {
   readonly errors: FieldError[]

@@ -15,15 +15,15 @@ const checkMs = 1_000
 /** `findProblem` returns what currently prevents this coordinator from sending alerts. */
 export function startWatchdog(
   /** The heartbeat is suspended while `reach` considers all gateways unreachable. */
-  options: SelfAlertOptions & { heartbeatUrl: URL | null; reach: GatewayReach },
+  options: SelfAlertOptions & { reach: GatewayReach },
   findProblem: () => Problem | null,
 ): Watchdog {
-  const { runtime, logger, heartbeatUrl, settings, reach } = options
+  const { runtime, logger, settings, reach } = options
   const alerts = new SelfAlerts(options)
-  const heartbeat = heartbeatUrl && heartbeatTo(heartbeatUrl, { runtime, network: settings.network }, logger)
+  const heartbeat = heartbeatTo(settings, runtime, logger)
   const stopChecking = repeat(options, 'watchdog', checkMs, async () => {
     const problem = findProblem()
-    if (problem === null && reach.isAnyReachable(settings.gateways)) void heartbeat?.()
+    if (problem === null && reach.isAnyReachable(settings.gateways)) void heartbeat()
     await alerts.observe(problem)
   })
   let stopping: Promise<void> | undefined

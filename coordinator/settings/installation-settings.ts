@@ -4,7 +4,7 @@ import type { Logger } from '../../common/log.ts'
 import { createAddressPolicy } from '../../common/smtp/address-policy.ts'
 import type { Reference } from '../../common/wire/assignment.ts'
 import type { Network } from '../channels/http/network.ts'
-import type { LiveSettings, OperatorDestination } from '../channels/live-settings.ts'
+import type { Heartbeat, LiveSettings, OperatorDestination } from '../channels/live-settings.ts'
 import { defaultGateways, type GatewaySettings } from '../channels/sms/gateways/config.ts'
 import type { Gateway } from '../channels/sms/gateways/gateway.ts'
 import type { ReadSecretKeys } from '../keys/secret-keys.ts'
@@ -20,6 +20,7 @@ export type FromEnvironment = {
   references: Reference[] | null
   operator_phone: string | null
   public_url: string | null
+  heartbeat_url: string | null
   /** MAILSCOUT_ALLOW_TARGETS, which is also the address policy of `network`. */
   destination_networks: string[] | null
 }
@@ -66,6 +67,11 @@ export class InstallationSettings implements LiveSettings {
 
   get publicUrl(): string | null {
     return this.environment.public_url ?? this.#stored.public_url
+  }
+
+  get heartbeat(): Heartbeat | null {
+    const url = this.environment.heartbeat_url ?? this.#stored.heartbeat_url
+    return url === null ? null : { url, isGuarded: this.environment.heartbeat_url === null }
   }
 
   get mailAccount(): MailAccount | null {

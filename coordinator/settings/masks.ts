@@ -16,6 +16,9 @@ function masked(name: string, value: unknown, { kind }: Entry): unknown {
   return kind === 'http' || username + password !== '' ? `${origin}/${mask}` : value
 }
 
+/** For a URL that is itself a credential. */
+export const maskedUrl = (url: string | null): string | null => url && `${new URL(url).origin}/${mask}`
+
 export const withMasks = <E extends object>(entry: E): E =>
   Object.fromEntries(
     Object.entries(entry).map(([name, value]) => [name, masked(name, value, entry as Entry)]),

@@ -27,6 +27,7 @@ export type StoredSettings = {
   monitored_networks: string[] | null
   destination_networks: string[]
   mail_account: MailAccount | null
+  heartbeat_url: string | null
 }
 
 export const noSettings: StoredSettings = {
@@ -41,6 +42,7 @@ export const noSettings: StoredSettings = {
   monitored_networks: null,
   destination_networks: [],
   mail_account: null,
+  heartbeat_url: null,
 }
 
 /** Stands in for the customer id, which binds a ciphertext to its owner and name. */

@@ -9,6 +9,7 @@ export const bareFacts: ReadinessFacts = {
   now_ms: sampleNowMs,
   public_url: 'http://localhost:8080',
   isDemo: false,
+  has_heartbeat: false,
   built_in: null,
   replica: null,
   backups: null,
@@ -80,6 +81,7 @@ export const kannelTest = (outcome: string, arrived: boolean | null, said: strin
 
 export const readyFacts: ReadinessFacts = {
   ...bareFacts,
+  has_heartbeat: true,
   public_url: 'https://mailscout.example',
   gateways: [{ name: 'kannel', kind: 'http' }],
   references: [reference],

@@ -38,6 +38,7 @@ export function testSettings({
       references,
       operator_phone: operatorPhone,
       public_url: null,
+      heartbeat_url: null,
       destination_networks: null,
     },
     network,

@@ -4,7 +4,8 @@ import { Settings, SettingsChange } from '../../contract/access/settings.ts'
 import { builtInProbeId } from '../../core/operations/built-in.ts'
 import { changeSettings, readStored, type SavedSettings, variables } from '../../manage/access/settings.ts'
 import type { Tx } from '../../manage/actor.ts'
-import { withMasks } from '../../settings/masks.ts'
+import { checkHostNames } from '../../manage/alerts/refused-urls.ts'
+import { maskedUrl, withMasks } from '../../settings/masks.ts'
 import { disabledOfOperator } from '../../store/alerts/destinations.ts'
 import { showDestination } from '../alerts/destination-view.ts'
 import { change } from '../change.ts'
@@ -22,6 +23,7 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
     const outlets = { gateways: settings.gateways, network: settings.network, smtp, voice }
     return {
       public_url: environment.public_url ?? stored.public_url,
+      heartbeat_url: maskedUrl(environment.heartbeat_url ?? stored.heartbeat_url),
       monitored_networks: stored.monitored_networks ?? [],
       destination_networks: environment.destination_networks ?? stored.destination_networks,
       mail_account: stored.mail_account && withMasks(stored.mail_account),
@@ -40,6 +42,7 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
         references: environment.references && variables.references,
         public_url: environment.public_url && variables.public_url,
         destination_networks: environment.destination_networks && variables.destination_networks,
+        heartbeat_url: environment.heartbeat_url && variables.heartbeat_url,
         mail_account: builtIn?.host.mailVariable ?? null,
       },
     }
@@ -57,6 +60,9 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
     '/settings',
     { config, schema: { ...common, summary: 'Change the settings', description, body: SettingsChange } },
     async (request, reply) => {
+      const { heartbeat_url: text, destination_networks } = request.body
+      if (text && destination_networks === undefined && settings.environment.heartbeat_url === null)
+        await checkHostNames([{ field: 'heartbeat_url', text }], settings.network)
       const shown = await change(context, { request, reply, whose: null }, async (tx) =>
         show(tx, await changeSettings(tx, request.identity, request.body, settings.environment)),
       )

@@ -1,5 +1,6 @@
 import type { Static } from 'typebox'
 import { Contact, ContactChange, NewContact } from '../../contract/alerts/contacts.ts'
+import { teamId } from '../../core/access/team.ts'
 import { customerOf } from '../../manage/actor.ts'
 import {
   changeContact,
@@ -8,6 +9,8 @@ import {
   removeContact,
   type SavedContact,
 } from '../../manage/alerts/contacts.ts'
+import type { TypedDestination } from '../../manage/alerts/destinations.ts'
+import { checkHostNames } from '../../manage/alerts/refused-urls.ts'
 import { findContact, listContacts } from '../../store/alerts/contacts.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 import { resourceRoutes } from '../resource.ts'
@@ -19,6 +22,14 @@ export function registerContacts(app: ApiServer, context: ApiContext): void {
     ...contact,
     methods: methods.map((method) => showDestination(method, context.settings)),
   })
+  /** Only for the dashboard: a program may save a contact first, and allow its address afterwards. */
+  const checkHosts = async (customerId: string, methods: readonly TypedDestination[]) => {
+    const urls = methods.map(({ url, address }, index) => ({
+      field: `methods.${index}.${url ? 'url' : 'address'}`,
+      text: url || address,
+    }))
+    if (customerId !== teamId) await checkHostNames(urls, context.settings.network)
+  }
   const routes = resourceRoutes(app, context, {
     path: 'contacts',
     name: 'contact',
@@ -34,6 +45,7 @@ export function registerContacts(app: ApiServer, context: ApiContext): void {
       async prepare(actor, { customer_id, methods }) {
         const whose = customerOf(actor, customer_id)
         await read(context, whose, (sql) => readNumbers(sql, whose, methods))
+        if (actor.bySession) await checkHosts(whose, methods)
       },
     },
     createContact,
@@ -43,6 +55,11 @@ export function registerContacts(app: ApiServer, context: ApiContext): void {
       summary: 'Change a contact',
       description: `\`methods\` replaces all methods. ${appliesAtOnce}`,
       body: ContactChange,
+      async prepare({ bySession, customer_id: whose }, { id, methods }) {
+        if (!bySession || methods === undefined) return
+        const contact = await read(context, whose, (sql) => findContact(sql, whose, id))
+        if (contact !== undefined) await checkHosts(contact.customer_id, methods)
+      },
     },
     changeContact,
   )

@@ -5,10 +5,10 @@
 import { errorMessage, isMailscoutError, MailscoutError } from '../../../common/errors.ts'
 import { ProxyError } from '../../../common/http/connect.ts'
 import { hostOf, portOf } from '../../../common/http/proxies.ts'
-import { isLocalhost, resolveHost } from '../../../common/http/resolve.ts'
+import { resolveHost } from '../../../common/http/resolve.ts'
 import { sendRequest } from '../../../common/http/send.ts'
 import type { Runtime } from '../../../common/runtime.ts'
-import { addressError, type Network } from './network.ts'
+import { addressError, type Network, refusalOf } from './network.ts'
 import type { HttpRequest } from './request.ts'
 import { retryAfterMs } from './retry-after.ts'
 
@@ -73,12 +73,8 @@ function codeOf(error: unknown, isSent: boolean) {
 }
 
 async function permittedAddresses(url: URL, network: Network, signal: AbortSignal): Promise<string[]> {
-  const host = hostOf(url)
-  const addresses = await resolveHost(host, { signal, nameServers: network.nameServers })
-  const errors = addresses.map((address) => addressError(address, portOf(url), network))
-  const permitted = addresses.filter((_, index) => errors[index] === null)
-  const error = errors.find((one) => one !== null)
-  // `localhost` has an IPv4 and an IPv6 address. Allowing either one is enough for the name to work.
-  if (error === undefined || (isLocalhost(host) && permitted.length > 0)) return permitted
-  throw new MailscoutError('GATEWAY_REFUSED', error)
+  const addresses = await resolveHost(hostOf(url), { signal, nameServers: network.nameServers })
+  const refusal = refusalOf(url, addresses, network)
+  if (refusal !== null) throw new MailscoutError('GATEWAY_REFUSED', refusal.reason)
+  return addresses.filter((address) => addressError(address, portOf(url), network) === null)
 }

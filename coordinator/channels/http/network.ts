@@ -1,12 +1,13 @@
 /** How the coordinator reaches other servers by HTTP, and which addresses a customer's URL may lead to. */
 import { isIP } from 'node:net'
 import { hostOf, noProxies, type Proxies, portOf } from '../../../common/http/proxies.ts'
-import { isLocalhost } from '../../../common/http/resolve.ts'
+import { isLocalhost, localAddresses, resolveHost } from '../../../common/http/resolve.ts'
 import {
   type AddressPolicy,
   classifyAddress,
   createAddressPolicy,
   mailPorts,
+  unmapped,
 } from '../../../common/smtp/address-policy.ts'
 
 export type Network = {
@@ -26,17 +27,43 @@ export function addressError(address: string, port: number, { targets }: Network
   if (found.kind === 'forbidden')
     return `${address} is ${found.name}, which MAILSCOUT_ALLOW_TARGETS cannot allow`
   const remedy =
-    'the operator can allow it under Settings > Private networks for alerts, or with MAILSCOUT_ALLOW_TARGETS'
+    'it can be allowed under Settings > Private networks for alerts, or with MAILSCOUT_ALLOW_TARGETS'
   if (found.kind === 'private') return `${address} is not a public address (${found.name}); ${remedy}`
   // Self-hosted services use any port, but HTTP sent to a mail server would get the coordinator blocklisted.
   return mailPorts.has(port) ? `port ${port} is a mail port; ${remedy}` : null
 }
 
+/** `allowable`: the addresses whose listing would lift the refusal. Empty if that should not be offered. */
+export type Refusal = { reason: string; allowable: string[] }
+
+/** Why a URL whose host has these addresses may not be requested, or null if it may. */
+export function refusalOf(url: URL, addresses: readonly string[], network: Network): Refusal | null {
+  const refused = addresses.flatMap((address) => {
+    const reason = addressError(address, portOf(url), network)
+    return reason === null ? [] : [{ address, reason }]
+  })
+  const [first] = refused
+  if (first === undefined) return null
+  // `localhost` has an IPv4 and an IPv6 address. Allowing either one is enough for the name to work.
+  if (isLocalhost(hostOf(url)))
+    return refused.length < addresses.length ? null : { reason: first.reason, allowable: [first.address] }
+  const lasting = refused.find(({ address }) => classifyAddress(address, network.targets).kind !== 'private')
+  if (lasting !== undefined) return { reason: lasting.reason, allowable: [] }
+  // A policy sees ::ffff:10.0.0.1 as 10.0.0.1, so listing the former would change nothing.
+  return { reason: first.reason, allowable: [...new Set(refused.map(({ address }) => unmapped(address)))] }
+}
+
 /** Checks the host without DNS, when a URL is saved. The address is checked again on sending. */
-export function literalHostError(url: URL | string, network: Network): string | null {
+export function literalRefusal(url: URL | string, network: Network): Refusal | null {
   const parsed = new URL(url)
   const host = hostOf(parsed)
-  const errorOf = (address: string) => addressError(address, portOf(parsed), network)
-  if (isLocalhost(host)) return errorOf('::1') && errorOf('127.0.0.1')
-  return isIP(host) === 0 ? null : errorOf(host)
+  return isLocalhost(host) || isIP(host) !== 0 ? refusalOf(parsed, localAddresses(host), network) : null
+}
+
+const lookupMsMax = 2000
+
+/** Checks the host with DNS. A name that does not resolve passes, because it may be set up later. */
+export async function resolvedRefusal(url: URL, network: Network): Promise<Refusal | null> {
+  const options = { signal: AbortSignal.timeout(lookupMsMax), nameServers: network.nameServers }
+  return refusalOf(url, await resolveHost(hostOf(url), options).catch(() => []), network)
 }

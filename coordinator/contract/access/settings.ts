@@ -73,6 +73,22 @@ const settings = {
     ],
     { description: 'The address of this installation, for links in alerts and for probes; null if not set' },
   ),
+  heartbeat_url: Type.Union(
+    [
+      Type.String({
+        minLength: 1,
+        maxLength: 1000,
+        expects: 'a URL',
+        examples: ['https://hc.example/ping/0b6c'],
+      }),
+      Type.Null(),
+    ],
+    {
+      description:
+        'Requested every minute while alerts can be sent; null for none. Responses show a mask, and ' +
+        'sending the mask back keeps it',
+    },
+  ),
   monitored_networks: networks(
     'The private networks in which the built-in probe may test mail servers. Alerts cannot be sent there',
   ),
@@ -136,6 +152,7 @@ const readOnly = {
       sms_gateways: field(orNull(Variable), 'The variable that sets the gateways; null if none does', null),
       references: field(orNull(Variable), 'The variable that sets the references; null if none does', null),
       public_url: lock('the public URL'),
+      heartbeat_url: lock('the heartbeat URL'),
       destination_networks: lock('the networks for destinations'),
       mail_account: lock("the built-in probe's mail"),
     },

@@ -8,6 +8,7 @@ import { builtInProbe } from './built-in-probe.ts'
 import { destinations } from './destinations.ts'
 import { diskSpace } from './disk.ts'
 import type { ReadinessFacts } from './facts.ts'
+import { heartbeat } from './heartbeat.ts'
 import type { ReadinessItem, Status } from './item.ts'
 import { listedProbes } from './listed-probes.ts'
 import { onCallGaps } from './on-call.ts'
@@ -37,6 +38,7 @@ const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
   returnDomains,
   smsGateways,
   operatorPhone,
+  heartbeat,
   monitors,
   pendingMonitors,
   passwords,

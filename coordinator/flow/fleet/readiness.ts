@@ -136,6 +136,7 @@ async function readFacts({
     password_error: passwordError?.message ?? null,
     public_url: setup.publicUrl,
     isDemo: setup.isDemo,
+    has_heartbeat: settings.heartbeat !== null,
     built_in: setup.builtIn?.status ?? null,
     replica: setup.replica ?? null,
     backups: setup.backups ?? null,

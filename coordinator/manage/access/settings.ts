@@ -7,21 +7,24 @@ import {
   zoneError,
 } from '../../../common/deliverability/blocklists.ts'
 import { errorMessage } from '../../../common/errors.ts'
-import { parseNetwork } from '../../../common/smtp/address-policy.ts'
+import { createAddressPolicy, parseNetwork } from '../../../common/smtp/address-policy.ts'
 import type { SmtpAccount } from '../../channels/email/account.ts'
-import { readServerUrl } from '../../channels/fields.ts'
+import { readServerUrl, readUrl } from '../../channels/fields.ts'
+import { literalRefusal } from '../../channels/http/network.ts'
 import { type GatewaySettings, readGateways } from '../../channels/sms/gateways/config.ts'
+import { isMasked } from '../../channels/stored-destination.ts'
 import type { VoiceAccount } from '../../channels/voice/account.ts'
 import type { SettingsChange, Smtp, Voice } from '../../contract/access/settings.ts'
 import { readPhone } from '../../core/sms/phone-numbers.ts'
 import type { FromEnvironment } from '../../settings/installation-settings.ts'
-import { withMasks, withoutMasks } from '../../settings/masks.ts'
+import { maskedUrl, withMasks, withoutMasks } from '../../settings/masks.ts'
 import { readPublicUrl } from '../../settings/public-url.ts'
 import { noSettings, openSettings, type StoredSettings, sealSetting } from '../../settings/stored.ts'
 import { lockSettings, readSettingRows, saveSetting } from '../../store/access/settings.ts'
 import { announce } from '../../store/db/announce.ts'
 import { type Actor, audit, type Tx } from '../actor.ts'
 import { enableChanged, type ReadDestination, readDestinations } from '../alerts/destinations.ts'
+import { refusalError } from '../alerts/refused-urls.ts'
 import { fieldError, RequestError } from '../errors.ts'
 
 type Change = Static<typeof SettingsChange>
@@ -34,6 +37,7 @@ export const variables = {
   sms_gateways: 'MAILSCOUT_SMS_GATEWAYS',
   references: 'MAILSCOUT_REFERENCES',
   public_url: 'PUBLIC_URL',
+  heartbeat_url: 'MAILSCOUT_HEARTBEAT_URL',
   destination_networks: 'MAILSCOUT_ALLOW_TARGETS',
 }
 
@@ -73,11 +77,14 @@ export async function changeSettings(
 /** A client may send back what it read, but not change what the environment sets. */
 function withoutLocked(change: Change, environment: FromEnvironment): Change {
   const rest = { ...change }
+  const shown = {
+    ...environment,
+    sms_gateways: environment.sms_gateways?.map(withMasks),
+    heartbeat_url: maskedUrl(environment.heartbeat_url),
+  }
   for (const name of Object.keys(variables) as (keyof typeof variables)[]) {
-    const locked = environment[name]
-    if (locked === null || change[name] === undefined) continue
-    const shown = name === 'sms_gateways' ? environment.sms_gateways?.map(withMasks) : locked
-    if (!isDeepStrictEqual(change[name], shown))
+    if (environment[name] === null || change[name] === undefined) continue
+    if (!isDeepStrictEqual(change[name], shown[name]))
       throw fieldError(
         name,
         `is set by ${variables[name]}: change it there, or remove that variable`,
@@ -96,6 +103,7 @@ function readChange(tx: Tx, change: Change, before: StoredSettings): Partial<Sav
     ...(url !== undefined && { public_url: url && readField('public_url', () => readPublicUrl(url)) }),
     ...(monitored && { monitored_networks: readNetworks('monitored_networks', monitored) }),
     ...(allowed && { destination_networks: readNetworks('destination_networks', allowed) }),
+    ...(change.heartbeat_url !== undefined && { heartbeat_url: readHeartbeatUrl(tx, change, before) }),
     ...(sms_gateways && { sms_gateways: readSmsGateways(sms_gateways, before.sms_gateways) }),
     ...(smtp !== undefined && { smtp: smtp && readSmtp(unmasked('smtp', smtp, before.smtp)) }),
     ...(voice !== undefined && { voice: voice && readVoice(unmasked('voice', voice, before.voice)) }),
@@ -116,6 +124,19 @@ function readField(field: string, reader: () => string): string {
   } catch (error) {
     throw fieldError(field, errorMessage(error))
   }
+}
+
+function readHeartbeatUrl({ settings }: Tx, change: Change, before: StoredSettings): string | null {
+  const { heartbeat_url: typed, destination_networks: allowed } = change
+  if (!typed) return null
+  if (typed === maskedUrl(before.heartbeat_url)) return before.heartbeat_url
+  if (isMasked(typed)) throw fieldError('heartbeat_url', 'contains a mask: enter the whole URL')
+  const url = readField('heartbeat_url', () => readUrl(typed).href)
+  // The same request may allow its address.
+  const network = { ...settings.network, ...(allowed && { targets: createAddressPolicy(allowed) }) }
+  const refusal = literalRefusal(url, network)
+  if (refusal !== null) throw new RequestError([refusalError('heartbeat_url', refusal)])
+  return url
 }
 
 function readNetworks(field: string, typed: readonly string[]): string[] {

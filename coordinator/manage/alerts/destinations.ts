@@ -4,7 +4,7 @@ import type { Static } from 'typebox'
 import { errorMessage } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import type { Destination, FieldName } from '../../channels/channel.ts'
-import { literalHostError } from '../../channels/http/network.ts'
+import { literalRefusal, type Refusal } from '../../channels/http/network.ts'
 import { channels } from '../../channels/kinds.ts'
 import { isMasked, type ShownDestination, shownOf, urlOf } from '../../channels/stored-destination.ts'
 import { callError, numberOf } from '../../channels/voice/account.ts'
@@ -15,6 +15,7 @@ import { enableDestination } from '../../store/alerts/destinations.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { ManageContext } from '../actor.ts'
 import { type FieldError, fieldError, RequestError } from '../errors.ts'
+import { refusalError } from './refused-urls.ts'
 
 export type TypedDestination = Static<typeof NewDestination>
 /** `destination` is null if its secrets cannot be decrypted. */
@@ -34,8 +35,10 @@ const fieldNames: readonly FieldName[] = ['address', 'token', 'url', 'secret']
 
 class DestinationError extends Error {
   readonly field: FieldName
-  constructor(field: FieldName, message: string) {
+  readonly refusal: Refusal | undefined
+  constructor(field: FieldName, message: string, refusal?: Refusal) {
     super(message)
+    this.refusal = refusal
     this.field = field
   }
 }
@@ -52,7 +55,8 @@ export function readDestinations(
       return [readOne(context, one, reading)]
     } catch (error) {
       if (!(error instanceof DestinationError)) throw error
-      errors.push({ field: `${reading.list}.${index}.${error.field}`, message: error.message })
+      const field = `${reading.list}.${index}.${error.field}`
+      errors.push(error.refusal ? refusalError(field, error.refusal) : { field, message: error.message })
       return []
     }
   })
@@ -159,12 +163,9 @@ function checkReach(
   { isCustomers }: ReadOptions,
 ): void {
   const url = urlOf(destination)
-  const hostError = isCustomers && url !== null ? literalHostError(url, settings.network) : null
-  if (hostError !== null)
-    throw new DestinationError(
-      destination.url === undefined ? 'address' : 'url',
-      `cannot be used: ${hostError}`,
-    )
+  const refusal = isCustomers && url !== null ? literalRefusal(url, settings.network) : null
+  if (refusal !== null)
+    throw new DestinationError(destination.url === undefined ? 'address' : 'url', refusal.reason, refusal)
   if (destination.kind !== 'voice' || settings.voice === null) return
   const error = callError(settings.voice, numberOf(destination.address))
   if (error !== null) throw new DestinationError('address', error)

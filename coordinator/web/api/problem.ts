@@ -5,7 +5,7 @@ export type Problem = {
   code: string | null
   title: string | null
   detail: string | null
-  errors: { field: string; message: string }[]
+  errors: { field: string; message: string; allowable_addresses?: string[] }[]
 }
 
 /** A request that the API rejected, or that never reached it (`status` 0). `message` can be shown as is. */
@@ -35,9 +35,11 @@ export function readProblem(status: number, body: unknown): Problem {
     code: text(fields.code),
     title: text(fields.title),
     detail: text(fields.detail),
-    errors: errors.flatMap((entry: { field?: unknown; message?: unknown } | null) => {
+    errors: errors.flatMap((entry: Record<string, unknown> | null) => {
       const message = text(entry?.message)
-      return message === null ? [] : [{ field: text(entry?.field) ?? '', message }]
+      const addresses = entry?.allowable_addresses
+      const allowable = Array.isArray(addresses) && { allowable_addresses: addresses.map(String) }
+      return message === null ? [] : [{ field: text(entry?.field) ?? '', message, ...allowable }]
     }),
   }
 }

@@ -1,7 +1,9 @@
 /** The fields of a contact method or an operator's destination. /forms.json lists them per channel. */
+import { Fragment } from 'preact'
 import type { ChannelKind } from '../../core/alerts/channels.ts'
 import type { Destination, FieldOfChannel } from '../api/resources.ts'
 import { useSession } from '../state/session.tsx'
+import { AllowAddress } from './allow-address.tsx'
 import { Entries, Field } from './fields.tsx'
 import { useForm } from './form.tsx'
 import { valueAt } from './values.ts'
@@ -31,21 +33,23 @@ export function DestinationFields({ name }: { name: string }) {
         name={`${name}.kind`}
         label="Channel"
         options={Object.entries(forms.channels).map(([id, { title }]) => ({ id, name: title }))}
-        hint={isPrinted ? 'No SMS is sent until the operator has added an SMS gateway' : ''}
+        hint={isPrinted ? 'No SMS is sent until an SMS gateway is set up' : ''}
         // What was entered for one channel must not be sent to another.
         onChoose={(kind) => set(name, { kind })}
       />
       {Object.entries(forms.channels[destination.kind].fields).map(([member, field]) => (
-        <Field
-          key={`${destination.kind} ${member}`}
-          name={`${name}.${member}`}
-          label={field.optional ? `${field.title} (optional)` : field.title}
-          hint={hintFor(field, member, destination)}
-          node={{
-            examples: [field.example],
-            ...(field.secret && member !== 'address' && { verbatim: true }),
-          }}
-        />
+        <Fragment key={`${destination.kind} ${member}`}>
+          <Field
+            name={`${name}.${member}`}
+            label={field.optional ? `${field.title} (optional)` : field.title}
+            hint={hintFor(field, member, destination)}
+            node={{
+              examples: [field.example],
+              ...(field.secret && member !== 'address' && { verbatim: true }),
+            }}
+          />
+          <AllowAddress name={`${name}.${member}`} />
+        </Fragment>
       ))}
     </>
   )

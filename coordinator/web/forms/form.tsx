@@ -2,7 +2,7 @@
 import { type ComponentChildren, createContext } from 'preact'
 import { useContext, useEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { Node } from '../../contract/expectation.ts'
-import { ApiError, errorSentence } from '../api/problem.ts'
+import { ApiError, errorSentence, type Problem } from '../api/problem.ts'
 import type { Forms } from '../api/resources.ts'
 import { browser } from '../browser.ts'
 import { Loaded } from '../parts/panel.tsx'
@@ -15,7 +15,7 @@ type FormState = {
   forms: Forms
   schema: Node
   values: Values
-  errors: readonly FieldError[]
+  errors: Readonly<Problem['errors']>
   set(field: string, value: unknown): void
   /** Omits a field that no longer applies. It is not sent at all, not even as cleared. */
   drop(field: string): void

@@ -94,6 +94,18 @@ test('a coordinator that starts without its database alerts, waits, and reports 
   expect([sms()[1], await readyz()]).toEqual([expect.stringContaining('it can send alerts again'), 200])
 })
 
+test('the variable locks the heartbeat URL, which is shown masked and can be written back', async () => {
+  const { start, changeSettings } = await installation()
+  await start()
+  const shown = (await (await changeSettings({ references: [] })).json()) as object
+  expect(shown).toMatchObject({
+    heartbeat_url: expect.stringMatching(/:\d+\/\*{8}$/),
+    locked: { heartbeat_url: 'MAILSCOUT_HEARTBEAT_URL' },
+  })
+  expect((await changeSettings(shown)).status).toBe(200)
+  expect((await changeSettings({ heartbeat_url: null })).status).toBe(409)
+})
+
 test('a destination set in the dashboard is alerted too, even after a start without the database', async () => {
   const { own, relay, start, changeSettings, runtime, nextFailedStart } = await installation()
   const providers = await startChatProviders()

@@ -58,7 +58,12 @@ test('its probe enrolls by itself, and readiness is not failing', async () => {
   const { items } = await get('/readiness')
   const ids = (isOne: (item: Json) => boolean) => items.filter(isOne).map(({ id }: Json) => id)
   expect(ids(({ status }) => status === 'failing')).toEqual([])
-  expect(ids(({ suggestion }) => suggestion)).toEqual(['independent_probes', 'outgoing_mail', 'references'])
+  expect(ids(({ suggestion }) => suggestion)).toEqual([
+    'independent_probes',
+    'outgoing_mail',
+    'references',
+    'heartbeat',
+  ])
 })
 
 test('a burst of requests starts only a few database processes, because each keeps its own caches', async () => {

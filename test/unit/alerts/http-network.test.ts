@@ -2,7 +2,12 @@
 import { expect, test } from 'vitest'
 import { proxyFor, readProxies } from '../../../common/http/proxies.ts'
 import { addressesInHostsFile } from '../../../common/http/resolve.ts'
-import { addressError, directNetwork, literalHostError } from '../../../coordinator/channels/http/network.ts'
+import {
+  addressError,
+  directNetwork,
+  literalRefusal,
+  refusalOf,
+} from '../../../coordinator/channels/http/network.ts'
 import { retryAfterMs } from '../../../coordinator/channels/http/retry-after.ts'
 import { readCoordinatorConfig } from '../../../coordinator/config.ts'
 
@@ -38,10 +43,10 @@ test('MAILSCOUT_ALLOW_TARGETS allows its networks, but never a metadata service'
 
 test('a private host in a URL is recognised in any notation', () => {
   for (const host of ['localhost', 'a.LOCALHOST.', '2130706433', '0x7f.1', '[::ffff:127.0.0.1]']) {
-    expect(literalHostError(`http://${host}/`, directNetwork), host).not.toBeNull()
-    expect(literalHostError(`http://${host}/`, allowing('127.0.0.0/8')), host).toBeNull()
+    expect(literalRefusal(`http://${host}/`, directNetwork), host).not.toBeNull()
+    expect(literalRefusal(`http://${host}/`, allowing('127.0.0.0/8')), host).toBeNull()
   }
-  expect(literalHostError('https://hooks.example/', directNetwork)).toBeNull()
+  expect(literalRefusal('https://hooks.example/', directNetwork)).toBeNull()
 })
 
 test.for([
@@ -89,4 +94,16 @@ test.for([
   [undefined, null],
 ] as const)('Retry-After: %s', ([header, waitMs]) => {
   expect(retryAfterMs(header, Date.UTC(2027, 0))).toBe(waitMs)
+})
+
+test.each([
+  ['http://ntfy.example', ['10.0.0.5', 'fd00::5', '93.184.216.34'], ['10.0.0.5', 'fd00::5']],
+  ['http://ntfy.example', ['::ffff:a00:5'], ['10.0.0.5']],
+  ['http://localhost', ['127.0.0.1', '::1'], ['127.0.0.1']],
+  ['http://ntfy.example', ['10.0.0.5', 'fe80::1%eth0'], []],
+  ['http://ntfy.example:25', ['93.184.216.34'], []],
+])('for %s at %j, allowing %j is offered', (url, addresses, allowable) => {
+  expect(refusalOf(new URL(url), addresses, directNetwork)?.allowable).toEqual(allowable)
+  const network = { ...directNetwork, targets: createAddressPolicy(allowable) }
+  expect(refusalOf(new URL(url), addresses, network) === null).toBe(allowable.length > 0)
 })

@@ -43,7 +43,6 @@ function machine(gateways: Gateway[]) {
     runtime,
     settings: testSettings({ gateways, operatorPhone: '+61400000001' }),
     logger: silentLogger,
-    heartbeatUrl: null,
     reach: new GatewayReach(runtime),
     host: 'mon1',
     outageFile: join(folder, 'outage.json'),
@@ -181,14 +180,27 @@ describe('the heartbeat', () => {
     const url = new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}/ping/s3cret`)
     const [runtime, log] = [new FakeRuntime(), [] as string[]]
     const logger = pino({ base: null, timestamp: false }, { write: (line) => void log.push(line) })
+    const settings = { heartbeat: { url: url.href, isGuarded: false }, network: directNetwork }
     return {
+      settings,
       server,
       requests,
       runtime,
       log,
-      beat: heartbeatTo(url, { runtime, network: directNetwork }, logger),
+      beat: heartbeatTo(settings, runtime, logger),
     }
   }
+
+  test('goes to a changed URL at once, but not to a stored one whose address is not allowed', async () => {
+    const { requests, settings, log, beat } = await service((_request, response) => response.end())
+    await beat()
+    settings.heartbeat.url += '-2'
+    await beat()
+    settings.heartbeat = { url: `${settings.heartbeat.url}-3`, isGuarded: true }
+    await beat()
+    expect(requests).toEqual(['GET /ping/s3cret', 'GET /ping/s3cret-2'])
+    expect(log).toEqual([expect.stringContaining('its address is not allowed')])
+  })
 
   test('is one request a minute', async () => {
     const { requests, runtime, log, beat } = await service((_request, response) => response.end())

@@ -28,6 +28,11 @@ describe('the readiness list', () => {
     expect(evaluateReadiness(readyFacts).status).toBe('ok')
   })
 
+  it('suggests a missing heartbeat, and stays green', () => {
+    const facts = { ...readyFacts, has_heartbeat: false }
+    expect([itemOf(facts, 'heartbeat').suggestion, evaluateReadiness(facts).status]).toEqual([true, 'ok'])
+  })
+
   it('names everything that an empty installation lacks, each with its consequence and what to do', () => {
     expect(statuses(bareFacts)).toEqual({
       public_url: 'warning',

@@ -1,7 +1,7 @@
 export function Locked({ variable }: { variable: string }) {
   return (
     <p class="small quiet">
-      <strong>Locked:</strong> set by <code>{variable}</code> in the coordinator’s environment.
+      <strong>Locked:</strong> set by <code>{variable}</code> in Mailscout’s environment.
     </p>
   )
 }

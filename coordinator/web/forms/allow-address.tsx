@@ -1,0 +1,42 @@
+/** Offers to allow the private address that a field was refused for, and then submits the form again. */
+import { useRef } from 'preact/hooks'
+import type { Settings } from '../api/resources.ts'
+import { ActionError } from '../parts/panel.tsx'
+import { useAction, useLoad } from '../state/hooks.ts'
+import { useSession } from '../state/session.tsx'
+import { useForm } from './form.tsx'
+
+export function AllowAddress({ name }: { name: string }) {
+  const { me } = useSession()
+  const addresses = useForm().errors.find(({ field }) => field === name)?.allowable_addresses
+  return addresses !== undefined && me.scope === 'operator' ? <Offer addresses={addresses} /> : null
+}
+
+function Offer({ addresses }: { addresses: string[] }) {
+  const { api, hasOneCustomer } = useSession()
+  const button = useRef<HTMLButtonElement>(null)
+  const [loading] = useLoad(() => api.get<Settings>('/settings'), '')
+  const [doing, allow] = useAction(async () => {
+    // Read again, because the request replaces the whole list.
+    const { destination_networks: before } = await api.get<Settings>('/settings')
+    await api.send('PATCH', '/settings', { destination_networks: [...before, ...addresses] })
+    button.current?.form?.requestSubmit()
+  })
+  if (loading.state !== 'ready') return null
+  const [variable, listed] = [loading.value.locked.destination_networks, addresses.join(' and ')]
+  if (variable)
+    return (
+      <p class="field-wide field-hint">
+        To allow it, add {listed} to <code>{variable}</code> and restart Mailscout.
+      </p>
+    )
+  return (
+    <div class="field-wide actions">
+      <button ref={button} type="button" class="button" onClick={allow}>
+        Allow {listed}
+      </button>
+      {!hasOneCustomer && <p class="field-hint">Every customer can then send requests there.</p>}
+      <ActionError of={[doing]} />
+    </div>
+  )
+}
