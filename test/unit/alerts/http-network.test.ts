@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest'
 import { proxyFor, readProxies } from '../../../common/http/proxies.ts'
 import { addressesInHostsFile } from '../../../common/http/resolve.ts'
+import { createAddressPolicy } from '../../../common/smtp/address-policy.ts'
 import {
   addressError,
   directNetwork,
