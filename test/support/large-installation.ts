@@ -68,7 +68,8 @@ export async function addMonitors(sql: Sql, size: Size, nowMs: number): Promise<
     insert into monitor_states (customer_id, monitor_id, state, decision, decision_reason, decision_since,
       watched_since, quiet)
     select customer_id, id, ${sql.json(state as never)}, 'up', 'all_well', created_at + interval '1 hour',
-      created_at, true from monitors`
+      created_at, true from monitors
+    on conflict do nothing`
 }
 
 async function addResults(

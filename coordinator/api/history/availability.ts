@@ -30,13 +30,13 @@ export function registerAvailability(app: ApiServer, context: ApiContext): void 
       return readHistory(context, whose, async (sql) => {
         const monitor = found(await findBareMonitor(sql, whose, request.params.id), 'monitor')
         const period = periodOf(request.query, monitor.now_ms)
-        return show(period, uptimeIn(period, await readPast(sql, monitor, period)))
+        return showAvailability(period, uptimeIn(period, await readPast(sql, monitor, period)))
       })
     },
   )
 }
 
-const show = (period: Period, found: Found): Static<typeof Availability> => ({
+export const showAvailability = (period: Period, found: Found): Static<typeof Availability> => ({
   from: isoTime(period.start_ms),
   to: isoTime(period.end_ms),
   availability_min: found.min,

@@ -2,16 +2,28 @@
 
 import { domainToASCII } from 'node:url'
 import { type Static, Type } from 'typebox'
-import { Counts, type Decision, decisions, Monitor } from '../../contract/monitors/monitors.ts'
-import { field, listOf, OwnedListQuery, OwnerFilter, oneOf, query } from '../../contract/schemas.ts'
+import { Counts, type Decision, decisions } from '../../contract/monitors/monitors.ts'
+import { ListedMonitor } from '../../contract/monitors/summary.ts'
+import {
+  field,
+  listOf,
+  OwnedListQuery,
+  OwnerFilter,
+  oneOf,
+  query,
+  uuidPattern,
+} from '../../contract/schemas.ts'
 import { statuses } from '../../core/monitors/display-status.ts'
 import { searchWords } from '../../core/monitors/search-words.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { Whose } from '../../store/db/listing.ts'
 import { countMonitors, type MonitorCount } from '../../store/monitors/monitor-counts.ts'
 import { listMonitors, listMonitorsWorstFirst, type MonitorRow } from '../../store/monitors/monitor-rows.ts'
 import type { MonitorFilter } from '../../store/monitors/monitor-search.ts'
-import { type ApiContext, type ApiServer, read, showList, whoseList } from '../context.ts'
-import { limitOf, readWorstCursor, writeWorstCursor } from '../cursor.ts'
+import { type ApiContext, type ApiServer, read, whoseList } from '../context.ts'
+import { limitOf, pageOf, pagingOf, readWorstCursor, writeWorstCursor } from '../cursor.ts'
 import { isoOrNull } from '../views.ts'
+import { loadSummaries, summariesMax } from './monitor-summaries.ts'
 import { showMonitor } from './monitor-view.ts'
 
 /** A comma-separated list of alternatives, such as `down,unconfirmed`. */
@@ -22,6 +34,8 @@ const anyOf = (values: readonly string[], description: string) =>
     expects: `one of ${values.join(', ')}, or several with commas between them`,
     examples: [values.slice(0, 2).join(',')],
   })
+
+const uuid = uuidPattern.slice(1, -1).replaceAll('a-f', 'a-fA-F')
 
 const MonitorsQuery = query({
   ...OwnedListQuery.properties,
@@ -41,9 +55,26 @@ const MonitorsQuery = query({
   standing: Type.Optional(anyOf(statuses, 'Filter by displayed status')),
   order: Type.Optional(
     field(
-      oneOf('newest', 'worst_first'),
+      oneOf('newest', 'worst_first', 'grouped'),
       'The sort order. `worst_first`: monitors that are not up, by severity, then the rest by customer. ' +
-        'Default: `newest`',
+        '`grouped`: the same, then by `group`. Default: `newest`',
+    ),
+  ),
+  group: Type.Optional(
+    field(Type.String({ maxLength: 255 }), 'Only those with this `group`', 'acme.example'),
+  ),
+  ids: Type.Optional(
+    Type.String({
+      pattern: `^${uuid}(, ?${uuid}){0,${summariesMax - 1}}$`,
+      description: `Only those with these ids: up to ${summariesMax}, separated by commas`,
+      expects: `up to ${summariesMax} ids with commas between them`,
+      examples: ['01a10b30-11b9-7c52-8e07-3c9a41d6f2b8'],
+    }),
+  ),
+  include: Type.Optional(
+    field(
+      oneOf('summary'),
+      `Add the uptime and recent tests of each. A page then has at most ${summariesMax} monitors`,
     ),
   ),
 })
@@ -58,30 +89,21 @@ export function registerMonitorLists(app: ApiServer, context: ApiContext): void 
         tags: ['monitors'],
         summary: 'List or search monitors',
         querystring: MonitorsQuery,
-        response: { 200: listOf(Monitor) },
+        response: { 200: listOf(ListedMonitor) },
       },
     },
     async (request) => {
-      const filter = filterOf(request.query)
-      const installation = await context.backing()
-      const show = (row: MonitorRow) => showMonitor(row, installation)
-      if (request.query.order !== 'worst_first')
-        return showList(
-          context,
-          request,
-          (sql, whose, paging) => listMonitors(sql, whose, filter, paging),
-          show,
-        )
       const whose = whoseList(request, request.query.customer_id)
-      const { cursor } = request.query
-      const paging = {
-        after: cursor === undefined ? undefined : readWorstCursor(cursor),
-        limit: limitOf(request.query),
+      const hasSummary = request.query.include === 'summary'
+      const limit = Math.min(limitOf(request.query), hasSummary ? summariesMax : Number.POSITIVE_INFINITY)
+      const installation = await context.backing()
+      const page = await read(context, whose, (sql) => readPage(sql, whose, { ...request.query, limit }))
+      const summaries = await loadSummaries(context, whose, hasSummary ? page.data : [])
+      const show = (row: MonitorRow) => {
+        const summary = summaries.get(row.id)
+        return { ...showMonitor(row, installation), ...(summary && { summary }) }
       }
-      const { rows, next } = await read(context, whose, (sql) =>
-        listMonitorsWorstFirst(sql, whose, filter, paging),
-      )
-      return { data: rows.map(show), next_cursor: next === null ? null : writeWorstCursor(next) }
+      return { ...page, data: page.data.map(show) }
     },
   )
 
@@ -103,10 +125,23 @@ export function registerMonitorLists(app: ApiServer, context: ApiContext): void 
   )
 }
 
-const filterOf = ({ search = '', decision, standing }: MonitorsQuery): MonitorFilter => ({
+async function readPage(sql: Sql, whose: Whose, asked: MonitorsQuery & { limit: number }) {
+  const { order = 'newest', cursor, limit } = asked
+  const filter = filterOf(asked)
+  if (order === 'newest')
+    return pageOf(await listMonitors(sql, whose, filter, pagingOf(asked)), limit, (row) => row)
+  const after = cursor === undefined ? undefined : readWorstCursor(cursor)
+  const paging = { after, limit, isGrouped: order === 'grouped' }
+  const { rows, next } = await listMonitorsWorstFirst(sql, whose, filter, paging)
+  return { data: rows, next_cursor: next && writeWorstCursor(next) }
+}
+
+const filterOf = ({ search = '', decision, standing, ids, group }: MonitorsQuery): MonitorFilter => ({
   words: searchWords(search).map((text) => ({ text, ascii: asciiOf(text) })),
   decisions: decision?.split(/, ?/),
   statuses: standing?.split(/, ?/),
+  ids: ids?.split(/, ?/),
+  group,
 })
 
 /** Domains are stored in Punycode (xn--…), but users type them in Unicode. */

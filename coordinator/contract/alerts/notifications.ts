@@ -33,6 +33,11 @@ export const Notification = Type.Object({
   step: field(Int, 'The step of the escalation policy, counted from 0', 0),
   round: field(Int, 'How many times the policy had been repeated, counted from 0', 0),
   contact_method_id: field(orNull(MethodId), 'The contact method; null for a destination of the operator'),
+  contact_name: field(
+    orNull(Text),
+    'Whose method that is; null if there is none or it was removed',
+    'Ann Lee',
+  ),
   channel: field(oneOf(...channelKinds), 'The channel', 'sms'),
   address: field(Text, 'The phone number or other address, masked if it is a secret', '+61412345678'),
   text: field(

@@ -84,6 +84,11 @@ export const Monitor = Type.Object({
   escalation_policy_id: field(orNull(PolicyId), 'The escalation policy; null if nobody is alerted'),
   mail_system_id: field(orNull(SystemId), 'The mail system it belongs to; null if none', null),
   mail_system_name: field(orNull(Text), 'The name of that mail system', null),
+  group: field(
+    Text,
+    'What the overview groups it by: the name of its mail system, or else the domain of its target',
+    'acme.example',
+  ),
   overdue_s: field(
     orNull(Int),
     'With `follow_up`: when a reply is overdue, in seconds, as learned from earlier replies. Otherwise null',

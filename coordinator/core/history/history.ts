@@ -18,3 +18,6 @@ export const rolledUpAfterMs = 20 * minuteMs
 
 /** Where each part of a period is read from. Results are aggregated in steps of `step_ms`. */
 export type Sources = { days: Span; hours: Span[]; results: Span; step_ms: number }
+
+/** How many tests a monitor's summary has. */
+export const recentTestsMax = 30

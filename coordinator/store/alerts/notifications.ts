@@ -15,6 +15,7 @@ export type NotificationRow = {
   round: number
   recipient: string
   contact_method_id: string | null
+  contact_name: string | null
   channel: ChannelKind
   address: string
   text: string
@@ -31,7 +32,10 @@ export type NotificationRow = {
 const columns = (sql: Sql) => sql`
   id, customer_id, incident_id, finding_id, kind, step, round, recipient,
   contact_method_id, channel, address, text,
-  state, delivery, due_at, accepted_at, gateway, provider_id, attempts, last_error`
+  state, delivery, due_at, accepted_at, gateway, provider_id, attempts, last_error,
+  (select c.name from contact_methods cm
+    join contacts c on (c.customer_id, c.id) = (cm.customer_id, cm.contact_id)
+    where (cm.customer_id, cm.id) = (pages.customer_id, pages.contact_method_id)) as contact_name`
 
 /** Customers do not see notifications to the operator, which are about the installation. */
 export async function listNotifications(

@@ -18,6 +18,10 @@ export const domainOf = (sql: Sql, target: Part): Part => sql`lower(coalesce(
   split_part(${target}->>'address', '@', 2),
   regexp_replace(${target}->>'host', '^[^.:]*[^.:0-9][^.:]*\\.(?=[^.:]+\\.[^:]+$)', '')))`
 export const targetDomain = (sql: Sql): Part => domainOf(sql, sql`m.target`)
+export const systemName = (sql: Sql): Part =>
+  sql`(select y.name from mail_systems y where y.customer_id = m.customer_id and y.id = m.mail_system_id)`
+export const groupName = (sql: Sql): Part =>
+  sql`case when m.mail_system_id is null then ${targetDomain(sql)} else ${systemName(sql)} end`
 /**
  * The port of the tested service, or null for monitors that send a message. A mailbox check's result names
  * the port itself if the mailbox access decided the outcome.

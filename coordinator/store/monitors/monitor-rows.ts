@@ -27,8 +27,21 @@ import { readUnanswered } from '../incidents/unanswered.ts'
 import { observedWarnings } from '../warnings/warnings.ts'
 import { routesOfMonitors } from './mail-routes.ts'
 import { readMaintained, readMaintenanceOf } from './maintenance.ts'
-import { ofTarget, overdueColumn, servicePort, settingColumns } from './monitor-columns.ts'
-import { findWorstFirst, type MonitorFilter, matches, type WorstFirstCursor } from './monitor-search.ts'
+import {
+  groupName,
+  ofTarget,
+  overdueColumn,
+  servicePort,
+  settingColumns,
+  systemName,
+} from './monitor-columns.ts'
+import {
+  findWorstFirst,
+  type MonitorFilter,
+  matches,
+  type WorstFirstCursor,
+  type WorstFirstPaging,
+} from './monitor-search.ts'
 import type { Pause } from './pauses.ts'
 import { newestSelfChecks, type StoredStep, stepsOfPolicies, stepsOfTeam } from './time-to-alert.ts'
 
@@ -60,6 +73,7 @@ export type MonitorRow = MonitorSettings & {
   customer_id: string
   customer_name: string
   mail_system_name: string | null
+  group: string
   team_policy_id: string | null
   /** `team_policy_id`, or else that of the customer's service level. */
   effective_team_policy_id: string | null
@@ -121,7 +135,7 @@ export async function listMonitorsWorstFirst(
   sql: Sql,
   whose: Whose,
   filter: MonitorFilter,
-  paging: { after: WorstFirstCursor | undefined; limit: number },
+  paging: WorstFirstPaging,
 ): Promise<{ rows: MonitorRow[]; next: WorstFirstCursor | null }> {
   const found = await findWorstFirst(sql, whose, filter, paging)
   const page = found.slice(0, paging.limit)
@@ -155,9 +169,8 @@ export type BareMonitor = Omit<
 }
 
 const bareMonitors = (sql: Sql) => sql`
-  select m.id, m.customer_id, (select name from customers where id = m.customer_id) as customer_name, (
-      select name from mail_systems y
-      where y.customer_id = m.customer_id and y.id = m.mail_system_id) as mail_system_name,
+  select m.id, m.customer_id, (select name from customers where id = m.customer_id) as customer_name,
+    ${systemName(sql)} as mail_system_name, ${groupName(sql)} as "group",
     ${settingColumns(sql)}, ${overdueColumn(sql)},
     generation, m.created_at, s.decision, s.decision_reason, s.decision_since,
     s.incident_id, s.state->'incident' as open_incident,

@@ -2,6 +2,7 @@ import { statuses } from '../../core/monitors/display-status.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
 import { type Maintained, readMaintained } from './maintenance.ts'
+import { groupName } from './monitor-columns.ts'
 
 /** One word of a search. `ascii` is its form as a mail domain. */
 export type SearchWord = { text: string; ascii: string }
@@ -11,6 +12,8 @@ export type MonitorFilter = {
   /** Matches any of these. Undefined matches all. */
   decisions: readonly string[] | undefined
   statuses: readonly string[] | undefined
+  ids: readonly string[] | undefined
+  group: string | undefined
 }
 
 /**
@@ -52,8 +55,10 @@ export function matches(
   maintained: Maintained,
   statusColumns = asDecided(sql),
 ): Part {
-  const { words, decisions, statuses: wanted } = filter
+  const { words, decisions, statuses: wanted, ids, group } = filter
   return [
+    ...(ids === undefined ? [] : [sql`m.id = any(${[...ids]}::uuid[])`]),
+    ...(group === undefined ? [] : [sql`${groupName(sql)} = ${group}`]),
     ...words.map((word) => has(sql, word, statusColumns)),
     ...(decisions === undefined ? [] : [sql`${statusColumns.decision} = any(${[...decisions]}::text[])`]),
     ...(wanted === undefined
@@ -77,25 +82,28 @@ function has(sql: Sql, { text, ascii }: SearchWord, { decision }: StatusColumns)
 const decisions: readonly string[] = statuses
 
 export type WorstFirstCursor = { place: number; id: string }
+export type WorstFirstPaging = { after: WorstFirstCursor | undefined; limit: number; isGrouped: boolean }
 
 /** 1-based, like PostgreSQL arrays. Monitors that are up get this rank even during maintenance. */
 const rankOfUp = statuses.indexOf('up') + 1
 
 /**
  * Returns up to `limit` + 1 monitors: those that are not up, worst first, and then the others by customer.
- * Ties are sorted by name.
+ * Ties are sorted by name, or with `isGrouped` by group and name.
  */
 export async function findWorstFirst(
   sql: Sql,
   whose: Whose,
   filter: MonitorFilter,
-  { after, limit }: { after: WorstFirstCursor | undefined; limit: number },
+  { after, limit, isGrouped }: WorstFirstPaging,
 ): Promise<WorstFirstCursor[]> {
   const maintained = await readMaintained(sql, whose)
+  // No name has a line break, which sorts before every character that a name can have.
+  const name = isGrouped ? sql`(${groupName(sql)} || chr(10) || m.name)` : sql`m.name`
   const from = {
     place: after?.place ?? 0,
     id: after?.id ?? firstId,
-    ...(await namesOf(sql, whose, after?.id)),
+    ...(await namesOf(sql, whose, after?.id, name)),
   }
   const present = sql`${ofCustomer(sql, whose, 'm.customer_id')} and m.deleted_at is null`
   const place = sql`array_position(${[...statuses]}::text[], ${statusOf(sql, asDecided(sql), maintained)})`
@@ -107,22 +115,22 @@ export async function findWorstFirst(
         from monitor_states s
         join monitors m on m.customer_id = s.customer_id and m.id = s.monitor_id
         where ${isNotUp(sql)} and ${present} and ${matches(sql, filter, maintained)}
-          and (${place}, m.name collate "C", m.id) > (${from.place}, ${from.name}, ${from.id}::uuid)
-        order by place, m.name collate "C", m.id limit ${limit + 1}`
+          and (${place}, ${name} collate "C", m.id) > (${from.place}, ${from.name}, ${from.id}::uuid)
+        order by place, ${name} collate "C", m.id limit ${limit + 1}`
   if (troubled.length > limit || !mayBeUp(filter)) return troubled
   const byCustomer = sql`c.name collate "C", c.id`
   const later =
     from.place < rankOfUp
       ? sql`true`
       : sql`(${byCustomer}) >= (${from.customer_name}, ${from.customer_id}::uuid)
-        and (c.id <> ${from.customer_id} or (m.name collate "C", m.id) > (${from.name}, ${from.id}::uuid))`
+        and (c.id <> ${from.customer_id} or (${name} collate "C", m.id) > (${from.name}, ${from.id}::uuid))`
   const others = await sql<WorstFirstCursor[]>`
     select ${rankOfUp}::int as place, m.id from customers c join monitors m on m.customer_id = c.id
     where ${present} and ${matches(sql, filter, maintained, up(sql))} and ${later}
       and not exists (
         select from monitor_states s
         where s.customer_id = m.customer_id and s.monitor_id = m.id and ${isNotUp(sql)})
-    order by ${byCustomer}, m.name collate "C", m.id limit ${limit + 1 - troubled.length}`
+    order by ${byCustomer}, ${name} collate "C", m.id limit ${limit + 1 - troubled.length}`
   return [...troubled, ...others]
 }
 
@@ -133,11 +141,11 @@ const mayBeUp = ({ decisions, statuses: wanted }: MonitorFilter): boolean =>
   (wanted?.some((each) => each === 'up' || each === 'maintenance') ?? true)
 
 /** Works for a deleted monitor too, so that the next page can start after it. */
-async function namesOf(sql: Sql, whose: Whose, id: string | undefined) {
+async function namesOf(sql: Sql, whose: Whose, id: string | undefined, name: Part) {
   const first = { name: '', customer_id: firstId, customer_name: '' }
   if (id === undefined) return first
   const [row] = await sql<(typeof first)[]>`
-    select m.name, customer_id, c.name as customer_name
+    select ${name} as name, customer_id, c.name as customer_name
     from monitors m join customers c on c.id = customer_id
     where m.id = ${id} and ${ofCustomer(sql, whose)}`
   return row ?? first

@@ -1,0 +1,43 @@
+/** The uptime and recent tests of a page of monitors, in a fixed number of statements. */
+import { setImmediate } from 'node:timers/promises'
+import { isoTime } from '../../../common/durations.ts'
+import type { Summary } from '../../contract/monitors/summary.ts'
+import { uptimeIn } from '../../core/history/gaps.ts'
+import type { Whose } from '../../store/db/listing.ts'
+import { isCutOff, readPasts } from '../../store/history/past.ts'
+import { readRecentTests } from '../../store/history/recent-tests.ts'
+import type { MonitorRow } from '../../store/monitors/monitor-rows.ts'
+import { type ApiContext, read } from '../context.ts'
+import { showAvailability } from '../history/availability.ts'
+import { periodOf } from '../history/past.ts'
+
+export const summariesMax = 50
+
+/** By monitor id. */
+export async function loadSummaries(
+  context: ApiContext,
+  whose: Whose,
+  monitors: readonly MonitorRow[],
+): Promise<Map<string, Summary>> {
+  const summaries = new Map<string, Summary>()
+  const [first] = monitors
+  if (first === undefined) return summaries
+  const period = periodOf({}, first.now_ms)
+  const [pasts, tests] = await Promise.all([
+    read(context, whose, (sql) => readPasts(sql, monitors, period)),
+    read(context, whose, (sql) => readRecentTests(sql, monitors)),
+  ])
+  for (const [id, past] of pasts) {
+    summaries.set(id, {
+      uptime: isCutOff(past) ? null : showAvailability(period, uptimeIn(period, past)),
+      recent_tests: (tests.get(id) ?? []).map(({ id, started_ms, outcome }) => ({
+        id,
+        started_at: isoTime(started_ms),
+        outcome,
+      })),
+    })
+    // Each monitor may have thousands of incidents and maintenance periods.
+    await setImmediate()
+  }
+  return summaries
+}
