@@ -1,384 +1,299 @@
-/** The built dashboard in a real browser, under the coordinator's own security headers, on fixed data. */
-
+/** The built dashboard in a real browser, on the real API and database. */
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { buildWeb } from '../../bin/build-web.ts'
+import { hourMs, isoTime } from '../../common/durations.ts'
 import { responderSystems } from '../../coordinator/contract/monitors/responder.ts'
+import { watchFaults } from '../by-hand/faults.ts'
+import { startTestApi, type TestApi } from '../support/api.ts'
 import { chromiumPath, launchChromium, noChromium } from '../support/chromium.ts'
-import { type DashboardScene, fixtureId } from '../support/dashboard-data.ts'
-import { type DashboardFixture, startDashboardFixture } from '../support/dashboard-fixture.ts'
+import { addCustomers, addMonitors } from '../support/large-installation.ts'
+import { checkPage, tooWide } from '../support/page-checks.ts'
+import { addFinding, unpackResults } from '../support/records.ts'
+import { failures, Scene } from '../support/seeded-scene.ts'
+import { testSettings } from '../support/settings.ts'
 
 if (chromiumPath === undefined) console.warn(`skipped test/e2e/dashboard.test.ts: ${noChromium}`)
 
 describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
-  let webRoot = ''
-  let browser: Browser | undefined
-  /** Shared by all tests, because a browser's first page takes four times as long to open as the next. */
+  let webRoot: string
+  let browser: Browser
   let page: Page
-  let fixture: DashboardFixture | undefined
-  /** Page errors, and requests to other origins. */
-  let faults: string[] = []
+  let api: TestApi
+  let scene: Scene
+  let own: Awaited<ReturnType<Scene['addCustomer']>>
+  let faults: string[]
 
   beforeAll(async () => {
     webRoot = await mkdtemp(join(tmpdir(), 'mailscout-web-'))
     await buildWeb(webRoot)
     browser = await launchChromium(chromiumPath ?? '')
-    page = await browser.newPage({ timezoneId: 'UTC' })
-    page.on('pageerror', (error) => faults.push(`error: ${error.message}`))
-    page.on('console', (message) => {
-      if (message.type() === 'error' && !message.text().startsWith('Failed to load resource'))
-        faults.push(message.text())
-    })
-    page.on('request', (request) => {
-      if (!request.url().startsWith(`${fixture?.url}/`)) faults.push(`asked elsewhere: ${request.url()}`)
-    })
   })
-  afterEach(async () => {
-    await page.goto('about:blank')
-    await fixture?.close()
+  beforeEach(async () => {
+    const references = [{ address: 'scout@reference.example' }, { address: 'scout@second.example' }]
+    api = await startTestApi({
+      webRoot,
+      settings: testSettings({ operatorPhone: '+61491570157', references }),
+    })
+    scene = new Scene(api)
+    await scene.addProbes(['ap', 'eu', 'us'])
+    own = await scene.addCustomer('Example', 'example.com')
+    const baseURL = await api.app.listen({ host: '127.0.0.1', port: 0 })
+    page = await browser.newPage({ baseURL, timezoneId: 'UTC' })
+    page.setDefaultTimeout(15_000)
+    faults = []
+    // Tests cut connections on purpose.
+    watchFaults(page, baseURL, (fault) => fault.includes('net::ERR') || faults.push(fault))
+  })
+  afterEach(async ({ task }) => {
+    if (task.result?.state === 'fail') console.error(await page.locator('body').innerText())
+    await page.close()
+    await api.stop()
+    expect(faults).toEqual([])
   })
   afterAll(async () => {
-    await browser?.close()
+    await browser.close()
     await rm(webRoot, { recursive: true, force: true })
   })
 
-  /** Opens the sign-in page or, given a key, the overview once it is live. */
-  async function open(
-    scene: DashboardScene,
-    options: { signedIn?: boolean; width?: number; hash?: string } = {},
-  ) {
-    const started = await startDashboardFixture(scene, webRoot)
-    fixture = started
-    faults = []
-    await page.setViewportSize({ width: options.width ?? 1280, height: 900 })
-    await page.goto(options.signedIn === false ? `${started.url}/` : `${started.url}/#key=${started.key}`)
-    if (options.signedIn === false) return { page, fixture: started }
-    await page.getByText('Live', { exact: true }).waitFor()
-    if (options.hash !== undefined) await page.goto(`${started.url}/${options.hash}`)
-    return { page, fixture: started }
+  const see = (text: string | RegExp) => page.getByText(text).filter({ visible: true }).first().waitFor()
+  const gone = (text: string | RegExp) => page.getByText(text).first().waitFor({ state: 'detached' })
+  const headline = (name: string) => page.getByRole('heading', { level: 1, name }).waitFor()
+  const press = (name: string) => page.getByRole('button', { name }).first().click()
+  const follow = (name: string) => page.getByRole('link', { name, exact: true }).last().click()
+  const path = () => expect.poll(async () => (await page.locator('.path-step').allTextContents()).join(', '))
+
+  async function open(hash?: string): Promise<void> {
+    await page.goto(`/#key=${api.operatorKey}`)
+    await see(/^Live$/)
+    if (hash !== undefined) await page.goto(`/#/${hash}`)
   }
 
-  const headline = (page: Page, text: string) => page.getByRole('heading', { level: 1, name: text }).waitFor()
+  async function whileDisconnected(act: () => Promise<void>): Promise<void> {
+    await page.route('**/v1/stream', (route) => route.abort())
+    api.app.server.closeAllConnections()
+    await see('Not live.')
+    await act()
+    await page.unrouteAll()
+    await gone('Not live.')
+  }
 
-  it('asks for a key, explains why a wrong one fails, and accepts the right one', async () => {
-    const { page, fixture } = await open('well', { signedIn: false })
-    await page.getByLabel('API key').fill('wrong')
-    await page.getByRole('button', { name: 'Sign in' }).click()
-    await page.getByText('This API key is not known here').waitFor()
-    await page.getByLabel('API key').fill(fixture.key)
-    await page.keyboard.press('Enter')
-    await headline(page, 'All 3 monitors are up')
-    await page.getByRole('button', { name: 'Sign out' }).click()
-    await page.getByLabel('API key').waitFor()
-    expect(faults).toEqual([])
-  })
-
-  it('reads a key from the URL and removes it from the URL', async () => {
-    const { page, fixture } = await open('well')
-    await headline(page, 'All 3 monitors are up')
-    expect(page.url()).toBe(`${fixture.url}/#/`)
+  it('takes the key out of the URL, and gets uptime and recent tests with the list', async () => {
+    await open()
+    expect(new URL(page.url()).hash).toBe('#/')
+    const asked: string[] = []
+    page.on('request', (request) => asked.push(request.url()))
     await page.reload()
-    await headline(page, 'All 3 monitors are up')
-    expect(faults).toEqual([])
+    await headline('All 3 monitors are up')
+    expect(await page.locator('td.of-uptime').allInnerTexts()).toEqual(Array(3).fill('100\u00a0%'))
+    expect(await page.getByRole('img', { name: 'Last 30 tests, none failed' }).count()).toBe(3)
+    expect((await page.getByRole('row').last().boundingBox())?.height).toBeLessThan(48)
+    expect(asked.filter((url) => /monitors(?!\/counts)/.test(url))).toHaveLength(1)
   })
 
-  it('shows an outage with its incident and the SMS, and acknowledges it', async () => {
-    const { page, fixture } = await open('incident')
-    await headline(page, '1 monitor has been down since 03:02 UTC (24 min)')
-    const incident = page.getByRole('article')
-    await incident.getByText('Mail accepted, not back in 10 min.').waitFor()
-    await page.getByText('DOWN Head office mail since 03:02 UTC').first().waitFor()
+  it('shows live that mail is stuck, where, and who knows', async () => {
+    await open()
+    await path().toContain('MX Passed')
+    await scene.fail(own.roundTrip)
+    await headline('1 monitor has been down since')
+    await path().toMatch(/^DNS Passed, MX Fails here, Mailbox Not reached, .*IMAP Passed, Submission Passed$/)
+    await see('452 4.3.1 Insufficient system storage')
+    await see('Alerted Night shift by SMS.')
+    await see('Too little data')
+    await page.getByRole('img', { name: 'Last 30 tests, 3 failed' }).waitFor()
+    await page.getByRole('log').getByText('Incident K1QX').waitFor({ state: 'attached' })
     expect(await page.title()).toBe('✕ 1 down · Mailscout')
-    await incident.getByRole('button', { name: 'Acknowledge' }).click()
-    await incident.getByText('Acknowledged 03:26 UTC by operator').waitFor()
-    expect(await incident.getByRole('button', { name: 'Acknowledge' }).count()).toBe(0)
-    expect(fixture.requests.some((request) => /^POST .*\/acknowledge$/.test(request))).toBe(true)
-    expect(faults).toEqual([])
+    expect(await checkPage(page)).toEqual([])
+    await press('Acknowledge')
+    await see(/Acknowledged .* by /)
+    await follow('Incident K1QX')
+    await see('Incident opened')
+    await see('DOWN K1QX since')
   })
 
   it('resolves manually only after confirmation', async () => {
-    const { page, fixture } = await open('incident')
-    await page.getByRole('button', { name: 'Resolve' }).click()
-    await page.getByRole('button', { name: 'Leave it open' }).click()
-    expect(fixture.requests.some((request) => request.endsWith('/resolve'))).toBe(false)
-    await page.getByRole('button', { name: 'Resolve' }).click()
-    await page.getByRole('button', { name: 'Resolve now' }).click()
-    await headline(page, '1 monitor is slow')
-    expect(await page.getByRole('article').count()).toBe(0)
-    expect(faults).toEqual([])
-  })
-
-  it('updates on stream events, and announces them to a screen reader', async () => {
-    const { page, fixture } = await open('well')
-    const [monitor] = fixture.data.monitors
-    fixture.emit('monitor', Object.assign(monitor ?? {}, { decision: 'suspected' }))
-    await headline(page, '1 monitor is suspected')
-    const incident = { ...fixture.data.incidents[0], id: 'new', code: 'W2W2', resolved_at: null }
-    fixture.emit('incident', incident)
-    await page.getByRole('log').getByText('Incident W2W2').waitFor({ state: 'attached' })
-    expect(faults).toEqual([])
+    await scene.fail(own.roundTrip, failures.lost)
+    await open()
+    await path().toContain('MX Passed, Mailbox May be here, Responder May be here')
+    await press('Resolve')
+    await press('Leave it open')
+    expect(await api.admin`select from incidents where resolved_at is null`).toHaveLength(1)
+    await press('Resolve')
+    await press('Resolve now')
+    await headline('All 3 monitors are up')
+    await page.getByRole('article').waitFor({ state: 'detached' })
   })
 
   it('shows "not live" when the stream drops, and reloads when it reconnects', async () => {
-    const { page, fixture } = await open('well')
-    fixture.dropStreams(true)
-    await page.getByText('Not live.').waitFor()
-    await headline(page, 'Last known status: All 3 monitors are up')
-    for (const monitor of fixture.data.monitors) monitor.decision = 'partial'
-    fixture.dropStreams(false)
-    await headline(page, 'All 3 monitors are reachable from some locations only')
-    await page.getByText('Live', { exact: true }).waitFor()
-    expect(await page.getByText('Not live.').count()).toBe(0)
-    expect(faults).toEqual([])
+    await open()
+    await whileDisconnected(async () => {
+      await headline('Last known status: All 3 monitors are up')
+      await scene.setStatus(own.imap, 'partial')
+    })
+    await headline('1 monitor is reachable from some locations only')
   })
 
-  it('charts the round trips of a monitor, with keyboard navigation', async () => {
-    const { page, fixture } = await open('incident', {
-      hash: '#/monitors/01936a00-0002-7000-8000-000000000001',
-    })
-    await page.getByText('210 tests from 3 locations in the last 6 hours, 8 failed.').waitFor()
-    await page.getByRole('application').focus()
-    await page.keyboard.press('End')
-    await page.getByRole('status').getByText('03:15:00 UTC').waitFor()
-    await page.getByRole('status').getByText('no reply').waitFor()
-    await page.getByText('Linear').click()
+  it('fits a monitor on two screens during an outage, and charts it with keyboard navigation', async () => {
+    await scene.fail(own.roundTrip)
+    await page.setViewportSize({ width: 390, height: 750 })
+    await open(`monitors/${own.roundTrip.id}`)
+    await see('93 tests from 3 locations in the last 6 hours, 3 failed.')
+    expect(await page.evaluate<number>('document.documentElement.scrollHeight')).toBeLessThan(1500)
+    expect(await checkPage(page)).toEqual([])
+    await page.getByRole('application').press('End')
+    await page.getByRole('status').getByText('deferred').first().waitFor()
     await page.getByText('1 h', { exact: true }).click()
-    await page.getByText('30 tests from 3 locations in the last hour, 8 failed.').waitFor()
-    await page.getByRole('button', { name: 'Test now' }).click()
-    await page.getByText('Testing from all locations').waitFor()
+    await see('in the last hour, 3 failed.')
+    await press('Test now')
+    await see('Test started.')
+  })
+
+  it('has the tests, the people alerted and the responder behind tabs', async () => {
+    await unpackResults(api.admin)
+    await api.admin`update full_results set stamp_at = stamp_at + interval '94 s', detail = detail || '{"clock_error_ms": 2}'`
+    await open(`monitors/${own.roundTrip.id}?tab=tests`)
+    await see("Your server's clock is 94 s ahead.")
+    await follow('Alerts')
+    await see('SMS +61491570156')
+    await see('never tested')
+    await follow('Setup')
     await page.getByText('Installation steps').click()
-    await page.getByText('/home/scout/.forward').first().waitFor()
-    expect(fixture.requests).toContain(
-      'GET /v1/monitors/01936a00-0002-7000-8000-000000000001/responder?system=postfix',
-    )
-    const options = await page.locator('.guide option').all()
-    const offered = await Promise.all(
-      options.map((option) => option.evaluate((element) => Reflect.get(element, 'value'))),
+    await see('.forward')
+    const offered = await page.evaluate<string[]>(
+      '[...document.querySelectorAll(".guide option")].map((one) => one.value)',
     )
     expect(offered.toSorted()).toEqual(responderSystems.toSorted())
-    expect(faults).toEqual([])
   })
 
-  it('warns that a server’s clock is wrong, and shows delivery and return times only on request', async () => {
-    const { page, fixture } = await open('well', { hash: '#/monitors/01936a00-0002-7000-8000-000000000002' })
-    await page.getByText("Your server's clock is 94 s ahead.").waitFor()
-    await page.getByText('94 s ahead, ± 612 ms').waitFor()
-    const panel = page.getByRole('region', { name: 'Delivery and return times' })
-    expect(await panel.getByText('return', { exact: true }).count()).toBe(0)
-    await page.getByText('Show recent messages').click()
-    await panel.getByText('return', { exact: true }).first().waitFor()
-    await page.getByText('times cannot be separated').first().waitFor()
-    expect(fixture.requests).toContain('GET /v1/monitors/01936a00-0002-7000-8000-000000000002/legs?limit=12')
-    expect(faults).toEqual([])
-  })
-
-  it('shows the stage at which a message failed', async () => {
-    const { page } = await open('incident')
-    const way = page.getByRole('article').getByRole('list', { name: 'Stages' })
-    expect(await way.getByRole('listitem').allTextContents()).toEqual([
-      'DNS: passed',
-      'connection: passed',
-      'server: passed',
-      'mailbox: may have failed here',
-      'responder: may have failed here',
-      'reply: not reached',
-    ])
-    await page.getByRole('article').getByText('accepted, but no reply.').waitFor()
-    expect(faults).toEqual([])
-  })
-
-  it('shows an outage in maintenance without alarm, and until when alerts are suppressed', async () => {
-    const { page, fixture } = await open('maintenance')
-    await headline(page, '1 monitor is slow')
-    await page.getByText('1 up, 1 in maintenance').waitFor()
+  it('shows an outage in maintenance without alarm', async () => {
+    const { id, customer_id } = own.roundTrip
+    const times = { starts_at: isoTime(Date.now()), ends_at: isoTime(Date.now() + hourMs) }
+    await scene.send('POST', '/maintenance-windows', {
+      customer_id,
+      name: 'Disks',
+      monitor_ids: [id],
+      ...times,
+    })
+    await scene.fail(own.roundTrip)
+    await open()
+    await headline('2 monitors are up')
+    await page.getByRole('article').getByText('Maintenance until').waitFor()
     expect(await page.title()).toBe('Mailscout')
-    await page.getByRole('article').getByText('Maintenance until 04:00 UTC').waitFor()
-    await page.getByRole('link', { name: 'Head office mail' }).last().click()
-    await page.getByText('99.87–99.92 % uptime in the last 30 days, 2 outages').waitFor()
-    await page.getByText('now, until 04:00 UTC').waitFor()
-    await page.getByText('Every Saturday and Sunday at 22:00 for 2 h, Australia/Sydney').waitFor()
-    const [monitor] = fixture.data.monitors
-    fixture.emit('monitor', Object.assign(monitor ?? {}, { maintenance: null }))
-    await page.getByText('Maintenance until').first().waitFor({ state: 'detached' })
-    await expect.poll(() => page.title()).toBe('✕ 1 down · Mailscout')
-    expect(faults).toEqual([])
+    await page.goto(`/#/monitors/${id}?tab=alerts`)
+    await see('now, until')
   })
 
-  it('describes a service check without round-trip wording', async () => {
-    const { page } = await open('services', { hash: '#/monitors/01936a00-0002-7000-8000-000000000001' })
-    await page.getByRole('heading', { name: 'Response time' }).waitFor()
-    await page.getByText('mail.example.com:993').first().waitFor()
-    await page
-      .getByText('The certificate of the server expired on 23 Nov 2026 (mail.example.com)')
-      .first()
-      .waitFor()
-    expect(await page.getByText(/mail (comes|came|is) back|not back|\brepl(y|ies)\b/i).count()).toBe(0)
-    expect(faults).toEqual([])
+  it('describes a service check in its own terms, and links to the path of its domain', async () => {
+    await scene.fail(own.imap, failures.expired)
+    await open(`monitors/${own.imap.id}`)
+    await see('Response time')
+    await see('mail.example.com:993')
+    await follow('example.com')
+    await path().toContain('Reply Passed, IMAP Fails here')
+    await see('The certificate has expired')
+    await follow('Submission')
+    await headline('Submission mail.example.com')
   })
 
-  it('links from one monitor of a mail system to the others', async () => {
-    const { page } = await open('services', { hash: '#/monitors/01936a00-0002-7000-8000-000000000001' })
-    const system = page.getByRole('navigation', { name: 'Monitors in Example mail' })
-    expect(await system.getByRole('link', { name: 'Mailboxes Down' }).getAttribute('aria-current')).toBe(
-      'page',
-    )
-    await system.getByRole('link', { name: 'Old scanners' }).click()
-    await headline(page, 'Old scanners')
-    expect(faults).toEqual([])
-  })
-
-  it('shows that tests pass again while the recovery notification is pending, and when it is due', async () => {
-    const { page } = await open('recovering')
-    await headline(page, '1 monitor has been recovering since 03:16 UTC (10 min)')
+  it('shows that tests pass again while the recovery notification is pending', async () => {
+    const id = await scene.fail(own.roundTrip)
+    await api.admin`
+      update monitor_states set state = jsonb_set(state, '{incident}',
+        state->'incident' || ${api.admin.json({ well_since_ms: Date.now(), flapping: true })})
+      where incident_id = ${id}`
+    await open()
+    await headline('1 monitor has been recovering since')
+    await see(/Mail has been working since .* The incident resolves at/)
     expect(await page.title()).toBe('Mailscout')
-    const incident = page.getByRole('article')
-    const waits =
-      'Mail has been working since 03:16 UTC. The incident resolves at 03:46 UTC if tests keep passing.'
-    await incident.getByText(waits).first().waitFor()
-    expect(await incident.getByText('no reply').count()).toBe(0)
-    await incident.getByRole('button', { name: 'Resolve' }).click()
-    await page.getByRole('dialog').getByText(waits).waitFor()
-    expect(faults).toEqual([])
   })
 
-  it('warns in advance that nobody would be alerted', async () => {
-    const { page, fixture } = await open('well')
-    const [monitor] = fixture.data.monitors
-    fixture.emit('monitor', Object.assign(monitor ?? {}, { escalation_policy_id: null }))
-    await page.getByText('No alerts: no escalation policy').waitFor()
-    await page.getByRole('link', { name: 'Head office mail' }).click()
-    await page.getByRole('note').getByText('No alerts: no escalation policy.').waitFor()
-    await page.getByText('With one, the maximum time to alert is').waitFor()
-    expect(faults).toEqual([])
+  it('warns that nobody would be alerted, and shows a warning until it clears', async () => {
+    const { id, customer_id } = own.imap
+    await open()
+    await scene.send('PATCH', `/monitors/${id}`, { escalation_policy_id: null })
+    await see('No alerts')
+    await page.goto('/#/warnings')
+    await see('No warnings found.')
+    const warning = { id: await addFinding(api.admin, own.imap), customer_id }
+    await scene.announce('finding', warning)
+    await press('Mute')
+    await see('muted by')
+    await follow(own.imap.name)
+    await see('No alerts: no escalation policy.')
+    await see('Unmute')
+    await api.admin`update findings set closed_at = now(), close_reason = 'cleared'`
+    await scene.announce('finding', warning)
+    await gone('Unmute')
   })
 
-  it.each([
-    ['#/', 'Monitors', 'Overview'],
-    ['#/monitors', 'Monitors', 'Overview'],
-    ['#/contacts/new', 'Alerting', 'Contacts'],
-    ['#/incidents/01936a00-0003-7000-8000-000000000001', 'Incidents', 'Incidents'],
-    ['#/service-levels', 'Customers', 'Service levels'],
-    ['#/probes', 'Settings', 'Probes'],
-  ])('marks the current tab and page for %s', async (hash, ...marked) => {
-    const { page } = await open('incident', { hash, width: 390 })
-    await expect.poll(() => page.locator('.sections [aria-current]').allInnerTexts()).toEqual(marked)
-  })
-
-  it('shows a warning as it opens and clears, and mutes it', async () => {
-    const { page, fixture } = await open('well', { hash: '#/warnings' })
-    await page.getByText('No warnings found.').waitFor()
-    const warning = {
-      ...{ id: 'w1', monitor_id: '01936a00-0002-7000-8000-000000000001', monitor_name: 'Acme mail' },
-      ...{ kind: 'near_limit', text: 'the mailbox is 83 % full', state: 'open', muted: false },
-      ...{ since: '2026-11-23T09:00:00Z', unobserved_since: null, close_reason: null, muted_by: null },
-    }
-    fixture.emit('finding', warning)
-    const muted = { ...warning, muted: true, muted_by: 'Ann' }
-    await page.route('**/v1/findings/w1/mute', (route) => route.fulfill({ json: muted }), { times: 1 })
-    await page.getByRole('button', { name: 'Mute' }).click()
-    await page.getByText('muted by Ann').waitFor()
-    await page.getByRole('link', { name: 'Acme mail' }).click()
-    await page.getByRole('list', { name: 'Warnings' }).getByRole('button', { name: 'Unmute' }).waitFor()
-    fixture.emit('finding', { ...muted, state: 'closed', close_reason: 'cleared' })
-    await page.getByText('The mailbox is 83 % full').waitFor({ state: 'detached' })
-    expect(faults).toEqual([])
-  })
-
-  it('shows the timeline of an incident', async () => {
-    const { page } = await open('incident', { hash: '#/incidents/01936a00-0003-7000-8000-000000000001' })
-    await page.getByText('Incident opened').waitFor()
-    await page.getByText('SMS accepted by kannel').waitFor()
-    expect(faults).toEqual([])
+  it('has one row of navigation on a phone, with every page in its menu', async () => {
+    await page.setViewportSize({ width: 390, height: 750 })
+    await open('contacts/new')
+    await expect
+      .poll(() => page.getByRole('navigation').locator('[aria-current]').allInnerTexts())
+      .toEqual(['Alerting'])
+    expect((await page.getByRole('navigation').boundingBox())?.height).toBeLessThan(64)
+    await press('Menu')
+    expect(await page.getByRole('link', { name: /Customers|Service levels|Team/ }).count()).toBe(0)
+    await follow('More features')
+    await follow('Service levels')
+    await headline('Service levels')
   })
 
   it('counts all monitors but loads only a few, and finds the others by search', async () => {
-    const { page, fixture } = await open('thousands')
-    await headline(page, '1 monitor has been down since 18 Nov 03:26 UTC (5 d)')
-    await page.getByText('The other 1,999 are up').waitFor()
-    expect(
-      new Set(fixture.requests.filter((request) => !/results|history|availability/.test(request))).size,
-    ).toBe(8)
-    const rows = page.locator('.monitor-table').getByRole('rowheader')
-    expect(await rows.count()).toBe(50)
-    expect(await rows.first().innerText()).toBe('Mail system 1')
-    await page.getByRole('button', { name: 'Show 50 more (1,950 left)' }).click()
-    await page.getByRole('button', { name: '(1,900 left)' }).waitFor()
-    await page.getByRole('searchbox').fill(' Scout@MAIL1777.example. ')
-    await page.getByText('1 of 2,000').waitFor()
-    await page.getByRole('link', { name: 'Mail system 1777' }).click()
-    await headline(page, 'Mail system 1777')
-    await page.goto(`${fixture.url}/#/monitors/${fixtureId(2, 1888)}`)
-    await headline(page, 'Mail system 1888')
-    await page.goto(`${fixture.url}/#/monitors/${fixtureId(2, 9999)}`)
-    await page.getByText('There is nothing with this id that your key may see').waitFor()
-    expect(faults).toEqual([])
+    const size = { monitors: 1997, customers: 1, resultsPerLocation: 0, pastIncidents: 0 }
+    await addCustomers(api.admin, size)
+    await addMonitors(api.admin, size, Date.now())
+    await api.admin`analyze`
+    await scene.fail(own.roundTrip)
+    await open()
+    await see('The other 1,999 are up')
+    await path().toContain('IMAP Passed')
+    expect(await page.locator('tbody .of-name').first().innerText()).toBe(own.roundTrip.name)
+    await press('Show 50 more (1,950 left)')
+    await see('(1,900 left)')
+    await whileDisconnected(async () => {
+      expect(await page.title()).toBe('✕ 1 down, not live · Mailscout')
+      await page.getByRole('searchbox').fill(' Scout@MAIL1777.example. ')
+      await see(/Searched only the 10\d of 2,000 monitors already loaded./)
+    })
+    await follow('Mail system 1777')
+    await headline('Mail system 1777')
+    await page.goto(`/#/monitors/${own.imap.customer_id}`)
+    await page.getByRole('alert').waitFor()
+    expect(faults.splice(0)).toEqual([expect.stringMatching(/^404 /)])
   })
 
-  it('searches only loaded monitors while not live, and says that the results are partial', async () => {
-    const { page, fixture } = await open('thousands')
-    fixture.dropStreams(true)
-    await page.getByText('Not live.').waitFor()
-    expect(await page.title()).toBe('✕ 1 down, not live · Mailscout')
-    await page.getByRole('searchbox').fill('mail1777')
-    await page.getByText('Searched only the 50 of 2,000 monitors already loaded.').waitFor()
-    fixture.dropStreams(false)
-    await page.getByRole('link', { name: 'Mail system 1777' }).waitFor()
-    expect(faults).toEqual([])
-  })
-
-  it('tells a new operator what to do', async () => {
-    const { page } = await open('empty')
-    await headline(page, 'No monitors yet')
-    await page.getByRole('link', { name: 'Add probe' }).waitFor()
-    await page.getByRole('heading', { name: 'Not ready: 4 problems could prevent alerts' }).waitFor()
-    // Use the keyboard, which must work for the whole page.
-    await page.locator('summary', { hasText: 'Independent probes' }).focus()
-    await page.keyboard.press('Enter')
-    await page.getByText('MAILSCOUT_COORDINATORS=ws://localhost:8080/probe').waitFor()
-    expect(faults).toEqual([])
-  })
-
-  it('sends a test SMS, shows the gateway’s response, and is ready once the SMS has arrived', async () => {
-    const { page, fixture } = await open('well')
-    await page.getByText('Ready to send alerts').waitFor()
-    fixture.data.readiness = { ...fixture.data.readiness, operator_tests: [] }
+  it('tests a gateway from the readiness list, and never says "Ready" under an incident', async () => {
+    await open()
+    await page.locator('.ready > summary').press('Enter')
+    await page.locator('.ready-item > summary', { hasText: 'SMS gateways' }).press('Enter')
+    await press('Send test SMS to kannel')
+    await see('Accepted for +61491570157')
+    await press('Yes, it arrived')
+    await page.locator('.ready-item', { hasText: 'SMS gateways' }).waitFor({ state: 'detached' })
+    const { contact_id } = (await api.admin`select contact_id from contact_methods`)[0] ?? {}
+    const { id } = await scene.send('POST', '/sms-tests', { contact_id, address: '+61491570156' })
+    await scene.send('POST', `/sms-tests/${id}/answer`, { arrived: true })
     await page.reload()
-    await page.getByRole('heading', { name: 'Ready, with 2 warnings' }).waitFor()
-    await page.locator('summary', { hasText: 'SMS gateways' }).click()
-    await page.getByRole('button', { name: 'Send test SMS to kannel' }).click()
-    await page.getByText('Accepted for +61412345678. kannel answered 202: 0: Accepted for delivery').waitFor()
-    await page
-      .getByRole('group', { name: 'Did the SMS arrive?' })
-      .first()
-      .getByRole('button', { name: 'Yes' })
-      .click()
-    await page.getByText('Ready to send alerts').waitFor()
-    expect(faults).toEqual([])
+    await see(/^Ready/)
+    await scene.fail(own.imap)
+    await gone(/^Ready/)
   })
 
-  it('shows who is alerted for a monitor, and whether an SMS has ever reached them', async () => {
-    const { page } = await open('well', { hash: '#/monitors/01936a00-0002-7000-8000-000000000001' })
-    const panel = page.getByRole('region', { name: 'Who is alerted' })
-    await panel.getByRole('link', { name: 'Night shift' }).waitFor()
-    await panel.getByText('SMS +61400000000').waitFor()
-    await panel.getByText('never tested').waitFor()
-    expect(faults).toEqual([])
+  it('fits any width, even with long names and while not live', async () => {
+    const { roundTrip } = await scene.addCustomer('W'.repeat(90), `${'w'.repeat(60)}.example`)
+    await scene.fail(roundTrip)
+    await open()
+    await see('Fails here')
+    await whileDisconnected(async () => {
+      for (const width of [320, 390, 768, 1024, 1920]) {
+        await page.setViewportSize({ width, height: 900 })
+        expect([width, await tooWide(page)]).toEqual([width, []])
+      }
+    })
   })
-
-  it.each([320, 390, 768, 1920])(
-    'fits %i px, even with long names and eight locations, and while not live',
-    async (width) => {
-      const { page, fixture } = await open('crowd', { width })
-      const wide = () => page.evaluate<number>('document.documentElement.scrollWidth')
-      await headline(page, '1 monitor has been unconfirmed')
-      expect(await wide()).toBeLessThanOrEqual(width)
-      fixture.dropStreams(true)
-      await page.getByText('Reconnecting').waitFor()
-      expect(await wide()).toBeLessThanOrEqual(width)
-      expect(faults).toEqual([])
-    },
-  )
 })

@@ -1,6 +1,16 @@
 /** API resources with defaults filled in, for tests of the dashboard's pure parts. */
 
-import type { Incident, Monitor, Notification, Probe, Result } from '../../coordinator/web/api/resources.ts'
+import { statuses } from '../../coordinator/core/monitors/display-status.ts'
+import type {
+  Counts,
+  Incident,
+  Monitor,
+  Notification,
+  Probe,
+  Result,
+} from '../../coordinator/web/api/resources.ts'
+import { inMaintenance } from '../../coordinator/web/text/maintenance.ts'
+import { statusOf } from '../../coordinator/web/text/verdicts.ts'
 import { sampleRules } from './sample-settings.ts'
 
 export const nightMs = Date.UTC(2026, 10, 23, 3, 26, 14)
@@ -53,6 +63,7 @@ export const sampleMonitor = (given: Partial<Monitor> = {}): Monitor => ({
   pause: null,
   mail_system_id: null,
   mail_system_name: null,
+  group: 'example.com',
   certificates: [],
   detection_bound_lacks: [],
   messages_per_day: { received: 216, sent: 216 },
@@ -120,6 +131,7 @@ export const sampleNotification = (given: Partial<Notification> = {}): Notificat
   kind: 'down',
   step: 0,
   round: 0,
+  contact_name: 'Ann',
   contact_method_id: null,
   delivery: null,
   provider_id: null,
@@ -153,3 +165,25 @@ export const sampleProbe = (given: Partial<Probe> = {}): Probe => ({
   version: '0.1.0',
   ...given,
 })
+
+/** What the coordinator would count. */
+export function countsOf(
+  monitors: readonly Monitor[],
+  incidents: readonly Incident[],
+  nowMs: number,
+): Counts {
+  const status = (monitor: Monitor) => (inMaintenance(monitor, nowMs) ? 'maintenance' : statusOf(monitor))
+  const openOf = ({ id }: Monitor) =>
+    incidents.find(({ monitor_id, resolved_at }) => monitor_id === id && resolved_at === null)
+  const since = (monitor: Monitor) =>
+    monitor.recovery?.since ?? openOf(monitor)?.since_at ?? monitor.decision_since
+  return {
+    monitors: monitors.length,
+    standings: statuses.flatMap((each) => {
+      const alike = monitors.filter((monitor) => status(monitor) === each)
+      const first = each === 'up' ? null : (alike.map(since).toSorted()[0] ?? null)
+      const flapping = alike.filter((monitor) => openOf(monitor)?.flapping).length
+      return alike.length === 0 ? [] : [{ standing: each, monitors: alike.length, since: first, flapping }]
+    }),
+  }
+}

@@ -34,6 +34,7 @@ import type * as systems from '../../contract/monitors/mail-systems.ts'
 import type * as windows from '../../contract/monitors/maintenance-windows.ts'
 import type * as monitors from '../../contract/monitors/monitors.ts'
 import type * as responder from '../../contract/monitors/responder.ts'
+import type * as summary from '../../contract/monitors/summary.ts'
 import type * as status from '../../contract/status/status-pages.ts'
 import type * as warnings from '../../contract/warnings/warnings.ts'
 
@@ -58,6 +59,8 @@ export type ServiceLevel = Static<typeof levels.ShownServiceLevel>
 /** The API's target type has only the fields that all kinds share. */
 type Target = With<Merged<MonitorTarget>, Merged<monitors.Monitor['target']>>
 export type Monitor = With<monitors.Monitor, { target: Target }>
+export type Summary = summary.Summary
+export type ListedMonitor = Monitor & { summary?: Summary }
 export type Decision = Monitor['decision']
 export type Verdict = Monitor['verdicts'][number]
 export type VerdictWord = Verdict['verdict']

@@ -1,5 +1,6 @@
 /** Results as the columns of a chart. Pure: no DOM, no uPlot. */
 
+import { minuteMs } from '../../../common/durations.ts'
 import { several } from '../../core/text/numbers.ts'
 import type { History, Incident, Monitor, Outcome, Probe, Result } from '../api/resources.ts'
 import { resultTimeMs } from '../state/reduce.ts'
@@ -113,11 +114,28 @@ export function chartData(
   }
 }
 
+/** Starts just before the window's first test, so that those of a new monitor do not huddle at the edge. */
+export function xRange(
+  results: readonly Result[],
+  lengthS: number,
+  nowMs: number,
+): { fromMs: number; toMs: number } {
+  const first = results.find((result) => resultTimeMs(result) >= nowMs - lengthS * 1000)
+  const minutes = first
+    ? Math.ceil(((nowMs - resultTimeMs(first)) * 1.02 + 1000) / minuteMs)
+    : Number.POSITIVE_INFINITY
+  const lengthMs = Math.min(lengthS * 1000, Math.max(1, minutes) * minuteMs)
+  // The right edge moves about once per pixel, not every second.
+  const stepMs = Math.max(1000, lengthMs / 800)
+  const toMs = Math.ceil(nowMs / stepMs) * stepMs
+  return { fromMs: toMs - lengthMs, toMs }
+}
+
 export type YRange = { minMs: number; maxMs: number; scale: YScale }
 
 /**
  * The logarithmic scale always includes the slow and timeout lines, because the distance to them matters. The
- * linear scale fits the data, and lines above its range are only labeled at the upper edge.
+ * linear scale fits the data, and leaves out lines above its range.
  */
 export function yRange(
   points: readonly Point[],
@@ -127,7 +145,7 @@ export function yRange(
   const measuredMs = points.flatMap((point) => (point.ms === null ? [] : [point.ms]))
   const smallest = measuredMs.reduce((least, ms) => Math.min(least, ms), Number.POSITIVE_INFINITY)
   const largest = measuredMs.reduce((most, ms) => Math.max(most, ms), 0)
-  if (scale === 'linear') return { minMs: 0, maxMs: largest > 0 ? largest * 1.25 : limits.slowMs, scale }
+  if (scale === 'linear') return { minMs: 0, maxMs: largest > 0 ? largest * 1.1 : limits.slowMs, scale }
   const floor = Number.isFinite(smallest) ? Math.min(smallest, limits.slowMs) : limits.slowMs / 100
   return { minMs: Math.max(0.5, floor / 2), maxMs: Math.max(limits.timeoutMs, largest) * 1.25, scale }
 }
@@ -148,8 +166,8 @@ export function incidentSpans(incidents: readonly Incident[], fromMs: number, no
 export function chartSummary(data: ChartData, series: readonly Series[], windowName: string): string {
   if (data.points.length === 0) return `No tests in ${windowName}.`
   const failed = data.points.filter((point) => point.kind === 'failed').length
-  const counts =
-    `${several(data.points.length, 'test')} from ` + `${several(series.length, 'location')} in ${windowName}`
+  const from = series.length > 1 ? ` from ${series.length} locations` : ''
+  const counts = `${several(data.points.length, 'test')}${from} in ${windowName}`
   return failed === 0 ? `${counts}, none failed.` : `${counts}, ${failed} failed.`
 }
 

@@ -73,45 +73,25 @@ export function drawBands(chart: uPlot, spans: readonly Span[], palette: Palette
 
 export type Limit = { ms: number; label: string; tone: 'warn' | 'bad' }
 
-/** Draws labeled dashed lines. A limit above the scale gets only its label and an arrow at the upper edge. */
-export function drawLimits(
-  chart: uPlot,
-  limits: readonly Limit[],
-  seriesCount: number,
-  palette: Palette,
-): void {
+/** Draws a labeled dashed line for each limit within the scale. */
+export function drawLimits(chart: uPlot, limits: readonly Limit[], palette: Palette): void {
   const { ctx, bbox } = chart
   const ratio = devicePixelRatio
-  const yMax = chart.scales.y?.max ?? 0
-  let beyond = 0
   ctx.save()
   ctx.lineWidth = ratio
   ctx.textBaseline = 'bottom'
   ctx.textAlign = 'right'
-  for (const limit of limits) {
-    const name = `${limit.label} ${roundTripLabel(limit.ms)}`
-    const inside = limit.ms <= yMax
-    const top = bbox.top + failureStripHeight(seriesCount) * ratio
-    const y = inside
-      ? Math.round(chart.valToPos(limit.ms, 'y', true)) + 0.5
-      : top + (18 + beyond * 16) * ratio
-    if (!inside) beyond += 1
+  for (const limit of limits.filter(({ ms }) => ms <= (chart.scales.y?.max ?? 0))) {
+    const y = Math.round(chart.valToPos(limit.ms, 'y', true)) + 0.5
     ctx.strokeStyle = limit.tone === 'bad' ? palette.bad : palette.warn
     ctx.fillStyle = ctx.strokeStyle
-    if (inside) {
-      ctx.setLineDash([5 * ratio, 4 * ratio])
-      ctx.beginPath()
-      ctx.moveTo(bbox.left, y)
-      ctx.lineTo(bbox.left + bbox.width, y)
-      ctx.stroke()
-    }
-    writeWithHalo(
-      ctx,
-      inside ? name : `${name} ↑`,
-      bbox.left + bbox.width - 6 * ratio,
-      y - 3 * ratio,
-      palette,
-    )
+    ctx.setLineDash([5 * ratio, 4 * ratio])
+    ctx.beginPath()
+    ctx.moveTo(bbox.left, y)
+    ctx.lineTo(bbox.left + bbox.width, y)
+    ctx.stroke()
+    const name = `${limit.label} ${roundTripLabel(limit.ms)}`
+    writeWithHalo(ctx, name, bbox.left + bbox.width - 6 * ratio, y - 3 * ratio, palette)
   }
   ctx.restore()
 }

@@ -118,7 +118,7 @@ const keysHelp = 'Use the left and right arrow keys to move between tests.'
 
 const size = (element: HTMLElement) => ({
   width: Math.max(240, element.clientWidth),
-  height: Math.round(Math.min(420, Math.max(260, element.clientWidth * 0.42))),
+  height: Math.round(Math.min(280, Math.max(180, element.clientWidth * 0.28))),
 })
 
 /** The test that a key press selects: null for Escape (no selection), undefined if the key is not handled. */
@@ -162,7 +162,7 @@ function chartOptions(
       drawAxes: [(plot) => drawBands(plot, box.current.props.spans, palette)],
       draw: [
         (plot) => {
-          drawLimits(plot, box.current.props.limits, props.series.length, palette)
+          drawLimits(plot, box.current.props.limits, palette)
           drawPoints(plot, box.current.props.data.points, box.current.selected, props.series.length, palette)
         },
       ],

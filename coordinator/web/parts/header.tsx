@@ -1,8 +1,9 @@
-/** The top bar: connection state, clock, theme and sign-out. */
-import { roleOf } from '../../core/access/roles.ts'
+/** The frame of every page: connection state, navigation, clock, theme and sign-out. */
+
 import type { Me } from '../api/resources.ts'
 import type { Theme } from '../browser.ts'
 import { overviewHref, settingsHref } from '../links.ts'
+import { Navigation } from '../navigation/navigation.tsx'
 import { useAction, useNow } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
 import { clockTime, howLong, type Zone, zonedTime, zoneName } from '../text/time.ts'
@@ -28,36 +29,39 @@ export function Header({ theme, onTheme, onZone, onSignOut }: Props) {
     <header class="top">
       <a class="brand" href={overviewHref}>
         <Logo />
-        <span class="brand-word">Mailscout</span>
+        Mailscout
       </a>
       <LinkState />
-      <span class="top-space" />
-      <button
-        type="button"
-        class="button button-quiet num"
-        onClick={() => onZone(zone === 'utc' ? 'local' : 'utc')}
-        title={`Show times in ${other}`}
-      >
-        <span class="top-word">{clockTime(now, true)}</span> {zoneName(now)}
-        <span class="hidden">; show times in {other}</span>
-      </button>
-      <button
-        type="button"
-        class="button button-quiet"
-        onClick={() => onTheme(nextTheme[theme])}
-        title="Theme: auto, dark or light"
-      >
-        <ThemeShape />
-        <span class="top-word">{themeWord[theme]}</span>
-        <span class="hidden"> theme; change</span>
-      </button>
-      <span class="top-word top-name" title={roleOf(me)}>
-        {me.name}
-      </span>
-      <button type="button" class="button button-quiet" onClick={signOut} title={`${me.name}: ${roleOf(me)}`}>
-        Sign out
-      </button>
-      <ActionError of={[leaving]} />
+      <Navigation>
+        <div class="menu-foot">
+          <button
+            type="button"
+            class="button button-quiet num"
+            onClick={() => onZone(zone === 'utc' ? 'local' : 'utc')}
+            title={`Show times in ${other}`}
+          >
+            {clockTime(now)} {zoneName(now)}
+            <span class="hidden">; show times in {other}</span>
+          </button>
+          <button
+            type="button"
+            class="button button-quiet"
+            onClick={() => onTheme(nextTheme[theme])}
+            title="Theme: auto, dark or light"
+          >
+            <ThemeShape />
+            {themeWord[theme]}
+            <span class="hidden"> theme; change</span>
+          </button>
+          <a class="top-name" href="#/account">
+            {me.name}
+          </a>
+          <button type="button" class="button button-quiet" onClick={signOut}>
+            Sign out
+          </button>
+          <ActionError of={[leaving]} />
+        </div>
+      </Navigation>
     </header>
   )
 }
@@ -82,7 +86,7 @@ function LinkState() {
   )
 }
 
-/** Shown below the top bar while disconnected, so that stale data is not mistaken for current data. */
+/** Shown above the page while disconnected, so that stale data is not mistaken for current data. */
 export function StaleNotice() {
   const { state, serverOffsetMs } = useSession()
   const now = useNow()

@@ -33,6 +33,7 @@ function NotificationItem({ notification }: { notification: Notification }) {
             <a href={incidentHref(notification.incident_id)}>{notificationWord(notification)}</a>
           )}
           {` via ${channelName(notification.channel)} to `}
+          {notification.contact_name && `${notification.contact_name}, `}
           <span class="sms-address num">{notification.address}</span>
         </span>
       </p>

@@ -169,7 +169,7 @@ function New<T extends Item>({ of }: Of<T>) {
 function ForCustomer({ children }: { children: (customerId: string) => ComponentChildren }) {
   const { route } = useSession()
   return (
-    <Loaded of={useAll<Customer>('/customers')} what="the customers">
+    <Loaded of={useAll<Customer>('/customers')} what="the form">
       {(customers) => {
         const id = route.params.customer ?? (customers.length === 1 ? customers[0]?.id : undefined)
         if (customers.length === 0 && id !== teamId)

@@ -1,5 +1,7 @@
 import type { MailSystem } from '../api/resources.ts'
 import { Field } from '../forms/fields.tsx'
+import { Panel } from '../parts/panel.tsx'
+import { GroupPath } from '../path/picture.tsx'
 import type { Collection } from './collection.tsx'
 
 export const mailSystems: Collection<MailSystem> = {
@@ -14,5 +16,11 @@ export const mailSystems: Collection<MailSystem> = {
   blank: () => ({}),
   Fields: () => <Field name="name" />,
   Summary: ({ item }) => item.monitors.map(({ name }) => name).join(', ') || 'no monitors',
+  Extra: ({ item }) =>
+    item.monitors.length > 0 ? (
+      <Panel title="Mail path">
+        <GroupPath of={{ customer_id: item.customer_id, group: item.name }} />
+      </Panel>
+    ) : null,
   DeleteWarning: () => <p>Its monitors are kept and will alert separately.</p>,
 }

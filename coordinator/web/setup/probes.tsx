@@ -7,10 +7,10 @@ import { Panel } from '../parts/panel.tsx'
 import { useSession } from '../state/session.tsx'
 import { abilityText } from '../text/probe-health.ts'
 import { probeMark } from '../text/verdicts.ts'
-import { ProbeFacts } from '../views/probe-list.tsx'
 import type { Collection } from './collection.tsx'
 import { DnsRecords } from './probes/dns-records.tsx'
 import { Enrolment, useLive } from './probes/enrolment.tsx'
+import { ProbeFacts } from './probes/facts.tsx'
 import { RolloutPanel } from './probes/rollout.tsx'
 
 export const probes: Collection<Probe> = {

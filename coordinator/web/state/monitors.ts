@@ -2,10 +2,19 @@
 
 import { useRef, useState } from 'preact/hooks'
 import type { Monitor } from '../api/resources.ts'
-import { withQuery } from '../links.ts'
 import { type Loading, useDebounced, useLoad, useNow } from './hooks.ts'
-import { hasFilter, listedMonitors, type MonitorQuery, searchMonitors } from './select.ts'
+import {
+  type Group,
+  groupKey,
+  hasFilter,
+  listedMonitors,
+  listPath,
+  type MonitorQuery,
+  monitorsOfGroup,
+  searchMonitors,
+} from './select.ts'
 import { useSession } from './session.tsx'
+import { needsSummary, type Summaries } from './summaries.ts'
 
 export function useFetchMonitor(id: string): () => Promise<void> {
   const { api, dispatch } = useSession()
@@ -39,6 +48,48 @@ export function useMonitor(
 export const pageRows = 50
 const searchDelayMs = 250
 
+/** Statuses change in bursts, so summaries are requested at most this often. */
+const summariesMs = 2000
+
+/** Loads the summaries that did not come with the list, or are outdated. */
+export function useSummaries(monitors: readonly Monitor[]): Summaries {
+  const { api, state, dispatch } = useSession()
+  const round = String(Math.floor(useNow() / summariesMs))
+  const ids = monitors.filter((monitor) => needsSummary(state, monitor)).map(({ id }) => id)
+  useLoad(
+    async () => {
+      const { items } = await api.list<Monitor>(listPath({ ids: ids.slice(0, pageRows).join() }), pageRows)
+      dispatch({ type: 'summaries_loaded', monitors: items })
+    },
+    ids.length > 0 && state.link.state === 'live' ? round : null,
+  )
+  return state.summaries
+}
+
+/** The monitors of a domain or mail system, worst first. They may be beyond the loaded part of the list. */
+export function useGroup(of: Group) {
+  const { api, state, dispatch } = useSession()
+  const [rows, setRows] = useState(pageRows)
+  const isListed = state.listed.next === null
+  const [loading, reload] = useLoad(
+    async () => {
+      const page = await api.list<Monitor>(listPath({ customer_id: of.customer_id, group: of.group }), rows)
+      dispatch({ type: 'monitors_loaded', monitors: page.items })
+      return page
+    },
+    isListed ? null : `${groupKey(of)} ${rows} ${state.loads}`,
+  )
+  const page = !isListed && loading.state === 'ready' ? loading.value : undefined
+  // A new snapshot may lack them. Show their last known state until they are fetched again.
+  const known = new Map([...(page?.items ?? []).map((one) => [one.id, one] as const), ...state.monitors])
+  return {
+    monitors: monitorsOfGroup({ monitors: known }, of),
+    more: page?.next ? async () => setRows(rows + pageRows) : null,
+    loading: isListed || page ? null : loading,
+    reload,
+  }
+}
+
 export type MonitorList = {
   monitors: readonly Monitor[]
   /** Loads the next page of the list; null if it is complete. */
@@ -56,7 +107,7 @@ export function useMonitorList(query: MonitorQuery): MonitorList {
   if (hasFilter(query)) return found
   const { next } = state.listed
   const more = async () => {
-    const { items, next: after } = await api.list<Monitor>('/monitors?order=worst_first', pageRows, next)
+    const { items, next: after } = await api.list<Monitor>(listPath(), pageRows, next)
     dispatch({ type: 'list_continued', page: { monitors: items, next: after } })
   }
   return { monitors: listedMonitors(state), more: next === null ? null : more, from: 'all', why: null }
@@ -97,12 +148,5 @@ function useFound(query: MonitorQuery): MonitorList {
 /** Empty without a query. */
 function searchPath(query: MonitorQuery): string {
   const { search, standing, customer } = query
-  return hasFilter(query)
-    ? withQuery('/monitors', {
-        order: 'worst_first',
-        search,
-        standing: standing ?? '',
-        customer_id: customer,
-      })
-    : ''
+  return hasFilter(query) ? listPath({ search, standing: standing ?? '', customer_id: customer }) : ''
 }

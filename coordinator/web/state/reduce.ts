@@ -4,6 +4,7 @@ import type { Incident, Monitor, Result } from '../api/resources.ts'
 import { endedAnnouncement, incidentAnnouncements } from '../text/incidents.ts'
 import { isUp } from './select.ts'
 import type { Action, Announcement, Link, Snapshot, State, StreamEvent } from './state.ts'
+import { withSummaries, withTest } from './summaries.ts'
 
 /** Enough for a day of tests every five seconds from one location. Older results are dropped. */
 export const resultsPerMonitorMax = 17_280
@@ -50,10 +51,16 @@ function applyAction(state: State, action: Action): State {
     case 'list_continued': {
       const { monitors, next } = action.page
       const listed = { ids: new Set([...state.listed.ids, ...monitors.map(({ id }) => id)]), next }
-      return { ...state, monitors: withAll(state.monitors, monitors), listed }
+      return { ...applyAction(state, { type: 'monitors_loaded', monitors }), listed }
     }
     case 'monitors_loaded':
-      return { ...state, monitors: withAll(state.monitors, action.monitors) }
+      return {
+        ...state,
+        monitors: withAll(state.monitors, action.monitors),
+        summaries: withSummaries(state, action.monitors),
+      }
+    case 'summaries_loaded':
+      return { ...state, summaries: withSummaries(state, action.monitors) }
     case 'deleted':
       return { ...state, deleted: new Set(state.deleted).add(action.id) }
     case 'results_loaded':
@@ -75,6 +82,7 @@ function applySnapshot(state: State, snapshot: Snapshot): State {
     loads: state.loads + 1,
     counts: snapshot.counts,
     monitors: byId(monitors),
+    summaries: withSummaries({ ...state, loads: state.loads + 1 }, monitors),
     listed: { ids: new Set(monitors.map(({ id }) => id)), next },
     incidents: withAll(withoutEnded(state.incidents, snapshot.open), snapshot.open.incidents),
     moreOpen: !snapshot.open.complete,
@@ -154,6 +162,7 @@ function applyResult(state: State, result: Result): State {
   return {
     ...state,
     monitors: withReturn(state.monitors, result),
+    summaries: withTest(state.summaries, result),
     results: watched ? withResults(state.results, result.monitor_id, [result]) : state.results,
     lastResultAtMs: newest(state.lastResultAtMs, [result.returned_at ?? result.sent_at ?? result.started_at]),
   }

@@ -1,7 +1,10 @@
 /** Selectors and sort orders for the views. Pure. */
+
 import { statuses } from '../../core/monitors/display-status.ts'
 import { searchWords } from '../../core/monitors/search-words.ts'
-import type { Counts, Incident, Me, Monitor, Notification, Probe } from '../api/resources.ts'
+import { builtInProbeId } from '../../core/operations/built-in.ts'
+import type { Counts, Incident, Me, Monitor, Notification } from '../api/resources.ts'
+import { type Params, withQuery } from '../links.ts'
 import { inMaintenance } from '../text/maintenance.ts'
 import { statusOf } from '../text/verdicts.ts'
 import type { State, StreamEvent } from './state.ts'
@@ -15,6 +18,9 @@ export type MonitorQuery = {
 
 export const hasFilter = ({ search, standing, customer }: MonitorQuery): boolean =>
   search.trim() !== '' || standing !== null || customer !== undefined
+
+export const listPath = (filter: Params = {}): string =>
+  withQuery('/monitors', { order: 'grouped', include: 'summary', ...filter })
 
 export const isUp = (monitor: Monitor): boolean => statusOf(monitor) === 'up'
 
@@ -34,30 +40,22 @@ export function monitorsInOrder(monitors: Iterable<Monitor>): Monitor[] {
     (a, b) =>
       severity(a) - severity(b) ||
       (isUp(a) ? compareText(a.customer_name, b.customer_name) : 0) ||
+      compareText(a.group, b.group) ||
       compareText(a.name, b.name) ||
       compareText(a.id, b.id),
   )
 }
 
-/** Groups monitors by customer, with all problems first, so that no healthy monitor is above an outage. */
-export function byCustomer(monitors: readonly Monitor[], nowMs: number): Monitor[][] {
-  const together = (troubled: boolean) =>
-    Map.groupBy(
-      monitors.filter((monitor) => isTroubled(monitor, nowMs) === troubled),
-      ({ customer_id }) => customer_id,
-    ).values()
-  return [...together(true), ...together(false)]
-}
+/** A domain or mail system. Two customers may each have one of the same name. */
+export type Group = Pick<Monitor, 'customer_id' | 'group'>
 
-export const bySystem = (monitors: readonly Monitor[]): Monitor[][] => [
-  ...Map.groupBy(monitors, ({ id, mail_system_id }) => mail_system_id ?? id).values(),
-]
+export const groupKey = ({ customer_id, group }: Group): string => `${customer_id} ${group}`
 
-/** Sorted by name, so that the order does not change with the status. */
-export const monitorsOfSystem = ({ monitors }: Pick<State, 'monitors'>, systemId: string): Monitor[] =>
-  [...monitors.values()]
-    .filter(({ mail_system_id }) => mail_system_id === systemId)
-    .sort((a, b) => compareText(a.name, b.name) || compareText(a.id, b.id))
+export const monitorsOfGroup = ({ monitors }: Pick<State, 'monitors'>, group: Group): Monitor[] =>
+  monitorsInOrder([...monitors.values()].filter((monitor) => groupKey(monitor) === groupKey(group)))
+
+/** Locations and quorum are left out while the built-in probe is the only one. */
+export const hasOneHost = ({ probes }: State): boolean => probes?.size === 1 && probes.has(builtInProbeId)
 
 /** The loaded part of the list, plus any other known monitors that are not up, up to a limit. */
 export const listedMonitors = ({ monitors, listed }: State): Monitor[] =>
@@ -157,16 +155,6 @@ function messageOf({ id, accepted_at, address, text }: Notification): string {
 export const notificationsOf = (state: State, incidentId: string): Notification[] =>
   notificationsInOrder(
     [...state.notifications.values()].filter((notification) => notification.incident_id === incidentId),
-  )
-
-const probeStates: readonly Probe['state'][] = ['lost', 'pending', 'connected', 'retired']
-
-export const probesInOrder = (probes: Iterable<Probe>): Probe[] =>
-  [...probes].sort(
-    (a, b) =>
-      probeStates.indexOf(a.state) - probeStates.indexOf(b.state) ||
-      compareText(a.region, b.region) ||
-      compareText(a.name, b.name),
   )
 
 /** Applies the coordinator's search rules to the loaded monitors. */

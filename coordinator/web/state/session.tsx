@@ -12,7 +12,14 @@ import type { Zone } from '../text/time.ts'
 import { statusOf } from '../text/verdicts.ts'
 import { reduce } from './reduce.ts'
 import { type Routing, useRouting } from './route.ts'
-import { changesCounts, isOutdated, type MonitorQuery, troubledCount, troubledShownMax } from './select.ts'
+import {
+  changesCounts,
+  isOutdated,
+  listPath,
+  type MonitorQuery,
+  troubledCount,
+  troubledShownMax,
+} from './select.ts'
 import { type Action, initialState, type Snapshot, type State } from './state.ts'
 
 export type SessionOptions = {
@@ -154,7 +161,7 @@ function useRecount({ monitors, loads }: State, recount: () => void): void {
 
 /** Loads at least as many monitors as were listed before, so that none disappears while the user reads. */
 async function loadSnapshot(api: Api, me: Me, { listed }: State): Promise<Snapshot> {
-  const worstFirst = '/monitors?order=worst_first'
+  const worstFirst = listPath()
   const [counts, first, open, notifications, probes] = await Promise.all([
     api.get<Counts>('/monitors/counts'),
     api.list<Monitor>(worstFirst, Math.min(monitorsMax, Math.max(monitorsFirst, listed.ids.size))),

@@ -1,4 +1,14 @@
-import type { Counts, Incident, Monitor, Notification, Probe, Result, Warning } from '../api/resources.ts'
+import type {
+  Counts,
+  Incident,
+  ListedMonitor,
+  Monitor,
+  Notification,
+  Probe,
+  Result,
+  Warning,
+} from '../api/resources.ts'
+import type { Summaries } from './summaries.ts'
 
 export type StreamEvent =
   | { kind: 'result'; resource: Result }
@@ -15,7 +25,7 @@ export type Link =
   | { state: 'lost'; liveAtMs: number | null; retryAtMs: number; sentence: string }
 
 /** A page of monitors, worst first; `next` is the cursor of the next page, null at the end. */
-export type MonitorPage = { monitors: Monitor[]; next: string | null }
+export type MonitorPage = { monitors: ListedMonitor[]; next: string | null }
 
 export type Snapshot = {
   counts: Counts
@@ -38,6 +48,7 @@ export type State = {
   counts: Counts
   /** Monitors that were loaded or arrived as events, by id. */
   monitors: ReadonlyMap<string, Monitor>
+  summaries: Summaries
   /** How much of the list of all monitors is loaded, worst first. */
   listed: { ids: ReadonlySet<string>; next: string | null }
   /** The ids of the resources deleted from this browser tab. */
@@ -67,7 +78,8 @@ export type Action =
   | { type: 'counted'; counts: Counts; nowMs: number }
   | { type: 'list_continued'; page: MonitorPage }
   /** Monitors that a view loaded, whether or not they are in the list. */
-  | { type: 'monitors_loaded'; monitors: readonly Monitor[] }
+  | { type: 'monitors_loaded'; monitors: readonly ListedMonitor[] }
+  | { type: 'summaries_loaded'; monitors: readonly ListedMonitor[] }
   | { type: 'deleted'; id: string }
   | { type: 'results_loaded'; monitorId: string; results: readonly Result[] }
   | { type: 'incidents_loaded'; incidents: readonly Incident[] }
@@ -79,6 +91,7 @@ export const initialState: State = {
   loads: 0,
   counts: { monitors: 0, standings: [] },
   monitors: new Map(),
+  summaries: new Map(),
   listed: { ids: new Set(), next: null },
   deleted: new Set(),
   incidents: new Map(),

@@ -24,8 +24,8 @@ const titles: Record<IncidentEventType, (detail: Detail) => KindText> = {
     return 'Incident opened: the monitor is flapping'
   },
   confirmed: () => 'Outage confirmed',
-  witnessed: () => 'A quorum of locations is failing, but their self-checks have not passed',
-  passes_again: () => 'Tests no longer fail from a quorum of locations',
+  witnessed: () => 'Enough locations are failing, but their self-checks have not passed',
+  passes_again: () => 'Tests no longer fail from enough locations',
   returned_late: (detail) =>
     `A reply arrived late${nonEmptyText(detail.region) === null ? '' : ` at ${nonEmptyText(detail.region)}`}`,
   paged: (detail) => `Alerting ${names(detail.to) ?? 'contacts'}`,
@@ -64,7 +64,7 @@ const titles: Record<IncidentEventType, (detail: Detail) => KindText> = {
   fleet_acknowledged: () => 'The operator acknowledged the mass outage',
   resolved: (detail) =>
     detail.over_before_heard === true
-      ? 'Resolved: the outage ended before its results reached the coordinator'
+      ? 'Resolved: the outage ended before its results arrived'
       : { mail: 'Resolved: mail is working again', service: 'Resolved: the service is working again' },
   resolved_by_hand: (detail) => `Resolved manually${byWhom(detail.by)}`,
   monitor_deleted: (detail) => `Closed because the monitor was deleted${byWhom(detail.by)}`,

@@ -1,8 +1,8 @@
-/** The failure stage (`place`) of a test, as text and as a position on the message's path. */
-import { isService, type Kind } from '../../../common/monitor-types/kinds.ts'
+/** The failure stage (`place`) of a test, as text. */
+import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { Place, Result } from '../api/resources.ts'
 import { type KindText, textForKind } from './kinds.ts'
-import { humanise, type Mark } from './verdicts.ts'
+import { humanise } from './verdicts.ts'
 
 const places: Record<Place, { word: string; meaning: KindText }> = {
   name_resolution: {
@@ -70,40 +70,4 @@ export function placeBeside({ outcome, place }: Pick<Result, 'outcome' | 'place'
   if (place === null) return null
   const mayDiffer = place === 'returned_late' || place === 'return_leg'
   return plainOutcomes.includes(outcome) && !mayDiffer ? null : placeWord(place)
-}
-
-export type PathStep = { name: string; mark: Pick<Mark, 'tone' | 'shape' | 'word'> }
-
-const passed = { tone: 'good', shape: 'check', word: 'passed' } as const
-const failedHere = { tone: 'bad', shape: 'cross', word: 'failed here' } as const
-const unsure = { tone: 'unsure', shape: 'question', word: 'may have failed here' } as const
-const beyond = { tone: 'idle', shape: 'ring', word: 'not reached' } as const
-
-/** For each failure stage, the first and last step of the path at which the test may have failed. */
-const spans: Partial<Record<Place, readonly [number, number]>> = {
-  name_resolution: [0, 0],
-  connection: [1, 1],
-  tls: [1, 1],
-  refused: [2, 2],
-  deferred: [2, 2],
-  accepted_then_lost: [3, 4],
-  responder_silent: [4, 4],
-  return_leg: [5, 5],
-}
-
-/** The path of a service check ends at the server, and that of a mailbox monitor at the mailbox. */
-const stepCount = (kind: Kind): number => (isService(kind) ? 3 : kind === 'mailbox' ? 4 : 6)
-
-/** The steps of the message's path. Empty if the failure stage is not on that path. */
-export function pathSteps(place: Place, kind: Kind = 'roundtrip'): PathStep[] {
-  const span = spans[place]
-  if (span === undefined) return []
-  const all = ['DNS', place === 'tls' ? 'TLS' : 'connection', 'server', 'mailbox', 'responder', 'reply']
-  const names = all.slice(0, stepCount(kind))
-  const [first, last] = [span[0], Math.min(span[1], names.length - 1)]
-  return names.map((name, index) => {
-    if (index < first) return { name, mark: passed }
-    if (index > last) return { name, mark: beyond }
-    return { name, mark: first === last ? failedHere : unsure }
-  })
 }

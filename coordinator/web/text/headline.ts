@@ -52,7 +52,7 @@ const states: Record<DisplayStatus, string> = {
   up: 'up',
   paused: 'paused',
   slow: 'slow',
-  suspected: 'suspected to be down; other locations are testing now',
+  suspected: 'suspected to be down; testing again now',
   partial: 'reachable from some locations only',
   down: 'down',
   unconfirmed: 'unconfirmed',

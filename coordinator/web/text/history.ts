@@ -1,9 +1,8 @@
-/** A monitor's history as text, and summarized per day. */
-import { dayMs } from '../../../common/durations.ts'
+/** A monitor's history as text. */
 import { amount, measured, several } from '../../core/text/numbers.ts'
-import type { Figures, Gap, History } from '../api/resources.ts'
-import { dayOf, dayStart, howLong, timeOf } from './time.ts'
-import type { Mark, Tone } from './verdicts.ts'
+import type { Figures, Gap } from '../api/resources.ts'
+import { howLong, timeOf } from './time.ts'
+import type { Mark } from './verdicts.ts'
 
 export const gapMarks: Record<Gap['reason'], Mark> = {
   down: { tone: 'bad', shape: 'cross', word: 'down', meaning: 'A confirmed outage.' },
@@ -38,27 +37,5 @@ export function gapsBetween(gaps: readonly Gap[], fromMs: number, toMs: number) 
   return Object.entries(gapMarks).flatMap(([reason, { tone, word }]) => {
     const ms = gaps.reduce((sum, gap) => sum + (gap.reason === reason ? shared(gap) : 0), 0)
     return ms === 0 ? [] : { tone, ms, text: ms === toMs - fromMs ? word : `${word} for ${howLong(ms)}` }
-  })
-}
-
-export const daysShown = 30
-
-/** The last `daysShown` days in the displayed time zone, oldest first. */
-export function daysOf({ gaps, to }: Pick<History, 'gaps' | 'to'>): { tone: Tone; text: string }[] {
-  const nowMs = timeOf(to)
-  // Count from noon, because a day may have 23 or 25 hours.
-  const startOf = (daysAgo: number) => dayStart(dayStart(nowMs) + (0.5 - daysAgo) * dayMs)
-  return Array.from({ length: daysShown }, (_, index) => {
-    const [fromMs, toMs] = [startOf(daysShown - 1 - index), Math.min(nowMs, startOf(daysShown - 2 - index))]
-    const dayGaps = gapsBetween(gaps, fromMs, toMs)
-    const wasUp = dayGaps.reduce((sum, { ms }) => sum + ms, 0) < toMs - fromMs
-    const parts = [
-      ...dayGaps.map(({ text }) => text),
-      ...(wasUp ? [dayGaps.length > 0 ? 'otherwise up' : 'up'] : []),
-    ]
-    return {
-      tone: dayGaps.find(({ tone }) => tone !== 'idle')?.tone ?? (wasUp ? 'good' : 'idle'),
-      text: `${dayOf(fromMs, nowMs)}: ${parts.join(', ')}`,
-    }
   })
 }

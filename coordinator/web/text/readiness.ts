@@ -26,7 +26,7 @@ export function readinessHeadline({ status, items }: Readiness): string {
   const suggested = items.filter((item) => item.suggestion).length
   if (status === 'ok' && suggested > 0) return `Ready, with ${several(suggested, 'suggestion')}`
   if (status === 'ok') return 'Ready to send alerts'
-  if (failing === 0) return `Ready, with ${several(others, 'warning')}`
+  if (failing === 0) return `Your setup has ${several(others, 'warning')}`
   return `Not ready: ${several(failing, 'problem')} could prevent alerts`
 }
 

@@ -21,7 +21,7 @@ const decisionReasons: Record<EvaluationReason, KindText> = {
   tests_say_nothing: 'Recent tests were inconclusive',
   too_few_witnesses: 'Too few independent locations to confirm an outage',
   flapping: 'Flapping: the incident stays open until tests pass consistently',
-  over_before_heard: 'Up; an outage ended before its results reached the coordinator',
+  over_before_heard: 'Up; an outage ended before its results arrived',
   recovered: { mail: 'Mail is working again', service: 'The service is working again' },
   paused: 'No tests run and no alerts are sent',
   resumed: 'Resumed after a pause',

@@ -70,7 +70,7 @@ function noAlertsSentence(lacks: readonly Lack[]): string | null {
 
 const selfCheckFailing =
   'too few probes pass their self-check, because no reference server replies to them. ' +
-  'A failed test could be a probe problem, so the operator is alerted instead.'
+  'A failed test could be a probe problem, so it counts as unconfirmed.'
 
 const onceHealthy = ({ vantages }: Monitor): string =>
   vantages === 1 ? 'Once the location is healthy' : `Once all ${vantages} locations are healthy`
@@ -86,8 +86,8 @@ function missingLocations({ vantages, verdicts }: Monitor): string {
 }
 
 function tooFewLocations({ vantages, quorum, verdicts }: Monitor): string {
-  const operatorAlerted = 'The operator is alerted if a test fails or results stay missing.'
+  const consequence = 'A failed test or missing results are reported as unconfirmed.'
   if (vantages === 1)
-    return `the location ${verdicts.length === 0 ? 'has no probe' : 'is not working'}. ${operatorAlerted}`
-  return `fewer than the required ${quorum} independent locations are working. ${operatorAlerted}`
+    return `the location ${verdicts.length === 0 ? 'has no probe' : 'is not working'}. ${consequence}`
+  return `fewer than the required ${quorum} independent locations are working. ${consequence}`
 }

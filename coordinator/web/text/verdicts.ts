@@ -50,16 +50,11 @@ const decisions: Record<Decision, MarkByKind> = {
     'warn',
     'alert',
     'Suspected',
-    'A test failed. Other locations are testing before an alert is sent.',
+    'A test failed. It must be confirmed before an alert is sent.',
   ),
   partial: byKind('warn', 'half', 'Partial', 'Tests pass from some locations and fail from others.'),
-  down: byKind('bad', 'cross', 'Down', 'Tests are failing from a quorum of locations.'),
-  unconfirmed: byKind(
-    'unsure',
-    'question',
-    'Unconfirmed',
-    'Too few healthy probes to determine the status. The operator is alerted.',
-  ),
+  down: byKind('bad', 'cross', 'Down', 'Tests are failing, and the failure is confirmed.'),
+  unconfirmed: byKind('unsure', 'question', 'Unconfirmed', 'Too few healthy probes to determine the status.'),
   pending: byKind('idle', 'ring', 'Pending', 'Waiting for the first successful test. No alerts until then.'),
 }
 

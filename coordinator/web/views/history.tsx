@@ -1,4 +1,5 @@
 /** A monitor's history over a time range: percentiles by region, and gaps. */
+import type { ComponentChildren } from 'preact'
 import { isoTime, minuteMs } from '../../../common/durations.ts'
 import { amount, measured } from '../../core/text/numbers.ts'
 import type { Gap, History, Monitor } from '../api/resources.ts'
@@ -15,8 +16,10 @@ import { howLong, timeOf } from '../text/time.ts'
 export function useHistory(monitor: Monitor, lengthS: number) {
   const { api, state } = useSession()
   const now = useNow()
+  // The time before the monitor existed would only squeeze its data.
+  const fromMs = Math.max(now - lengthS * 1000, Math.min(timeOf(monitor.created_at), now - minuteMs))
   return useLoad(
-    () => api.get<History>(`/monitors/${monitor.id}/history?from=${isoTime(now - lengthS * 1000)}`),
+    () => api.get<History>(`/monitors/${monitor.id}/history?from=${isoTime(fromMs)}`),
     [lengthS, monitor.decision, monitor.pause?.since, state.loads, Math.floor(now / minuteMs)].join(),
   )
 }
@@ -25,19 +28,25 @@ export function useHistory(monitor: Monitor, lengthS: number) {
 export function MonitorHistory({
   loading,
   scale,
+  children,
 }: {
   loading: ReturnType<typeof useHistory>
   scale: YScale | null
+  children: ComponentChildren
 }) {
   return (
     <Loaded of={loading} what="the history">
       {(history) => (
         <>
           {scale && <HistoryChart history={history} scale={scale} />}
-          <div class="history-facts">
-            <Percentiles history={history} />
-            <Gaps gaps={history.gaps.toReversed()} />
-          </div>
+          <details class="disclose">
+            <summary>Percentiles, gaps and scale</summary>
+            <div class="history-facts">
+              <Percentiles history={history} />
+              <Gaps gaps={history.gaps.filter(({ reason }) => reason !== 'not_created').toReversed()} />
+              <div>{children}</div>
+            </div>
+          </details>
         </>
       )}
     </Loaded>
@@ -57,7 +66,7 @@ function Percentiles({ history }: { history: History }) {
         </tr>
       </thead>
       <tbody>
-        {[{ ...history, region: 'All' }, ...history.regions].map(
+        {[{ ...history, region: 'All' }, ...(history.regions.length > 1 ? history.regions : [])].map(
           ({ region, tests, failed, p50_ms, p95_ms, p99_ms }) => (
             <tr key={region}>
               <th scope="row">{region}</th>
@@ -81,15 +90,7 @@ function Gaps({ gaps }: { gaps: readonly Gap[] }) {
         <li key={from}>
           <Mark mark={gapMarks[reason]} />
           <span>
-            {reason === 'not_created' ? (
-              <>
-                until <Moment time={to} />
-              </>
-            ) : (
-              <>
-                {howLong(timeOf(to) - timeOf(from))} from <Moment time={from} />
-              </>
-            )}
+            {howLong(timeOf(to) - timeOf(from))} from <Moment time={from} />
           </span>
         </li>
       ))}

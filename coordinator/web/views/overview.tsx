@@ -1,13 +1,14 @@
-/** The start page: overall status, open incidents, monitors, probes and recent notifications. */
+/** The start page: is mail working, where is it stuck, and who knows? */
 import { useState } from 'preact/hooks'
+import { inUnicode } from '../../core/text/international-domains.ts'
 import { amount } from '../../core/text/numbers.ts'
 import type { Incident } from '../api/resources.ts'
 import { StateShape } from '../parts/mark.tsx'
-import { Empty, Panel } from '../parts/panel.tsx'
-import { NotificationList } from '../parts/sms.tsx'
+import { Panel } from '../parts/panel.tsx'
+import { GroupPath } from '../path/picture.tsx'
 import { useNow } from '../state/hooks.ts'
 import { byServer } from '../state/incident-groups.ts'
-import { notificationsInOrder, openIncidents, showsCustomers } from '../state/select.ts'
+import { groupKey, hasOneHost, openIncidents, showsCustomers } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
 import { freshnessSentence, probeSentence, statusSentence, whyUnconfirmed } from '../text/headline.ts'
 import { inMaintenance } from '../text/maintenance.ts'
@@ -16,47 +17,43 @@ import { IncidentCard } from './incidents/incident-card.tsx'
 import { IncidentGroup } from './incidents/incident-group.tsx'
 import { IncidentRow } from './incidents/incident-row.tsx'
 import { MonitorList } from './monitors/monitor-list.tsx'
-import { ProbeList } from './probe-list.tsx'
-import { ReadinessList } from './readiness.tsx'
-
-const notificationsShown = 6
+import { ReadinessList, useReadiness } from './readiness.tsx'
 
 export function Overview() {
   const { state } = useSession()
-  const notifications = notificationsInOrder(state.notifications.values())
+  const { readiness, reload } = useReadiness()
+  const isCalm = [...state.incidents.values()].every(({ resolved_at }) => resolved_at !== null)
+  // With no monitors yet, the prompt to add one comes first.
+  const isUrgent = readiness?.status === 'failing' && state.counts.monitors > 0
+  const checklist = readiness && (isCalm || readiness.status !== 'ok') && (
+    <ReadinessList readiness={readiness} onChange={reload} />
+  )
   return (
-    <main class="overview">
+    <main class="page">
       <Status />
-      <div class="columns">
-        <div class="column">
-          <OpenIncidents />
-          {state.counts.monitors > 0 && <ReadinessList />}
-          <MonitorList />
-          {/* With no monitors yet, the prompt to add one comes before the readiness list. */}
-          {state.counts.monitors === 0 && <ReadinessList />}
-        </div>
-        <div class="column column-side">
-          {state.probes !== null && <ProbeList />}
-          <Panel
-            title="Notifications"
-            note={notifications.length > notificationsShown ? `latest ${notificationsShown}` : undefined}
-          >
-            {notifications.length === 0 ? (
-              <Empty title="No notifications yet.">
-                <p>Alerts and recovery notifications appear here as they are sent.</p>
-              </Empty>
-            ) : (
-              <NotificationList notifications={notifications.slice(0, notificationsShown)} />
-            )}
-          </Panel>
-        </div>
-      </div>
+      {isCalm ? <OnlyPath /> : <OpenIncidents />}
+      {isUrgent && checklist}
+      <MonitorList />
+      {!isUrgent && checklist}
     </main>
   )
 }
 
+/** With a single domain, there is room for its path even when nothing is wrong. */
+function OnlyPath() {
+  const { monitors, listed } = useSession().state
+  const [first, ...others] = monitors.values()
+  if (first === undefined || listed.next !== null || others.some((one) => groupKey(one) !== groupKey(first)))
+    return null
+  return (
+    <Panel title="Mail path" note={inUnicode(first.group)}>
+      <GroupPath of={first} />
+    </Panel>
+  )
+}
+
 /** More cards would push the monitors out of sight; further incidents have a row each. */
-const cardsShown = 4
+const cardsShown = 3
 const rowsFirst = 6
 const rowsStep = 20
 
@@ -66,7 +63,6 @@ function OpenIncidents() {
   const [rowsShown, setRowsShown] = useState(rowsFirst)
   const now = useNow()
   const open = openIncidents(state, now)
-  if (open.length === 0) return null
   // An incident that is in maintenance or recovering is not grouped, so that its own card can say so.
   const isFailing = ({ monitor_id }: Incident) => {
     const monitor = state.monitors.get(monitor_id)
@@ -78,19 +74,15 @@ function OpenIncidents() {
   const rows = single.slice(cardsShown)
   const left = rows.length - rowsShown
   const orMore = state.moreOpen ? '+' : ''
-  const note = open.length > 1 ? `${amount(open.length)}${orMore}` : undefined
   return (
     <>
-      <Panel title={open.length === 1 ? 'Open incident' : 'Open incidents'} note={note} class="panel-open">
-        <div class="stack">
-          {groups.map((group) => (
-            <IncidentGroup key={group[0]?.server} incidents={group} />
-          ))}
-          {single.slice(0, cardsShown).map((incident) => (
-            <IncidentCard key={incident.id} incident={incident} />
-          ))}
-        </div>
-      </Panel>
+      <h2 class="hidden">Open incidents</h2>
+      {groups.map((group, index) => (
+        <IncidentGroup key={group[0]?.server} incidents={group} hasPath={index === 0} />
+      ))}
+      {single.slice(0, cardsShown).map((incident, index) => (
+        <IncidentCard key={incident.id} incident={incident} hasPath={groups.length + index === 0} />
+      ))}
       {rows.length > 0 && (
         <Panel title="More open incidents" note={`${amount(rows.length)}${orMore}`}>
           <ul class="incident-rows">
@@ -136,7 +128,7 @@ function Status() {
   const lastKnown = state.link.state !== 'live' && sentence.tone === 'good'
   const text = lastKnown ? `Last known status: ${sentence.text}` : sentence.text
   return (
-    <section class={`status tone-${lastKnown ? 'idle' : sentence.tone}`} aria-label="Status">
+    <section class={`headline tone-${lastKnown ? 'idle' : sentence.tone}`} aria-label="Status">
       <StateShape shape={sentence.status === null ? 'ring' : statusMark(sentence.status).shape} />
       <div>
         <h1>{text}</h1>
@@ -144,8 +136,12 @@ function Status() {
           {facts.map((fact) => (
             <span key={fact}>{fact}</span>
           ))}
-          {probes !== null && (
-            <span class={probes.tone === 'good' ? '' : `tone-${probes.tone} strong`}>{probes.text}</span>
+          {probes !== null && (probes.tone !== 'good' || !hasOneHost(state)) && (
+            <span>
+              <a class={probes.tone === 'good' ? 'quiet' : `tone-${probes.tone} strong`} href="#/probes">
+                {probes.text}
+              </a>
+            </span>
           )}
           {state.counts.monitors > 0 && (
             <span class="num">{freshnessSentence(state.lastResultAtMs, now)}</span>

@@ -1,4 +1,4 @@
-/** The operator's checklist of what could prevent an alert. It collapses to one line when all checks pass. */
+/** The operator's checklist of what could prevent an alert, folded to one line. */
 import { useRef } from 'preact/hooks'
 import { builtInProbeId } from '../../core/operations/built-in.ts'
 import type { Readiness, ReadinessItem } from '../api/resources.ts'
@@ -13,70 +13,51 @@ import { readinessHeadline, readinessMark, suggestionMark } from '../text/readin
 /** Polled, so that a problem fixed elsewhere disappears without a manual reload. */
 const reloadMs = 15_000
 
-export function ReadinessList() {
-  return useSession().me.customer_id === null ? <Loaded /> : null
-}
-
-function Loaded() {
-  const { api, canSendAlerts } = useSession()
-  const now = useNow()
+/** Null until it is loaded, and for a customer. */
+export function useReadiness(): { readiness: Readiness | null; reload: () => void } {
+  const { api, me } = useSession()
+  const round = String(Math.floor(useNow() / reloadMs))
   const [loading, reload] = useLoad(
     () => api.get<Readiness>('/readiness'),
-    String(Math.floor(now / reloadMs)),
+    me.customer_id === null ? round : null,
   )
   // Keep the last list if loading fails. Another part of the page reports the lost connection.
   const known = useRef<Readiness | null>(null)
   if (loading.state === 'ready') known.current = loading.value
-  if (known.current === null) return null
-  const { status, items } = known.current
+  return { readiness: known.current, reload }
+}
+
+export function ReadinessList({ readiness, onChange }: { readiness: Readiness; onChange: () => void }) {
+  const { canSendAlerts, state } = useSession()
+  const { status, items } = readiness
   const mark = readinessMark(status)
   const open = items.filter((item) => item.status !== 'ok')
-  const passed = items.filter((item) => item.status === 'ok' && !item.suggestion)
-  const suggestions = <Suggestions items={items.filter((item) => item.suggestion)} onChange={reload} />
-  if (open.length === 0) {
-    return (
-      <details class="ready ready-calm">
-        <summary>
-          <span class="mark tone-good">
-            <StateShape shape={mark.shape} />
-            {canSendAlerts
-              ? readinessHeadline(known.current)
-              : 'Ready for a demo: SMS are printed in the terminal'}
-          </span>
-        </summary>
-        {suggestions}
-        <PassedItems items={passed} />
-      </details>
-    )
-  }
+  const listed = [...new Set([...open, ...items.filter((item) => item.suggestion)])]
+  const passed = items.filter((item) => !listed.includes(item))
+  const isDemo = status === 'ok' && !canSendAlerts
   return (
-    <section class={`ready tone-${mark.tone}`} aria-labelledby="ready">
-      <h2 id="ready">
+    <details class={`ready tone-${mark.tone}`} open={state.counts.monitors === 0 && status === 'failing'}>
+      <summary>
         <StateShape shape={mark.shape} />
-        {readinessHeadline(known.current)}
-      </h2>
+        <span>
+          <strong>
+            {isDemo ? 'Ready for a demo: SMS are printed in the terminal' : readinessHeadline(readiness)}
+          </strong>
+          <span class="ready-titles">
+            {(open.length > 0 ? open : listed).map(({ title }) => title).join(' · ')}
+          </span>
+        </span>
+      </summary>
       <ul class="ready-items">
-        {open.map((item) => (
-          <OpenItem key={item.id} item={item} onChange={reload} />
+        {listed.map((item) => (
+          <OpenItem key={item.id} item={item} onChange={onChange} />
         ))}
       </ul>
-      {suggestions}
       <details class="disclose">
         <summary>Passed checks ({passed.length})</summary>
         <PassedItems items={passed} />
       </details>
-    </section>
-  )
-}
-
-function Suggestions({ items, onChange }: { items: readonly ReadinessItem[]; onChange: () => void }) {
-  if (items.length === 0) return null
-  return (
-    <ul class="ready-items" aria-label="Suggestions">
-      {items.map((item) => (
-        <OpenItem key={item.id} item={item} onChange={onChange} />
-      ))}
-    </ul>
+    </details>
   )
 }
 

@@ -29,7 +29,7 @@ export function ReportsPage() {
   const isOfAll = me.customer_id === null && !hasOneCustomer && customer === undefined
   const customerId = me.customer_id ?? customer ?? customers[0]?.id
   return (
-    <Page title="Reports" about="Uptime, delivery times and incidents, in each customer’s time zone.">
+    <Page title="Reports" about="Uptime, delivery times and incidents for a month or other period.">
       <div class="filters">
         <CustomerFilter customers={customers} />
         <Select
@@ -122,6 +122,8 @@ const mailText: Record<string, string> = {
   failed: 'E-mail failed',
 }
 
+const countNames = ['Outages', 'Monitors', 'SMS', 'Team SMS', 'Calls']
+
 function AllCustomers({ asked }: { asked: Params }) {
   const { route } = useSession()
   const path = withQuery('/reports', asked)
@@ -139,12 +141,14 @@ function AllCustomers({ asked }: { asked: Params }) {
           </p>
         )}
       </th>
-      <td>
+      <td data-label="Uptime">
         {uptimeText(one.uptime)}
         {one.target_met === false && <Target of={one} />}
       </td>
       {[one.outages, one.monitors, one.sms + one.test_sms, one.team_sms, one.calls].map((count, n) => (
-        <td key={n}>{count === null ? '–' : amount(count)}</td>
+        <td key={n} data-label={countNames[n]}>
+          {count === null ? '–' : amount(count)}
+        </td>
       ))}
     </tr>
   )
@@ -152,23 +156,18 @@ function AllCustomers({ asked }: { asked: Params }) {
     <>
       <PagedList<CustomerUsage> key={path} path={path} pageSize={100} empty="No customers yet.">
         {(rows) => (
-          // biome-ignore lint/a11y/noNoninteractiveTabindex: on a phone it scrolls sideways, also by keyboard
-          <section class="usage" aria-label="All customers" tabIndex={0}>
-            <table class="monitor-table num">
-              <thead>
-                <tr>
-                  {['Customer', 'Uptime', 'Outages', 'Monitors', 'SMS', 'Team SMS', 'Calls'].map((name) => (
-                    <th key={name} scope="col" class="quiet">
-                      {name}
-                    </th>
-                  ))}
-                </tr>
-              </thead>
-              <tbody>
-                {rows.toSorted((a, b) => a.customer_name.localeCompare(b.customer_name)).map(row)}
-              </tbody>
-            </table>
-          </section>
+          <table class="usage num" aria-label="All customers">
+            <thead>
+              <tr>
+                {['Customer', 'Uptime', ...countNames].map((name) => (
+                  <th key={name} scope="col" class="quiet">
+                    {name}
+                  </th>
+                ))}
+              </tr>
+            </thead>
+            <tbody>{rows.toSorted((a, b) => a.customer_name.localeCompare(b.customer_name)).map(row)}</tbody>
+          </table>
         )}
       </PagedList>
       <div class="actions">

@@ -7,9 +7,9 @@ import {
   pointKind,
   seriesOf,
   windowFor,
+  xRange,
   yRange,
 } from '../../../coordinator/web/charts/chart-data.ts'
-import { sparkline } from '../../../coordinator/web/charts/sparkline.ts'
 import { roundTripTicks, timeLabels, timeTicks } from '../../../coordinator/web/charts/ticks.ts'
 import {
   at,
@@ -109,7 +109,7 @@ describe('the scale', () => {
     expect(yRange([], limits, 'log').maxMs).toBeGreaterThan(600_000)
   })
   it('when linear fits the data', () => {
-    expect(yRange(points, limits, 'linear').maxMs).toBe(50_000)
+    expect(yRange(points, limits, 'linear').maxMs).toBeCloseTo(44_000)
     expect(yRange([], limits, 'linear').maxMs).toBe(120_000)
   })
 })
@@ -129,37 +129,17 @@ describe('ticks', () => {
   })
 })
 
-describe('the sparkline', () => {
-  const size = { width: 104, height: 40, countMax: 11 }
-  const passing = (count: number) =>
-    Array.from({ length: count }, (_, index) => sampleResult({ id: `${index}`, rtt_ms: 1000 }))
-
-  it('is right-aligned and does not stretch a short history', () => {
-    expect(sparkline(passing(3), size)).toMatchObject({
-      line: 'M82 21.5L92 21.5L102 21.5',
-      last: { x: 102, y: 21.5 },
-      count: 3,
-    })
-  })
-  it('breaks at a failure and marks it', () => {
-    const results = [...passing(2), lost({ id: 'x' }), sampleResult({ id: 'y' })]
-    expect(sparkline(results, size)).toMatchObject({ line: 'M72 21.5L82 21.5M102 21.5', failures: [92] })
-  })
-  it('draws each location separately', () => {
-    const results = [
-      sampleResult({ id: '1' }),
-      sampleResult({ id: '2', probe_id: 'p2' }),
-      sampleResult({ id: '3' }),
-      sampleResult({ id: '4', probe_id: 'p2' }),
-    ]
-    expect(sparkline(results, size).line).toBe('M72 21.5L92 21.5M82 21.5L102 21.5')
-  })
-  it('is empty without tests, and has no end point after a failure', () => {
-    expect(sparkline([], size)).toEqual({ line: '', last: null, failures: [], count: 0 })
-    expect(sparkline([lost()], size).last).toBeNull()
-  })
-  it('leaves out tests that do not count', () =>
-    expect(sparkline([sampleResult({ outcome: 'blocked', rtt_ms: null })], size).count).toBe(0))
+it.each([
+  ['a new monitor', [200, 20], 4],
+  ['a monitor with older tests', [9000, 3590], 60],
+  ['no tests', [], 60],
+])('fits the time axis of an hour to %s', (_, ages, minutes) => {
+  const { fromMs, toMs } = xRange(
+    ages.map((s) => sampleResult({ sent_at: at(s) })),
+    3600,
+    nightMs,
+  )
+  expect(toMs - fromMs).toBe(minutes * 60_000)
 })
 
 it('draws no line across a period without tests', () => {

@@ -8,9 +8,7 @@ import { timeLabels, timeTicks } from '../../../coordinator/web/charts/ticks.ts'
 import { fieldErrorSentence, hintOf } from '../../../coordinator/web/forms/labels.ts'
 import { count, dateAndTime, duration } from '../../../coordinator/web/forms/typed.ts'
 import { changes, errorsOf, settable, withValue } from '../../../coordinator/web/forms/values.ts'
-import { byCustomer, monitorsInOrder } from '../../../coordinator/web/state/select.ts'
 import { whyStillWaiting } from '../../../coordinator/web/text/first-mail.ts'
-import { daysOf } from '../../../coordinator/web/text/history.ts'
 import { moment, showTimesIn } from '../../../coordinator/web/text/time.ts'
 import { sampleMonitor } from '../../support/web-samples.ts'
 
@@ -63,26 +61,6 @@ test('the wait for the first reply is explained', () => {
   expect(whyStillWaiting(sampleMonitor({ verdicts: [] }), [], []).join()).toMatch(/^No probe/)
 })
 
-test('monitors are grouped by customer, but no healthy monitor is above an outage', () => {
-  const monitors = (
-    [
-      ['a', 'up'],
-      ['a', 'slow'],
-      ['b', 'up'],
-      ['b', 'down'],
-      ['b', 'slow'],
-    ] as const
-  ).map(([customer_id, decision]) =>
-    sampleMonitor({ id: `${customer_id} ${decision}`, customer_id, customer_name: customer_id, decision }),
-  )
-  expect(byCustomer(monitorsInOrder(monitors), 0).map((its) => its.map(({ id }) => id))).toEqual([
-    ['b down', 'b slow'],
-    ['a slow'],
-    ['a up'],
-    ['b up'],
-  ])
-})
-
 function liveIn(zone: string): void {
   vi.stubEnv('TZ', zone)
   showTimesIn('local')
@@ -104,19 +82,7 @@ test.each([
 
 test('days begin at midnight on both sides of a clock change', () => {
   liveIn('Europe/Berlin')
-  const gap = { reason: 'down', from: '2026-10-24T22:00Z', to: '2026-10-25T23:10Z' } as const
   const to = '2026-10-27T23:30Z'
-  expect(
-    daysOf({ gaps: [gap], to })
-      .slice(-5)
-      .map(({ text }) => text),
-  ).toEqual([
-    '24 Oct: up',
-    '25 Oct: down',
-    '26 Oct: down for 10 min, otherwise up',
-    '27 Oct: up',
-    '28 Oct: up',
-  ])
   const toS = Date.parse(to) / 1000
   expect(timeLabels(timeTicks(toS - 5 * 86_400, toS, 5), toS * 1000)).toEqual(
     [24, 25, 26, 27, 28].map((day) => `${day} Oct`),

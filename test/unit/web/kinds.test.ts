@@ -3,7 +3,7 @@ import { describe, expect, it, test } from 'vitest'
 import type { Monitor } from '../../../coordinator/web/api/resources.ts'
 import { monitorFacts } from '../../../coordinator/web/text/configuration.ts'
 import { eventText } from '../../../coordinator/web/text/events.ts'
-import { pathSteps, placeMeaning } from '../../../coordinator/web/text/failure-stages.ts'
+import { placeMeaning } from '../../../coordinator/web/text/failure-stages.ts'
 import { recoverySentence, resolvesItself } from '../../../coordinator/web/text/incidents.ts'
 import { targetName } from '../../../coordinator/web/text/kinds.ts'
 import { statusReason, verdictReason } from '../../../coordinator/web/text/reasons.ts'
@@ -56,16 +56,6 @@ describe.each(['smtp', 'imap', 'pop3'] as const)('of %s', (kind) => {
 it('keeps the mail wording for round trips', () => {
   expect(statusMark('up', 'roundtrip').meaning).toBe('Replies arrive on time.')
   expect(statusReason('recovered', 'roundtrip')).toBe('Mail is working again')
-})
-
-it('ends the stages of a service check at its server', () => {
-  expect(pathSteps('refused', 'imap').map(({ name }) => name)).toEqual(['DNS', 'connection', 'server'])
-  expect(pathSteps('refused')).toHaveLength(6)
-  const delivery = pathSteps('accepted_then_lost', 'mailbox')
-  expect(delivery.map(({ name, mark }) => `${name} ${mark.word}`).slice(2)).toEqual([
-    'server passed',
-    'mailbox failed here',
-  ])
 })
 
 it.each<[Monitor['kind'], Monitor['target'], string]>([

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { failureStages } from '../../../coordinator/core/alerts/diagnosis.ts'
 import type { LegsReading, Place } from '../../../coordinator/web/api/resources.ts'
-import { pathSteps, placeBeside, placeMeaning } from '../../../coordinator/web/text/failure-stages.ts'
+import { placeBeside, placeMeaning } from '../../../coordinator/web/text/failure-stages.ts'
 import { clockText, intervalText, legsExplanation } from '../../../coordinator/web/text/legs.ts'
 import { lost, sampleResult } from '../../support/web-samples.ts'
 
@@ -50,19 +50,6 @@ describe('delivery and return times', () => {
 })
 
 describe('the failure stage', () => {
-  const way = (place: Place) => pathSteps(place).map(({ name, mark }) => `${name} ${mark.word}`)
-  it('is one stage, or two that cannot be distinguished', () => {
-    expect(way('tls').slice(0, 3)).toEqual(['DNS passed', 'TLS failed here', 'server not reached'])
-    expect(way('accepted_then_lost').slice(2)).toEqual([
-      'server passed',
-      'mailbox may have failed here',
-      'responder may have failed here',
-      'reply not reached',
-    ])
-    expect(way('returned_late')).toEqual([])
-    expect(way('our_side')).toEqual([])
-  })
-
   it('has a text for every stage, and shows the code of one from a newer coordinator', () => {
     for (const place of failureStages) expect(placeMeaning(place)).not.toBe('')
     expect(placeBeside(lost({ place: 'lost_in_space' as Place }))).toBe('Lost in space')

@@ -26,7 +26,7 @@ const sms = (changes: Partial<SmsTest> = {}): SmsTest => ({
 it('the headline says whether an alert would reach a phone', () => {
   const headline = (facts: typeof readyFacts) => readinessHeadline(evaluateReadiness(facts))
   expect(headline(readyFacts)).toBe('Ready to send alerts')
-  expect(headline({ ...readyFacts, public_url: 'http://localhost:8080' })).toBe('Ready, with 1 warning')
+  expect(headline({ ...readyFacts, public_url: 'http://localhost:8080' })).toBe('Your setup has 1 warning')
   expect(headline({ ...readyFacts, probes: [probeFact('eu')] })).toBe(
     'Not ready: 1 problem could prevent alerts',
   )

@@ -17,7 +17,6 @@ import {
   resultsPerMonitorMax,
 } from '../../../coordinator/web/state/reduce.ts'
 import {
-  bySystem,
   changesCounts,
   isOutdated,
   listedMonitors,
@@ -25,7 +24,6 @@ import {
   monitorsInOrder,
   notificationsInOrder,
   openIncidents,
-  probesInOrder,
   searchMonitors,
 } from '../../../coordinator/web/state/select.ts'
 import {
@@ -35,10 +33,10 @@ import {
   type State,
   type StreamEvent,
 } from '../../../coordinator/web/state/state.ts'
-import { countsOf } from '../../support/dashboard-counts.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 import {
   at,
+  countsOf,
   lost,
   nightMs,
   sampleIncident,
@@ -282,23 +280,6 @@ describe('sort orders', () => {
       sampleMonitor({ id: '3', decision: 'slow' }),
     ]
     expect(monitorsInOrder(monitors).map(({ decision }) => decision)).toEqual(['down', 'slow', 'up'])
-    expect(
-      probesInOrder([sampleProbe(), sampleProbe({ id: 'p2', state: 'lost' })]).map(({ id }) => id),
-    ).toEqual(['p2', 'p1'])
-  })
-
-  it('keep the monitors of one mail system together, at the position of the worst one', () => {
-    const monitors = [
-      sampleMonitor({ id: 'imap', mail_system_id: 'acme' }),
-      sampleMonitor({ id: 'other', mail_system_id: null }),
-      sampleMonitor({ id: 'smtp', mail_system_id: 'acme' }),
-      sampleMonitor({ id: 'old' }),
-    ]
-    expect(bySystem(monitors).map((together) => together.map(({ id }) => id))).toEqual([
-      ['imap', 'smtp'],
-      ['other'],
-      ['old'],
-    ])
   })
   it('put the newest first', () => {
     const state = play(

@@ -32,8 +32,15 @@ import {
   outcomeMark,
   verdictMark,
 } from '../../../coordinator/web/text/verdicts.ts'
-import { countsOf } from '../../support/dashboard-counts.ts'
-import { at, lost, nightMs, sampleIncident, sampleMonitor, sampleProbe } from '../../support/web-samples.ts'
+import {
+  at,
+  countsOf,
+  lost,
+  nightMs,
+  sampleIncident,
+  sampleMonitor,
+  sampleProbe,
+} from '../../support/web-samples.ts'
 
 /** Replaces the non-breaking spaces in times, which do not matter here. */
 const plain = (text: string): string => text.replaceAll('\u00a0', ' ')
@@ -130,10 +137,7 @@ describe('the headline', () => {
     [['down'], '1 monitor has been down since 03:12 UTC (14 min) | bad'],
     [['down', 'up', 'up'], '1 monitor has been down since 03:12 UTC (14 min) | The other 2 are up | bad'],
     [['down', 'slow', 'up'], '1 monitor has been down since 03:12 UTC (14 min) | 1 slow, 1 up | bad'],
-    [
-      ['suspected', 'up'],
-      '1 monitor is suspected to be down; other locations are testing now | The other is up | warn',
-    ],
+    [['suspected', 'up'], '1 monitor is suspected to be down; testing again now | The other is up | warn'],
     [['partial', 'up'], '1 monitor is reachable from some locations only | The other is up | warn'],
     [
       ['unconfirmed', 'up'],
@@ -326,7 +330,7 @@ describe('a monitor and its parts', () => {
     const tooFew: Partial<Monitor> = { detection_bound_now_s: null, detection_bound_lacks: ['vantages'] }
     expect(timeToAlertSentence(sampleMonitor(tooFew))).toBe(
       'There is no maximum time to alert right now: fewer than the required 2 independent locations are ' +
-        'working. The operator is alerted if a test fails or results stay missing. Once all 3 locations ' +
+        'working. A failed test or missing results are reported as unconfirmed. Once all 3 locations ' +
         'are healthy, the maximum time to alert is 27 min 40 s.',
     )
     expect(timeToAlertSentence(sampleMonitor({ vantages: 1, quorum: 1, ...tooFew }))).toBe(

@@ -114,7 +114,7 @@ function Maintenance({ monitors, close }: DialogProps) {
   }
   return (
     <Run submit="Start now" tasks={tasks} close={close}>
-      <p>Tests keep running, but no alerts are sent. Each customer gets a maintenance window of its own.</p>
+      <p>Tests keep running, but no alerts are sent.</p>
       <Select
         label="Duration"
         options={lengths}

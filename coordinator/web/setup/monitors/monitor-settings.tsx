@@ -7,6 +7,7 @@ import { Confirm } from '../../parts/dialog.tsx'
 import { Page } from '../../parts/page.tsx'
 import { Loaded } from '../../parts/panel.tsx'
 import { useAll } from '../../state/lists.ts'
+import { hasOneHost } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
 import { TeamPolicyField } from '../team-policy-field.tsx'
 import { PresetField } from './preset-field.tsx'
@@ -77,11 +78,13 @@ const customFields = [
   'mail_system_id',
 ]
 
-function Fields({ monitor: { id, kind, customer_id, detection_bound_s } }: { monitor: Monitor }) {
-  const isOperator = useSession().me.customer_id === null
+function Fields({ monitor: { id, kind, customer_id, detection_bound_s, vantages } }: { monitor: Monitor }) {
+  const { me, state } = useSession()
+  const isOperator = me.customer_id === null
+  const unused = hasOneHost(state) && vantages === 1 ? ['vantages', 'quorum', 'mode'] : []
   const rules = Object.keys(useForm().schema.properties ?? {}).filter(
     (name) =>
-      !customFields.includes(name) &&
+      ![...customFields, ...unused].includes(name) &&
       (name !== 'accept_echo' || kind === 'roundtrip') &&
       (name !== 'follow_up' || !isService(kind)),
   )

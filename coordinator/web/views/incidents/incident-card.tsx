@@ -1,12 +1,11 @@
-/** An incident as a card: the monitor, start time, cause, results by location, and actions. */
+/** An incident as a card: what failed, where, who knows, and the actions. */
 import { asSentence } from '../../api/problem.ts'
 import type { Incident, Monitor } from '../../api/resources.ts'
 import { incidentHref, monitorHref } from '../../links.ts'
 import { IncidentActions } from '../../parts/incident-actions.tsx'
 import { Badge } from '../../parts/mark.tsx'
-import { StagePath } from '../../parts/stage-path.tsx'
 import { Moment } from '../../parts/time.tsx'
-import { VoteChips } from '../../parts/votes.tsx'
+import { GroupPath } from '../../path/picture.tsx'
 import { useNow } from '../../state/hooks.ts'
 import { acknowledgementFor } from '../../state/incident-groups.ts'
 import { useMonitor } from '../../state/monitors.ts'
@@ -15,6 +14,7 @@ import { useSession } from '../../state/session.tsx'
 import { failingSentence, incidentSpan, recoverySentence } from '../../text/incidents.ts'
 import { maintenanceMark } from '../../text/maintenance.ts'
 import { type Mark, statusMark } from '../../text/verdicts.ts'
+import { WhoKnows } from './who-knows.tsx'
 
 /** An incident's current status, based on its monitor. `maintenance` is set only for an open incident. */
 export function useIncidentMarks(incident: Incident): {
@@ -34,7 +34,7 @@ export function useIncidentMarks(incident: Incident): {
   return { mark, maintenance, recovery, kind }
 }
 
-export function IncidentCard({ incident }: { incident: Incident }) {
+export function IncidentCard({ incident, hasPath = false }: { incident: Incident; hasPath?: boolean }) {
   const session = useSession()
   const now = useNow()
   const { mark, maintenance, recovery, kind } = useIncidentMarks(incident)
@@ -47,35 +47,40 @@ export function IncidentCard({ incident }: { incident: Incident }) {
           <a href={monitorHref(incident.monitor_id)}>{incident.monitor_name}</a>{' '}
           {showsCustomers(session) && <span class="quiet small">{incident.customer_name}</span>}
         </h3>
+        <p class="incident-span num">{incidentSpan(incident, now)}</p>
         <a class="code" href={incidentHref(incident.id)} aria-label={`Incident ${incident.code}`}>
           {incident.code}
         </a>
       </header>
-      <p class="incident-span num">{incidentSpan(incident, now)}</p>
-      {recovery === null ? (
-        <Trouble incident={incident} kind={kind} />
-      ) : (
-        <p>{recoverySentence(recovery, now, kind)}</p>
-      )}
+      {recovery === null ? <Trouble incident={incident} /> : <p>{recoverySentence(recovery, now, kind)}</p>}
+      {hasPath && recovery === null && <IncidentPath incident={incident} />}
       <footer class="incident-foot">
-        <Acknowledgement incident={incident} />
+        <div>
+          <WhoKnows incidents={[incident]} />
+          <Acknowledgement incident={incident} />
+        </div>
         <IncidentActions incident={incident} />
       </footer>
     </article>
   )
 }
 
+export function IncidentPath({ incident }: { incident: Incident }) {
+  const { monitor } = useMonitor(incident.monitor_id)
+  return monitor ? <GroupPath of={monitor} /> : null
+}
+
 /** Why the incident was opened. Hidden once tests pass again. */
-function Trouble({ incident, kind }: { incident: Incident; kind: Monitor['kind'] }) {
+function Trouble({ incident }: { incident: Incident }) {
   const { cause, vantages } = incident
-  const failing = failingSentence(incident)
+  const regions = vantages.filter(({ verdict }) => verdict === 'fail').map(({ region }) => region)
   return (
-    <>
-      {failing !== null && <p>{failing}</p>}
-      {cause !== null && <p class="incident-cause">{asSentence(cause.text)}</p>}
-      {cause !== null && cause.place !== null && <StagePath place={cause.place} kind={kind} />}
-      <VoteChips locations={vantages} kind={kind} />
-    </>
+    <p class="incident-cause">
+      {failingSentence(incident)} {asSentence(cause.text)}
+      {vantages.length > 1 && regions.length > 0 && (
+        <span class="quiet"> Seen from {regions.sort().join(', ')}.</span>
+      )}
+    </p>
   )
 }
 

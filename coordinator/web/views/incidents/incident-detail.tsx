@@ -8,7 +8,6 @@ import { BackLink, LoadingPage } from '../../parts/loading-page.tsx'
 import { Badge } from '../../parts/mark.tsx'
 import { Empty, Failure, Panel, Waiting } from '../../parts/panel.tsx'
 import { NotificationList } from '../../parts/sms.tsx'
-import { StagePath } from '../../parts/stage-path.tsx'
 import { VoteChips } from '../../parts/votes.tsx'
 import { IncidentUpdates } from '../../setup/status/updates.tsx'
 import { useLoad, useNow } from '../../state/hooks.ts'
@@ -16,11 +15,12 @@ import { notificationsOf, showsCustomers } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
 import { outageText } from '../../text/availability.ts'
 import { eventText } from '../../text/events.ts'
+import { placeMeaning } from '../../text/failure-stages.ts'
 import { failingSentence, incidentSpan, recoverySentence } from '../../text/incidents.ts'
 import { clockTime, dayOf, timeOf } from '../../text/time.ts'
 import { evaluatedStatusMark } from '../../text/verdicts.ts'
 import { IncidentChanges } from '../domains/changes.tsx'
-import { Acknowledgement, useIncidentMarks } from './incident-card.tsx'
+import { Acknowledgement, IncidentPath, useIncidentMarks } from './incident-card.tsx'
 
 export function IncidentDetail({ id }: { id: string }) {
   const { api, state, dispatch } = useSession()
@@ -81,6 +81,11 @@ function LoadedIncident({ incident }: { incident: Incident }) {
           <IncidentActions incident={incident} />
         </div>
       </header>
+      {incident.resolved_at === null && (
+        <Panel title="Mail path">
+          <IncidentPath incident={incident} />
+        </Panel>
+      )}
       <div class="columns">
         <div class="column">
           <Panel title="Timeline">
@@ -93,9 +98,9 @@ function LoadedIncident({ incident }: { incident: Incident }) {
           <Panel title="Cause">
             {incident.cause !== null && <p class="incident-cause">{asSentence(incident.cause.text)}</p>}
             {incident.cause !== null && incident.cause.place !== null && (
-              <StagePath place={incident.cause.place} kind={kind} />
+              <p class="quiet">{placeMeaning(incident.cause.place, kind)}</p>
             )}
-            <VoteChips locations={incident.vantages} kind={kind} />
+            {incident.vantages.length > 1 && <VoteChips locations={incident.vantages} kind={kind} />}
             {incident.outage !== null && (
               <p class="quiet num">{asSentence(outageText(incident.outage, now))}</p>
             )}
@@ -169,7 +174,7 @@ function TimelineEvent({ event, kind, day }: EventProps) {
       <div>
         <p class="timeline-type">{title}</p>
         {text !== null && <p class="quiet">{text}</p>}
-        {votes.length > 0 && <VoteChips locations={votes} kind={kind} />}
+        {votes.length > 1 && <VoteChips locations={votes} kind={kind} />}
       </div>
     </li>
   )

@@ -11,8 +11,10 @@ import { acknowledgementFor } from '../../state/incident-groups.ts'
 import { useSession } from '../../state/session.tsx'
 import { incidentSpan } from '../../text/incidents.ts'
 import { statusMark } from '../../text/verdicts.ts'
+import { IncidentPath } from './incident-card.tsx'
+import { WhoKnows } from './who-knows.tsx'
 
-export function IncidentGroup({ incidents }: { incidents: readonly Incident[] }) {
+export function IncidentGroup({ incidents, hasPath }: { incidents: readonly Incident[]; hasPath: boolean }) {
   const { api, dispatch, mayAct, me } = useSession()
   const now = useNow()
   const waiting = incidents.filter((incident) => acknowledgementFor(me, incident).at === null)
@@ -33,9 +35,10 @@ export function IncidentGroup({ incidents }: { incidents: readonly Incident[] })
           {several(incidents.length, 'monitor')}
           {customers > 1 && ` of ${amount(customers)} customers`} at {first.server_name ?? first.server}
         </h3>
+        <p class="incident-span num">{incidentSpan(first, now)}</p>
       </header>
-      <p class="incident-span num">{incidentSpan(first, now)}</p>
       <p class="incident-cause">{asSentence(first.cause.text)}</p>
+      {hasPath && customers === 1 && <IncidentPath incident={first} />}
       <details>
         <summary>Show the incidents</summary>
         <ul class="group-members">
@@ -52,9 +55,12 @@ export function IncidentGroup({ incidents }: { incidents: readonly Incident[] })
         </ul>
       </details>
       <footer class="incident-foot">
-        <p class="quiet">
-          {waiting.length === 0 ? 'All acknowledged.' : `${amount(waiting.length)} not acknowledged yet.`}
-        </p>
+        <div>
+          <WhoKnows incidents={incidents} />
+          <p class="quiet">
+            {waiting.length === 0 ? 'All acknowledged.' : `${amount(waiting.length)} not acknowledged yet.`}
+          </p>
+        </div>
         {mayAct && waiting.length > 0 && (
           <button
             type="button"

@@ -11,10 +11,9 @@ export function MonitorActions({ monitor }: { monitor: Monitor }) {
   const { id, name, pause } = monitor
   const hasPolicy = monitor.escalation_policy_id !== null || monitor.alerts_team
   return (
-    <div class="actions head-tools">
+    <div class="actions">
       {pause === null && <TestNow monitor={monitor} />}
       <PauseButtons of="monitors" id={id} name={name} pause={pause} onChange={useFetchMonitor(id)} />
-      {!isService(monitor.kind) && !monitor.follow_up && <SwitchToQuick id={id} />}
       <a class="button" href={`${monitorHref(id)}/settings`}>
         Edit monitor
       </a>
@@ -27,13 +26,13 @@ export function MonitorActions({ monitor }: { monitor: Monitor }) {
   )
 }
 
-function SwitchToQuick({ id }: { id: string }) {
+export function SwitchToQuick({ monitor: { id, kind, follow_up } }: { monitor: Monitor }) {
   const { api, mayAct, dispatch } = useSession()
   const [doing, start] = useAction(async () => {
     const changed = await api.send<Monitor>('PATCH', `/monitors/${id}`, { preset: 'quick' })
     dispatch({ type: 'monitors_loaded', monitors: [changed] })
   })
-  if (!mayAct) return null
+  if (!mayAct || isService(kind) || follow_up) return null
   return (
     <>
       <button
@@ -65,7 +64,7 @@ export function TestNow({ monitor }: { monitor: Monitor }) {
         Test now
       </button>
       <p class="small quiet action-note" role="status">
-        {doing.state === 'done' && 'Testing from all locations.'}
+        {doing.state === 'done' && 'Test started.'}
       </p>
       <ActionError of={[doing]} />
     </>

@@ -11,6 +11,7 @@ import {
   type Window,
   windowFor,
   windows,
+  xRange,
 } from '../../charts/chart-data.ts'
 import { RoundTripChart } from '../../charts/round-trip-chart.tsx'
 import type { YScale } from '../../charts/ticks.ts'
@@ -31,34 +32,35 @@ const loadedResultsMax = Math.min(5000, resultsPerMonitorMax)
 
 type Props = { monitor: Monitor; incidents: readonly Incident[] }
 
+const scales = [
+  { value: 'linear', label: 'Linear' },
+  { value: 'log', label: 'Log' },
+] as const
+
 const rangeOf = ({ label }: Window): string => label.replace(' ', '')
 
 export function MonitorChart({ monitor, incidents }: Props) {
   const { route, setParams, zone } = useSession()
-  const [scale, setScale] = useState<YScale>('log')
+  const [scale, setScale] = useState<YScale>('linear')
   const lengthS =
     windows.find((one) => rangeOf(one) === route.params.range)?.lengthS ?? windowFor(monitor.period_s)
   const choose = (chosenS: number) =>
     setParams({ range: windows.filter((one) => one.lengthS === chosenS).map(rangeOf)[0] })
   const isLong = lengthS > testsShownS
-  // The results table needs these even when the chart does not.
-  const results = useResults(monitor.id, isLong ? windowFor(monitor.period_s) : lengthS)
   const history = useHistory(monitor, lengthS)
   const untested = history[0].state === 'ready' ? history[0].value.untested : undefined
-  const tools = <ChartTools lengthS={lengthS} onLength={choose} scale={scale} onScale={setScale} />
+  const ranges = windows.map((option) => ({ value: option.lengthS, label: option.label }))
+  const tools = (
+    <Segments legend="Time range" name="window" options={ranges} value={lengthS} onChange={choose} />
+  )
   return (
     <Panel key={zone} title={textForKind(labels.durations, monitor.kind)} tools={tools} class="chart-panel">
       {!isLong && (
-        <Tests
-          monitor={monitor}
-          incidents={incidents}
-          lengthS={lengthS}
-          scale={scale}
-          untested={untested}
-          of={results}
-        />
+        <Tests monitor={monitor} incidents={incidents} lengthS={lengthS} scale={scale} untested={untested} />
       )}
-      <MonitorHistory loading={history} scale={isLong ? scale : null} />
+      <MonitorHistory loading={history} scale={isLong ? scale : null}>
+        <Segments legend="Vertical scale" name="scale" options={scales} value={scale} onChange={setScale} />
+      </MonitorHistory>
     </Panel>
   )
 }
@@ -67,19 +69,16 @@ type TestsProps = Props & {
   lengthS: number
   scale: YScale
   untested: History['untested'] | undefined
-  of: ReturnType<typeof useResults>
 }
 
-function Tests({ monitor, incidents, lengthS, scale, untested, of: [loading, reload] }: TestsProps) {
+function Tests({ monitor, incidents, lengthS, scale, untested }: TestsProps) {
+  const [loading, reload] = useResults(monitor.id, lengthS)
   const { state } = useSession()
   const theme = useContext(ThemeContext)
   const now = useNow()
   const window = windows.find((candidate) => candidate.lengthS === lengthS)
   const results = state.results.get(monitor.id) ?? noResults
-  // The right edge moves about once per pixel, not every second.
-  const stepMs = Math.max(1000, lengthS * 1.25)
-  const toMs = Math.ceil(now / stepMs) * stepMs
-  const fromMs = toMs - lengthS * 1000
+  const { fromMs, toMs } = xRange(results, lengthS, now)
   const series = useMemo(
     () => seriesOf(monitor, results, state.probes?.values() ?? []),
     [monitor.verdicts, results, state.probes],
@@ -103,8 +102,7 @@ function Tests({ monitor, incidents, lengthS, scale, untested, of: [loading, rel
   if (loading.state === 'loading' && data.points.length === 0) return <Waiting what="the tests" />
   return (
     <>
-      {' '}
-      <Legend series={series} />
+      {series.length > 1 && <Legend series={series} />}
       <RoundTripChart
         data={data}
         series={series}
@@ -142,35 +140,4 @@ function useResults(monitorId: string, lengthS: number): [Loading<number | null>
     const oldest = items.at(-1)
     return complete || oldest === undefined ? null : resultTimeMs(oldest)
   }, `${monitorId} ${lengthS} ${state.loads}`)
-}
-
-type ToolsProps = {
-  lengthS: number
-  onLength: (lengthS: number) => void
-  scale: YScale
-  onScale: (scale: YScale) => void
-}
-
-function ChartTools({ lengthS, onLength, scale, onScale }: ToolsProps) {
-  return (
-    <div class="chart-tools">
-      <Segments
-        legend="Time range"
-        name="window"
-        options={windows.map((option) => ({ value: option.lengthS, label: option.label }))}
-        value={lengthS}
-        onChange={onLength}
-      />
-      <Segments
-        legend="Vertical scale"
-        name="scale"
-        options={[
-          { value: 'log', label: 'Log' },
-          { value: 'linear', label: 'Linear' },
-        ]}
-        value={scale}
-        onChange={onScale}
-      />
-    </div>
-  )
 }

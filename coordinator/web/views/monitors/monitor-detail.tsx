@@ -1,21 +1,22 @@
 import { minuteMs } from '../../../../common/durations.ts'
+import { inUnicode } from '../../../core/text/international-domains.ts'
 import type { Incident, Monitor } from '../../api/resources.ts'
+import { monitorHref, withQuery } from '../../links.ts'
 import { BackLink } from '../../parts/loading-page.tsx'
 import { Badge, StateShape } from '../../parts/mark.tsx'
 import { Empty, Failure, Panel, Waiting } from '../../parts/panel.tsx'
 import { SettingWarnings } from '../../parts/setting-warnings.tsx'
 import { VerdictChips } from '../../parts/votes.tsx'
+import { groupHref } from '../../path/href.ts'
 import { useLoad, useNow } from '../../state/hooks.ts'
 import { useFetchMonitor } from '../../state/monitors.ts'
 import { incidentsOf, showsCustomers } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
 import { monitorFacts } from '../../text/configuration.ts'
 import { targetName } from '../../text/kinds.ts'
-import { statusReason } from '../../text/reasons.ts'
-import { howLong, moment, timeOf } from '../../text/time.ts'
+import { moment } from '../../text/time.ts'
 import { noAlertsMark, timeToAlertExceptions, timeToAlertSentence } from '../../text/time-to-alert.ts'
 import { statusMark, statusOf } from '../../text/verdicts.ts'
-import { AvailabilityLine } from '../availability-line.tsx'
 import { DeliverabilityPanel } from '../domains/domain-list.tsx'
 import { EscalationPanel } from '../incidents/escalation.tsx'
 import { IncidentCard } from '../incidents/incident-card.tsx'
@@ -23,53 +24,100 @@ import { IncidentRow } from '../incidents/incident-row.tsx'
 import { MonitorWarnings } from '../warning-list.tsx'
 import { LegsPanel } from './legs.tsx'
 import { RoutesPanel } from './mail-routes.tsx'
-import { MailSystem } from './mail-system.tsx'
 import { MaintenanceBadge, MaintenancePanel } from './maintenance.tsx'
-import { MonitorActions } from './monitor-actions.tsx'
+import { MonitorActions, SwitchToQuick } from './monitor-actions.tsx'
 import { MonitorChart } from './monitor-chart.tsx'
+import { MonitorFigures } from './monitor-figures.tsx'
 import { ResponderGuidePanel } from './responder-guide.tsx'
 import { ResultsTable } from './results-table.tsx'
 
+const tabs = [
+  { id: '', title: 'Summary', View: SummaryTab },
+  { id: 'tests', title: 'Tests', View: TestsTab },
+  { id: 'outages', title: 'Outages', View: OutagesTab },
+  { id: 'alerts', title: 'Alerts', View: AlertsTab },
+  { id: 'setup', title: 'Setup', View: SetupTab },
+] as const
+
 export function MonitorDetail({ monitor }: { monitor: Monitor }) {
-  const { state } = useSession()
-  const incidents = incidentsOf(state, monitor.id)
-  const open = incidents.find((incident) => incident.resolved_at === null)
-  const guide = monitor.kind === 'roundtrip' && <ResponderGuidePanel monitorId={monitor.id} />
-  // Until the first reply arrives, the next step is installing the responder, so the guide comes first.
-  const isPending = monitor.decision === 'pending'
+  const { params } = useSession().route
+  useMinutely(monitor.id)
+  const tab = tabs.find(({ id }) => id === params.tab) ?? tabs[0]
   return (
     <main class="page">
       <BackLink />
-      <MailSystem of={monitor} />
       <MonitorHead monitor={monitor} />
-      {open !== undefined && <IncidentCard incident={open} />}
+      <nav class="tabs" aria-label="Monitor">
+        {tabs.map(({ id, title }) => (
+          <a
+            key={id}
+            href={withQuery(monitorHref(monitor.id), { ...params, tab: id })}
+            aria-current={id === tab.id ? 'page' : undefined}
+          >
+            {title}
+          </a>
+        ))}
+      </nav>
+      <tab.View monitor={monitor} />
+    </main>
+  )
+}
+
+function SummaryTab({ monitor }: { monitor: Monitor }) {
+  const { incidents } = useIncidents(monitor)
+  const open = incidents.find((incident) => incident.resolved_at === null)
+  return (
+    <>
+      {open !== undefined && <IncidentCard incident={open} hasPath />}
       <PauseNotice monitor={monitor} />
       <NoAlertsNotice monitor={monitor} />
       <SettingWarnings warnings={monitor.warnings} />
       <MonitorWarnings monitor={monitor} />
-      {isPending && guide}
+      <MonitorFigures monitor={monitor} />
       <MonitorChart monitor={monitor} incidents={incidents} />
-      <div class="columns">
-        <div class="column">
-          <ResultsTable monitor={monitor} />
-          <MonitorIncidents monitor={monitor} incidents={incidents} />
-          {!isPending && guide}
-        </div>
-        <div class="column column-side">
-          {!monitor.pause && (
-            <Panel title="Locations" note={monitor.verdicts.length > 1 ? monitor.verdicts.length : undefined}>
-              <VerdictChips verdicts={monitor.verdicts} kind={monitor.kind} />
-            </Panel>
-          )}
-          <RoutesPanel monitor={monitor} />
-          <DeliverabilityPanel monitor={monitor} />
-          <Configuration monitor={monitor} />
-          <EscalationPanel monitor={monitor} />
-          <MaintenancePanel monitor={monitor} />
-          {monitor.kind === 'roundtrip' && <LegsPanel monitor={monitor} />}
-        </div>
+    </>
+  )
+}
+
+function TestsTab({ monitor }: { monitor: Monitor }) {
+  return (
+    <>
+      {!monitor.pause && monitor.vantages > 1 && (
+        <VerdictChips verdicts={monitor.verdicts} kind={monitor.kind} />
+      )}
+      <ResultsTable monitor={monitor} />
+      <div class="halves">
+        <RoutesPanel monitor={monitor} />
+        <DeliverabilityPanel monitor={monitor} />
+        {monitor.kind === 'roundtrip' && <LegsPanel monitor={monitor} />}
       </div>
-    </main>
+    </>
+  )
+}
+
+function AlertsTab({ monitor }: { monitor: Monitor }) {
+  return (
+    <>
+      <Panel title="Time to alert" tools={<SwitchToQuick monitor={monitor} />}>
+        <p>
+          {timeToAlertSentence(monitor)}
+          {monitor.detection_bound_now_s !== null && <span class="fact-note">{timeToAlertExceptions}</span>}
+        </p>
+      </Panel>
+      <div class="halves">
+        <EscalationPanel monitor={monitor} />
+        <MaintenancePanel monitor={monitor} />
+      </div>
+    </>
+  )
+}
+
+function SetupTab({ monitor }: { monitor: Monitor }) {
+  return (
+    <>
+      <Configuration monitor={monitor} />
+      {monitor.kind === 'roundtrip' && <ResponderGuidePanel monitorId={monitor.id} />}
+    </>
   )
 }
 
@@ -97,30 +145,16 @@ function NoAlertsNotice({ monitor }: { monitor: Monitor }) {
 
 function MonitorHead({ monitor }: { monitor: Monitor }) {
   const session = useSession()
-  const now = useNow()
-  const mark = statusMark(statusOf(monitor), monitor.kind)
   return (
-    <header class="head">
-      <div class="head-name">
+    <header class="page-head">
+      <div class="title">
         <h1>{monitor.name}</h1>
+        <Badge mark={statusMark(statusOf(monitor), monitor.kind)} />
+        <MaintenanceBadge monitor={monitor} />
         <p class="address">
           {monitor.kind !== 'roundtrip' && <span class="kind">{monitor.kind.toUpperCase()}</span>}
-          {targetName(monitor)}
-          {showsCustomers(session) && <span class="customer"> · {monitor.customer_name}</span>}
-        </p>
-        <AvailabilityLine monitor={monitor} />
-      </div>
-      <div class="head-state">
-        <MaintenanceBadge monitor={monitor} /> <Badge mark={mark} />
-        <p class="quiet num">
-          {monitor.decision_reason === null
-            ? mark.meaning
-            : statusReason(monitor.decision_reason, monitor.kind)}
-          {monitor.decision_since !== null &&
-            monitor.incident_id === null &&
-            !monitor.pause &&
-            ` · since ${moment(monitor.decision_since, now)} ` +
-              `(${howLong(now - timeOf(monitor.decision_since))})`}
+          {targetName(monitor)} · <a href={groupHref(monitor)}>{inUnicode(monitor.group)}</a>
+          {showsCustomers(session) && ` · ${monitor.customer_name}`}
         </p>
       </div>
       <MonitorActions monitor={monitor} />
@@ -135,15 +169,10 @@ function useMinutely(id: string): void {
 }
 
 function Configuration({ monitor }: { monitor: Monitor }) {
-  useMinutely(monitor.id)
   const now = useNow()
   return (
     <Panel title="Configuration">
-      <p class="promise">
-        {timeToAlertSentence(monitor)}
-        {monitor.detection_bound_now_s !== null && <span class="fact-note">{timeToAlertExceptions}</span>}
-      </p>
-      <dl class="facts">
+      <dl class="facts halves">
         {monitorFacts(monitor, now).map((fact) => (
           <div key={`${fact.term} ${fact.note}`}>
             <dt>{fact.term}</dt>
@@ -160,8 +189,8 @@ function Configuration({ monitor }: { monitor: Monitor }) {
 
 const monitorIncidentsMax = 50
 
-function MonitorIncidents({ monitor, incidents }: { monitor: Monitor; incidents: readonly Incident[] }) {
-  const { api, dispatch } = useSession()
+function useIncidents(monitor: Monitor) {
+  const { api, state, dispatch } = useSession()
   const [loading, reload] = useLoad(async () => {
     const { items } = await api.list<Incident>(
       `/incidents?monitor_id=${encodeURIComponent(monitor.id)}`,
@@ -169,6 +198,11 @@ function MonitorIncidents({ monitor, incidents }: { monitor: Monitor; incidents:
     )
     dispatch({ type: 'incidents_loaded', incidents: items })
   }, monitor.id)
+  return { incidents: incidentsOf(state, monitor.id), loading, reload }
+}
+
+function OutagesTab({ monitor }: { monitor: Monitor }) {
+  const { incidents, loading, reload } = useIncidents(monitor)
   return (
     <Panel title="Incidents" note={incidents.length > 1 ? incidents.length : undefined}>
       {incidents.length === 0 && loading.state === 'ready' && (

@@ -1,16 +1,18 @@
 import { useEffect, useState } from 'preact/hooks'
+import { inUnicode } from '../../../core/text/international-domains.ts'
 import { amount, measured } from '../../../core/text/numbers.ts'
-import { percent } from '../../../core/text/uptime.ts'
-import type { Monitor } from '../../api/resources.ts'
+import type { Monitor, Summary } from '../../api/resources.ts'
 import { monitorHref, withQuery } from '../../links.ts'
 import { Mark } from '../../parts/mark.tsx'
+import { TestBar } from '../../parts/test-bar.tsx'
+import { groupHref } from '../../path/href.ts'
 import { BulkActions } from '../../setup/monitors/bulk-actions.tsx'
 import { useAction, useNow } from '../../state/hooks.ts'
-import { inOrder, latencyOf, type Order, readOrder, type SortColumn } from '../../state/monitor-order.ts'
-import type { MonitorList } from '../../state/monitors.ts'
+import { inGroups, latencyOf, type Order, readOrder, type SortColumn } from '../../state/monitor-order.ts'
+import { type MonitorList, useSummaries } from '../../state/monitors.ts'
 import { showsCustomers } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
-import { useUptimes } from '../../state/uptimes.ts'
+import { availabilityText, uptimeFigure, uptimeOf } from '../../text/availability.ts'
 import { targetName } from '../../text/kinds.ts'
 import { maintenanceMark } from '../../text/maintenance.ts'
 import { noAlertsMark } from '../../text/time-to-alert.ts'
@@ -19,10 +21,10 @@ import { statusMark, statusOf } from '../../text/verdicts.ts'
 /** The coordinator orders by status only, so any other order needs the whole list. */
 const sortedMax = 500
 
-export function MonitorTable({ list: { monitors, more } }: { list: MonitorList }) {
+export function MonitorTable({ list: { monitors, more } }: { list: Pick<MonitorList, 'monitors' | 'more'> }) {
   const session = useSession()
   const order = readOrder(session.route.params.sort)
-  const uptimes = useUptimes(monitors)
+  const summaries = useSummaries(monitors)
   const [chosen, setChosen] = useState<ReadonlySet<string>>(new Set())
   const [loadingMore, loadMore] = useAction(async () => await more?.())
   const isPartial = more !== null && (order.column !== 'status' || order.isReversed)
@@ -44,8 +46,16 @@ export function MonitorTable({ list: { monitors, more } }: { list: MonitorList }
       <table class="monitor-table">
         <thead>
           <tr>
+            <Heading column="customer" label={withCustomer ? 'Customer' : 'Domain'} order={order} />
+            <Heading column="status" label="Status" order={order} />
+            <Heading column="name" label="Monitor" order={order} />
+            <th scope="col" class="of-tests">
+              Recent tests
+            </th>
+            <Heading column="uptime" label="Uptime, 30 d" order={order} />
+            <Heading column="latency" label="Latency" order={order} />
             {session.mayAct && (
-              <td>
+              <td class="of-choice">
                 <input
                   type="checkbox"
                   aria-label="Select all shown"
@@ -54,30 +64,30 @@ export function MonitorTable({ list: { monitors, more } }: { list: MonitorList }
                 />
               </td>
             )}
-            <Heading column="name" label="Monitor" order={order} />
-            {withCustomer && <Heading column="customer" label="Customer" order={order} />}
-            <Heading column="status" label="Status" order={order} />
-            <Heading column="uptime" label="Uptime, 30 d" order={order} />
-            <Heading column="latency" label="Latency" order={order} />
           </tr>
         </thead>
-        <tbody>
-          {inOrder(monitors, order, uptimes).map((monitor) => (
-            <tr key={monitor.id}>
-              {session.mayAct && (
-                <td>
-                  <input
-                    type="checkbox"
-                    aria-label={`Select ${monitor.name}`}
-                    checked={chosen.has(monitor.id)}
-                    onChange={() => toggle(monitor.id)}
-                  />
-                </td>
-              )}
-              <Cells monitor={monitor} uptime={uptimes.get(monitor.id)} withCustomer={withCustomer} />
-            </tr>
-          ))}
-        </tbody>
+        {inGroups(monitors, order, summaries).map((group) => (
+          <tbody key={group[0]?.id}>
+            {group.map((monitor, index) => (
+              <tr key={monitor.id}>
+                {index === 0 && (
+                  <GroupCell monitor={monitor} rows={group.length} withCustomer={withCustomer} />
+                )}
+                <Cells monitor={monitor} summary={summaries.get(monitor.id)} />
+                {session.mayAct && (
+                  <td class="of-choice">
+                    <input
+                      type="checkbox"
+                      aria-label={`Select ${monitor.name}`}
+                      checked={chosen.has(monitor.id)}
+                      onChange={() => toggle(monitor.id)}
+                    />
+                  </td>
+                )}
+              </tr>
+            ))}
+          </tbody>
+        ))}
       </table>
     </>
   )
@@ -101,29 +111,56 @@ function Heading({ column, label, order }: { column: SortColumn; label: string; 
   )
 }
 
-type CellProps = { monitor: Monitor; uptime: number | null | undefined; withCustomer: boolean }
+function GroupCell({
+  monitor,
+  rows,
+  withCustomer,
+}: {
+  monitor: Monitor
+  rows: number
+  withCustomer: boolean
+}) {
+  return (
+    <th scope="rowgroup" rowSpan={rows} class="of-customer">
+      <a href={groupHref(monitor)}>{inUnicode(monitor.group)}</a>{' '}
+      {withCustomer && (
+        <a class="owner" href={withQuery('#/', { customer: monitor.customer_id })}>
+          {monitor.customer_name}
+        </a>
+      )}
+    </th>
+  )
+}
 
-function Cells({ monitor, uptime, withCustomer }: CellProps) {
-  const latency = monitor.pause ? null : latencyOf(monitor)
+function Cells({ monitor, summary }: { monitor: Monitor; summary: Summary | undefined }) {
+  const latency = latencyOf(monitor)
   const noAlerts = noAlertsMark(monitor)
+  const uptime = summary?.uptime
+  const detail = uptime && availabilityText(uptime)
   return (
     <>
+      <td class="of-status">
+        <Mark mark={statusMark(statusOf(monitor), monitor.kind)} />
+      </td>
       <th scope="row" class="of-name">
         <a href={monitorHref(monitor.id)} title={targetName(monitor)}>
           {monitor.name}
         </a>
-      </th>
-      {withCustomer && (
-        <td class="of-customer">
-          <a href={withQuery('#/', { customer: monitor.customer_id })}>{monitor.customer_name}</a>
-        </td>
-      )}
-      <td class="of-status">
-        <Mark mark={statusMark(statusOf(monitor), monitor.kind)} />
         {monitor.maintenance !== null && <InMaintenance monitor={monitor} />}
         {noAlerts !== null && <Mark mark={{ ...noAlerts, word: 'No alerts', meaning: noAlerts.word }} />}
+      </th>
+      <td class="of-tests">
+        <TestBar tests={summary?.recent_tests} kind={monitor.kind} />
       </td>
-      <td class="of-uptime num">{uptime === undefined ? '…' : uptime === null ? '–' : percent(uptime)}</td>
+      <td class={uptimeOf(uptime) === null ? 'of-uptime quiet small' : 'of-uptime num'} title={detail?.text}>
+        {detail?.doubt ? (
+          <Mark
+            mark={{ tone: 'unsure', shape: 'question', word: uptimeFigure(uptime), meaning: detail.doubt }}
+          />
+        ) : (
+          uptimeFigure(uptime)
+        )}
+      </td>
       <td class="of-latency num">{latency === null ? '–' : measured(latency)}</td>
     </>
   )

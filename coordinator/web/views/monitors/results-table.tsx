@@ -6,8 +6,9 @@ import { measured, several } from '../../../core/text/numbers.ts'
 import type { Monitor, Result, Stage } from '../../api/resources.ts'
 import { Hops } from '../../parts/hops.tsx'
 import { Mark } from '../../parts/mark.tsx'
-import { Empty, Panel, Waiting } from '../../parts/panel.tsx'
+import { Empty, Failure, Panel, Waiting } from '../../parts/panel.tsx'
 import { Moment } from '../../parts/time.tsx'
+import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { placeBeside, placeMeaning } from '../../text/failure-stages.ts'
 import { labels, textForKind } from '../../text/kinds.ts'
@@ -15,14 +16,20 @@ import { causeWord, explanation, relayNote, stageWord } from '../../text/results
 import { outcomeMark } from '../../text/verdicts.ts'
 
 const rowsStep = 10
+const resultsRead = 200
 
 export function ResultsTable({ monitor }: { monitor: Monitor }) {
-  const { state } = useSession()
+  const { api, state, dispatch } = useSession()
+  const [loading, reload] = useLoad(async () => {
+    const { items } = await api.list<Result>(`/monitors/${monitor.id}/results`, resultsRead)
+    dispatch({ type: 'results_loaded', monitorId: monitor.id, results: items })
+  }, `${monitor.id} ${state.loads}`)
   const [rows, setRows] = useState(rowsStep)
   const [failedOnly, setFailedOnly] = useState(false)
   const all = state.results.get(monitor.id) ?? []
   const wanted = failedOnly ? all.filter((result) => outcomeMark(result.outcome).tone !== 'good') : all
   const results = wanted.slice(-rows).reverse()
+  const hasLocations = new Set(all.map(({ region }) => region)).size > 1
   const note = relayNote(results)
   const tools = (
     <label class="check">
@@ -36,7 +43,9 @@ export function ResultsTable({ monitor }: { monitor: Monitor }) {
   )
   return (
     <Panel title="Recent tests" tools={tools}>
-      {!state.results.has(monitor.id) ? (
+      {loading.state === 'failed' ? (
+        <Failure sentence={loading.sentence} onRetry={reload} />
+      ) : !state.results.has(monitor.id) ? (
         <Waiting what="the tests" />
       ) : results.length === 0 ? (
         <Empty title={failedOnly ? 'No failed tests.' : 'No tests yet.'}>
@@ -47,17 +56,17 @@ export function ResultsTable({ monitor }: { monitor: Monitor }) {
           <thead>
             <tr>
               <th scope="col">{textForKind(labels.started, monitor.kind)}</th>
-              <th scope="col">Location</th>
+              <th scope="col">{hasLocations ? 'Location' : 'Reason'}</th>
               <th scope="col">Result</th>
               <th scope="col" class="right">
                 {textForKind(labels.duration, monitor.kind)}
               </th>
-              <th scope="col">Stages</th>
+              <th scope="col">Details</th>
             </tr>
           </thead>
           <tbody>
             {results.map((result) => (
-              <ResultRow key={result.id} result={result} kind={monitor.kind} />
+              <ResultRow key={result.id} result={result} kind={monitor.kind} hasLocations={hasLocations} />
             ))}
           </tbody>
         </table>
@@ -72,17 +81,17 @@ export function ResultsTable({ monitor }: { monitor: Monitor }) {
   )
 }
 
-function ResultRow({ result, kind }: { result: Result; kind: Kind }) {
+function ResultRow({ result, kind, hasLocations }: { result: Result; kind: Kind; hasLocations: boolean }) {
   const explanationText = explanation(result)
   const place = placeBeside(result)
-  const cause = causeWord(result)
+  const cause = causeWord(result) ?? (hasLocations ? undefined : 'scheduled')
   return (
     <tr>
       <td class="result-time">
         <Moment time={result.sent_at ?? result.started_at} seconds />
       </td>
       <td class="result-from">
-        {result.region}
+        {hasLocations && result.region}
         {cause !== undefined && <span class="quiet small"> {cause}</span>}
       </td>
       <td class="result-outcome">
@@ -98,12 +107,12 @@ function ResultRow({ result, kind }: { result: Result; kind: Kind }) {
       </td>
       <td class="result-rtt right num">{measured(result.rtt_ms)}</td>
       <td class="result-stages">
-        <Stages stages={result.stages} />
         {explanationText !== null && <p class="words">{explanationText}</p>}
-        {result.hops.length > 0 && (
+        {result.stages.length + result.hops.length > 0 && (
           <details class="result-hops">
-            <summary>{several(result.hops.length, 'hop')}</summary>
-            <Hops hops={result.hops} />
+            <summary>Timings{result.hops.length > 0 && ` and ${several(result.hops.length, 'hop')}`}</summary>
+            <Stages stages={result.stages} />
+            {result.hops.length > 0 && <Hops hops={result.hops} />}
           </details>
         )}
       </td>

@@ -1,0 +1,24 @@
+/** The way to the pages that the navigation lists only once they are in use. */
+import { Page } from '../parts/page.tsx'
+
+const features = [
+  ['probes', 'Probes', 'Test from more locations, so that a network problem at one of them alerts nobody.'],
+  ['customers', 'Customers', 'Monitor mail for others, each with their own contacts, reports and sign-in.'],
+  ['service-levels', 'Service levels', 'Limit the interval, locations and SMS of each customer.'],
+  ['team', 'Team', 'Alert your own staff for the monitors of all customers.'],
+]
+
+export function MoreFeatures() {
+  return (
+    <Page title="More features" about="Each of these appears in the navigation once you use it.">
+      <ul class="panel rows">
+        {features.map(([path, title, about]) => (
+          <li key={path}>
+            <a href={`#/${path}`}>{title}</a>
+            <p class="quiet">{about}</p>
+          </li>
+        ))}
+      </ul>
+    </Page>
+  )
+}

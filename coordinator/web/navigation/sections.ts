@@ -1,0 +1,92 @@
+/** The dashboard's sections and pages: who may open each, and when it is listed. Pure. */
+import type { Me } from '../api/resources.ts'
+import type { IconName } from '../icons/paths.ts'
+
+/** The parts of Mailscout that an installation may not need. */
+export type InUse = Record<'customers' | 'locations' | 'team', boolean>
+
+type PageEntry = {
+  path: string
+  title: string
+  isFor?: (me: Me) => boolean
+  isListed?: (inUse: InUse) => boolean
+}
+export type Section = { name: string; icon: IconName; pages: PageEntry[] }
+
+const operators = (me: Me) => me.customer_id === null
+const admins = (me: Me) => operators(me) || me.scope !== 'read'
+const ofCustomers = { isFor: operators, isListed: ({ customers }: InUse) => customers }
+
+const sections: Section[] = [
+  {
+    name: 'Monitors',
+    icon: 'pulse',
+    pages: [
+      { path: '', title: 'Overview' },
+      { path: 'domains', title: 'Domains' },
+      { path: 'mail-systems', title: 'Mail systems' },
+      { path: 'maintenance-windows', title: 'Maintenance' },
+      { path: 'status-pages', title: 'Status pages' },
+    ],
+  },
+  {
+    name: 'Incidents',
+    icon: 'warning',
+    pages: [
+      { path: 'incidents', title: 'Incidents' },
+      { path: 'warnings', title: 'Warnings' },
+      { path: 'notifications', title: 'Notifications' },
+    ],
+  },
+  {
+    name: 'Alerting',
+    icon: 'bell',
+    pages: [
+      { path: 'contacts', title: 'Contacts' },
+      { path: 'schedules', title: 'Schedules' },
+      { path: 'escalation-policies', title: 'Escalation policies' },
+      { path: 'team', title: 'Team', isFor: operators, isListed: ({ team }) => team },
+    ],
+  },
+  { name: 'Reports', icon: 'chart', pages: [{ path: 'reports', title: 'Reports' }] },
+  {
+    name: 'Customers',
+    icon: 'people',
+    pages: [
+      { path: 'customers', title: 'Customers', ...ofCustomers },
+      { path: 'service-levels', title: 'Service levels', ...ofCustomers },
+      { path: 'import', title: 'Import', ...ofCustomers, isFor: (me) => me.scope === 'operator' },
+    ],
+  },
+  {
+    name: 'Settings',
+    icon: 'sliders',
+    pages: [
+      { path: 'settings', title: 'General', isFor: operators },
+      { path: 'probes', title: 'Probes', isFor: operators, isListed: ({ locations }) => locations },
+      { path: 'people', title: 'People', isFor: admins },
+      { path: 'api-keys', title: 'API keys', isFor: admins },
+      { path: 'audit-log', title: 'Audit log', isFor: admins },
+      { path: 'account', title: 'Your account' },
+      {
+        path: 'more',
+        title: 'More features',
+        isFor: operators,
+        isListed: (inUse) => Object.values(inUse).includes(false),
+      },
+    ],
+  },
+]
+
+export const mayOpen = (me: Me, path: string): boolean =>
+  sections.some(({ pages }) => pages.some((page) => page.path === path && (page.isFor?.(me) ?? true)))
+
+/** A page that is not in use is listed while it, or another with the same condition, is open. */
+export function sectionsFor(me: Me, inUse: InUse, here: string): Section[] {
+  const asked = sections.flatMap(({ pages }) => pages).find(({ path }) => path === here)?.isListed
+  const isShown = ({ path, isListed }: PageEntry) =>
+    mayOpen(me, path) && (isListed === asked || (isListed?.(inUse) ?? true))
+  return sections
+    .map((section) => ({ ...section, pages: section.pages.filter(isShown) }))
+    .filter(({ pages }) => pages.length > 0)
+}

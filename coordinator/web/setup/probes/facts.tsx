@@ -1,0 +1,54 @@
+import type { Probe } from '../../api/resources.ts'
+import { Age } from '../../parts/time.tsx'
+import { abilityText, clockText, healthText, probeVolumeText } from '../../text/probe-health.ts'
+
+export function ProbeFacts({ probe }: { probe: Probe }) {
+  const health = probe.fails_widely
+    ? {
+        tone: 'bad',
+        text: 'fails for many domains that are up from other locations, so its failures do not count',
+      }
+    : healthText(probe)
+  const clock = clockText(probe)
+  const abilities = abilityText(probe)
+  const volume = probeVolumeText(probe)
+  return (
+    <dl class="probe-facts">
+      {probe.abilities !== null && (
+        <div class="field-wide">
+          <dt>Runs</dt>
+          <dd class={abilities.tone === 'good' ? '' : `tone-${abilities.tone} strong`}>{abilities.text}</dd>
+        </div>
+      )}
+      {volume !== '' && (
+        <div class="field-wide">
+          <dt>Messages a day</dt>
+          <dd>{volume}</dd>
+          {probe.warnings.map(({ text }) => (
+            <dd key={text} class="tone-warn strong">
+              {text}
+            </dd>
+          ))}
+        </div>
+      )}
+      <div>
+        <dt>Last seen</dt>
+        <dd>
+          <Age time={probe.last_seen_at} />
+        </dd>
+      </div>
+      <div>
+        <dt>Health</dt>
+        <dd class={health.tone === 'good' || health.tone === 'idle' ? '' : `tone-${health.tone} strong`}>
+          {health.text}
+        </dd>
+      </div>
+      <div>
+        <dt>Clock</dt>
+        <dd class={clock.tone === 'good' || clock.tone === 'idle' ? 'num' : `num tone-${clock.tone} strong`}>
+          {clock.text}
+        </dd>
+      </div>
+    </dl>
+  )
+}

@@ -1,0 +1,63 @@
+/** A monitor's key figures, above the bar of its recent tests. */
+import { measured, several } from '../../../core/text/numbers.ts'
+import type { Availability, Monitor } from '../../api/resources.ts'
+import { TestBar } from '../../parts/test-bar.tsx'
+import { useNow } from '../../state/hooks.ts'
+import { latencyOf } from '../../state/monitor-order.ts'
+import { useSummaries } from '../../state/monitors.ts'
+import { useSession } from '../../state/session.tsx'
+import { availabilityText, uptimeFigure } from '../../text/availability.ts'
+import { labels, textForKind } from '../../text/kinds.ts'
+import { statusReason } from '../../text/reasons.ts'
+import { ago, howLong, seconds, timeOf } from '../../text/time.ts'
+import { statusMark, statusOf } from '../../text/verdicts.ts'
+
+export function MonitorFigures({ monitor }: { monitor: Monitor }) {
+  const { kind, pause, recovery } = monitor
+  const now = useNow()
+  const summary = useSummaries([monitor]).get(monitor.id)
+  const incident = useSession().state.incidents.get(monitor.incident_id ?? '')
+  const since = pause?.since ?? recovery?.since ?? incident?.since_at ?? monitor.decision_since
+  const lastTest = summary?.recent_tests.at(-1)
+  return (
+    <section class="panel stack" aria-label="Key figures">
+      <dl class="key-figures">
+        <div>
+          <dt>{statusMark(statusOf(monitor)).word} for</dt>
+          <dd>{howLong(Math.max(0, now - timeOf(since)))}</dd>
+          <dd>{statusReason(monitor.decision_reason, kind)}</dd>
+        </div>
+        <div>
+          <dt>Uptime, 30 d</dt>
+          <dd>{uptimeFigure(summary?.uptime)}</dd>
+          {summary?.uptime && <UptimeDetail uptime={summary.uptime} />}
+        </div>
+        <div>
+          <dt>{textForKind(labels.duration, kind)}</dt>
+          <dd>{measured(latencyOf(monitor))}</dd>
+          <dd>
+            {lastTest
+              ? `Last test ${ago(lastTest.started_at, now)}`
+              : `Tested every ${seconds(monitor.period_s)}`}
+          </dd>
+        </div>
+      </dl>
+      <TestBar tests={summary?.recent_tests} kind={kind} />
+    </section>
+  )
+}
+
+function UptimeDetail({ uptime }: { uptime: Availability }) {
+  const { doubt, text, leftOut } = availabilityText(uptime)
+  return (
+    <dd>
+      {doubt !== null && <p class="tone-unsure strong">{doubt}</p>}
+      <details>
+        <summary>{several(uptime.outages, doubt === null ? 'outage' : 'other outage')}</summary>
+        {text}
+        {leftOut !== null && `, ${leftOut}`}. An outage starts and ends between two tests, so its longest
+        possible duration counts.
+      </details>
+    </dd>
+  )
+}
