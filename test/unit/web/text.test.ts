@@ -334,8 +334,8 @@ describe('a monitor and its parts', () => {
         'are healthy, the maximum time to alert is 27 min 40 s.',
     )
     expect(timeToAlertSentence(sampleMonitor({ vantages: 1, quorum: 1, ...tooFew }))).toBe(
-      'There is no maximum time to alert right now: the location is not working. The operator is alerted ' +
-        'if a test fails or results stay missing. Once the location is healthy, the maximum time to alert ' +
+      'There is no maximum time to alert right now: the location is not working. A failed test or ' +
+        'missing results are reported as unconfirmed. Once the location is healthy, the maximum time to alert ' +
         'is 27 min 40 s.',
     )
     expect(timeToAlertSentence(sampleMonitor({ vantages: 1, quorum: 1, verdicts: [], ...tooFew }))).toContain(
