@@ -32,6 +32,8 @@ export const errorCodes = {
   // Requests
   REQUEST_INVALID: false,
   UNAUTHENTICATED: false,
+  /** The password was right, but a code is missing or wrong, or a second factor has yet to be set up. */
+  SECOND_FACTOR_REQUIRED: false,
   FORBIDDEN: false,
   NOT_FOUND: false,
   METHOD_NOT_ALLOWED: false,

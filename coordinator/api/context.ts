@@ -10,6 +10,7 @@ import type { InstallationSettings } from '../settings/installation-settings.ts'
 import type { Sql } from '../store/db/connection.ts'
 import type { Paging, Whose } from '../store/db/listing.ts'
 import type { Authenticator, Identity, Needs } from './access/auth.ts'
+import type { PasswordChecker } from './access/passwords/checker.ts'
 import { type PageQuery, pageOf, pagingOf } from './cursor.ts'
 import type { LiveHub } from './incidents/live.ts'
 import type { TokenBuckets } from './rate-limit.ts'
@@ -21,6 +22,7 @@ export type RouteContext = TaskContext & { backing: ReadInstallation; heavyWork:
 export type ApiContext = RouteContext & {
   version: string
   authenticator: Authenticator
+  passwords: PasswordChecker
   live: LiveHub
   setup: Setup
   settings: InstallationSettings

@@ -4,6 +4,7 @@ import { inThisProcess, type TaskContext } from '../flow/heavy-work.ts'
 import { createInstallation } from '../flow/monitors/installation.ts'
 import { registerAuditLog } from './access/audit-log.ts'
 import type { Identity } from './access/auth.ts'
+import { registerRemoval } from './access/removal.ts'
 import { registerEscalationPolicies } from './alerts/escalation-policies.ts'
 import { registerScheduleFeeds } from './alerts/schedule-feed.ts'
 import { registerSchedules } from './alerts/schedules.ts'
@@ -27,6 +28,7 @@ const resources = [
   registerReports,
   registerReadiness,
   registerAuditLog,
+  registerRemoval,
 ]
 
 export type Forwarded = {

@@ -27,6 +27,7 @@ export class RateLimited extends MailscoutError {
 const statuses: Partial<Record<ErrorCode, number>> = {
   REQUEST_INVALID: 400,
   UNAUTHENTICATED: 401,
+  SECOND_FACTOR_REQUIRED: 401,
   FORBIDDEN: 403,
   NOT_FOUND: 404,
   METHOD_NOT_ALLOWED: 405,

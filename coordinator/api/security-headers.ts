@@ -27,6 +27,6 @@ export function addSecurityHeaders(app: FastifyInstance): void {
     reply.header('x-request-id', request.id)
     if (request.url.startsWith('/docs')) reply.header('content-security-policy', referencePolicy)
     // API responses depend on the key and change over time.
-    if (/^\/(v1|session)/.test(request.url)) reply.header('cache-control', 'no-store')
+    if (/^\/(v1|session|account)/.test(request.url)) reply.header('cache-control', 'no-store')
   })
 }

@@ -16,16 +16,22 @@ import type { CoordinatorKeys } from '../keys/signing-keys.ts'
 import type { InstallationSettings } from '../settings/installation-settings.ts'
 import type { SingleSignOn } from '../settings/single-sign-on.ts'
 import type { Replica } from '../store/db/replica.ts'
+import { registerAccount } from './access/account.ts'
 import { registerApiKeys } from './access/api-keys.ts'
 import { registerAuditLog } from './access/audit-log.ts'
-import { createAuthenticator, requireRights } from './access/auth.ts'
+import { createAuthenticator, requireEnrolled, requireRights } from './access/auth.ts'
 import { registerBranding } from './access/branding.ts'
 import { registerCustomers } from './access/customers.ts'
 import { registerMe } from './access/me.ts'
+import { PasswordChecker } from './access/passwords/checker.ts'
+import { registerInvitation } from './access/passwords/sign-in.ts'
+import { registerPeople } from './access/people.ts'
+import { registerRemoval } from './access/removal.ts'
 import { registerServiceLevels } from './access/service-levels.ts'
 import { registerSession } from './access/session.ts'
 import { requireOwnOrigin } from './access/session-cookie.ts'
 import { registerSettings } from './access/settings.ts'
+import { registerSignInRules } from './access/sign-in-rules.ts'
 import { registerSingleSignOn } from './access/sso/routes.ts'
 import { registerContacts } from './alerts/contacts.ts'
 import { registerEscalationPolicies } from './alerts/escalation-policies.ts'
@@ -122,6 +128,7 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
     live,
     backing,
     authenticator: createAuthenticator(database, runtime, options.keys.rootKid),
+    passwords: new PasswordChecker(database, runtime),
     testNow: new TokenBuckets(testNowRate),
   }
   const app = createFramework(options)
@@ -141,6 +148,8 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
     prefix: '/v1',
   })
   registerSession(app, context, Boolean(options.singleSignOn))
+  registerInvitation(app, context)
+  await app.register(async (scope) => registerAccount(scope.withTypeProvider(), context))
   if (options.singleSignOn) registerSingleSignOn(app, context, options.singleSignOn)
   registerResponderFiles(app, context)
   registerPhonePages(app, context)
@@ -164,6 +173,9 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerCustomers(app, context)
   registerServiceLevels(app, context)
   registerApiKeys(app, context)
+  registerPeople(app, context)
+  registerRemoval(app, context)
+  registerSignInRules(app, context)
   registerContacts(app, context)
   registerSchedules(app, context)
   registerEscalationPolicies(app, context)
@@ -216,6 +228,7 @@ function guard(app: ApiServer, context: ApiContext, rate: typeof requestRateDefa
   })
   app.addHook('onRequest', async (request) => {
     request.identity = await context.authenticator.authenticate(request.headers)
+    requireEnrolled(request.identity)
     const onlyReads = request.method === 'GET' || request.method === 'HEAD'
     if (request.identity.bySession && !onlyReads) requireOwnOrigin(request.headers, context.setup.publicUrl)
     const { key_id, customer_id } = request.identity

@@ -1,6 +1,8 @@
 /** The root component: signs in, opens the session and shows the view for the current URL. */
 import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { AcceptInvitation } from './account/accept-invitation.tsx'
+import { RequiredEnrolment } from './account/enrol.tsx'
 import { browser, storedZone } from './browser.ts'
 import badIcon from './icons/bad.svg'
 import goodIcon from './icons/good.svg'
@@ -26,7 +28,8 @@ import type { Tone } from './text/verdicts.ts'
 import { SignIn } from './views/sign-in.tsx'
 
 export function App() {
-  const { entrance, sentence, round, begin, onRead, signIn, signOut } = useEntrance()
+  const { entrance, sentence, round, begin, onRead, signIn, signInWithPassword, signOut, api, invitation } =
+    useEntrance()
   const { theme, shown, choose } = useTheme()
   const [zone, setZone] = useState(storedZone.read)
   showTimesIn(zone)
@@ -35,6 +38,8 @@ export function App() {
     setZone(chosen)
   }
   if (entrance === null) return <FirstLoad sentence={sentence} />
+  if (invitation !== undefined)
+    return <AcceptInvitation key={invitation} api={api} token={invitation} signIn={signInWithPassword} />
   const { me, public_url, phones_ring, has_sms_gateway, first_run, has_one_customer } = entrance
   const notice = !phones_ring && <NoChannelNotice me={me} />
   if (me === null)
@@ -45,14 +50,16 @@ export function App() {
           key={round}
           sentence={sentence}
           signIn={signIn}
+          signInWithPassword={signInWithPassword}
           ssoUrl={entrance.single_sign_on ? `${public_url}/sso` : null}
         />
       </>
     )
+  if (me.must_enrol) return <RequiredEnrolment api={api} onDone={() => void begin()} onSignOut={signOut} />
   return (
     <ThemeContext value={shown}>
       <Dashboard
-        key={`${round} ${me.key_id}`}
+        key={`${round} ${me.scope} ${me.customer_id}`}
         me={me}
         publicUrl={public_url}
         canSendAlerts={phones_ring}

@@ -5,7 +5,7 @@ export type Params = Record<string, string | undefined>
 export type Route = { collection: string; id: string; action: string; params: Params }
 
 export function parseRoute(hash: string): Route {
-  const [, path = '', query] = /^#(?!key=|link=|sso=)\/?([^?]*)(.*)/.exec(hash) ?? []
+  const [, path = '', query] = /^#(?!key=|link=|invitation=|sso=)\/?([^?]*)(.*)/.exec(hash) ?? []
   const [collection = '', id = '', action = ''] = path.split('/').map(decode)
   return { collection, id, action, params: Object.fromEntries(given([...new URLSearchParams(query)])) }
 }
@@ -33,6 +33,9 @@ export function keyFromHash(hash: string): string | undefined {
 
 /** The token from `#link=…`, as `mailscout serve` prints it. */
 export const linkFromHash = (hash: string): string | undefined => /^#link=([\w-]{1,100})/.exec(hash)?.[1]
+
+export const invitationFromHash = (hash: string): string | undefined =>
+  /^#invitation=(\w{1,100})/.exec(hash)?.[1]
 
 /** Why single sign-on failed, from `#sso=…`. */
 export const signInErrorFromHash = (hash: string): string | undefined => /^#sso=(\w+)/.exec(hash)?.[1]

@@ -112,6 +112,12 @@ export async function addWorstCustomer({ admin, api }: Coordinator, scale: numbe
     insert into api_keys (id, customer_id, scope, secret_hash)
     select gen_random_uuid(), ${customer_id}, 'read', ''
     from generate_series(2, ${limits.api_keys.max * scale}::int)`
+  await admin`
+    with people as (
+      insert into api_keys (id, customer_id, scope, secret_hash, name, subject)
+      select gen_random_uuid(), ${customer_id}, 'read', '', 'Person ' || n, 'account:' || n
+      from generate_series(1, ${limits.accounts.max * scale}::int) n returning id, customer_id)
+    insert into accounts (id, customer_id, email) select id, customer_id, id || '@example.com' from people`
   const shown = monitorIds.slice(-50).map((monitor_id, index) => ({ monitor_id, name: `Service ${index}` }))
   for (let page = 0; page < limits.status_pages.max; page++)
     await api.post('/v1/status-pages', {

@@ -1,5 +1,5 @@
 /**
- * Authenticates requests by `Authorization: Bearer <key>`, or by a session cookie obtained with a key.
+ * Authenticates requests by `Authorization: Bearer <key>`, or by a session cookie.
  *
  * A key is `msk_<uuid>_<32 random bytes, base64url>`. The database stores only its SHA-256: keys cannot be
  * guessed, so unlike passwords they need no slow hash. The operator key in MAILSCOUT_OPERATOR_KEY may be any
@@ -25,7 +25,7 @@ import { findSession } from '../../store/access/sessions.ts'
 import type { Database } from '../../store/db/database.ts'
 import { readCookie } from './session-cookie.ts'
 
-export type Identity = Actor & { bySession: boolean }
+export type Identity = Actor & { bySession: boolean; session?: { id: string; must_enrol: boolean } }
 
 /** The access that a route requires: any key, a key with write access, or an operator key. */
 export type Needs = 'read' | 'write' | 'operator'
@@ -41,7 +41,7 @@ export const operatorKeyLengthMin = 32
 /** The key from MAILSCOUT_OPERATOR_KEY. */
 const configuredKeyId = '00000000-0000-7000-8000-000000000001'
 
-const sameHash = (a: string, b: string): boolean =>
+export const sameHash = (a: string, b: string): boolean =>
   a.length === b.length && timingSafeEqual(Buffer.from(a), Buffer.from(b))
 
 export type Authenticator = {
@@ -49,9 +49,12 @@ export type Authenticator = {
   authenticate(headers: IncomingHttpHeaders): Promise<Identity>
   /** Like `authenticate`, but returns null instead of throwing UNAUTHENTICATED. */
   identify(headers: IncomingHttpHeaders): Promise<Identity | null>
+  /** Like `authenticate`, for a session whose cookie the browser does not have yet. */
+  ofToken(token: string): Promise<Identity>
   /** Evicts a key or a customer from the cache, so that a change or deletion takes effect immediately. */
   forget(id: string): void
   forgetSession(token: string): void
+  forgetAll(): void
 }
 
 export function createAuthenticator(database: Database, runtime: Runtime, rootKid: string): Authenticator {
@@ -78,6 +81,7 @@ export function createAuthenticator(database: Database, runtime: Runtime, rootKi
 
   return {
     authenticate,
+    ofToken: (token) => ofSession(database, token),
     identify: (headers) =>
       authenticate(headers).catch((error: unknown) =>
         isMailscoutError(error, 'UNAUTHENTICATED') ? null : Promise.reject(error),
@@ -86,6 +90,7 @@ export function createAuthenticator(database: Database, runtime: Runtime, rootKi
       for (const [name, { identity }] of cache)
         if ([identity.key_id, identity.customer_id].includes(id)) cache.delete(name)
     },
+    forgetAll: () => cache.clear(),
     forgetSession: (token) => void cache.delete(`session ${hashKey(token)}`),
   }
 }
@@ -100,9 +105,10 @@ async function ofKey(database: Database, key: string): Promise<Identity> {
 async function ofSession(database: Database, token: string): Promise<Identity> {
   const session = await findSession(database.system, hashKey(token))
   const used = session && (await findKeyAndRecordUse(database, [session.api_key_id], session.key_hash))
-  if (used === undefined)
-    throw unauthenticated('Your session has ended, or its key was revoked: sign in again')
-  return { ...used, name: used.name ?? roleOf(used), bySession: true }
+  if (session === undefined || used === undefined)
+    throw unauthenticated('Your session has ended: sign in again')
+  const { id, must_enrol } = session
+  return { ...used, name: used.name ?? roleOf(used), bySession: true, session: { id, must_enrol } }
 }
 
 async function findKeyAndRecordUse({ system }: Database, ids: string[], hash: string) {
@@ -122,6 +128,11 @@ function readBearer(authorization: string | undefined): string {
 }
 
 const unauthenticated = (message: string) => new MailscoutError('UNAUTHENTICATED', message)
+
+export function requireEnrolled({ session }: Identity): void {
+  if (session?.must_enrol)
+    throw new MailscoutError('SECOND_FACTOR_REQUIRED', 'Set up a second factor to continue')
+}
 
 /** Throws FORBIDDEN where the key's scope is too narrow. A key without a customer may read everything. */
 export function requireRights(identity: Identity, needs: Needs, onlyReads: boolean): void {

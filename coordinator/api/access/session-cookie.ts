@@ -1,6 +1,7 @@
 /** The session cookie that replaces the API key in a browser, and the origin check for such requests. */
 import type { IncomingHttpHeaders } from 'node:http'
 import { MailscoutError } from '../../../common/errors.ts'
+import { hashKey } from '../../manage/access/api-keys.ts'
 
 /** Browsers share cookies between the ports of a host, so each installation uses its own cookie name. */
 const nameOf = (rootKid: string): string => `mailscout_${rootKid.slice(0, 8)}`
@@ -23,6 +24,20 @@ export const readAttemptCookie = (rootKid: string, { cookie = '' }: IncomingHttp
 /** For a single sign-on in progress. It is Lax as the browser returns from the provider's site. */
 export const writeAttemptCookie = (rootKid: string, origin: string, value: string, lastsS: number): string =>
   cookieOf(`${nameOf(rootKid)}_sso=${value}`, origin, lastsS, 'Lax')
+
+/** One for each address, so that people can share a browser. */
+const browserCookieName = (rootKid: string, email: string): string =>
+  `${nameOf(rootKid)}_known_${hashKey(email).slice(0, 8)}`
+
+export const readBrowserCookie = (
+  rootKid: string,
+  email: string,
+  { cookie = '' }: IncomingHttpHeaders,
+): string => new RegExp(`(?:^|; *)${browserCookieName(rootKid, email)}=([\\w.-]+)`).exec(cookie)?.[1] ?? ''
+
+/** Marks a browser in which this address has signed in. It outlasts the session. */
+export const writeBrowserCookie = (rootKid: string, origin: string, email: string, proof: string): string =>
+  cookieOf(`${browserCookieName(rootKid, email)}=${proof}`, origin, 365 * 86_400, 'Strict')
 
 /**
  * SameSite alone would allow other hosts of the same domain. Browsers send Sec-Fetch-Site only over https,

@@ -73,7 +73,10 @@ function openStream(context: ApiContext, response: ServerResponse, headers: Inco
   }
   const check = async (count: number) => {
     // A revoked key ends the stream, but a database failure does not.
-    const accepted = await authenticator.identify(headers).then(Boolean, () => true)
+    const accepted = await authenticator.identify(headers).then(
+      (me) => me !== null && !me.session?.must_enrol,
+      () => true,
+    )
     if (response.destroyed) return
     // End cleanly, or a browser would log an error after sign-out. A client that lags behind is disconnected.
     if (!accepted) return response.writableLength === 0 ? void response.end() : end()

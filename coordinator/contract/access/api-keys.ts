@@ -69,14 +69,16 @@ export const Me = Type.Object({
   ),
 })
 
-export const Person = Type.Object({
+const SignedIn = Type.Object({
   key_id: field(Id, 'The id of the key'),
   name: field(Text, 'The name under which changes appear in the audit log', 'Ann Lee'),
   scope: Scope,
   customer_id: field(orNull(CustomerId), 'The customer the key belongs to; null for an operator key'),
+  may_set_password: field(Truth, 'True after a sign-in link, which allows `POST /account`', false),
+  must_enrol: field(Truth, 'True if the session can do nothing but set up a second factor', false),
 })
 export const Session = Type.Object({
-  me: Type.Union([Person, Type.Null()], { description: 'Who is signed in; null if nobody' }),
+  me: Type.Union([SignedIn, Type.Null()], { description: 'Who is signed in; null if nobody' }),
   public_url: field(Text, 'The public URL of this installation', 'https://mailscout.example'),
   phones_ring: field(
     Truth,

@@ -5,6 +5,7 @@ export const customerLimits = {
   schedules: { max: 200, what: 'on-call schedules' },
   escalation_policies: { max: 1000, what: 'escalation policies' },
   api_keys: { max: 1000, what: 'API keys' },
+  accounts: { max: 1000, what: 'people with a password or invitation' },
   mail_systems: { max: 50_000, what: 'mail systems' },
   system_monitors: { max: 100, what: 'monitors in one mail system' },
   status_pages: { max: 10, what: 'status pages' },

@@ -7,6 +7,10 @@ import { hashKey, makeApiKey } from './api-keys.ts'
 const lastsS = 3600
 export const signInLinkTerms = 'works once, within an hour'
 
+/** Not base64url: terminals cut a dash off the end of a link. */
+export const makeLinkToken = (runtime: Runtime): string =>
+  Buffer.from(runtime.randomBytes(16)).toString('hex')
+
 /** Returns the link's token. Earlier links stop working. */
 export async function createSignInLink(sql: Sql, runtime: Runtime): Promise<string> {
   await putSignInKey(sql, 'Administrator', makeApiKey(runtime).secret_hash)
@@ -16,8 +20,7 @@ export async function createSignInLink(sql: Sql, runtime: Runtime): Promise<stri
 
 /** The link works only if `createSignInLink` has run before and its key is not revoked. */
 export async function addSignInLink(sql: Sql, runtime: Runtime): Promise<string> {
-  // Not base64url: terminals cut a dash off the end of a link.
-  const token = Buffer.from(runtime.randomBytes(16)).toString('hex')
+  const token = makeLinkToken(runtime)
   await insertSignInLink(sql, hashKey(token), lastsS)
   return token
 }

@@ -17,17 +17,20 @@ export type ApiKeyRow = {
 const columns = (sql: Sql) => sql`
   id, customer_id, scope, name, subject is not null as single_sign_on, created_at, last_used_at, revoked_at`
 
+/** The key behind an account is managed only as a person. */
+export const isNoAccount = (sql: Sql) => sql`not exists (select from accounts where id = api_keys.id)`
+
 export async function listApiKeys(sql: Sql, whose: Whose, paging: Paging): Promise<ApiKeyRow[]> {
   return sql<ApiKeyRow[]>`
     select ${columns(sql)} from api_keys
-    where ${ofCustomer(sql, whose)} and ${olderThan(sql, paging)}
+    where ${ofCustomer(sql, whose)} and ${olderThan(sql, paging)} and ${isNoAccount(sql)}
     order by id desc limit ${paging.limit + 1}`
 }
 
 export async function findApiKey(sql: Sql, whose: Whose, id: string): Promise<ApiKeyRow | undefined> {
   const [row] = await sql<ApiKeyRow[]>`
     select ${columns(sql)} from api_keys
-    where id = ${id} and ${ofCustomer(sql, whose)}`
+    where id = ${id} and ${ofCustomer(sql, whose)} and ${isNoAccount(sql)}`
   return row
 }
 
@@ -46,7 +49,7 @@ export async function renameApiKey(sql: Sql, id: string, name: string | null): P
 export async function revokeApiKey(sql: Sql, whose: Whose, id: string): Promise<ApiKeyRow | undefined> {
   const [row] = await sql<ApiKeyRow[]>`
     update api_keys set revoked_at = coalesce(revoked_at, now())
-    where id = ${id} and ${ofCustomer(sql, whose)}
+    where id = ${id} and ${ofCustomer(sql, whose)} and ${isNoAccount(sql)}
     returning ${columns(sql)}`
   return row
 }

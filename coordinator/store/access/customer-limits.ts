@@ -1,12 +1,14 @@
 import { customerLimits, type Excess, type Limited } from '../../core/access/customer-limits.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { notOver } from '../monitors/maintenance.ts'
+import { isNoAccount } from './api-keys.ts'
 
 const counted = (sql: Sql): Record<Limited, Part> => ({
   contacts: sql`contacts where true`,
   schedules: sql`schedules where true`,
   escalation_policies: sql`escalation_policies where true`,
-  api_keys: sql`api_keys where revoked_at is null`,
+  api_keys: sql`api_keys where revoked_at is null and ${isNoAccount(sql)}`,
+  accounts: sql`accounts where true`,
   mail_systems: sql`mail_systems where true`,
   system_monitors: sql`monitors where mail_system_id is not null and deleted_at is null`,
   status_pages: sql`status_pages where true`,

@@ -3,6 +3,7 @@ import type { Country } from '../../core/sms/phone-numbers.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, only, type Paging, type Whose } from '../db/listing.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
+import { deleteAccounts } from './accounts.ts'
 
 type Settings = {
   name: string
@@ -86,6 +87,7 @@ export async function lockCustomer(sql: Sql, id: string): Promise<void> {
 
 /** Marks the customer deleted and revokes its keys. Deleting its monitors and `deleteSetup` come later. */
 export async function deleteCustomer(sql: Sql, id: string): Promise<void> {
+  await deleteAccounts(sql, 'customer_id', id)
   await sql`update api_keys set revoked_at = now() where customer_id = ${id} and revoked_at is null`
   await sql`
     update customers set deleted_at = now(), service_level_id = null, report_recipients = '{}'

@@ -1,8 +1,9 @@
-/** API keys that represent single sign-on users. Each user has at most one active key. */
+/** API keys that represent people. Each person has at most one active key. */
 import type { KeyScope } from '../../core/access/roles.ts'
 import { teamId } from '../../core/access/team.ts'
 import type { Sql } from '../db/connection.ts'
-import { only } from '../db/listing.ts'
+import { ofCustomer, olderThan, only, type Paging, type Whose } from '../db/listing.ts'
+import { hasOpenInvitation } from './accounts.ts'
 
 type PersonKey = {
   id: string
@@ -42,4 +43,56 @@ export async function findCustomerIds(sql: Sql, nameOrId: string): Promise<strin
     where lower(${nameOrId}) in (id::text, lower(name)) and id <> ${teamId} and deleted_at is null
     limit 2`
   return rows.map(({ id }) => id)
+}
+
+export type PersonRow = {
+  id: string
+  customer_id: string | null
+  scope: KeyScope
+  name: string
+  email: string | null
+  sign_in: 'invited' | 'password' | 'single_sign_on'
+  has_second_factor: boolean
+  invitation_expires_at: number | null
+  contact_id: string | null
+  last_used_at: number | null
+}
+
+const people = (sql: Sql, whose: Whose) => sql`
+  select k.id, k.customer_id, scope, name, email, contact_id, last_used_at,
+    case when a.id is null then 'single_sign_on' when password_hash is null then 'invited' else 'password' end
+      as sign_in,
+    totp_secret_id is not null as has_second_factor,
+    case when ${hasOpenInvitation(sql)} then invitation_expires_at end as invitation_expires_at
+  from api_keys k left join accounts a on a.id = k.id
+  where subject is not null and revoked_at is null and ${ofCustomer(sql, whose, 'k.customer_id')}`
+
+export const listPeople = (sql: Sql, whose: Whose, paging: Paging): Promise<PersonRow[]> =>
+  sql<PersonRow[]>`
+    ${people(sql, whose)} and ${olderThan(sql, paging, 'k.id')} order by k.id desc limit ${paging.limit + 1}`
+
+export const findPerson = async (sql: Sql, whose: Whose, id: string): Promise<PersonRow | undefined> =>
+  (await sql<PersonRow[]>`${people(sql, whose)} and k.id = ${id}`)[0]
+
+export async function updatePerson(sql: Sql, { id, name, scope }: PersonRow): Promise<void> {
+  await sql`update api_keys set name = ${name}, scope = ${scope} where id = ${id}`
+}
+
+export async function setContact(
+  sql: Sql,
+  id: string,
+  contact: { id: string; customer_id: string } | null,
+): Promise<void> {
+  await sql`
+    update api_keys
+    set contact_id = ${contact?.id ?? null}, contact_owner_id = ${contact?.customer_id ?? null}
+    where id = ${id}`
+}
+
+/** A new role at the identity provider means a new key. It keeps the contact, if the role may see that. */
+export async function inheritContact(sql: Sql, { id, subject, customer_id }: PersonKey): Promise<void> {
+  await sql`
+    update api_keys k set contact_id = last.contact_id, contact_owner_id = last.contact_owner_id
+    from (select * from api_keys where subject = ${subject} and id <> ${id} order by id desc limit 1) last
+    where k.id = ${id} and ${ofCustomer(sql, customer_id, 'last.contact_owner_id')}`
 }

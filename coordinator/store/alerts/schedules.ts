@@ -80,13 +80,17 @@ export const policiesWithSchedule = (sql: Sql, { customer_id, id }: Key) =>
     select id, name from escalation_policies
     where customer_id = ${customer_id} and steps @> ${sql.json([{ schedule_ids: [id] }])} order by name`
 
-/** The names of the schedules that use this contact. Overrides that have ended do not count. */
+/** Whether a schedule uses this contact. Overrides that have ended do not count. */
+export const hasPlaceFor = (sql: Sql, contactId: string): Part => sql`(
+  ${contactId}::uuid = any(contact_ids) or exists (
+    select from jsonb_to_recordset(overrides) as o (contact_id uuid, ends_at timestamptz)
+    where o.contact_id = ${contactId} and o.ends_at > now()))`
+
+/** The names of the schedules that use this contact. */
 export async function schedulesWithContact(sql: Sql, ownerId: string, contactId: string): Promise<string[]> {
   const found = await sql<{ name: string }[]>`
     select name from schedules
-    where customer_id = ${ownerId} and (${contactId}::uuid = any(contact_ids) or exists (
-      select from jsonb_to_recordset(overrides) as o (contact_id uuid, ends_at timestamptz)
-      where o.contact_id = ${contactId} and o.ends_at > now()))
+    where customer_id = ${ownerId} and ${hasPlaceFor(sql, contactId)}
     order by name`
   return found.map(({ name }) => name)
 }

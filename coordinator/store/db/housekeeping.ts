@@ -37,6 +37,7 @@ const expiryConditions = (sql: Sql): Record<string, Part> => ({
   domain_requests: sql`created_at < now() - interval '1 hour'`,
   domain_changes: sql`noticed_at < now() - interval '400 days'`,
   sessions: sql`expires_at < now()`,
+  sign_in_attempts: sql`full_at < now()`,
   coordinators: sql`seen_at < now() - interval '1 hour'`,
   probe_certificates: sql`not_after < now() - interval '1 day'`,
 })

@@ -11,6 +11,13 @@ export async function insertSecret(
   await sql`insert into secrets ${sql(secret)}`
 }
 
+export async function findSecret(sql: Sql, name: SecretName): Promise<EncryptedSecret | undefined> {
+  const [secret] = await sql<EncryptedSecret[]>`
+    select customer_id, id, key_id, box from secrets
+    where customer_id = ${name.customer_id} and id = ${name.id}`
+  return secret
+}
+
 export async function deleteSecrets(sql: Sql, customerId: string, ids: readonly string[]): Promise<void> {
   if (ids.length > 0)
     await sql`delete from secrets where customer_id = ${customerId} and id = any(${ids}::uuid[])`

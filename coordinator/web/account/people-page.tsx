@@ -1,3 +1,115 @@
-import { Page } from '../parts/page.tsx'
+import { roleOf } from '../../core/access/roles.ts'
+import { withQuery } from '../links.ts'
+import { Confirm } from '../parts/dialog.tsx'
+import { CustomerFilter } from '../parts/filters.tsx'
+import { LoadingPage } from '../parts/loading-page.tsx'
+import { Page, PagedList } from '../parts/page.tsx'
+import { Loaded, Panel } from '../parts/panel.tsx'
+import { Age } from '../parts/time.tsx'
+import { useLoad } from '../state/hooks.ts'
+import { useCustomers } from '../state/lists.ts'
+import { useSession } from '../state/session.tsx'
+import { Invite } from './invite.tsx'
+import { PersonPage } from './person-page.tsx'
+import { signInText } from './person-text.ts'
+import { RemovePerson } from './remove-person.tsx'
+import type { Person, SignInRules } from './types.ts'
 
-export const PeoplePage = () => <Page title="People" />
+export function PeoplePage() {
+  const { id } = useSession().route
+  return id === '' ? <List /> : id === 'new' ? <Invite /> : <One id={id} />
+}
+
+function One({ id }: { id: string }) {
+  const { api, route } = useSession()
+  const [loading, reload] = useLoad(() => api.get<Person>(`/people/${encodeURIComponent(id)}`), id)
+  if (loading.state !== 'ready') return <LoadingPage what="the person" loading={loading} onRetry={reload} />
+  const View = route.action === 'remove' ? RemovePerson : PersonPage
+  return <View person={loading.value} />
+}
+
+function List() {
+  const { me, route, mayAct, hasOneCustomer } = useSession()
+  const customers = useCustomers()
+  const { customer } = route.params
+  const path = withQuery('/people', { customer_id: customer })
+  const hasCustomers = me.customer_id === null && !hasOneCustomer
+  const ownerOf = (person: Person) =>
+    hasCustomers && customers.find(({ id }) => id === person.customer_id)?.name
+  const invite = (
+    <a class="button button-primary" href={withQuery('#/people/new', { customer })}>
+      Invite a person
+    </a>
+  )
+  return (
+    <Page title="People" about="Who can sign in to this dashboard." tools={mayAct && invite}>
+      <div class="filters">{hasCustomers && <CustomerFilter customers={customers} />}</div>
+      <PagedList<Person> key={path} path={path} empty="Nobody has an account yet.">
+        {(people) => (
+          <ul class="rows account-rows">
+            {people.map((person) => (
+              <li key={person.id}>
+                <div>
+                  <a class="strong" href={`#/people/${person.id}`}>
+                    {person.name}
+                  </a>
+                  {person.id === me.key_id && ' (you)'}
+                  <p class="quiet small">{signInText(person)}</p>
+                </div>
+                <p class="quiet small">
+                  {[ownerOf(person), roleOf(person, hasOneCustomer)].filter(Boolean).join(' · ')}
+                  {person.last_used_at !== null && (
+                    <>
+                      {' '}
+                      · active <Age time={person.last_used_at} />
+                    </>
+                  )}
+                </p>
+              </li>
+            ))}
+          </ul>
+        )}
+      </PagedList>
+      {me.customer_id === null && <Rules />}
+    </Page>
+  )
+}
+
+function Rules() {
+  const { api, onRead } = useSession()
+  const [loading, reload] = useLoad(() => api.get<SignInRules>('/sign-in-rules'), '')
+  const save = async (require_second_factor: boolean) => {
+    await api.send('PATCH', '/sign-in-rules', { require_second_factor })
+    onRead(await api.entrance())
+    reload()
+  }
+  return (
+    <Panel title="Second factor">
+      <Loaded of={[loading, reload]} what="the rules">
+        {({ require_second_factor: isRequired }) => (
+          <div class="stack">
+            <p>{isRequired ? 'Required' : 'Optional'} for everybody who signs in with a password.</p>
+            <div class="actions">
+              {isRequired ? (
+                <Confirm
+                  button="Make optional"
+                  title="Make the second factor optional?"
+                  act={() => save(false)}
+                >
+                  <p>People keep their second factor until they switch it off.</p>
+                </Confirm>
+              ) : (
+                <Confirm button="Require" title="Require a second factor?" act={() => save(true)}>
+                  <p>
+                    Anybody without one must set it up before they can continue, even if they are signed in
+                    now. API keys, single sign-on and links in alerts are not affected.
+                  </p>
+                </Confirm>
+              )}
+            </div>
+          </div>
+        )}
+      </Loaded>
+    </Panel>
+  )
+}

@@ -1,6 +1,11 @@
 /** The REST calls of the dashboard. Every failure is an `ApiError` whose message can be shown as it is. */
+
+import type { Static } from 'typebox'
+import type { Invitee, NewSession } from '../../contract/access/account.ts'
 import { ApiError, readProblem } from './problem.ts'
 import type { Forms, List, SessionInfo } from './resources.ts'
+
+export type Credentials = Static<typeof NewSession>
 
 export type Clock = { wallMs(): number }
 
@@ -25,6 +30,10 @@ export type Api = {
   signIn(key: string, keep: boolean): Promise<SessionInfo>
   /** `link` is the token of a single-use sign-in link. */
   signInByLink(link: string): Promise<SessionInfo>
+  signInWithPassword(credentials: Credentials): Promise<SessionInfo>
+  invitee(token: string): Promise<Static<typeof Invitee>>
+  /** `path` is below /account. */
+  account<T>(method: string, path: string, body?: unknown): Promise<T>
   signOut(): Promise<SessionInfo>
   forms(): Promise<Forms>
   /** Reads pages from `cursor` until the list ends or `itemsMax` are read. `next` continues from there. */
@@ -40,8 +49,13 @@ const pageItemsMax = 500
 const answerMsMax = 20_000
 const slowAnswerMsMax = 180_000
 const jsonHeaders = { 'content-type': 'application/json' }
-const unanswered = 'The coordinator did not respond. Check your connection and try again'
+const unanswered = 'Mailscout did not respond. Check your connection and try again'
 const unauthorized = (detail: string) => new ApiError(readProblem(401, { detail }))
+
+/** The dashboard retries reads automatically but not writes. */
+function askToRetry(error: ApiError): never {
+  throw error.status === 0 ? new ApiError(readProblem(0, { detail: unanswered })) : error
+}
 
 export function createApi(options: ApiOptions): Api {
   const call = async (path: string, init: RequestInit): Promise<Response> => {
@@ -82,16 +96,13 @@ export function createApi(options: ApiOptions): Api {
         body: JSON.stringify(body),
       },
       waitMs,
-    ).catch((error: ApiError) => {
-      // The dashboard retries reads automatically but not writes, so ask the user to try again.
-      throw error.status === 0 ? new ApiError(readProblem(0, { detail: unanswered })) : error
-    })
+    ).catch(askToRetry)
+  const sendOutsideV1 = <T>(method: string, path: string, body: unknown, headers = {}) =>
+    json<T>(path, { method, headers: { ...jsonHeaders, ...headers }, body: JSON.stringify(body) }).catch(
+      askToRetry,
+    )
   const openSession = async (headers: Record<string, string>, body: object): Promise<SessionInfo> => {
-    await json('/session', {
-      method: 'POST',
-      headers: { ...jsonHeaders, ...headers },
-      body: JSON.stringify(body),
-    })
+    await sendOutsideV1('POST', '/session', body, headers)
     const entrance = await json<SessionInfo>('/session', {})
     if (entrance.me === null)
       throw unauthorized('Your browser blocked the session cookie. Allow cookies for this site')
@@ -112,6 +123,9 @@ export function createApi(options: ApiOptions): Api {
     },
     // Keep the session, because this user has no API key to sign in with again.
     signInByLink: (link) => openSession({}, { link, keep: true }),
+    signInWithPassword: (credentials) => openSession({}, credentials),
+    invitee: (token) => sendOutsideV1('POST', '/session/invitation', { token }),
+    account: (method, path, body) => sendOutsideV1(method, `/account${path}`, body),
     signOut: () => json('/session', { method: 'DELETE' }),
     async forms() {
       forms ??= await json<Forms>('/forms.json', {})

@@ -1,9 +1,10 @@
-/** Signing in and out. The API key is sent once and exchanged for a cookie that scripts cannot read. */
+/** Signing in and out. A password or key is sent once and exchanged for a cookie that scripts cannot read. */
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
+import type { Credentials } from '../api/client.ts'
 import { ApiError, errorSentence } from '../api/problem.ts'
 import type { SessionInfo } from '../api/resources.ts'
 import { browser } from '../browser.ts'
-import { keyFromHash, linkFromHash, overviewHref } from '../links.ts'
+import { invitationFromHash, keyFromHash, linkFromHash, overviewHref } from '../links.ts'
 import { createBrowserApi } from './session.tsx'
 
 const retryMs = 3000
@@ -14,6 +15,8 @@ export function useEntrance() {
   /** A key from the URL stays in memory, so that a wall display can sign in again when its session ends. */
   const keyFromUrl = useRef<string | undefined>(undefined)
   const singleUse = useRef<string | undefined>(undefined)
+  /** It stays in the URL until it is used, so that the page can be reloaded. */
+  const [invitation, setInvitation] = useState(() => invitationFromHash(location.hash))
   const [round, setRound] = useState(0)
   const actions = useMemo(() => {
     const api = createBrowserApi()
@@ -39,9 +42,16 @@ export function useEntrance() {
       }
     }
     return {
+      api,
       begin,
       onRead: setEntrance,
       signIn: async (key: string, keep: boolean) => enter(await api.signIn(key, keep)),
+      async signInWithPassword(credentials: Credentials) {
+        const entered = await api.signInWithPassword(credentials)
+        if (credentials.invitation !== undefined) location.replace(overviewHref)
+        keyFromUrl.current = undefined
+        enter(entered)
+      },
       async signOut() {
         keyFromUrl.current = undefined
         enter(await api.signOut())
@@ -58,11 +68,14 @@ export function useEntrance() {
       location.replace(overviewHref)
       return true
     }
-    const listener = () => takeKey() && void actions.begin()
+    const listener = () => {
+      setInvitation(invitationFromHash(location.hash))
+      if (takeKey()) void actions.begin()
+    }
     takeKey()
     void actions.begin()
     addEventListener('hashchange', listener)
     return () => removeEventListener('hashchange', listener)
   }, [actions])
-  return { entrance, sentence, round, ...actions }
+  return { entrance, sentence, round, invitation, ...actions }
 }

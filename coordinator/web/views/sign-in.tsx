@@ -1,15 +1,24 @@
-/** Asks for the API key, or links to the identity provider. */
+/** Asks for a password or an API key, or links to the identity provider. */
 import { useState } from 'preact/hooks'
 import type { SignInError } from '../../contract/access/api-keys.ts'
-import { errorSentence } from '../api/problem.ts'
+import {
+  Button,
+  CredentialField,
+  CredentialForm,
+  EmailField,
+  type Entered,
+  PasswordField,
+} from '../account/credential-form.tsx'
+import { EntranceCard } from '../account/entrance-card.tsx'
+import type { Credentials } from '../api/client.ts'
+import { ApiError } from '../api/problem.ts'
 import { signInErrorFromHash, withQuery } from '../links.ts'
-import { Logo } from '../parts/header.tsx'
 
 const errors: Record<SignInError, string> = {
-  unreachable: 'The identity provider cannot be reached. Try again, or sign in with an API key.',
+  unreachable: 'The identity provider cannot be reached. Try again, or sign in another way.',
   expired: 'The sign-in took more than 10 minutes, or this browser blocks cookies. Try again.',
   failed: 'The identity provider did not confirm the sign-in. The server log has the reason.',
-  no_role: 'Your account has no role in Mailscout. Ask the operator to add your group or verified address.',
+  no_role: 'Your account has no role here. Ask an administrator to add your group or verified address.',
   no_customer: 'Your role names a customer that does not exist or is not unique. Ask the operator to fix it.',
 }
 
@@ -31,76 +40,79 @@ function SingleSignOn({ url }: { url: string }) {
   )
 }
 
-export function SignIn({
-  sentence,
-  signIn,
-  ssoUrl,
-}: {
+type Props = {
   ssoUrl: string | null
   sentence: string | null
   signIn: (key: string, keep: boolean) => Promise<void>
-}) {
-  const [key, setKey] = useState('')
-  const [keep, setKeep] = useState(false)
-  const [busy, setBusy] = useState(false)
-  const [error, setError] = useState(sentence)
-  const submit = async (event: Event) => {
-    event.preventDefault()
-    const typed = key.replace(/\p{Cf}/gu, '').trim()
-    if (typed === '') return setError('Enter an API key first.')
-    setBusy(true)
+  signInWithPassword: (credentials: Credentials) => Promise<void>
+}
+
+export function SignIn({ sentence, signIn, signInWithPassword, ssoUrl }: Props) {
+  const [usesKey, setUsesKey] = useState(false)
+  /** A password that was right, and is sent again with the code. */
+  const [accepted, setAccepted] = useState<Credentials | null>(null)
+  const sendKey = ({ key = '', keep }: Entered) => signIn(key.replace(/\p{Cf}/gu, '').trim(), Boolean(keep))
+  const sendPassword = async (entered: Entered) => {
+    const credentials = { ...entered, keep: Boolean(entered.keep) }
     try {
-      await signIn(typed, keep)
+      await signInWithPassword(credentials)
     } catch (error) {
-      setError(errorSentence(error))
-      setBusy(false)
+      if (!(error instanceof ApiError && error.code === 'SECOND_FACTOR_REQUIRED')) throw error
+      setAccepted(credentials)
     }
   }
-  return (
-    <main class="sign-in">
-      <form class="panel sign-in-card" onSubmit={submit}>
-        <p class="sign-in-brand">
-          <Logo />
-          Mailscout
-        </p>
-        <h1>Sign in</h1>
-        {ssoUrl !== null && <SingleSignOn url={ssoUrl} />}
-        <p class="quiet">
-          {ssoUrl === null ? 'Enter your API key to open the dashboard.' : 'Or use an API key.'}
-        </p>
-        <label class="field">
-          <span>API key</span>
-          <input
-            type="password"
-            autoComplete="current-password"
-            spellcheck={false}
-            value={key}
-            onInput={(event) => setKey(event.currentTarget.value)}
-            aria-describedby="key-help"
-            aria-invalid={error !== null}
-          />
-        </label>
-        <label class="check">
-          <input type="checkbox" checked={keep} onChange={() => setKeep(!keep)} />
-          Stay signed in for 30 days instead of 12 hours
-        </label>
-        {error !== null && (
-          <p class="field-error" role="alert">
-            {error}
-          </p>
-        )}
-        <button
-          type="submit"
-          class={`button button-wide${ssoUrl === null ? ' button-primary' : ''}`}
-          disabled={busy}
+  if (accepted !== null)
+    return (
+      <EntranceCard key="code" title="Enter your code">
+        <CredentialForm
+          submit="Sign in"
+          send={(entered) => signInWithPassword({ ...accepted, ...entered })}
+          beside={<Button onClick={() => setAccepted(null)}>Back</Button>}
         >
-          {busy ? 'Checking…' : 'Sign in'}
-        </button>
-        <p class="quiet small" id="key-help">
-          No key? Run <code>mailscout sign-in</code> on the server for a link that signs you in, or ask the
-          operator for a key.
-        </p>
-      </form>
-    </main>
+          <CredentialField
+            name="code"
+            label="Code"
+            hint="From your authenticator app, or one of your recovery codes"
+            autoComplete="one-time-code"
+            takesFocus
+          />
+        </CredentialForm>
+        <WayBackIn />
+      </EntranceCard>
+    )
+  return (
+    <EntranceCard title="Sign in">
+      {ssoUrl !== null && <SingleSignOn url={ssoUrl} />}
+      <CredentialForm
+        key={usesKey}
+        submit="Sign in"
+        send={usesKey ? sendKey : sendPassword}
+        notice={sentence}
+        beside={
+          <Button onClick={() => setUsesKey(!usesKey)}>Use {usesKey ? 'a password' : 'an API key'}</Button>
+        }
+      >
+        {usesKey ? (
+          <CredentialField name="key" label="API key" autoComplete="current-password" isSecret takesFocus />
+        ) : (
+          <>
+            <EmailField />
+            <PasswordField />
+          </>
+        )}
+        <label class="check">
+          <input type="checkbox" name="keep" />
+          Stay signed in for 30 days
+        </label>
+      </CredentialForm>
+      <WayBackIn />
+    </EntranceCard>
   )
 }
+
+const WayBackIn = () => (
+  <p class="quiet small">
+    No password, or locked out? Ask an administrator for a link, or run <code>mailscout sign-in</code> on the
+    server.
+  </p>
+)

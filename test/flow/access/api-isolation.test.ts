@@ -1,10 +1,11 @@
 /** Tests every route with two customers: no response to one contains data of the other. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type Ask, startTestApi, type TestApi } from '../../support/api.ts'
+import { addPerson, password } from '../../support/people.ts'
 import { addAssignment, addFinding, addIncident, addProbe, addResult } from '../../support/records.ts'
 
 let api: TestApi
-type Party = { id: string; key: string; ask: Ask; ids: Record<string, string>; marks: string[] }
+type Party = { id: string; key: string; ask: Ask; browser: Ask; ids: Record<string, string>; marks: string[] }
 let acme: Party
 let other: Party
 
@@ -50,7 +51,9 @@ async function populate(name: string, code: string, probe: { id: string; region:
   const statusPage = (await ask('POST', '/v1/status-pages', { title: `${name} status`, monitors })).body
   const written = { status_page_id: statusPage.id, incident_id: incident.id, state: 'info', text: name }
   const csv = `customer,domain\n${name},${name}.example`
+  const person = await addPerson(api, ask, { name, scope: 'customer', contact_id: contact.id })
   const ids = {
+    people: person.id,
     imports: (await api.operator('POST', '/v1/imports', { csv })).body.id,
     domains: domain.id,
     'status-pages': statusPage.id,
@@ -70,7 +73,14 @@ async function populate(name: string, code: string, probe: { id: string; region:
     pages: incident.pageId,
     'sms-tests': smsTest.id,
   }
-  return { id, key, ask, ids, marks: [...Object.values(ids), result, name, code] }
+  return {
+    id,
+    key,
+    ask,
+    browser: person.ask,
+    ids,
+    marks: [person.email, ...Object.values(ids), result, name, code],
+  }
 }
 
 beforeAll(async () => {
@@ -117,6 +127,7 @@ test('the same reads show each customer its own data', async () => {
         collection,
       ) ||
       collection === 'imports' ||
+      collection === 'sign-in-rules' ||
       url === '/v1/reports' ||
       collection === 'branding' ||
       /\/(availability|counts|history|preview|progress)$/.test(url)
@@ -145,6 +156,7 @@ test('list filters cannot select the other customer', async () => {
     'pages',
     'maintenance-windows',
     'api-keys',
+    'people',
     'audit-log',
     'sms-tests',
     'mail-systems',
@@ -181,6 +193,7 @@ test('no change affects the other customer', async () => {
     'escalation-policies',
     'maintenance-windows',
     'api-keys',
+    'people',
     'mail-systems',
     'schedules',
   ]) {
@@ -206,6 +219,7 @@ const samples: Record<string, object> = {
     steps: [{ after_s: 0, contact_ids: ['0192f0c1-0000-7000-8000-000000000000'] }],
   },
   'api-keys': { scope: 'read' },
+  people: { scope: 'read', name: 'x', email: 'x@x.example' },
   'maintenance-windows': { name: 'x', ...span },
 }
 
@@ -223,6 +237,7 @@ async function snapshot(): Promise<unknown> {
     'pages',
     'maintenance-windows',
     'api-keys',
+    'people',
     'audit-log',
     'sms-tests',
     'mail-systems',
@@ -270,6 +285,34 @@ test("a status page cannot use the other customer's resources or receive its upd
   expect(await snapshot()).toEqual(before)
 })
 
+test("a customer's admin gains no role, and reaches nobody else's people, contacts or sessions", async () => {
+  const staff = await addPerson(api, api.operator, { scope: 'operator' })
+  const before = await snapshot()
+  const own = `/v1/people/${acme.ids.people}`
+  const [{ id: session_id }] = (await other.browser('GET', '/account')).body.sessions
+  const requests: [Ask, string, string, object, number][] = [
+    [acme.ask, 'POST', '/v1/people', { ...samples.people, scope: 'operator' }, 403],
+    [acme.ask, 'POST', '/v1/people', { ...samples.people, customer_id: null }, 403],
+    [acme.ask, 'POST', '/v1/people', { ...samples.people, contact_id: other.ids.contacts }, 400],
+    [acme.ask, 'POST', `/v1/people/${staff.id}/invitation`, {}, 404],
+    [acme.ask, 'PATCH', own, { scope: 'operator' }, 400],
+    [acme.ask, 'PATCH', own, { contact_id: other.ids.contacts }, 400],
+    [acme.ask, 'POST', `${own}/removal`, { replacement_contact_id: other.ids.contacts }, 400],
+    [acme.ask, 'POST', `${own}/removal`, { replace_api_keys: [other.ids['api-keys']] }, 400],
+    [acme.ask, 'POST', `${own}/removal`, { replace_feeds: [other.ids.schedules] }, 400],
+    [acme.ask, 'POST', `${own}/sign-out`, { session_id }, 200],
+    [acme.ask, 'PATCH', '/v1/sign-in-rules', {}, 403],
+    [acme.browser, 'POST', '/account/sign-out', { session_id }, 204],
+    [acme.browser, 'POST', '/account', { email: staff.email, password }, 403],
+    [acme.browser, 'POST', '/session/invitation', { token: other.ids.people }, 401],
+  ]
+  for (const [ask, method, url, body, status] of requests)
+    expect((await ask(method, url, body)).status, `${url} ${JSON.stringify(body)}`).toBe(status)
+  for (const { browser } of [acme, other])
+    expect((await browser('GET', '/account')).body.sessions).toHaveLength(1)
+  expect(await snapshot()).toEqual(before)
+})
+
 test('only the operator can use imports', async () => {
   expect((await acme.ask('POST', '/v1/imports', { csv: 'customer,host\nx,x.example' })).status).toBe(403)
   expect((await acme.ask('GET', `/v1/imports/${acme.ids.imports}`)).status).toBe(403)
@@ -286,6 +329,7 @@ test('even a query without a condition shows a customer only its own rows', asyn
   const tables = [
     'contacts',
     'contact_methods',
+    'accounts',
     'escalation_policies',
     'monitors',
     'monitor_states',
@@ -315,7 +359,7 @@ test('a read-only key changes nothing, and only an operator sees probes', async 
   const reader = api.as(body.key)
   expect((await reader('GET', '/v1/monitors')).body.data).toHaveLength(1)
   for (const { method, url } of (await everyRoute(acme)).filter(
-    ({ method, url }) => method !== 'GET' && url !== '/session',
+    ({ method, url }) => method !== 'GET' && !url.startsWith('/session'),
   ))
     expect(await reader(method, url, method === 'DELETE' ? undefined : {}), `${method} ${url}`).toMatchObject(
       {

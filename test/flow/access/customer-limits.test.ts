@@ -43,6 +43,21 @@ test.each<[keyof typeof customerLimits, (contact: string) => object]>([
   )
 })
 
+test('people have a limit of their own, apart from API keys', async () => {
+  const { id, ask } = await api.customer('People')
+  await api.admin`
+    with keys as (
+      insert into api_keys (id, customer_id, scope, secret_hash)
+      select gen_random_uuid(), ${id}, 'read', '' from generate_series(2, ${customerLimits.accounts.max}::int)
+      returning id, customer_id)
+    insert into accounts (id, customer_id, email) select id, customer_id, id from keys`
+  const answers = await Promise.all(
+    ['a', 'b'].map((name) => ask('POST', '/v1/people', { name, email: `${name}@x.example`, scope: 'read' })),
+  )
+  expect(answers.map(({ status }) => status).sort()).toEqual([201, 409])
+  expect((await ask('POST', '/v1/api-keys', { scope: 'read' })).status).toBe(201)
+})
+
 test('a change cannot reactivate an expired window beyond the limit', async () => {
   const { ask } = await api.customer('Windows')
   const create = async (name: string) =>

@@ -94,10 +94,17 @@ test.each([
 
 test('a new role ends the sessions of the old one, and so does revoking the key', async () => {
   const before = await signIn('ben')
+  const contact = { customer_id: acme.id, name: 'Ben', methods: [{ kind: 'sms', address: '+61412345678' }] }
+  const contact_id = (await api.operator('POST', '/v1/contacts', contact)).body.id
+  await api.operator('PATCH', `/v1/people/${before.me.key_id}`, { contact_id })
   accounts.ben.groups = ['audit']
   const after = await signIn('ben')
   expect(after.me).toMatchObject({ scope: 'read', customer_id: null })
   expect((await before.ask('GET', '/v1/me')).status).toBe(401)
+  const [person] = (await api.operator('GET', '/v1/people')).body.data
+  expect(person).toMatchObject({ id: after.me.key_id, sign_in: 'single_sign_on', contact_id })
+  expect((await api.operator('PATCH', `/v1/people/${person.id}`, { scope: 'operator' })).status).toBe(409)
+  expect((await api.operator('POST', `/v1/people/${person.id}/invitation`)).status).toBe(409)
   const key = `/v1/api-keys/${after.me.key_id}`
   expect((await api.operator('GET', key)).body.single_sign_on).toBe(true)
   await api.operator('DELETE', key)

@@ -6,14 +6,12 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { errorMessage } from '../../../../common/errors.ts'
 import type { SignInError } from '../../../contract/access/api-keys.ts'
 import { roleFor } from '../../../core/access/role-rules.ts'
-import { hashKey } from '../../../manage/access/api-keys.ts'
 import { admitPerson } from '../../../manage/access/people.ts'
 import type { SingleSignOn } from '../../../settings/single-sign-on.ts'
-import { insertSession } from '../../../store/access/sessions.ts'
 import type { ApiContext, ApiServer } from '../../context.ts'
 import { RateLimited } from '../../problem.ts'
 import { TokenBuckets } from '../../rate-limit.ts'
-import { replaceSession, sessionS } from '../session.ts'
+import { openSession } from '../open-session.ts'
 import { readAttemptCookie, writeAttemptCookie } from '../session-cookie.ts'
 import { createProvider } from './provider.ts'
 
@@ -23,7 +21,7 @@ const rate = { burst: 200, perSecond: 5 }
 const pagePattern = /^#\/[\w/?=&%.+*-]{0,300}$/
 
 export function registerSingleSignOn(app: ApiServer, context: ApiContext, settings: SingleSignOn): void {
-  const { authenticator, database, keys, logger, runtime, setup } = context
+  const { authenticator, keys, logger, runtime, setup } = context
   const provider = createProvider(settings, context.settings.network.proxies, runtime)
   const callers = new TokenBuckets(rate)
   const random = () => Buffer.from(runtime.randomBytes(32)).toString('base64url')
@@ -68,15 +66,9 @@ export function registerSingleSignOn(app: ApiServer, context: ApiContext, settin
     const role = roleFor(settings.rules, person)
     const { name, address, groups } = person
     if (role === undefined) return refuse(reply, 'no_role', { name, address, groups: groups.slice(0, 50) })
-    const token = random()
-    const admitted = await database.system.begin(async (sql) => {
-      const key = await admitPerson({ ...context, sql }, person, role)
-      if (key !== null) await insertSession(sql, hashKey(token), key.id, sessionS)
-      return key
-    })
+    const { key: admitted } = await openSession(context, reply, false, (tx) => admitPerson(tx, person, role))
     if (admitted === null) return refuse(reply, 'no_customer', { name, customer: role.customer })
     for (const id of admitted.revoked) authenticator.forget(id)
-    await replaceSession(context, request, reply, { token, lastsS: sessionS, origin: setup.publicUrl })
     const asked = Buffer.from(page, 'base64url').toString()
     return reply.redirect(`${setup.publicUrl}/${pagePattern.test(asked) ? asked : '#/'}`, 303)
   })

@@ -1,0 +1,49 @@
+/** Signing in with a password, or with an invitation that sets one. */
+import type { FastifyReply } from 'fastify'
+import type { Static } from 'typebox'
+import { InvitationQuery, Invitee, type NewSession } from '../../../contract/access/account.ts'
+import { acceptInvitation, admitAccount, invitedAccount } from '../../../manage/access/accounts.ts'
+import { fieldError } from '../../../manage/errors.ts'
+import type { ApiContext, ApiServer } from '../../context.ts'
+import type { Identity } from '../auth.ts'
+import { openAccountSession } from '../open-session.ts'
+import { readBrowserCookie } from '../session-cookie.ts'
+import { clientOf } from './client.ts'
+
+export async function signInWithPassword(
+  context: ApiContext,
+  reply: FastifyReply,
+  { email, password, invitation, code = '', keep = false }: Static<typeof NewSession>,
+): Promise<Identity> {
+  const { passwords, keys } = context
+  if (password === undefined) throw fieldError('password', 'is required')
+  if (invitation !== undefined) {
+    const hash = await passwords.hashNew(await readInvitation(context, reply, invitation), password)
+    return await openAccountSession(context, reply, keep, (tx) => acceptInvitation(tx, invitation, hash))
+  }
+  if (email === undefined) throw fieldError('email', 'is required with a password')
+  const proof = readBrowserCookie(keys.rootKid, email, reply.request.headers)
+  return await passwords.signIn(
+    { email, password, code, proof, client: clientOf(reply.request) },
+    (account) => openAccountSession(context, reply, keep, (tx) => admitAccount(tx, account, code)),
+  )
+}
+
+function readInvitation({ passwords, database }: ApiContext, { request }: FastifyReply, token: string) {
+  passwords.limitRate(`invitation ${clientOf(request)}`)
+  return invitedAccount(database.system, token)
+}
+
+export function registerInvitation(app: ApiServer, context: ApiContext): void {
+  const schema = {
+    tags: ['me'],
+    summary: 'Show whom an invitation is for',
+    description: 'This does not use it up. The token is in the body, to keep it out of access logs.',
+    body: InvitationQuery,
+    response: { 200: Invitee },
+  }
+  app.post('/session/invitation', { schema }, async ({ body }, reply) => {
+    const { email, totp_secret_id } = await readInvitation(context, reply, body.token)
+    return { email, has_second_factor: totp_secret_id !== null }
+  })
+}

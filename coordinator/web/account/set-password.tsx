@@ -1,0 +1,18 @@
+import { useSession } from '../state/session.tsx'
+import { CredentialForm, EmailField, type Entered, NewPasswordField } from './credential-form.tsx'
+
+/** For `me.may_set_password`. The session continues as the account, so the page keeps its state. */
+export function SetPassword({ onDone }: { onDone: () => void }) {
+  const { api, onRead } = useSession()
+  const send = async (entered: Entered) => {
+    await api.account('POST', '', entered)
+    onRead(await api.entrance())
+    onDone()
+  }
+  return (
+    <CredentialForm submit="Set password" send={send}>
+      <EmailField />
+      <NewPasswordField />
+    </CredentialForm>
+  )
+}
