@@ -19,6 +19,7 @@ import { keptMs } from '../../coordinator/core/history/history.ts'
 import { connect } from '../../coordinator/store/db/connection.ts'
 import { openDatabase } from '../../coordinator/store/db/database.ts'
 import { startEmbeddedPostgres } from '../../coordinator/store/embedded/embedded.ts'
+import { historyQuery } from '../../coordinator/web/charts/history-query.ts'
 import { secretKeysOf, testSetup } from '../support/api.ts'
 import { withHeavyWork } from '../support/heavy-work.ts'
 import { addLargeInstallation, addSetUp } from '../support/large-installation.ts'
@@ -32,7 +33,8 @@ const goalMs = 50
 const runs = 200
 const warmUps = 20
 
-const ago = (days: number) => isoTime(systemRuntime.wallMs() - days * dayMs)
+const nowMs = systemRuntime.wallMs()
+const ago = (days: number) => isoTime(nowMs - days * dayMs)
 
 const questions = [
   '/session',
@@ -42,27 +44,25 @@ const questions = [
   '/v1/customers/{customer}',
   '/v1/service-levels',
   '/v1/monitors/counts',
-  '/v1/monitors?order=worst_first&limit=50',
+  '/v1/monitors?order=grouped&include=summary&limit=50',
   '/v1/incidents?open=true&limit=500',
   '/v1/pages?limit=100',
   '/v1/probes?limit=500',
-  '/v1/monitors?order=worst_first&limit=50&search=scout@mail1.example',
-  '/v1/monitors?order=worst_first&limit=50&search=customer',
-  '/v1/monitors?order=worst_first&limit=50&standing=down',
-  '/v1/monitors?order=worst_first&limit=50&customer_id={customer}',
+  '/v1/monitors?order=grouped&include=summary&limit=50&search=scout@mail1.example',
+  '/v1/monitors?order=grouped&include=summary&limit=50&search=customer',
+  '/v1/monitors?order=grouped&include=summary&limit=50&standing=down',
+  '/v1/monitors?order=grouped&include=summary&limit=50&customer_id={customer}',
+  '/v1/monitors?order=grouped&include=summary&limit=50&customer_id={customer}&group=Head+office',
+  '/v1/monitors?order=grouped&include=summary&limit=50&ids={monitor}',
   '/v1/monitors?limit=500&customer_id={customer}',
   '/v1/monitors/counts?customer_id={customer}',
   '/v1/monitors/preview?customer_id={customer}&escalation_policy_id={customer}',
-  ...[
-    '',
-    '/results?limit=500',
-    '/availability',
-    '/legs',
-    '/responder',
-    '/progress',
-    '/history?daily=true',
-  ].map((part) => `/v1/monitors/{monitor}${part}`),
-  ...[1 / 24, 1, 7, 30, 90, 365].map((days) => `/v1/monitors/{monitor}/history?from=${ago(days)}`),
+  ...['', '/results?limit=500', '/availability', '/legs', '/responder', '/progress'].map(
+    (part) => `/v1/monitors/{monitor}${part}`,
+  ),
+  ...[1 / 24, 1, 7, 30, 90, 365].map(
+    (days) => `/v1/monitors/{monitor}/history?${historyQuery(nowMs - days * dayMs, nowMs)}`,
+  ),
   ...[
     '',
     'monitor_id={monitor}',

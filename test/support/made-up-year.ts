@@ -1,21 +1,23 @@
 /** Synthetic roll-ups for a year of tests every 20 minutes from each probe. */
+import type { Period } from '../../coordinator/core/history/history.ts'
 import type { Sql } from '../../coordinator/store/db/connection.ts'
 
-/** Adds a year of daily roll-ups and `hours` hourly ones for every monitor, from up to three probes. */
+/** Adds a year of weekly and daily roll-ups and `hours` hourly ones per monitor, from up to three probes. */
 export async function addMadeUpYear(sql: Sql, hours: number): Promise<void> {
   await sql`update monitors set created_at = now() - interval '370 days'`
   await sql`update monitor_states set watched_since = now() - interval '370 days' where decision <> 'pending'`
+  await addRollups(sql, 'week', 53, 7 * 72)
   await addRollups(sql, 'day', 366, 72)
   await addRollups(sql, 'hour', hours, 3)
 }
 
-const addRollups = (sql: Sql, period: 'day' | 'hour', count: number, testsEach: number) => sql`
+const addRollups = (sql: Sql, period: Period, count: number, testsEach: number) => sql`
   with tests as (
     select at, p.id, 'ok ' || round(84 + 2 * p.place + 3 * sin(extract(epoch from at) / 3e6)
       - 2.5 * ln(1 - random())) as bin
     from history, generate_series(1, ${count}::int) n, generate_series(1, ${testsEach}::int),
       (select id, row_number() over (order by id) as place from probes limit 3) p,
-      date_trunc(${period}, rolled_up_until - n * ${`1 ${period}`}::interval, 'UTC') at),
+      date_bin(${`1 ${period}`}::interval, rolled_up_until - n * ${`1 ${period}`}::interval, 'epoch') at),
   bins as (select at, id, bin, count(*) from tests group by 1, 2, 3),
   by_probe as (select at, id, jsonb_object_agg(bin, count) as histogram from bins group by 1, 2),
   made as materialized (

@@ -3,7 +3,7 @@ import { dayMs, hourMs, isoTime, minuteMs } from '../../../common/durations.ts'
 import { History } from '../../contract/history/history.ts'
 import { ById, field, query, Truth } from '../../contract/schemas.ts'
 import { gapsOf } from '../../core/history/gaps.ts'
-import { keptMs } from '../../core/history/history.ts'
+import { keptMs, periodMs } from '../../core/history/history.ts'
 import { figuresOf } from '../../core/history/percentiles.ts'
 import type { Span } from '../../core/time/spans.ts'
 import { found } from '../../manage/errors.ts'
@@ -17,6 +17,9 @@ import { PeriodQuery, periodOf, readPast } from './past.ts'
 const HistoryQuery = query({
   ...PeriodQuery.properties,
   daily: Type.Optional(field(Truth, 'Use one-day steps. Default: the shortest that gives at most 200 steps')),
+  weekly: Type.Optional(
+    field(Truth, 'Use seven-day steps, which start on Thursday. This is the fastest for a year'),
+  ),
 })
 
 const stepsMax = 200
@@ -42,7 +45,8 @@ export function registerHistory(app: ApiServer, context: ApiContext): void {
     return readHistory(context, whose, async (sql) => {
       const monitor = found(await findBareMonitor(sql, whose, request.params.id), 'monitor')
       const asked = periodOf(request.query, monitor.now_ms)
-      const stepMs = request.query.daily ? dayMs : stepFor(asked, monitor.now_ms)
+      const { daily, weekly } = request.query
+      const stepMs = weekly ? periodMs.week : daily ? dayMs : stepFor(asked, monitor.now_ms)
       const startOf = ({ start_ms }: { start_ms: number }) => start_ms - (start_ms % stepMs)
       const whole = { start_ms: startOf(asked), end_ms: Math.ceil(asked.end_ms / stepMs) * stepMs }
       const period = { ...whole, end_ms: Math.min(whole.end_ms, monitor.now_ms) }

@@ -18,7 +18,12 @@ import { searchWords } from '../../core/monitors/search-words.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'
 import { countMonitors, type MonitorCount } from '../../store/monitors/monitor-counts.ts'
-import { listMonitors, listMonitorsWorstFirst, type MonitorRow } from '../../store/monitors/monitor-rows.ts'
+import {
+  listMonitors,
+  listMonitorsWorstFirst,
+  type MonitorRow,
+  withLatestTests,
+} from '../../store/monitors/monitor-rows.ts'
 import type { MonitorFilter } from '../../store/monitors/monitor-search.ts'
 import { type ApiContext, type ApiServer, read, whoseList } from '../context.ts'
 import { limitOf, pageOf, pagingOf, readWorstCursor, writeWorstCursor } from '../cursor.ts'
@@ -98,12 +103,15 @@ export function registerMonitorLists(app: ApiServer, context: ApiContext): void 
       const limit = Math.min(limitOf(request.query), hasSummary ? summariesMax : Number.POSITIVE_INFINITY)
       const installation = await context.backing()
       const page = await read(context, whose, (sql) => readPage(sql, whose, { ...request.query, limit }))
-      const summaries = await loadSummaries(context, whose, hasSummary ? page.data : [])
+      const [rows, summaries] = await Promise.all([
+        read(context, whose, (sql) => withLatestTests(sql, page.data)),
+        loadSummaries(context, whose, hasSummary ? page.data : []),
+      ])
       const show = (row: MonitorRow) => {
         const summary = summaries.get(row.id)
         return { ...showMonitor(row, installation), ...(summary && { summary }) }
       }
-      return { ...page, data: page.data.map(show) }
+      return { ...page, data: rows.map(show) }
     },
   )
 

@@ -1,12 +1,11 @@
 /** The uptime and recent tests of a page of monitors, in a fixed number of statements. */
 import { setImmediate } from 'node:timers/promises'
-import { isoTime } from '../../../common/durations.ts'
 import type { Summary } from '../../contract/monitors/summary.ts'
 import { uptimeIn } from '../../core/history/gaps.ts'
 import type { Whose } from '../../store/db/listing.ts'
 import { isCutOff, readPasts } from '../../store/history/past.ts'
 import { readRecentTests } from '../../store/history/recent-tests.ts'
-import type { MonitorRow } from '../../store/monitors/monitor-rows.ts'
+import type { BareMonitor } from '../../store/monitors/monitor-rows.ts'
 import { type ApiContext, read } from '../context.ts'
 import { showAvailability } from '../history/availability.ts'
 import { periodOf } from '../history/past.ts'
@@ -17,7 +16,7 @@ export const summariesMax = 50
 export async function loadSummaries(
   context: ApiContext,
   whose: Whose,
-  monitors: readonly MonitorRow[],
+  monitors: readonly BareMonitor[],
 ): Promise<Map<string, Summary>> {
   const summaries = new Map<string, Summary>()
   const [first] = monitors
@@ -30,11 +29,7 @@ export async function loadSummaries(
   for (const [id, past] of pasts) {
     summaries.set(id, {
       uptime: isCutOff(past) ? null : showAvailability(period, uptimeIn(period, past)),
-      recent_tests: (tests.get(id) ?? []).map(({ id, started_ms, outcome }) => ({
-        id,
-        started_at: isoTime(started_ms),
-        outcome,
-      })),
+      recent_tests: tests.get(id) ?? [],
     })
     // Each monitor may have thousands of incidents and maintenance periods.
     await setImmediate()

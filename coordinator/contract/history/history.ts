@@ -48,7 +48,7 @@ const reason = field(oneOf(...gapReasons), 'The reason. `no_tests`: no probe rep
 export const History = Type.Object({
   from: field(from, 'The start of the first time step'),
   to: field(to, 'The end of the last time step, never later than now'),
-  step_s: field(Int, 'The length of a time step: one minute to one day, aligned to UTC', 3600),
+  step_s: field(Int, 'The length of a time step: one minute to one week, aligned to UTC', 3600),
   ...figures,
   regions: Type.Array(Type.Object({ region: Region, ...figures }), { description: 'Totals per region' }),
   steps: Type.Array(Type.Object({ from, ...figures }), {

@@ -46,7 +46,7 @@ const weekMs = 7 * dayMs
 /** 1970 began on a Thursday, and weeks begin on Monday. */
 const firstMondayMs = 4 * dayMs
 /** With the limited range of weeks open to compact results, this keeps `ingested_ms` within its 24 days. */
-const idErrorMsMax = 2 * dayMs
+export const idErrorMsMax = 2 * dayMs
 
 /** Null if the result must be stored in full, as it is not a plain pass or would not read back exactly. */
 export function pack(result: AdmittedResult, region: string): Packed | null {

@@ -8,7 +8,8 @@ import type { Span } from '../../core/time/spans.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { eachMonitor, only } from '../db/listing.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
-import { resultsOfMonitor, startedIn } from './result-rows.ts'
+import { outcomesBetween } from './result-rows.ts'
+import { rollupsIn, weeksOrDaysIn } from './rollup-rows.ts'
 
 /** The longest interval and its slack. */
 const coveredMsMax = 27 * hourMs
@@ -56,19 +57,15 @@ export async function readCoverage(
   const [fromMs, toMs] = [startOfDay(period.start_ms - coveredMsMax), period.end_ms]
   const [customerId, monitorId] = [sql`m.customer_id`, sql`m.id`]
   const ofMonitor = sql`customer_id = ${customerId} and monitor_id = ${monitorId}`
-  const rolledUp = (unit: string, startMs: number, endMs: number) => sql`
-    select ${coverageOfRollup(sql)} as covered from rollups u
-    where ${ofMonitor} and period = ${unit}
-      and start_at >= ${Math.max(fromMs, startMs)} and start_at < ${Math.min(toMs, endMs)}`
-  const recent = startedIn(sql, Math.max(fromMs, until), toMs)
+  const days = { start_ms: fromMs, end_ms: Math.min(toMs, startOfDay(until)) }
+  const hours = { start_ms: Math.max(fromMs, startOfDay(until)), end_ms: Math.min(toMs, until) }
   const covered = await sql<Coverage['covered']>`
     select m.id as monitor_id, lower(span) as start_ms, upper(span) as end_ms
     from ${eachMonitor(sql, monitors)} cross join lateral unnest((select range_agg(covered) from (
-      ${rolledUp('day', fromMs, startOfDay(until))}
-      union all ${rolledUp('hour', startOfDay(until), until)}
+      select ${coverageOfRollup(sql)} as covered
+      from (${weeksOrDaysIn(sql, days)} union all ${rollupsIn(sql, 'hour', hours)}) u
       union all
-      select ${coverageOfResult(sql)}
-      from ${resultsOfMonitor(sql, { customer_id: customerId, monitor_id: monitorId }, recent)} r
+      select ${coverageOfResult(sql)} from ${outcomesBetween(sql, Math.max(fromMs, until), toMs)} r
       union all
       -- The schedule restarts at these times, and its first test may be a whole interval away.
       select tstzmultirange(tstzrange(s.at, ${coveredUntil(sql, customerId, monitorId, sql`s.at`)}))

@@ -1,12 +1,13 @@
-/** Reads a monitor's history: daily and hourly roll-ups as far as they exist, and raw results after that. */
+/** Reads a monitor's history: roll-ups as far as they exist, and raw results after that. */
 import { dayMs, hourMs } from '../../../common/durations.ts'
-import type { Sources } from '../../core/history/history.ts'
+import { periodMs, type Sources } from '../../core/history/history.ts'
 import type { Histogram, Sample } from '../../core/history/percentiles.ts'
 import type { Span } from '../../core/time/spans.ts'
 import type { Sql } from '../db/connection.ts'
 import { eachMonitor, only } from '../db/listing.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
-import { resultsOfMonitor, startedIn } from './result-rows.ts'
+import { outcomesBetween } from './result-rows.ts'
+import { rollupsIn, weeksOrDaysIn } from './rollup-rows.ts'
 import { binOf, passedMs } from './rollups.ts'
 
 export type Tested = { monitor_id: string; start_ms: number; samples: (Sample & { probe_id: string })[] }
@@ -43,23 +44,21 @@ export async function readTested(
   monitors: readonly MonitorKey[],
   { days, hours, results, step_ms }: Sources,
 ): Promise<Tested[]> {
-  const ofMonitor = sql`customer_id = m.customer_id and monitor_id = m.id`
-  const rolledUp = (unit: string, { start_ms, end_ms }: Span) => sql`
-    select start_at, histograms, slowest from rollups
-    where ${ofMonitor} and period = ${unit} and start_at >= ${start_ms} and start_at < ${end_ms}
-    union all`
-  const recent = startedIn(sql, results.start_ms, results.end_ms)
+  const rolledUp = [
+    step_ms === periodMs.week ? weeksOrDaysIn(sql, days) : rollupsIn(sql, 'day', days),
+    ...hours.map((span) => rollupsIn(sql, 'hour', span)),
+  ]
   const rows = await sql<Row[]>`
     -- As a number, which is much faster to parse than a timestamp.
     select m.id as monitor_id, date_part('epoch', start_at) * 1000 as start_ms, histograms, slowest
     from ${eachMonitor(sql, monitors)} cross join lateral (
-      ${rolledUp('day', days)} ${hours.map((span) => rolledUp('hour', span))}
+      ${rolledUp.map((rows) => sql` select start_at, histograms, slowest from ${rows} u union all`)}
       select at, jsonb_build_object(probe_id, jsonb_object_agg(bin, count)),
         jsonb_build_object(probe_id, max(slowest))
       from (
         select date_bin(${step_ms} * interval '1 millisecond', started_at, 'epoch') as at, probe_id,
           ${binOf(sql)} as bin, count(*), max(${passedMs(sql)}) as slowest
-        from ${resultsOfMonitor(sql, { customer_id: sql`m.customer_id`, monitor_id: sql`m.id` }, recent)} r
+        from ${outcomesBetween(sql, results.start_ms, results.end_ms)} r
         group by 1, 2, 3) bins
       group by at, probe_id) t`
   return rows.map(({ monitor_id, start_ms, histograms, slowest }) => ({

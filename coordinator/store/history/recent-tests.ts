@@ -1,38 +1,36 @@
-import { minuteMs } from '../../../common/durations.ts'
-import type { Outcome } from '../../../common/wire/results.ts'
+import type { Summary } from '../../contract/monitors/summary.ts'
 import { recentTestsMax } from '../../core/history/history.ts'
 import type { Sql } from '../db/connection.ts'
-import type { MonitorRow } from '../monitors/monitor-rows.ts'
-import { newestResults } from './result-rows.ts'
+import { eachMonitor } from '../db/listing.ts'
+import type { BareMonitor } from '../monitors/monitor-rows.ts'
+import { locationOf, outcomesOf } from './result-rows.ts'
 
-export type RecentTest = { id: string; started_ms: number; outcome: Outcome }
+type Tests = Summary['recent_tests']
 
 /**
- * By monitor id, oldest first. Only the time in which that many tests were due is read, so that the cost
- * grows neither with the number of locations nor with the weeks that are stored.
+ * By monitor id, oldest first. Only the time in which that many tests were due is read, so that the cost does
+ * not grow with the number of locations.
  */
 export async function readRecentTests(
   sql: Sql,
-  monitors: readonly MonitorRow[],
-): Promise<Map<string, RecentTest[]>> {
-  const locations = monitors.flatMap(({ id, customer_id, latest, period_s, timeout_s, now_ms }) => {
-    const since_ms = now_ms - (Math.ceil(recentTestsMax / latest.length) * period_s + timeout_s) * 1000
-    return latest.map(({ probe_id }) => ({ customer_id, monitor_id: id, probe_id, since_ms }))
-  })
-  if (locations.length === 0) return new Map()
-  const earliestMs = Math.min(...locations.map(({ since_ms }) => since_ms)) - minuteMs
-  const location = {
-    customer_id: sql`l.customer_id`,
-    monitor_id: sql`l.monitor_id`,
-    probe_id: sql`l.probe_id`,
-  }
-  const isRecent = sql`r.started_at >= to_timestamp(l.since_ms / 1000) and r.id >= first_id_at(${earliestMs})`
-  const rows = await sql<(RecentTest & { monitor_id: string })[]>`
-    select l.monitor_id, r.id, round(date_part('epoch', r.started_at) * 1000) as started_ms, r.outcome
-    from jsonb_to_recordset(${sql.json(locations)})
-      as l (customer_id uuid, monitor_id uuid, probe_id uuid, since_ms float8)
-    cross join lateral ${newestResults(sql, location, recentTestsMax, isRecent)} r
-    order by r.started_at, r.id`
-  const byMonitor = Map.groupBy(rows, ({ monitor_id }) => monitor_id)
-  return new Map([...byMonitor].map(([id, tests]) => [id, tests.slice(-recentTestsMax)]))
+  monitors: readonly BareMonitor[],
+): Promise<Map<string, Tests>> {
+  const earliestMs = Math.min(
+    ...monitors.map(
+      ({ now_ms, period_s, timeout_s }) => now_ms - (recentTestsMax * period_s + timeout_s) * 1000,
+    ),
+  )
+  const rows = await sql<{ id: string; tests: Tests }[]>`
+    select m.id, array_to_json(array(
+      select t from (
+        select r.id, to_char(r.started_at, 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"') as started_at, r.outcome
+        from (
+          select probe_id as id, now() - interval '1 second'
+            * (ceil(${recentTestsMax}::float8 / count(*) over ()) * own.period_s + own.timeout_s) as since
+          from assignments
+          where customer_id = m.customer_id and monitor_id = m.id and withdrawn_at is null and last_slot is null) p
+        cross join lateral ${outcomesOf(sql, locationOf(sql, 'm', 'p'), earliestMs, sql`r.started_at >= p.since`)} r
+        order by r.started_at desc, r.id desc limit ${recentTestsMax}) t)) as tests
+    from ${eachMonitor(sql, monitors)} join monitors own using (customer_id, id)`
+  return new Map(rows.map(({ id, tests }) => [id, tests.reverse()]))
 }

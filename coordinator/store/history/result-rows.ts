@@ -4,7 +4,9 @@
  *
  * Conditions refer to a row `r`. Columns of the outer query must be qualified with their table's name.
  */
+
 import type { Part, Sql } from '../db/connection.ts'
+import { idErrorMsMax } from './compact-form.ts'
 
 type Id = string | Part
 export type Location = { customer_id: Id; monitor_id: Id; probe_id: Id }
@@ -42,6 +44,29 @@ export function resultsOf(sql: Sql, location: Location, where: Part, first?: Fir
 
 export const newestResults = (sql: Sql, location: Location, count: number, where: Part = sql`true`): Part =>
   resultsOf(sql, location, where, { order: sql`started_at desc`, count })
+
+/**
+ * Only the id, start, outcome and duration of the tests since `fromMs`. That is many times faster, because
+ * compact results need no unpacking for it, and their earlier weeks are skipped.
+ */
+export function outcomesOf(sql: Sql, location: Location, fromMs: number, where: Part): Part {
+  const { customer_id, monitor_id, probe_id } = location
+  return sql`(
+    select id, started_at, outcome, rtt_ms from full_results r
+    where r.customer_id = ${customer_id} and r.monitor_id = ${monitor_id} and r.probe_id = ${probe_id}
+      and r.started_at >= ${fromMs} and ${where}
+    union all
+    select id, started_at, 'ok', rtt_us / 1000::float8 from compact_results r
+    where r.vantage = (select vantage_key(${customer_id}, ${monitor_id}, ${probe_id}))
+      and r.id >= (select first_id_at(${fromMs - idErrorMsMax}))
+      and r.started_at >= ${fromMs} and ${where}
+    offset 0)`
+}
+
+/** `outcomesOf` a monitor `m` from all probes. */
+export const outcomesBetween = (sql: Sql, fromMs: number, toMs: number): Part => sql`(
+  select m.customer_id, m.id as monitor_id, tester.id as probe_id, its.* from probes tester
+  cross join lateral ${outcomesOf(sql, locationOf(sql, 'm', 'tester'), fromMs, sql`r.started_at < ${toMs}`)} its)`
 
 /** From all probes. `first` applies to each probe separately. */
 export const resultsOfMonitor = (

@@ -1,9 +1,16 @@
 /**
- * Writes roll-ups (core/history/history.ts): hours from results, days from hours. Rows are always recomputed,
- * never incremented.
+ * Writes roll-ups (core/history/history.ts): hours from results, days from hours, weeks from days. Rows are
+ * always recomputed, never incremented.
  */
 import { dayMs, hourMs, minuteMs } from '../../../common/durations.ts'
-import { keptMs, type Period, rolledUpAfterMs, stepsPerDoubling } from '../../core/history/history.ts'
+import {
+  keptMs,
+  type Period,
+  periodMs,
+  rolledUpAfterMs,
+  startOfWeek,
+  stepsPerDoubling,
+} from '../../core/history/history.ts'
 import { type Part, type Sql, setStatementTimeout } from '../db/connection.ts'
 import { coverageOfResult, coverageOfRollup } from './coverage.ts'
 import { resultsOfCustomers, resultsOfMonitor, startedIn } from './result-rows.ts'
@@ -46,7 +53,8 @@ export const passedMs = (sql: Sql): Part => sql`case when ${isPassed(sql, 'r')} 
 async function write(sql: Sql, period: Period, tests: Part): Promise<void> {
   await sql`
     with bins as (
-      select customer_id, monitor_id, date_trunc(${period}, at) as start_at, probe_id, bin,
+      select customer_id, monitor_id, probe_id, bin,
+        date_bin(${periodMs[period]} * interval '1 millisecond', at, 'epoch') as start_at,
         sum(count) as count, max(slowest) as slowest, range_agg(covered) as covered
       from (${tests}) t group by 1, 2, 3, 4, 5),
     histograms as (
@@ -77,19 +85,27 @@ const rollupsOf = (sql: Sql, monitors: Part, period: Period, starts: Part): Part
     select ctid, * from rollups
     where customer_id = m.customer_id and monitor_id = m.id and period = ${period} and ${starts} offset 0) u`
 
-const writeDay = (sql: Sql, monitors: Part, fromMs: number) =>
-  write(
+function addUp(sql: Sql, period: 'day' | 'week', monitors: Part, fromMs: number): Promise<void> {
+  const starts = sql`start_at >= ${fromMs} and start_at < ${fromMs + periodMs[period]}`
+  return write(
     sql,
-    'day',
+    period,
     sql`
       select u.customer_id, u.monitor_id, u.start_at as at, p.key as probe_id, b.key as bin,
         b.value::int as count, (u.slowest->>p.key)::float8 as slowest,
-        -- Once for each hour, not for each of its bins.
+        -- Once for each roll-up, not for each of its bins.
         case when p.ordinality = 1 and b.ordinality = 1 then ${coverageOfRollup(sql)} end as covered
-      from ${rollupsOf(sql, monitors, 'hour', sql`start_at >= ${fromMs} and start_at < ${fromMs + dayMs}`)}
+      from ${rollupsOf(sql, monitors, period === 'day' ? 'hour' : 'day', starts)}
       cross join jsonb_each(u.histograms) with ordinality p
       cross join jsonb_each(p.value) with ordinality b`,
   )
+}
+
+/** Also writes the day's week, if that has ended by `untilMs`. */
+async function writeDay(sql: Sql, monitors: Part, fromMs: number, untilMs: number): Promise<void> {
+  await addUp(sql, 'day', monitors, fromMs)
+  if (startOfWeek(fromMs) < startOfWeek(untilMs)) await addUp(sql, 'week', monitors, startOfWeek(fromMs))
+}
 
 /** Full results are found by id range. Any whose id is outside it are missed here, and redone as stale. */
 export async function rollUpHour(sql: Sql, customerIds: string[], fromMs: number): Promise<void> {
@@ -101,8 +117,8 @@ export async function rollUpHour(sql: Sql, customerIds: string[], fromMs: number
 /** Also deletes the roll-ups that have expired as of that day. */
 export async function rollUpDay(sql: Sql, customerIds: string[], fromMs: number): Promise<void> {
   const theirs = sql`customer_id = any(${customerIds}::uuid[])`
-  await writeDay(sql, theirs, fromMs)
-  for (const period of ['hour', 'day'] as const) {
+  await writeDay(sql, theirs, fromMs, fromMs + dayMs)
+  for (const period of ['hour', 'day', 'week'] as const) {
     const old = rollupsOf(sql, theirs, period, sql`start_at < ${fromMs - keptMs[period]}`)
     await sql`delete from rollups where ctid = any(array(select u.ctid from ${old}))`
   }
@@ -123,5 +139,5 @@ export async function recomputeDay(sql: Sql, day: MonitorDay, untilMs: number): 
   const { customer_id, monitor_id, day_ms } = day
   const thatDay = startedIn(sql, day_ms, Math.min(day_ms + dayMs, untilMs))
   await writeHours(sql, resultsOfMonitor(sql, { customer_id, monitor_id }, thatDay))
-  await writeDay(sql, sql`customer_id = ${customer_id} and id = ${monitor_id}`, day_ms)
+  await writeDay(sql, sql`customer_id = ${customer_id} and id = ${monitor_id}`, day_ms, untilMs)
 }

@@ -117,17 +117,14 @@ export async function listMonitors(
   whose: Whose,
   filter: MonitorFilter,
   paging: Paging,
-): Promise<MonitorRow[]> {
+): Promise<BareMonitor[]> {
   const maintained =
     filter.statuses === undefined ? { customer_ids: [], monitor_ids: [] } : await readMaintained(sql, whose)
-  return withLatestTests(
-    sql,
-    await sql<BareMonitor[]>`
+  return sql<BareMonitor[]>`
       ${bareMonitors(sql)} where ${ofCustomer(sql, whose, 'm.customer_id')}
         and ${olderThan(sql, paging, 'm.id')} and deleted_at is null
         and ${matches(sql, filter, maintained)}
-      order by m.id desc limit ${paging.limit + 1}`,
-  )
+      order by m.id desc limit ${paging.limit + 1}`
 }
 
 /** `next` is the cursor for the next page, or null on the last page. */
@@ -136,25 +133,26 @@ export async function listMonitorsWorstFirst(
   whose: Whose,
   filter: MonitorFilter,
   paging: WorstFirstPaging,
-): Promise<{ rows: MonitorRow[]; next: WorstFirstCursor | null }> {
+): Promise<{ rows: BareMonitor[]; next: WorstFirstCursor | null }> {
   const found = await findWorstFirst(sql, whose, filter, paging)
   const page = found.slice(0, paging.limit)
   const ids = page.map(({ id }) => id)
-  const rows = await findMonitors(sql, whose, ids)
+  const rows = await findBareMonitors(sql, whose, ids)
   const next = found.length > page.length ? (page.at(-1) ?? null) : null
   return { rows, next }
 }
 
 /** In the order of `ids`. Monitors that do not exist are omitted. */
 export async function findMonitors(sql: Sql, whose: Whose, ids: string[]): Promise<MonitorRow[]> {
+  return withLatestTests(sql, await findBareMonitors(sql, whose, ids))
+}
+
+async function findBareMonitors(sql: Sql, whose: Whose, ids: string[]): Promise<BareMonitor[]> {
   const rows = await sql<BareMonitor[]>`
     ${bareMonitors(sql)} where m.id = any(${ids}::uuid[]) and ${ofCustomer(sql, whose, 'm.customer_id')}
       and deleted_at is null`
   const places = new Map(ids.map((id, place) => [id, place]))
-  return withLatestTests(
-    sql,
-    rows.toSorted((a, b) => (places.get(a.id) ?? 0) - (places.get(b.id) ?? 0)),
-  )
+  return rows.toSorted((a, b) => (places.get(a.id) ?? 0) - (places.get(b.id) ?? 0))
 }
 
 export async function findMonitor(sql: Sql, whose: Whose, id: string): Promise<MonitorRow | undefined> {
@@ -186,7 +184,7 @@ export async function findBareMonitor(sql: Sql, whose: Whose, id: string): Promi
 }
 
 /** Each location's newest test takes one index lookup, however many results there are. */
-async function withLatestTests(sql: Sql, monitors: readonly BareMonitor[]): Promise<MonitorRow[]> {
+export async function withLatestTests(sql: Sql, monitors: readonly BareMonitor[]): Promise<MonitorRow[]> {
   if (monitors.length === 0) return []
   const current = ofTarget(sql, sql`r`, sql`m.target_generation`)
   const newest = (where: Part) => newestResults(sql, locationOf(sql, 'm', 'p'), 1, where)

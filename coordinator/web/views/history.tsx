@@ -1,9 +1,11 @@
 /** A monitor's history over a time range: percentiles by region, and gaps. */
+
 import type { ComponentChildren } from 'preact'
-import { isoTime, minuteMs } from '../../../common/durations.ts'
+import { minuteMs } from '../../../common/durations.ts'
 import { amount, measured } from '../../core/text/numbers.ts'
 import type { Gap, History, Monitor } from '../api/resources.ts'
 import { HistoryChart } from '../charts/history-chart.tsx'
+import { historyQuery } from '../charts/history-query.ts'
 import type { YScale } from '../charts/ticks.ts'
 import { Mark } from '../parts/mark.tsx'
 import { Loaded } from '../parts/panel.tsx'
@@ -19,7 +21,7 @@ export function useHistory(monitor: Monitor, lengthS: number) {
   // The time before the monitor existed would only squeeze its data.
   const fromMs = Math.max(now - lengthS * 1000, Math.min(timeOf(monitor.created_at), now - minuteMs))
   return useLoad(
-    () => api.get<History>(`/monitors/${monitor.id}/history?from=${isoTime(fromMs)}`),
+    () => api.get<History>(`/monitors/${monitor.id}/history?${historyQuery(fromMs, now)}`),
     [lengthS, monitor.decision, monitor.pause?.since, state.loads, Math.floor(now / minuteMs)].join(),
   )
 }

@@ -116,6 +116,7 @@ test('in roll-ups from before the upgrade, only days without any result are unob
   await tested(-3 * 1440, -3 * 1440)
   await switchedOffForSixMinutes()
   await rollUp()
+  await api.admin`delete from rollups where period = 'week'`
   await api.admin`update rollups set covered = null`
   expect(await get('availability')).toMatchObject({ unobserved_s: 0 })
   expect(await get('availability', at(-3 * 1440))).toMatchObject({ unobserved_s: 2 * 86_400 - 70 })
