@@ -1,5 +1,5 @@
 /** Builds the dashboard into dist/web, from where the coordinator serves it. */
-import { globSync, readFileSync, writeFileSync } from 'node:fs'
+import { copyFileSync, globSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { gzipSync } from 'node:zlib'
@@ -28,6 +28,11 @@ export async function buildWeb(outDir: string = webDirectory): Promise<void> {
       reportCompressedSize: false,
     },
   })
+  // The font's license must accompany it.
+  copyFileSync(
+    new URL('LICENSE', import.meta.resolve('@fontsource-variable/inter')),
+    join(outDir, 'inter-license.txt'),
+  )
   for (const name of globSync('assets/*.{js,css}', { cwd: outDir }))
     writeFileSync(join(outDir, `${name}.gz`), gzipSync(readFileSync(join(outDir, name))))
 }

@@ -9,7 +9,7 @@ import goodIcon from './icons/good.svg'
 import idleIcon from './icons/idle.svg'
 import unsureIcon from './icons/unsure.svg'
 import warnIcon from './icons/warn.svg'
-import { CurrentPage, Navigation } from './pages.tsx'
+import { CurrentPage } from './pages.tsx'
 import { Header, NoChannelNotice, StaleNotice } from './parts/header.tsx'
 import { NewSecrets } from './parts/new-secrets.tsx'
 import { Waiting } from './parts/panel.tsx'
@@ -71,7 +71,6 @@ export function App() {
         onRefused={begin}
       >
         <Header theme={theme} onTheme={choose} onZone={chooseZone} onSignOut={signOut} />
-        {!first_run && <Navigation />}
         {notice && <UnlessNew>{notice}</UnlessNew>}
         <StaleNotice />
       </Dashboard>

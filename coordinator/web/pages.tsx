@@ -17,6 +17,7 @@ import { ImportPage } from './setup/import/page.tsx'
 import { mailSystems } from './setup/mail-systems.tsx'
 import { maintenanceWindows } from './setup/maintenance-windows.tsx'
 import { AddMonitor } from './setup/monitors/add-monitor.tsx'
+import { Finish } from './setup/monitors/finish.tsx'
 import { FirstMail } from './setup/monitors/first-mail.tsx'
 import { MonitorSettings } from './setup/monitors/monitor-settings.tsx'
 import { WhoIsAlerted } from './setup/monitors/who-is-alerted.tsx'
@@ -69,8 +70,6 @@ const views = new Map<string, ComponentType>([
   ofCollection(apiKeys),
 ])
 
-export const Navigation = () => null
-
 export function CurrentPage() {
   const { me, route, isFirstRun } = useSession()
   const { collection, id, action } = route
@@ -89,6 +88,7 @@ const monitorPages = new Map([
   ['settings', MonitorSettings],
   ['woken', WhoIsAlerted],
   ['install', FirstMail],
+  ['finish', Finish],
 ])
 
 function OfMonitor({ id, action }: { id: string; action: string }) {

@@ -28,9 +28,9 @@ export const channelSteps: Steps = {
     await ann.fill({ 'Contact name': 'Me', 'Topic URL': ntfy.urlOf(topic) })
     await ann.press('Next')
     await banner(ann).waitFor({ state: 'detached', timeout: 3000 })
-    await ann.press('Send test to Me, ntfy')
+    await ann.press('Next: test the alert', 'Send test to Me, ntfy')
     await ann.see('Accepted: 200 published as')
-    await ann.press('View monitor', 'Edit monitor')
+    await ann.press('Go to overview', 'Solo mail', 'Edit monitor')
     await ann.fill({
       Interval: '5 s',
       Timeout: '4 s',
@@ -40,13 +40,13 @@ export const channelSteps: Steps = {
       'Interval during an incident': '5 s',
     })
     await ann.press('Save')
-    await ann.see('Configuration')
+    await ann.see('Uptime, 30 d')
     await ann.press('Overview')
     await ann.see('Solo mail is up')
 
     await mailSystem?.stop()
     const alert = await ntfy.pushed(topic, /^DOWN: Solo mail/)
-    assert.match(alert.message, /Customer: Solo.*Cause: no connection/s)
+    assert.match(alert.message, /Cause: connection refused/)
     const phone = await world.another()
     await phone.page.goto(alert.click ?? assert.fail('the alert has no link'))
     await phone.page.getByRole('button', { name: 'Acknowledge' }).press('Enter')
@@ -147,7 +147,7 @@ export const channelSteps: Steps = {
     await ann.press('Save', 'Add destination')
     await ann.choose('Channel', 'Slack or Mattermost')
     await ann.page.locator('[name="operator_destinations.0.address"]').fill(`${url}/chat`)
-    await ann.press('Save', 'Send test to the operator, Slack')
+    await ann.press('Save', 'Send test to yourself, Slack')
     await ann.see(/^Accepted: 202/)
     await ann.see('+61290000000 calls numbers in Australia')
     await ann.look('settings')

@@ -44,7 +44,7 @@ export const discoverySteps: Steps = {
     await ann.press('Submission mail.bücher.example', 'Edit monitor')
     await ann.fill({ Locations: '1', Quorum: '1' })
     await ann.press('Save')
-    await ann.see('Configuration')
+    await ann.see('Uptime, 30 d')
     await ann.press('Probes')
     await ann.see('Ready for a quorum of two')
     await ann.press('Use a quorum of two')

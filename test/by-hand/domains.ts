@@ -33,7 +33,7 @@ export const domainSteps: Steps = {
     await ann.see('1 contact in 2 steps')
 
     publish('mx.acme.example', spf)
-    await ann.press('Overview', 'Acme mail', 'acme.example')
+    await ann.press('Domains', 'acme.example')
     await checkNow(world, 'No problems')
     publish('mx2.acme.example', spf, 'v=spf1 include:newsletter.example -all')
     await checkNow(world, /^Problem$/)

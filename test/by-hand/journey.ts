@@ -22,6 +22,7 @@ async function addKey(ann: Person, name: string, role: string): Promise<string> 
 }
 
 async function signIn(person: Person, key: string): Promise<void> {
+  await person.press('Use an API key')
   await person.fill({ 'API key': ` ${key} ` })
   await person.press('Sign in')
   await person.see(/^Live$/)
@@ -29,12 +30,11 @@ async function signIn(person: Person, key: string): Promise<void> {
 
 /** Returns them as `Tab: Page, Page; Tab`. */
 async function openEveryPage(person: Person): Promise<string> {
-  const links = (name: string) =>
-    person.page.getByRole('navigation', { name, exact: true }).getByRole('link').allInnerTexts()
+  const main = person.page.getByRole('navigation', { name: 'Main' })
   const found: string[] = []
-  for (const tab of await links('Main')) {
+  for (const tab of await main.locator('.section-link').allInnerTexts()) {
     await person.press(tab)
-    const pages = await links(tab)
+    const pages = await main.getByRole('listitem').allInnerTexts()
     await person.press(...pages)
     found.push(pages.length === 0 ? tab : `${tab}: ${pages.join(', ')}`)
   }
@@ -154,7 +154,7 @@ export const journey: Steps = {
     await ann.see(/Maximum time to alert: \d+ s \(currently 10 min 40 s\)/)
     await ann.look('monitor-settings')
     await ann.press('Save')
-    await ann.see('Configuration')
+    await ann.see('Uptime, 30 d')
   },
 
   async 'a changed phone gets a test SMS, and the policy a second step'({ ann, site }) {
@@ -176,7 +176,11 @@ export const journey: Steps = {
     await ann.press('Overview')
     await mailSystem?.stop()
     await ann.see(/Acme mail has been down since .*UTC\+1[01]/, 120_000)
-    await ann.page.getByRole('region', { name: 'Notifications' }).getByText('+61491570157').waitFor()
+    await ann.see('Alerted Night shift by SMS.')
+    await ann.press('Notifications')
+    await ann.see('+61491570157')
+    await ann.look('notifications')
+    await ann.press('Overview')
     await ann.look('overview-outage')
     await ann.press('Acknowledge')
     await ann.page.getByTitle('Show times in UTC').press('Enter')
@@ -207,7 +211,7 @@ export const journey: Steps = {
   },
 
   async 'maintenance is announced, and made weekly'({ ann }) {
-    await ann.press('Acme mail', 'Schedule maintenance')
+    await ann.press('Acme mail', 'Alerts', 'Schedule maintenance')
     await ann.fill({ Name: 'New disks' })
     await ann.press('Add maintenance window')
     await ann.see('now, until')
@@ -228,16 +232,16 @@ export const journey: Steps = {
       extract(day from now() - start_at) between 100 and 130`
     await admin`insert into pauses select customer_id, id, now() - interval '132 days', now() - interval '99 days' from monitors`
     await ann.press('Overview')
-    await ann.page.getByRole('img', { name: /Last 30 days: .*unobserved.*down for/ }).waitFor()
     await ann.look('overview')
     await ann.press('Acme mail')
     await ann.look('monitor')
     await ann.field('1 y').press('Space')
     await ann.page.reload()
+    await ann.open('Percentiles')
     await ann.open('earlier')
     await ann.see('33 d from')
     await ann.page.getByRole('slider').press('Home')
-    await ann.see('216 tests, none failed; median')
+    await ann.see('1,512 tests, none failed; median')
     await ann.page.getByRole('slider').blur()
     await ann.look('monitor-year')
   },
@@ -268,7 +272,7 @@ export const journey: Steps = {
     await ann.see('Waiting for the first test…')
     await ann.page.goto('/#/?search=imap')
     await ann.see('1 of 2')
-    await ann.whileHolding(/\/(availability|results)\b/, async () => {
+    await ann.whileHolding(/\/(history|results)\b/, async () => {
       await ann.press('<b>IMAP</b>', 'Edit monitor', 'Delete', 'Delete now')
       await ann.see('No matching monitors.')
     })
@@ -309,15 +313,19 @@ export const journey: Steps = {
 
   async 'each role has its pages, and is signed out when its key is revoked'({ ann, another }) {
     const common =
-      'Monitors: Overview, Domains, Mail systems, Maintenance, Status pages; Incidents: Incidents, Warnings; Reports; Alerting: Contacts, Schedules, Escalation policies'
+      'Monitors: Overview, Domains, Mail systems, Maintenance, Status pages; Incidents: Incidents, Warnings, Notifications; Alerting: Contacts, Schedules, Escalation policies'
     for (const [role, pages, adds] of [
       [
-        'Operator, read-only',
-        `${common}, Team; Settings: General, Probes, API keys, Audit log, Customers, Service levels`,
+        'Viewer',
+        `${common}; Reports; Settings: General, Probes, People, API keys, Audit log, Your account, More features`,
         0,
       ],
-      ['Customer admin', `${common}; Settings: API keys, Audit log`, 1],
-      ['Customer viewer', common, 0],
+      [
+        'Editor, without settings',
+        `${common}; Reports; Settings: People, API keys, Audit log, Your account`,
+        1,
+      ],
+      ['Viewer, without settings', `${common}; Reports; Settings`, 0],
     ] as const) {
       const other = await another()
       await other.page.goto('/')

@@ -1,10 +1,12 @@
 /**
- * The journeys through the dashboard. They need Chromium, and no root. One step needs ntfy.
+ * The journeys through the dashboard. They need Chromium, and no root. Some steps need ntfy and Dovecot.
  *
- *   node test/by-hand/main.ts [folder for screenshots [team]]
+ *   node test/by-hand/main.ts [folder for screenshots [evening | pages | team]]
  */
+
 import assert from 'node:assert/strict'
 import { chromiumPath, launchChromium, noChromium } from '../support/chromium.ts'
+import { firstEvening, startHost, whyNoFirstEvening } from './first-evening.ts'
 import { journey } from './journey.ts'
 import { Person } from './person.ts'
 import { type Site, startSite } from './site.ts'
@@ -27,7 +29,10 @@ async function withinDeadline(name: string, step: Promise<void>): Promise<void> 
   await Promise.race([step, late.promise]).finally(() => clearTimeout(timer))
 }
 
-async function walk(site: Site, steps: Steps): Promise<void> {
+async function walk<Place extends Pick<Site, 'port' | 'stop'>>(
+  site: Place,
+  steps: Steps<Place>,
+): Promise<void> {
   const another = () => Person.at(browser, site.port, shots)
   const ann = await another()
   const world = { site, another, ann }
@@ -54,9 +59,13 @@ async function walk(site: Site, steps: Steps): Promise<void> {
 }
 
 try {
-  if (only !== 'team') await walk(await startSite(), journey)
+  const isWanted = (name: string) => (only ?? name) === name
+  const obstacle = whyNoFirstEvening()
+  if (obstacle) console.log(`SKIPPED     the first evening: ${obstacle}`)
+  else if (isWanted('evening')) await walk(await startHost(), firstEvening)
+  if (isWanted('pages')) await walk(await startSite(), journey)
   await using team = teamJourney()
-  await walk(await startSite(team.settings), team.steps)
+  if (isWanted('team')) await walk(await startSite(team.settings), team.steps)
   if (shots) console.log(`The screenshots are in ${shots}.`)
 } finally {
   await browser.close()

@@ -1,17 +1,16 @@
 /** A keyboard-only browser user in Sydney. */
+
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import axe from 'axe-core'
 import type { Browser, Page } from 'playwright-core'
+import { checkPage, drawn } from '../support/page-checks.ts'
 import { watchFaults } from './faults.ts'
 import { slowDown } from './slow-network.ts'
-
-const looks = { light: ['light', 1280], dark: ['dark', 1280], phone: ['light', 390] } as const
 
 /** The tabs that contain several pages. */
 const tabs = Object.entries({
   Monitors: ['Overview', 'Domains', 'Mail systems', 'Maintenance'],
-  Incidents: ['Incidents', 'Warnings'],
+  Incidents: ['Incidents', 'Warnings', 'Notifications'],
   Alerting: ['Contacts', 'Schedules', 'Escalation policies', 'Team'],
   Customers: ['Customers', 'Service levels'],
   Settings: ['General', 'Probes', 'API keys', 'Audit log'],
@@ -38,7 +37,6 @@ export class Person {
     const person = new Person(page, shots)
     watchFaults(page, baseURL, (fault) => person.faults.push(fault))
     if (process.env.TEST_DELAY_MS) await slowDown(page, Number(process.env.TEST_DELAY_MS))
-    await page.addInitScript(axe.source)
     return person
   }
 
@@ -50,15 +48,16 @@ export class Person {
     this.page.getByRole('combobox', { name }).last().selectOption({ label })
   open = (summary: string) => this.page.locator('summary', { hasText: summary }).press('Enter')
 
-  /** Presses buttons or links in order, opening a page's tab first. */
+  /** Presses buttons or links in order, opening a page's section, or "More features", first. */
   async press(...names: string[]): Promise<void> {
     for (const name of names) {
       const [tab, pages] = tabs.find(([, pages]) => pages.includes(name)) ?? []
       const main = this.page.getByRole('navigation', { name: 'Main' })
-      // With only one customer, the pages of that tab are among the settings.
-      const isMoved = tab === 'Customers' && (await main.getByRole('link', { name: tab }).count()) === 0
-      if (tab) await this.#activate(isMoved ? 'Settings' : tab)
-      if (isMoved || name !== pages?.[0]) await this.#activate(name)
+      const isListed = async (name: string) =>
+        (await main.getByRole('link', { name, exact: true }).count()) > 0
+      if (tab && (await isListed(tab))) await this.#activate(tab)
+      if (tab && !(await isListed(name))) await this.press('Settings', 'More features')
+      await this.#activate(name)
     }
   }
 
@@ -82,38 +81,19 @@ export class Person {
 
   /** Checks the current page in light mode, in dark mode and at phone width. */
   async look(name: string): Promise<void> {
-    const { page, faults } = this
-    await page.locator('.waiting').first().waitFor({ state: 'detached' })
-    for (const [look, [colorScheme, width]] of Object.entries(looks).reverse()) {
-      await page.emulateMedia({ colorScheme })
-      await page.setViewportSize({ width, height: 800 })
-      await page.evaluate('scrollTo(0, 0)')
-      await this.#drawn()
-      const violations = await page.evaluate<axe.Result[]>(
-        'axe.run({ resultTypes: ["violations"] }).then((found) => found.violations)',
-      )
-      for (const { id, impact, nodes } of violations)
-        if (impact === 'serious' || impact === 'critical')
-          faults.push(`${name}, ${look}: ${id}: ${nodes[0]?.html}`)
-      if ((await page.evaluate<number>('document.documentElement.scrollWidth')) > width)
-        faults.push(`${name}, ${look}: too wide`)
-      if (this.#shots)
-        await page.screenshot({ path: join(this.#shots, `${name}-${look}.png`), fullPage: true })
-    }
+    const found = await checkPage(this.page, this.#shots && join(this.#shots, name))
+    this.faults.push(...found.map((fault) => `${name}, ${fault}`))
   }
 
   async #activate(name: string): Promise<void> {
     const control = (role: 'button' | 'link') => this.page.getByRole(role, { name, exact: true })
     await control('button').or(control('link')).first().press('Enter')
-    await this.#drawn()
+    await drawn(this.page)
     // A page navigates after saving, which would undo the next press.
     await this.page
       .locator(':is(form, dialog) [aria-disabled=true]')
       .first()
       .waitFor({ state: 'detached', timeout: 120_000 })
-    await this.#drawn()
+    await drawn(this.page)
   }
-
-  #drawn = () =>
-    this.page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))')
 }

@@ -189,7 +189,7 @@ export function teamJourney() {
         await ann.page.getByRole('dialog').waitFor({ state: 'hidden' })
       }
       await ann.page.goto('/#/?sort=-customer')
-      await ann.page.locator('tbody tr:first-child .of-customer', { hasText: 'Customer 60' }).waitFor()
+      await ann.page.locator('tbody:first-of-type .of-customer', { hasText: 'Customer 60' }).waitFor()
       await act('Pause', 'Pause now')
       assert.equal(await count(site.admin`select from monitors where pause is not null`), 2)
       await ann.look('team-bulk')

@@ -18,8 +18,7 @@ export function CopyBlock({ text, label }: { text: string; label: string }) {
           <span class="hidden"> {label}</span>
         </button>
       </div>
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: so that long lines also scroll by keyboard. */}
-      <section class="copy-text" tabIndex={0} aria-label={label}>
+      <section class="copy-text" aria-label={label}>
         <pre ref={block}>{text}</pre>
       </section>
     </div>

@@ -12,7 +12,12 @@ import { TestSms } from './test-sms.tsx'
 export const testsRead = 500
 
 /** `contact` is null for the operator. `tests` is sorted newest first. */
-type Owner = { contact: Contact | null; tests: readonly SmsTest[]; onChange: () => void }
+type Owner = {
+  contact: Contact | null
+  tests: readonly SmsTest[]
+  onChange: () => void
+  onArrived?: (() => void) | undefined
+}
 
 export function Methods({ contact, ...rest }: Owner & { contact: Contact }) {
   return contact.methods.map((method) => (
@@ -22,11 +27,11 @@ export function Methods({ contact, ...rest }: Owner & { contact: Contact }) {
 
 type RowProps = Owner & { destination: Destination; children?: ComponentChildren }
 
-export function DestinationRow({ destination, contact, tests, onChange, children }: RowProps) {
+export function DestinationRow({ destination, contact, tests, children, ...handlers }: RowProps) {
   const now = useNow()
   const { id, kind, address, notice, disabled } = destination
   const owner = contact === null ? {} : { contact_id: contact.id }
-  const name = `${contact?.name ?? 'the operator'}, ${kind === 'sms' ? address : channelTitle(kind)}`
+  const name = `${contact?.name ?? 'yourself'}, ${kind === 'sms' ? address : channelTitle(kind)}`
   const own = tests.filter((test) => test.address === address)
   const [newest] = own
   const unanswered_id = newest !== undefined && awaitsAnswer(newest) ? newest.id : null
@@ -44,9 +49,9 @@ export function DestinationRow({ destination, contact, tests, onChange, children
         </p>
       )}
       {kind === 'sms' ? (
-        <TestSms what={{ name, request: { ...owner, address }, unanswered_id }} onChange={onChange} />
+        <TestSms what={{ name, request: { ...owner, address }, unanswered_id }} {...handlers} />
       ) : (
-        <TestButton name={name} request={{ ...owner, method_id: id }} onChange={onChange} />
+        <TestButton name={name} request={{ ...owner, method_id: id }} {...handlers} />
       )}
     </div>
   )

@@ -6,9 +6,9 @@ import { useSession } from '../state/session.tsx'
 import { awaitsAnswer, testText } from '../text/readiness.ts'
 import { ActionError } from './panel.tsx'
 
-type Props = { what: Testable; onChange: () => void }
+type Props = { what: Testable; onChange: () => void; onArrived?: (() => void) | undefined }
 
-export function TestSms({ what, onChange }: Props) {
+export function TestSms({ what, onChange, onArrived }: Props) {
   const { api, mayAct } = useSession()
   const [test, setTest] = useState<SmsTest | null>(null)
   const [sending, send] = useAction(async () => {
@@ -35,6 +35,7 @@ export function TestSms({ what, onChange }: Props) {
           id={unansweredId}
           onAnswer={(answered) => {
             setTest(answered)
+            if (answered.arrived) onArrived?.()
             onChange()
           }}
         />

@@ -3,12 +3,13 @@ import type { ComponentChildren } from 'preact'
 import { StateShape } from '../parts/mark.tsx'
 import { Page } from '../parts/page.tsx'
 
-const byHand = ['Type', 'Target', 'Alerting', 'First test'] as const
-const fromDomain = ['Domain', 'Monitors', 'First tests'] as const
+const byHand = ['Type', 'Target', 'Alerting', 'First test', 'Finish'] as const
+const fromDomain = ['Domain', 'Monitors', 'First tests', 'Finish'] as const
 type StepName = (typeof byHand)[number] | (typeof fromDomain)[number]
 
-export function Step({ at, children }: { at: StepName; children: ComponentChildren }) {
-  const isByHand = byHand.some((step) => step === at)
+type Props = { at: StepName; isByHand?: boolean; children: ComponentChildren }
+
+export function Step({ at, isByHand = byHand.some((step) => step === at), children }: Props) {
   return (
     <Page title={isByHand ? 'Add monitor' : 'Add monitors'}>
       <ol class="stepper">

@@ -31,6 +31,13 @@ const readable = (name: string) =>
 
 const irregular: Record<string, string> = {
   send: 'sent',
+  sign_in: 'signed in as',
+  sign_out: 'ended a session of',
+  reset: 'created a new link for',
+  set_password: 'set the password of',
+  add_second_factor: 'set up the second factor of',
+  remove_second_factor: 'removed the second factor of',
+  use_recovery_code: 'used a recovery code of',
   enrolment_token: 'created an enrollment token for',
   call_next: 'escalated',
   renew_link: 'renewed the link of',
@@ -41,19 +48,25 @@ function Line({ at, actor, action, object, object_name, detail }: AuditLine) {
   const verb = action.split('.')[1] ?? action
   const isWarning = kind === 'finding'
   const isSettings = kind === 'settings' || kind === 'branding'
-  const what = isSettings
-    ? `the ${kind}`
-    : `${isWarning ? 'a warning of' : readable(kind)} ${object_name ?? `…${id.slice(-6)}`}`
+  const what =
+    isSettings || kind === 'sign_in_rules'
+      ? `the ${readable(kind)}`
+      : `${isWarning ? 'a warning of' : readable(kind)} ${object_name ?? `…${id.slice(-6)}`}`
   const href = isWarning
     ? monitorHref(String(detail.monitor_id))
     : isSettings
       ? settingsHref()
-      : `#/${kind.replaceAll('_', '-').replace(/cy$/, 'cie')}s/${id}`
+      : kind === 'person'
+        ? `#/people/${id}`
+        : kind === 'sign_in_rules'
+          ? '#/people'
+          : `#/${kind.replaceAll('_', '-').replace(/cy$/, 'cie')}s/${id}`
   return (
     <li>
       <div>
         <strong>{actor}</strong> {irregular[verb] ?? verb.replace(/e?$/, 'ed')}{' '}
-        {verb === 'delete' || ['sms_test', 'test_message', 'discovery', 'status_update'].includes(kind) ? (
+        {['delete', 'remove'].includes(verb) ||
+        ['sms_test', 'test_message', 'discovery', 'status_update'].includes(kind) ? (
           what
         ) : (
           <a href={href}>{what}</a>

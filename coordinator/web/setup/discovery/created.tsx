@@ -1,5 +1,5 @@
-/** The last step: waits for each new monitor's first passing test, and shows how to install the responder. */
-import { monitorHref, overviewHref } from '../../links.ts'
+/** Waits for each new monitor's first passing test, and shows how to install the responder. */
+import { monitorHref } from '../../links.ts'
 import { Mark } from '../../parts/mark.tsx'
 import { Panel } from '../../parts/panel.tsx'
 import { useMonitor } from '../../state/monitors.ts'
@@ -27,8 +27,11 @@ export function Created({ ids }: { ids: readonly string[] }) {
             : 'A monitor starts alerting once a test has passed. You can leave this page.'}
         </p>
         <p class="actions">
-          <a class={done ? 'button button-primary' : 'button'} href={overviewHref}>
-            Go to overview
+          <a
+            class={done ? 'button button-primary' : 'button'}
+            href={`${monitorHref(ids[0] ?? '')}/finish?from=domain`}
+          >
+            Next: test the alert
           </a>
         </p>
       </Progress>

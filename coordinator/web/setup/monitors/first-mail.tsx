@@ -1,4 +1,4 @@
-/** The last step of "Add monitor": shows what to install and waits for the first passing test. */
+/** A step of "Add monitor": shows what to install and waits for the first passing test. */
 
 import type { Monitor, Result, TestUnderWay } from '../../api/resources.ts'
 import { monitorHref, withQuery } from '../../links.ts'
@@ -8,7 +8,6 @@ import { useFetchMonitor } from '../../state/monitors.ts'
 import { useSession } from '../../state/session.tsx'
 import { whyStillWaiting } from '../../text/first-mail.ts'
 import { timeToAlertSentence } from '../../text/time-to-alert.ts'
-import { EscalationPanel } from '../../views/incidents/escalation.tsx'
 import { TestNow } from '../../views/monitors/monitor-actions.tsx'
 import { Guide } from '../../views/monitors/responder-guide.tsx'
 import { Progress, Step } from '../steps.tsx'
@@ -22,8 +21,8 @@ export function FirstMail({ monitor }: { monitor: Monitor }) {
         {done ? <p>{timeToAlertSentence(monitor)}</p> : <Reasons monitor={monitor} />}
         <div class="actions">
           {!done && <Remedies monitor={monitor} />}
-          <a class={done ? 'button button-primary' : 'button'} href={monitorHref(id)}>
-            View monitor
+          <a class={done ? 'button button-primary' : 'button'} href={`${monitorHref(id)}/finish`}>
+            Next: test the alert
           </a>
         </div>
       </Progress>
@@ -33,7 +32,6 @@ export function FirstMail({ monitor }: { monitor: Monitor }) {
           <Guide key={verdicts.length} monitorId={id} />
         </Panel>
       )}
-      <EscalationPanel monitor={monitor} />
     </Step>
   )
 }

@@ -16,6 +16,20 @@ type Escalation = {
 }
 
 export function EscalationPanel({ monitor }: { monitor: Monitor }) {
+  // The page already says elsewhere that nobody is alerted.
+  if (monitor.escalation_policy_id === null) return null
+  return (
+    <Panel
+      title="Who is alerted"
+      tools={<a href={`#/escalation-policies/${monitor.escalation_policy_id}`}>View policy</a>}
+    >
+      <Recipients monitor={monitor} />
+    </Panel>
+  )
+}
+
+/** The monitor must have a policy. `onArrived` is called when the user confirms that a test has arrived. */
+export function Recipients({ monitor, onArrived }: { monitor: Monitor; onArrived?: () => void }) {
   const { api } = useSession()
   const { escalation_policy_id: policyId, customer_id } = monitor
   const [loading, reload] = useLoad(async (): Promise<Escalation> => {
@@ -39,23 +53,20 @@ export function EscalationPanel({ monitor }: { monitor: Monitor }) {
       tests: tests.items,
     }
   }, policyId)
-  // The page already says elsewhere that nobody is alerted.
-  if (policyId === null) return null
   return (
-    <Panel title="Who is alerted" tools={<a href={`#/escalation-policies/${policyId}`}>View policy</a>}>
-      <Loaded of={[loading, reload]} what="the escalation policy">
-        {(escalation) => <Steps escalation={escalation} onChange={reload} />}
-      </Loaded>{' '}
-    </Panel>
+    <Loaded of={[loading, reload]} what="the escalation policy">
+      {(escalation) => <Steps escalation={escalation} onChange={reload} onArrived={onArrived} />}
+    </Loaded>
   )
 }
 
 function Steps({
   escalation: { policy, schedules, contacts, tests },
-  onChange,
+  ...handlers
 }: {
   escalation: Escalation
   onChange: () => void
+  onArrived: (() => void) | undefined
 }) {
   return (
     <>
@@ -76,7 +87,7 @@ function Steps({
               .map((contact) => (
                 <div key={contact.id} class="paged-contact">
                   <a href={`#/contacts/${contact.id}`}>{contact.name}</a>
-                  <Methods contact={contact} tests={tests} onChange={onChange} />
+                  <Methods contact={contact} tests={tests} {...handlers} />
                 </div>
               ))}
           </li>
