@@ -51,7 +51,7 @@ export class Person {
   /** Presses buttons or links in order, opening a page's section, or "More features", first. */
   async press(...names: string[]): Promise<void> {
     for (const name of names) {
-      const [tab, pages] = tabs.find(([, pages]) => pages.includes(name)) ?? []
+      const [tab] = tabs.find(([, pages]) => pages.includes(name)) ?? []
       const main = this.page.getByRole('navigation', { name: 'Main' })
       const isListed = async (name: string) =>
         (await main.getByRole('link', { name, exact: true }).count()) > 0

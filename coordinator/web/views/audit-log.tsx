@@ -48,19 +48,16 @@ function Line({ at, actor, action, object, object_name, detail }: AuditLine) {
   const verb = action.split('.')[1] ?? action
   const isWarning = kind === 'finding'
   const isSettings = kind === 'settings' || kind === 'branding'
-  const what =
-    isSettings || kind === 'sign_in_rules'
-      ? `the ${readable(kind)}`
-      : `${isWarning ? 'a warning of' : readable(kind)} ${object_name ?? `…${id.slice(-6)}`}`
+  const what = isSettings
+    ? `the ${kind}`
+    : `${isWarning ? 'a warning of' : readable(kind)} ${object_name ?? `…${id.slice(-6)}`}`
   const href = isWarning
     ? monitorHref(String(detail.monitor_id))
     : isSettings
       ? settingsHref()
       : kind === 'person'
         ? `#/people/${id}`
-        : kind === 'sign_in_rules'
-          ? '#/people'
-          : `#/${kind.replaceAll('_', '-').replace(/cy$/, 'cie')}s/${id}`
+        : `#/${kind.replaceAll('_', '-').replace(/cy$/, 'cie')}s/${id}`
   return (
     <li>
       <div>
