@@ -4,6 +4,7 @@ import { storableText } from '../../common/storable.ts'
 import type { Alert } from '../core/alerts/alert.ts'
 import type { ChannelKind } from '../core/alerts/channels.ts'
 import { describeAlert } from '../core/alerts/message.ts'
+import { customerToName } from '../core/alerts/reader.ts'
 import type { Channel, Destination, OutgoingMessage, SendOptions, Sent } from './channel.ts'
 import { discord } from './discord/channel.ts'
 import { email } from './email/channel.ts'
@@ -59,7 +60,8 @@ export const standaloneMessage = (
   alert: Alert,
   created_ms: number,
   customer: OutgoingMessage['customer'] = null,
+  hasOneCustomer = false,
 ): OutgoingMessage => ({
   ...{ id, created_ms, alert, customer, incident: null, link: null, escalated: false },
-  message: describeAlert(alert, customer?.name ?? null),
+  message: describeAlert(alert, customerToName(customer, hasOneCustomer)),
 })

@@ -2,6 +2,7 @@
 
 import { fullNameOf } from '../../core/alerts/summary.ts'
 import { findNextCall, type NextCall } from '../../flow/alerts/next-call.ts'
+import { timeZoneOf } from '../../store/access/customers.ts'
 import {
   type GroupMember,
   listShownEvents,
@@ -29,6 +30,7 @@ export type Story = {
   /** When the operator acknowledged an unconfirmed incident, which delays the customer's alert. */
   put_off_ms: number | null
   now_ms: number
+  time_zone: string
 }
 
 const asTeamSeesIt = (incident: ReadIncident): ReadIncident => ({
@@ -48,6 +50,7 @@ export async function readStory(sql: Sql, link: PhoneLink): Promise<Story | null
     await readIncident(sql, customer_id, incident_id),
   ]
   if (incident === undefined || row === null) return null
+  const isOfMany = link.kind === 'fleet' || link.kind === 'blind'
   const isOpen = incident.resolved_at === null
   return {
     link,
@@ -57,6 +60,7 @@ export async function readStory(sql: Sql, link: PhoneLink): Promise<Story | null
     next: await findNextCall(sql, link),
     events: await listShownEvents(sql, link),
     put_off_ms: row.put_off_at,
+    time_zone: isOfMany ? 'UTC' : await timeZoneOf(sql, customer_id),
     now_ms: await databaseNowMs(sql),
   }
 }

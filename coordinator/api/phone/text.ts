@@ -3,7 +3,7 @@
  * and what they can do.
  */
 import { formatDuration, hourMs, minuteMs } from '../../../common/durations.ts'
-import { shortTime } from '../../core/alerts/short-time.ts'
+import { clockTime, shortTime } from '../../core/alerts/short-time.ts'
 import { cutEnd } from '../../core/sms/room.ts'
 import type { NextCall } from '../../flow/alerts/next-call.ts'
 import type { Story } from './story.ts'
@@ -55,8 +55,8 @@ function effectOf({ link, incident }: Story): string {
 }
 
 /** Includes the date only if the time is 12 hours or more from now. */
-const time = (ms: number, { now_ms }: Story): string =>
-  Math.abs(now_ms - ms) < 12 * hourMs ? shortTime(ms).slice(0, 'hh:mm UTC'.length) : shortTime(ms)
+const time = (ms: number, { now_ms, time_zone }: Story): string =>
+  Math.abs(now_ms - ms) < 12 * hourMs ? clockTime(ms, time_zone) : shortTime(ms, time_zone)
 /** Rounds down to whole minutes, unless the duration is under a minute. */
 const howLong = (ms: number): string =>
   formatDuration(ms < minuteMs ? ms : Math.floor(ms / minuteMs) * minuteMs)
@@ -148,6 +148,7 @@ function detailsOf(story: Story, isOfMany: boolean): Screen['details'] {
   const { incident, events } = story
   const code: Screen['details'][number] = ['Code', [incident.code]]
   if (isOfMany) return [code]
+  const hasSeveral = new Set(incident.vantages.map(({ region }) => region)).size > 1
   const regionsWith = (verdict: string) =>
     [...new Set(incident.vantages.filter(({ vote }) => vote === verdict).map(({ region }) => region))].join(
       ', ',
@@ -158,8 +159,8 @@ function detailsOf(story: Story, isOfMany: boolean): Screen['details'] {
   if (incident.resolved_at !== null) return [code, ['Alerted', called]]
   const all: Screen['details'] = [
     ['Alerted so far', called],
-    ['Failing from', [regionsWith('fail')]],
-    ['Working from', [regionsWith('pass')]],
+    ['Failing from', hasSeveral ? [regionsWith('fail')] : []],
+    ['Working from', hasSeveral ? [regionsWith('pass')] : []],
     ['Full cause', incident.cause.text.length > causeMax ? [causeOf(story)] : []],
   ]
   return [code, ...all.filter(([, lines]) => lines.join('') !== '')]

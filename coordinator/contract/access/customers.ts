@@ -18,7 +18,7 @@ const TimeZone = Type.Refine(
     maxLength: 64,
     expects: 'an IANA time zone',
     read: (text: string) => text.replaceAll(' ', '_'),
-    description: 'The time zone of reports and status pages. Default: UTC',
+    description: 'The time zone of alerts, reports and status pages. Default: UTC',
     examples: ['Australia/Sydney'],
   }),
   isTimeZone,

@@ -21,6 +21,7 @@ export function factsOf(
     is_service: incident.monitor_kind !== 'roundtrip',
     failing_regions: regionsOf(votes.filter(({ vote }) => vote === 'fail')),
     passing_regions: regionsOf(votes.filter(({ vote }) => vote === 'pass')),
+    ...(regionsOf([...incident.votes, ...votes]).length === 1 && { has_one_location: true }),
   }
 }
 

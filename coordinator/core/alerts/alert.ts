@@ -10,21 +10,27 @@ export type Level = 'alert' | 'warning' | 'recovery' | 'info'
 /** Set only in notifications to the operator's team. In all others the customer is implied. */
 type OfCustomer = { customer?: { id: string; name: string } }
 
-export type NotificationFacts = OfCustomer & {
-  monitor_name: string
-  /** Null or absent: the monitor belongs to no mail system. */
-  system?: SystemFacts | null
-  /** Absent for a round-trip monitor. */
-  is_service?: boolean
-  code: string
-  cause: string
-  since_ms: number
-  failing_regions: string[]
-  passing_regions: string[]
-  flapping: boolean
-  /** While flapping: the earliest time of the recovery notification, even if tests pass from now on. */
-  up_from_ms?: number
-}
+/** The zone in which to write times, by default UTC. It is added on sending, and not stored. */
+export type Zoned = { time_zone?: string }
+
+export type NotificationFacts = OfCustomer &
+  Zoned & {
+    monitor_name: string
+    /** Null or absent: the monitor belongs to no mail system. */
+    system?: SystemFacts | null
+    /** Absent for a round-trip monitor. */
+    is_service?: boolean
+    code: string
+    cause: string
+    since_ms: number
+    failing_regions: string[]
+    passing_regions: string[]
+    /** The monitor has only one location, so texts do not name it. */
+    has_one_location?: true
+    flapping: boolean
+    /** While flapping: the earliest time of the recovery notification, even if tests pass from now on. */
+    up_from_ms?: number
+  }
 
 /** Reasons for closing an incident without knowing whether mail works again. */
 export const closings = {
@@ -114,15 +120,17 @@ export type SelfAlert =
   | { type: 'self_up'; host: string; since_ms: number; until_ms: number }
 
 /** Stored rows survive upgrades, so types and fields may be added here but never renamed or removed. */
-export type Alert =
-  | IncidentAlert
-  | SummaryAlert
-  | Notice
-  | InstallationAlert
-  | SelfAlert
-  | { type: 'test' }
-  /** An SMS that was queued before version 0.3, without its facts. */
-  | { type: 'text'; text: string }
+export type Alert = Zoned &
+  (
+    | IncidentAlert
+    | SummaryAlert
+    | Notice
+    | InstallationAlert
+    | SelfAlert
+    | { type: 'test' }
+    /** An SMS that was queued before version 0.3, without its facts. */
+    | { type: 'text'; text: string }
+  )
 
 /** The role of a notification in the outbox, which the API shows as its `kind`. */
 export type NotificationKind =

@@ -2,6 +2,7 @@ import { formatDuration } from '../../../common/durations.ts'
 import { relayCapOf } from '../../../common/wire/relay-cap.ts'
 import type { Outcome } from '../../../common/wire/results.ts'
 import type { VoteView } from '../evaluation/evidence.ts'
+import { hasTimedOut, whyNotConnected } from './connection-failure.ts'
 import { type Diagnosis, diagnose, type FailureStage, type TestEvidence } from './diagnosis.ts'
 
 /** `place` is the failure stage, or null if no result shows it. */
@@ -122,8 +123,8 @@ function sentence(
     case 'no_route':
       return `no mail server found in DNS${response}`
     case 'no_connection':
-      if (brokeOff(detail.stage)) return `connection lost at ${detail.stage}${response}${by}`
-      return `no connection to ${detail.mx ?? 'the mail server'}`
+      if (!brokeOff(detail.stage)) return whyNotConnected(detail)
+      return `${hasTimedOut(detail) ? 'timed out' : 'connection lost'} at ${detail.stage}${response}${by}`
     case 'no_tls':
       if (detail.certificate?.problem !== undefined) return `certificate ${detail.certificate.problem}${by}`
       return `no TLS${response}${by}`

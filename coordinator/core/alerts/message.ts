@@ -2,7 +2,14 @@
 import { formatDuration } from '../../../common/durations.ts'
 import { cutEnd, tidy } from '../sms/room.ts'
 import { causeOfProblem } from '../sms/self-alert-text.ts'
-import { type Alert, closings, type IncidentAlert, type Level, type SummaryAlert } from './alert.ts'
+import {
+  type Alert,
+  closings,
+  type IncidentAlert,
+  type Level,
+  type SummaryAlert,
+  type Zoned,
+} from './alert.ts'
 import { shortTime } from './short-time.ts'
 import { headlineOf, unreachedSubject } from './summary.ts'
 
@@ -107,7 +114,7 @@ function draftOf(alert: Alert): Draft {
         'alert',
         `MASS OUTAGE: ${alert.failing}${alert.watched ? ` of ${alert.watched}` : ''} mail domains failing`,
         {
-          'Customer alerts held until': shortTime(alert.until_ms),
+          'Customer alerts held until': shortTime(alert.until_ms, alert.time_zone),
           'What to do': checkProbes,
           Code: alert.code,
         },
@@ -169,7 +176,9 @@ function draftOf(alert: Alert): Draft {
   }
 }
 
-const since = ({ since_ms }: { since_ms: number }) => ({ Since: shortTime(since_ms) })
+const since = ({ since_ms, time_zone }: { since_ms: number } & Zoned) => ({
+  Since: shortTime(since_ms, time_zone),
+})
 
 function summaryDraft(alert: SummaryAlert): Draft {
   const { named, still_down, up, closed, reason, code, by } = alert
@@ -185,17 +194,19 @@ function summaryDraft(alert: SummaryAlert): Draft {
 }
 
 function incidentDraft(alert: IncidentAlert): Draft {
-  const passing = alert.passing_regions.join(', ')
+  const listed = (regions: string[]) => (alert.has_one_location ? null : regions.join(', '))
+  const passing = listed(alert.passing_regions)
   const seen = {
     Cause: alert.cause,
-    'Failing from': alert.failing_regions.join(', '),
+    'Failing from': listed(alert.failing_regions),
     'Passing from': passing,
   }
   const trouble = { ...seen, ...since(alert) }
   const lasted = (untilMs: number) => ({ Duration: formatDuration(untilMs - alert.since_ms) })
   switch (alert.type) {
     case 'down': {
-      const next = alert.flapping && alert.up_from_ms !== undefined ? shortTime(alert.up_from_ms) : null
+      const next =
+        alert.flapping && alert.up_from_ms !== undefined ? shortTime(alert.up_from_ms, alert.time_zone) : null
       return [
         'alert',
         alert.flapping ? 'UNSTABLE' : 'DOWN',
@@ -222,14 +233,17 @@ function incidentDraft(alert: IncidentAlert): Draft {
       return [
         'alert',
         'STILL DOWN',
-        { Acknowledged: `by ${alert.by} at ${shortTime(alert.acknowledged_ms)}`, ...trouble },
+        {
+          Acknowledged: `by ${alert.by} at ${shortTime(alert.acknowledged_ms, alert.time_zone)}`,
+          ...trouble,
+        },
       ]
     case 'resolved':
       return [
         'recovery',
         'UP',
         {
-          Since: shortTime(alert.resolved_ms),
+          Since: shortTime(alert.resolved_ms, alert.time_zone),
           ...lasted(alert.resolved_ms),
           'Cause was': alert.cause,
           'Passing from': passing,

@@ -1,9 +1,46 @@
-/** Times in notifications are UTC, as the reader may be anywhere. */
-import { isoTime } from '../../../common/durations.ts'
+/** Times in notifications. They always name their zone, as the reader may be anywhere. */
+import { isoTime, minuteMs } from '../../../common/durations.ts'
+import { isTimeZone, offsetMs } from '../time/local-time.ts'
 
-/** `03:12 UTC 24 Nov`. */
-export function shortTime(wallMs: number): string {
-  const [, month, day] = isoTime(wallMs).slice(0, 10).split('-')
-  const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec']
-  return `${isoTime(wallMs).slice(11, 16)} UTC ${Number(day)} ${months[Number(month) - 1]}`
+const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec']
+
+/** `03:12 UTC 24 Nov`, `04:12 CET 24 Nov` or `08:57 UTC+5:45 24 Nov`. */
+export function shortTime(wallMs: number, timeZone = 'UTC'): string {
+  // A zone that this version of Node does not know must not hold up an alert.
+  const isLocal = timeZone !== 'UTC' && isTimeZone(timeZone)
+  const aheadMs = isLocal ? offsetMs(timeZone, wallMs) : 0
+  const local = isoTime(wallMs + aheadMs)
+  const [, month, day] = local.slice(0, 10).split('-')
+  const zone = isLocal ? labelOf(timeZone, wallMs, aheadMs) : 'UTC'
+  return `${local.slice(11, 16)} ${zone} ${Number(day)} ${months[Number(month) - 1]}`
+}
+
+/** `04:12 CET` */
+export const clockTime = (wallMs: number, timeZone: string): string =>
+  shortTime(wallMs, timeZone).split(' ', 2).join(' ')
+
+/** Each locale has abbreviations only for its own part of the world. */
+const locales = ['en-US', 'en-GB', 'en-AU', 'en-IN', 'en-ZA']
+/** By zone and offset, because a formatter is slow to create. */
+const labels = new Map<string, string>()
+
+function labelOf(timeZone: string, wallMs: number, aheadMs: number): string {
+  const key = `${timeZone.toLowerCase()} ${aheadMs}`
+  const label = labels.get(key) ?? abbreviationOf(timeZone, wallMs) ?? offsetText(aheadMs)
+  labels.set(key, label)
+  return label
+}
+
+const abbreviationOf = (timeZone: string, wallMs: number): string | undefined =>
+  locales
+    .flatMap((locale) =>
+      new Intl.DateTimeFormat(locale, { timeZone, timeZoneName: 'short' }).formatToParts(wallMs),
+    )
+    .find(({ type, value }) => type === 'timeZoneName' && /^[A-Z]{3,5}$/.test(value))?.value
+
+function offsetText(aheadMs: number): string {
+  if (aheadMs === 0) return 'UTC'
+  const minutes = Math.round(Math.abs(aheadMs) / minuteMs)
+  const rest = minutes % 60 === 0 ? '' : `:${minutes % 60}`
+  return `UTC${aheadMs < 0 ? '-' : '+'}${Math.floor(minutes / 60)}${rest}`
 }

@@ -102,6 +102,7 @@ function summaryText(alert: SummaryAlert, linkRoom: number): string {
     ...[...beside(still_down, 'still down'), ...beside(up, 'up'), ...beside(closed, 'closed')],
   ]
   if (own.count + still_down.count === 0) return compose(text)
-  const cause = of === 'resolved' ? [] : [allOrNothing(`. Cause: ${reason.replace(` to ${place}`, '')}`)]
+  const withoutPlace = reason.replace(` to ${place}`, '').replace(` by ${place}`, '')
+  const cause = of === 'resolved' ? [] : [allOrNothing(`. Cause: ${withoutPlace}`)]
   return compose([...text, ...cause, codeOf(alert)], linkRoom)
 }

@@ -1,20 +1,20 @@
 /**
- * The text of SMS alerts: what failed, since when (UTC), the cause, which locations agree, and the incident
+ * The text of SMS alerts: what failed, since when, the cause, which locations agree, and the incident
  * code. Names, causes and lists may be shortened, but never the facts. A cause always keeps enough room for
  * the start of the server's response (core/alerts/cause.ts puts the event and the response first). Causes and
  * lists come last, because the repeat marker takes its room from the end.
  */
 
 import { formatDuration } from '../../../common/durations.ts'
-import { closings, type NotificationFacts } from '../alerts/alert.ts'
+import { closings, type NotificationFacts, type Zoned } from '../alerts/alert.ts'
 import { shortTime } from '../alerts/short-time.ts'
 import { causeOf, codeOf, compose, fixed, labeledList, nameOf, type Piece } from './fit-text.ts'
 import { alphabetFor, cutEnd } from './room.ts'
 import { areOthersUp, othersNow, partOf, stillOthers, systemName } from './system-text.ts'
 
 /** ` since 03:12 UTC 24 Nov` */
-const since = ({ since_ms }: Pick<NotificationFacts, 'since_ms'>): Piece =>
-  fixed(` since ${shortTime(since_ms)}`, ` ${shortTime(since_ms)}`)
+const since = ({ since_ms, time_zone }: { since_ms: number } & Zoned): Piece =>
+  fixed(` since ${shortTime(since_ms, time_zone)}`, ` ${shortTime(since_ms, time_zone)}`)
 
 /** `linkRoom`: how much to leave free for a link, here and below. */
 export function downText(facts: NotificationFacts, linkRoom = 0): string {
@@ -29,22 +29,28 @@ export function downText(facts: NotificationFacts, linkRoom = 0): string {
 }
 
 /** UNSTABLE follows two notifications within the hour, so say that the next one will be delayed. */
-function nextUpHint({ flapping, up_from_ms }: NotificationFacts): Piece {
+function nextUpHint({ flapping, up_from_ms, time_zone }: NotificationFacts): Piece {
   if (!flapping || up_from_ms === undefined) return fixed('')
-  const time = shortTime(up_from_ms).slice(0, 'hh:mm'.length)
+  const time = shortTime(up_from_ms, time_zone).slice(0, 'hh:mm'.length)
   return fixed(`, down again, no UP before ${time}`, `, down, no UP before ${time}`)
 }
 
-const agreeingRegions = ({ failing_regions, passing_regions }: NotificationFacts): Piece =>
-  labeledList(
-    '. Seen by: ',
-    regions(failing_regions) + (passing_regions.length === 0 ? '' : `; ${regions(passing_regions)} ok`),
-  )
+const locations = ({ has_one_location }: NotificationFacts, lead: string, names: string): Piece =>
+  has_one_location ? fixed('') : labeledList(lead, names)
+
+function agreeingRegions(facts: NotificationFacts): Piece {
+  const passing = facts.passing_regions.length === 0 ? '' : `; ${regions(facts.passing_regions)} ok`
+  return locations(facts, '. Seen by: ', regions(facts.failing_regions) + passing)
+}
 
 export function resolvedText(facts: NotificationFacts & { resolved_ms: number }): string {
-  const when = ` since ${shortTime(facts.resolved_ms)}, after ${lasted(facts)}`
+  const when = ` since ${shortTime(facts.resolved_ms, facts.time_zone)}, after ${lasted(facts)}`
   const { system, passing_regions } = facts
-  const back = labeledList(facts.is_service ? '. OK from: ' : '. Mail OK from: ', regions(passing_regions))
+  const back = locations(
+    facts,
+    facts.is_service ? '. OK from: ' : '. Mail OK from: ',
+    regions(passing_regions),
+  )
   if (!system) return compose(['UP ', nameOf(facts), when, back, codeOf(facts)])
   const name = areOthersUp(system) ? systemName(system) : nameOf(facts)
   const who = passing_regions.length === 0 ? [] : [back]
@@ -58,8 +64,9 @@ export function stillOpenText(facts: NotificationFacts & { by: string }): string
 
 /** The outage was over before it was detected. */
 export function pastText(facts: NotificationFacts & { ended_ms: number }): string {
-  const when = ` ${shortTime(facts.since_ms)} for ${formatDuration(facts.ended_ms - facts.since_ms)}`
-  const who = labeledList('. Seen by: ', regions(facts.failing_regions))
+  const { since_ms, ended_ms, time_zone } = facts
+  const when = ` ${shortTime(since_ms, time_zone)} for ${formatDuration(ended_ms - since_ms)}`
+  const who = locations(facts, '. Seen by: ', regions(facts.failing_regions))
   return compose([
     'WAS DOWN ',
     nameOf(facts),
@@ -72,14 +79,14 @@ export function pastText(facts: NotificationFacts & { ended_ms: number }): strin
 
 /** To the operator: many mail systems fail at once, so the problem is probably ours. */
 export function massOutageText(
-  { failing, watched }: { failing: number; watched: number },
+  { failing, watched, time_zone }: { failing: number; watched: number } & Zoned,
   untilMs: number,
   code: string,
   linkRoom = 0,
 ): string {
   const share = watched === 0 ? '' : ` of ${watched}`
   const what = `FLEET ${failing}${share} mail domains failing at once`
-  const when = shortTime(untilMs)
+  const when = shortTime(untilMs, time_zone)
   const next = fixed(
     `. Customer alerts held until ${when}. Check the probes`,
     `, alerts held until ${when}. Check probes`,
@@ -95,16 +102,18 @@ export function monitoringOutageText(unevaluated: number, code: string, linkRoom
 }
 
 /** `unjudged`: how many monitors still cannot be evaluated. */
-export function monitoringOutageOverText(outage: {
-  code: string
-  since_ms: number
-  over_ms: number
-  unjudged: number
-}): string {
-  const { since_ms, over_ms, unjudged } = outage
+export function monitoringOutageOverText(
+  outage: Zoned & {
+    code: string
+    since_ms: number
+    over_ms: number
+    unjudged: number
+  },
+): string {
+  const { since_ms, over_ms, unjudged, time_zone } = outage
   const left = unjudged === 0 ? 'monitoring has resumed' : `monitoring has resumed, ${unjudged} still unknown`
   return compose([
-    `BLIND OVER at ${shortTime(over_ms)}, after ${formatDuration(over_ms - since_ms)}: ${left}`,
+    `BLIND OVER at ${shortTime(over_ms, time_zone)}, after ${formatDuration(over_ms - since_ms)}: ${left}`,
     codeOf(outage),
   ])
 }
@@ -114,7 +123,7 @@ export function closedText(
   facts: NotificationFacts & { resolved_ms: number },
   by: keyof typeof closings,
 ): string {
-  const when = ` at ${shortTime(facts.resolved_ms)}, after ${lasted(facts)}: `
+  const when = ` at ${shortTime(facts.resolved_ms, facts.time_zone)}, after ${lasted(facts)}: `
   return compose(['CLOSED ', nameOf(facts), when, closings[by], codeOf(facts)])
 }
 
@@ -126,7 +135,7 @@ export function unconfirmedText(facts: NotificationFacts, linkRoom = 0): string 
 
 /** To the customer: tests fail, but the outage could not be confirmed. */
 export function maybeDownText(facts: NotificationFacts, linkRoom = 0): string {
-  const seenBy = labeledList('. Seen by: ', regions(facts.failing_regions))
+  const seenBy = locations(facts, '. Seen by: ', regions(facts.failing_regions))
   return compose(
     [
       'MAYBE DOWN ',
@@ -143,7 +152,7 @@ export function maybeDownText(facts: NotificationFacts, linkRoom = 0): string {
 
 /** To the customer, about the first monitor that cannot be evaluated. `others`: how many more there are. */
 export function notWatchedText(
-  facts: Pick<NotificationFacts, 'monitor_name' | 'since_ms' | 'code'> & { others: number },
+  facts: Pick<NotificationFacts, 'monitor_name' | 'since_ms' | 'code' | 'time_zone'> & { others: number },
   linkRoom = 0,
 ): string {
   const more = facts.others > 0 ? ` and ${facts.others} more` : ''
@@ -156,7 +165,7 @@ export function notWatchedText(
 
 export function unconfirmedResolvedText(facts: NotificationFacts & { resolved_ms: number }): string {
   const what = facts.is_service ? 'the service is up' : 'mail is working'
-  const when = ` at ${shortTime(facts.resolved_ms)}: enough probes are reporting, ${what}`
+  const when = ` at ${shortTime(facts.resolved_ms, facts.time_zone)}: enough probes are reporting, ${what}`
   return compose(['CONFIRMED OK ', nameOf(facts), when, codeOf(facts)])
 }
 
@@ -188,7 +197,7 @@ export function addLink(text: string, link: string): string {
 function cutTail(text: string, room: number): string | null {
   const alphabet = alphabetFor([text])
   const [, facts = '', rest = '', code = ''] =
-    /^(.*?\d\d:\d\d UTC \d+ \w+|)(.*?)(\. Code \w+|)$/.exec(text) ?? []
+    /^(.*?\d\d:\d\d [A-Z]{3}\S* \d+ \w+|)(.*?)(\. Code \w+|)$/.exec(text) ?? []
   const left = alphabet.max - room - alphabet.size(facts + code)
   return left < 0 ? null : `${facts}${cutEnd(rest, left, alphabet)}${code}`
 }

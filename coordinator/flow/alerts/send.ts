@@ -8,8 +8,8 @@ import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
 import { teamId } from '../../core/access/team.ts'
 import { perDayMax } from '../../core/alerts/channels.ts'
 import { describeAlert, wholeText } from '../../core/alerts/message.ts'
+import { customerToName, inTimeZone } from '../../core/alerts/reader.ts'
 import { heldForMs, retryInMs } from '../../core/alerts/retries.ts'
-import { ownCustomerId } from '../../core/operations/built-in.ts'
 import type { ReadSecretKeys } from '../../keys/secret-keys.ts'
 import {
   type DestinationKey,
@@ -62,13 +62,14 @@ export async function sendNotification(
 
 function outgoingOf(
   notification: ClaimedNotification,
-  { customer_name, monitor_id, escalated }: SendingFacts,
+  { customer_name, monitor_id, escalated, time_zone, has_one_customer }: SendingFacts,
   link: string | null,
 ): OutgoingMessage {
   const { id, created_ms, customer_id, incident_id } = notification
-  const alert = notification.facts ?? { type: 'text', text: notification.text }
+  const stored = notification.facts ?? { type: 'text', text: notification.text }
   // These alerts concern many customers, and are merely attached to the incident of one.
-  const isOfMany = ['fleet', 'blind', 'blind_over'].includes(alert.type)
+  const isOfMany = ['fleet', 'blind', 'blind_over'].includes(stored.type)
+  const alert = inTimeZone(stored, notification.channel, isOfMany ? null : time_zone)
   const owner =
     customer_id === null || customer_id === teamId || customer_name === null || isOfMany
       ? null
@@ -76,8 +77,7 @@ function outgoingOf(
   const customer = ('customer' in alert ? alert.customer : undefined) ?? owner
   return {
     ...{ id, created_ms, alert, customer, link, escalated },
-    // Omit the implicit customer's name, which means nothing to people who monitor their own mail.
-    message: describeAlert(alert, customer?.id === ownCustomerId ? null : (customer?.name ?? null)),
+    message: describeAlert(alert, customerToName(customer, has_one_customer)),
     incident: incident_id === null || monitor_id === null ? null : { id: incident_id, monitor_id },
   }
 }

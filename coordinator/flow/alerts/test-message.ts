@@ -6,6 +6,7 @@ import type { Destination, OutgoingMessage, Sent } from '../../channels/channel.
 import { sendTo, standaloneMessage } from '../../channels/kinds.ts'
 import type { Gateway } from '../../channels/sms/gateways/gateway.ts'
 import { teamId } from '../../core/access/team.ts'
+import { hasOneCustomer } from '../../store/access/customers.ts'
 import { enableDestination } from '../../store/alerts/destinations.ts'
 import { reviewAfterEdit } from '../../store/alerts/reviews.ts'
 import { endTest, saveTestLink, type TestRow } from '../../store/alerts/tests.ts'
@@ -26,8 +27,9 @@ export async function sendTest(
   const url = destination.kind === 'sms' ? urlForPhones(context) : null
   const link = url === null ? null : makeLink(url, runtime)
   if (link !== null) await saveTestLink(database.system, test.id, link.token_hash)
+  const isOnlyCustomer = await hasOneCustomer(database.system)
   const outgoing = {
-    ...standaloneMessage(test.id, { type: 'test' }, runtime.wallMs(), customer),
+    ...standaloneMessage(test.id, { type: 'test' }, runtime.wallMs(), customer, isOnlyCustomer),
     link: link?.link ?? null,
   }
   const outlets = { gateways, smtp: settings.smtp, voice: settings.voice, network: settings.network }

@@ -127,3 +127,8 @@ export async function hasCustomers(sql: Sql): Promise<boolean> {
 export async function hasOneCustomer(sql: Sql): Promise<boolean> {
   return (await sql`select from customers where deleted_at is null limit 2`).length === 1
 }
+
+export async function timeZoneOf(sql: Sql, id: string): Promise<string> {
+  const [row] = await sql<{ time_zone: string }[]>`select time_zone from customers where id = ${id}`
+  return row?.time_zone ?? 'UTC'
+}

@@ -50,6 +50,9 @@ export async function disabledOfOperator(sql: Sql): Promise<Map<string, string>>
 
 export type SendingFacts = {
   customer_name: string | null
+  /** Of the customer that the notification is about. */
+  time_zone: string | null
+  has_one_customer: boolean
   monitor_id: string | null
   /** The destination was alerted in an earlier step or round. */
   escalated: boolean
@@ -84,8 +87,13 @@ export async function readSendingFacts(
             and customer_id = ${key.customer_id} and recipient <> 'operator'))
         from (select distinct about_id from pages where id = ${id} or merged_into = ${id}) affected)`
       : sql`0`
+  const alert = notification.facts
+  const aboutId = (alert && 'customer' in alert ? alert.customer?.id : undefined) ?? customer_id
   const [facts] = await sql<SendingFacts[]>`
     select (select name from customers where id = ${customer_id}) as customer_name,
+      (select time_zone from customers where id = ${aboutId}) as time_zone,
+      (select count(*) = 1 from (select from customers where deleted_at is null limit 2) first_two)
+        as has_one_customer,
       (select monitor_id from incidents where id = ${incident_id}) as monitor_id,
       (select disabled_reason from destination_states where ${isState(sql, key)}) as disabled_reason,
       ${escalated} as escalated, ${acceptedToday} as accepted_today`

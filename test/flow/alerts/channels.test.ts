@@ -62,6 +62,27 @@ async function story(methods: object[], options: Parameters<typeof WatchedMonito
 const acknowledge = (incidentId: string) => api.operator('POST', `/v1/incidents/${incidentId}/acknowledge`)
 const events = () => providers.of('webhook').map(({ body }) => body.type)
 
+test("people read the customer's time zone, programs get UTC, and the only customer is not named", async () => {
+  const { monitor, contact, settled } = await story(Object.values(providers.methods))
+  await api.operator('PATCH', `/v1/customers/${monitor.customerId}`, { time_zone: 'Asia/Kolkata' })
+  await monitor.goDown()
+  await settled()
+  const zonesIn = (text = '') => [...new Set(text.match(/(?<=\d:\d\d )[A-Z]{3}/g))]
+  for (const kind of ['ntfy', 'slack', 'teams', 'discord', 'telegram'])
+    expect(zonesIn(providers.of(kind)[0]?.raw), kind).toEqual(['IST'])
+  for (const kind of ['webhook', 'pagerduty']) expect(zonesIn(providers.of(kind)[0]?.raw)).toEqual(['UTC'])
+  const page = await api.as('')('GET', new URL(providers.of('ntfy')[0]?.body.click).pathname)
+  expect(zonesIn(page.body)).toEqual(['IST'])
+
+  const method_id = contact.methods.find(({ kind }: Json) => kind === 'ntfy').id
+  const sendTest = () => api.operator('POST', '/v1/test-messages', { contact_id: contact.id, method_id })
+  await sendTest()
+  await api.customer('Second')
+  await sendTest()
+  const jargon = /customer|operator|coordinator|service level|quorum/i
+  expect(providers.of('ntfy').map(({ raw }) => jargon.test(raw))).toEqual([false, false, true])
+})
+
 test('every channel gets the alert, its acknowledgement via the link, and the recovery', async () => {
   const { monitor, contact, settled } = await story(Object.values(providers.methods))
   const incidentId = await monitor.goDown()

@@ -32,7 +32,11 @@ async function tell(
   await monitor.judge()
 }
 
-const stopped = { outcome: 'unreachable', detail: { stage: 'connect', mx: 'mx.customer.example' } } as const
+const reason = 'The connection failed: connect ECONNREFUSED 192.0.2.1:25.'
+const stopped = {
+  outcome: 'unreachable',
+  detail: { stage: 'connect', mx: 'mx.customer.example', reason },
+} as const
 const rejected = { outcome: 'blocked', detail: { server_words: '554 5.7.1 Service unavailable' } } as const
 
 async function failsTwice(
@@ -50,7 +54,7 @@ const toCustomer = async (monitor: WatchedMonitor) =>
 test('one probe for a quorum of two: MAYBE DOWN after the second failure', async () => {
   const monitor = await alone({ vantages: 3, quorum: 2 })
   await failsTwice(monitor, stopped)
-  expect(await toCustomer(monitor)).toEqual([expect.stringMatching(/^MAYBE DOWN .*no connection to mx/)])
+  expect(await toCustomer(monitor)).toEqual([expect.stringMatching(/^MAYBE DOWN .*connection refused by mx/)])
 })
 
 test('also if an incident about missing locations was already open, and it counts from the start of the outage', async () => {
@@ -66,7 +70,9 @@ test('also if an incident about missing locations was already open, and it count
 test('a quorum of one without a reference server: a plain DOWN', async () => {
   const monitor = await alone()
   await failsTwice(monitor, stopped)
-  expect(await toCustomer(monitor)).toEqual([expect.stringMatching(/^DOWN .*no connection to mx/)])
+  expect(await toCustomer(monitor)).toEqual([
+    expect.stringMatching(/^DOWN .*connection refused by mx\S+ Code/),
+  ])
 })
 
 test('no plain DOWN while the probe cannot reach any other mail system either', async () => {

@@ -43,7 +43,7 @@ describe('failures', () => {
         begin: () => stopped.stop(),
         end: () => stopped.start(),
       })
-      assert.match(incident.cause.text, /no connection to mail\.stopped\.test/)
+      assert.match(incident.cause.text, /connection refused by mail\.stopped\.test/)
     })
 
     test('port 25 of the customer’s mail server does not respond', async (t) => {

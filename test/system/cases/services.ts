@@ -27,8 +27,8 @@ const atOnce = { concurrency: true }
 
 /** The outcome, and how the SMS names it. */
 const siteOutages: [Trouble, string, RegExp][] = [
-  ['stopped', 'unreachable', /no connection to stopped\.services\.test/],
-  ['hanging', 'unreachable', /connection lost at banner \(hanging\.services\.test\)/],
+  ['stopped', 'unreachable', /connection refused by stopped\.services\.test/],
+  ['hanging', 'unreachable', /timed out at banner \(hanging\.services\.test\)/],
   ['expired', 'tls', /(certificate|no TLS).* \(expired\.services\.test\)/],
   ['misnamed', 'tls', /(certificate|no TLS).* \(misnamed\.services\.test\)/],
   ['plain', 'tls', /no TLS.* \(plain\.services\.test\)/],
@@ -46,7 +46,7 @@ const outages = [
   ...services.map((service) => ({
     name: `${service}-often`,
     outcome: 'unreachable',
-    words: /no connection/,
+    words: /connection refused/,
   })),
   ...siteOutages.flatMap(([site, outcome, words]) =>
     services.map((service) => ({ name: `${service}-${site}`, outcome, words })),

@@ -67,12 +67,7 @@ describe('alerts by e-mail', () => {
     const down = (await mail('DOWN')).replaceAll(/=\r?\n/g, '')
     lab.customer.accept('mailed')
     const up = await mail('UP')
-    for (const part of [
-      /^Customer: /m,
-      /The mailbox is closed/,
-      /^Failing from: \w+, \w+/m,
-      /^Acknowledge: http.+\/a\//m,
-    ])
+    for (const part of [/The mailbox is closed/, /^Failing from: \w+, \w+/m, /^Acknowledge: http.+\/a\//m])
       assert.match(down, part)
     assert.match(down, /^Auto-Submitted: auto-generated/m)
     const threadOf = (text: string) => /^References:\s+(\S+)/m.exec(text)?.[1]
