@@ -143,6 +143,7 @@ async function startParts(options: ProbeOptions): Promise<RunningProbe> {
       logger.info('the probe is stopping')
       deliverability.stop()
       sending.stop()
+      await coordination.stopTakingJobs()
       await inbox.stop()
       await tester.stop()
       await Promise.race([coordination.drained(), sleep(runtime, drainMsMax)])

@@ -22,6 +22,7 @@ import { type Discover, Discoveries } from './discoveries.ts'
 import { type CheckDomain, createDomainChecks } from './domain-checks.ts'
 import { createFrameHandler } from './handle-frames.ts'
 import type { Identity } from './identity.ts'
+import { JobIntake } from './job-intake.ts'
 import { createJobs } from './jobs.ts'
 import { Link } from './link.ts'
 import { Reporter } from './report-results.ts'
@@ -55,6 +56,8 @@ export type Coordination = {
   trouble(): string | undefined
   assignmentsVersion(): number
   counts(): ReturnType<Reporter['counts']>
+  /** Call before the tests are stopped, or a job would be acknowledged and never run. */
+  stopTakingJobs(): Promise<void>
   /** Resolves when the coordinator has acknowledged everything, or cannot be reached. */
   drained(): Promise<void>
   stop(): void
@@ -121,17 +124,24 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     send: (answer) => takesSamples() && link.send(answer),
     logger,
   })
+  const passwordOf: Coordination['passwordOf'] = (secret, waitMs) =>
+    // Wait longer for a token, which may have to be fetched from the provider first.
+    secrets.isOAuth(secret) ? tokens.tokenOf(secret, 2 * waitMs) : secrets.passwordOf(secret, waitMs)
+  const intake = new JobIntake({
+    ...{ runtime, jobs, secrets, passwordOf },
+    onJob: (job, startBeforeMs) => started().onJob(job, startBeforeMs),
+    send: (answer) => link.send(answer),
+  })
   const frame = createFrameHandler({
     runtime,
     identity,
     assignments,
-    jobs,
+    jobs: intake,
     reporter,
     secrets,
     tokens,
     discoveries,
     domainChecks,
-    onJob: (job, startBeforeMs) => started().onJob(job, startBeforeMs),
     send: (answer) => link.send(answer),
     logger,
   })
@@ -157,9 +167,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
   return {
     spool,
     assignments,
-    passwordOf: (secret, waitMs) =>
-      // Wait longer for a token, which may have to be fetched from the provider first.
-      secrets.isOAuth(secret) ? tokens.tokenOf(secret, 2 * waitMs) : secrets.passwordOf(secret, waitMs),
+    passwordOf,
     reportProgress(job_id, given) {
       const progress = withDetailFor(shared, given)
       if (acceptsProgress) link.send({ v: wireVersion, type: 'job_progress', job_id, progress })
@@ -175,6 +183,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     trouble: () => link.trouble(),
     assignmentsVersion: () => assignments.version(),
     counts: () => reporter.counts(),
+    stopTakingJobs: () => intake.close(),
     drained: () => reporter.drained(),
     stop() {
       link.stop()

@@ -1,14 +1,13 @@
 import { secondMs } from '../../common/durations.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import type { Job } from '../../common/wire/assignment.ts'
-import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
+import type { ProbeFrame } from '../../common/wire/frames.ts'
 import type { AccessTokens } from './access-tokens.ts'
 import type { AssignmentBook } from './assignments.ts'
 import type { Discoveries } from './discoveries.ts'
 import type { DomainChecks } from './domain-checks.ts'
 import type { Identity } from './identity.ts'
-import type { Jobs } from './jobs.ts'
+import type { JobIntake } from './job-intake.ts'
 import type { Reporter } from './report-results.ts'
 import type { Secrets } from './secrets.ts'
 import type { Delivery } from './session.ts'
@@ -20,21 +19,19 @@ export type FrameHandlerOptions = {
   runtime: Runtime
   identity: Identity
   assignments: AssignmentBook
-  jobs: Jobs
+  jobs: JobIntake
   reporter: Reporter
   secrets: Secrets
   tokens: AccessTokens
   discoveries: Discoveries
   domainChecks: DomainChecks
-  onJob: (job: Job, startBeforeMs: number) => void
   send: (frame: ProbeFrame) => void
   logger: Logger
 }
 
 /** If the handler throws a coded error, the coordinator is sent an error frame. */
 export function createFrameHandler(options: FrameHandlerOptions): (frame: Delivery) => Promise<void> {
-  const { runtime, identity, assignments, jobs, reporter, secrets, discoveries, onJob, send, logger } =
-    options
+  const { runtime, identity, assignments, jobs, reporter, secrets, discoveries, send, logger } = options
 
   const renew = (certificate: string): void => {
     if (identity.renew(certificate))
@@ -48,13 +45,6 @@ export function createFrameHandler(options: FrameHandlerOptions): (frame: Delive
       { difference_ms: differenceMs },
       'the clocks of probe and coordinator differ: check NTP on both machines',
     )
-  }
-
-  const takeJob = async (jws: string): Promise<void> => {
-    const { job, startBeforeMs } = await jobs.accept(jws)
-    secrets.jobTaken(job)
-    onJob(job, startBeforeMs)
-    send({ v: wireVersion, type: 'job_taken', job_id: job.id })
   }
 
   const takeChunk = async (hash: string, chunk: string): Promise<void> => {
@@ -74,7 +64,7 @@ export function createFrameHandler(options: FrameHandlerOptions): (frame: Delive
       case 'page':
         return await takeChunk(frame.hash, frame.page)
       case 'job':
-        return await takeJob(frame.job)
+        return await jobs.take(frame.job)
       case 'secrets':
         return await secrets.accept(frame.secrets)
       case 'token':

@@ -157,7 +157,11 @@ export class Secrets {
     const { promise, resolve } = Promise.withResolvers<void>()
     const waiting = this.#waiting.get(secret) ?? new Set()
     this.#waiting.set(secret, waiting.add(resolve))
-    const cancel = this.#options.runtime.setTimer(waitMs, resolve)
+    const cancel = this.#options.runtime.setTimer(waitMs, () => {
+      // A request that the coordinator failed to handle gets no answer, so the next caller repeats it.
+      this.#asked?.delete(secret)
+      resolve()
+    })
     await promise
     cancel()
     waiting.delete(resolve)

@@ -25,6 +25,7 @@ export function whyStillWaiting(
   ])
   if (textByRegion.size === 0)
     return [`The first tests are running. They can take up to ${seconds(timeout_s)}.`]
+  if (verdicts.length === 1) return [...new Set(textByRegion.values())]
   const alike = Map.groupBy([...textByRegion.keys()].sort(), (region) => textByRegion.get(region))
   return [...alike].map(([text, regions]) => `From ${regions.join(', ')}: ${text}`)
 }

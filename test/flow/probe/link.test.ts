@@ -1,5 +1,6 @@
 /** The probe's side of the link against a fake coordinator, over a real WebSocket. */
 
+import { decodeJwt } from 'jose'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { minuteMs, secondMs } from '../../../common/durations.ts'
 import { noProxies } from '../../../common/http/proxies.ts'
@@ -339,6 +340,61 @@ describe('assignments and jobs over the link', () => {
     coordinator.send({ v: 1, type: 'job', job })
     expect((await coordinator.take('error')).code).toBe('DOCUMENT_REPLAYED')
     expect(again.jobs).toEqual([])
+  })
+})
+
+describe('the first test of a monitor with a login', () => {
+  const secret = uuidOf(901)
+  const target = {
+    host: 'imap.acme.example',
+    port: 993,
+    tls: 'implicit',
+    auth: { user: 'scout', secret },
+  } as const
+  const first: Job = { id: uuidOf(60), cause: 'test_now', plan: testPlan({ kind: 'imap', target }) }
+  const order = async () =>
+    coordinator.send({ v: 1, type: 'job', job: await home.job(first, probeId, runtime.wallMs()) })
+  beforeEach(() => {
+    coordinator.version = '0.2.0'
+  })
+
+  it('starts once the password is there, which is requested again if no answer comes', async () => {
+    const { jobs } = await startOpenProbe()
+    await order()
+    await coordinator.take('want_secrets')
+    await runtime.advanceAsync(10 * secondMs)
+    expect(jobs).toEqual([])
+    const { x } = decodeJwt<{ body: { x: string } }>((await coordinator.take('want_secrets')).request).body
+    const secrets = await home.secrets(x, { [secret]: 'hunter2' }, probeId, runtime.wallMs())
+    coordinator.send({ v: 1, type: 'secrets', secrets })
+    await expect.poll(() => jobs).toEqual([first])
+  })
+
+  it('starts after 30 s without it, so that its result reports the missing password', async () => {
+    const { jobs } = await startOpenProbe()
+    await order()
+    await coordinator.take('job_taken')
+    for (let tries = 0; tries < 3; tries++) {
+      expect(jobs).toEqual([])
+      await runtime.advanceAsync(10 * secondMs)
+    }
+    await expect.poll(() => jobs).toEqual([first])
+  })
+
+  it('is left for the next start by a probe that is stopping', async () => {
+    const stopping = await startOpenProbe()
+    await stopping.coordination.stopTakingJobs()
+    await order()
+    coordinator.send({ v: 1, type: 'error', code: 'INTERNAL', detail: 'after the job' })
+    await stopping.logged('after the job')
+    stopping.coordination.stop()
+    stopping.store.close()
+    const { jobs, coordination } = await startOpenProbe()
+    await order()
+    await coordinator.take('job_taken')
+    // A job that was acknowledged is never sent again, so it must start before the probe stops.
+    await coordination.stopTakingJobs()
+    expect([stopping.jobs, jobs]).toEqual([[], [first]])
   })
 })
 
