@@ -8,12 +8,12 @@ import { win32 } from 'node:path'
 import { type Environment, parseHostPort } from '../common/config.ts'
 import { errorMessage, MailscoutError } from '../common/errors.ts'
 import { coerceString } from '../common/json.ts'
+import { envelopeSenderError } from '../common/mail/envelope-sender.ts'
 import { isDomain, isMailAddress, isPinnableDomain, isRecipient } from '../common/mail/headers.ts'
 import { isPublicKeyX } from '../common/mail/jws.ts'
 import { unreadSettings, unreadText } from '../common/setting-names.ts'
 import type { TlsMode } from '../common/smtp/dialogue.ts'
 import { readMailbox, readServer, unquoted } from '../common/typed.ts'
-import { envelopeSenderError } from './envelope-sender.ts'
 import { isObject, readObject, readSettingsText, refuseErrors } from './settings-file.ts'
 
 export type HostPort = { host: string; port: number }

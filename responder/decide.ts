@@ -7,6 +7,7 @@
  * clock. `decisionSteps` yields the input of each check, and `decide` runs it to completion.
  */
 import { isMailscoutError, type MailscoutError } from '../common/errors.ts'
+import { isEnvelopeSender } from '../common/mail/envelope-sender.ts'
 import { isRecipient } from '../common/mail/headers.ts'
 import { answerable, type LoopReason } from '../common/mail/loop-guard.ts'
 import {
@@ -28,7 +29,6 @@ import {
   verifyToken,
 } from '../common/mail/token.ts'
 import type { ResponderConfig } from './config.ts'
-import { isEnvelopeSender } from './envelope-sender.ts'
 
 /** The envelope of the message, as far as it is known. */
 export type Delivery = { sender?: string; recipients: readonly string[] }

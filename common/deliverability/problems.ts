@@ -192,7 +192,7 @@ export const problems = {
   blocklist_unusable: problem(
     'advice',
     'A listing on this list would go unnoticed.',
-    "The operator should check the list's terms of use, its key and the probes' DNS resolver.",
+    "Check the list's terms of use, its key and the probes' DNS resolver.",
   ),
 
   reverse_dns_missing: problem(
@@ -213,7 +213,7 @@ export const problems = {
   null_sender: problem(
     'advice',
     'Normal mail of the domain may be treated differently, so this says nothing about it.',
-    'Give the responder an envelope sender in the domain (envelope_from, or install.sh --envelope-from).',
+    "Enter a mailbox for bounces in the responder's installation steps (--envelope-from), and rerun them.",
   ),
 } satisfies Record<string, Problem>
 

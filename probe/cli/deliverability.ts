@@ -1,5 +1,6 @@
 /** The deliverability checks of a domain, as `mailscout check` reports and prints them. Pure. */
 import { checkTitles } from '../../common/deliverability/checks.ts'
+import { gapsOf, lackingText } from '../../common/deliverability/gaps.ts'
 import { problemOf } from '../../common/deliverability/problems.ts'
 import type { CheckResult, DomainCheckReport } from '../../common/wire/deliverability.ts'
 
@@ -24,6 +25,18 @@ export function deliverabilityProblem({ checks }: DeliverabilityReport): string 
   if (first === undefined) return undefined
   const titles = [...new Set(others.map(({ check }) => checkTitles[check]))]
   return titles.length === 0 ? first.detail : `${first.detail} Also: ${titles.join(', ')}.`
+}
+
+/** What the first line adds so that OK is not read as more than it is. Empty if nothing. */
+export function deliverabilityGaps({ checks }: DeliverabilityReport): string[] {
+  const { lacking, not_checked } = gapsOf(checks, ['dkim'])
+  const titles = not_checked.map((name) =>
+    checks.some(({ check }) => check === name) ? checkTitles[name] : 'DKIM key (no selector given)',
+  )
+  return [
+    ...(lacking.length > 0 ? [`${lackingText(lacking)}.`] : []),
+    ...(titles.length > 0 ? [`${titles.length} not checked: ${titles.join(', ')}.`] : []),
+  ]
 }
 
 const labels = { good: 'OK', bad: 'WARNING', advice: 'advice', unknown: 'unknown' }

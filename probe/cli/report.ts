@@ -4,7 +4,12 @@ import type { DomainCheckReport } from '../../common/wire/deliverability.ts'
 import type { Service, ServiceResult } from '../checks/service.ts'
 import type { Discovery } from '../discovery/discover.ts'
 import { isPort25Silent, type Proposal } from '../discovery/proposals.ts'
-import { type DeliverabilityReport, deliverabilityProblem, reportDeliverability } from './deliverability.ts'
+import {
+  type DeliverabilityReport,
+  deliverabilityGaps,
+  deliverabilityProblem,
+  reportDeliverability,
+} from './deliverability.ts'
 import { type DiagnosisContext, diagnose, type Status, worstOf } from './diagnose.ts'
 import { urlOf } from './target.ts'
 
@@ -54,7 +59,10 @@ export function reportDomain(typed: string, discovery: Discovery, context: Diagn
 export function withDeliverability(report: Report, checked: DomainCheckReport): Report {
   const deliverability = reportDeliverability(checked)
   const problem = deliverabilityProblem(deliverability)
-  if (problem === undefined) return { ...report, deliverability }
+  if (problem === undefined) {
+    const gaps = report.status === 'OK' ? deliverabilityGaps(deliverability) : []
+    return { ...report, summary: [report.summary, ...gaps].join(' '), deliverability }
+  }
   const status = worstOf([report.status, 'WARNING'])
   return { ...report, status, summary: `${report.summary} ${problem}`, deliverability }
 }

@@ -4,10 +4,10 @@
  */
 import { parseHostPort } from '../../common/config.ts'
 import { errorMessage, MailscoutError } from '../../common/errors.ts'
+import { envelopeSenderError } from '../../common/mail/envelope-sender.ts'
 import { isMailAddress } from '../../common/mail/headers.ts'
 import { readMailbox, unquoted } from '../../common/typed.ts'
 import { overSmtp, type ResponderConfig, type Submission } from '../config.ts'
-import { envelopeSenderError } from '../envelope-sender.ts'
 
 export type ImailArguments = { file: string; server: string | undefined; from: string | undefined }
 

@@ -1,9 +1,11 @@
 import type { Static } from 'typebox'
 import { checkNames } from '../../../common/deliverability/checks.ts'
+import { gapsOf } from '../../../common/deliverability/gaps.ts'
 import { problemOf } from '../../../common/deliverability/problems.ts'
 import { isoTime } from '../../../common/durations.ts'
 import type * as contract from '../../contract/domains/domains.ts'
 import { showHops } from '../../contract/history/hops.ts'
+import { expectedChecks, whyNotChecked } from '../../core/domains/not-checked.ts'
 import { mergeSummaries, overallStatus, statusOf } from '../../core/domains/status.ts'
 import type { Tally } from '../../core/domains/tally.ts'
 import type { DomainDetail, DomainRow } from '../../store/domains/domains.ts'
@@ -13,17 +15,19 @@ import { isoOrNull } from '../views.ts'
 export function showDomain(row: DomainRow): Static<typeof contract.Domain> {
   const { id, customer_id, customer_name, name } = row
   const summary = mergeSummaries(row.summaries)
+  const results = checkNames.flatMap((check) => (summary[check] ? { check, status: summary[check] } : []))
   return {
     ...{ id, customer_id, customer_name, name },
     status: overallStatus(summary),
-    summary: checkNames.flatMap((check) => (summary[check] ? { check, status: summary[check] } : [])),
+    summary: results,
+    ...gapsOf(results, expectedChecks),
     checked_at: isoOrNull(row.checked_ms),
     next_check_at: isoTime(row.due_ms),
   }
 }
 
 export const showDomainDetail = (row: DomainDetail): Static<typeof contract.DomainDetail> => ({
-  ...showDomain(row),
+  ...withReasons(showDomain(row), row),
   regions: [...new Set(row.locations.map(({ region }) => region))].sort(),
   checks: showChecks(row.tallies),
   records: row.records
@@ -36,6 +40,12 @@ export const showDomainDetail = (row: DomainDetail): Static<typeof contract.Doma
     message: sample && showMessage(sample),
   })),
 })
+
+function withReasons(domain: Static<typeof contract.Domain>, { tallies, monitors }: DomainDetail) {
+  const all = [...tallies, ...monitors.flatMap((monitor) => monitor.tallies)]
+  const run = domain.summary.map(({ check }) => check)
+  return { ...domain, not_checked_reasons: whyNotChecked(domain.not_checked, all, run) }
+}
 
 const showChecks = (tallies: readonly Tally[]) =>
   checkNames.flatMap((name) => tallies.filter(({ check }) => check === name)).map(showCheck)

@@ -1,6 +1,11 @@
 /** Building blocks for the responder's setup guides. */
 
-export type ResponderConfig = { root_keys: string[]; return_domains: string[]; addresses: string[] }
+export type ResponderConfig = {
+  root_keys: string[]
+  return_domains: string[]
+  addresses: string[]
+  envelope_from?: string
+}
 export type GuideFile = { path: string; mode: string; content: string }
 
 export type GuideInput = {
@@ -35,14 +40,13 @@ export const lastStep = 'Press "Test now". The monitor stays "pending" until the
  * Gmail requires one of the two. `how` describes how to set the sender in this kind of installation.
  */
 export function senderSteps(
-  { address, repliesToGoogle }: GuideInput,
-  how = (sender: string) => `add "envelope_from": "${sender}" to responder.json`,
+  { config, repliesToGoogle }: GuideInput,
+  how = 'add "envelope_from": "ADDRESS" to responder.json',
 ): string[] {
-  if (!repliesToGoogle) return []
-  const sender = address.replace(/^.*@/, /^postmaster@/i.test(address) ? 'bounces@' : 'postmaster@')
+  if (!repliesToGoogle || config.envelope_from !== undefined) return []
   return [
     'Replies go to a mailbox at Google, which can reject them (550 5.7.26) because they come from the null ' +
-      `sender. Unless your server signs such mail with DKIM, ${how(sender)}. Use an address that somebody ` +
+      `sender. Unless your server signs such mail with DKIM, ${how}. Use an existing mailbox that somebody ` +
       "reads, and check that its domain's SPF record covers your server.",
   ]
 }
@@ -85,7 +89,7 @@ export const writeCommands = (files: readonly GuideFile[]): string =>
 export const programSource = ({ from, sha256 }: GuideInput): string => {
   const remark =
     sha256 === undefined
-      ? 'not built yet: run "npm run build" where the coordinator is installed'
+      ? 'not built yet: run "npm run build" where Mailscout is installed'
       : `SHA-256 ${sha256}`
   return `${from}/mailscout-responder.cjs (${remark})`
 }

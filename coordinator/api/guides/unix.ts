@@ -48,7 +48,7 @@ export function pipeGuide(system: PipeSystem, input: GuideInput): Guide {
         `copy both files to it and use --program ${programName} instead of --from.`,
       remarks[system],
       'Replies are sent through the local sendmail program, like other outgoing mail.',
-      ...senderSteps(input, (sender) => `run ${scriptName} with --envelope-from ${quoted(sender)}`),
+      ...senderSteps(input, `run ${scriptName} with --envelope-from ADDRESS`),
       lastStep,
     ],
   }
@@ -63,6 +63,7 @@ function installCommands(
     ...(filters.includes(system) ? [`--system ${system}`] : []),
     ...(sha256 === undefined ? [] : [`--sha256 ${[sha256, shSha256].filter(Boolean).join(',')}`]),
     `--address ${quoted(address)}`,
+    ...(config.envelope_from === undefined ? [] : [`--envelope-from ${quoted(config.envelope_from)}`]),
     `--root-keys ${config.root_keys.join(',')}`,
     `--return-domains ${config.return_domains.join(',')}`,
     '--wait 600',

@@ -1,20 +1,25 @@
 import { Type } from 'typebox'
 import { MailscoutError } from '../../../common/errors.ts'
+import { envelopeSenderError } from '../../../common/mail/envelope-sender.ts'
+import { isMailAddress } from '../../../common/mail/headers.ts'
 import { isOfKind } from '../../../common/wire/assignment.ts'
-import { Guide, Platform, System } from '../../contract/monitors/responder.ts'
+import { EnvelopeFrom, Guide, Platform, System } from '../../contract/monitors/responder.ts'
 import { ById, field, query } from '../../contract/schemas.ts'
 import { receivesAtGoogle } from '../../core/quotas/probe-quota.ts'
 import { domainsToPin } from '../../core/readiness/return-domains.ts'
+import { fieldError } from '../../manage/errors.ts'
 import { knownMonitor } from '../../manage/monitors/monitors.ts'
 import { listLoadedProbes, returnDomains } from '../../store/fleet/probes.ts'
 import { targetAddresses } from '../../store/monitors/monitors.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
+import type { ResponderConfig } from '../guides/guide.ts'
 import { readDownload, shProgramPath } from './responder-files.ts'
 import { responderGuide } from './responder-guide.ts'
 
 const GuideQuery = query({
   system: Type.Optional(field(System, 'The server type. Default: `postfix`')),
   platform: Type.Optional(Platform),
+  envelope_from: Type.Optional(EnvelopeFrom),
 })
 
 export function registerResponder(app: ApiServer, context: ApiContext): void {
@@ -49,7 +54,14 @@ export function registerResponder(app: ApiServer, context: ApiContext): void {
       // Without this list, the responder would also reply to an intercepted test message for another address.
       const domain = address.split('@')[1]?.toLowerCase() ?? ''
       const addresses = await read(context, whose, (sql) => targetAddresses(sql, monitor.customer_id, domain))
-      const config = { root_keys: [context.keys.rootX], return_domains, addresses }
+      const { envelope_from } = request.query
+      const config = {
+        root_keys: [context.keys.rootX],
+        return_domains,
+        addresses,
+        ...(envelope_from && { envelope_from }),
+      }
+      checkEnvelopeSender(config)
       const program = await readDownload(context.responderPath)
       return responderGuide(request.query.system ?? 'postfix', {
         address,
@@ -62,4 +74,18 @@ export function registerResponder(app: ApiServer, context: ApiContext): void {
       })
     },
   )
+}
+
+/** A responder with such a sender would reject its configuration, and reply to nothing. */
+function checkEnvelopeSender({ envelope_from, addresses, return_domains }: ResponderConfig): void {
+  if (envelope_from === undefined) return
+  const settings = {
+    addresses: addresses.map((one) => one.toLowerCase()),
+    from: undefined,
+    returnDomains: return_domains,
+  }
+  const error = isMailAddress(envelope_from)
+    ? envelopeSenderError(envelope_from, settings)
+    : 'must be a mail address'
+  if (error !== undefined) throw fieldError('envelope_from', error)
 }

@@ -90,18 +90,31 @@ export const Domain = Type.Object({
   name: field(Text, 'The domain of the test address, in its ASCII form', 'acme.example'),
   status: field(
     oneOf('bad', 'suspected', 'unknown', 'good'),
-    '`bad` or `suspected` if any check is. Otherwise `good` if any check has passed',
+    '`bad` or `suspected` if any check is. Otherwise `good` if any check has passed, even if ' +
+      '`lacking` or `not_checked` lists others',
     'good',
   ),
   summary: Type.Array(Type.Object({ check: CheckName, status: Status }), {
     description: 'The worst status of each check that has run',
   }),
+  lacking: Type.Array(CheckName, {
+    description: 'The checks with `advice` about something that receivers expect, such as DKIM or DMARC',
+  }),
+  not_checked: Type.Array(CheckName, { description: 'The checks that could not tell, or have not run' }),
   checked_at: field(orNull(Time), 'When its records were last checked; null if never', at('10:02:18.100')),
   next_check_at: field(Time, 'When they are due again', at('11:02:18.100')),
 })
 
 export const DomainDetail = Type.Object({
   ...Domain.properties,
+  not_checked_reasons: Type.Array(
+    Type.Object({
+      checks: Type.Array(CheckName, { description: 'The checks that it applies to' }),
+      reason: field(Text, 'Why they have no verdict', 'The TXT look-up of acme.example timed out.'),
+      fix: field(orNull(Text), 'What would let them tell; null if that is not known', null),
+    }),
+    { description: 'The reasons for `not_checked`' },
+  ),
   regions: Values('The locations that check it. Probes older than 0.3 cannot', 'us-east-1'),
   checks: Checks('The checks of its records, and of its sending addresses'),
   records: Type.Array(

@@ -1,4 +1,5 @@
 import { Type } from 'typebox'
+import { readMailbox } from '../../../common/typed.ts'
 import { field, oneOf, orNull, Text } from '../schemas.ts'
 
 export const responderSystems = [
@@ -19,6 +20,17 @@ export const Platform = field(
   'Where the mailbox agent runs, for the systems that use it. Default: `linux`',
   'linux',
 )
+/** Limited to what install.sh accepts, none of which is special to a shell. */
+export const EnvelopeFrom = Type.String({
+  maxLength: 254,
+  pattern: '^[a-z0-9_][a-z0-9._+-]*@[a-z0-9-]+(\\.[a-z0-9-]+)+$',
+  expects: 'a plain mail address',
+  read: (text: string) => readMailbox(text).toLowerCase(),
+  description:
+    'An existing mailbox in the domain, which becomes the envelope sender of replies and gets their ' +
+    'bounces. Default: the null sender, with which SPF and DKIM often cannot be checked',
+  examples: ['bounces@acme.example'],
+})
 const texts = (description: string, ...example: string[]) =>
   Type.Array(Text, { description, examples: [example] })
 
@@ -29,6 +41,9 @@ const config = {
   ),
   return_domains: texts('The domains that replies may be sent to', 'eu.probe.example', 'us.probe.example'),
   addresses: texts('The test addresses that the responder handles', 'scout@acme.example'),
+  envelope_from: Type.Optional(
+    field(Text, 'The envelope sender of replies, if one was given', 'bounces@acme.example'),
+  ),
 }
 const File = Type.Object({
   path: field(Text, 'The path to install it at', '/home/scout/.forward'),

@@ -1,4 +1,5 @@
 import { checkTitles } from '../../../common/deliverability/checks.ts'
+import { lackingText } from '../../../common/deliverability/gaps.ts'
 import type { Domain, DomainCheck } from '../api/resources.ts'
 import type { Mark } from './verdicts.ts'
 
@@ -10,10 +11,25 @@ export const checkMarks: Record<DomainCheck['status'], Mark> = {
   good: { tone: 'good', shape: 'check', word: 'Good', meaning: '' },
 }
 
-export function domainMark({ status, checked_at }: Domain): Mark {
-  if (status === 'good') return { ...checkMarks.good, word: 'No problems' }
+export const titlesOf = (checks: Domain['not_checked']): string =>
+  checks.map((check) => checkTitles[check]).join(', ')
+
+/** Green only if nothing that receivers expect is missing, and every check could tell. */
+export function domainMark(domain: Pick<Domain, 'status' | 'checked_at' | 'lacking' | 'not_checked'>): Mark {
+  const { status, checked_at, lacking, not_checked } = domain
+  if (isTrouble(domain)) return checkMarks[status]
   const isNew = status === 'unknown' && checked_at === null
-  return isNew ? { tone: 'idle', shape: 'dots', word: 'Not checked yet', meaning: '' } : checkMarks[status]
+  if (isNew) return { tone: 'idle', shape: 'dots', word: 'Not checked yet', meaning: '' }
+  const gaps = [
+    ...(lacking.length > 0 ? [lackingText(lacking)] : []),
+    ...(not_checked.length > 0 ? [`${not_checked.length} not checked`] : []),
+  ]
+  if (gaps.length === 0) return { ...checkMarks.good, word: 'No problems' }
+  return {
+    ...(lacking.length > 0 ? checkMarks.suspected : checkMarks.unknown),
+    word: gaps.join(' · '),
+    meaning: not_checked.length > 0 ? `Not checked: ${titlesOf(not_checked)}.` : '',
+  }
 }
 
 export const isTrouble = ({ status }: Pick<DomainCheck, 'status'>): boolean =>

@@ -15,6 +15,26 @@ afterAll(() => api?.stop())
 const both = ['eu', 'us']
 const kinds = (warnings: Json[]) => warnings.map(({ kind }) => kind)
 
+test('a domain says what it lacks, what was not checked, and why', async () => {
+  const { report, sample, show } = await checkedDomain(api)
+  await report(both, [
+    result('mx', 'good'),
+    result('spf', 'good'),
+    result('dmarc', 'absent', 'dmarc_missing'),
+  ])
+  expect(await show()).toMatchObject({
+    status: 'good',
+    lacking: ['dmarc'],
+    not_checked: { length: 5 },
+    not_checked_reasons: [{ reason: expect.stringContaining('No message') }],
+  })
+  await sample(both, [result('message_spf', 'unknown', 'null_sender')])
+  expect((await show()).not_checked_reasons[0]).toMatchObject({
+    checks: ['message_spf'],
+    fix: expect.stringContaining('--envelope-from'),
+  })
+})
+
 test('a broken record and the messages that fail because of it are one warning, and no outage', async () => {
   const { monitor, report, sample, findings, show } = await checkedDomain(api)
   await api.operator('PATCH', `/v1/escalation-policies/${monitor.policyId}`, { warnings: 'all_channels' })

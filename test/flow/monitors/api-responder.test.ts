@@ -52,6 +52,31 @@ test.each([
   })
 })
 
+const withSender = (system: string, sender: string) =>
+  guideFor(`${system}&envelope_from=${encodeURIComponent(sender)}`)
+
+test('a mailbox for bounces goes into the commands and files, but only if one is given', async () => {
+  expect(JSON.stringify(await guideFor('postfix'))).not.toContain('envelope')
+  expect((await withSender('postfix', ' It+b@Acme.example')).install).toContain(
+    '--envelope-from it+b@acme.example \\',
+  )
+  for (const system of ['postfix', 'sink', 'imail', 'exchange-event-sink'])
+    expect((await withSender(system, 'it@acme.example')).files).toContainEqual(
+      expect.objectContaining({ content: expect.stringContaining('"envelope_from": "it@acme.example"') }),
+    )
+})
+
+test.each([
+  'it',
+  'it@other.example',
+  '$HOME@acme.example',
+  '-f@acme.example',
+  'a..b@acme.example',
+  'a\nb@acme.example',
+])('%j is refused as the mailbox for bounces', async (sender) =>
+  expect((await withSender('postfix', sender)).errors).toMatchObject([{ field: 'envelope_from' }]),
+)
+
 test('a program that is not built says what to do, and is served once it is', async () => {
   rmSync(responderPath)
   for (const url of ['/responder/mailscout-responder.cjs', '/responder/mailscout-responder.cjs.sha256'])

@@ -114,8 +114,8 @@ test("a relay's load is shown, and the monitor that would exceed its limit gets 
 
   const steps = async (system: string) =>
     (await acme.ask('GET', `/v1/monitors/${monitor.id}/responder?system=${system}`)).body.steps.join()
-  expect(await steps('postfix')).toContain('--envelope-from postmaster@own.example')
-  expect(await steps('imail')).toContain('"envelope_from": "postmaster@own.example"')
+  expect(await steps('postfix')).toContain('--envelope-from ADDRESS')
+  expect(await steps('imail')).toContain('"envelope_from": "ADDRESS"')
   expect(await steps('microsoft365')).not.toContain('envelope')
 })
 

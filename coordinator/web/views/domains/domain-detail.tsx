@@ -10,7 +10,7 @@ import { Age, Moment } from '../../parts/time.tsx'
 import { useAction, useLoad, useNow } from '../../state/hooks.ts'
 import { showsCustomers } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
-import { domainMark, isTrouble } from '../../text/domains.ts'
+import { domainMark, isTrouble, titlesOf } from '../../text/domains.ts'
 import { ChangesPanel, Lines } from './changes.tsx'
 import { CheckRows, CheckSummary } from './checks.tsx'
 import { MessagePanel } from './message-panel.tsx'
@@ -38,6 +38,7 @@ export function DomainPage({ id }: { id: string }) {
           <CheckRows checks={[...troubles.values()]} />
         </Panel>
       )}
+      <NotChecked domain={domain} />
       <div class="columns">
         <div class="column">
           <Panel title="DNS and blocklists">
@@ -69,7 +70,7 @@ function Head({ domain, reload }: { domain: DomainDetail; reload: () => void }) 
         <h1>{inUnicode(domain.name)}</h1>
         {showsCustomers(session) && <p class="quiet">{domain.customer_name}</p>}
       </div>
-      <div class="head-state">
+      <div class="head-state domain-state">
         <Badge mark={domainMark(domain)} />
         <p class="quiet num">
           {domain.checked_at !== null && (
@@ -97,6 +98,23 @@ function Head({ domain, reload }: { domain: DomainDetail; reload: () => void }) 
   )
 }
 
+function NotChecked({ domain: { not_checked, not_checked_reasons } }: { domain: DomainDetail }) {
+  if (not_checked.length === 0) return null
+  const fixes = new Set(not_checked_reasons.flatMap(({ fix }) => fix ?? []))
+  return (
+    <Panel title={`${not_checked.length} not checked`}>
+      <div class="stack">
+        {not_checked_reasons.map(({ checks, reason }) => (
+          <p key={reason}>
+            <strong>{titlesOf(checks)}:</strong> {reason}
+          </p>
+        ))}
+        {fixes.size > 0 && <p class="quiet">{[...fixes].join(' ')}</p>}
+      </div>
+    </Panel>
+  )
+}
+
 /** Explains why some checks are missing from the page. */
 function Hint({ domain: { regions, checks } }: { domain: DomainDetail }) {
   const isOperator = useSession().me.customer_id === null
@@ -110,8 +128,8 @@ function Hint({ domain: { regions, checks } }: { domain: DomainDetail }) {
   if (checks.some(({ check }) => check === 'blocklist')) return null
   return (
     <p class="quiet">
-      No address has been looked up in a blocklist. That needs a returned message, and a list that the
-      operator has {isOperator ? <a href={settingsHref('blocklists')}>switched on</a> : 'switched on'}.
+      No address has been looked up in a blocklist. That needs a returned message, and a list that is{' '}
+      {isOperator ? <a href={settingsHref('blocklists')}>switched on</a> : 'switched on'}.
     </p>
   )
 }

@@ -38,7 +38,7 @@ export function DomainList() {
         {(domains) => (
           <ul class="rows">
             {domains.map((domain) => (
-              <li key={domain.id}>
+              <li key={domain.id} class="domain-state">
                 <div>
                   <a class="strong" href={domainHref(domain.id)}>
                     {inUnicode(domain.name)}
@@ -70,11 +70,10 @@ export function DeliverabilityPanel({ monitor }: { monitor: Monitor }) {
   if (domain === undefined) return null
   return (
     <Panel title="Deliverability" tools={<a href={domainHref(domain.id)}>{inUnicode(domain.name)}</a>}>
-      {domain.summary.length === 0 ? (
+      <div class="stack domain-state">
         <Mark mark={domainMark(domain)} />
-      ) : (
-        <CheckSummary summary={domain.summary} />
-      )}
+        {domain.summary.length > 0 && <CheckSummary summary={domain.summary} />}
+      </div>
     </Panel>
   )
 }

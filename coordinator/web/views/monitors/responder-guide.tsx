@@ -9,6 +9,7 @@ import { Loaded, Panel } from '../../parts/panel.tsx'
 import { optionsFrom, Select } from '../../parts/select.tsx'
 import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
+import { BounceMailbox } from './bounce-mailbox.tsx'
 
 const byAgent = {
   microsoft365: 'Microsoft 365',
@@ -75,13 +76,19 @@ export function SystemSelect() {
 }
 
 export function Guide({ monitorId }: { monitorId: string }) {
-  const { api, publicUrl } = useSession()
+  const { api, publicUrl, mayAct } = useSession()
   const system = useSystem()
   const [platform, setPlatform] = useState('linux')
-  const path = withQuery(`/monitors/${encodeURIComponent(monitorId)}/responder`, {
-    system,
-    platform: system in byAgent ? platform : undefined,
-  })
+  const [sender, setSender] = useState<string>()
+  const pathWith = (envelope_from: string | undefined) =>
+    withQuery(`/monitors/${encodeURIComponent(monitorId)}/responder`, {
+      system,
+      // The agent replies from the test address, so it needs no other sender.
+      ...(system in byAgent ? { platform } : { envelope_from }),
+    })
+  const chooseSender = async (address: string | undefined) =>
+    setSender((await api.get<ResponderGuide>(pathWith(address))).config.envelope_from)
+  const path = pathWith(sender)
   const loading = useLoad(() => api.get<ResponderGuide>(path), path)
   return (
     <div class="guide">
@@ -94,10 +101,11 @@ export function Guide({ monitorId }: { monitorId: string }) {
           onChange={setPlatform}
         />
       )}
+      {mayAct && !(system in byAgent) && <BounceMailbox address={sender} onChoose={chooseSender} />}
       {isLocal(publicUrl) && (
         <p class="notice tone-warn">
           These steps download from {publicUrl}, which other machines cannot reach. To install on another
-          host, the operator must set PUBLIC_URL first.
+          host, the public URL must be changed under Settings first.
         </p>
       )}
       <Loaded of={loading} what="the steps">

@@ -2,8 +2,8 @@
  * The envelope sender of replies, for relays that reject the null sender. Bounces of replies go to it, so it
  * must be one of the customer's own mailboxes, and not a test address.
  */
-import { domainOf } from '../common/mail/headers.ts'
-import { returnDomainPinned } from '../common/mail/token.ts'
+import { domainOf } from './headers.ts'
+import { returnDomainPinned } from './token.ts'
 
 /** The settings that determine whether an address is acceptable. */
 type Settings = { addresses: readonly string[]; from: string | undefined; returnDomains: readonly string[] }
