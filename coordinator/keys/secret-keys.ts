@@ -58,7 +58,7 @@ export const secretKeysFrom =
   }
 
 export const whereKeysAre =
-  'Add the key from your backup or another coordinator below the current key. If it is lost, enter the ' +
+  'Add the key from your backup or another host below the current key. If it is lost, enter the ' +
   'passwords, destinations and settings again'
 
 /** The id is derived from the key and reveals nothing about it. */

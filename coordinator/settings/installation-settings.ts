@@ -12,7 +12,7 @@ import { readSettingRows, type SettingRow } from '../store/access/settings.ts'
 import type { Sql } from '../store/db/connection.ts'
 import { readCache, textOfRows, writeCache } from './cache-file.ts'
 import type { MailAccount } from './mail-account.ts'
-import { noSettings, openSettings, type StoredSettings } from './stored.ts'
+import { alertAccountOf, noSettings, openSettings, type StoredSettings } from './stored.ts'
 
 /** Null: the variable is not set. */
 export type FromEnvironment = {
@@ -89,7 +89,7 @@ export class InstallationSettings implements LiveSettings {
   }
 
   get smtp() {
-    return this.#stored.smtp
+    return alertAccountOf(this.#stored)
   }
 
   get voice() {

@@ -16,6 +16,8 @@ export type StoredDestination = ShownDestination & { id: string; destination: De
 export type StoredSettings = {
   sms_gateways: GatewaySettings[]
   smtp: SmtpAccount | null
+  /** Alert e-mails go through `mail_account`, and `smtp` is null. */
+  smtp_uses_mail_account: boolean
   voice: VoiceAccount | null
   references: Reference[]
   blocklists: BlocklistSetting[]
@@ -33,6 +35,7 @@ export type StoredSettings = {
 export const noSettings: StoredSettings = {
   sms_gateways: [],
   smtp: null,
+  smtp_uses_mail_account: false,
   voice: null,
   references: [],
   blocklists: [],
@@ -43,6 +46,13 @@ export const noSettings: StoredSettings = {
   destination_networks: [],
   mail_account: null,
   heartbeat_url: null,
+}
+
+/** The account that alert e-mails are sent through. */
+export function alertAccountOf(stored: StoredSettings): SmtpAccount | null {
+  if (!stored.smtp_uses_mail_account || stored.mail_account === null) return stored.smtp
+  const { smtp, user, password, address } = stored.mail_account
+  return { ...smtp, user, password, from: address }
 }
 
 /** Stands in for the customer id, which binds a ciphertext to its owner and name. */

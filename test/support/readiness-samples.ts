@@ -9,6 +9,7 @@ export const bareFacts: ReadinessFacts = {
   now_ms: sampleNowMs,
   public_url: 'http://localhost:8080',
   isDemo: false,
+  has_one_customer: false,
   has_heartbeat: false,
   built_in: null,
   replica: null,

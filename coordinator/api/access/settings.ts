@@ -6,6 +6,7 @@ import { changeSettings, readStored, type SavedSettings, variables } from '../..
 import type { Tx } from '../../manage/actor.ts'
 import { checkHostNames } from '../../manage/alerts/refused-urls.ts'
 import { maskedUrl, withMasks } from '../../settings/masks.ts'
+import { alertAccountOf } from '../../settings/stored.ts'
 import { disabledOfOperator } from '../../store/alerts/destinations.ts'
 import { showDestination } from '../alerts/destination-view.ts'
 import { change } from '../change.ts'
@@ -20,7 +21,12 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
     const [{ smtp, voice }, { environment }] = [stored, settings]
     const { builtIn } = context.setup
     const disabled = await disabledOfOperator(sql)
-    const outlets = { gateways: settings.gateways, network: settings.network, smtp, voice }
+    const outlets = {
+      gateways: settings.gateways,
+      network: settings.network,
+      smtp: alertAccountOf(stored),
+      voice,
+    }
     return {
       public_url: environment.public_url ?? stored.public_url,
       heartbeat_url: maskedUrl(environment.heartbeat_url ?? stored.heartbeat_url),
@@ -30,6 +36,7 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
       built_in_probe: builtIn === undefined ? null : { id: builtInProbeId, ...builtIn.status },
       sms_gateways: (environment.sms_gateways ?? stored.sms_gateways).map(withMasks),
       smtp: smtp && withMasks(smtp),
+      smtp_uses_mail_account: stored.smtp_uses_mail_account,
       voice: voice && (withMasks(voice) as Static<typeof Settings>['voice']),
       references: environment.references ?? stored.references,
       blocklists: stored.blocklists.map(withMasks),

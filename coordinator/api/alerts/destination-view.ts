@@ -23,9 +23,7 @@ export function showDestination(
 
 function noticeOf({ kind, address }: ContactMethod, { smtp, voice }: Outlets): string | null {
   if (kind === 'sms') return evaluatePhone(address).why
-  if (kind === 'email' && smtp === null) return 'gets nothing until the operator has set up an SMTP account'
+  if (kind === 'email' && smtp === null) return 'gets nothing until an account for alert e-mails is set up'
   if (kind !== 'voice') return null
-  return voice === null
-    ? 'is not called until the operator has set up phone calls'
-    : callError(voice, numberOf(address))
+  return voice === null ? 'is not called until phone calls are set up' : callError(voice, numberOf(address))
 }

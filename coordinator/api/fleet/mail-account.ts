@@ -41,7 +41,7 @@ export function registerMailAccount(app: ApiServer, context: ApiContext): void {
   async function test(account: Account): Promise<Tested> {
     const tester = host()
     // Each test uses a thread, and providers lock an account after a few wrong passwords.
-    if (isTesting) throw new RateLimited('Another test of the mail account is still running', 10)
+    if (isTesting) throw new RateLimited('Another test of the account is still running', 10)
     isTesting = true
     const result = await tester.testAccount(account).finally(() => {
       isTesting = false
@@ -61,7 +61,7 @@ export function registerMailAccount(app: ApiServer, context: ApiContext): void {
       config,
       schema: {
         tags,
-        summary: 'Look up the servers for a mail account',
+        summary: 'Look up the servers for an account for test messages',
         description: "Recognizes large providers by the MX records of the address's domain.",
         querystring: ProviderQuery,
         response: { 200: Provider },
@@ -77,7 +77,7 @@ export function registerMailAccount(app: ApiServer, context: ApiContext): void {
       config,
       schema: {
         tags,
-        summary: 'Test a mail account without saving it',
+        summary: 'Test an account for test messages without saving it',
         description: 'Logs in to both servers, sends the account a message and waits for it to arrive.',
         body: MailAccount,
         response: { 200: AccountTest },
@@ -92,7 +92,7 @@ export function registerMailAccount(app: ApiServer, context: ApiContext): void {
       config,
       schema: {
         tags,
-        summary: "Set the built-in probe's mail account",
+        summary: "Set the built-in probe's account for test messages",
         description:
           'The account is tested first, unless it has just passed a test. If a step fails, nothing is ' +
           'saved and the error names it. The probe restarts with the new account and keeps its history.',
@@ -121,7 +121,7 @@ export function registerMailAccount(app: ApiServer, context: ApiContext): void {
     path,
     {
       config,
-      schema: { tags, summary: "Remove the built-in probe's mail account", response: { 204: Type.Null() } },
+      schema: { tags, summary: 'Remove the account for test messages', response: { 204: Type.Null() } },
     },
     async (request, reply) => {
       await change(context, { request, reply }, (tx) => saveMailAccount(tx, request.identity, null))

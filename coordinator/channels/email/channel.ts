@@ -41,7 +41,7 @@ export const email: Channel = {
     smtp === null ? noAccount : await sendMail(smtp, mailOf(smtp.from, address, outgoing), runtime),
 }
 
-export const noAccount: Sent = { outcome: 'unavailable', said: 'the operator has not set up an SMTP account' }
+export const noAccount: Sent = { outcome: 'unavailable', said: 'no account for alert e-mails is set up' }
 
 export async function sendMail(smtp: SmtpAccount, mail: SendMailOptions, runtime: Runtime): Promise<Sent> {
   const { host, port, tls, user, password = '' } = smtp

@@ -11,7 +11,7 @@ import type { Gateway, Sms } from './gateways/gateway.ts'
 
 export const phoneNumber: Field = {
   title: 'Phone number',
-  description: "With + and country code, or in the national format of the customer's country",
+  description: 'With + and country code, or in national format if a country is set',
   example: '+61412345678',
   read(typed, country) {
     if (typed.length > 64 || !/\p{Nd}/u.test(typed))

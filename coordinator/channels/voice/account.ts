@@ -15,7 +15,7 @@ export type VoiceAccount = {
 export function callError({ countries }: Pick<VoiceAccount, 'countries'>, number: string): string | null {
   const phone = parsePhoneNumberFromString(number)
   if (phone?.country === undefined || !countries.includes(phone.country))
-    return `is in a country that the operator does not allow for calls (allowed: ${countries.join(', ')})`
+    return `is in a country that is not allowed for calls (allowed: ${countries.join(', ')})`
   const type = phone.getType()
   return type === 'PREMIUM_RATE' || type === 'SHARED_COST'
     ? 'is a premium-rate number, which is never called'

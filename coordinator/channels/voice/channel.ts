@@ -22,7 +22,7 @@ export const voice: Channel = {
   },
   async send({ address }, outgoing, way) {
     const twilio = way.outlets.voice
-    if (twilio === null) return { outcome: 'unavailable', said: 'the operator has not set up phone calls' }
+    if (twilio === null) return { outcome: 'unavailable', said: 'phone calls are not set up' }
     const to = numberOf(address)
     const error = callError(twilio, to)
     if (error !== null) return { outcome: 'refused', said: `the number ${error}` }

@@ -3,7 +3,7 @@ import { domainCheckLimits } from '../../../common/deliverability/limits.ts'
 import { countries } from '../../core/sms/phone-numbers.ts'
 import { NewDestination, ShownDestination } from '../alerts/destinations.ts'
 import { MailAccount } from '../fleet/mail-account.ts'
-import { Detail, field, oneOf, orNull, query } from '../schemas.ts'
+import { Detail, field, oneOf, orNull, query, Truth } from '../schemas.ts'
 import { host, line, mailbox, port, secret } from './setting-fields.ts'
 
 export const Smtp = query({
@@ -103,8 +103,14 @@ const settings = {
     },
   ),
   smtp: Type.Union([Smtp, Type.Null()], {
-    description: 'The account for e-mail notifications; null for none',
+    description: 'The account for alert e-mails; null for none, or with `smtp_uses_mail_account`',
   }),
+  smtp_uses_mail_account: field(
+    Truth,
+    'Whether alert e-mails go through `mail_account`. Switching it on removes `smtp`, and setting `smtp` ' +
+      'switches it off',
+    false,
+  ),
   voice: Type.Union([Voice, Type.Null()], {
     description: 'The Twilio account for phone calls; null for none',
   }),
@@ -125,7 +131,7 @@ const lock = (what: string) =>
   Type.Optional(field(orNull(Variable), `The variable that sets ${what}; null if none does`, null))
 const readOnly = {
   mail_account: Type.Union([MailAccount, Type.Null()], {
-    description: "The built-in probe's mail account; null for none. Read-only: see `/settings/mail-account`",
+    description: 'The account for test messages; null for none. Read-only: see `/settings/mail-account`',
   }),
   built_in_probe: Type.Union(
     [

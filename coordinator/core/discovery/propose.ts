@@ -174,7 +174,7 @@ function proposeMessages(subject: string, services: readonly DiscoveredService[]
 
 function whyNoMessages(fleet: readonly FleetProbe[]): string | undefined {
   const receiving = fleet.filter(({ returns_mail }) => returns_mail)
-  if (receiving.length === 0) return 'No probe has a mail account or an inbox for test messages yet.'
+  if (receiving.length === 0) return 'No probe has an account or an inbox for test messages yet.'
   if (receiving.some(({ has_relay, port_25_blocked }) => has_relay || !port_25_blocked)) return undefined
   return 'No probe can send test messages: port 25 seems to be blocked, and none has a relay.'
 }
@@ -186,7 +186,7 @@ function advise(report: DiscoveryReport, fleet: readonly FleetProbe[], isBlocked
   if (isBlocked) {
     const remedy = fleet.some(({ has_relay }) => has_relay)
       ? 'Test messages are sent through the relay instead.'
-      : 'To test delivery anyway, let the probe send through an outside mail account as its relay.'
+      : 'To test delivery anyway, give the probe an account for test messages as its relay.'
     const cause = "The probe's hosting provider probably blocks port 25, so it cannot check MX servers."
     advice.push({ code: 'port_25_blocked', text: `${cause} ${remedy}` })
   }
@@ -194,14 +194,14 @@ function advise(report: DiscoveryReport, fleet: readonly FleetProbe[], isBlocked
     advice.push({
       code: 'private_address',
       text:
-        `The probe may not connect to private addresses (${closed.join(', ')}). The operator can allow the ` +
+        `The probe may not connect to private addresses (${closed.join(', ')}). Allow the ` +
         "network: in the settings for the built-in probe, or in another probe's MAILSCOUT_ALLOW_TARGETS.",
     })
   // The advice about port 25 already suggests a mail account.
   if (!isBlocked && !fleet.some(({ returns_mail }) => returns_mail))
     advice.push({
       code: 'no_return_mail',
-      text: 'Round trips and mailbox checks need a probe with a mail account or an inbox of its own.',
+      text: 'Round trips and mailbox checks need a probe with an account for test messages or an inbox.',
     })
   if (report.services.some(needsOAuth))
     advice.push({

@@ -6,7 +6,7 @@ const statusTexts = {
   starting: 'It is starting.',
   running: 'It is running.',
   retired: 'It was retired and is not started again. Only other probes run tests.',
-  elsewhere: 'Another coordinator on this database runs it.',
+  elsewhere: 'Another Mailscout process on this database runs it.',
 }
 
 export function builtInProbe({ built_in: status }: ReadinessFacts): ReadinessItem | null {

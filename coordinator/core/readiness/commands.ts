@@ -17,7 +17,7 @@ export function call(publicUrl: string, path: string, body: object, method?: 'PA
 export const withKey = (text: string, code: string): Step => step(`${text} (${keyHint}):`, 'Command', code)
 
 export const setting = (text: string, ...lines: string[]): Step =>
-  step(`${text}. Add this to the coordinator's environment and restart it:`, 'Setting', lines.join('\n'))
+  step(`${text}. Add this to Mailscout's environment and restart it:`, 'Setting', lines.join('\n'))
 
 /** The probe link has the same address as everything else. */
 export const probeLink = (publicUrl: string): string => `${publicUrl.replace(/^http/, 'ws')}/probe`

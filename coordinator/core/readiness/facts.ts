@@ -48,6 +48,7 @@ export type ReadinessFacts = {
   now_ms: number
   public_url: string
   isDemo: boolean
+  has_one_customer: boolean
   has_heartbeat: boolean
   /** Null: this coordinator has no built-in probe. */
   built_in: BuiltInStatus | null

@@ -29,7 +29,8 @@ export function outgoingMail(facts: ReadinessFacts): ReadinessItem {
     return item(id, title, hasOthers ? 'warning' : 'failing', warning, more)
   }
   if (unable.length === 0) return item(id, title, 'ok', 'Every connected probe can send test messages.')
-  const warning = `Probes without a mail account or return address run service checks only: ${names(unable)}.`
+  const who = names(unable)
+  const warning = `Without an account for test messages or an inbox, only service checks run: ${who}.`
   const more = { steps: relaySteps(unable), concerns: concerning(unable) }
   return isNeeded && unable.length === online.length
     ? item(id, title, 'failing', warning, {
@@ -53,7 +54,9 @@ function failingRelays(failing: readonly ProbeFact[], online: readonly ProbeFact
     {
       consequence: 'Their round trips and mailbox checks do not count, so an outage may be missed.',
       steps: [
-        ...(failing.some(isBuiltIn) ? [step('Test the account under Settings > Mail account.')] : []),
+        ...(failing.some(isBuiltIn)
+          ? [step('Test the account under Settings > Account for test messages.')]
+          : []),
         ...(failing.every(isBuiltIn) ? [] : [step('Run "mailscout doctor probe" on the probe\'s host.')]),
         step("Check the account's password and sending limits at its provider."),
       ],
@@ -66,7 +69,7 @@ const isBuiltIn = ({ id }: ProbeFact): boolean => id === builtInProbeId
 
 function relaySteps(probes: readonly ProbeFact[]): Step[] {
   const remote = probes.filter((probe) => !isBuiltIn(probe))
-  const ofBuiltIn = step('Enter an account at any mail provider under Settings > Mail account.')
+  const ofBuiltIn = step('Enter an account at any mail provider under Settings > Account for test messages.')
   const ofRemote = step(
     `Let ${names(remote)} send through an account at any mail provider, with these settings:`,
     'Setting',

@@ -17,6 +17,7 @@ import {
   step,
   suggestion,
 } from './item.ts'
+import { isLone } from './lone.ts'
 import { domainsToPin } from './return-domains.ts'
 
 const shown = 5
@@ -55,6 +56,7 @@ export function independentProbes(facts: ReadinessFacts): ReadinessItem {
       'ok',
       `${plural(online.length, 'probe')} connected: ${names(online)}.`,
     )
+  if (isLone(facts) && facts.monitors.quorum_max <= 1) return onlyProbe(facts)
   const missing = wanted - groups
   if (groups === 1 && facts.monitors.quorum_max <= 1)
     return suggestion('independent_probes', title, `${probesWarning(facts, online, groups)} ${oneWorks}`, {
@@ -67,8 +69,26 @@ export function independentProbes(facts: ReadinessFacts): ReadinessItem {
     consequence:
       `An outage cannot be confirmed: that needs ${wanted} independent locations. If all connected ` +
       'probes see it twice, the alert says MAYBE DOWN.',
-    steps: [...reconnectSteps(facts), ...newProbe(facts, missing)],
+    steps: isLone(facts)
+      ? [step('Add a probe on another host, or change the monitors back to one location.')]
+      : [...reconnectSteps(facts), ...newProbe(facts, missing)],
     concerns: concerning(facts.probes.filter(({ state }) => state !== 'connected')),
+  })
+}
+
+function onlyProbe(facts: ReadinessFacts): ReadinessItem {
+  const title = 'Probe connection'
+  if (connected(facts).length > 0)
+    return item(
+      'independent_probes',
+      title,
+      'ok',
+      'Tests run from this host. A second test confirms a failure.',
+    )
+  return item('independent_probes', title, 'failing', 'The built-in probe is not connected.', {
+    consequence: 'No outage will be detected.',
+    steps: [step("It connects within seconds of starting. If it does not, Mailscout's log says why.")],
+    concerns: concerning(facts.probes),
   })
 }
 
@@ -153,6 +173,8 @@ export function references(facts: ReadinessFacts): ReadinessItem {
   const title = 'Reference servers'
   const effect = 'Probes cannot run a self-check after a failed test, so outages stay unconfirmed.'
   if (facts.references.length === 0) {
+    if (isLone(facts) && facts.monitors.quorum_max <= 1)
+      return item('references', 'Self-checks', 'ok', 'On a single host they need no set-up.')
     const many = facts.watched_domains >= selfCheckDomainsMin
     // With a quorum of one, two failed tests count without a self-check (core/evaluation/counting.ts).
     if (facts.monitors.quorum_max === 1 ? !many : facts.monitors.count === 0 && facts.built_in !== null)
@@ -161,7 +183,7 @@ export function references(facts: ReadinessFacts): ReadinessItem {
         steps: newReference(facts),
       })
     const warning = many
-      ? "None is configured, so probe self-checks rely on your customers' mail alone."
+      ? 'None is configured, so probe self-checks rely on the monitored mail alone.'
       : 'None is configured, and too few domains are monitored to use their mail for probe self-checks.'
     return item('references', title, many ? 'warning' : 'failing', warning, {
       consequence: many ? 'If many domains fail at once, no outage can be confirmed.' : effect,
@@ -274,12 +296,12 @@ function newReference(facts: ReadinessFacts): Step[] {
   const first =
     facts.built_in === null
       ? "Connect the probes first: a reference server's configuration must list their return domains."
-      : "Add a mail account under Settings first: a reference server's configuration must list its domain."
+      : 'Add an account for test messages under Settings first: a reference server must know its domain.'
   if (facts.return_domains.length === 0 && facts.probes.every(({ return_domain }) => return_domain === null))
     return [step(first)]
   return [
     step(
-      'Set up a host with its own domain, such as reference.example, that no customer or probe uses. ' +
+      'Set up a host with its own domain, such as reference.example, that no monitor or probe uses. ' +
         'Point the MX record at it.',
     ),
     ...responderFile(facts),
@@ -328,7 +350,7 @@ export function inboxes(facts: ReadinessFacts): ReadinessItem {
     consequence: 'They do not see replies, so their results do not count.',
     steps: [
       ...(failing.some(({ id }) => id === builtInProbeId)
-        ? [step('For the built-in probe, test the account under Settings > Mail account.')]
+        ? [step('For the built-in probe, test the account under Settings > Account for test messages.')]
         : []),
       step(
         "Check the probe's MAILSCOUT_INBOX. An SMTP listener needs a free port; an IMAP mailbox needs " +
@@ -363,7 +385,7 @@ export function clocks(facts: ReadinessFacts): ReadinessItem {
   return item('clocks', title, cutOff.length > 0 ? 'failing' : 'warning', `${some(how, off.length)}.`, {
     consequence:
       cutOff.length > 0
-        ? `The coordinator rejects everything from ${names(cutOff)} until the clock is corrected.`
+        ? `Mailscout rejects everything from ${names(cutOff)} until the clock is corrected.`
         : 'Tests start at the wrong time, so an outage may be detected late. Delivery and return times ' +
           'are also wrong.',
     steps: [step("On the probe's host:", 'Command', 'timedatectl set-ntp true')],

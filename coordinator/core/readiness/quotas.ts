@@ -25,7 +25,7 @@ export function providerLimits({ busy_mailboxes, loaded_probes }: ReadinessFacts
   )
   const more = {
     consequence:
-      "Past its limit, a customer's mailbox looks like an outage, and a probe's account stops its tests.",
+      "Past its limit, a monitored mailbox looks like an outage, and a probe's account stops its tests.",
     steps: first.map(({ kind, of, text }) => step(kind === 'monitor' ? `${of.name}: ${text}` : text)),
     concerns: { count: over.length, first: first.map(({ kind, of: { id, name } }) => ({ kind, id, name })) },
   }

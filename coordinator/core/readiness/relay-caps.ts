@@ -20,7 +20,7 @@ export function relayCaps({ relay_loads, relay_capped }: ReadinessFacts): Readin
   return item('relay_cap', 'Relay cap', relay_capped.length > 0 ? 'failing' : 'warning', warning, {
     consequence: 'Tests beyond the cap are skipped, so an outage is noticed late or not at all.',
     steps: [
-      step("Give that customer's round trips and mailbox checks longer intervals."),
+      step('Give those round trips and mailbox checks longer intervals.'),
       step(
         "Or, if the account's provider allows more, raise the cap on the probe:",
         'Setting',

@@ -4,6 +4,7 @@ import { smsDelivery } from '../sms/delivery.ts'
 import { call, isLocal, withKey } from './commands.ts'
 import type { ReadinessFacts } from './facts.ts'
 import { item, plural, type ReadinessItem, type Step, some, step } from './item.ts'
+import { isLone } from './lone.ts'
 
 export function settingNames({ unread }: ReadinessFacts): ReadinessItem {
   const title = 'Setting names'
@@ -24,7 +25,7 @@ export function settingNames({ unread }: ReadinessFacts): ReadinessItem {
         step(
           meant === null
             ? `Remove ${name} from the environment.`
-            : `Rename ${name} to ${meant} and restart the coordinator.`,
+            : `Rename ${name} to ${meant} and restart Mailscout.`,
         ),
       ),
     },
@@ -47,7 +48,7 @@ export function publicAddress(facts: ReadinessFacts): ReadinessItem {
         `mailscout.example {\n  respond /metrics 404\n  reverse_proxy 127.0.0.1:${port}\n}`,
       ),
       step(
-        "Set the public URL under Settings, or in the coordinator's environment:",
+        "Set the public URL under Settings, or in Mailscout's environment:",
         'Setting',
         'PUBLIC_URL=https://mailscout.example',
       ),
@@ -61,7 +62,7 @@ export function monitors(facts: ReadinessFacts): ReadinessItem {
   if (count === 0)
     return item('monitors', title, 'warning', 'There are no monitors yet.', {
       consequence: 'No outage will be detected.',
-      steps: onboarding(facts),
+      steps: isLone(facts) ? [step('Press "Add monitor" and enter your domain.')] : onboarding(facts),
     })
   if (withoutAlerts.count === 0)
     return item('monitors', title, 'ok', `${plural(count, 'monitor')}, each with an escalation policy.`)
@@ -71,7 +72,7 @@ export function monitors(facts: ReadinessFacts): ReadinessItem {
   )
   return item('monitors', title, 'warning', `Without an escalation policy: ${names}.`, {
     consequence: 'Their outages appear on the dashboard, but nobody is alerted.',
-    steps: policyFor(facts),
+    steps: isLone(facts) ? [step('Open each monitor and choose who is alerted.')] : policyFor(facts),
     concerns: {
       count: withoutAlerts.count,
       first: withoutAlerts.first.map(({ id, name }) => ({ kind: 'monitor', id, name })),
@@ -86,7 +87,7 @@ export function passwords({ password_error: error }: ReadinessFacts): ReadinessI
     consequence: 'Monitors that log in with them are not tested.',
     steps: [
       step(
-        'All coordinators that share a database need the same key. Check keys/secrets.key in DATA_DIR, ' +
+        'Mailscout needs the key that they were encrypted with. Check keys/secrets.key in DATA_DIR, ' +
           'or MAILSCOUT_SECRET_KEY or MAILSCOUT_SECRET_KEY_FILE if one is set.',
       ),
     ],

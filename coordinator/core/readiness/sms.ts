@@ -13,6 +13,7 @@ import {
   step,
   type Testable,
 } from './item.ts'
+import { isLone } from './lone.ts'
 
 const terminalText = 'SMS are printed on the terminal (demo).'
 const isDemo = (facts: ReadinessFacts): boolean => smsDelivery(facts, [], null) === 'terminal'
@@ -30,7 +31,7 @@ export function smsGateways(facts: ReadinessFacts): ReadinessItem {
       return item('sms_gateways', title, 'ok', 'None is needed: all alerts go through other channels.')
     if (facts.built_in !== null && isUnused(facts) && facts.operator_phone === null)
       return item('sms_gateways', title, 'ok', 'None is needed for alerts by push, chat or webhook.')
-    const warning = "None is configured: SMS are only printed in the coordinator's output."
+    const warning = "None is configured: SMS are only printed in Mailscout's output."
     return item('sms_gateways', title, others ? 'warning' : 'failing', warning, {
       consequence: others ? 'Contacts who have only SMS get no alerts.' : 'No alert can reach a phone.',
       steps: [
@@ -83,20 +84,23 @@ function textOf(
   }
 }
 
-function gatewaySteps({ public_url, gateways, operator_phone, operator_tests }: ReadinessFacts): Step[] {
+function gatewaySteps(facts: ReadinessFacts): Step[] {
+  const { public_url, gateways, operator_phone, operator_tests } = facts
   if (operator_phone === null)
-    return [step("Set the operator's phone number (see below). Gateway tests are sent to it.")]
+    return [step('Add your phone number under Settings > Alerts about Mailscout. Gateway tests go to it.')]
   const real = gateways.filter((gateway) => !isConsole(gateway)).map(({ name }) => name)
   const refusing = real.filter((name) => gatewayStatus(name, operator_tests).status === 'refusing')
   const remedy =
     `Check the gateway's error, and correct the settings of ${listed(refusing)} under Settings. If ` +
-    'they are in MAILSCOUT_SMS_GATEWAYS, correct them there and restart the coordinator.'
+    'they are in MAILSCOUT_SMS_GATEWAYS, correct them there and restart Mailscout.'
   return [
     ...(refusing.length > 0 ? [step(remedy)] : []),
-    withKey(
-      `Send a test SMS to ${operator_phone.address} with the button or the API`,
-      call(public_url, 'sms-tests', { gateway: refusing[0] ?? real[0] }),
-    ),
+    isLone(facts)
+      ? step(`Send a test SMS to ${operator_phone.address} with the button.`)
+      : withKey(
+          `Send a test SMS to ${operator_phone.address} with the button or the API`,
+          call(public_url, 'sms-tests', { gateway: refusing[0] ?? real[0] }),
+        ),
     step('Then confirm whether it arrived.'),
   ]
 }
@@ -113,21 +117,23 @@ const awaitsAnswer = <T extends { state: string; arrived: boolean | null }>(
 
 export function operatorPhone(facts: ReadinessFacts): ReadinessItem {
   const { operator_phone: phone, operator_tests: tests, now_ms } = facts
-  const title = 'Operator alerts'
+  const title = 'Alerts about Mailscout'
   const working = facts.operator_others.flatMap(({ channel, works }) => (works ? [channel] : []))
   if (working.length > 0 && phone?.error == null)
     return item('operator_phone', title, 'ok', `You are alerted by ${listed([...new Set(working)])}.`)
   if (isDemo(facts) && phone !== null)
     return item('operator_phone', title, 'ok', `${phone.address}. ${terminalText}`)
-  const set = setting(
-    'Add a destination of your own under Settings, or set your phone number',
-    'MAILSCOUT_OPERATOR_PHONE=+61412345678',
-  )
+  const set = isLone(facts)
+    ? step('Add a destination under Settings > Alerts about Mailscout.')
+    : setting(
+        'Add a destination of your own under Settings, or set your phone number',
+        'MAILSCOUT_OPERATOR_PHONE=+61412345678',
+      )
   const consequence = 'Nobody is alerted if too few probes are healthy or Mailscout itself fails.'
   if (phone === null && facts.built_in !== null && facts.monitors.count === 0)
     return item('operator_phone', title, 'ok', 'There is nothing to alert about yet.')
   if (phone === null)
-    return item('operator_phone', title, 'failing', 'The operator has no working destination.', {
+    return item('operator_phone', title, 'failing', 'They have no working destination.', {
       consequence,
       steps: [set],
     })
@@ -205,8 +211,7 @@ export function contacts(facts: ReadinessFacts): ReadinessItem {
       step(
         facts.gateways.every(isConsole)
           ? 'Configure an SMS gateway first (see above). Then send each phone a test SMS from here.'
-          : 'Send a test SMS and ask the contact whether it arrived. Customers can also do this ' +
-              "themselves on a monitor's page.",
+          : 'Send a test SMS and ask the contact whether it arrived.',
       ),
     ],
     concerns: { count, first: first.map(({ id, name }) => ({ kind: 'contact', id, name })) },
@@ -224,10 +229,10 @@ const testableContact = ({ id, name, customer, address, test }: UntestedPhone): 
   unanswered_id: awaitsAnswer(test) ? test.id : null,
 })
 
-export function smsPerDay({ overdrafts }: ReadinessFacts): ReadinessItem {
+export function smsPerDay(facts: ReadinessFacts): ReadinessItem {
+  const { overdrafts } = facts
   const title = 'Daily SMS limit'
-  if (overdrafts.length === 0)
-    return item('sms_per_day', title, 'ok', 'No customer has exceeded the limit of their service level.')
+  if (overdrafts.length === 0) return item('sms_per_day', title, 'ok', 'It has not been exceeded.')
   const first = overdrafts.slice(0, 5)
   const text = first.map(({ name, sms, sms_per_day }) => `${name} (${sms} in 24 h, limit ${sms_per_day})`)
   return item(
@@ -238,7 +243,11 @@ export function smsPerDay({ overdrafts }: ReadinessFacts): ReadinessItem {
     {
       consequence: 'Alerts are still sent, and may cost more than the contract covers.',
       steps: [
-        step('Check why they get so many alerts, or assign a service level with a higher sms_per_day.'),
+        step(
+          isLone(facts)
+            ? 'Check why there are so many alerts.'
+            : 'Check why they get so many alerts, or assign a service level with a higher sms_per_day.',
+        ),
       ],
       concerns: {
         count: overdrafts.length,

@@ -14,6 +14,7 @@ import { evaluateReadiness, type Readiness } from '../../core/readiness/readines
 import { probesOutside } from '../../core/readiness/return-domains.ts'
 import { phoneError } from '../../core/sms/phone-numbers.ts'
 import type { ReadSecretKeys } from '../../keys/secret-keys.ts'
+import { hasOneCustomer } from '../../store/access/customers.ts'
 import { disabledOfOperator } from '../../store/alerts/destinations.ts'
 import { listUnreached } from '../../store/alerts/escalations.ts'
 import { readSchedules } from '../../store/alerts/schedules.ts'
@@ -136,6 +137,7 @@ async function readFacts({
     password_error: passwordError?.message ?? null,
     public_url: setup.publicUrl,
     isDemo: setup.isDemo,
+    has_one_customer: await hasOneCustomer(sql),
     has_heartbeat: settings.heartbeat !== null,
     built_in: setup.builtIn?.status ?? null,
     replica: setup.replica ?? null,

@@ -106,6 +106,7 @@ function readChange(tx: Tx, change: Change, before: StoredSettings): Partial<Sav
     ...(change.heartbeat_url !== undefined && { heartbeat_url: readHeartbeatUrl(tx, change, before) }),
     ...(sms_gateways && { sms_gateways: readSmsGateways(sms_gateways, before.sms_gateways) }),
     ...(smtp !== undefined && { smtp: smtp && readSmtp(unmasked('smtp', smtp, before.smtp)) }),
+    ...readSharing(change, before),
     ...(voice !== undefined && { voice: voice && readVoice(unmasked('voice', voice, before.voice)) }),
     ...(references && { references }),
     ...(change.blocklists && { blocklists: readBlocklists(change.blocklists, before.blocklists) }),
@@ -124,6 +125,17 @@ function readField(field: string, reader: () => string): string {
   } catch (error) {
     throw fieldError(field, errorMessage(error))
   }
+}
+
+/** A client may send back everything that it read, so of the two members the one that changes wins. */
+function readSharing(change: Change, before: StoredSettings): Partial<SavedSettings> {
+  const { smtp, smtp_uses_mail_account: isWanted } = change
+  if (before.smtp_uses_mail_account)
+    return smtp || isWanted === false ? { smtp_uses_mail_account: false } : {}
+  if (!isWanted) return {}
+  if (before.mail_account === null)
+    throw fieldError('smtp_uses_mail_account', 'needs an account for test messages: add one first')
+  return { smtp: null, smtp_uses_mail_account: true }
 }
 
 function readHeartbeatUrl({ settings }: Tx, change: Change, before: StoredSettings): string | null {

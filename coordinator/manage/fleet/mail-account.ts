@@ -41,6 +41,8 @@ function completeServer(
 export async function saveMailAccount(tx: Tx, actor: Actor, account: MailAccount | null): Promise<void> {
   await lockSettings(tx.sql)
   await saveSetting(tx.sql, sealSetting(tx.secretKeys(), 'mail_account', account))
+  if (account === null)
+    await saveSetting(tx.sql, sealSetting(tx.secretKeys(), 'smtp_uses_mail_account', false))
   await announce(tx.sql, 'settings')
   await audit(tx, actor, 'settings.change', { id: 'installation' }, { changed: ['mail_account'] })
 }

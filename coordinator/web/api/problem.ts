@@ -45,13 +45,13 @@ export function readProblem(status: number, body: unknown): Problem {
 }
 
 const byStatus: Record<number, string> = {
-  0: 'Cannot reach the coordinator. Check your connection; this page retries automatically.',
+  0: 'Cannot reach Mailscout. Check your connection; this page retries automatically.',
   401: 'This API key was rejected. Sign in again with a valid key.',
   403: 'This API key does not have permission to do that. Use a key with a different role.',
   404: 'Not found. It may have been deleted.',
   409: 'Someone else changed this at the same time. Reload and try again.',
   429: 'Too many requests. Wait a moment and try again.',
-  503: 'The coordinator is starting or its database is down. This page retries automatically.',
+  503: 'Mailscout is starting or its database is down. This page retries automatically.',
 }
 
 export function problemSentence(problem: Problem): string {
@@ -63,7 +63,7 @@ export function problemSentence(problem: Problem): string {
     problem.detail ??
     byStatus[problem.status] ??
     problem.title ??
-    `The coordinator responded with HTTP status ${problem.status}.`
+    `Mailscout responded with HTTP status ${problem.status}.`
   return [asSentence(summary), ...fields.map(asSentence)].join(' ')
 }
 

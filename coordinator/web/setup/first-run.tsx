@@ -1,6 +1,7 @@
 /** The first screen of `mailscout serve`: asks for the settings that cannot be detected. */
-import type { Settings } from '../api/resources.ts'
+import type { Customer, Settings } from '../api/resources.ts'
 import { Form } from '../forms/form.tsx'
+import type { Values } from '../forms/values.ts'
 import { Page } from '../parts/page.tsx'
 import { Loaded } from '../parts/panel.tsx'
 import { useLoad } from '../state/hooks.ts'
@@ -8,9 +9,17 @@ import { useSession } from '../state/session.tsx'
 import { Locked } from './settings/locked.tsx'
 import { MonitoredNetworksField } from './settings/networks.tsx'
 import { browserUrl, PublicUrlField } from './settings/public-url.tsx'
+import { browserZone, loadOnlyCustomer, TimeZoneField } from './settings/time-zone.tsx'
 
 export function FirstRun() {
-  const { api, state, onRead } = useSession()
+  const session = useSession()
+  const { api, state, onRead } = session
+  const loading = useLoad(() => Promise.all([api.get<Settings>('/settings'), loadOnlyCustomer(session)]), '')
+  /** The settings go last, because saving them ends the first run. */
+  const save = async (customer: Customer | undefined, { time_zone, ...settings }: Values) => {
+    if (customer) await api.send('PATCH', `/customers/${customer.id}`, { time_zone })
+    await api.send('PATCH', '/settings', settings)
+  }
   const onDone = async () => {
     if (state.counts.monitors === 0) location.assign('#/monitors/new')
     onRead(await api.entrance())
@@ -18,15 +27,22 @@ export function FirstRun() {
   return (
     <Page
       title="Welcome to Mailscout"
-      about="Confirm two settings. You can change both later, under Settings."
+      about="Confirm these settings. You can change them later, under Settings."
     >
       <div class="panel">
-        <Loaded of={useLoad(() => api.get<Settings>('/settings'), '')} what="the settings">
-          {({ locked, public_url }) => (
+        <Loaded of={loading} what="the settings">
+          {([{ locked, public_url }, customer]) => (
             <Form
               request="PATCH /settings"
               initial={{}}
-              draft={{ monitored_networks: [], ...(!locked.public_url && { public_url: browserUrl() }) }}
+              draft={{
+                monitored_networks: [],
+                ...(!locked.public_url && { public_url: browserUrl() }),
+                ...(customer && {
+                  time_zone: customer.time_zone === 'UTC' ? browserZone() : customer.time_zone,
+                }),
+              }}
+              send={(values) => save(customer, values)}
               submit="Continue"
               onDone={onDone}
             >
@@ -40,6 +56,7 @@ export function FirstRun() {
               ) : (
                 <PublicUrlField />
               )}
+              {customer && <TimeZoneField />}
               <MonitoredNetworksField />
             </Form>
           )}

@@ -8,6 +8,7 @@ import { startDispatcher } from '../../../coordinator/flow/alerts/dispatcher.ts'
 import { dropEarlierAlerts } from '../../support/alert-time.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
 import { type ChatProviders, loopbackAllowed, startChatProviders } from '../../support/chat-providers.ts'
+import { providerWords } from '../../support/provider-words.ts'
 import { reviewAlerts } from '../../support/sending.ts'
 import { testKeys, testSettings } from '../../support/settings.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
@@ -79,8 +80,7 @@ test("people read the customer's time zone, programs get UTC, and the only custo
   await sendTest()
   await api.customer('Second')
   await sendTest()
-  const jargon = /customer|operator|coordinator|service level|quorum/i
-  expect(providers.of('ntfy').map(({ raw }) => jargon.test(raw))).toEqual([false, false, true])
+  expect(providers.of('ntfy').map(({ raw }) => providerWords.test(raw))).toEqual([false, false, true])
 })
 
 test('every channel gets the alert, its acknowledgement via the link, and the recovery', async () => {

@@ -20,6 +20,7 @@ import { adminSession } from '../../support/database-address.ts'
 import { whyNoDovecot } from '../../support/dovecot.ts'
 import { mailProvider } from '../../support/mail-provider.ts'
 import { pop3Server } from '../../support/pop3-server.ts'
+import { providerWords } from '../../support/provider-words.ts'
 import { type Served, startServe } from '../../support/served.ts'
 
 const certificate = makeCertificate('localhost')
@@ -45,6 +46,7 @@ afterAll(async () => {
 
 test('prints a link that signs in once, and neither a key nor JSON', async () => {
   expect(served.output()).not.toMatch(/msk_|\{"/)
+  expect(served.output()).not.toMatch(providerWords)
   expect((await served.signIn()).body).toMatchObject({
     me: { scope: 'operator' },
     first_run: true,
@@ -58,12 +60,7 @@ test('its probe enrolls by itself, and readiness is not failing', async () => {
   const { items } = await get('/readiness')
   const ids = (isOne: (item: Json) => boolean) => items.filter(isOne).map(({ id }: Json) => id)
   expect(ids(({ status }) => status === 'failing')).toEqual([])
-  expect(ids(({ suggestion }) => suggestion)).toEqual([
-    'independent_probes',
-    'outgoing_mail',
-    'references',
-    'heartbeat',
-  ])
+  expect(ids(({ suggestion }) => suggestion)).toEqual(['outgoing_mail', 'heartbeat'])
 })
 
 test('a burst of requests starts only a few database processes, because each keeps its own caches', async () => {

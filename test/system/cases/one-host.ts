@@ -96,7 +96,7 @@ describe('one host without port 25', { skip }, () => {
     await anna.look('first-run')
     await anna.press('Continue')
     await anna.see('Domain or address')
-    await anna.press('General', 'Add networks for alerts')
+    await anna.press('General', 'Edit Private networks for alerts')
     await anna.fill({ 'Addresses or networks': world.pushAddress })
     await anna.press('Save')
     await anna.see(world.pushAddress)
@@ -115,7 +115,7 @@ describe('one host without port 25', { skip }, () => {
   step('with an outside account, a round trip and both directions of a mailbox pass', async () => {
     const { anna, own } = world
     own.addUser('scout')
-    await anna.press('General', 'Add mail account')
+    await anna.press('General', 'Edit Account for test messages')
     const servers = { 'SMTP server': 'mail.provider.test', 'IMAP server': 'mail.provider.test' }
     await anna.fill({ 'E-mail address': 'probe@provider.test', Password: 'wrong', ...servers })
     await anna.press('Test and save')

@@ -1,8 +1,10 @@
 /** What the readiness list says about an installation, and that it is green only if nothing is missing. */
 import { describe, expect, it } from 'vitest'
+import { builtInProbeId } from '../../../coordinator/core/operations/built-in.ts'
 import type { ReadinessFacts } from '../../../coordinator/core/readiness/facts.ts'
 import type { ReadinessItem } from '../../../coordinator/core/readiness/item.ts'
 import { evaluateReadiness } from '../../../coordinator/core/readiness/readiness.ts'
+import { providerWords } from '../../support/provider-words.ts'
 import {
   bareFacts,
   kannelTest,
@@ -126,7 +128,7 @@ describe('the readiness list', () => {
       { references: [], watched_domains: 10 },
       'references',
       'warning',
-      "None is configured, so probe self-checks rely on your customers' mail alone.",
+      'None is configured, so probe self-checks rely on the monitored mail alone.',
     ],
     [
       'a gateway that refuses',
@@ -290,5 +292,37 @@ it('says when the reference servers cannot prove that DNS or TLS works', () => {
     suggestion: true,
     finding: expect.stringContaining("Self-checks cannot show that a probe's DNS works."),
     steps: [{ text: 'Give a reference server by its name, not by an IP address.' }],
+  })
+})
+
+describe('for a lone administrator', () => {
+  const probe = probeFact('local', { id: builtInProbeId })
+  const lone: ReadinessFacts = {
+    ...bareFacts,
+    has_one_customer: true,
+    built_in: { state: 'running', problem: null },
+    probes: [probe],
+  }
+  const own = { id: 'm1', name: 'Mail', customer: 'Own mail', policy_id: null }
+  const monitors = { count: 2, quorum_max: 1, sending: 1, withoutAlerts: { count: 1, first: [own] } }
+  const { gateways, operator_phone } = readyFacts
+  const untested = { count: 1, first: [{ ...own, address: '+61412345678', error: null, test: null }] }
+
+  it.each<[string, Partial<ReadinessFacts>]>([
+    ['nothing set up', {}],
+    ['many domains and nobody to alert', { monitors, watched_domains: 20 }],
+    ['a probe that is starting', { probes: [{ ...probe, state: 'pending', clock_offset_ms: 9e6 }] }],
+    ['a gateway but no phone', { monitors, gateways }],
+    ['untested phones', { monitors, gateways, operator_phone, untested }],
+    ['wrong settings', { unread: [{ name: 'PROT', meant: 'PORT' }], password_error: 'No key' }],
+    [
+      'many SMS',
+      { overdrafts: [{ ...own, customer_id: 'c', service_level: 'own', sms: 9, sms_per_day: 1 }] },
+    ],
+  ])("with %s, the list has no provider's words and asks for no more hosts", (_, changes) => {
+    const { items } = evaluateReadiness({ ...lone, ...changes })
+    const text = JSON.stringify(items.map((one) => [one.title, one.finding, one.consequence, one.steps]))
+    expect(text).not.toMatch(providerWords)
+    expect(text).not.toMatch(/location|reference server|add a probe/i)
   })
 })

@@ -75,8 +75,8 @@ describe('readiness with one probe', () => {
   const relayed = { ...blocked, relay: 'smtp.mail.example' }
 
   test.each([
-    ['no return address', { return_domain: null }, 0, 'ok', 'service checks only'],
-    ['no return address', { return_domain: null }, 1, 'failing', 'service checks only'],
+    ['no return address', { return_domain: null }, 0, 'ok', 'only service checks run'],
+    ['no return address', { return_domain: null }, 1, 'failing', 'only service checks run'],
     ['port 25 blocked', { abilities: blocked }, 0, 'ok', 'hosting provider probably blocks it'],
     ['port 25 blocked', { abilities: blocked }, 1, 'failing', 'hosting provider probably blocks it'],
     ['a relay', { abilities: relayed }, 1, 'ok', 'can send test messages'],

@@ -491,9 +491,9 @@ describe('problems', () => {
     ],
     [
       { status: 0, body: null },
-      'Cannot reach the coordinator. Check your connection; this page retries automatically.',
+      'Cannot reach Mailscout. Check your connection; this page retries automatically.',
     ],
-    [{ status: 502, body: '<html>' }, 'The coordinator responded with HTTP status 502.'],
+    [{ status: 502, body: '<html>' }, 'Mailscout responded with HTTP status 502.'],
   ])('of %j become: %s', ({ status, body }, sentence) =>
     expect(problemSentence(readProblem(status, body))).toBe(sentence),
   )

@@ -6,19 +6,10 @@ export const blocklists: Section = {
   member: 'blocklists',
   title: 'Blocklists',
   about:
-    "The DNS blocklists that customers' and probes' sending addresses are looked up in. Read a list's " +
+    "The DNS blocklists that sending addresses are looked up in. Read a list's " +
     'terms of use before you add it.',
-  add: 'Add blocklist',
   blank: () => [{}],
-  Summary: ({ settings }) =>
-    settings.blocklists.map(({ zone, secret }) => (
-      <p key={zone} class="destination">
-        <span>
-          <strong>{zone}</strong>
-          {secret !== undefined && ', with an access key'}
-        </span>
-      </p>
-    )),
+  value: ({ blocklists }) => blocklists.map(({ zone }) => zone).join(', '),
   Fields: () => (
     <Entries name="blocklists" one="blocklist" blank={{}}>
       {(entry) => (

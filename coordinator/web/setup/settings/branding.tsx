@@ -6,61 +6,36 @@ import { Field, useField } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
 import { settingsHref } from '../../links.ts'
 import { Page } from '../../parts/page.tsx'
-import { Loaded, Panel } from '../../parts/panel.tsx'
-import { useLoad } from '../../state/hooks.ts'
-import { useSession } from '../../state/session.tsx'
-import { EditLink } from './edit-link.tsx'
+import type { Row } from './row.tsx'
+import { Cancel } from './section-page.tsx'
 
 export const brandingPath = 'branding'
 const title = 'Name and logo'
 const about = 'Shown on reports and status pages.'
 
-function useBranding() {
-  const { api } = useSession()
-  return useLoad(() => api.get<Branding>('/branding'), '')
-}
-
 const Logo = ({ src }: { src: string }) => <img class="logo-preview" src={src} alt="The logo" />
 
-export function BrandingPanel() {
-  const edit = useSession().mayAct && <EditLink path={brandingPath} title={title} add="" isUnset={false} />
-  return (
-    <Panel title={title} tools={edit} class="setting">
-      <p class="quiet">{about}</p>
-      <Loaded of={useBranding()} what="the name and logo">
-        {({ name, logo }) => (
-          <p class="logo-row">
-            {logo !== null && <Logo src={logo} />}
-            {name ?? (logo === null && 'None set.')}
-          </p>
-        )}
-      </Loaded>
-    </Panel>
-  )
-}
+export const brandingRow = ({ name, logo }: Branding): Row => ({
+  path: brandingPath,
+  title,
+  value: name ?? (logo === null ? '' : 'A logo'),
+  isForProviders: true,
+})
 
-export function BrandingPage() {
+export function BrandingPage({ branding }: { branding: Branding }) {
   return (
     <Page title={title} about={about}>
       <div class="panel">
-        <Loaded of={useBranding()} what="the name and logo">
-          {(branding) => (
-            <Form
-              request="PATCH /branding"
-              initial={branding}
-              submit="Save"
-              onDone={() => location.assign(settingsHref())}
-              beside={
-                <a class="button" href={settingsHref()}>
-                  Cancel
-                </a>
-              }
-            >
-              <Field name="name" hint="Your organization, as your customers know it" />
-              <LogoField />
-            </Form>
-          )}
-        </Loaded>
+        <Form
+          request="PATCH /branding"
+          initial={branding}
+          submit="Save"
+          onDone={() => location.assign(settingsHref())}
+          beside={<Cancel />}
+        >
+          <Field name="name" hint="Your organization" />
+          <LogoField />
+        </Form>
       </div>
     </Page>
   )

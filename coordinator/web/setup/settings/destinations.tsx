@@ -4,23 +4,34 @@ import { DestinationRow, testsRead } from '../../parts/destinations.tsx'
 import { Loaded } from '../../parts/panel.tsx'
 import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
+import { channelTitle } from '../../text/destinations.ts'
 import { Locked } from './locked.tsx'
-import type { Section, SummaryProps } from './section.ts'
+import type { DetailsProps, Section } from './section.ts'
 
 export const destinations: Section = {
   path: 'destinations',
   member: 'operator_destinations',
-  title: 'Operator alerts',
+  title: 'Alerts about Mailscout',
   about:
     'Where you are alerted if Mailscout itself has a problem, such as too few healthy probes or a database ' +
     'outage. Mail outages go to contacts instead.',
-  add: 'Add destination',
   blank: ({ hasSmsGateway }) => [blankDestination(hasSmsGateway)],
-  Summary,
+  value: ({ operator_phone, operator_destinations }) =>
+    [
+      ...(operator_phone === null ? [] : [operator_phone]),
+      ...operator_destinations.map(({ kind, address }) =>
+        kind === 'sms' || kind === 'email' ? address : channelTitle(kind),
+      ),
+    ].join(', '),
+  problem({ operator_destinations }) {
+    const broken = operator_destinations.find(({ notice }) => notice)
+    return broken && `${broken.address} ${broken.notice}.`
+  },
+  Details,
   Fields: () => <DestinationList name="operator_destinations" one="destination" />,
 }
 
-function Summary({ settings: { operator_phone: phone, operator_destinations }, reload }: SummaryProps) {
+function Details({ settings: { operator_phone: phone, operator_destinations }, reload }: DetailsProps) {
   const { api } = useSession()
   const [tests, reloadTests] = useLoad(() => api.list<SmsTest>('/sms-tests', testsRead), '')
   const onChange = () => {

@@ -8,11 +8,21 @@ import { Loaded } from '../../parts/panel.tsx'
 import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { Locked } from './locked.tsx'
+import type { Section } from './section.ts'
 
 const name = 'heartbeat_url'
 const hints = {
   unset: 'From a service such as Healthchecks or Uptime Kuma that expects a request every minute',
   set: 'Hidden. Leave it as it is to keep it, or empty it to stop the heartbeat',
+}
+
+export const heartbeat: Section = {
+  path: 'heartbeat',
+  member: name,
+  title: 'Heartbeat',
+  about: 'Mailscout requests this URL every minute, so that another service can alert you if it stops.',
+  value: ({ heartbeat_url }) => heartbeat_url ?? '',
+  Form: HeartbeatForm,
 }
 
 type Props = { onDone: (saved: Settings) => unknown; beside?: ComponentChildren }

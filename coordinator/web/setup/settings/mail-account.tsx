@@ -1,4 +1,4 @@
-/** The built-in probe's mail account: its panel in the settings, and the form that tests and saves it. */
+/** The built-in probe's mail account: its line in the settings, and the form that tests and saves it. */
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { AccountTest, MailProvider, Settings } from '../../api/resources.ts'
 import { Field, Group } from '../../forms/fields.tsx'
@@ -8,15 +8,15 @@ import { settingsHref, withQuery } from '../../links.ts'
 import { Confirm } from '../../parts/dialog.tsx'
 import { StateShape } from '../../parts/mark.tsx'
 import { Page } from '../../parts/page.tsx'
-import { Panel } from '../../parts/panel.tsx'
 import { useDebounced } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
-import { EditLink } from './edit-link.tsx'
 import { Locked } from './locked.tsx'
+import type { Row } from './row.tsx'
+import { Cancel } from './section-page.tsx'
 
 export const mailAccountPath = 'mail-account'
 const request = `/settings/${mailAccountPath}`
-const title = 'Mail account'
+const title = 'Account for test messages'
 const about =
   'The built-in probe sends its test messages through this account and reads the replies from its inbox, ' +
   'so this host needs no port 25. Use a separate account at another provider than the one you monitor.'
@@ -26,40 +26,25 @@ const stateText = {
   running: null,
   failed: 'The built-in probe cannot start',
   retired: 'The built-in probe was retired and no longer runs.',
-  elsewhere: 'Another coordinator runs the built-in probe.',
+  elsewhere: 'Another Mailscout process runs the built-in probe.',
 }
 
-function ProbeState({ settings: { built_in_probe: probe } }: { settings: Settings }) {
+function problemOf({ built_in_probe: probe }: Settings): string | undefined {
   const text = probe && stateText[probe.state]
-  return text ? <p class="tone-warn strong">{probe.problem ? `${text}: ${probe.problem}` : text}</p> : null
+  if (!text) return undefined
+  return probe.problem ? `${text}: ${probe.problem}` : text
 }
 
-export function MailAccountPanel({ settings }: { settings: Settings }) {
-  const { mail_account: account, locked } = settings
-  const edit = useSession().mayAct && !locked.mail_account && (
-    <EditLink path={mailAccountPath} title={title} add="Add mail account" isUnset={account === null} />
-  )
-  return (
-    <Panel title={title} tools={edit} class="setting">
-      <p class="quiet">{about}</p>
-      <ProbeState settings={settings} />
-      {locked.mail_account ? (
-        <Locked variable={locked.mail_account} />
-      ) : (
-        account && (
-          <p class="destination">
-            <span>
-              <strong>{account.address}</strong> at {account.smtp.host} and {account.imap.host}
-            </span>
-          </p>
-        )
-      )}
-    </Panel>
-  )
-}
+export const mailAccountRow = (settings: Settings): Row => ({
+  path: mailAccountPath,
+  title,
+  value: settings.locked.mail_account ? '' : (settings.mail_account?.address ?? ''),
+  problem: problemOf(settings),
+  isLocked: Boolean(settings.locked.mail_account),
+})
 
 export function MailAccountPage({ settings }: { settings: Settings }) {
-  const { api, reload } = useSession()
+  const { api, reload, mayAct } = useSession()
   const [outcome, setOutcome] = useState<AccountTest | 'testing' | null>(null)
   const account = settings.mail_account
   const testAndSave = async (values: object): Promise<AccountTest> => {
@@ -75,22 +60,27 @@ export function MailAccountPage({ settings }: { settings: Settings }) {
     await api.send('DELETE', request)
     location.assign(settingsHref())
   }
+  const [problem, variable] = [problemOf(settings), settings.locked.mail_account]
   const isSaved = typeof outcome === 'object' && outcome?.ok
   return (
     <Page
       title={title}
       about={about}
       tools={
-        account && (
+        account &&
+        mayAct &&
+        !variable && (
           <Confirm button="Remove" title="Remove the account?" act={remove}>
             <p>The built-in probe then runs service checks only.</p>
+            {settings.smtp_uses_mail_account && <p>Alert e-mails use this account too, and will stop.</p>}
           </Confirm>
         )
       }
     >
       <div class="panel stack">
-        <ProbeState settings={settings} />
-        {!isSaved && (
+        {problem && <p class="tone-warn strong">{problem}</p>}
+        {variable && <Locked variable={variable} />}
+        {!isSaved && !variable && (
           <Form<AccountTest>
             request={`PUT ${request}`}
             // Leave the user name empty if it equals the address, so that it changes with the address.
@@ -103,11 +93,7 @@ export function MailAccountPage({ settings }: { settings: Settings }) {
               setOutcome(test)
               if (test.ok) reload()
             }}
-            beside={
-              <a class="button" href={settingsHref()}>
-                Cancel
-              </a>
-            }
+            beside={<Cancel />}
           >
             <Fields isNew={account === null} />
           </Form>

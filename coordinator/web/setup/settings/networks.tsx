@@ -2,9 +2,6 @@
 import { ListField } from '../../forms/list-field.tsx'
 import type { Section } from './section.ts'
 
-const Networks = ({ of }: { of: readonly string[] }) =>
-  of.length === 0 ? null : <p class="destination strong">{of.join(', ')}</p>
-
 export const MonitoredNetworksField = () => (
   <ListField
     name="monitored_networks"
@@ -20,10 +17,9 @@ export const monitoredNetworks: Section = {
   about:
     'The built-in probe tests only public addresses, and those listed here. This does not allow alerts to ' +
     'be sent to them.',
-  add: 'Add networks to monitor',
   blank: () => [],
   needsBuiltIn: true,
-  Summary: ({ settings }) => <Networks of={settings.monitored_networks} />,
+  value: ({ monitored_networks }) => monitored_networks.join(', '),
   Fields: MonitoredNetworksField,
 }
 
@@ -32,11 +28,10 @@ export const destinationNetworks: Section = {
   member: 'destination_networks',
   title: 'Private networks for alerts',
   about:
-    'Needed only if a contact’s ntfy server or webhook is at a private address. Every customer can then ' +
-    'send requests there, so list single addresses if you can.',
-  add: 'Add networks for alerts',
+    'Needed only if an ntfy server, a webhook or the heartbeat is at a private address. Whoever can edit ' +
+    'a contact can then send requests there, so list single addresses if you can.',
   blank: () => [],
-  Summary: ({ settings }) => <Networks of={settings.destination_networks} />,
+  value: ({ destination_networks }) => destination_networks.join(', '),
   Fields: () => (
     <ListField name="destination_networks" label="Addresses or networks" hint="Separate several by commas" />
   ),

@@ -1,132 +1,94 @@
-/** The operator's settings: one page that shows them all, and a form for each section. */
-import type { Settings } from '../../api/resources.ts'
-import { Form } from '../../forms/form.tsx'
-import { settingsHref } from '../../links.ts'
-import { Confirm } from '../../parts/dialog.tsx'
-import { useShowSecrets } from '../../parts/new-secrets.tsx'
+/** The installation's settings: a list with one line each, which leads to their pages. */
+import type { Branding, Settings } from '../../api/resources.ts'
 import { Page } from '../../parts/page.tsx'
-import { Loaded, Panel } from '../../parts/panel.tsx'
+import { Loaded } from '../../parts/panel.tsx'
 import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { blocklists } from './blocklists.tsx'
-import { BrandingPage, BrandingPanel, brandingPath } from './branding.tsx'
+import { BrandingPage, brandingPath, brandingRow } from './branding.tsx'
 import { destinations } from './destinations.tsx'
-import { EditLink } from './edit-link.tsx'
-import { Locked } from './locked.tsx'
-import { MailAccountPage, MailAccountPanel, mailAccountPath } from './mail-account.tsx'
+import { heartbeat } from './heartbeat.tsx'
+import { MailAccountPage, mailAccountPath, mailAccountRow } from './mail-account.tsx'
 import { destinationNetworks, monitoredNetworks } from './networks.tsx'
 import { publicUrl } from './public-url.tsx'
 import { references } from './references.tsx'
-import type { Section, SummaryProps } from './section.ts'
+import { type Row, Rows } from './row.tsx'
+import { lockOf, SectionPage } from './section-page.tsx'
 import { smsGateways } from './sms-gateways.tsx'
 import { smtp } from './smtp.tsx'
+import { loadOnlyCustomer, TimeZonePage, timeZonePath, timeZoneRow } from './time-zone.tsx'
 import { voice } from './voice.tsx'
 
 const sections = [
-  monitoredNetworks,
-  publicUrl,
-  destinations,
-  smsGateways,
   smtp,
+  smsGateways,
   voice,
+  destinations,
+  heartbeat,
+  publicUrl,
+  monitoredNetworks,
   destinationNetworks,
-  references,
   blocklists,
+  references,
 ]
 
-const lockOf = ({ member }: Section, { locked }: Settings): string | null =>
-  (locked as Record<string, string | null>)[member] ?? null
-
-const isUnset = ({ member }: Section, settings: Settings): boolean =>
-  Object.keys(settings[member] ?? {}).length === 0
-
 export function SettingsPages() {
-  const { api, route } = useSession()
-  const [loading, reload] = useLoad(() => api.get<Settings>('/settings'), '')
-  if (route.id === brandingPath) return <BrandingPage />
-  const edited = sections.find(({ path }) => path === route.id)
-  if (edited !== undefined && loading.state === 'ready' && lockOf(edited, loading.value) === null)
-    return <Edit section={edited} settings={loading.value} />
-  if (route.id === mailAccountPath && loading.state === 'ready') {
-    const { built_in_probe, locked } = loading.value
-    if (built_in_probe !== null && !locked.mail_account) return <MailAccountPage settings={loading.value} />
+  const session = useSession()
+  const { api, route } = session
+  const [loading, reload] = useLoad(
+    () =>
+      Promise.all([
+        api.get<Settings>('/settings'),
+        api.get<Branding>('/branding'),
+        loadOnlyCustomer(session),
+      ]),
+    '',
+  )
+  if (loading.state === 'ready') {
+    const [settings, branding, customer] = loading.value
+    const section = sections.find(({ path }) => path === route.id)
+    if (section !== undefined) return <SectionPage section={section} settings={settings} reload={reload} />
+    if (route.id === brandingPath) return <BrandingPage branding={branding} />
+    if (route.id === timeZonePath && customer) return <TimeZonePage customer={customer} />
+    if (route.id === mailAccountPath && settings.built_in_probe)
+      return <MailAccountPage settings={settings} />
   }
   return (
-    <Page title="Settings" about="Changes apply at once on all coordinators, without a restart.">
+    <Page title="Settings" about="Changes apply at once, without a restart.">
       <Loaded of={[loading, reload]} what="the settings">
-        {(settings) => (
-          <>
-            {settings.built_in_probe && <MailAccountPanel settings={settings} />}
-            {sections
-              .filter(({ needsBuiltIn }) => !needsBuiltIn || settings.built_in_probe)
-              .map((section) => (
-                <Shown key={section.path} section={section} settings={settings} reload={reload} />
-              ))}
-            <BrandingPanel />
-          </>
+        {([settings, branding, customer]) => (
+          <List
+            rows={[...(customer ? [timeZoneRow(customer)] : []), ...rowsOf(settings), brandingRow(branding)]}
+          />
         )}
       </Loaded>
     </Page>
   )
 }
 
-function Shown({ section, ...props }: SummaryProps & { section: Section }) {
-  const { title, path, about, add, Summary } = section
-  const variable = lockOf(section, props.settings)
-  const edit = useSession().mayAct && variable === null && (
-    <EditLink path={path} title={title} add={add} isUnset={isUnset(section, props.settings)} />
-  )
-  return (
-    <Panel title={title} tools={edit} class="setting">
-      <p class="quiet">{about}</p>
-      {variable !== null && <Locked variable={variable} />}
-      <Summary {...props} />
-    </Panel>
-  )
-}
+const rowsOf = (settings: Settings): Row[] => [
+  ...(settings.built_in_probe ? [mailAccountRow(settings)] : []),
+  ...sections
+    .filter(({ needsBuiltIn }) => !needsBuiltIn || settings.built_in_probe)
+    .map((section) => ({
+      ...section,
+      value: section.value(settings),
+      problem: section.problem?.(settings),
+      isLocked: lockOf(section, settings) !== null,
+    })),
+]
 
-function Edit({ section, settings }: { section: Section; settings: Settings }) {
-  const session = useSession()
-  const showSecrets = useShowSecrets()
-  const { member, title, about, removeWarning, Fields } = section
-  const isNew = isUnset(section, settings)
-  const onDone = (saved: Settings) => {
-    showSecrets(saved.operator_destinations)
-    session.reload()
-    location.assign(settingsHref())
-  }
-  const remove = async () =>
-    onDone(await session.api.send<Settings>('PATCH', '/settings', { [member]: null }))
+function List({ rows }: { rows: readonly Row[] }) {
+  const more = rows.filter(({ isForProviders, value }) => isForProviders && value === '')
   return (
-    <Page
-      title={title}
-      about={about}
-      tools={
-        removeWarning !== undefined &&
-        !isNew && (
-          <Confirm button="Remove" title="Remove the account?" act={remove}>
-            <p>{removeWarning}</p>
-          </Confirm>
-        )
-      }
-    >
-      <div class="panel">
-        <Form<Settings>
-          request="PATCH /settings"
-          initial={{ [member]: settings[member] }}
-          draft={isNew ? { [member]: section.blank(session) } : {}}
-          check={section.check}
-          submit="Save"
-          onDone={onDone}
-          beside={
-            <a class="button" href={settingsHref()}>
-              Cancel
-            </a>
-          }
-        >
-          <Fields />
-        </Form>
-      </div>
-    </Page>
+    <>
+      <Rows rows={rows.filter((row) => !more.includes(row))} />
+      {more.length > 0 && (
+        <details class="disclose">
+          <summary>More settings</summary>
+          <Rows rows={more} />
+        </details>
+      )}
+    </>
   )
 }

@@ -11,9 +11,8 @@ export const publicUrl: Section = {
   member: 'public_url',
   title: 'Public URL',
   about: 'The address of this installation. Links in alerts, responder downloads and remote probes use it.',
-  add: 'Set public URL',
   blank: browserUrl,
-  Summary: ({ settings: { public_url } }) => public_url && <p class="destination strong">{public_url}</p>,
+  value: ({ public_url }) => public_url ?? '',
   Fields: PublicUrlField,
 }
 

@@ -8,18 +8,9 @@ export const references: Section = {
   about:
     'Mail servers of your own that run the responder. After a failed test, a probe tests one of them to ' +
     'rule out a fault on its own side.',
-  add: 'Add reference server',
   blank: () => [{}],
-  Summary: ({ settings }) =>
-    settings.references.map(({ address, host, port }, index) => (
-      <p key={index} class="destination">
-        <span>
-          <strong>{address}</strong>
-          {host !== undefined && ` at ${host}`}
-          {port !== undefined && `, port ${port}`}
-        </span>
-      </p>
-    )),
+  isForProviders: true,
+  value: ({ references }) => references.map(({ address }) => address).join(', '),
   Fields: () => (
     <Entries name="references" one="server" blank={{}}>
       {(entry) => (

@@ -4,7 +4,7 @@ import { TestSms } from '../../parts/test-sms.tsx'
 import { gatewayTitle } from '../../text/gateways.ts'
 import { GatewayFields, gatewayErrors } from './gateway-fields.tsx'
 import { ReplyUrls } from './reply-urls.tsx'
-import type { Section, SummaryProps } from './section.ts'
+import type { DetailsProps, Section } from './section.ts'
 
 const blank = { kind: 'twilio' }
 
@@ -13,9 +13,9 @@ export const smsGateways: Section = {
   member: 'sms_gateways',
   title: 'SMS gateways',
   about: 'Needed only for SMS. If a gateway does not accept a message, the next one is tried.',
-  add: 'Add gateway',
   blank: () => [blank],
-  Summary,
+  value: ({ sms_gateways }) => sms_gateways.map(({ kind }) => gatewayTitle(String(kind))).join(', '),
+  Details,
   Fields: () => (
     <Entries name="sms_gateways" one="gateway" blank={blank} ordered>
       {(entry) => <GatewayFields name={entry} />}
@@ -28,7 +28,7 @@ export const smsGateways: Section = {
 const testPhoneOf = ({ operator_phone, operator_destinations }: Settings): string | undefined =>
   operator_phone ?? operator_destinations.find(({ kind }) => kind === 'sms')?.address
 
-function Summary({ settings, reload }: SummaryProps) {
+function Details({ settings, reload }: DetailsProps) {
   const phone = testPhoneOf(settings)
   const gateways = settings.sms_gateways.map(({ name, kind }) => ({ name: String(name), kind: String(kind) }))
   return (
@@ -52,7 +52,7 @@ function Summary({ settings, reload }: SummaryProps) {
       {gateways.length > 0 && (
         <p class="small quiet">
           {phone === undefined
-            ? 'To test a gateway, add your phone number under Operator alerts.'
+            ? 'To test a gateway, add your phone number under Alerts about Mailscout.'
             : `Tests go to ${phone}.`}
         </p>
       )}

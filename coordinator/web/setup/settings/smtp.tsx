@@ -1,36 +1,66 @@
+/** The account for alert e-mails: a separate one, or the one for test messages. */
+import { useState } from 'preact/hooks'
+import type { Settings } from '../../api/resources.ts'
 import { Field } from '../../forms/fields.tsx'
-import { choiceLabel } from '../../forms/labels.ts'
-import type { Section } from './section.ts'
+import { Form } from '../../forms/form.tsx'
+import { optionsFrom, Select } from '../../parts/select.tsx'
+import type { FormProps, Section } from './section.ts'
 
 export const smtp: Section = {
   path: 'smtp',
   member: 'smtp',
-  title: 'SMTP account',
-  about: 'Needed only for alerts by e-mail. Use a server that does not depend on the monitored ones.',
-  add: 'Add SMTP account',
-  blank: () => ({}),
-  Summary: ({ settings: { smtp } }) =>
-    smtp && (
-      <div class="destination">
-        <p>
-          <strong>{smtp.from}</strong> through {smtp.host}, port {smtp.port}, {choiceLabel(smtp.tls ?? '')}
-        </p>
-        <p class="small quiet">To test it, send a test to an e-mail destination.</p>
-      </div>
-    ),
-  Fields: () => (
+  title: 'Account for alert e-mails',
+  about:
+    'Needed only for alerts and reports by e-mail. Use a server that does not depend on the monitored ' +
+    'ones. To test it, send a test to an e-mail destination.',
+  value({ smtp, smtp_uses_mail_account }) {
+    if (smtp_uses_mail_account) return 'Same as for test messages'
+    return smtp ? `${smtp.from} through ${smtp.host}` : ''
+  },
+  Form: AccountForm,
+  removal: {
+    warning: 'No alerts are sent by e-mail until you add another one.',
+    change: { smtp: null, smtp_uses_mail_account: false },
+  },
+}
+
+const choices = optionsFrom({ shared: 'Same as for test messages', separate: 'A separate account' })
+
+function AccountForm({ settings: { smtp, mail_account }, ...rest }: FormProps) {
+  const [chosen, choose] = useState(mail_account && !smtp ? 'shared' : 'separate')
+  const form = { request: 'PATCH /settings', submit: 'Save', ...rest }
+  return (
     <>
-      <Field name="smtp.host" />
-      <Field name="smtp.from" label="Sender address" hint="" />
-      <Field
-        name="smtp.port"
-        label="Port (optional)"
-        hint="Default: 587, or the usual port of the TLS mode"
-      />
-      <Field name="smtp.tls" none="Default (by port)" />
-      <Field name="smtp.user" label="User (optional)" />
-      <Field name="smtp.password" label="Password (optional)" hint="Enter it again if you change the host" />
+      {mail_account && (
+        <div class="fields">
+          <Select label="Account" options={choices} value={chosen} onChange={choose} />
+        </div>
+      )}
+      {chosen === 'shared' ? (
+        <Form<Settings> key="shared" {...form} initial={{}} draft={{ smtp_uses_mail_account: true }}>
+          <p class="field-wide">
+            Alerts are sent from {mail_account?.address}. A changed password applies to both, and both count
+            towards the provider’s sending limit.
+          </p>
+        </Form>
+      ) : (
+        <Form<Settings> key="separate" {...form} initial={{ smtp }} draft={smtp ? {} : { smtp: {} }}>
+          <Field name="smtp.host" />
+          <Field name="smtp.from" label="Sender address" hint="" />
+          <Field
+            name="smtp.port"
+            label="Port (optional)"
+            hint="Default: 587, or the usual port of the TLS mode"
+          />
+          <Field name="smtp.tls" none="Default (by port)" />
+          <Field name="smtp.user" label="User (optional)" />
+          <Field
+            name="smtp.password"
+            label="Password (optional)"
+            hint="Enter it again if you change the host"
+          />
+        </Form>
+      )}
     </>
-  ),
-  removeWarning: 'No alerts are sent by e-mail until you add another one.',
+  )
 }

@@ -4,27 +4,19 @@ import { Choices, Field } from '../../forms/fields.tsx'
 import { useForm } from '../../forms/form.tsx'
 import { nodeAt, valueAt } from '../../forms/values.ts'
 import { Select } from '../../parts/select.tsx'
-import type { Section } from './section.ts'
+import { useSession } from '../../state/session.tsx'
+import type { DetailsProps, Section } from './section.ts'
 
 export const voice: Section = {
   path: 'voice',
   member: 'voice',
   title: 'Phone calls',
   about: 'Needed only for alerts by phone call, which are made through your Twilio account.',
-  add: 'Add Twilio account',
   blank: () => ({}),
-  Summary: ({ settings: { voice } }) =>
-    voice && (
-      <div class="destination">
-        <p>
-          <strong>{voice.sender}</strong> calls numbers in {voice.countries.map(countryName).join(', ')}
-        </p>
-        <p class="small quiet">
-          To test it, send a test to a phone call destination. A customer’s{' '}
-          <a href="#/service-levels">service level</a> must include phone calls.
-        </p>
-      </div>
-    ),
+  isForProviders: true,
+  value: ({ voice }) =>
+    voice ? `${voice.sender} calls numbers in ${voice.countries.map(countryName).join(', ')}` : '',
+  Details,
   Fields: () => (
     <>
       <Field name="voice.account" label="Account SID" hint="" />
@@ -39,7 +31,25 @@ export const voice: Section = {
       <Countries />
     </>
   ),
-  removeWarning: 'No alerts are sent by phone call until you add another one.',
+  removal: {
+    warning: 'No alerts are sent by phone call until you add another one.',
+    change: { voice: null },
+  },
+}
+
+function Details({ settings }: DetailsProps) {
+  // The service level that `mailscout serve` creates includes phone calls.
+  const isIncluded = useSession().hasOneCustomer && settings.built_in_probe !== null
+  return (
+    <p>
+      To test it, send a test to a phone call destination.{' '}
+      {!isIncluded && (
+        <>
+          A customer’s <a href="#/service-levels">service level</a> must include phone calls.
+        </>
+      )}
+    </p>
+  )
 }
 
 /** There are too many countries for checkboxes, so only the selected ones get one. */

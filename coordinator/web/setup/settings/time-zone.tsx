@@ -1,0 +1,57 @@
+/** The time zone belongs to a customer. While there is only one, it appears as a setting. */
+import type { Customer } from '../../api/resources.ts'
+import { Field } from '../../forms/fields.tsx'
+import { Form, useForm } from '../../forms/form.tsx'
+import { settingsHref } from '../../links.ts'
+import { Page } from '../../parts/page.tsx'
+import type { Session } from '../../state/session.tsx'
+import type { Row } from './row.tsx'
+import { Cancel } from './section-page.tsx'
+
+export const timeZonePath = 'time-zone'
+const title = 'Time zone'
+
+const nameOf = (zone: string): string => zone.replaceAll('_', ' ')
+
+export function browserZone(): string {
+  const { timeZone } = Intl.DateTimeFormat().resolvedOptions()
+  // A browser that cannot tell says Etc/Unknown, or gives a bare offset.
+  return /^(?!Etc\/)[A-Z]\w+\//.test(timeZone) ? timeZone : 'UTC'
+}
+
+export const loadOnlyCustomer = async ({ api, hasOneCustomer }: Session): Promise<Customer | undefined> =>
+  hasOneCustomer ? (await api.list<Customer>('/customers', 1)).items[0] : undefined
+
+export const timeZoneRow = ({ time_zone }: Customer): Row => ({
+  path: timeZonePath,
+  title,
+  value: nameOf(time_zone),
+})
+
+export function TimeZoneField() {
+  const chosen = String(useForm().values.time_zone)
+  const zones = new Set(['UTC', browserZone(), ...Intl.supportedValuesOf('timeZone'), chosen])
+  const options = [...zones].map((id) => ({ id, name: nameOf(id) }))
+  return (
+    <Field name="time_zone" label={title} options={options} hint="For alerts, reports and status pages" />
+  )
+}
+
+export function TimeZonePage({ customer: { id, time_zone } }: { customer: Customer }) {
+  return (
+    <Page title={title} about="Webhooks and PagerDuty always get times in UTC.">
+      <div class="panel">
+        <Form
+          request="PATCH /customers/:id"
+          id={id}
+          initial={{ time_zone }}
+          submit="Save"
+          onDone={() => location.assign(settingsHref())}
+          beside={<Cancel />}
+        >
+          <TimeZoneField />
+        </Form>
+      </div>
+    </Page>
+  )
+}

@@ -1,0 +1,181 @@
+/**
+ * A lone administrator's settings, in a browser on a real `mailscout serve`. Each test builds on the one
+ * before. Set SCREENSHOTS to a folder to save the pages.
+ */
+
+import { once } from 'node:events'
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import axe from 'axe-core'
+import type { Browser, Page } from 'playwright-core'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { buildWeb } from '../../bin/build-web.ts'
+import { ownCustomerId as customer_id } from '../../coordinator/core/operations/built-in.ts'
+import { makeCertificate } from '../support/certificate.ts'
+import { chromiumPath, launchChromium } from '../support/chromium.ts'
+import { dnsServer } from '../support/dns-server.ts'
+import { whyNoDovecot } from '../support/dovecot.ts'
+import { mailProvider } from '../support/mail-provider.ts'
+import { providerWords } from '../support/provider-words.ts'
+import { type Served, startServe } from '../support/served.ts'
+
+describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
+  const certificate = makeCertificate('localhost')
+  let folder: string
+  let dns: Awaited<ReturnType<typeof dnsServer>>
+  let served: Served
+  let browser: Browser
+  let page: Page
+
+  beforeAll(async () => {
+    folder = mkdtempSync(join(tmpdir(), 'mailscout-settings-'))
+    // As root, the database runs as another user.
+    chmodSync(folder, 0o755)
+    writeFileSync(join(folder, 'ca.pem'), certificate?.cert ?? '')
+    await buildWeb()
+    dns = await dnsServer({
+      'acme.example': { MX: ['mx.acme.example'], TXT: ['v=spf1 mx -all'] },
+      'mx.acme.example': { A: ['127.0.0.9'] },
+    })
+    served = await startServe({
+      DATA_DIR: join(folder, 'data'),
+      NODE_EXTRA_CA_CERTS: join(folder, 'ca.pem'),
+      MAILSCOUT_DNS: dns.address,
+    })
+    await served.signIn(await served.command('sign-in'))
+    browser = await launchChromium(chromiumPath ?? '')
+    page = await browser.newPage({ timezoneId: 'Australia/Sydney' })
+    await page.addInitScript(axe.source)
+    await page.goto(`${served.url}/${/#link=\S+/.exec(await served.command('sign-in'))}`)
+  })
+  afterAll(async () => {
+    await Promise.all([browser?.close(), served?.stop(), dns?.close()])
+    rmSync(folder, { recursive: true, force: true })
+  })
+
+  const get = async (path: string) => (await served.ask('GET', `/v1${path}`)).body
+  const open = (path: string) => page.goto(`${served.url}/#/${path}`)
+  const see = (text: string) => page.getByText(text).first().waitFor()
+  const button = (name: string) => page.getByRole('button', { name, exact: true })
+  const field = (label: string) => page.getByLabel(label, { exact: true })
+  const edit = async (title: string) => {
+    await open('settings')
+    await page.getByRole('link', { name: `Edit ${title}` }).click()
+    await page.locator('form').waitFor()
+  }
+  const mainText = () => page.locator('main').innerText()
+
+  async function look(name: string): Promise<void> {
+    for (const width of [1200, 390]) {
+      await page.setViewportSize({ width, height: 800 })
+      const { SCREENSHOTS } = process.env
+      if (SCREENSHOTS)
+        await page.screenshot({ path: join(SCREENSHOTS, `${name}-${width}.png`), fullPage: true })
+      expect(await page.evaluate('document.documentElement.scrollWidth'), name).toBe(width)
+    }
+    expect(await mainText()).not.toMatch(providerWords)
+    const violations = await page.evaluate<axe.Result[]>('axe.run("main").then((found) => found.violations)')
+    expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([])
+  }
+
+  test("is proposed the browser's time zone, and can change it later", async () => {
+    await field('Time zone').waitFor()
+    await look('first-run')
+    await button('Continue').click()
+    await see('Domain or address')
+    await edit('Time zone')
+    expect(await field('Time zone').inputValue()).toBe('Australia/Sydney')
+    await field('Time zone').selectOption('Europe/Berlin')
+    await button('Save').click()
+    await see('More settings')
+    expect((await get(`/customers/${customer_id}`)).time_zone).toBe('Europe/Berlin')
+  })
+
+  test("allows an ntfy server's private address without losing the form", async () => {
+    await open('contacts/new')
+    await field('Name').fill('Ann')
+    await field('Topic URL').fill('http://127.0.0.5:1/alerts')
+    await field('Topic URL').press('Enter')
+    await button('Allow 127.0.0.5').waitFor()
+    await look('allow')
+    await button('Allow 127.0.0.5').click()
+    await expect.poll(() => get('/contacts')).toMatchObject({ data: [{ name: 'Ann' }] })
+    await page.waitForURL((url) => !url.hash.includes('new'))
+  })
+
+  test('sets a heartbeat, which starts without a restart', async () => {
+    const service = createServer((_request, response) => response.end())
+    await once(service.listen(0, '127.0.0.1'), 'listening')
+    onTestFinished(() => void service.close())
+    const requested = once(service, 'request')
+    await edit('Heartbeat')
+    await field('Heartbeat URL').fill(`http://localhost:${(service.address() as AddressInfo).port}/s3cret`)
+    await button('Save heartbeat').click()
+    await button('Allow 127.0.0.1').click()
+    expect((await requested)[0].url).toBe('/s3cret')
+    await see('127.0.0.5, 127.0.0.1')
+    expect((await mainText()) + served.output()).not.toContain('s3cret')
+  })
+
+  test("sees a provider's settings only on request, and a provider's words nowhere", async () => {
+    await look('settings')
+    expect(await mainText()).not.toContain('Reference servers')
+    for (const title of await page.locator('.setting-rows strong').allTextContents()) {
+      await page.getByText('More settings').click()
+      await page.getByRole('link', { name: `Edit ${title}` }).click()
+      await page.locator('form').waitFor()
+      if (title === 'Alerts about Mailscout') await see('Send test')
+      expect(await mainText()).not.toMatch(providerWords)
+      await page.getByRole('link', { name: 'Cancel' }).click()
+    }
+  })
+
+  test.skipIf(certificate === undefined || whyNoDovecot())(
+    'uses one account for both, and completes the checks of a domain',
+    async () => {
+      const provider = await mailProvider(certificate ?? { key: '', cert: '' })
+      onTestFinished(provider.close)
+      const account = provider.account('scout@provider.example')
+      await served.ask('PUT', '/v1/settings/mail-account', account)
+      await edit('Account for alert e-mails')
+      await look('alert-account')
+      await button('Save').click()
+      await see('More settings')
+      const methods = [{ kind: 'email', address: account.address }]
+      const { body: contact } = await served.ask('POST', '/v1/contacts', { customer_id, name: 'Bo', methods })
+      const sent = await served.ask('POST', '/v1/test-messages', {
+        contact_id: contact.id,
+        method_id: contact.methods[0].id,
+      })
+      expect(sent.body.outcome).toBe('accepted')
+
+      await expect
+        .poll(() => get('/probes'))
+        .toMatchObject({ data: [{ state: 'connected', return_address: account.address }] })
+      const monitor = {
+        customer_id,
+        name: 'Mail',
+        kind: 'roundtrip',
+        target: { address: 'scout@acme.example' },
+      }
+      await open(`monitors/${(await served.ask('POST', '/v1/monitors', monitor)).body.id}/install`)
+      const mailbox = field('Mailbox for bounces (optional)')
+      await mailbox.fill('scout+bounces@acme.example')
+      await mailbox.press('Enter')
+      await see('must not be a test address')
+      await mailbox.fill('ann@acme.example')
+      await mailbox.press('Enter')
+      await see('--envelope-from ann@acme.example')
+      await look('responder')
+
+      await expect.poll(() => get('/domains')).toMatchObject({ data: [{ lacking: ['dmarc'] }] })
+      await open(`domains/${(await get('/domains')).data[0].id}`)
+      await see('No message from this domain has been checked yet')
+      await look('domain')
+      expect(await mainText()).toMatch(/No working DMARC · \d not checked/)
+    },
+  )
+})
