@@ -1,5 +1,4 @@
 /** The fields of a contact method or an operator's destination. /forms.json lists them per channel. */
-import { Fragment } from 'preact'
 import type { ChannelKind } from '../../core/alerts/channels.ts'
 import type { Destination, FieldOfChannel } from '../api/resources.ts'
 import { useSession } from '../state/session.tsx'
@@ -38,7 +37,7 @@ export function DestinationFields({ name }: { name: string }) {
         onChoose={(kind) => set(name, { kind })}
       />
       {Object.entries(forms.channels[destination.kind].fields).map(([member, field]) => (
-        <Fragment key={`${destination.kind} ${member}`}>
+        <div class="field" key={`${destination.kind} ${member}`}>
           <Field
             name={`${name}.${member}`}
             label={field.optional ? `${field.title} (optional)` : field.title}
@@ -49,7 +48,7 @@ export function DestinationFields({ name }: { name: string }) {
             }}
           />
           <AllowAddress name={`${name}.${member}`} />
-        </Fragment>
+        </div>
       ))}
     </>
   )

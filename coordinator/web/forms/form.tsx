@@ -68,7 +68,7 @@ function Ready<T>({
   beside,
   children,
 }: Props<T> & { forms: Forms }) {
-  const { api, mayAct } = useSession()
+  const { api, me, mayAct } = useSession()
   const schema = forms.requests[request] ?? {}
   const [before, setBefore] = useState(() => settable(schema, initial) as Values)
   const [values, setValues] = useState({ ...before, ...draft })
@@ -101,7 +101,10 @@ function Ready<T>({
       // Field errors start in lower case. Any other message is a full sentence about the whole request.
       const ofFields =
         error instanceof ApiError ? error.errors.filter(({ message }) => /^[a-z]/.test(message)) : []
-      showErrors(ofFields, ofFields.length > 0 ? '' : errorSentence(error))
+      showErrors(
+        me.scope === 'operator' ? ofFields.map(withoutRemedy) : ofFields,
+        ofFields.length > 0 ? '' : errorSentence(error),
+      )
     }
     setBusy(false)
   }
@@ -126,6 +129,10 @@ function Ready<T>({
     </form>
   )
 }
+
+/** The API's message ends by pointing to the settings, for which the form has a button (`AllowAddress`). */
+const withoutRemedy = (error: Problem['errors'][number]): FieldError =>
+  error.allowable_addresses ? { ...error, message: error.message.replace(/; .*/, '') } : error
 
 /** Shows each error at its field and focuses the first. Errors without a field appear below the form. */
 function useFormErrors() {
