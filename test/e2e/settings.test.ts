@@ -128,8 +128,7 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
       await page.getByRole('link', { name: `Edit ${title}` }).click()
       await page.locator('form').waitFor()
       if (title === 'Alerts about Mailscout') await see('Send test')
-      // The test button's label for screen readers is not drawn.
-      expect((await mainText()).replace('to the operator, ntfy', '')).not.toMatch(providerWords)
+      expect(await mainText()).not.toMatch(providerWords)
       await page.getByRole('link', { name: 'Cancel' }).click()
     }
   })
