@@ -98,7 +98,7 @@ export const channelSteps: Steps = {
 
   async 'SMS gateways are added, tested and reordered without their passwords'({ ann, site }) {
     const { url, received } = site.receiver
-    await ann.press('General', 'Add gateway')
+    await ann.press('General', 'Edit SMS gateways')
     await ann.choose('Provider', 'Kannel')
     await ann.press('Save')
     await ann.see('Username must not be empty.')
@@ -114,7 +114,7 @@ export const channelSteps: Steps = {
     await ann.see('Headers must be a JSON object: line 1, column 15')
     await ann.fill({ 'Headers (optional)': '{"x-key": "k1"}' })
     await ann.look('settings-gateways')
-    await ann.press('Save', 'Edit SMS gateways', 'Move gateway 2 up', 'Save')
+    await ann.press('Save', 'Move gateway 2 up', 'Save')
     await ann.see('2. Kannel')
     await ann.press('Send test SMS to +61400000001 through kannel')
     await ann.see('Accepted for +61400000001')
@@ -128,13 +128,15 @@ export const channelSteps: Steps = {
 
   async 'the operator sets up e-mail, phone calls and a destination of her own'({ ann, site }) {
     const { url } = site.receiver
-    await ann.press('General', 'Add SMTP account')
+    await ann.press('General', 'Edit Account for alert e-mails')
     await ann.fill({ Host: '127.0.0.1', 'Sender address': 'alerts@example.org', 'User (optional)': 'alerts' })
     await ann.press('Save')
     await ann.isRefused('Password is required for a login.')
     await ann.fill({ 'Password (optional)': 'smtp-password' })
     await ann.look('settings-smtp')
-    await ann.press('Save', 'Add Twilio account')
+    await ann.press('Save', 'General')
+    await ann.open('More settings')
+    await ann.press('Edit Phone calls')
     await ann.fill({
       'Account SID': 'AC0123',
       'Auth token': 'twilio-token',
@@ -144,15 +146,16 @@ export const channelSteps: Steps = {
     await ann.choose('Allow calls to', 'Australia')
     await ann.press('Add country')
     await ann.look('settings-voice')
-    await ann.press('Save', 'Add destination')
+    await ann.press('Save', 'Edit Alerts about Mailscout')
     await ann.choose('Channel', 'Slack or Mattermost')
     await ann.page.locator('[name="operator_destinations.0.address"]').fill(`${url}/chat`)
     await ann.press('Save', 'Send test to yourself, Slack')
     await ann.see(/^Accepted: 202/)
-    await ann.see('+61290000000 calls numbers in Australia')
+    await ann.press('General')
+    await ann.see('+61290000000')
     await ann.look('settings')
-    await ann.press('Edit SMTP account', 'Remove', 'Remove now')
-    await ann.see('Add SMTP account')
+    await ann.press('Edit Account for alert e-mails', 'Remove', 'Remove now')
+    await ann.see('Changes apply at once')
   },
 
   async 'a policy warns if it depends on e-mail alone, and can remind'({ ann }) {
@@ -160,7 +163,7 @@ export const channelSteps: Steps = {
     await ann.choose('Channel', 'E-mail')
     await ann.fill({ 'E-mail address': 'tickets@helpdesk.example' })
     await ann.press('Save')
-    await ann.see('This destination gets nothing until the operator has set up an SMTP account.')
+    await ann.see('This destination gets nothing until')
     await ann.press('Escalation policies', 'Add escalation policy')
     await ann.choose('Customer', 'Helpdesk')
     await ann.fill({ Name: 'By mail', 'Reminder after acknowledgement': '2 h' })

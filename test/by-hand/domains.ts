@@ -11,7 +11,7 @@ async function checkNow({ ann, site }: World, outcome: string | RegExp): Promise
 
 export const domainSteps: Steps = {
   async 'a blocklist is switched on, but not an allow list'({ ann }) {
-    await ann.press('General', 'Add blocklist')
+    await ann.press('General', 'Edit Blocklists')
     await ann.fill({ Zone: 'list.dnswl.org' })
     await ann.press('Save')
     await ann.isRefused('Zone is an allow list')
@@ -34,7 +34,7 @@ export const domainSteps: Steps = {
 
     publish('mx.acme.example', spf)
     await ann.press('Domains', 'acme.example')
-    await checkNow(world, 'No problems')
+    await checkNow(world, 'No working DMARC')
     publish('mx2.acme.example', spf, 'v=spf1 include:newsletter.example -all')
     await checkNow(world, /^Problem$/)
     await ann.see('Merge the records into one.')
@@ -51,6 +51,6 @@ export const domainSteps: Steps = {
     await ann.see('acknowledged by Ann Lee')
     publish('mx2.acme.example', spf)
     await ann.press('Domains', 'acme.example')
-    await checkNow(world, 'No problems')
+    await checkNow(world, 'No working DMARC')
   },
 }

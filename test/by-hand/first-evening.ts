@@ -1,4 +1,4 @@
-/** A lone administrator's first evening: an empty `mailscout serve` with default settings, Dovecot and ntfy. */
+/** A lone administrator's first evening: an empty `serve` with default settings, Dovecot and ntfy. */
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'

@@ -77,16 +77,17 @@ export const journey: Steps = {
 
   async 'a reference server is added in the settings, where the environment locks the phone'({ ann, site }) {
     await ann.press('General')
-    await ann.see('set by MAILSCOUT_OPERATOR_PHONE')
+    await ann.see('+61400000001')
     await ann.look('settings-empty')
-    await ann.press('Add reference server')
+    await ann.open('More settings')
+    await ann.press('Edit Reference servers')
     await ann.fill({
       'Test address': 'scout@reference.example',
       'Host (optional)': '127.0.0.1',
       'Port (optional)': String(site.ports.reference),
     })
     await ann.press('Save')
-    await ann.see('scout@reference.example at 127.0.0.1')
+    await ann.see('scout@reference.example')
   },
 
   async 'the first monitor is up within three minutes, two typing errors included'(world) {

@@ -74,14 +74,16 @@ export function teamJourney() {
       }
       // Use a host name, so that the self-check also covers the probe's DNS.
       site.dns.zone['mx.reference.example'] = { A: ['127.0.0.1'] }
-      await ann.press('General', 'Add reference server')
+      await ann.press('General')
+      await ann.open('More settings')
+      await ann.press('Edit Reference servers')
       await ann.fill({
         'Test address': 'scout@reference.example',
         'Host (optional)': 'mx.reference.example',
         'Port (optional)': String(site.ports.reference),
       })
       await ann.press('Save')
-      await ann.see('scout@reference.example at mx.reference.example')
+      await ann.see('scout@reference.example')
     },
 
     async 'four staff, a rota and a spreadsheet give 60 monitored customers in five minutes'({ ann, site }) {

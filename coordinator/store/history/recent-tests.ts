@@ -20,6 +20,7 @@ export async function readRecentTests(
       ({ now_ms, period_s, timeout_s }) => now_ms - (recentTestsMax * period_s + timeout_s) * 1000,
     ),
   )
+  const recent = outcomesOf(sql, locationOf(sql, 'm', 'p'), earliestMs, sql`r.started_at >= p.since`)
   const rows = await sql<{ id: string; tests: Tests }[]>`
     select m.id, array_to_json(array(
       select t from (
@@ -28,8 +29,9 @@ export async function readRecentTests(
           select probe_id as id, now() - interval '1 second'
             * (ceil(${recentTestsMax}::float8 / count(*) over ()) * own.period_s + own.timeout_s) as since
           from assignments
-          where customer_id = m.customer_id and monitor_id = m.id and withdrawn_at is null and last_slot is null) p
-        cross join lateral ${outcomesOf(sql, locationOf(sql, 'm', 'p'), earliestMs, sql`r.started_at >= p.since`)} r
+          where customer_id = m.customer_id and monitor_id = m.id
+            and withdrawn_at is null and last_slot is null) p
+        cross join lateral ${recent} r
         order by r.started_at desc, r.id desc limit ${recentTestsMax}) t)) as tests
     from ${eachMonitor(sql, monitors)} join monitors own using (customer_id, id)`
   return new Map(rows.map(({ id, tests }) => [id, tests.reverse()]))

@@ -65,8 +65,8 @@ export function outcomesOf(sql: Sql, location: Location, fromMs: number, where: 
 
 /** `outcomesOf` a monitor `m` from all probes. */
 export const outcomesBetween = (sql: Sql, fromMs: number, toMs: number): Part => sql`(
-  select m.customer_id, m.id as monitor_id, tester.id as probe_id, its.* from probes tester
-  cross join lateral ${outcomesOf(sql, locationOf(sql, 'm', 'tester'), fromMs, sql`r.started_at < ${toMs}`)} its)`
+  select m.customer_id, m.id as monitor_id, tester.id as probe_id, its.* from probes tester cross join lateral
+    ${outcomesOf(sql, locationOf(sql, 'm', 'tester'), fromMs, sql`r.started_at < ${toMs}`)} its)`
 
 /** From all probes. `first` applies to each probe separately. */
 export const resultsOfMonitor = (

@@ -10,8 +10,8 @@ export const rollupsIn = (sql: Sql, period: Period, { start_ms, end_ms }: Span):
   sql`(${rowsOf(sql, period)} and start_at >= ${start_ms} and start_at < ${end_ms})`
 
 /**
- * Weeks where they exist, and days elsewhere, from the start of the span's first week. A monitor's rows lie far
- * apart, so each may cost a read from disk.
+ * Weeks where they exist, and days elsewhere, from the start of the span's first week. A monitor's rows lie
+ * far apart, so each may cost a read from disk.
  */
 export function weeksOrDaysIn(sql: Sql, { start_ms, end_ms }: Span): Part {
   const whole = { start_ms: startOfWeek(start_ms), end_ms: startOfWeek(end_ms) }
@@ -21,8 +21,10 @@ export function weeksOrDaysIn(sql: Sql, { start_ms, end_ms }: Span): Part {
     with weeks as ${rollupsIn(sql, 'week', whole)}
     select * from weeks
     union all
-    select days.* from generate_series((select ${whole.start_ms}::timestamptz), ${whole.end_ms}, ${week}) first
+    select days.*
+    from generate_series((select ${whole.start_ms}::timestamptz), ${whole.end_ms}, ${week}) first
     cross join lateral (
-      ${rowsOf(sql, 'day')} and start_at >= first and start_at < least(first + ${week}, ${end_ms}) offset 0) days
+      ${rowsOf(sql, 'day')} and start_at >= first and start_at < least(first + ${week}, ${end_ms})
+      offset 0) days
     where first <> all(array(select start_at from weeks)))`
 }

@@ -13,7 +13,7 @@ type Props = {
 
 export function Page({ title, about, tools, children }: Props) {
   return (
-    <main class="page page-narrow">
+    <main class="page">
       <header class="page-head">
         <div>
           <h1>{title}</h1>

@@ -6,7 +6,7 @@ import { monitorHref } from '../links.ts'
 import { Icon } from '../parts/icon.tsx'
 import { StateShape } from '../parts/mark.tsx'
 import { useLoad } from '../state/hooks.ts'
-import { useGroup } from '../state/monitors.ts'
+import { useGroup, useMonitor } from '../state/monitors.ts'
 import type { Group } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
 import { explanation } from '../text/results.ts'
@@ -34,6 +34,12 @@ const icons: Record<StepName, IconName> = {
   IMAP: 'mail',
   POP3: 'mail',
   Submission: 'send',
+}
+
+/** The path of the domain or mail system that this monitor belongs to. */
+export function MonitorPath({ id }: { id: string }) {
+  const { monitor } = useMonitor(id)
+  return monitor ? <GroupPath of={monitor} /> : null
 }
 
 export function GroupPath({ of }: { of: Group }) {

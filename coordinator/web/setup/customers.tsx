@@ -37,7 +37,7 @@ export const customers: Collection<Customer> = {
       <ListField
         name="report_recipients"
         label="E-mail the monthly report to"
-        hint="Sent on the first day of each month, through the SMTP account in the settings"
+        hint="Sent on the first day of each month, through the account for alert e-mails"
       />
     </>
   ),

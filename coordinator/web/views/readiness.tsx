@@ -76,15 +76,16 @@ function PassedItems({ items }: { items: readonly ReadinessItem[] }) {
 
 /** For each readiness item, the page where it can be fixed. */
 const pages: Record<string, { href: string; text: string }> = {
-  independent_probes: { href: '#/probes/new', text: 'Add a probe here, or use the commands below' },
-  monitors: { href: '#/monitors/new', text: 'Add a monitor here, or use the commands below' },
+  independent_probes: { href: '#/probes/new', text: 'Add a probe' },
+  monitors: { href: '#/monitors/new', text: 'Add a monitor' },
   public_url: { href: settingsHref('public-url'), text: 'Go to the public URL in Settings' },
   policies: { href: '#/escalation-policies', text: 'Go to escalation policies' },
   contacts: { href: '#/contacts', text: 'Go to contacts' },
   destinations: { href: '#/contacts', text: 'Go to contacts' },
-  sms_gateways: { href: settingsHref(), text: 'Go to the SMS gateways in Settings' },
-  operator_phone: { href: settingsHref(), text: 'Go to the operator alerts in Settings' },
-  references: { href: settingsHref(), text: 'Go to the reference servers in Settings' },
+  sms_gateways: { href: settingsHref('sms-gateways'), text: 'Go to the SMS gateways in Settings' },
+  operator_phone: { href: settingsHref('destinations'), text: 'Go to the alerts about Mailscout' },
+  heartbeat: { href: settingsHref('heartbeat'), text: 'Set the heartbeat URL' },
+  references: { href: settingsHref('references'), text: 'Go to the reference servers in Settings' },
   sms_per_day: { href: '#/service-levels', text: 'Go to service levels' },
 }
 
@@ -93,7 +94,7 @@ function OpenItem({ item, onChange }: { item: ReadinessItem; onChange: () => voi
   const page =
     item.concerns.first.some(({ id }) => id === builtInProbeId) &&
     ['outgoing_mail', 'inboxes'].includes(item.id)
-      ? { href: settingsHref('mail-account'), text: 'Go to the mail account' }
+      ? { href: settingsHref('mail-account'), text: 'Go to the account for test messages' }
       : pages[item.id]
   const monitors = item.concerns.first.filter(({ kind }) => kind === 'monitor')
   return (

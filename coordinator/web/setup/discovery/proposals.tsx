@@ -14,7 +14,7 @@ type Remedy = { href: string; text: string }
 function remedyFor(code: Discovery['advice'][number]['code'], hasBuiltIn: boolean): Remedy | undefined {
   if (code === 'port_25_blocked' || code === 'no_return_mail')
     return hasBuiltIn
-      ? { href: settingsHref(mailAccountPath), text: 'Set up the mail account' }
+      ? { href: settingsHref(mailAccountPath), text: 'Set up the account for test messages' }
       : { href: '#/probes/new', text: 'Add a probe with a relay' }
   if (code === 'private_address' && hasBuiltIn)
     return { href: settingsHref(monitoredNetworks.path), text: 'Allow private networks' }

@@ -1,4 +1,4 @@
-/** The last step of "Add monitor": proof that alerts arrive, a way back in, and a watch on Mailscout itself. */
+/** The last step of "Add monitor": proof that alerts arrive, a way back in, and a heartbeat. */
 import type { ComponentChildren } from 'preact'
 import { SetPassword } from '../../account/set-password.tsx'
 import type { Monitor, Settings } from '../../api/resources.ts'
@@ -44,7 +44,7 @@ export function Finish({ monitor }: { monitor: Monitor }) {
       <Task
         id="heartbeat"
         title="Add a heartbeat (optional)"
-        about="If this host fails, Mailscout cannot alert you. An outside service can, when the heartbeat stops."
+        about="If this host fails, Mailscout cannot alert you. A service that expects a heartbeat can."
         outcome="The heartbeat is set"
         isOffered={lacksHeartbeat}
       >

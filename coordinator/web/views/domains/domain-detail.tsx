@@ -1,4 +1,5 @@
 /** The domain page: problems first, then all checks, the records and their changes. */
+
 import { recordKinds, recordTitles } from '../../../../common/deliverability/checks.ts'
 import { inUnicode } from '../../../core/text/international-domains.ts'
 import type { DomainDetail } from '../../api/resources.ts'
@@ -7,6 +8,7 @@ import { LoadingPage } from '../../parts/loading-page.tsx'
 import { Badge } from '../../parts/mark.tsx'
 import { ActionError, Panel } from '../../parts/panel.tsx'
 import { Age, Moment } from '../../parts/time.tsx'
+import { MonitorPath } from '../../path/picture.tsx'
 import { useAction, useLoad, useNow } from '../../state/hooks.ts'
 import { showsCustomers } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
@@ -32,6 +34,11 @@ export function DomainPage({ id }: { id: string }) {
   return (
     <main class="page">
       <Head domain={domain} reload={reload} />
+      {domain.monitors[0] && (
+        <Panel title="Mail path">
+          <MonitorPath id={domain.monitors[0].id} />
+        </Panel>
+      )}
       <CheckSummary summary={domain.summary} />
       {troubles.size > 0 && (
         <Panel title="Problems">

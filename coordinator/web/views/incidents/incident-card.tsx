@@ -5,7 +5,7 @@ import { incidentHref, monitorHref } from '../../links.ts'
 import { IncidentActions } from '../../parts/incident-actions.tsx'
 import { Badge } from '../../parts/mark.tsx'
 import { Moment } from '../../parts/time.tsx'
-import { GroupPath } from '../../path/picture.tsx'
+import { MonitorPath } from '../../path/picture.tsx'
 import { useNow } from '../../state/hooks.ts'
 import { acknowledgementFor } from '../../state/incident-groups.ts'
 import { useMonitor } from '../../state/monitors.ts'
@@ -53,7 +53,7 @@ export function IncidentCard({ incident, hasPath = false }: { incident: Incident
         </a>
       </header>
       {recovery === null ? <Trouble incident={incident} /> : <p>{recoverySentence(recovery, now, kind)}</p>}
-      {hasPath && recovery === null && <IncidentPath incident={incident} />}
+      {hasPath && recovery === null && <MonitorPath id={incident.monitor_id} />}
       <footer class="incident-foot">
         <div>
           <WhoKnows incidents={[incident]} />
@@ -63,11 +63,6 @@ export function IncidentCard({ incident, hasPath = false }: { incident: Incident
       </footer>
     </article>
   )
-}
-
-export function IncidentPath({ incident }: { incident: Incident }) {
-  const { monitor } = useMonitor(incident.monitor_id)
-  return monitor ? <GroupPath of={monitor} /> : null
 }
 
 /** Why the incident was opened. Hidden once tests pass again. */

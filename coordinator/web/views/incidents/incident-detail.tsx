@@ -1,4 +1,5 @@
 /** The incident page: timeline, results by location, and notifications. */
+
 import type { Kind } from '../../../../common/monitor-types/kinds.ts'
 import { asSentence } from '../../api/problem.ts'
 import type { Incident, IncidentEvent, Notification } from '../../api/resources.ts'
@@ -9,6 +10,7 @@ import { Badge } from '../../parts/mark.tsx'
 import { Empty, Failure, Panel, Waiting } from '../../parts/panel.tsx'
 import { NotificationList } from '../../parts/sms.tsx'
 import { VoteChips } from '../../parts/votes.tsx'
+import { MonitorPath } from '../../path/picture.tsx'
 import { IncidentUpdates } from '../../setup/status/updates.tsx'
 import { useLoad, useNow } from '../../state/hooks.ts'
 import { notificationsOf, showsCustomers } from '../../state/select.ts'
@@ -20,7 +22,7 @@ import { failingSentence, incidentSpan, recoverySentence } from '../../text/inci
 import { clockTime, dayOf, timeOf } from '../../text/time.ts'
 import { evaluatedStatusMark } from '../../text/verdicts.ts'
 import { IncidentChanges } from '../domains/changes.tsx'
-import { Acknowledgement, IncidentPath, useIncidentMarks } from './incident-card.tsx'
+import { Acknowledgement, useIncidentMarks } from './incident-card.tsx'
 
 export function IncidentDetail({ id }: { id: string }) {
   const { api, state, dispatch } = useSession()
@@ -83,7 +85,7 @@ function LoadedIncident({ incident }: { incident: Incident }) {
       </header>
       {incident.resolved_at === null && (
         <Panel title="Mail path">
-          <IncidentPath incident={incident} />
+          <MonitorPath id={incident.monitor_id} />
         </Panel>
       )}
       <div class="columns">

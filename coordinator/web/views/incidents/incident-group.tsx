@@ -6,12 +6,12 @@ import type { Incident } from '../../api/resources.ts'
 import { incidentHref } from '../../links.ts'
 import { Badge } from '../../parts/mark.tsx'
 import { ActionError } from '../../parts/panel.tsx'
+import { MonitorPath } from '../../path/picture.tsx'
 import { useAction, useNow } from '../../state/hooks.ts'
 import { acknowledgementFor } from '../../state/incident-groups.ts'
 import { useSession } from '../../state/session.tsx'
 import { incidentSpan } from '../../text/incidents.ts'
 import { statusMark } from '../../text/verdicts.ts'
-import { IncidentPath } from './incident-card.tsx'
 import { WhoKnows } from './who-knows.tsx'
 
 export function IncidentGroup({ incidents, hasPath }: { incidents: readonly Incident[]; hasPath: boolean }) {
@@ -38,7 +38,7 @@ export function IncidentGroup({ incidents, hasPath }: { incidents: readonly Inci
         <p class="incident-span num">{incidentSpan(first, now)}</p>
       </header>
       <p class="incident-cause">{asSentence(first.cause.text)}</p>
-      {hasPath && customers === 1 && <IncidentPath incident={first} />}
+      {hasPath && customers === 1 && <MonitorPath id={first.monitor_id} />}
       <details>
         <summary>Show the incidents</summary>
         <ul class="group-members">

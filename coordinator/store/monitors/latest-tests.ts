@@ -1,0 +1,148 @@
+/** The newest test from each location of a monitor. */
+import type { ResultDetail } from '../../../common/wire/results.ts'
+import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
+import { domainOfTarget, mailSystemOf } from '../../core/evaluation/contradiction.ts'
+import type { FailureDomain } from '../../core/evaluation/failure-domain.ts'
+import type { TestFact } from '../../core/evaluation/verdict.ts'
+import type { OwnTest } from '../../core/fleet/probe-health.ts'
+import { healthOf } from '../../core/fleet/service-health.ts'
+import { type CountsByCustomer, countFor } from '../../core/fleet/system-counts.ts'
+import type { ReferenceSelfCheck } from '../../core/time-to-alert/time-to-alert.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import type { HealthRecord } from '../fleet/health-evidence.ts'
+import { isLost, relayOf } from '../fleet/probes.ts'
+import { locationOf, newestResults } from '../history/result-rows.ts'
+import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
+import { ofTarget, servicePort } from './monitor-columns.ts'
+import type { MonitorKey } from './pauses.ts'
+
+/** One location's newest test, with the inputs of its verdict. */
+export type LatestTest = {
+  probe_id: string
+  probe_name: string
+  region: string
+  domain: FailureDomain
+  phase_ms: number
+  /** The known offset of the probe's wall clock, by which it starts scheduled tests. */
+  clock_offset_ms: number | null
+  /** Retired, or silent for more than a minute. */
+  lost: boolean
+  /** Its probe is new enough for follow-up tests. */
+  follows_up: boolean
+  test: (TestFact & { maybe_ignored: boolean }) | null
+  detail: ResultDetail | null
+  rtt_ms: number | null
+  passed_ms: number | null
+  address_since_ms: number | null
+  contradicted: number
+  monitors_held: number
+  selfChecks: ReferenceSelfCheck[]
+}
+
+type ResultColumns = Omit<TestFact, 'doubted' | 'proved' | 'proved_since'> & OwnTest & { port: number | null }
+type LatestTestColumns = Omit<LatestTest, 'test' | 'domain' | 'selfChecks'> &
+  FailureDomain & {
+    monitor_id: string
+    counts_by_customer: CountsByCustomer
+    skipped_until_ms: number | null
+  } & (ResultColumns | { [K in keyof ResultColumns]: null })
+export const hasResult = <T extends { id: string | null }>(row: T): row is Extract<T, { id: string }> =>
+  row.id !== null
+
+/** Each location's newest test takes one index lookup, however many results there are. */
+export async function readLatestTests(
+  sql: Sql,
+  monitors: readonly MonitorKey[],
+): Promise<LatestTestColumns[]> {
+  const current = ofTarget(sql, sql`r`, sql`m.target_generation`)
+  const newest = (where: Part) => newestResults(sql, locationOf(sql, 'm', 'p'), 1, where)
+  const read = (some: readonly MonitorKey[], earlier: Part) => sql<LatestTestColumns[]>`
+    select a.monitor_id, a.probe_id, a.phase_ms, p.name as probe_name, p.region, p.asn,
+      ${relayOf(sql)} as relay, coalesce('follow_ups' = any(p.capabilities), false) as follows_up,
+      split_part(p.return_address, '@', 2) as return_domain, p.retired_at is not null
+      or ${isLost(sql)} as lost, p.clock_offset_ms, p.return_address_since as address_since_ms,
+      p.contradicted, p.monitors_held, r.id, r.cause, r.attempt, r.first_test_id, r.started_at as started_ms,
+      r.finished_at as finished_ms, r.outcome, r.rtt_ms, r.boot_id, r.started_uptime_ms, r.finished_uptime_ms,
+      r.detail, ${failedStage(sql)} as stage, r.detail->>'mx' as mx, p.counts_by_customer,
+      coalesce((r.detail->>'port')::int, ${servicePort(sql, sql`m.kind`, sql`m.target`)}) as port,
+      ${earlier}
+    from unnest(${some.map((row) => row.customer_id)}::uuid[],
+      ${some.map((row) => row.id)}::uuid[]) as wanted (customer_id, id)
+    join monitors m on m.customer_id = wanted.customer_id and m.id = wanted.id
+    join assignments a on a.customer_id = m.customer_id and a.monitor_id = m.id and a.withdrawn_at is null
+      and a.last_slot is null
+    join probes p on p.id = a.probe_id
+    left join lateral ${newest(sql`not ${isBackedOff(sql, 'r')} and ${current}`)} r on true
+    order by p.region, p.id`
+  const rows = await read(monitors, sql`null as skipped_until_ms, null as passed_ms`)
+  // Few monitors need further results, and each subquery on the weeks of results is slow to plan and start.
+  const few = new Set(
+    rows.filter(({ outcome }) => outcome === 'auth' || outcome === 'deferred').map((row) => row.monitor_id),
+  )
+  if (few.size === 0) return rows
+  const completed = await read(
+    monitors.filter(({ id }) => few.has(id)),
+    sql`
+      case when r.outcome = 'auth' then (
+        select finished_at from ${newest(sql`true`)} b) end as skipped_until_ms,
+      case when r.outcome = 'deferred' then (
+        select started_at from ${newest(sql`${current} and ${isPassed(sql, 'r')}`)} b) end as passed_ms`,
+  )
+  return [...rows.filter(({ monitor_id }) => !few.has(monitor_id)), ...completed]
+}
+
+export function latestTestOf(
+  row: LatestTestColumns,
+  { target, customer_id }: MonitorKey & Pick<MonitorSettings, 'target'>,
+  recordOf: (probeId: string) => HealthRecord,
+  maybe_ignored: boolean,
+): Omit<LatestTest, 'selfChecks'> {
+  const {
+    monitor_id: _,
+    probe_id,
+    probe_name,
+    region,
+    asn,
+    return_domain,
+    relay,
+    phase_ms,
+    clock_offset_ms,
+    lost,
+    follows_up,
+    rtt_ms,
+    detail,
+    ...rest
+  } = row
+  const {
+    passed_ms,
+    address_since_ms,
+    contradicted: all,
+    counts_by_customer,
+    monitors_held,
+    skipped_until_ms,
+    ...result
+  } = rest
+  const contradicted = countFor(customer_id, all, counts_by_customer.contradicted)
+  const location = {
+    probe_id,
+    probe_name,
+    region,
+    domain: { region, asn, return_domain, ...(relay ? { relay } : {}) },
+    phase_ms,
+    clock_offset_ms,
+    lost,
+    follows_up,
+  }
+  const status = { ...location, rtt_ms, detail, passed_ms, address_since_ms, contradicted, monitors_held }
+  if (!hasResult(result)) return { ...status, test: null }
+  const { boot_id: __, started_uptime_ms: ___, finished_uptime_ms: ____, ...shown } = result
+  const { mx, port, ...test } = shown
+  const domain = domainOfTarget(target)
+  const system = mailSystemOf(domain, mx ?? undefined)
+  const health = healthOf(result, recordOf(probe_id), { domain, system, port })
+  const login = {
+    login_skipped: detail?.login_skipped ?? null,
+    ...(skipped_until_ms ? { skipped_until_ms } : {}),
+  }
+  return { ...status, test: { ...test, ...health, ...login, maybe_ignored } }
+}
