@@ -92,6 +92,7 @@ function awkward(
     get(`/v1/schedules/${ids.schedules}/shifts?to=${day(-399)}T00:00:00Z`, 'shifts of 399 days'),
     get(`/v1/monitors/${ids.monitors}/availability?from=${day(360)}T00:00:00Z`, 'availability of a year'),
     get(`/v1/monitors?search=mail&limit=${500 * scale}`, 'search'),
+    get(`/v1/monitors?order=grouped&include=summary&customer_id=${id}`, 'overview'),
     apply('windows all wrong', { maintenance_windows: times(2500 * scale, () => window) }),
     apply('a typo in each monitor', { monitors: monitors({ perod_s: 60 }) }),
     apply('an unknown policy in each monitor', { monitors: monitors({ escalation_policy: 'Polcy 1' }) }),

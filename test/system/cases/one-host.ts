@@ -145,9 +145,10 @@ describe('one host without port 25', { skip }, () => {
       const times = role === 'imap' || role === 'submission' ? serviceTimes : mailTimes
       await anna.fill({ ...times, 'Re-test delay': '2 s', 'Alert delay after a rejection': '3 s' })
       await anna.press('Save')
-      await anna.see('Configuration')
+      await anna.see('Uptime, 30 d')
     }
     await allAre('up')
+    await anna.press('Tests')
     await anna.see('Test messages go through mail.provider.test')
     await anna.look('mailbox-monitor')
     const passed = async (name: string) => (await results(name)).find(({ outcome }) => outcome === 'ok')
