@@ -1,4 +1,5 @@
 /** Loads the overview in Chromium with an empty cache, and measures time to interactive and script size. */
+import { setTimeout } from 'node:timers/promises'
 import { chromiumPath, launchChromium, noChromium } from '../support/chromium.ts'
 import { againstGoal, type Row } from './report.ts'
 
@@ -13,6 +14,8 @@ export async function benchOverview(link: string): Promise<Row[]> {
   const [usableMs, scriptKb]: [number[], number[]] = [[], []]
   for (let run = 0; run < runs; run++) {
     const page = await browser.newPage()
+    // Chromium is still starting the new profile's processes, which would compete for the two cores.
+    await setTimeout(2000)
     await page.goto(link, { waitUntil: 'commit' })
     await page.waitForFunction(
       () => Reflect.get(globalThis, 'document').querySelectorAll('.monitor-table tbody tr').length >= 50,

@@ -229,7 +229,8 @@ export const journey: Steps = {
 
   async 'a year is drawn from roll-ups, with the reasons for its gaps'({ ann, site: { admin } }) {
     await addMadeUpYear(admin, 31 * 24)
-    await admin`delete from rollups where extract(day from now() - start_at) in (20, 21, 22) or
+    await admin`delete from rollups where period = 'week' or
+      extract(day from now() - start_at) in (20, 21, 22) or
       extract(day from now() - start_at) between 100 and 130`
     await admin`insert into pauses select customer_id, id, now() - interval '132 days', now() - interval '99 days' from monitors`
     await ann.press('Overview')
@@ -242,6 +243,7 @@ export const journey: Steps = {
     await ann.open('earlier')
     await ann.see('33 d from')
     await ann.page.getByRole('slider').press('Home')
+    await ann.page.getByRole('slider').press('ArrowRight')
     await ann.see('1,512 tests, none failed; median')
     await ann.page.getByRole('slider').blur()
     await ann.look('monitor-year')

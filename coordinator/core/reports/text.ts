@@ -4,12 +4,13 @@ import { dateText } from '../text/dates.ts'
 import { percent } from '../text/uptime.ts'
 import { type Days, monthOf } from './period.ts'
 
-const monthName = new Intl.DateTimeFormat('en', { month: 'long', year: 'numeric', timeZone: 'UTC' })
+const monthName = (ms: number) =>
+  new Date(ms).toLocaleDateString('en', { month: 'long', year: 'numeric', timeZone: 'UTC' })
 
 /** `November 2026`, or `3 Nov 2026 to 9 Nov 2026`. */
 export function periodText(days: Days): string {
   const { first_day, last_day } = days
-  if (monthOf(days) !== null) return monthName.format(Date.parse(first_day))
+  if (monthOf(days) !== null) return monthName(Date.parse(first_day))
   return first_day === last_day ? dateText(first_day) : `${dateText(first_day)} to ${dateText(last_day)}`
 }
 

@@ -103,7 +103,7 @@ function writeWithHalo(
   y: number,
   palette: Palette,
 ): void {
-  ctx.font = `600 ${11 * devicePixelRatio}px ui-sans-serif, system-ui, sans-serif`
+  ctx.font = `600 ${11 * devicePixelRatio}px Inter, ui-sans-serif, system-ui, sans-serif`
   ctx.setLineDash([])
   ctx.save()
   ctx.strokeStyle = palette.surface

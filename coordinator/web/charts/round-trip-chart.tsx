@@ -184,7 +184,7 @@ const axisOf = ({ muted, grid }: Palette): uPlot.Axis => ({
   stroke: muted,
   grid: { stroke: grid, width: 1 },
   ticks: { show: false },
-  font: '12px ui-sans-serif, system-ui, sans-serif',
+  font: '12px Inter, ui-sans-serif, system-ui, sans-serif',
 })
 
 const timeAxis = (box: { current: Box }): uPlot.Axis => ({

@@ -88,15 +88,13 @@ function Lane({ label, steps, class: extra }: { label: string; steps: readonly S
   )
 }
 
-const oneOf = new Intl.ListFormat('en-GB', { type: 'disjunction' })
-
 function Response({ steps }: { steps: readonly Step[] }) {
   const [step] = steps
   if (step?.failure === undefined) return null
   const response = explanation(step.failure)
   return (
     <p class={`path-response tone-${marks[step.state].tone}`}>
-      <strong>{oneOf.format(steps.map(({ name }) => name))}:</strong>{' '}
+      <strong>{steps.map(({ name }) => name).join(' or ')}:</strong>{' '}
       {outcomeMark(step.failure.outcome, step.monitor?.kind).meaning}
       {response !== null && <samp>{response}</samp>}
     </p>

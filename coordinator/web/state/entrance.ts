@@ -1,5 +1,5 @@
 /** Signing in and out. A password or key is sent once and exchanged for a cookie that scripts cannot read. */
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { Credentials } from '../api/client.ts'
 import { ApiError, errorSentence } from '../api/problem.ts'
 import type { SessionInfo } from '../api/resources.ts'
@@ -58,7 +58,7 @@ export function useEntrance() {
       },
     }
   }, [])
-  useEffect(() => {
+  useLayoutEffect(() => {
     /** Removes a key from the URL, so that it is not bookmarked or read off the screen. */
     const takeKey = () => {
       const [key, link] = [keyFromHash(location.hash), linkFromHash(location.hash)]

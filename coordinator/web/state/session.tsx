@@ -1,7 +1,7 @@
 /** The session of a signed-in person: state, API and connection, shared with the views by context. */
 
 import { createContext } from 'preact'
-import { useContext, useEffect, useMemo, useReducer, useRef, useState } from 'preact/hooks'
+import { useContext, useEffect, useLayoutEffect, useMemo, useReducer, useRef, useState } from 'preact/hooks'
 import { statuses } from '../../core/monitors/display-status.ts'
 import { type Api, type ApiOptions, createApi } from '../api/client.ts'
 import { lastWins, runLive, throttle } from '../api/live.ts'
@@ -88,7 +88,8 @@ export function useLiveSession(options: SessionOptions): Session {
   const latest = useRef({ state, serverOffsetMs })
   latest.current = { state, serverOffsetMs }
   const api = useMemo(() => createBrowserApi(onServerClock), [])
-  useEffect(() => {
+  // Before the first paint, so that loading does not wait for it.
+  useLayoutEffect(() => {
     let loadedAtMs = 0
     const loadLast = lastWins(
       () => Promise.all([loadSnapshot(api, me, latest.current.state), api.entrance()]),

@@ -28,7 +28,7 @@ export const fromShown = (text: string): number => Date.parse(zone === 'utc' ? `
 export const dayStart = (timeMs: number): number =>
   new Date(timeMs)[zone === 'utc' ? 'setUTCHours' : 'setHours'](0, 0, 0, 0)
 
-/** `UTC+5:30` rather than the zone's abbreviation, so that it is easy to compare with the UTC in an SMS. */
+/** `UTC+5:30` rather than the zone's abbreviation, so that it is easy to compare with UTC. */
 export function zoneName(timeMs: number): string {
   const minutes = Math.abs(zoneOffsetMs(timeMs)) / minuteMs
   if (!minutes) return 'UTC'

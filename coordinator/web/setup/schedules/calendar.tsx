@@ -9,12 +9,13 @@ import { useLoad, useNow } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 
 const daysShown = 28
-const dayText = new Intl.DateTimeFormat('en-GB', {
-  weekday: 'short',
-  day: 'numeric',
-  month: 'short',
-  timeZone: 'UTC',
-})
+const dayText = (day: number) =>
+  new Date(day).toLocaleDateString('en-GB', {
+    weekday: 'short',
+    day: 'numeric',
+    month: 'short',
+    timeZone: 'UTC',
+  })
 
 export function Calendar({ schedule }: { schedule: Schedule }) {
   const { api } = useSession()
@@ -44,7 +45,7 @@ export function Calendar({ schedule }: { schedule: Schedule }) {
           <ol class="calendar">
             {Array.from({ length: daysShown }, (_, index) => monday + index * dayMs).map((day) => (
               <li key={day} aria-current={day === today ? 'date' : undefined}>
-                <p class="quiet small">{dayText.format(day)}</p>
+                <p class="quiet small">{dayText(day)}</p>
                 <Day shifts={data} zone={zone} day={day} />
               </li>
             ))}
