@@ -66,7 +66,11 @@ const MonitorsQuery = query({
     ),
   ),
   group: Type.Optional(
-    field(Type.String({ maxLength: 255 }), 'Only those with this `group`', 'acme.example'),
+    field(
+      Type.String({ maxLength: 255, expects: 'a domain, or the name of a mail system' }),
+      'Only those with this `group`',
+      'acme.example',
+    ),
   ),
   ids: Type.Optional(
     Type.String({
@@ -78,7 +82,7 @@ const MonitorsQuery = query({
   ),
   include: Type.Optional(
     field(
-      oneOf('summary'),
+      Type.String({ pattern: '^summary$', expects: 'what to add', examples: ['summary'] }),
       `Add the uptime and recent tests of each. A page then has at most ${summariesMax} monitors`,
     ),
   ),
