@@ -8,7 +8,7 @@ import type { Part, Sql } from '../db/connection.ts'
 
 /** `accountKey` of core/quotas/providers.ts, for `monitors m`. */
 const accountKey = (sql: Sql): Part => sql`
-  case when (m.target->>'address') collate "C" ilike '%.onmicrosoft.com'
+  case when m.target->>'address' ilike '%.onmicrosoft.com'
       then lower(split_part(m.target->>'address', '@', 2))
     when strpos(m.target->>'address', '+') = 0 then lower(m.target->>'address')
     else lower(regexp_replace(m.target->>'address', '[+][^@]*@', '@')) end`
@@ -48,7 +48,7 @@ export async function listBusyMailboxes(sql: Sql): Promise<(Named & MailboxUse)[
     having key like '%.onmicrosoft.com'
       or sum(86400::float8 * m.vantages / m.period_s) > ${lowestHiddenQuota / 2} and bool_or(
         lower(concat(m.target->>'address', m.target->>'host', m.target#>>'{mailbox,host}',
-          m.target#>>'{submission,host}') collate "C") like any(${patterns}::text[])
+          m.target#>>'{submission,host}')) like any(${patterns}::text[])
         or m.id in (select monitor_id from routes where mx like any(${patterns}::text[])))`
   if (busy.length === 0) return []
   return await readUses(sql, sql`${accountKey(sql)} = any(${busy.map(({ key }) => key)}::text[])`)
