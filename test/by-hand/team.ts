@@ -49,7 +49,7 @@ export function teamJourney() {
       const stranger = await another()
       await stranger.page.goto('/')
       await signIn(stranger, 'eve')
-      await stranger.see('Your account has no role in Mailscout.')
+      await stranger.see('Your account has no role here.')
       await stranger.look('team-sign-in')
       await stranger.page.close()
       await ann.page.goto('/#/probes/new')

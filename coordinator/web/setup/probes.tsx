@@ -10,7 +10,7 @@ import { probeMark } from '../text/verdicts.ts'
 import type { Collection } from './collection.tsx'
 import { DnsRecords } from './probes/dns-records.tsx'
 import { Enrolment, useLive } from './probes/enrolment.tsx'
-import { ProbeFacts } from './probes/facts.tsx'
+import { ProbeFacts, ProbeProblems } from './probes/facts.tsx'
 import { RolloutPanel } from './probes/rollout.tsx'
 
 export const probes: Collection<Probe> = {
@@ -41,6 +41,7 @@ function Summary({ item }: { item: Probe }) {
     <>
       {item.region} <Mark mark={probeMark(probe.state)} />
       {isInService && ` · ${abilityText(probe).text}`}
+      {isInService && <ProbeProblems probe={probe} />}
     </>
   )
 }

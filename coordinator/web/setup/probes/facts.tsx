@@ -2,13 +2,33 @@ import type { Probe } from '../../api/resources.ts'
 import { Age } from '../../parts/time.tsx'
 import { abilityText, clockText, healthText, probeVolumeText } from '../../text/probe-health.ts'
 
-export function ProbeFacts({ probe }: { probe: Probe }) {
-  const health = probe.fails_widely
+const healthOf = (probe: Probe) =>
+  probe.fails_widely
     ? {
         tone: 'bad',
         text: 'fails for many domains that are up from other locations, so its failures do not count',
       }
     : healthText(probe)
+
+/** Only what is wrong, for the list of probes. */
+export function ProbeProblems({ probe }: { probe: Probe }) {
+  const clock = clockText(probe)
+  const facts = [
+    healthOf(probe),
+    { ...clock, text: `clock ${clock.text}` },
+    ...probe.warnings.map(({ text }) => ({ tone: 'warn', text })),
+  ]
+  return facts
+    .filter(({ tone }) => tone === 'warn' || tone === 'bad')
+    .map(({ tone, text }) => (
+      <span key={text} class={`notice-line strong tone-${tone}`}>
+        {text}
+      </span>
+    ))
+}
+
+export function ProbeFacts({ probe }: { probe: Probe }) {
+  const health = healthOf(probe)
   const clock = clockText(probe)
   const abilities = abilityText(probe)
   const volume = probeVolumeText(probe)
