@@ -14,7 +14,7 @@ import {
   uuidPattern,
 } from '../../contract/schemas.ts'
 import { statuses } from '../../core/monitors/display-status.ts'
-import { searchWords } from '../../core/monitors/search-words.ts'
+import { filterIdsMax, searchWords } from '../../core/monitors/search-words.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'
 import { countMonitors, type MonitorCount } from '../../store/monitors/monitor-counts.ts'
@@ -74,9 +74,9 @@ const MonitorsQuery = query({
   ),
   ids: Type.Optional(
     Type.String({
-      pattern: `^${uuid}(, ?${uuid}){0,${summariesMax - 1}}$`,
-      description: `Only those with these ids: up to ${summariesMax}, separated by commas`,
-      expects: `up to ${summariesMax} ids with commas between them`,
+      pattern: `^${uuid}(, ?${uuid}){0,${filterIdsMax - 1}}$`,
+      description: `Only those with these ids: up to ${filterIdsMax}, separated by commas`,
+      expects: `up to ${filterIdsMax} ids with commas between them`,
       examples: ['01a10b30-11b9-7c52-8e07-3c9a41d6f2b8'],
     }),
   ),

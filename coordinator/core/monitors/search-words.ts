@@ -17,3 +17,6 @@ export const searchWords = (text: string): string[] =>
     .map((word) => word.replaceAll(around, '').replace(/^mailto:/, ''))
     .filter((word) => word !== '')
     .slice(0, wordsMax)
+
+/** How many ids one request can filter by. More would exceed the API's limit on the length of a text. */
+export const filterIdsMax = 25

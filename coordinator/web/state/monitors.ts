@@ -1,6 +1,7 @@
 /** Hooks that get a monitor by id or search for monitors, loading them if necessary. */
 
 import { useRef, useState } from 'preact/hooks'
+import { filterIdsMax } from '../../core/monitors/search-words.ts'
 import type { Monitor } from '../api/resources.ts'
 import { type Loading, useDebounced, useLoad, useNow } from './hooks.ts'
 import {
@@ -58,7 +59,10 @@ export function useSummaries(monitors: readonly Monitor[]): Summaries {
   const ids = monitors.filter((monitor) => needsSummary(state, monitor)).map(({ id }) => id)
   useLoad(
     async () => {
-      const { items } = await api.list<Monitor>(listPath({ ids: ids.slice(0, pageRows).join() }), pageRows)
+      const { items } = await api.list<Monitor>(
+        listPath({ ids: ids.slice(0, filterIdsMax).join() }),
+        pageRows,
+      )
       dispatch({ type: 'summaries_loaded', monitors: items })
     },
     ids.length > 0 && state.link.state === 'live' ? round : null,

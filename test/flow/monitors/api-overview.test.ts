@@ -1,5 +1,7 @@
 /** What the monitor list offers the overview: groups, uptime and recent tests. */
+
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { filterIdsMax } from '../../../coordinator/core/monitors/search-words.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
 import { addNewMonitors } from '../../support/large-installation.ts'
 import { Scene } from '../../support/seeded-scene.ts'
@@ -66,11 +68,13 @@ test('another customer finds nothing by id or group', async () => {
     expect((await get(`?order=grouped&include=summary&${filter}`, ask)).data).toEqual([])
 })
 
-test('a page with summaries ends after 50 monitors, and a wrong id is named', async () => {
+test('a page with summaries ends after 50 monitors, and ids filter up to their limit', async () => {
   await api.admin`update monitors set kind = 'roundtrip', target = '{"address": "a@a.example"}'`
   await addNewMonitors(api.admin, 50)
   const { data, next_cursor } = await get('?include=summary&limit=500')
   expect(data).toHaveLength(50)
   expect((await get(`?include=summary&cursor=${next_cursor}`)).data).toHaveLength(6)
+  const ids = data.slice(0, filterIdsMax).map(({ id }: Json) => id)
+  expect((await get(`?ids=${ids.join(',+')}`)).data).toHaveLength(filterIdsMax)
   expect((await get('?ids=1,2')).errors).toMatchObject([{ field: 'ids' }])
 })
