@@ -33,10 +33,9 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     browser = await launchChromium(chromiumPath ?? '')
   })
   beforeEach(async () => {
-    const references = [{ address: 'scout@reference.example' }, { address: 'scout@second.example' }]
     api = await startTestApi({
       webRoot,
-      settings: testSettings({ operatorPhone: '+61491570157', references }),
+      settings: testSettings({ operatorPhone: '+61491570157' }),
     })
     scene = new Scene(api)
     await scene.addProbes(['ap', 'eu', 'us'])

@@ -32,12 +32,13 @@ test.skipIf(chromiumPath === undefined)(
     const uptime = `${(Math.floor(expected.uptime * 10_000) / 100).toFixed(2)} %`
 
     await dashboard.goto(`${await api.app.listen({ host: '127.0.0.1', port: 0 })}/#key=${api.operatorKey}`)
+    await dashboard.getByRole('button', { name: 'Menu' }).click()
     await dashboard.getByRole('link', { name: 'Reports' }).click()
     await dashboard.getByLabel('Period').selectOption(month)
-    await dashboard.getByRole('row', { name: `Acme ${uptime}` }).waitFor()
+    await dashboard.getByRole('row', { name: `Acme Uptime ${uptime}` }).waitFor()
     await isFit()
     const cell = await dashboard.getByRole('cell', { name: `${uptime} Target` }).boundingBox()
-    const visible = await dashboard.getByRole('region', { name: 'All customers' }).last().boundingBox()
+    const visible = await dashboard.getByRole('table', { name: 'All customers' }).boundingBox()
     const rightOf = (box: typeof cell) => (box === null ? Number.NaN : box.x + box.width)
     expect(rightOf(cell)).toBeLessThanOrEqual(rightOf(visible))
     await dashboard.getByRole('link', { name: 'Acme' }).click()

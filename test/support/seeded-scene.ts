@@ -63,11 +63,10 @@ export class Scene {
     for (const region of regions) {
       const probe = await addProbe(this.api.admin, region)
       this.#probes.push(probe)
-      await recordHealthEvidence(
-        this.api.admin,
-        probe.id,
-        ['reference.example', 'second.example'].map((domain) => ({ domain, ...selfCheck })),
-      )
+      await recordHealthEvidence(this.api.admin, probe.id, [{ domain: 'reference.example', ...selfCheck }])
+      await this.api.admin`
+        insert into control_trips (id, probe_id, reference, started_at, returned_at, outcome)
+        values (${uuidv7(systemRuntime)}, ${probe.id}, 'scout@reference.example', now(), now(), 'ok')`
     }
   }
 
