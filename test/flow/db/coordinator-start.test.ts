@@ -78,7 +78,7 @@ test.concurrent('startup reports misspelled settings, and what would prevent ale
     'MAILSCOUT_SMS_GATEWAY is set but not recognized: did you mean MAILSCOUT_SMS_GATEWAYS?',
   )
   expect(said).toContain(
-    "not ready: SMS gateways: None is configured: SMS are only printed in the coordinator's output. No alert can reach a phone.",
+    "not ready: SMS gateways: None is configured: SMS are only printed in Mailscout's output. No alert can reach a phone.",
   )
   child.kill('SIGTERM')
   expect((await once(child, 'exit'))[0]).toBe(0)
