@@ -112,6 +112,16 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
     await see(phone, 'Password changed')
   })
 
+  test('resets a forgotten password with a link from the host, which the audit log shows', async () => {
+    const page = await open(`#link=${await createSignInLink(api.database.system, systemRuntime)}`)
+    await signedIn(page)
+    await page.goto(`${base}/#/account`)
+    await submit(page, { 'E-mail address': 'ann@example.com', Password: password }, 'Set password')
+    await see(page, 'Change password')
+    await page.goto(`${base}/#/audit-log`)
+    await expect.poll(() => page.getByRole('main').textContent()).toContain('reset the account of person')
+  })
+
   test('requires a second factor, invites a colleague, and removes them', async () => {
     const create = async (path: string, body: object) => (await own.ask('POST', `/v1/${path}`, body)).body.id
     const methods = [{ kind: 'sms', address: '+61412345678' }]

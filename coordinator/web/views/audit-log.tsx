@@ -33,7 +33,7 @@ const irregular: Record<string, string> = {
   send: 'sent',
   sign_in: 'signed in as',
   sign_out: 'ended a session of',
-  reset: 'created a new link for',
+  reset: 'reset the account of',
   set_password: 'set the password of',
   add_second_factor: 'set up the second factor of',
   remove_second_factor: 'removed the second factor of',
