@@ -3,7 +3,7 @@ import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
-import { ofTarget } from '../monitors/monitor-columns.ts'
+import { activeLocations, ofTarget } from '../monitors/monitor-columns.ts'
 import { locationOf, newestResults } from './result-rows.ts'
 import { isPassed } from './results.ts'
 
@@ -53,12 +53,7 @@ export async function readMeasuredMonitors(
       case when ${isPassed(sql, 'newest')} then newest.finished_at else passed.finished_at end as passed_ms,
       jsonb_strip_nulls(jsonb_build_object('mx', newest.detail->'mx', 'address', newest.detail->'address',
         'certificate', newest.detail->'certificate')) as detail
-    from unnest(${monitors.map((row) => row.customer_id)}::uuid[],
-      ${monitors.map((row) => row.id)}::uuid[]) as wanted (customer_id, id)
-    join monitors m on m.customer_id = wanted.customer_id and m.id = wanted.id
-    join assignments a on a.customer_id = m.customer_id and a.monitor_id = m.id and a.withdrawn_at is null
-      and a.last_slot is null
-    join probes p on p.id = a.probe_id
+    from ${activeLocations(sql, monitors)}
     cross join lateral ${newest(sql`true`)} newest
     left join lateral ${newest(sql`${isPassed(sql, 'r')} and not ${isPassed(sql, 'newest')}`)} passed on true
     order by p.region, newest.started_at`

@@ -13,7 +13,7 @@ import type { HealthRecord } from '../fleet/health-evidence.ts'
 import { isLost, relayOf } from '../fleet/probes.ts'
 import { locationOf, newestResults } from '../history/result-rows.ts'
 import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
-import { ofTarget, servicePort } from './monitor-columns.ts'
+import { activeLocations, ofTarget, servicePort } from './monitor-columns.ts'
 import type { MonitorKey } from './pauses.ts'
 
 /** One location's newest test, with the inputs of its verdict. */
@@ -66,12 +66,7 @@ export async function readLatestTests(
       r.detail, ${failedStage(sql)} as stage, r.detail->>'mx' as mx, p.counts_by_customer,
       coalesce((r.detail->>'port')::int, ${servicePort(sql, sql`m.kind`, sql`m.target`)}) as port,
       ${earlier}
-    from unnest(${some.map((row) => row.customer_id)}::uuid[],
-      ${some.map((row) => row.id)}::uuid[]) as wanted (customer_id, id)
-    join monitors m on m.customer_id = wanted.customer_id and m.id = wanted.id
-    join assignments a on a.customer_id = m.customer_id and a.monitor_id = m.id and a.withdrawn_at is null
-      and a.last_slot is null
-    join probes p on p.id = a.probe_id
+    from ${activeLocations(sql, some)}
     left join lateral ${newest(sql`not ${isBackedOff(sql, 'r')} and ${current}`)} r on true
     order by p.region, p.id`
   const rows = await read(monitors, sql`null as skipped_until_ms, null as passed_ms`)

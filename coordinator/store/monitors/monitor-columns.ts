@@ -1,4 +1,4 @@
-/** SQL fragments for a monitor's settings and target. */
+/** SQL fragments for a monitor's settings, target and locations. */
 import { planSettings, settingNames } from '../../contract/monitors/monitor-settings.ts'
 import type { Part, Sql } from '../db/connection.ts'
 
@@ -35,3 +35,15 @@ export const servicePort = (sql: Sql, kind: Part, target: Part): Part =>
  */
 export const ofTarget = (sql: Sql, row: Part, targetGeneration: Part): Part =>
   sql`coalesce(${row}.generation, 1) >= ${targetGeneration}`
+
+/** For a `from` clause: these monitors as `m`, their active assignments as `a` and those probes as `p`. */
+export const activeLocations = (
+  sql: Sql,
+  monitors: readonly { customer_id: string; id: string }[],
+): Part => sql`
+  unnest(${monitors.map((row) => row.customer_id)}::uuid[],
+    ${monitors.map((row) => row.id)}::uuid[]) as wanted (customer_id, id)
+  join monitors m on m.customer_id = wanted.customer_id and m.id = wanted.id
+  join assignments a on a.customer_id = m.customer_id and a.monitor_id = m.id and a.withdrawn_at is null
+    and a.last_slot is null
+  join probes p on p.id = a.probe_id`

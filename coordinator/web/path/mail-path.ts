@@ -26,8 +26,8 @@ export function mailPath(
   failureOf: (monitor: Monitor) => Failure | undefined,
 ): Step[] {
   const seen = monitors.flatMap((monitor) => stepsSeenBy(monitor, failureOf))
-  const has = (name: StepName, ...wanted: StepState[]) =>
-    seen.some((step) => step.name === name && wanted.includes(step.state))
+  const has = (name: StepName, state: StepState) =>
+    seen.some((step) => step.name === name && step.state === state)
   const narrowed = seen.map((step): Step => {
     if (step.state !== 'suspect') return step
     const suspects = seen.filter(({ monitor, state }) => monitor === step.monitor && state === 'suspect')

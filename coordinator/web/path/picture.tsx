@@ -1,12 +1,12 @@
 /** The mail's path through a domain, live, with the broken step marked and the server's response under it. */
 import { asSentence } from '../api/problem.ts'
-import type { Monitor, Result } from '../api/resources.ts'
+import type { Monitor } from '../api/resources.ts'
 import type { IconName } from '../icons/paths.ts'
 import { monitorHref } from '../links.ts'
 import { Icon } from '../parts/icon.tsx'
 import { StateShape } from '../parts/mark.tsx'
 import { useLoad } from '../state/hooks.ts'
-import { useGroup, useMonitor } from '../state/monitors.ts'
+import { useFetchResults, useGroup, useMonitor } from '../state/monitors.ts'
 import type { Group } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
 import { explanation } from '../text/results.ts'
@@ -107,16 +107,16 @@ const resultsRead = 20
 
 /** The latest failed test of each monitor that does not pass. Later results arrive as events. */
 function useFailures(monitors: readonly Monitor[]): (monitor: Monitor) => Failure | undefined {
-  const { api, state, dispatch } = useSession()
+  const { state } = useSession()
+  const fetchResults = useFetchResults()
   const ids = monitors
     .filter((monitor) => !monitor.pause && !isPassing(monitor))
     .slice(0, examinedMax)
     .map(({ id }) => id)
-  const load = async (monitorId: string) => {
-    const { items } = await api.list<Result>(`/monitors/${monitorId}/results`, resultsRead)
-    dispatch({ type: 'results_loaded', monitorId, results: items })
-  }
-  useLoad(() => Promise.all(ids.map(load)), `${ids.toSorted()} ${state.loads}`)
+  useLoad(
+    () => Promise.all(ids.map((id) => fetchResults(id, resultsRead))),
+    `${ids.toSorted()} ${state.loads}`,
+  )
   return ({ id, incident_id, verdicts }) => {
     // A location without a result has tested only an earlier target.
     const current = new Set(verdicts.filter(({ at }) => at !== null).map(({ probe_id }) => probe_id))

@@ -1,4 +1,5 @@
 /** Which steps of the mail's path a monitor tests, and at which of them a test may have failed. Pure. */
+import { ipAddressPattern } from '../../core/evaluation/contradiction.ts'
 import type { Monitor, Result } from '../api/resources.ts'
 
 export const deliverySteps = ['DNS', 'MX', 'Mailbox', 'Responder', 'Reply'] as const
@@ -7,12 +8,11 @@ export type StepName = (typeof deliverySteps)[number] | (typeof accessSteps)[num
 export type Failure = Pick<Result, 'outcome' | 'place' | 'detail'>
 
 const submissionPorts = [465, 587]
-const isIpAddress = (host = '') => /^[\d.]+$|:/.test(host)
 const readingStep = ({ target }: Monitor): StepName => (target.mailbox?.protocol === 'pop3' ? 'POP3' : 'IMAP')
 
 export function stepsOf(monitor: Monitor): StepName[] {
   const { host, port = 0, auth, tls, submission } = monitor.target
-  const toServer: StepName[] = isIpAddress(host) ? ['MX'] : ['DNS', 'MX']
+  const toServer: StepName[] = ipAddressPattern.test(host ?? '') ? ['MX'] : ['DNS', 'MX']
   switch (monitor.kind) {
     case 'roundtrip':
       return [...toServer, 'Mailbox', 'Responder', 'Reply']

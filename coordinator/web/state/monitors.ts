@@ -2,7 +2,8 @@
 
 import { useRef, useState } from 'preact/hooks'
 import { filterIdsMax } from '../../core/monitors/search-words.ts'
-import type { Monitor } from '../api/resources.ts'
+import type { Monitor, Result } from '../api/resources.ts'
+import { withQuery } from '../links.ts'
 import { type Loading, useDebounced, useLoad, useNow } from './hooks.ts'
 import {
   type Group,
@@ -22,6 +23,17 @@ export function useFetchMonitor(id: string): () => Promise<void> {
   return async () => {
     const monitor = await api.get<Monitor>(`/monitors/${encodeURIComponent(id)}`)
     dispatch({ type: 'monitors_loaded', monitors: [monitor] })
+  }
+}
+
+/** Loads a monitor's newest results into the state. */
+export function useFetchResults() {
+  const { api, dispatch } = useSession()
+  return async (monitorId: string, countMax: number, since?: string) => {
+    const path = withQuery(`/monitors/${encodeURIComponent(monitorId)}/results`, { since })
+    const page = await api.list<Result>(path, countMax)
+    dispatch({ type: 'results_loaded', monitorId, results: page.items })
+    return page
   }
 }
 

@@ -48,7 +48,7 @@ export function Finish({ monitor }: { monitor: Monitor }) {
         outcome="The heartbeat is set"
         isOffered={lacksHeartbeat}
       >
-        {(done) => <HeartbeatForm onDone={done} />}
+        {(done) => lacksHeartbeat && <HeartbeatForm settings={settings.value} onDone={done} />}
       </Task>
       <p class="actions">
         <a class="button button-primary" href={overviewHref}>

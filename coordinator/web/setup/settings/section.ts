@@ -8,7 +8,7 @@ export type DetailsProps = { settings: Settings; reload: () => void }
 export type FormProps = {
   settings: Settings
   onDone: (saved: Settings) => unknown
-  beside: ComponentChildren
+  beside?: ComponentChildren
 }
 
 /** The usual form, which edits one member. */

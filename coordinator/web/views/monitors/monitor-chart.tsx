@@ -20,6 +20,7 @@ import { Failure, Panel, Waiting } from '../../parts/panel.tsx'
 import { Segments } from '../../parts/segments.tsx'
 import { ThemeContext } from '../../parts/theme.ts'
 import { type Loading, useLoad, useNow } from '../../state/hooks.ts'
+import { useFetchResults } from '../../state/monitors.ts'
 import { resultsPerMonitorMax, resultTimeMs } from '../../state/reduce.ts'
 import { useSession } from '../../state/session.tsx'
 import { labels, textForKind } from '../../text/kinds.ts'
@@ -128,15 +129,12 @@ function Tests({ monitor, incidents, lengthS, scale, untested }: TestsProps) {
 
 /** Loads the results of a time range. The value is the oldest one's time if truncated, and otherwise null. */
 function useResults(monitorId: string, lengthS: number): [Loading<number | null>, () => void] {
-  const { api, state, dispatch } = useSession()
+  const { state } = useSession()
+  const fetchResults = useFetchResults()
   const now = useNow()
   return useLoad(async () => {
     const since = new Date(now - lengthS * 1000).toISOString()
-    const { items, complete } = await api.list<Result>(
-      `/monitors/${encodeURIComponent(monitorId)}/results?since=${encodeURIComponent(since)}`,
-      loadedResultsMax,
-    )
-    dispatch({ type: 'results_loaded', monitorId, results: items })
+    const { items, complete } = await fetchResults(monitorId, loadedResultsMax, since)
     const oldest = items.at(-1)
     return complete || oldest === undefined ? null : resultTimeMs(oldest)
   }, `${monitorId} ${lengthS} ${state.loads}`)

@@ -9,6 +9,7 @@ import { Mark } from '../../parts/mark.tsx'
 import { Empty, Failure, Panel, Waiting } from '../../parts/panel.tsx'
 import { Moment } from '../../parts/time.tsx'
 import { useLoad } from '../../state/hooks.ts'
+import { useFetchResults } from '../../state/monitors.ts'
 import { useSession } from '../../state/session.tsx'
 import { placeBeside, placeMeaning } from '../../text/failure-stages.ts'
 import { labels, textForKind } from '../../text/kinds.ts'
@@ -19,11 +20,12 @@ const rowsStep = 10
 const resultsRead = 200
 
 export function ResultsTable({ monitor }: { monitor: Monitor }) {
-  const { api, state, dispatch } = useSession()
-  const [loading, reload] = useLoad(async () => {
-    const { items } = await api.list<Result>(`/monitors/${monitor.id}/results`, resultsRead)
-    dispatch({ type: 'results_loaded', monitorId: monitor.id, results: items })
-  }, `${monitor.id} ${state.loads}`)
+  const { state } = useSession()
+  const fetchResults = useFetchResults()
+  const [loading, reload] = useLoad(
+    () => fetchResults(monitor.id, resultsRead),
+    `${monitor.id} ${state.loads}`,
+  )
   const [rows, setRows] = useState(rowsStep)
   const [failedOnly, setFailedOnly] = useState(false)
   const all = state.results.get(monitor.id) ?? []
