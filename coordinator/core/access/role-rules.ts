@@ -5,8 +5,16 @@ import type { KeyScope } from './roles.ts'
 export type Role = { scope: KeyScope; customer: string | null }
 export type RoleRule = Role & { by: 'group' | 'address' | 'domain'; value: string }
 
-/** `address` is null unless the provider has verified it. */
-export type Membership = { address: string | null; groups: readonly string[] }
+export type Membership = {
+  /** Null unless the provider has verified it. */
+  address: string | null
+  /**
+   * Only at Google: the Workspace that owns the account. Null for a private account, which keeps its verified
+   * company address after its owner has left the company.
+   */
+  hostedDomain?: string | null
+  groups: readonly string[]
+}
 
 const scopes: Record<string, KeyScope> = {
   operator: 'operator',
@@ -45,10 +53,15 @@ function parseRule(rule: string): RoleRule {
 const fold = (text: string): string => text.replace(/[A-Z]/g, (letter) => letter.toLowerCase())
 
 /** Returns the first matching rule. Group names are case-sensitive, as they may be at the provider. */
-export function roleFor(rules: readonly RoleRule[], { address, groups }: Membership): Role | undefined {
+export function roleFor(
+  rules: readonly RoleRule[],
+  { address, hostedDomain, groups }: Membership,
+): Role | undefined {
   return rules.find(({ by, value }) => {
     if (by === 'group') return groups.includes(value)
     if (address === null) return false
-    return by === 'address' ? fold(address) === value : fold(address).endsWith(value)
+    if (by === 'address') return fold(address) === value
+    const isOwned = hostedDomain === undefined || fold(`@${hostedDomain ?? ''}`) === value
+    return isOwned && fold(address).endsWith(value)
   })
 }

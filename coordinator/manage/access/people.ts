@@ -6,7 +6,8 @@
 import type { Static } from 'typebox'
 import { MailscoutError } from '../../../common/errors.ts'
 import type { PersonChange, SignInRulesChange } from '../../contract/access/people.ts'
-import type { Membership, Role } from '../../core/access/role-rules.ts'
+import type { Person } from '../../core/access/claims.ts'
+import type { Role } from '../../core/access/role-rules.ts'
 import { findRole, roleOf } from '../../core/access/roles.ts'
 import { teamId } from '../../core/access/team.ts'
 import { findKeysInForce } from '../../store/access/api-keys.ts'
@@ -28,9 +29,6 @@ import { findContact } from '../../store/alerts/contacts.ts'
 import { type Actor, audit, type ById, readLocked, type Tx } from '../actor.ts'
 import { fieldError, found } from '../errors.ts'
 import { makeApiKey } from './api-keys.ts'
-
-/** `subject`: the issuer and its id for the person. Unlike a name or an address, it never changes. */
-export type Person = Membership & { subject: string; name: string }
 
 /**
  * Returns null unless the role's customer name matches exactly one customer. `revoked`: the person's keys

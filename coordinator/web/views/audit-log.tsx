@@ -31,6 +31,7 @@ const readable = (name: string) =>
 
 const irregular: Record<string, string> = {
   send: 'sent',
+  refuse: 'refused the single sign-on of',
   sign_in: 'signed in as',
   sign_out: 'ended a session of',
   reset: 'reset the account of',
@@ -62,8 +63,10 @@ function Line({ at, actor, action, object, object_name, detail }: AuditLine) {
     <li>
       <div>
         <strong>{actor}</strong> {irregular[verb] ?? verb.replace(/e?$/, 'ed')}{' '}
-        {['delete', 'remove'].includes(verb) ||
-        ['sms_test', 'test_message', 'discovery', 'status_update'].includes(kind) ? (
+        {kind === 'sign_in' ? (
+          object_name
+        ) : ['delete', 'remove'].includes(verb) ||
+          ['sms_test', 'test_message', 'discovery', 'status_update'].includes(kind) ? (
           what
         ) : (
           <a href={href}>{what}</a>

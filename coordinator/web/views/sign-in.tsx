@@ -18,7 +18,7 @@ const errors: Record<SignInError, string> = {
   unreachable: 'The identity provider cannot be reached. Try again, or sign in another way.',
   expired: 'The sign-in took more than 10 minutes, or this browser blocks cookies. Try again.',
   failed: 'The identity provider did not confirm the sign-in. The server log has the reason.',
-  no_role: 'Your account has no role here. Ask an administrator to add your group or verified address.',
+  no_role: 'Your account has no role here. Ask an administrator: the audit log shows why.',
   no_customer: 'Your role names a customer that does not exist or is not unique. Ask the operator to fix it.',
 }
 

@@ -1,9 +1,10 @@
 /** The OpenID Connect code flow with PKCE: builds the sign-in URL and identifies the returning user. */
+import { decodeJwt } from 'jose'
 import * as oidc from 'openid-client'
 import type { Proxies } from '../../../../common/http/proxies.ts'
 import { sendRequest } from '../../../../common/http/send.ts'
 import type { Runtime } from '../../../../common/runtime.ts'
-import type { Person } from '../../../manage/access/people.ts'
+import { type ArrivedClaims, type Claims, isGoogle } from '../../../core/access/claims.ts'
 import type { SingleSignOn } from '../../../settings/single-sign-on.ts'
 
 /** Binds the provider's response to the browser that started the sign-in. */
@@ -12,7 +13,6 @@ export type Attempt = { state: string; nonce: string; verifier: string }
 const timeoutS = 10
 /** Kept short, so that users see our error message instead of the browser's when the provider is down. */
 const discoveryKeptMs = 30_000
-const nameLengthMax = 100
 
 export function createProvider(settings: SingleSignOn, proxies: Proxies, runtime: Runtime) {
   let known: { untilMs: number; configuration: Promise<oidc.Configuration> } | null = null
@@ -38,7 +38,7 @@ export function createProvider(settings: SingleSignOn, proxies: Proxies, runtime
       })
     },
     /** Throws if the response is not from this provider, or not for this attempt. */
-    async identify({ state, nonce, verifier }: Attempt, answer: URL): Promise<Person> {
+    async identify({ state, nonce, verifier }: Attempt, answer: URL): Promise<ArrivedClaims> {
       const config = await configuration()
       const checks = { expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier }
       const tokens = await oidc.authorizationCodeGrant(config, answer, checks)
@@ -46,8 +46,12 @@ export function createProvider(settings: SingleSignOn, proxies: Proxies, runtime
       if (claims === undefined) throw new Error('the provider sent no ID token')
       // Many providers put addresses and groups only into UserInfo.
       const hasMore = config.serverMetadata().userinfo_endpoint !== undefined
-      const more = hasMore ? [await oidc.fetchUserInfo(config, tokens.access_token, claims.sub)] : []
-      return personOf(`${claims.iss} ${claims.sub}`, [claims, ...more], settings.groupsClaim)
+      const access_token = readAccessToken(tokens.access_token, claims, settings.clientId)
+      return {
+        id_token: claims,
+        ...(hasMore && { userinfo: await oidc.fetchUserInfo(config, tokens.access_token, claims.sub) }),
+        ...(access_token && { access_token }),
+      }
     },
   }
 }
@@ -58,42 +62,49 @@ function scopesOf({ rules }: SingleSignOn, { scopes_supported }: oidc.ServerMeta
   return `openid email profile${asksGroups ? ' groups' : ''}`
 }
 
-type Claims = Record<string, unknown>
-
-function personOf(subject: string, sources: Claims[], groupsClaim: string): Person {
-  const text = (name: string, from = sources) =>
-    from.map((claims) => claims[name]).find((value): value is string => typeof value === 'string' && !!value)
-  // Amazon Cognito sends the flag as text.
-  const verified = sources.filter(({ email_verified: flag }) => flag === true || flag === 'true')
-  const address = text('email', verified) ?? null
-  // Users choose their own display names, so the log also records an identifier that they cannot choose.
-  const account = address ?? text('preferred_username') ?? text('sub') ?? ''
-  const name = text('name')?.slice(0, Math.max(0, nameLengthMax - account.length - 3))
-  return {
-    subject,
-    name: (name ? `${name} (${account})` : account).replace(/[\p{Cc}\p{Cs}]/gu, ' '),
-    address,
-    groups: sources
-      .flatMap((claims) => claimAt(claims, groupsClaim))
-      .filter((one) => typeof one === 'string'),
+/**
+ * Undefined unless the token is a JWT for the same person and client. Like the ID token, it came straight
+ * from the provider over TLS, which replaces a signature check (OpenID Connect Core §3.1.3.7).
+ */
+function readAccessToken(token: string, { iss, sub }: Claims, clientId: string): Claims | undefined {
+  try {
+    const claims = decodeJwt(token)
+    return claims.iss === iss && claims.sub === sub && claims.azp === clientId ? claims : undefined
+  } catch {
+    return undefined
   }
 }
 
-/** A name with dots is either a URL, as at Auth0, or a path, as Keycloak's `realm_access.roles`. */
-const claimAt = (claims: Claims, name: string): unknown =>
-  claims[name] ?? name.split('.').reduce<unknown>((outer, part) => (outer as Claims)?.[part], claims)
-
-function discover({ issuer, clientId, clientSecret }: SingleSignOn, proxies: Proxies) {
-  const authenticate: oidc.ClientAuth = (server, ...request) => {
-    if (clientSecret === null) return oidc.None()(server, ...request)
-    const takesBasic = server.token_endpoint_auth_methods_supported?.includes('client_secret_basic') ?? true
-    return (takesBasic ? oidc.ClientSecretBasic : oidc.ClientSecretPost)(clientSecret)(server, ...request)
+/** HTTP Basic is preferred, because providers that bind a client to one method use it as their default. */
+const authentication =
+  ({ clientId, clientSecret }: SingleSignOn): oidc.ClientAuth =>
+  (server, client, body, headers) => {
+    if (clientSecret === null) return oidc.None()(server, client, body, headers)
+    const offersBasic = server.token_endpoint_auth_methods_supported?.includes('client_secret_basic') ?? true
+    // Google offers both, but does not decode HTTP Basic as RFC 6749 §2.3.1 requires.
+    if (!offersBasic || isGoogle(server.issuer))
+      return oidc.ClientSecretPost(clientSecret)(server, client, body, headers)
+    // Nor do some others. Unlike the library, this leaves the - . _ ~ of usual credentials unencoded.
+    headers.set('authorization', `Basic ${btoa([clientId, clientSecret].map(encodeURIComponent).join(':'))}`)
   }
-  return oidc.discovery(issuer, clientId, undefined, authenticate, {
-    timeout: timeoutS,
-    execute: issuer.protocol === 'http:' ? [oidc.allowInsecureRequests] : [],
-    [oidc.customFetch]: fetchThrough(proxies),
-  })
+
+async function discover(settings: SingleSignOn, proxies: Proxies): Promise<oidc.Configuration> {
+  const at = (issuer: URL) =>
+    oidc.discovery(issuer, settings.clientId, undefined, authentication(settings), {
+      timeout: timeoutS,
+      execute: issuer.protocol === 'http:' ? [oidc.allowInsecureRequests] : [],
+      [oidc.customFetch]: fetchThrough(proxies),
+    })
+  try {
+    return await at(settings.issuer)
+  } catch (error) {
+    const stated = (error as { cause?: { body?: Claims } }).cause?.body?.issuer
+    if (typeof stated !== 'string') throw error
+    // Authentik's issuer ends in a slash and Keycloak's does not, which the discovery URL does not show.
+    if (stated.replace(/\/$/, '') === settings.issuer.href.replace(/\/$/, ''))
+      return await at(new URL(stated))
+    throw new Error(`MAILSCOUT_OIDC_ISSUER differs from the issuer that the provider states, ${stated}`)
+  }
 }
 
 /** Uses the same proxies as the coordinator's other requests. */

@@ -5,19 +5,24 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { errorMessage } from '../../../../common/errors.ts'
 import type { SignInError } from '../../../contract/access/api-keys.ts'
+import { type ArrivedClaims, personOf } from '../../../core/access/claims.ts'
+import { shownClaims, whyNoRole } from '../../../core/access/refused-sign-in.ts'
 import { roleFor } from '../../../core/access/role-rules.ts'
 import { admitPerson } from '../../../manage/access/people.ts'
+import { audit, systemActor } from '../../../manage/actor.ts'
 import type { SingleSignOn } from '../../../settings/single-sign-on.ts'
 import type { ApiContext, ApiServer } from '../../context.ts'
 import { RateLimited } from '../../problem.ts'
 import { TokenBuckets } from '../../rate-limit.ts'
-import { openSession } from '../open-session.ts'
+import { inTransaction, openSession } from '../open-session.ts'
 import { readAttemptCookie, writeAttemptCookie } from '../session-cookie.ts'
 import { createProvider } from './provider.ts'
 
 const attemptS = 600
 /** Per IP address, so all users behind a proxy share this limit. */
 const rate = { burst: 200, perSecond: 5 }
+/** Anybody can get an account at a public provider, and the audit log is never pruned. */
+const auditedRefusals = { burst: 30, perSecond: 1 / 3600 }
 const pagePattern = /^#\/[\w/?=&%.+*-]{0,300}$/
 
 export function registerSingleSignOn(app: ApiServer, context: ApiContext, settings: SingleSignOn): void {
@@ -31,6 +36,19 @@ export function registerSingleSignOn(app: ApiServer, context: ApiContext, settin
   const refuse = (reply: FastifyReply, error: SignInError, detail: object) => {
     logger.warn({ fault: error, ...detail }, 'single sign-on failed')
     return reply.redirect(`${setup.publicUrl}/#sso=${error}`, 303)
+  }
+  const refusals = new TokenBuckets(auditedRefusals)
+  const refusePerson = async (
+    reply: FastifyReply,
+    error: SignInError,
+    arrived: ArrivedClaims,
+    reasons: string[],
+  ) => {
+    const { name, address, groups } = personOf(arrived, settings.groupsClaim)
+    const detail = { name, reasons, claims: shownClaims(arrived, settings.groupsClaim) }
+    if (refusals.take('all', runtime.monotonicMs()).taken)
+      await inTransaction(context, (tx) => audit(tx, systemActor, 'sign_in.refuse', { id: error }, detail))
+    return refuse(reply, error, { ...detail, address, groups: groups.slice(0, 50) })
   }
   const options = {
     schema: { hide: true },
@@ -61,13 +79,15 @@ export function registerSingleSignOn(app: ApiServer, context: ApiContext, settin
     if (!state || !nonce || !verifier) return refuse(reply, 'expired', {})
     const answer = new URL(redirectUri())
     answer.search = new URL(request.url, answer).search
-    const person = await provider.identify({ state, nonce, verifier }, answer).catch(reasonOf)
-    if (typeof person === 'string') return refuse(reply, 'failed', { error: person })
+    const arrived = await provider.identify({ state, nonce, verifier }, answer).catch(reasonOf)
+    if (typeof arrived === 'string') return refuse(reply, 'failed', { error: arrived })
+    const person = personOf(arrived, settings.groupsClaim)
     const role = roleFor(settings.rules, person)
-    const { name, address, groups } = person
-    if (role === undefined) return refuse(reply, 'no_role', { name, address, groups: groups.slice(0, 50) })
+    if (role === undefined)
+      return refusePerson(reply, 'no_role', arrived, whyNoRole(settings.rules, arrived, settings.groupsClaim))
     const { key: admitted } = await openSession(context, reply, false, (tx) => admitPerson(tx, person, role))
-    if (admitted === null) return refuse(reply, 'no_customer', { name, customer: role.customer })
+    if (admitted === null)
+      return refusePerson(reply, 'no_customer', arrived, [`No single customer is named ${role.customer}.`])
     for (const id of admitted.revoked) authenticator.forget(id)
     const asked = Buffer.from(page, 'base64url').toString()
     return reply.redirect(`${setup.publicUrl}/${pagePattern.test(asked) ? asked : '#/'}`, 303)
