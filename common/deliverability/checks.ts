@@ -9,6 +9,7 @@ export const domainChecks = [
   'dkim',
   'dmarc',
   'mta_sts',
+  'tls_rpt',
   'dane',
   // Subject: `ADDRESS LIST`.
   'blocklist',
@@ -22,7 +23,7 @@ export type CheckName = (typeof checkNames)[number]
 
 /**
  * `absent`: not set up (only the coordinator knows whether it once was). `unknown`: could not be determined,
- * and counts as neither good nor bad.
+ * and counts as neither good nor bad, unless it lasts (see `countsIfLasting`). `good` with a code is advice.
  */
 export const checkStatuses = ['good', 'bad', 'absent', 'unknown'] as const
 export type CheckStatus = (typeof checkStatuses)[number]
@@ -34,6 +35,7 @@ export const checkTitles: Record<CheckName, string> = {
   dkim: 'DKIM key',
   dmarc: 'DMARC record',
   mta_sts: 'MTA-STS',
+  tls_rpt: 'TLS-RPT',
   dane: 'DANE',
   blocklist: 'Blocklist',
   message_spf: 'SPF',
@@ -43,7 +45,16 @@ export const checkTitles: Record<CheckName, string> = {
   tls: 'TLS',
 }
 
-export const recordKinds = ['mx', 'spf', 'dkim', 'dmarc', 'mta_sts', 'mta_sts_policy', 'tlsa'] as const
+export const recordKinds = [
+  'mx',
+  'spf',
+  'dkim',
+  'dmarc',
+  'mta_sts',
+  'mta_sts_policy',
+  'tls_rpt',
+  'tlsa',
+] as const
 export type RecordKind = (typeof recordKinds)[number]
 
 export const recordTitles: Record<RecordKind, string> = {
@@ -53,5 +64,6 @@ export const recordTitles: Record<RecordKind, string> = {
   dmarc: 'DMARC',
   mta_sts: 'MTA-STS record',
   mta_sts_policy: 'MTA-STS policy',
+  tls_rpt: 'TLS-RPT',
   tlsa: 'TLSA',
 }

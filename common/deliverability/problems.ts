@@ -18,9 +18,28 @@ const withoutDkim =
 const withoutDmarc =
   'Gmail, Yahoo and Outlook.com reject bulk mail from a domain without DMARC, and others can forge its ' +
   'address.'
+const repairZone = "Check the zone's name servers, its delegation and its DNSSEC signatures."
+const withoutTlsReports = 'Nobody rejects mail for this, but senders cannot report TLS failures to you.'
+const publishTlsRpt = 'Publish one TXT record at _smtp._tls, of the form "v=TLSRPTv1; rua=mailto:ADDRESS".'
 const withoutPtr = 'Gmail (5.7.25) and many other receivers reject mail from such an address.'
 
 export const problems = {
+  partly_ignored: problem(
+    'advice',
+    'The record works, but may do less than intended.',
+    'Correct or remove that part.',
+  ),
+  lookup_failing: problem(
+    'warning',
+    'While this lasts, other mail servers cannot use the record, and may defer mail.',
+    repairZone,
+  ),
+  handshake_failing: problem(
+    'severe',
+    'While this lasts, senders that follow DANE or MTA-STS do not deliver to that host.',
+    "Check the host's certificate files, and that it offers TLS 1.2 or later.",
+  ),
+
   dnssec_missing: problem('advice', 'Nobody rejects mail for this, but DANE needs it.', 'Sign the zone.'),
   dnssec_broken: problem(
     'severe',
@@ -48,6 +67,7 @@ export const problems = {
     'No sender can deliver to this domain, and many receivers reject mail from it.',
     'Give the hosts an A or AAAA record, or correct their names in the MX records.',
   ),
+  mx_lookup_failing: problem('severe', 'While this lasts, no sender can deliver to this domain.', repairZone),
 
   spf_missing: problem(
     'severe',
@@ -137,6 +157,11 @@ export const problems = {
     'Senders keep the policy that they have cached until it expires, and then apply none.',
     'Serve a valid policy over HTTPS without a redirect, and publish one TXT record at _mta-sts.',
   ),
+  mta_sts_unreachable: problem(
+    'warning',
+    'If this lasts, the policy that senders have cached expires, and they then apply none.',
+    'Serve the policy on port 443, with a publicly trusted certificate and its intermediates.',
+  ),
   mta_sts_mx_missing: problem(
     'severe',
     'Gmail, Microsoft and other senders that follow MTA-STS do not deliver to that host.',
@@ -152,6 +177,9 @@ export const problems = {
     'Nobody rejects mail while the mode is testing, but senders will once it is enforce.',
     'Correct this before you enforce the policy.',
   ),
+
+  tls_rpt_missing: problem('advice', withoutTlsReports, publishTlsRpt),
+  tls_rpt_invalid: problem('advice', withoutTlsReports, publishTlsRpt),
 
   dane_missing: problem(
     'advice',
@@ -172,6 +200,16 @@ export const problems = {
     'severe',
     'Microsoft and other senders that check DANE do not deliver to that host.',
     'Offer STARTTLS on that host, or remove its TLSA records.',
+  ),
+  dane_bogus: problem(
+    'severe',
+    'Microsoft and other senders that check DANE do not deliver to that host.',
+    'Sign the zone again. The answer needs a valid signature even if there is no TLSA record.',
+  ),
+  dane_lookup_failing: problem(
+    'severe',
+    'While this lasts, Microsoft and other senders that check DANE do not deliver to that host.',
+    'Make the name servers, and any firewall in front of them, answer TLSA queries, even with "no record".',
   ),
   dane_unusable: problem(
     'advice',
@@ -222,3 +260,7 @@ export type ProblemCode = keyof typeof problems
 /** Undefined for unknown codes, such as those of a newer version. */
 export const problemOf = (code: string | undefined): Problem | undefined =>
   code !== undefined && Object.hasOwn(problems, code) ? problems[code as ProblemCode] : undefined
+
+/** The check could not tell, for a reason that other mail servers would run into as well. */
+export const countsIfLasting = ({ status, code }: { status: string; code?: string | undefined }): boolean =>
+  status === 'unknown' && (problemOf(code)?.severity ?? 'advice') !== 'advice'

@@ -22,6 +22,10 @@ export const capabilities = [
   'relay_cap',
   // `overdue_s` in a plan, the cause `follow_up` of a result, and `short_timeout_s` in its detail.
   'follow_ups',
+  // The check and the record `tls_rpt` in a domain's report.
+  'tls_rpt',
+  // `listing` in a blocklist. The probe also knows the codes of lists other than Spamhaus.
+  'blocklist_codes',
 ] as const
 export type Capability = (typeof capabilities)[number]
 export type Capabilities = readonly Capability[]

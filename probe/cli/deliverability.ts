@@ -15,7 +15,7 @@ export const reportDeliverability = ({ results, records }: DomainCheckReport): D
 function describe({ check, subject, status, code, detail }: CheckResult) {
   const { severity, impact, fix } = problemOf(code) ?? {}
   // A single run cannot know whether a missing record was ever there.
-  const isAdvice = status === 'absent' || (status === 'bad' && severity === 'advice')
+  const isAdvice = status === 'absent' || (status !== 'unknown' && severity === 'advice')
   return { check, subject, status: isAdvice ? ('advice' as const) : status, code, detail, impact, fix }
 }
 
@@ -29,7 +29,8 @@ export function deliverabilityProblem({ checks }: DeliverabilityReport): string 
 
 /** What the first line adds so that OK is not read as more than it is. Empty if nothing. */
 export function deliverabilityGaps({ checks }: DeliverabilityReport): string[] {
-  const { lacking, not_checked } = gapsOf(checks, ['dkim'])
+  const working = checks.map((one) => (one.code === 'partly_ignored' ? { ...one, status: 'good' } : one))
+  const { lacking, not_checked } = gapsOf(working, ['dkim'])
   const titles = not_checked.map((name) =>
     checks.some(({ check }) => check === name) ? checkTitles[name] : 'DKIM key (no selector given)',
   )

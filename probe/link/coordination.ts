@@ -122,6 +122,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     keys,
     checkDomain: (request) => started().checkDomain(request),
     send: (answer) => takesSamples() && link.send(answer),
+    capabilities: () => shared,
     logger,
   })
   const passwordOf: Coordination['passwordOf'] = (secret, waitMs) =>

@@ -2,8 +2,10 @@
  * Verifies deliverability requests, and signs reports and samples. Nothing is kept on disk or resent, because
  * the coordinator repeats its requests.
  */
+
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
+import type { Capabilities } from '../../common/wire/capabilities.ts'
 import type {
   DomainCheckReport,
   DomainCheckRequest,
@@ -24,6 +26,8 @@ export type DomainChecksOptions = {
   keys: Pick<CoordinatorKeys, 'trustedAt'>
   checkDomain: CheckDomain
   send: (frame: ProbeFrame) => void
+  /** Of the current session. */
+  capabilities: () => Capabilities
   logger: Logger
 }
 
@@ -37,8 +41,9 @@ export function createDomainChecks(options: DomainChecksOptions): DomainChecks {
   const { runtime, identity, keys, checkDomain, send, logger } = options
   const signing = () => toCoordinator(identity, runtime.wallMs())
   const answer = async (request: DomainCheckRequest): Promise<void> => {
-    const body = await checkDomain(request)
-    if (body === undefined) return
+    const report = await checkDomain(request)
+    if (report === undefined) return
+    const body = options.capabilities().includes('tls_rpt') ? report : withoutTlsRpt(report)
     send({
       v: wireVersion,
       type: 'domain_checked',
@@ -63,3 +68,9 @@ export function createDomainChecks(options: DomainChecksOptions): DomainChecks {
     },
   }
 }
+
+const withoutTlsRpt = ({ domain_id, results, records }: DomainCheckReport): DomainCheckReport => ({
+  domain_id,
+  results: results.filter(({ check }) => check !== 'tls_rpt'),
+  records: records.filter(({ kind }) => kind !== 'tls_rpt'),
+})

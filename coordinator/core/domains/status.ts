@@ -14,7 +14,7 @@ export function statusOf(tally: Tally): { status: Status; seen: Observation | un
   if (error !== undefined) return { status: 'suspected', seen: error }
   const seen = tally.observations.find(({ status }) => status !== 'unknown')
   if (seen === undefined) return { status: 'unknown', seen: tally.observations[0] }
-  return { status: seen.status === 'good' ? 'good' : 'advice', seen }
+  return { status: seen.status === 'good' && seen.code === undefined ? 'good' : 'advice', seen }
 }
 
 export function mergeSummaries(summaries: readonly Summary[]): Summary {
@@ -24,8 +24,14 @@ export function mergeSummaries(summaries: readonly Summary[]): Summary {
   return Object.fromEntries(worstLast)
 }
 
+/** A record that works is good here even with advice on a part, or it would count as lacking. */
 export const summaryOf = (tallies: readonly Tally[]): Summary =>
-  mergeSummaries(tallies.map((tally) => ({ [tally.check]: statusOf(tally).status })))
+  mergeSummaries(
+    tallies.map((tally) => {
+      const { status, seen } = statusOf(tally)
+      return { [tally.check]: seen?.status === 'good' ? 'good' : status }
+    }),
+  )
 
 /** The status of a whole domain. Advice is ignored: it is not a problem, and nearly every domain has some. */
 export function overallStatus(summary: Summary): Exclude<Status, 'advice'> {

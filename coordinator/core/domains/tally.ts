@@ -1,7 +1,7 @@
 /** Confirms and clears the problems of a domain from the observations of several locations. */
 import type { CheckName } from '../../../common/deliverability/checks.ts'
-import { problemOf } from '../../../common/deliverability/problems.ts'
-import { dayMs, hourMs } from '../../../common/durations.ts'
+import { countsIfLasting, problemOf } from '../../../common/deliverability/problems.ts'
+import { dayMs, hourMs, minuteMs } from '../../../common/durations.ts'
 import type { CheckResult } from '../../../common/wire/deliverability.ts'
 
 export type Location = { probe_id: string; region: string }
@@ -29,10 +29,23 @@ const observationMsMax = dayMs
 /** Longer than a warning stays open without evidence, so that the warning is not reported as fixed. */
 const unobservedMsMax = 8 * dayMs
 
+/** A look-up must fail this often and this long. Senders retry, so a shorter failure only delays mail. */
+const lasting = { count: 3, ms: 15 * minuteMs }
+
 /** Disabling one of these does not cause mail to be rejected. */
 const optional: readonly CheckName[] = ['dnssec', 'mta_sts', 'dane']
 
-export function isError({ check, was_set_up }: Tally, { status, code }: Observation): boolean {
+/** A failure that no location has contradicted since it began, of a record that mail depends on. */
+function isFailingLookup({ check, was_set_up, observations }: Tally, seen: Observation): boolean {
+  if (!countsIfLasting(seen)) return false
+  if (observations.some(({ status, at_ms }) => status !== 'unknown' && at_ms >= seen.since_ms)) return false
+  return was_set_up || !optional.includes(check) || problemOf(seen.code)?.severity === 'severe'
+}
+
+function isError(tally: Tally, seen: Observation): boolean {
+  const { check, was_set_up } = tally
+  const { status, code, count, since_ms, at_ms } = seen
+  if (isFailingLookup(tally, seen)) return count >= lasting.count && at_ms - since_ms >= lasting.ms
   const severity = problemOf(code)?.severity ?? 'warning'
   if (severity === 'advice') return false
   if (status === 'absent') return was_set_up && !optional.includes(check)
@@ -42,17 +55,24 @@ export function isError({ check, was_set_up }: Tally, { status, code }: Observat
 export const errorsOf = (tally: Tally): Observation[] =>
   tally.observations.filter((observation) => isError(tally, observation))
 
+/** Those since the problem began. An older one says nothing about a repair. */
 const passesOf = (tally: Tally): Observation[] =>
-  tally.observations.filter((one) => one.status !== 'unknown' && !isError(tally, one))
+  tally.observations.filter(
+    (one) => one.status !== 'unknown' && !isError(tally, one) && one.at_ms >= (tally.problem?.since_ms ?? 0),
+  )
 
-/** A report is complete, so tallies that it omits, such as for an address no longer in use, are dropped. */
+/**
+ * A report is complete, so tallies that it omits, such as for an address no longer in use, are dropped. Only
+ * TLS-RPT stays, which probes before 0.4 do not check.
+ */
 export function withResults(before: readonly Tally[], results: readonly CheckResult[], observer: Observer) {
   const distinct = new Map(results.map((result) => [`${result.check} ${result.subject}`, result]))
-  return [...distinct.values()].map(({ check, subject, ...seen }): Tally => {
+  const reported = [...distinct.values()].map(({ check, subject, ...seen }): Tally => {
     const known = before.find((tally) => tally.check === check && tally.subject === subject)
     const tally = known ?? { check, subject, observations: [], was_set_up: false, problem: null }
     return withProblemUpdated(withObservation(tally, seen, observer), observer)
   })
+  return [...reported, ...before.filter(({ check }) => check === 'tls_rpt' && !distinct.has(`${check} `))]
 }
 
 function withObservation(
@@ -64,7 +84,12 @@ function withObservation(
     ({ region, at_ms }) =>
       now_ms - at_ms < observationMsMax && locations.some((one) => one.region === region),
   )
-  const run = recent.find(({ region, status }) => region === by.region && status === seen.status)
+  const run = recent.find(
+    (one) =>
+      one.region === by.region &&
+      one.status === seen.status &&
+      countsIfLasting(one) === countsIfLasting(seen),
+  )
   const latest = {
     ...by,
     ...seen,
@@ -87,7 +112,11 @@ function withProblemUpdated(tally: Tally, observer: Observer): Tally {
     if (seen === undefined || (errors.length < 2 && !isOnlyIndependentLocation(tally, seen, observer)))
       return tally
     const since_ms = Math.min(...errors.map((error) => error.since_ms))
-    return { ...tally, was_set_up: true, problem: { since_ms, seen } }
+    return {
+      ...tally,
+      was_set_up: tally.was_set_up || seen.status !== 'unknown',
+      problem: { since_ms, seen },
+    }
   }
   const isRepaired = errors.length < 2 && passesOf(tally).length > 0
   const isForgotten = seen === undefined && observer.now_ms - problem.seen.at_ms > unobservedMsMax
@@ -110,7 +139,9 @@ function isOnlyIndependentLocation(
 
 /** A problem may be about to open or to clear, so the other locations should be asked. */
 export const isUnsettled = (tally: Tally): boolean =>
-  (tally.problem === null ? errorsOf(tally) : passesOf(tally)).length > 0
+  tally.problem === null
+    ? tally.observations.some((one) => isError(tally, one) || isFailingLookup(tally, one))
+    : passesOf(tally).length > 0
 
 export const hasProblem = (tallies: readonly Tally[]): boolean =>
   tallies.some(({ problem }) => problem !== null)

@@ -1,7 +1,9 @@
 /** Runs all checks of what a domain publishes, and of its sending addresses. */
+
 import { setMaxListeners } from 'node:events'
 import type { CheckName } from '../../../common/deliverability/checks.ts'
 import { domainCheckLimits as limits } from '../../../common/deliverability/limits.ts'
+import { problemOf } from '../../../common/deliverability/problems.ts'
 import { normalName } from '../../../common/dns/records.ts'
 import { isWithin } from '../../../common/domains.ts'
 import type {
@@ -20,13 +22,14 @@ import { checkMx } from './mx.ts'
 import { createNetwork, type DomainCheckOptions, type DomainNetwork } from './network.ts'
 import { ascii, nameCharsMax, recordOf } from './records.ts'
 import { checkSpf } from './spf.ts'
-import { absent, lookupFailed, type Outcome, outcome, unknown, type Verdict } from './verdict.ts'
+import { checkTlsRpt } from './tls-rpt.ts'
+import { absent, excused, lookupFailed, type Outcome, outcome, unknown, type Verdict } from './verdict.ts'
 
 export type { DomainCheckOptions }
 
 type Checked = Outcome & { check: CheckName; subject: string }
 type Context = DomainCheckOptions & DomainNetwork
-type OwnOutcomes = Record<'mx' | 'spf' | 'dmarc' | 'mta_sts' | 'dane', Outcome>
+type OwnOutcomes = Record<'mx' | 'spf' | 'dmarc' | 'mta_sts' | 'tls_rpt' | 'dane', Outcome>
 
 /** Time reserved after I/O is aborted, for the checks to report what is unfinished. */
 const wrapUpMs = 1000
@@ -71,12 +74,17 @@ async function checkPublished(request: DomainCheckRequest, context: Context): Pr
     checkOwnRecords(domain, dnssec, context),
     Promise.all(request.selectors.slice(0, limits.selectors).map(checkKey)),
   ])
-  return [
+  const all = [
     checked('dnssec', outcome(dnssec.verdict)),
     ...(['mx', 'spf'] as const).map((check) => checked(check, own[check])),
     ...keys,
-    ...(['dmarc', 'mta_sts', 'dane'] as const).map((check) => checked(check, own[check])),
+    ...(['dmarc', 'mta_sts', 'tls_rpt', 'dane'] as const).map((check) => checked(check, own[check])),
   ]
+  if (dnssec.mx.status !== 'failed') return all
+  // A zone that does not answer is one problem, which the MX check reports.
+  return all.map((one) =>
+    one.check === 'mx' && dnssec.resolverWorks ? one : { ...one, verdict: excused(one.verdict) },
+  )
 }
 
 async function checkOwnRecords(
@@ -86,20 +94,21 @@ async function checkOwnRecords(
 ): Promise<OwnOutcomes> {
   if (dnssec.verdict.status === 'bad') {
     const hidden = behindBrokenDnssec(domain)
-    return { mx: hidden, spf: hidden, dmarc: hidden, mta_sts: hidden, dane: hidden }
+    return { mx: hidden, spf: hidden, dmarc: hidden, mta_sts: hidden, tls_rpt: hidden, dane: hidden }
   }
   if (dnssec.mx.status === 'no_name') return missingDomain(domain)
-  const [spf, dmarc, delivery] = await Promise.all([
+  const [spf, dmarc, tls_rpt, delivery] = await Promise.all([
     safely(checkSpf(domain, context.dns)),
     safely(checkDmarc(domain, context.dns)),
+    safely(checkTlsRpt(domain, context.dns)),
     checkDelivery(domain, dnssec, context),
   ])
-  return { spf, dmarc, ...delivery }
+  return { spf, dmarc, tls_rpt, ...delivery }
 }
 
 async function checkDelivery(domain: string, { mx, verdict: dnssec }: DnssecOutcome, network: Context) {
   if (mx.status === 'failed') {
-    const failure = lookupFailed('MX', domain, mx)
+    const failure = lookupFailed('MX', domain, mx, 'mx_lookup_failing')
     const mta_sts = await safely(checkMtaSts(domain, failure, network))
     return { mx: outcome(failure), mta_sts, dane: outcome(failure) }
   }
@@ -108,12 +117,14 @@ async function checkDelivery(domain: string, { mx, verdict: dnssec }: DnssecOutc
   const hosts = all.filter((host) => !hasNoAddress(host))
   const [mta_sts, dane] = await Promise.all([
     safely(checkMtaSts(domain, hosts, network)),
-    mx.secure
-      ? safely(checkDane(hosts, { domain, network, nowMs: network.runtime.wallMs() }))
-      : outcome(daneWithoutDnssec(domain, dnssec)),
+    dnssec.status === 'unknown'
+      ? outcome(dnssec)
+      : safely(checkDane(hosts, { ...network, domains: [domain, mx.canonicalName] })),
   ])
-  // A host without STARTTLS fails both checks for the same reason, so report it once.
-  const isSameCause = dane.verdict.code === 'dane_no_tls' && mta_sts.verdict.code === 'mta_sts_tls'
+  if (dnssec.status === 'absent') dane.verdict = daneWithoutDnssec(domain, dane.verdict)
+  // A host without working TLS fails both checks for the same reason, so report it once.
+  const codes = `${dane.verdict.code} ${mta_sts.verdict.code}`
+  const isSameCause = ['dane_no_tls mta_sts_tls', 'handshake_failing handshake_failing'].includes(codes)
   const deferred = unknown(`${dane.verdict.detail} The MTA-STS check reports that.`)
   return {
     mx: checkMx(domain, mx.records, all),
@@ -122,10 +133,11 @@ async function checkDelivery(domain: string, { mx, verdict: dnssec }: DnssecOutc
   }
 }
 
-const daneWithoutDnssec = (domain: string, dnssec: Verdict): Verdict =>
-  dnssec.status === 'absent'
-    ? absent('dane_missing', `DANE needs DNSSEC, which ${domain} does not have.`)
-    : dnssec
+/** DANE does not protect such a domain. Postfix still follows the TLSA records of its hosts by default. */
+const daneWithoutDnssec = (domain: string, ofHosts: Verdict): Verdict =>
+  problemOf(ofHosts.code)?.severity === 'severe'
+    ? ofHosts
+    : absent('dane_missing', `DANE needs DNSSEC, which ${domain} does not have.`)
 
 const behindBrokenDnssec = (domain: string): Outcome =>
   outcome(unknown(`This cannot be checked while DNSSEC is broken for ${domain}.`))
@@ -138,6 +150,7 @@ function missingDomain(domain: string): OwnOutcomes {
     spf: outcome(absent('spf_missing', detail), recordOf('spf', domain, [])),
     dmarc: outcome(absent('dmarc_missing', detail), recordOf('dmarc', `_dmarc.${domain}`, [])),
     mta_sts: outcome(absent('mta_sts_missing', detail), recordOf('mta_sts', `_mta-sts.${domain}`, [])),
+    tls_rpt: outcome(absent('tls_rpt_missing', detail), recordOf('tls_rpt', `_smtp._tls.${domain}`, [])),
     dane: outcome(absent('dane_missing', detail)),
   }
 }

@@ -1,6 +1,8 @@
 /** Whether a selector has a key that receivers can use (RFC 6376 §3.6.1). */
+
 import { getPublicKey } from 'mailauth/lib/tools.js'
 import type { DnsClient } from '../../../common/dns/client.ts'
+import { whyMissed } from './near-misses.ts'
 import { normalTags, recordOf } from './records.ts'
 import {
   absent,
@@ -12,6 +14,7 @@ import {
   parsedCharsMax,
   tooLong,
   type Verdict,
+  withRemarks,
 } from './verdict.ts'
 
 /** RFC 8301 §3.2 */
@@ -32,8 +35,15 @@ async function evaluate(name: string, texts: readonly string[]): Promise<Verdict
   if (texts.length > 1)
     return unusable(`${name} has ${texts.length} TXT records, and a receiver may read any one of them.`)
   if (text.length > parsedCharsMax) return tooLong(`The record at ${name}`)
-  if (normalTags(text).split('; ').includes('p='))
-    return unusable(`The key at ${name} is revoked: its p tag is empty.`)
+  const tags = normalTags(text).split('; ')
+  // The version is optional, but valid only as the first tag.
+  const hasWrongStart = /v\s?=\s?dkim/i.test(text) && tags[0] !== 'v=DKIM1'
+  if (hasWrongStart || /[^\t\r\n -~]/.test(text))
+    return unusable(`The record at ${name} ${whyMissed(text.replace(/^[ \t]+/, ''), 'v=DKIM1;')}.`)
+  const remarks = tags.some((tag) => /^t=(?:.*:)?y(?::|$)/.test(tag))
+    ? ['It is marked as a test (t=y), so receivers may treat its messages as unsigned.']
+    : []
+  if (tags.includes('p=')) return unusable(`The key at ${name} is revoked: its p tag is empty.`)
   try {
     const options = { strict: true, hashAlgo: 'sha256' }
     const { keyType, modulusLength: bits = 0 } = await getPublicKey(
@@ -43,9 +53,9 @@ async function evaluate(name: string, texts: readonly string[]): Promise<Verdict
       async () => [[text]],
       options,
     )
-    if (keyType === 'ed25519') return good(`${name} has an Ed25519 key.`)
+    if (keyType === 'ed25519') return withRemarks(good(`${name} has an Ed25519 key.`), remarks)
     const detail = `${name} has an RSA key of ${bits} bits.`
-    return bits < rsaBitsMin ? bad('dkim_weak', detail) : good(detail)
+    return bits < rsaBitsMin ? bad('dkim_weak', detail) : withRemarks(good(detail), remarks)
   } catch (error) {
     const { code } = error as { code?: string }
     if (code === 'EINVALIDHASH') return bad('dkim_weak', `The h tag at ${name} does not allow SHA-256.`)

@@ -1,4 +1,5 @@
 /** The DMARC record that applies to the domain: its own, or one that it inherits (RFC 9989 §4.10). */
+
 import {
   type DmarcTags,
   discoverPolicy,
@@ -6,10 +7,15 @@ import {
   parseDmarcRecord,
 } from 'mailauth/lib/dmarc/get-dmarc-record.js'
 import type { DnsClient } from '../../../common/dns/client.ts'
-import { normalTags, recordOf } from './records.ts'
+import { isSameOrganization } from '../organization.ts'
+import { dmarcRemarks, oneLevelLower } from './dmarc-remarks.ts'
+import { findMisplaced, formats, type Selection, selectRecords } from './near-misses.ts'
+import { recordOf } from './records.ts'
+import { strictText } from './report-tags.ts'
 import {
   absent,
   bad,
+  excused,
   good,
   lookupFailed,
   type Outcome,
@@ -18,10 +24,11 @@ import {
   quoted,
   tooLong,
   type Verdict,
+  withRemarks,
 } from './verdict.ts'
 
-/** What one `_dmarc` name holds. `texts` is absent if DNS gave no answer. */
-type Reading = { texts?: string[]; tags?: DmarcTags; problem?: Verdict }
+/** What one `_dmarc` name holds. Only `problem` is set if DNS gave no answer. */
+type Reading = Partial<Selection> & { tags?: DmarcTags; problem?: Verdict }
 
 const policies = ['none', 'quarantine', 'reject']
 
@@ -38,33 +45,44 @@ export async function checkDmarc(domain: string, dns: DnsClient): Promise<Outcom
   }).catch(() => undefined)
   const owner = found?.recordDomain ?? domain
   const records = [...new Set([domain, owner])].flatMap((name) => {
-    const values = readings.get(name)?.texts?.map((text) => normalTags(text, 'p'))
+    const values = readings.get(name)?.values
     return values === undefined ? [] : [recordOf('dmarc', `_dmarc.${name}`, values)]
   })
   // The domain's own broken record is an error even if a parent's record applies instead.
   const problem = readings.get(domain)?.problem
   if (problem !== undefined) return outcome(problem, ...records)
-  if (found?.record) return outcome(evaluatePolicy(domain, owner, found.record), ...records)
-  const above = [...readings.values()].flatMap((reading) => reading.problem ?? [])
-  const missing = absent(
-    'dmarc_missing',
-    `There is no DMARC record at _dmarc.${domain}, and none to inherit.`,
-  )
-  return outcome(above.find(({ status }) => status === 'unknown') ?? above[0] ?? missing, ...records)
+  if (found?.record) {
+    const { rr, p = 'none', sp = p } = found.record
+    const remarks = await dmarcRemarks(rr, owner, owner === domain ? p : sp, dns)
+    const verdict = evaluatePolicy(domain, owner, found.record)
+    return outcome(withRemarks(verdict, [...remarks, ...(readings.get(owner)?.remarks ?? [])]), ...records)
+  }
+  // The domain's owner can do nothing about the name servers of its registry.
+  const above = [...readings].flatMap(([name, { problem }]) => {
+    if (problem === undefined) return []
+    return isSameOrganization(name, domain) ? problem : excused(problem)
+  })
+  const inherited = above.find(({ status }) => status === 'unknown') ?? above[0]
+  return outcome(inherited ?? (await missing(domain, dns)), ...records)
 }
 
-function read(name: string, all: readonly string[]): Reading {
-  // Near misses are kept, to say what is wrong with them.
-  const texts = all.filter((text) => /v[ \t]?=[ \t]?dmarc|^v[ \t]*=[ \t]*dmarc/i.test(text))
-  const invalid = (problem: string) => ({ texts, problem: bad('dmarc_invalid', problem) })
-  if (texts.length === 0) return { texts }
-  const [text, ...others] = texts.filter((text) => /^[vV][ \t]*=[ \t]*DMARC1[ \t]*(?:;|$)/.test(text.trim()))
-  if (text === undefined) return invalid(`The record at ${name} does not start with "v=DMARC1;".`)
-  if (others.length > 0)
-    return invalid(`${name} has ${others.length + 1} DMARC records, so receivers ignore all of them.`)
-  if (text.length > parsedCharsMax) return { texts, problem: tooLong(`The record at ${name}`) }
-  const tags = parseDmarcRecord(text, { strict: true })
-  return tags === null ? invalid(`The record at ${name} has the same tag twice.`) : { texts, tags }
+async function missing(domain: string, dns: DnsClient): Promise<Verdict> {
+  const name = `_dmarc.${domain}`
+  const verdict = absent('dmarc_missing', `There is no DMARC record at ${name}, and none to inherit.`)
+  return withRemarks(verdict, await findMisplaced(name, domain, formats.dmarc, dns))
+}
+
+function read(name: string, texts: readonly string[]): Reading {
+  const selection = selectRecords(name, texts, formats.dmarc)
+  const { records, remarks } = selection
+  const invalid = (problem: string) => ({ ...selection, problem: bad('dmarc_invalid', problem) })
+  const [text] = records
+  if (text === undefined) return remarks.length === 0 ? selection : invalid(remarks.join(' '))
+  if (records.length > 1)
+    return invalid(`${name} has ${records.length} DMARC records, so receivers ignore all of them.`)
+  if (text.length > parsedCharsMax) return { ...selection, problem: tooLong(`The record at ${name}`) }
+  const tags = parseDmarcRecord(strictText(text), { strict: true })
+  return tags === null ? invalid(`The record at ${name} has the same tag twice.`) : { ...selection, tags }
 }
 
 function evaluatePolicy(domain: string, owner: string, tags: DmarcTags): Verdict {
@@ -74,6 +92,9 @@ function evaluatePolicy(domain: string, owner: string, tags: DmarcTags): Verdict
     return invalid(`has ${quoted(`${wrong}=${tags[wrong]}`)}, but a policy is none, quarantine or reject`)
   const policy = getPolicyTags(tags)
   if (policy === null) return invalid('has no p tag')
-  if (owner === domain) return good(`The DMARC policy is ${policy.p}.`)
-  return good(`The DMARC policy is ${policy.sp ?? policy.p}, inherited from ${owner}.`)
+  const [asked, from] =
+    owner === domain ? [policy.p, ''] : [policy.sp ?? policy.p, `, inherited from ${owner}`]
+  if (tags.t !== 'y' || asked === 'none') return good(`The DMARC policy is ${asked}${from}.`)
+  const why = `test mode (t=y) lowers it from ${asked}, except at receivers that predate RFC 9989`
+  return good(`The DMARC policy is ${oneLevelLower(asked)}${from}: ${why}.`)
 }

@@ -1,38 +1,49 @@
 /** Whether the domain is signed, and whether a validating resolver accepts its signatures. */
 import type { DnsClient } from '../../../common/dns/client.ts'
-import type { DnsAnswer, Mx } from '../../../common/dns/records.ts'
+import type { DnsAnswer, Mx, RecordType } from '../../../common/dns/records.ts'
 import { type Runtime, sleep } from '../../../common/runtime.ts'
 import { absent, bad, good, lookupFailed, unknown, type Verdict } from './verdict.ts'
 
-/** `mx`: the latest MX answer, as a sending mail server would see it. */
-export type DnssecOutcome = { verdict: Verdict; mx: DnsAnswer<Mx> }
-type Context = { dns: DnsClient; runtime: Runtime; signal: AbortSignal }
+export type DnssecOutcome = {
+  verdict: Verdict
+  /** The latest MX answer, as a sending mail server would see it. */
+  mx: DnsAnswer<Mx>
+  /** If not, failed look-ups say nothing about the domain. */
+  resolverWorks: boolean
+}
+export type DnsContext = { dns: DnsClient; runtime: Runtime; signal: AbortSignal }
 
 const repeatAfterMs = 1000
 
-export async function checkDnssec(domain: string, context: Context): Promise<DnssecOutcome> {
-  const { dns } = context
-  const [root, first] = await Promise.all([dns.ask('', 'SOA'), dns.ask(domain, 'MX')])
+export async function checkDnssec(domain: string, context: DnsContext): Promise<DnssecOutcome> {
+  const [root, { answer: mx, isBogus }] = await Promise.all([
+    context.dns.ask('', 'SOA'),
+    askValidated(domain, 'MX', context),
+  ])
   // The root zone is signed, so its AD bit shows whether a resolver validates.
   const validator = root.status !== 'failed' && root.secure ? root.server : undefined
-  const { mx, isBroken } =
-    validator === undefined ? { mx: first, isBroken: false } : await confirmBroken(domain, first, context)
-  return { mx, verdict: evaluate(domain, mx, isBroken, validator) }
+  const verdict = evaluate(domain, mx, isBogus && validator !== undefined, validator)
+  return { mx, verdict, resolverWorks: root.status !== 'failed' || mx.status !== 'failed' }
 }
 
 /**
  * Broken signatures give SERVFAIL, but an answer with the CD bit set. A name server that has just recovered
  * looks the same, so the test is repeated.
  */
-async function confirmBroken(domain: string, first: DnsAnswer<Mx>, { dns, runtime, signal }: Context) {
-  const failsValidation = async (answer: DnsAnswer<Mx>) =>
+export async function askValidated<T extends RecordType>(
+  name: string,
+  type: T,
+  { dns, runtime, signal }: DnsContext,
+) {
+  const failsValidation = async (answer: DnsAnswer<unknown>) =>
     answer.status === 'failed' &&
     answer.reason === 'servfail' &&
-    (await dns.ask(domain, 'MX', { checkingDisabled: true, fresh: true })).status !== 'failed'
-  if (!(await failsValidation(first))) return { mx: first, isBroken: false }
+    (await dns.ask(name, type, { checkingDisabled: true, fresh: true })).status !== 'failed'
+  const first = await dns.ask(name, type)
+  if (!(await failsValidation(first))) return { answer: first, isBogus: false }
   await sleep(runtime, repeatAfterMs, signal).catch(() => {})
-  const mx = await dns.ask(domain, 'MX', { fresh: true })
-  return { mx, isBroken: await failsValidation(mx) }
+  const answer = await dns.ask(name, type, { fresh: true })
+  return { answer, isBogus: await failsValidation(answer) }
 }
 
 function evaluate(

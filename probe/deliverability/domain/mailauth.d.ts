@@ -17,11 +17,12 @@ declare module 'mailauth/lib/tools.js' {
 }
 
 declare module 'mailauth/lib/dmarc/get-dmarc-record.js' {
-  export type DmarcTags = { p?: string; sp?: string; np?: string }
+  /** `rr`: the whole record. */
+  export type DmarcTags = { rr: string; p?: string; sp?: string; np?: string; t?: string }
   /** Null if a tag is repeated. */
   export function parseDmarcRecord(text: string, options: { strict: boolean }): DmarcTags | null
   /** Null if receivers ignore the record. */
-  export function getPolicyTags(record: DmarcTags): (DmarcTags & { p: string }) | null
+  export function getPolicyTags(record: DmarcTags): { p: string; sp?: string } | null
   /** The tree walk. Rejects as `lookUp` does, unless the domain has a record of its own. */
   export function discoverPolicy(
     domain: string,

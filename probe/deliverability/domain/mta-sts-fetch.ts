@@ -50,7 +50,8 @@ export async function fetchPolicy(url: URL, options: FetchOptions): Promise<stri
   } catch (error) {
     const problem = certificateProblems[String((error as NodeJS.ErrnoException).code)]
     if (problem !== undefined) return invalid(`The certificate of the policy host ${host.name} ${problem}.`)
-    return unknown(`The policy was not fetched, because no trusted HTTPS connection to ${host.name} worked.`)
+    const detail = `The policy was not fetched, because no trusted HTTPS connection to ${host.name} worked.`
+    return { ...unknown(detail), code: 'mta_sts_unreachable' }
   } finally {
     cancel()
   }

@@ -13,6 +13,9 @@ function evaluate(domain: string, records: readonly Mx[], hosts: readonly Host[]
   if (records.length === 0) return absent('mx_missing', `${domain} has no MX record.`)
   if (hosts.length === 0)
     return bad('mx_null', `${domain} has a null MX record, which says that it accepts no mail.`)
+  const uncertain = hosts.find(({ failure }) => failure !== undefined)
+  if (uncertain?.failure && hosts.every(({ addresses }) => addresses.length === 0))
+    return lookupFailed('address', uncertain.name, uncertain.failure, 'mx_lookup_failing')
   const missing = hosts.filter(hasNoAddress).map(({ name }) => name)
   if (missing.length > 0) {
     const code = missing.length === hosts.length ? 'mx_all_unresolvable' : 'mx_unresolvable'
@@ -23,7 +26,6 @@ function evaluate(domain: string, records: readonly Mx[], hosts: readonly Host[]
       'mx_unresolvable',
       `${domain} has a null MX record, with the host ".", beside other MX records.`,
     )
-  const uncertain = hosts.find(({ failure }) => failure !== undefined)
   if (uncertain?.failure) return lookupFailed('address', uncertain.name, uncertain.failure)
   return good(`Mail goes to ${listed(hosts.map(({ name }) => name))}.`)
 }

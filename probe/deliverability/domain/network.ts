@@ -27,7 +27,7 @@ export type DomainNetwork = {
   blocklistDns: DnsClient
   fetchPolicy(url: URL): Promise<string | Verdict>
   /** Connects once to each host, however many checks ask. */
-  visit(host: Host): Promise<Visit>
+  visit(host: Host): Promise<Visit[]>
 }
 
 /** More than the checks need within their own limits. */
@@ -41,7 +41,7 @@ export function createNetwork(
   const { runtime, dnsServers: servers, signal } = options
   const createClient = () => createDnsClient({ runtime, servers, signal, lookupsMax })
   const dns = createClient()
-  const visits = new Map<string, Promise<Visit>>()
+  const visits = new Map<string, Promise<Visit[]>>()
   return {
     dns,
     blocklistDns: createClient(),

@@ -1,4 +1,4 @@
-/** Finds the SPF record among TXT records, and reads its terms (RFC 7208 §4.5, §4.6). */
+/** Reads the terms of an SPF record (RFC 7208 §4.6). */
 import { validateTerms } from 'mailauth/lib/spf/syntax.js'
 import { quoted } from './verdict.ts'
 
@@ -11,9 +11,6 @@ export type SpfTerm = {
   /** The domain that it names, if any, without a prefix length. */
   target: string | undefined
 }
-
-export const spfRecords = (texts: readonly string[]): string[] =>
-  texts.filter((text) => /^v=spf1(?: |$)/i.test(text))
 
 const termsOf = (record: string): string[] =>
   record
@@ -47,4 +44,16 @@ export function evaluatedTerms(record: string): SpfTerm[] {
   // §5.1: with `all`, later mechanisms and the redirect are ignored.
   if (all >= 0) return mechanisms.slice(0, all + 1)
   return [...mechanisms, ...terms.filter(({ kind }) => kind === 'redirect')]
+}
+
+/** For terms after `all`, and unknown modifiers such as `include=`. RFC 6652 adds `ra`, `rp` and `rr`. */
+export function ignoredTermRemarks(record: string): string[] {
+  const evaluated = new Set(evaluatedTerms(record).map(({ text }) => text))
+  const ignored = termsOf(record).filter((text) => !evaluated.has(text) && !/^(?:exp|r[apr])=/i.test(text))
+  return ignored.map((text) => {
+    const why = /^(?!redirect=)[^:/]*=/i.test(text)
+      ? 'a mechanism is written with a colon'
+      : 'they stop at "all"'
+    return `Receivers ignore ${quoted(text)}, because ${why}.`
+  })
 }

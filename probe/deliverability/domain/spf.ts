@@ -2,10 +2,12 @@
  * Lints the SPF record. An evaluation stops at the first match, and would miss what breaks SPF for senders
  * that are listed later, so this follows every term.
  */
+
 import type { DnsClient } from '../../../common/dns/client.ts'
 import { findHost, hasNoAddress } from './mail-hosts.ts'
+import { formats, selectRecords } from './near-misses.ts'
 import { normalSpf, recordOf } from './records.ts'
-import { evaluatedTerms, type SpfTerm, spfRecords, syntaxError } from './spf-record.ts'
+import { evaluatedTerms, ignoredTermRemarks, type SpfTerm, syntaxError } from './spf-record.ts'
 import {
   absent,
   bad,
@@ -18,6 +20,7 @@ import {
   quoted,
   tooLong,
   type Verdict,
+  withRemarks,
 } from './verdict.ts'
 
 /** RFC 7208 §4.6.4 */
@@ -43,8 +46,11 @@ type Walk = { dns: DnsClient; tally: Tally; path: readonly [string, ...string[]]
 export async function checkSpf(domain: string, dns: DnsClient): Promise<Outcome> {
   const answer = await dns.ask(domain, 'TXT')
   if (answer.status === 'failed') return outcome(lookupFailed('TXT', domain, answer))
-  const records = spfRecords(answer.records)
-  return outcome(await lint(domain, records, dns), recordOf('spf', domain, records.map(normalSpf)))
+  const { records, remarks } = selectRecords(domain, answer.records, formats.spf)
+  return outcome(
+    withRemarks(await lint(domain, records, dns), remarks),
+    recordOf('spf', domain, records.map(normalSpf)),
+  )
 }
 
 async function lint(domain: string, records: readonly string[], dns: DnsClient): Promise<Verdict> {
@@ -56,7 +62,8 @@ async function lint(domain: string, records: readonly string[], dns: DnsClient):
   const error = syntaxError(record)
   if (error !== undefined) return bad('spf_invalid', `The SPF record of ${domain} ${error}.`)
   const tally: Tally = { lookups: 0, voids: [], hasMacros: false }
-  return evaluate(tally, await walkRecord(record, { dns, tally, path: [domain] }))
+  const openTerm = await walkRecord(record, { dns, tally, path: [domain] })
+  return withRemarks(evaluate(tally, openTerm), ignoredTermRemarks(record))
 }
 
 function evaluate(
@@ -109,7 +116,7 @@ async function follow(term: SpfTerm, target: string, walk: Walk): Promise<boolea
   if (path.includes(target)) return noteBroken(term, 'leads back to a record that includes it', walk)
   const answer = await dns.ask(target, 'TXT')
   if (answer.status === 'failed') return noteUnread(lookupFailed('TXT', target, answer), tally)
-  const [record, second] = spfRecords(answer.records)
+  const [record, second] = selectRecords(target, answer.records, formats.spf).records
   if (record === undefined) return noteBroken(term, 'leads to no SPF record', walk)
   if (second !== undefined) return noteBroken(term, 'leads to more than one SPF record', walk)
   if (record.length > parsedCharsMax) return noteUnread(tooLong(`The SPF record of ${target}`), tally)

@@ -1,5 +1,7 @@
 /** Connects to an MX host as a sending server would, to inspect its certificate. No message is sent. */
+
 import type { X509Certificate } from 'node:crypto'
+import type { ProblemCode } from '../../../common/deliverability/problems.ts'
 import { DialogueFailure } from '../../../common/dialogue/failure.ts'
 import { domainOf } from '../../../common/mail/headers.ts'
 import type { Runtime } from '../../../common/runtime.ts'
@@ -7,12 +9,19 @@ import { type AddressPolicy, checkTarget } from '../../../common/smtp/address-po
 import { SmtpDialogue } from '../../../common/smtp/dialogue.ts'
 import { isHostName } from '../../../common/smtp/mx.ts'
 import type { Host } from './mail-hosts.ts'
-import { lookupFailed } from './verdict.ts'
+import { bad, lookupFailed, unknown, type Verdict, worstVerdict } from './verdict.ts'
 
+export type TlsSession = {
+  /** The host's name, with the address if it has several. */
+  server: string
+  /** As presented, the host's own certificate first. */
+  chain: X509Certificate[]
+  /** Completes "The certificate …". */
+  problem: string | undefined
+}
 export type Visit =
-  /** `chain`: as presented, the host's own certificate first. `problem` completes "The certificate …". */
-  | { kind: 'tls'; chain: X509Certificate[]; problem: string | undefined }
-  | { kind: 'plain' | 'unknown'; detail: string }
+  | ({ kind: 'tls' } & TlsSession)
+  | { kind: 'plain' | 'no_handshake' | 'unknown'; detail: string }
 
 export type VisitOptions = {
   runtime: Runtime
@@ -27,37 +36,62 @@ export type VisitOptions = {
 
 /** The MTA-STS and DANE checks inspect this many of the most preferred MX hosts. */
 export const visitedHostsMax = 5
-const addressesMax = 2
 const connectMs = 6000
 /** Enough for the greeting delay of postscreen. */
 const deadlineMs = 20_000
 
-const unknown = (detail: string): Visit => ({ kind: 'unknown', detail })
+const notVisited = (detail: string): Visit => ({ kind: 'unknown', detail })
 
-export async function visitHost(host: Host, options: VisitOptions): Promise<Visit> {
+/** Visits the first and the last address, which covers both IPv4 and IPv6. */
+export async function visitHost(host: Host, options: VisitOptions): Promise<Visit[]> {
   const { name, failure } = host
-  if (failure !== undefined) return unknown(lookupFailed('address', name, failure).detail)
+  if (failure !== undefined) return [notVisited(lookupFailed('address', name, failure).detail)]
   if (options.port25Blocked)
-    return unknown('The certificates of the MX hosts were not checked, because port 25 is blocked here.')
-  if (!isHostName(name)) return unknown(`${name} is not a valid host name.`)
-  const allowed = host.addresses.filter(
-    (address) => checkTarget(address, options.port, options.policy).allowed,
+    return [notVisited('The certificates of the MX hosts were not checked, because port 25 is blocked here.')]
+  if (!isHostName(name)) return [notVisited(`${name} is not a valid host name.`)]
+  const addresses = host.addresses
+    .filter((address) => checkTarget(address, options.port, options.policy).allowed)
+    .filter((_, at, all) => at === 0 || at === all.length - 1)
+  if (addresses.length === 0)
+    return [notVisited(`${name} was not contacted, because none of its addresses is an allowed target.`)]
+  const visits = await Promise.all(
+    addresses.map((address) => {
+      const server = addresses.length > 1 ? `${name} [${address}]` : name
+      return visitAddress({ host: name, address, server }, options).catch((error) =>
+        failedVisit(server, error),
+      )
+    }),
   )
-  let visit = unknown(`${name} was not contacted, because none of its addresses is an allowed target.`)
-  for (const address of allowed.slice(0, addressesMax)) {
-    try {
-      return await visitAddress(name, address, options)
-    } catch (error) {
-      if (!(error instanceof DialogueFailure)) throw error
-      if (error.stage !== 'connect')
-        return unknown(`The SMTP session with ${name} failed at the stage ${error.stage}.`)
-      visit = unknown(`${name} could not be reached on port ${options.port}.`)
-    }
-  }
-  return visit
+  // This probe may have no IPv6. Monitors report addresses that are down.
+  const reached = visits.filter(({ kind }) => kind !== 'unknown')
+  return reached.length > 0 ? reached : visits
 }
 
-function visitAddress(host: string, address: string, options: VisitOptions): Promise<Visit> {
+function failedVisit(server: string, error: unknown): Visit {
+  if (!(error instanceof DialogueFailure)) throw error
+  if (error.stage === 'connect') return notVisited(`${server} could not be reached on port 25.`)
+  const detail = `The SMTP session with ${server} failed at the stage ${error.stage}.`
+  return { kind: error.stage === 'tls' ? 'no_handshake' : 'unknown', detail }
+}
+
+/** The worst verdict for senders that require TLS. `withoutTls`: the problem of a host that has none. */
+export function evaluateVisits(
+  visits: readonly Visit[],
+  withoutTls: ProblemCode,
+  evaluate: (session: TlsSession) => Verdict,
+): Verdict {
+  const verdicts = visits.map((visit): Verdict => {
+    if (visit.kind === 'tls') return evaluate(visit)
+    if (visit.kind === 'plain') return bad(withoutTls, visit.detail)
+    return { ...unknown(visit.detail), ...(visit.kind === 'no_handshake' && { code: 'handshake_failing' }) }
+  })
+  return worstVerdict(verdicts) ?? unknown('There is no MX host to check.')
+}
+
+function visitAddress(
+  { host, address, server }: { host: string; address: string; server: string },
+  options: VisitOptions,
+): Promise<Visit> {
   const { runtime, port, ca, signal } = options
   const domain = domainOf(options.sender)
   const heloName = isHostName(domain) ? domain : undefined
@@ -70,9 +104,9 @@ function visitAddress(host: string, address: string, options: VisitOptions): Pro
     if (tls === undefined)
       return {
         kind: 'plain',
-        detail: `${host} ${capabilities.starttls ? 'refuses' : 'does not offer'} STARTTLS.`,
+        detail: `${server} ${capabilities.starttls ? 'refuses' : 'does not offer'} STARTTLS.`,
       }
     const problem = tls.authorized ? undefined : (tls.certificate?.problem ?? 'cannot be read')
-    return { kind: 'tls', chain: channel.peerChain(), problem }
+    return { kind: 'tls', server, chain: channel.peerChain(), problem }
   })
 }

@@ -17,7 +17,17 @@ export const formatTlsa = ({ usage, selector, matchingType, data }: Tlsa): strin
 export const isUsable = ({ usage, selector, matchingType, data }: Tlsa): boolean =>
   (usage === trustAnchor || usage === endEntity) &&
   (selector === wholeCertificate || selector === publicKey) &&
-  (matchingType === exact ? data !== '' : data.length === digests[matchingType]?.hexLength)
+  (matchingType === exact
+    ? fullKey({ usage, selector, matchingType, data }) !== undefined
+    : data.length === digests[matchingType]?.hexLength)
+
+/** Of the digests for one usage and selector, senders use only the strongest (RFC 7671 §9). */
+export function usedRecords(records: readonly Tlsa[]): Tlsa[] {
+  const usable = records.filter(isUsable)
+  const hasStronger = ({ usage, selector, matchingType }: Tlsa) =>
+    usable.some((one) => one.usage === usage && one.selector === selector && one.matchingType > matchingType)
+  return usable.filter((record) => record.matchingType === exact || !hasStronger(record))
+}
 
 function dataOf(certificate: X509Certificate, selector: number, matchingType: number): string {
   const bytes =
@@ -44,7 +54,8 @@ export function matchTlsa(record: Tlsa, { chain, names, nowMs }: Presented): Mat
   // §3.1.1: the name and the validity dates are ignored.
   if (record.usage === endEntity) return matchesRecord(leaf) ? 'match' : 'mismatch'
   const path = pathFrom(leaf, chain)
-  const key = anchorKey(record)
+  // An anchor that is published in full need not be in the chain (RFC 7671 §5.2.2, §5.2.3).
+  const key = fullKey(record)
   const top = path.findIndex((certificate, at) => {
     const issuer = path[at + 1]
     return (issuer !== undefined && matchesRecord(issuer)) || (key !== undefined && certificate.verify(key))
@@ -72,8 +83,8 @@ function pathFrom(leaf: X509Certificate, chain: readonly X509Certificate[]): X50
   return path
 }
 
-/** An anchor that is published in full need not be in the chain (RFC 7671 §5.2.2, §5.2.3). */
-function anchorKey({ selector, matchingType, data }: Tlsa): KeyObject | undefined {
+/** Undefined for a digest, and for data that cannot be parsed. */
+function fullKey({ selector, matchingType, data }: Tlsa): KeyObject | undefined {
   if (matchingType !== exact) return undefined
   const der = Buffer.from(data, 'hex')
   try {

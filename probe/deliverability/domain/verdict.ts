@@ -1,6 +1,6 @@
 /** What one check concludes, and the phrases that several checks use. */
 import type { CheckStatus } from '../../../common/deliverability/checks.ts'
-import type { ProblemCode } from '../../../common/deliverability/problems.ts'
+import { countsIfLasting, type ProblemCode, problemOf } from '../../../common/deliverability/problems.ts'
 import type { DnsFailure, FailedAnswer } from '../../../common/dns/records.ts'
 import type { DomainRecord } from '../../../common/wire/deliverability.ts'
 
@@ -26,8 +26,30 @@ export const failureText: Record<DnsFailure, string> = {
   aborted: 'did not finish in time',
 }
 
-export const lookupFailed = (type: string, name: string, { reason }: FailedAnswer): Verdict =>
-  unknown(`The ${type} look-up of ${name} ${failureText[reason]}.`)
+/** The other failures are those of our own resolver or limits. */
+const failuresOfZone: readonly DnsFailure[] = ['servfail', 'timeout', 'malformed']
+
+/** `code`: the problem that it becomes if it lasts. */
+export const lookupFailed = (
+  type: string,
+  name: string,
+  { reason }: FailedAnswer,
+  code: ProblemCode = 'lookup_failing',
+): Verdict => ({
+  ...unknown(`The ${type} look-up of ${name} ${failureText[reason]}.`),
+  ...(failuresOfZone.includes(reason) && { code }),
+})
+
+/** For a failure that must not become a problem however long it lasts, as when another check reports it. */
+export const excused = (verdict: Verdict): Verdict =>
+  countsIfLasting(verdict) ? unknown(verdict.detail) : verdict
+
+/** `remarks`: a sentence for each part of what is published that has no effect. */
+export function withRemarks(verdict: Verdict, remarks: readonly string[]): Verdict {
+  if (remarks.length === 0) return verdict
+  const detail = [verdict.detail, ...remarks].join(' ')
+  return { ...verdict, ...(verdict.status === 'good' && { code: 'partly_ignored' }), detail }
+}
 
 /** Some patterns in mailauth take quadratic time, and no real record comes near this length. */
 export const parsedCharsMax = 8192
@@ -45,11 +67,15 @@ export function listed(items: readonly string[]): string {
   return shown.length < 2 ? shown.join('') : `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}`
 }
 
-/** The worst verdict, in the order bad, unknown, good, absent. Details of equivalent verdicts are joined. */
+/** Worst first. A host that still receives mail must not hide one that may receive none. */
+function rankOf(verdict: Verdict): number {
+  if (verdict.status === 'bad' && problemOf(verdict.code)?.severity !== 'advice') return 0
+  return countsIfLasting(verdict) ? 1 : { bad: 2, unknown: 3, good: 4, absent: 5 }[verdict.status]
+}
+
+/** Details of equivalent verdicts are joined. */
 export function worstVerdict(verdicts: readonly Verdict[]): Verdict | undefined {
-  const [first] = (['bad', 'unknown', 'good', 'absent'] as const).flatMap((status) =>
-    verdicts.filter((verdict) => verdict.status === status),
-  )
+  const [first] = verdicts.toSorted((a, b) => rankOf(a) - rankOf(b))
   if (first === undefined) return undefined
   const alike = verdicts.filter(({ status, code }) => status === first.status && code === first.code)
   return { ...first, detail: [...new Set(alike.map(({ detail }) => detail))].join(' ') }

@@ -1,11 +1,27 @@
 /** DMARC of one message (RFC 9989), from the outcomes of SPF and DKIM. */
+
 import { dmarc } from 'mailauth/lib/dmarc/index.js'
 import type { MailauthResolver } from '../../../common/dns/mailauth-resolver.ts'
 import { domainOf } from '../../../common/mail/headers.ts'
+import { formats } from '../domain/near-misses.ts'
+import { strictText } from '../domain/report-tags.ts'
 import type { DkimOutcome } from './dkim.ts'
 import type { Origin } from './origin.ts'
 import { absent, bad, becauseOfNullSender, good, unknown, type Verdict } from './result.ts'
 import type { SpfOutcome } from './spf.ts'
+
+/** mailauth trims records, and so would accept some that receivers discard. */
+const asPublished =
+  (resolver: MailauthResolver): MailauthResolver =>
+  async (name, type) => {
+    const records = await resolver(name, type)
+    return type === 'TXT'
+      ? records
+          .flat()
+          .map(strictText)
+          .filter((text) => formats.dmarc.exact.test(text))
+      : records
+  }
 
 export async function checkDmarc(
   { spf, dkim, origin }: { spf: SpfOutcome; dkim: DkimOutcome; origin: Origin },
@@ -18,7 +34,7 @@ export async function checkDmarc(
       fromFields: dkim.fromFields,
       spfDomains: passing.includes(spf.verdict.status) ? [spf.domain ?? domain] : [],
       dkimDomains: dkim.signatures.filter(({ verdict }) => passing.includes(verdict.status)),
-      resolver,
+      resolver: asPublished(resolver),
       strict: true,
     })
   const outcome = await evaluate(['good'])

@@ -1,7 +1,9 @@
 /** Forward-confirmed reverse DNS of a sending address (RFC 8601 §3). */
+
 import { isIPv6 } from 'node:net'
 import type { DnsClient } from '../../../common/dns/client.ts'
 import { ipv6Groups } from '../../../common/smtp/address-policy.ts'
+import { lookupFailed } from '../domain/verdict.ts'
 import { absent, bad, good, unknown, type Verdict } from './result.ts'
 
 /** `name` resolves back to the address only if the verdict is good. */
@@ -12,7 +14,7 @@ const namesMax = 10
 export async function checkReverseDns(address: string, dns: DnsClient): Promise<ReverseOutcome> {
   const pointers = await dns.ask(reverseNameOf(address), 'PTR')
   if (pointers.status === 'failed')
-    return { verdict: unknown(`The reverse DNS look-up of ${address} failed.`), name: null }
+    return { verdict: lookupFailed('reverse DNS', address, pointers), name: null }
   const names = pointers.records.toSorted().slice(0, namesMax)
   const [first] = names
   if (first === undefined)
@@ -23,8 +25,11 @@ export async function checkReverseDns(address: string, dns: DnsClient): Promise<
   const name = names[answers.findIndex((answer) => answer.status === 'found' && answer.records.some(isOurs))]
   if (name !== undefined)
     return { verdict: good(`${address} has the name ${name}, which resolves back to it.`), name }
+  const failure = answers.find((answer) => answer.status === 'failed')
+  if (failure !== undefined)
+    return { verdict: lookupFailed('address', `the name of ${address}`, failure), name: first }
   const verdict =
-    answers.some(({ status }) => status === 'failed') || pointers.records.length > namesMax
+    pointers.records.length > namesMax
       ? unknown(`${address} has the name ${first}, whose address could not be looked up.`)
       : bad('reverse_dns_mismatch', `${address} has the name ${first}, which does not resolve back to it.`)
   return { verdict, name: first }

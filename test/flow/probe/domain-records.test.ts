@@ -24,13 +24,14 @@ const withoutPause = {
 test('a healthy domain has no bad result, and its records are reported', async () => {
   const { having, records, said } = await check({})
   expect(having('good')).toEqual(['mx', 'spf', 'dmarc'])
-  expect(having('absent')).toEqual(['dnssec', 'mta_sts', 'dane'])
+  expect(having('absent')).toEqual(['dnssec', 'mta_sts', 'tls_rpt', 'dane'])
   expect(said('spf')).toBe('good: SPF needs 1 of 10 look-ups.')
   expect(records).toEqual([
     { kind: 'mx', name: 'acme.test', values: ['10 mx.acme.test'] },
     { kind: 'spf', name: 'acme.test', values: ['v=spf1 mx -all'] },
     { kind: 'dmarc', name: '_dmarc.acme.test', values: ['v=DMARC1; p=reject'] },
     { kind: 'mta_sts', name: '_mta-sts.acme.test', values: [] },
+    { kind: 'tls_rpt', name: '_smtp._tls.acme.test', values: [] },
   ])
 })
 
@@ -117,7 +118,7 @@ test.each([
   ['v=spf1 mx -all|v=spf1 a -all', /^bad spf_duplicate.* 2 SPF records/],
   ['v=spf1 include:five.test include:five.test -all', /^good: SPF needs 10 of 10/],
   ['v=spf1 ip4:127.0.0.1 mx include:five.test redirect=five.test', /^bad spf_too_many_lookups.* 11 look-ups/],
-  ['v=spf1 mx -all include:gone.test redirect=gone.test', /^good: SPF needs 1 of/],
+  ['v=spf1 mx -all include:gone.test redirect=gone.test', /^good partly_ignored: SPF needs 1 of/],
   ['v=spf1 mx -all ip4:192.0.2', /^bad spf_invalid.*"ip4:192.0.2"/],
   ['v=spf1 mx\u00a0-all', /^bad spf_invalid.*mx\\u00a0-all/],
   ['v=spf1 redirect=a.ok.test redirect=b.ok.test', /^bad spf_invalid.*more than one/],

@@ -123,6 +123,32 @@ describe.skipIf(chain === undefined)('MTA-STS and DANE', () => {
     ['the mode none', { web: { body: policy('none') } }, /^absent mta_sts_missing/],
     ['an untrusted MX', { smtp: withTls(untrusted) }, /^bad mta_sts_tls.*self-signed/],
     ['a wrong mode', { web: { body: policy('on') } }, /^bad mta_sts_invalid.*mode line/],
+    [
+      'a malformed line',
+      { web: { body: `${policy('enforce')}my key: 1\n` } },
+      /^good partly_ignored.*Line 5.*"my key: 1"/,
+    ],
+    [
+      'the same in the mode none',
+      { web: { body: `${policy('none')}extension\n` } },
+      /^absent.*mode none.*Line 5/,
+    ],
+    [
+      'a second mode',
+      { web: { body: `${policy('testing')}mode: enforce` } },
+      /^good partly_ignored.*Line 5.*repeats/,
+    ],
+    [
+      'a field in capitals',
+      { web: { body: `${policy('enforce', 'a.test')}MX: mx.acme.test` } },
+      /^bad.*Line 5.*lower case/,
+    ],
+    [
+      'a byte order mark',
+      { web: { body: `\ufeff${policy('enforce')}` } },
+      /^bad mta_sts_invalid.*Line 1.*\\ufeff/,
+    ],
+    ['a valid extension', { web: { body: `${policy('enforce')}x-note: a b\r\n\n` } }, /^good: /],
     ['a redirect', { web: { status: 301 } }, /^bad mta_sts_invalid.*redirects/],
     ['no file', { web: { status: 404 } }, /^bad mta_sts_invalid.*404/],
     ['a web page', { web: { type: 'text/html' } }, /^bad mta_sts_invalid.*text\/html/],

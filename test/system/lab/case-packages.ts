@@ -6,19 +6,19 @@ import type { Wanted } from './install.ts'
 import { winePackages } from './wine.ts'
 
 const systemd: Wanted = ['systemd', '/lib/systemd/systemd']
+const dnssec: Wanted[] = [
+  ['nsd', '/usr/sbin/nsd'],
+  ['unbound', '/usr/sbin/unbound'],
+  ['ldnsutils', '/usr/bin/ldns-signzone'],
+]
 
 /** Keyed by the case's file name. */
 export const casePackages: Readonly<Record<string, readonly Wanted[]>> = {
-  'deliverability.ts': [
-    ['nsd', '/usr/sbin/nsd'],
-    ['unbound', '/usr/sbin/unbound'],
-    ['rbldnsd', '/usr/sbin/rbldnsd'],
-    ['ldnsutils', '/usr/bin/ldns-signzone'],
-    ['opendkim', '/usr/sbin/opendkim'],
-  ],
+  'deliverability.ts': [...dnssec, ['rbldnsd', '/usr/sbin/rbldnsd'], ['opendkim', '/usr/sbin/opendkim']],
   'event-sink.ts': winePackages,
   'imail.ts': winePackages,
   'package.ts': [systemd, ['caddy', '/usr/bin/caddy'], ['jq', '/usr/bin/jq']],
   'polite-client.ts': [['fail2ban', '/usr/bin/fail2ban-regex']],
   'responder-units.ts': [systemd],
+  'sender-tls.ts': dnssec,
 }

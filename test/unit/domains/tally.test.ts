@@ -12,6 +12,9 @@ const seen = {
   newer: { status: 'bad', code: 'of_a_newer_probe' },
   absent: { status: 'absent', code: 'spf_missing' },
   unknown: { status: 'unknown' },
+  failing: { status: 'unknown', code: 'lookup_failing' },
+  tlsa: { status: 'unknown', code: 'dane_lookup_failing' },
+  remark: { status: 'good', code: 'partly_ignored' },
 } as const
 
 /** `story`: `REGION:WHAT`, or `+HOURS`. Returns the status at its end. */
@@ -43,6 +46,25 @@ test.each([
     'bad',
   ],
   ['or is silent for hours', 'eu us', 'us:good eu:bad +3 eu:bad', 'bad'],
+  ['and its old pass is no repair', 'eu us', 'us:good eu:bad +3 eu:bad eu:bad', 'bad'],
+  [
+    'a look-up that fails for minutes is no fault',
+    'eu',
+    'eu:failing eu:failing eu:failing eu:failing',
+    'unknown',
+  ],
+  ['one that keeps failing is', 'eu', 'eu:failing eu:failing +1 eu:failing', 'bad'],
+  [
+    'also at two locations',
+    'eu us',
+    'eu:failing us:failing eu:failing us:failing +1 eu:failing us:failing',
+    'bad',
+  ],
+  ['until it gets an answer', 'eu', 'eu:failing eu:failing +1 eu:failing eu:good', 'good'],
+  ['not while another location gets one', 'eu us', 'eu:failing us:good eu:failing +4 eu:failing', 'good'],
+  ['nor after hours of not applying', 'eu', 'eu:unknown eu:unknown +9 eu:unknown eu:failing', 'unknown'],
+  ['an ignored part is advice', 'eu', 'eu:good eu:remark eu:remark', 'advice'],
+  ['and its record counts as set up', 'eu', 'eu:remark eu:absent eu:absent', 'bad'],
   ['a DNS failure is no fault', 'eu us', 'eu:good us:unknown us:unknown us:unknown', 'good'],
   ['nor everywhere', 'eu us', 'eu:good eu:unknown us:unknown eu:unknown us:unknown', 'unknown'],
   ['and no repair', 'eu us', 'eu:bad us:bad eu:unknown us:unknown', 'bad'],
@@ -63,4 +85,15 @@ test.each([
 
 test('an optional record may be removed', () => {
   expect(after('eu us', 'eu:good eu:absent us:absent', 'mta_sts')).toBe('advice')
+})
+
+test('a failing look-up of an optional record counts if it was set up, or if it stops senders', () => {
+  const lasting = 'eu:failing eu:failing +1 eu:failing'
+  expect(after('eu', lasting, 'mta_sts')).toBe('unknown')
+  expect(after('eu', `eu:good ${lasting}`, 'mta_sts')).toBe('bad')
+  expect(after('eu', 'eu:tlsa eu:tlsa +1 eu:tlsa', 'dane')).toBe('bad')
+})
+
+test('a look-up that answers again clears its problem, though the record was never set up', () => {
+  expect(after('eu', 'eu:absent eu:failing eu:failing +1 eu:failing eu:absent')).toBe('advice')
 })

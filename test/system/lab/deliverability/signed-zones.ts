@@ -1,4 +1,4 @@
-/** nsd with a root zone of its own and the zones below it, all signed by ldns, with a TTL of 0. */
+/** nsd with a root zone of its own and the zones below it, signed by ldns, with a TTL of 0. */
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -7,7 +7,14 @@ import { mustRunInside, type Program, type Programs } from '../processes.ts'
 import { until } from '../until.ts'
 
 /** `records`: lines of a zone file. Change them or `isExpired`, then `publish`. */
-export type Zone = { name: string; records: string[]; isExpired?: boolean }
+export type Zone = {
+  name: string
+  records: string[]
+  isExpired?: boolean
+  isUnsigned?: boolean
+  /** The signatures of this record type are left out. */
+  withoutSignatureOf?: string
+}
 
 export class SignedZones {
   readonly host: Host
@@ -42,7 +49,7 @@ export class SignedZones {
     const serial = ++this.#serial
     const delegations = this.#zones.flatMap((zone) => [
       `${zone.name}. NS ns.test.`,
-      readFileSync(this.#dsFile(zone), 'utf8').trim(),
+      ...(zone.isUnsigned ? [] : [readFileSync(this.#dsFile(zone), 'utf8').trim()]),
     ])
     for (const zone of this.#zones) this.#sign(zone, [])
     this.#sign(this.#root, [`ns.test. A ${this.host.address}`, ...delegations])
@@ -65,9 +72,15 @@ export class SignedZones {
     const lines = [...start, ...zone.records, ...more].map((line) =>
       line.replace(/^([^$\s]+)\s+(IN\s+)?/, '$1 0 '),
     )
-    writeFileSync(join(this.#directory, fileOf(zone)), `${lines.join('\n')}\n`)
+    const file = join(this.#directory, fileOf(zone))
+    const served = `${file}.signed`
+    writeFileSync(zone.isUnsigned ? served : file, `${lines.join('\n')}\n`)
+    if (zone.isUnsigned) return
     const dates = zone.isExpired ? ['-i', '20200101', '-e', '20200201'] : []
     this.#run('ldns-signzone', ...dates, fileOf(zone), this.#keys.get(zone) ?? '')
+    if (zone.withoutSignatureOf === undefined) return
+    const signatures = new RegExp(`^.*\tRRSIG\t${zone.withoutSignatureOf} .*\n`, 'gm')
+    writeFileSync(served, readFileSync(served, 'utf8').replace(signatures, ''))
   }
 
   #dsFile(zone: Zone): string {
