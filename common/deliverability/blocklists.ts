@@ -1,23 +1,24 @@
 /** Parses the blocklists that users enter in the settings or pass to `mailscout check`. */
+import { isWithin } from '../domains.ts'
 import type { Blocklist } from '../wire/deliverability.ts'
 
-/** `secret` is an access key, which is prepended to the zone. */
-export type BlocklistSetting = { zone: string; secret?: string }
+/** `secret` is an access key, which is prepended to the zone. `codes`: the answers that are a listing. */
+export type BlocklistSetting = { zone: string; secret?: string; codes?: string }
 
-const isUnder = (zone: string, parents: readonly string[]): boolean =>
-  parents.some((parent) => `.${zone}`.endsWith(`.${parent}`))
-
-export const blocklistOf = ({ zone, secret }: BlocklistSetting): Blocklist => ({
+export const blocklistOf = ({ zone, secret, codes }: BlocklistSetting): Blocklist => ({
   name: zone,
   zone: secret === undefined ? zone : `${secret}.${zone}`,
-  codes: isUnder(zone, ['spamhaus.org', 'spamhaus.net']) ? 'spamhaus' : 'standard',
+  codes: isWithin(zone, ['spamhaus.org', 'spamhaus.net']) ? 'spamhaus' : 'standard',
+  ...(codes !== undefined && { listing: codes }),
 })
 
-/** Splits off the key that Spamhaus prepends to its zones, because customers can see a zone's name. */
+/** Splits off the key in a zone of Spamhaus or Abusix, because customers can see a zone's name. */
 export function splitAccessKey(setting: BlocklistSetting): BlocklistSetting {
   const typed = setting.zone.toLowerCase().replace(/\.$/, '')
-  const [, secret, zone] = /^(.+)\.([^.]+\.dq\.spamhaus\.net)$/.exec(typed) ?? []
-  return secret === undefined || zone === undefined ? { ...setting, zone: typed } : { zone, secret }
+  const [, secret, zone] = /^(.+)\.([^.]+\.(?:dq\.spamhaus\.net|mail\.abusix\.zone))$/.exec(typed) ?? []
+  return secret === undefined || zone === undefined
+    ? { ...setting, zone: typed }
+    : { ...setting, zone, secret }
 }
 
 const unfit: readonly [zones: string[], reason: string][] = [
@@ -35,5 +36,5 @@ const unfit: readonly [zones: string[], reason: string][] = [
 /** Completes the error message "The zone …". Undefined if the zone is usable. */
 export function zoneError(zone: string): string | undefined {
   if (!/^([a-z0-9_-]{1,63}\.)+[a-z][a-z0-9-]*$/.test(zone)) return 'must be a DNS zone, like zen.spamhaus.org'
-  return unfit.find(([zones]) => isUnder(zone, zones))?.[1]
+  return unfit.find(([zones]) => isWithin(zone, zones))?.[1]
 }

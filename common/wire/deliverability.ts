@@ -1,6 +1,8 @@
 /** Deliverability checks on the probe link. All of it needs the capability `deliverability`. */
+
 import { type Static, Type } from 'typebox'
 import { checkNames, checkStatuses, recordKinds } from '../deliverability/checks.ts'
+import { patternCharsMax } from '../deliverability/code-patterns.ts'
 import { domainCheckLimits as limits } from '../deliverability/limits.ts'
 import { Hops } from './hops.ts'
 import { HostName, literals, nullable, strict, TimeMs, Uuid } from './schema.ts'
@@ -40,8 +42,10 @@ export type SendingAddress = Static<typeof SendingAddress>
 export const Blocklist = strict({
   name: Text(100),
   zone: HostName,
-  /** Whose return codes apply (probe/deliverability/domain/blocklist-codes.ts). */
+  /** With `standard`, a table may be known by `name` (common/deliverability/blocklist-codes.ts). */
   codes: literals('spamhaus', 'standard'),
+  /** The operator's patterns for a listing. Capability `blocklist_codes`. */
+  listing: Type.Optional(Text(patternCharsMax)),
 })
 export type Blocklist = Static<typeof Blocklist>
 

@@ -5,6 +5,7 @@ import { minuteMs } from '../../common/durations.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { open, seal } from '../../common/wire/seal.ts'
+import { withoutFalseListing } from '../core/domains/older-listings.ts'
 import { takeDomainReport, takeSample } from '../flow/domains/take-reports.ts'
 import { takeRequests } from '../store/domains/schedule.ts'
 import type { HubContext, Session } from './context.ts'
@@ -17,7 +18,10 @@ const reportsWaitingMax = 1000
 export async function sendDomainChecks(context: HubContext, session: Session): Promise<void> {
   const { database, keys, runtime, settings } = context
   if (!session.capabilities.includes('deliverability')) return
-  const blocklists = settings.blocklists.map(blocklistOf)
+  const knowsCodes = session.capabilities.includes('blocklist_codes')
+  const blocklists = settings.blocklists.map(({ codes, ...list }) =>
+    blocklistOf({ ...list, ...(knowsCodes && codes && { codes }) }),
+  )
   for (const stored of await takeRequests(database.system, session.probe.id)) {
     const request = await seal(
       'domain_check_request',
@@ -57,10 +61,18 @@ export function receiveCheckFrame(context: HubContext, session: Session, frame: 
     })
 }
 
-async function store(context: HubContext, { probe }: Session, frame: CheckFrame): Promise<void> {
+async function store(
+  context: HubContext,
+  { probe, capabilities }: Session,
+  frame: CheckFrame,
+): Promise<void> {
   const signer = signedBy(context, probe)
   if (frame.type === 'sample')
-    await takeSample(context, probe.id, (await open('message_sample', frame.sample, signer)).body)
-  else
-    await takeDomainReport(context, probe.id, (await open('domain_check_report', frame.report, signer)).body)
+    return await takeSample(context, probe.id, (await open('message_sample', frame.sample, signer)).body)
+  const { body } = await open('domain_check_report', frame.report, signer)
+  const unknownToProbe = capabilities.includes('blocklist_codes')
+    ? []
+    : context.settings.blocklists.map(blocklistOf)
+  const results = body.results.map((result) => withoutFalseListing(result, unknownToProbe))
+  await takeDomainReport(context, probe.id, { ...body, results })
 }

@@ -1,6 +1,8 @@
 /** Reads the options that tell the deliverability checks what DNS cannot: selectors, addresses and lists. */
+
 import { isIP } from 'node:net'
 import { blocklistOf, splitAccessKey, zoneError } from '../../common/deliverability/blocklists.ts'
+import { patternError } from '../../common/deliverability/code-patterns.ts'
 import { domainCheckLimits as limits } from '../../common/deliverability/limits.ts'
 import { isHostName } from '../../common/smtp/mx.ts'
 import type { Blocklist, SendingAddress } from '../../common/wire/deliverability.ts'
@@ -62,10 +64,13 @@ function addressOf(address: string): SendingAddress {
   throw new UsageError('--ip must be an IPv4 or IPv6 address.')
 }
 
-function listOf(text: string): Blocklist {
+function listOf(given: string): Blocklist {
+  const [text = '', codes] = given.split(/=(.*)/)
+  const codesError = codes === undefined ? undefined : patternError(codes)
+  if (codesError !== undefined) throw new UsageError(`The codes given with --blocklist ${codesError}.`)
   if (!isHostName(text)) throw new UsageError('--blocklist must be a DNS zone, like zen.spamhaus.org.')
   // A zone may begin with an access key, which must not be printed.
-  const setting = splitAccessKey({ zone: text })
+  const setting = splitAccessKey({ zone: text, ...(codes !== undefined && { codes }) })
   const error = zoneError(setting.zone)
   if (error !== undefined) throw new UsageError(`The zone given with --blocklist ${error}.`)
   return blocklistOf(setting)

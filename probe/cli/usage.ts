@@ -36,7 +36,7 @@ Options for a domain. The first three may be repeated:
 
   --dkim SELECTOR                also checks this DKIM key
   --ip ADDRESS                   an address that sends the domain's mail, to look up in the blocklists
-  --blocklist ZONE               a blocklist to ask, if its terms of use allow it (default: none)
+  --blocklist ZONE[=CODES]       a blocklist to ask, if its terms of use allow it (default: none)
   --services-only                leaves out SPF, DMARC and the other deliverability checks
 
 Settings (environment variables):

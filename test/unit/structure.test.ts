@@ -140,7 +140,7 @@ test('the core has no I/O: it imports itself, pure parts of common, a hash and t
       target,
     ) ||
     target.startsWith('common/monitor-types/') ||
-    /^common\/deliverability\/(checks|limits|problems)\.ts/.test(target) ||
+    /^common\/deliverability\/(blocklist-codes|checks|limits|problems)\.ts/.test(target) ||
     // Only tables and pure functions: it reads no file, clock or network.
     target.startsWith('libphonenumber-js/') ||
     target === 'node:crypto'

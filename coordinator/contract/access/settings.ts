@@ -47,6 +47,12 @@ const Blocklist = query({
     expects: 'a DNS zone',
   }),
   secret: Type.Optional(secret('The access key, if the list wants one in front of its zone')),
+  codes: Type.Optional(
+    line(
+      "The answers that mean a listing. Default: the list's own if known, else 127.0.0.[2..127]",
+      '127.0.0.2, 127.0.0.[4..7]',
+    ),
+  ),
 })
 
 const networks = (description: string) =>

@@ -1,4 +1,5 @@
 /** Changes the operator's settings: gateways, accounts, reference servers and the operator's destinations. */
+
 import { isDeepStrictEqual } from 'node:util'
 import type { Static } from 'typebox'
 import {
@@ -6,6 +7,7 @@ import {
   splitAccessKey,
   zoneError,
 } from '../../../common/deliverability/blocklists.ts'
+import { patternError } from '../../../common/deliverability/code-patterns.ts'
 import { errorMessage } from '../../../common/errors.ts'
 import { createAddressPolicy, parseNetwork } from '../../../common/smtp/address-policy.ts'
 import type { SmtpAccount } from '../../channels/email/account.ts'
@@ -193,6 +195,8 @@ function readBlocklists(typed: readonly BlocklistSetting[], before: readonly Blo
     const isSame = ({ zone }: BlocklistSetting) => zone === list.zone
     const error = all.findIndex(isSame) < index ? 'is in the list twice' : zoneError(list.zone)
     if (error !== undefined) throw fieldError(`${path}.zone`, error)
+    const codesError = list.codes === undefined ? undefined : patternError(list.codes)
+    if (codesError !== undefined) throw fieldError(`${path}.codes`, codesError)
     const whole = unmasked(path, list, before.find(isSame))
     if (whole.secret === undefined || /^[\w-]{1,63}$/.test(whole.secret)) return whole
     throw fieldError(`${path}.secret`, 'must be at most 63 letters, digits or hyphens')

@@ -1,12 +1,12 @@
 /** Whether an address is on a DNS blocklist (RFC 5782). The zone may hold a key, so no detail names it. */
 import { isIP } from 'node:net'
+import { type CodeReading, listingText, readCodes } from '../../../common/deliverability/blocklist-codes.ts'
 import type { DnsClient } from '../../../common/dns/client.ts'
 import { minuteMs } from '../../../common/durations.ts'
 import type { Runtime } from '../../../common/runtime.ts'
 import { type AddressPolicy, classifyAddress, ipv6Groups } from '../../../common/smtp/address-policy.ts'
 import type { Blocklist, SendingAddress } from '../../../common/wire/deliverability.ts'
-import { type ListAnswer, readListAnswer } from './blocklist-codes.ts'
-import { bad, good, unknown, type Verdict } from './verdict.ts'
+import { bad, failureText, good, unknown, type Verdict } from './verdict.ts'
 
 export type BlocklistOptions = {
   runtime: Runtime
@@ -15,6 +15,8 @@ export type BlocklistOptions = {
   policy: AddressPolicy
 }
 type Family = 4 | 6
+/** `failed`: DNS gave no answer. */
+type ListAnswer = CodeReading | { kind: 'failed'; reason: string }
 
 /** RFC 5782 §5: every list contains `listed`, and none contains `unlisted`. */
 const testPoints = {
@@ -40,12 +42,11 @@ export async function checkBlocklist(
   const problem = await testList(list, family, options)
   if (problem !== undefined) return problem
   const answer = await ask(address, list, options.dns)
-  if (answer.kind === 'not_listed') return good(`${address} is not listed on ${list.name}.`)
-  if (answer.kind !== 'listed')
-    return answer.kind === 'error' ? unusable(answer.reason) : unknown(answer.reason)
+  if ('reason' in answer) return answer.kind === 'error' ? unusable(answer.reason) : unknown(answer.reason)
+  const detail = listingText(address, list.name, answer)
+  if (answer.kind === 'not_listed') return good(detail)
   // The list may have begun to list everything since its test was cached.
   const recent = await testList(list, family, options, { fresh: true })
-  const detail = `${address} is listed on ${list.name}, which answers ${answer.codes}.`
   return recent ?? bad(shared ? 'listed_shared' : 'listed', detail)
 }
 
@@ -58,7 +59,7 @@ async function testList(
   const nowMs = runtime.monotonicMs()
   for (const [key, { untilMs }] of tested) if (untilMs <= nowMs) tested.delete(key)
   // A list may serve one resolver and refuse another.
-  const key = JSON.stringify([list.name, list.zone, list.codes, family, dnsServers])
+  const key = JSON.stringify([list, family, dnsServers])
   const known = tested.get(key)
   if (known !== undefined && !fresh) return known.problem
   const points = testPoints[family]
@@ -75,15 +76,19 @@ function evaluateTestPoints(name: string, family: Family, listed: ListAnswer, un
   if ('reason' in unlisted) return unusable(unlisted.reason)
   if (unlisted.kind === 'listed')
     return unusable(`${name} lists the test address ${points.unlisted}, so it seems to list every address.`)
-  if (listed.kind === 'listed') return undefined
+  // The test entry need not have one of the codes that count as a listing.
+  if (listed.codes.some((code) => !unlisted.codes.includes(code))) return undefined
   const missing = `${name} does not list the test address ${points.listed}`
   return family === 6
     ? unknown(`${missing}, so it does not seem to cover IPv6.`)
     : unusable(`${missing}. It may be shut down, or refuse this resolver.`)
 }
 
-const ask = async (address: string, list: Blocklist, dns: DnsClient): Promise<ListAnswer> =>
-  readListAnswer(await dns.ask(`${reversed(address)}.${list.zone}`, 'A'), list)
+async function ask(address: string, list: Blocklist, dns: DnsClient): Promise<ListAnswer> {
+  const answer = await dns.ask(`${reversed(address)}.${list.zone}`, 'A')
+  if (answer.status !== 'failed') return readCodes(answer.records, list)
+  return { kind: 'failed', reason: `The look-up in ${list.name} ${failureText[answer.reason]}.` }
+}
 
 /** §2.1, §2.4 */
 function reversed(address: string): string {

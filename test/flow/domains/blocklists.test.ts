@@ -36,7 +36,16 @@ test('none is on by default, and a key is never shown, even if it was pasted wit
   ])
 })
 
+test('codes can be added to a list without entering its key again', async () => {
+  const { body } = await save({ zone: 'abc.combined.mail.abusix.zone' })
+  await save({ ...body.blocklists[0], codes: '127.0.0.[2..4]' })
+  expect(await loaded()).toMatchObject([
+    { name: 'combined.mail.abusix.zone', zone: 'abc.combined.mail.abusix.zone', listing: '127.0.0.[2..4]' },
+  ])
+})
+
 test.each([
+  [[{ zone: 'bl.example', codes: '2-4' }], 'start with 127'],
   [[{ zone: 'list.dnswl.org' }], 'allow list'],
   [[{ zone: 'key.dbl.dq.spamhaus.net' }], 'lists domain names'],
   [[{ zone: 'dnsbl.sorbs.net' }], 'shut down'],

@@ -1,5 +1,7 @@
 /** Blocklists. The addresses are only looked up, and never contacted. */
+
 import { expect, test } from 'vitest'
+import { type BlocklistSetting, blocklistOf } from '../../../common/deliverability/blocklists.ts'
 import { createAddressPolicy } from '../../../common/smtp/address-policy.ts'
 import { type CheckSetting, checkAcme } from '../../support/domain-check.ts'
 import { type Table, testResolver } from '../../support/resolver.ts'
@@ -7,7 +9,8 @@ import { type Table, testResolver } from '../../support/resolver.ts'
 let lists = 0
 
 /** Each test gets its own list, because the results of test points are cached. */
-async function blocklist(entries: Table, codes: 'standard' | 'spamhaus' = 'standard') {
+async function blocklist(entries: Table, setting: BlocklistSetting = { zone: 'bl.example' }) {
+  const list = blocklistOf(setting)
   const zone = `secretkey.bl${++lists}.test`
   const resolver = await testResolver()
   const publish = (table: Table) => {
@@ -20,11 +23,11 @@ async function blocklist(entries: Table, codes: 'standard' | 'spamhaus' = 'stand
     const { results, said } = await checkAcme(resolver, {
       customer_id: null,
       addresses: [{ address, shared }],
-      blocklists: [{ name: 'Example', zone, codes }],
+      blocklists: [{ ...list, zone }],
       policy: createAddressPolicy(['192.0.2.0/24', '2001:db8::/32']),
       ...setting,
     })
-    expect(results).toMatchObject([{ check: 'blocklist', subject: `${address} Example` }])
+    expect(results).toMatchObject([{ check: 'blocklist', subject: `${address} ${list.name}` }])
     expect(JSON.stringify(results)).not.toContain('secretkey')
     return said('blocklist')
   }
@@ -52,11 +55,39 @@ test.each<[string, Table, RegExp]>([
 
 test.each([
   ['127.0.0.11', /^bad listed: .*PBL/],
+  ['127.0.0.20', /^bad listed: .*AuthBL/],
   ['127.0.0.50', /^unknown blocklist_unusable/],
   ['127.255.255.254', /^unknown blocklist_unusable.*refuses queries through this resolver/],
 ])('Spamhaus answers %s', async (code, expected) => {
-  using list = await blocklist({ ...working, [ours]: answer(code) }, 'spamhaus')
+  using list = await blocklist({ ...working, [ours]: answer(code) }, { zone: 'zen.spamhaus.org' })
   expect(await list.ask()).toMatch(expected)
+})
+
+const hostkarma = { zone: 'hostkarma.junkemailfilter.com' }
+const own = { zone: 'bl.example', codes: '127.0.0.[4..6;200], 127.0.1.1' }
+
+test.each<[BlocklistSetting, string, RegExp]>([
+  [hostkarma, '127.0.0.5', /^good: .*not listed.*do not block/],
+  [hostkarma, '127.0.0.3', /^good/],
+  [hostkarma, '127.0.0.1 127.0.1.1', /^good/],
+  [hostkarma, '127.0.0.2 127.0.1.2', /^bad listed/],
+  [{ ...hostkarma, codes: '127.0.0.[2;4]' }, '127.0.0.4', /^bad listed/],
+  [{ zone: 'rep.mailspike.net' }, '127.0.0.18', /^good/],
+  [{ zone: 'rep.mailspike.net' }, '127.0.0.11', /^bad listed/],
+  [{ zone: 'combined.mail.abusix.zone' }, '127.0.0.200', /^bad listed/],
+  [own, '127.0.0.5', /^bad listed/],
+  [own, '127.0.0.200', /^bad listed/],
+  [own, '127.0.1.1', /^bad listed/],
+  [own, '127.0.0.3', /^good/],
+  [own, '127.0.0.255', /^unknown blocklist_unusable/],
+])('%j answers %s', async (setting, codes, expected) => {
+  using list = await blocklist({ ...working, [ours]: answer(...codes.split(' ')) }, setting)
+  expect(await list.ask()).toMatch(expected)
+})
+
+test('a list that gives every address the same harmless code is unusable', async () => {
+  using list = await blocklist({ '*': answer('127.0.0.1') }, own)
+  expect(await list.ask()).toMatch(/^unknown blocklist_unusable/)
 })
 
 test('a shared address has its own code, and a private one is not looked up', async () => {

@@ -23,6 +23,14 @@ export const blocklists: Section = {
             }
           />
           <Field name={`${entry}.secret`} label="Access key (optional)" />
+          <Field
+            name={`${entry}.codes`}
+            label="Codes that mean a listing (optional)"
+            hint={
+              'As in Postfix: 127.0.0.[2;4..7]. Those of Spamhaus, Abusix, Hostkarma, Mailspike and ' +
+              'SpamRATS are built in. For other lists the default is 127.0.0.[2..127].'
+            }
+          />
         </>
       )}
     </Entries>
