@@ -37,6 +37,8 @@ export const heartbeatMs = 15_000
 export const linkSilenceMsMax = 45_000
 /** Late replies are still recorded for a day. */
 export const lateMailMsMax = dayMs
+/** How long monitors of one server share a route check's sessions. Less than the interval of those checks. */
+export const routeSharedMsMax = 50 * 60_000
 /** The most routes that a route check tests: five mail servers with both address families. */
 export const routesMax = 10
 /** Each discovery opens about 30 connections. Both the coordinator and the probe enforce this limit. */

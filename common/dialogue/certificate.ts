@@ -23,6 +23,8 @@ export type TlsReport = {
   authorized: boolean
   /** Absent for the few servers that present none. */
   certificate?: Certificate
+  /** Whether its key is an RSA key. */
+  isRsa?: boolean
 }
 
 /** A failed verification. `code` is Node's error code for it. */
@@ -49,7 +51,7 @@ export function reportTls(
     protocol: socket.getProtocol() ?? 'unknown',
     cipher: socket.getCipher()?.name ?? 'unknown',
     authorized,
-    ...(certificate && { certificate }),
+    ...(certificate && { certificate, isRsa: peer.modulus !== undefined }),
   }
 }
 

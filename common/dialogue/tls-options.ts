@@ -2,11 +2,15 @@
 import { constants } from 'node:crypto'
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls'
 
+export type KeyType = 'RSA' | 'ECDSA'
+
 export type TlsChoices = {
   /** CAs to trust in addition to the public ones (PEM). */
   ca?: string | undefined
   /** Also accept TLS 1.0 and 1.1, short keys and SHA-1. */
   legacy_tls?: boolean | undefined
+  /** Makes a server with several certificates present this one. Without one, the handshake fails. */
+  keyType?: KeyType | undefined
 }
 
 /**
@@ -22,6 +26,11 @@ const legacy: SecureContextOptions = {
   secureOptions: constants.SSL_OP_LEGACY_SERVER_CONNECT,
 }
 
+const signatures: Record<KeyType, string> = {
+  RSA: 'RSA-PSS+SHA256:RSA-PSS+SHA384:RSA-PSS+SHA512:RSA+SHA256:RSA+SHA384:RSA+SHA512',
+  ECDSA: 'ECDSA+SHA256:ECDSA+SHA384:ECDSA+SHA512',
+}
+
 const contextsMax = 256
 /** An LRU cache. */
 const contexts = new Map<string, SecureContext>()
@@ -33,7 +42,7 @@ export const tlsOptionsOf = (choices: TlsChoices): { secureContext: SecureContex
 
 /** Cached, because creating a context takes about a millisecond. */
 export function tlsContextOf(choices: TlsChoices): SecureContext {
-  const key = `${choices.legacy_tls ? 'legacy' : ''} ${choices.ca ?? ''}`
+  const key = `${choices.legacy_tls ? 'legacy' : ''} ${choices.keyType ?? ''} ${choices.ca ?? ''}`
   const context = contexts.get(key) ?? createContext(choices)
   contexts.delete(key)
   contexts.set(key, context)
@@ -42,9 +51,13 @@ export function tlsContextOf(choices: TlsChoices): SecureContext {
   return context
 }
 
-function createContext({ ca, legacy_tls }: TlsChoices): SecureContext {
+function createContext({ ca, legacy_tls, keyType }: TlsChoices): SecureContext {
   // Users may also supply an intermediate certificate, or the server's own.
-  const context = withKeyExchanges({ ...(legacy_tls && legacy), allowPartialTrustChain: ca !== undefined })
+  const context = withKeyExchanges({
+    ...(legacy_tls && legacy),
+    ...(keyType && { sigalgs: signatures[keyType] }),
+    allowPartialTrustChain: ca !== undefined,
+  })
   // The option `ca` replaces the public roots, and parsing them again would block the probe for each
   // customer. This adds to a copy of the store that belongs to this context alone.
   if (ca !== undefined) context.context.addCACert(ca)

@@ -169,7 +169,7 @@ export const Assignment = strict({
 })
 export type Assignment = Static<typeof Assignment>
 
-/** `routes` is a route check, which sends one message over each route to the target. Its tests never vote. */
+/** `routes` is a route check, which tests each route to the target. Its tests never vote. */
 export const JobCause = literals('confirm', 'open', 'test_now', 'routes')
 export type JobCause = Static<typeof JobCause>
 

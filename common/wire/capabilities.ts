@@ -26,6 +26,8 @@ export const capabilities = [
   'tls_rpt',
   // `listing` in a blocklist. The probe also knows the codes of lists other than Spamhaus.
   'blocklist_codes',
+  // Route checks of services, with `key_type` in their detail.
+  'service_routes',
 ] as const
 export type Capability = (typeof capabilities)[number]
 export type Capabilities = readonly Capability[]

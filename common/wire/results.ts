@@ -95,6 +95,8 @@ export const ResultDetail = strict({
   findings: Type.Optional(Type.Array(LimitExcess, { maxItems: 3 })),
   /** Omitted for a coordinator that does not know the field. */
   certificate: Type.Optional(Certificate),
+  /** In a route test: `certificate` is the server's second one, of this type. Capability `service_routes`. */
+  key_type: Type.Optional(literals('RSA', 'ECDSA')),
   /**
    * For `not_run`: the server responded, but no login was tried or allowed. `backoff`: after a failed login.
    * `delay`: the server limits how often a user may log in (RFC 2449 §6.5). Capability `login_backoff`.

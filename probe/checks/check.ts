@@ -1,5 +1,6 @@
 import type { Credentials } from '../../common/dialogue/credentials.ts'
 import type { TalkOptions, TalkReport } from '../../common/dialogue/talk.ts'
+import type { KeyType } from '../../common/dialogue/tls-options.ts'
 import type { OpenFolder } from '../../common/imap/open-folder.ts'
 import type { ServiceKind } from '../../common/monitor-types/kinds.ts'
 import type { Runtime } from '../../common/runtime.ts'
@@ -27,6 +28,7 @@ export type CheckOptions = {
   /** If given, a POP3 server is asked for its LOGIN-DELAY. Called with 0 if it has none. */
   onLoginDelay?: (seconds: number) => void
   onContents?: ((contents: Contents) => void) | undefined
+  keyType?: KeyType | undefined
   notePort25?: NotePort25 | undefined
 }
 
@@ -50,5 +52,14 @@ export const atService = <T>(
   atHosts(
     { ...options, port, tls: tls === 'none' ? 'never' : 'required' },
     async () => [await resolveHost(host, options.resolver)],
-    (turn) => attempt({ ...turn, port, ca, legacy_tls, runtime: options.runtime, signal: options.signal }),
+    (turn) =>
+      attempt({
+        ...turn,
+        port,
+        ca,
+        legacy_tls,
+        keyType: options.keyType,
+        runtime: options.runtime,
+        signal: options.signal,
+      }),
   )

@@ -12,8 +12,9 @@ import {
 } from '../../common/dialogue/failure.ts'
 import type { ServiceKind } from '../../common/monitor-types/kinds.ts'
 import type { TargetOf } from '../../common/wire/assignment.ts'
-import type { Outcome, ResultDetail } from '../../common/wire/results.ts'
+import type { ResultDetail } from '../../common/wire/results.ts'
 import { bounded, failureOf, serverAt } from '../runner/failed-attempt.ts'
+import type { Failure } from '../runner/round-trip-state.ts'
 import type { Checked, CheckOptions } from './check.ts'
 import { runCheck } from './kinds.ts'
 import type { Measures } from './limits.ts'
@@ -21,7 +22,7 @@ import type { Measures } from './limits.ts'
 export type Service = { [K in ServiceKind]: { kind: K; target: TargetOf<K> } }[ServiceKind]
 
 export type ServiceResult = {
-  outcome: Outcome
+  outcome: 'ok' | Failure['outcome']
   /** Including DNS and every address that was tried. */
   ms: number
   stages: readonly StageTime[]

@@ -59,7 +59,11 @@ export function understoodBy(
     result.cause !== 'follow_up' || capabilities.includes('follow_ups')
       ? result
       : { ...result, cause: result.job_id === null ? 'open' : 'job' }
-  return { ...known, results: known.results.map((result) => withDetailFor(capabilities, withCause(result))) }
+  return {
+    ...known,
+    results: known.results.map((result) => withDetailFor(capabilities, withCause(result))),
+    ...(known.routes && { routes: known.routes.map((test) => withDetailFor(capabilities, test)) }),
+  }
 }
 
 const detailOfCapability: Partial<Record<Capability, readonly (keyof ResultDetail)[]>> = {
@@ -67,6 +71,7 @@ const detailOfCapability: Partial<Record<Capability, readonly (keyof ResultDetai
   abilities: ['relay', 'direction'],
   deliverability: ['hops'],
   follow_ups: ['short_timeout_s'],
+  service_routes: ['key_type'],
 }
 
 export function withDetailFor<T extends { detail: ResultDetail }>(shared: Capabilities, report: T): T {

@@ -1,29 +1,23 @@
 /**
  * Finds a target's routes: one per mail server and address family. Regular tests use the first route that
- * works, as a mail server does, so they never reveal a broken second one. A route check sends one message
- * over each.
+ * works, as a mail server does, so they never reveal a broken second one. A route check tests each.
  */
-import { createSocket } from 'node:dgram'
-import { once } from 'node:events'
-import { isIPv6 } from 'node:net'
+
 import { routesMax } from '../../common/limits.ts'
 import { domainOf } from '../../common/mail/headers.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import {
-  type MailHost,
-  type MailResolver,
-  resolveHost,
-  resolveMailHosts,
-  smtpPort,
-} from '../../common/smtp/mx.ts'
-import type { TargetOf } from '../../common/wire/assignment.ts'
+import { type MailHost, type MailResolver, resolveHost, resolveMailHosts } from '../../common/smtp/mx.ts'
 import type { MailRoute } from '../../common/wire/results.ts'
+import { hasKernelRouteTo } from './own-network.ts'
 
 /** `refusal`: why this probe cannot test the route. It says nothing about the route itself. */
 export type FoundRoute = { route: MailRoute; refusal: string | undefined }
 
 /** Rejects if the target cannot be resolved. Regular tests report that failure. */
-export type RouteCheck = (target: TargetOf<'roundtrip'>) => Promise<FoundRoute[]>
+export type RouteCheck = (
+  target: { address?: string; host?: string },
+  routesMin?: number,
+) => Promise<FoundRoute[]>
 
 export type RouteCheckOptions = {
   runtime: Pick<Runtime, 'randomBytes'>
@@ -32,19 +26,19 @@ export type RouteCheckOptions = {
   hasWayTo?: (address: string) => Promise<boolean>
 }
 
-/** Finds no routes if there is only one, because regular tests already cover it. */
+/** By default it finds no routes if there is only one, because regular tests already cover it. */
 export function createRouteCheck({
   runtime,
   resolver,
   hasWayTo = hasKernelRouteTo,
 }: RouteCheckOptions): RouteCheck {
-  return async ({ address, host }) => {
+  return async ({ address = '', host }, routesMin = 2) => {
     const hosts =
       host === undefined
         ? await resolveMailHosts(domainOf(address), resolver, runtime)
         : [await resolveHost(host, resolver)]
     const routes = routesOver(hosts)
-    if (routes.length < 2) return []
+    if (routes.length < routesMin) return []
     return await Promise.all(
       routes.slice(0, routesMax).map(async ({ route, addresses }) => {
         const ways = await Promise.all(addresses.map(hasWayTo))
@@ -73,18 +67,4 @@ function routesOver(hosts: readonly MailHost[]): { route: MailRoute; addresses: 
       return its.length === 0 ? [] : [{ route: { mx: host, family }, addresses: its }]
     }),
   )
-}
-
-/** Connecting a UDP socket makes the kernel choose a route, and sends nothing. */
-async function hasKernelRouteTo(address: string): Promise<boolean> {
-  const socket = createSocket(isIPv6(address) ? 'udp6' : 'udp4')
-  try {
-    socket.connect(smtpPort, address)
-    await once(socket, 'connect')
-    return true
-  } catch {
-    return false
-  } finally {
-    socket.close()
-  }
 }

@@ -4,6 +4,7 @@ import type { Runtime } from '../../common/runtime.ts'
 import { type CheckerOptions, type CheckOutcome, createChecker } from '../checks/checker.ts'
 import { createMailboxes, type LookOutcome, type MailboxesOptions } from '../checks/mailbox/check.ts'
 import { createOutgoing } from '../checks/mailbox/outgoing.ts'
+import { createRouteChecker } from '../checks/routes/check-route.ts'
 import type { Instant, SendingOutcome } from './round-trip-state.ts'
 import { createMailer, type MailerOptions } from './send-mail.ts'
 import { isMailboxOrder, isMailOrder, type MailboxOrder, type TestOrder } from './test-order.ts'
@@ -30,11 +31,12 @@ export type Runner = {
 export function createRunner(options: MailerOptions & CheckerOptions & MailboxesOptions): Runner {
   const [mailer, checker] = [createMailer(options), createChecker(options)]
   const mailboxes = createMailboxes({ ...options, mailer, checker })
+  const checkRoute = createRouteChecker(options)
   return {
     send(order, startedAt, how) {
-      if (!isMailOrder(order))
-        return checker.check(order.plan, { ...how, startedAt, forced: order.forcesLogin === true })
-      return (isMailboxOrder(order) ? mailboxes : mailer).send(order, startedAt, how)
+      if (isMailOrder(order)) return (isMailboxOrder(order) ? mailboxes : mailer).send(order, startedAt, how)
+      if (order.kind === 'route') return checkRoute(order, how.signal)
+      return checker.check(order.plan, { ...how, startedAt, forced: order.forcesLogin === true })
     },
     look: lookAndSubmit(options.runtime, mailboxes.look, createOutgoing(options)),
   }

@@ -2,8 +2,10 @@
  * An order describes what to test: a monitor, one of its routes, or a reference server. It never changes once
  * it is in the journal.
  */
+
 import { followUpTimes } from '../../common/follow-up.ts'
 import { lateMailMsMax } from '../../common/limits.ts'
+import { isService } from '../../common/monitor-types/kinds.ts'
 import {
   type Assignment,
   isOfKind,
@@ -53,7 +55,7 @@ export type SelfCheckOrder = {
 export type RouteOrder = {
   kind: 'route'
   id: string
-  plan: PlanOf<'roundtrip'>
+  plan: TestPlan
   customerId?: string | undefined
   jobId: string
   route: MailRoute
@@ -69,11 +71,10 @@ export const isMailboxOrder = (order: TestOrder): order is MailboxOrder =>
 /** The orders that send a message. All others are service checks. */
 export type MailOrder =
   | SelfCheckOrder
-  | RouteOrder
   | MailboxOrder
-  | (MonitorOrder & { plan: PlanOf<'roundtrip'> })
+  | ((MonitorOrder | RouteOrder) & { plan: PlanOf<'roundtrip'> })
 export const isMailOrder = (order: TestOrder): order is MailOrder =>
-  order.kind !== 'test' || isOfKind(order.plan, 'roundtrip') || isMailboxOrder(order)
+  order.kind === 'control' || isOfKind(order.plan, 'roundtrip') || isMailboxOrder(order)
 
 /** The key for fair sharing of the probe: the customer or, if that is unknown, the monitor. */
 export const shareKeyOf = ({ customerId, plan }: MonitorOrder | RouteOrder): string =>
@@ -147,7 +148,7 @@ export const followUpOrder = (id: string, first: MonitorOrder): MonitorOrder => 
 
 export const routeOrder = (
   id: string,
-  { id: jobId, plan, customer_id }: Job & { plan: PlanOf<'roundtrip'> },
+  { id: jobId, plan, customer_id }: Job,
   route: MailRoute,
 ): RouteOrder => ({
   kind: 'route',
@@ -170,6 +171,11 @@ export function roundTripRulesOf(order: TestOrder): RoundTripRules {
     return { timeoutMs: order.timeoutMs, slowMs: order.timeoutMs, acceptEcho, kind: 'control' }
   }
   const { timeout_s, slow_s, accept_echo } = order.plan
+  if (order.kind === 'route' && isService(order.plan.kind)) {
+    // Two sessions and the look-ups, each with the monitor's timeout.
+    const timeoutMs = 3 * timeout_s * 1000
+    return { timeoutMs, slowMs: timeoutMs, acceptEcho: false, kind: 'route' }
+  }
   const kind = isMailOrder(order) ? order.kind : 'check'
   const times = { timeoutMs: timeout_s * 1000, slowMs: slow_s * 1000 }
   const isFirst = kind === 'test' && 'cause' in order && (order.cause === 'slot' || order.cause === 'job')

@@ -2,8 +2,10 @@
  * Runs a route check: one test for each route of the target. These tests never count towards the quorum, and
  * must not get in the way of those that do.
  */
+
 import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
+import { isService } from '../../common/monitor-types/kinds.ts'
 import { isOfKind, type Job } from '../../common/wire/assignment.ts'
 import type { RouteCheck } from '../runner/find-routes.ts'
 import type { RunningTests } from '../runner/running-tests.ts'
@@ -25,11 +27,13 @@ export async function testRoutes(
   job: Job,
 ): Promise<void> {
   const { plan } = job
-  if (!isOfKind(plan, 'roundtrip')) return
+  if (isOfKind(plan, 'mailbox')) return
+  // A service's only route may still have several addresses or certificates.
+  const routesMin = isService(plan.kind) ? 1 : 2
   try {
-    for (const { route, refusal } of await findRoutes(plan.target)) {
+    for (const { route, refusal } of await findRoutes(plan.target, routesMin)) {
       if (!isRunning()) return
-      const order = routeOrder(newId(), { ...job, plan }, route)
+      const order = routeOrder(newId(), job, route)
       const isFull = refusal === undefined && !tests.makeRoom(order, routeTestsMax)
       const full = isFull ? `This probe is already running ${routeTestsMax} per-MX checks.` : undefined
       tests.begin(order, { refusal: refusal ?? full })

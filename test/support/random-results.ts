@@ -79,6 +79,7 @@ function randomDetail(random: Random): ResultDetail {
     address: text(),
     port: 993,
     attempts: random.pick([0, 1, 2 ** 53 - 1, 1e300]),
+    key_type: 'RSA',
     short_timeout_s: 180,
     dsn_status: text(),
     dsn_words: text(),

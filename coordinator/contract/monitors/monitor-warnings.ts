@@ -9,7 +9,7 @@ export const Notice = Type.Object({
   kind: field(
     oneOf(...warningKinds),
     "`sender_blocked`: the mail server rejects a probe's address by policy; clears when a test from that " +
-      'probe passes. `route_failing`: one of the per-MX checks in `routes` fails; clears when it passes. ' +
+      'probe passes. `route_failing`: one of the hourly checks in `routes` fails; clears when it passes. ' +
       "`filed_as_junk`: replies land in a probe's spam folder; clears when one reaches the inbox. " +
       '`certificate_expires`: a certificate expires within 21 days or a quarter of its lifetime, whichever ' +
       'is shorter. `near_limit`: the mailbox has reached a `warn` threshold. `oauth_rejected`: the ' +

@@ -138,8 +138,8 @@ export const Monitor = Type.Object({
   }),
   routes: Type.Array(Route, {
     description:
-      'The per-MX checks of a round trip whose target has several MX hosts or IP versions. Every hour, one ' +
-      "location tests each combination separately. These checks never affect the monitor's status",
+      'The hourly checks of each host and IP version: of a round trip that has several, and of a service, ' +
+      "with every address and certificate type. These checks never affect the monitor's status",
   }),
   certificates: Type.Array(Certificate, {
     description: 'The TLS certificates seen in the latest tests, one per server',

@@ -2,8 +2,10 @@
  * Tracks the certificates of a monitor's servers, and decides when to warn about their expiry. A certificate
  * that clients already reject fails the test instead.
  */
+
 import { warnFromMs } from '../../../common/certificate-warning.ts'
 import { calendarDay, dayMs } from '../../../common/durations.ts'
+import { routeSharedMsMax } from '../../../common/limits.ts'
 import type { Certificate, Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { CheckedRoute } from './mail-routes.ts'
 
@@ -18,6 +20,8 @@ export type CertificateTest = {
 export type SeenCertificate = Certificate &
   Pick<CertificateTest, 'probe_id' | 'region' | 'port'> & {
     host: string
+    /** Set for a server's second certificate. */
+    key_type?: ResultDetail['key_type']
     /** The test failed because of this certificate. */
     refused: boolean
   }
@@ -37,10 +41,11 @@ export function certificatesSeen(
   { tests, routes }: { tests: readonly Omit<CertificateTest, 'port'>[]; routes: readonly CheckedRoute[] },
   port: number | null,
 ): SeenCertificate[] {
+  // A route's session may be older than its test, and must not bring back a certificate that was replaced.
   const overRoutes = routes.flatMap(({ probe_id, region, outcome, detail, tested_ms }) =>
     probe_id === null || region === null || outcome === null || detail === null
       ? []
-      : [{ probe_id, region, outcome, detail, started_ms: tested_ms }],
+      : [{ probe_id, region, outcome, detail, started_ms: tested_ms - routeSharedMsMax }],
   )
   return certificatesOf([...tests, ...overRoutes].map((test) => ({ ...test, port: port ?? smtpPort })))
 }
@@ -49,11 +54,20 @@ export function certificatesSeen(
 export function certificatesOf(tests: readonly CertificateTest[]): SeenCertificate[] {
   const newestFirst = tests.toSorted((a, b) => b.started_ms - a.started_ms)
   const seen = newestFirst.flatMap(({ detail, outcome, probe_id, region, port }) => {
-    const { certificate, mx, address } = detail
+    const { certificate, mx, address, key_type } = detail
     if (certificate === undefined || mx === undefined) return []
     const refused = outcome === 'tls'
     return [
-      { machine: `${mx} ${address} ${port}`, host: mx, port, ...certificate, probe_id, region, refused },
+      {
+        machine: `${mx} ${address} ${port} ${key_type}`,
+        host: mx,
+        port,
+        ...certificate,
+        ...(key_type && { key_type }),
+        probe_id,
+        region,
+        refused,
+      },
     ]
   })
   const byMachine = firstOf(seen, ({ machine }) => machine).map(({ machine: _, ...rest }) => rest)
@@ -83,7 +97,7 @@ export const expiryStepsMs = (certificate: Certificate): number[] => [
   certificate.valid_until - highestMs,
 ]
 
-export function expiryWarning({ host, port, valid_until }: SeenCertificate, nowMs: number): string {
+export function expiryWarning({ host, port, valid_until, key_type }: SeenCertificate, nowMs: number): string {
   const days = Math.floor((valid_until - nowMs) / dayMs)
   const left = days < 1 ? 'in less than a day' : days === 1 ? 'in 1 day' : `in ${days} days`
   const end =
@@ -91,5 +105,5 @@ export function expiryWarning({ host, port, valid_until }: SeenCertificate, nowM
       ? `expired on ${calendarDay(valid_until)}`
       : `expires on ${calendarDay(valid_until)}, ${left}`
   const remedy = 'renew it and make sure that the server uses the new one'
-  return `the certificate of ${host} on port ${port} ${end}: ${remedy}`
+  return `the ${key_type ? `${key_type} ` : ''}certificate of ${host} on port ${port} ${end}: ${remedy}`
 }

@@ -107,16 +107,21 @@ export type SeenRoute = MailRoute & {
   region: string
   outcome: Outcome
   words: string | null
+  /** The check only connects, and sends no message. */
+  is_service?: boolean
 }
 
 /** `arrives`: ordinary tests, which may use any route, still pass. */
 export function routeWarning(
-  { mx, family, since_ms, region, outcome, words }: SeenRoute,
+  { mx, family, since_ms, region, outcome, words, is_service }: SeenRoute,
   arrives: boolean,
 ): string {
-  const rest = arrives ? '; mail still arrives by other routes' : ''
+  const otherwise = is_service
+    ? 'the service still works for other clients'
+    : 'mail still arrives by other routes'
+  const rest = arrives ? `; ${otherwise}` : ''
   const route = `${mx} over ${family === 'ipv6' ? 'IPv6' : 'IPv4'}`
-  const failure = failureTexts[outcome] ?? 'has not accepted mail'
+  const failure = is_service ? 'has been failing' : (failureTexts[outcome] ?? 'has not accepted mail')
   const lastTry = `last tried from ${region}${responseSuffix(words)}`
   return `${route} ${failure} since ${shortTime(since_ms)}, ${lastTry}${rest}`
 }

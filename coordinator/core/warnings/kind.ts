@@ -18,6 +18,7 @@ export type Situation = {
 
 /** What is known about one monitor's present target. */
 export type WarningEvidence = Situation & {
+  is_service?: boolean
   tests: readonly (Location & TestOutcome & { finished_ms: number })[]
   certificates: readonly SeenCertificate[]
   routes: readonly CheckedRoute[]

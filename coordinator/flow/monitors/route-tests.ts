@@ -8,6 +8,7 @@
 import type { Logger } from '../../../common/log.ts'
 import type { ResultBatch } from '../../../common/wire/documents.ts'
 import type { RouteTest } from '../../../common/wire/results.ts'
+import { isPass } from '../../core/evaluation/verdict.ts'
 import type { Rejection, ReportingProbe } from '../../core/fleet/admission.ts'
 import { admitRouteTest } from '../../core/fleet/admission.ts'
 import { type RouteFact, type RouteStatus, recordOf, statusOf } from '../../core/monitors/mail-routes.ts'
@@ -18,6 +19,7 @@ import type { Sql } from '../../store/db/connection.ts'
 import type { Database } from '../../store/db/database.ts'
 import { findGivenJobs } from '../../store/fleet/ingest.ts'
 import {
+  deleteTestsBefore,
   insertRouteTests,
   type RouteKey,
   type RouteTestRow,
@@ -120,6 +122,7 @@ async function review(sql: Sql, test: RouteTestRow): Promise<Change> {
   const passes = deferred ? await readRoutePasses(sql, test) : new Map<string, number>()
   const record = recordOf(facts, (probeId) => passes.get(probeId) ?? null)
   await saveRoute(sql, test, record)
+  if (isPass(test.outcome)) await deleteTestsBefore(sql, test)
   return { ...status, after: statusOf(record, nowMs) }
 }
 

@@ -56,6 +56,13 @@ export async function readRoutePasses(sql: Sql, route: RouteKey): Promise<Map<st
   return new Map(rows.map(({ probe_id, passed_ms }) => [probe_id, passed_ms]))
 }
 
+/** A probe's tests before its last pass are never read again, and would add up to 744 rows for each route. */
+export async function deleteTestsBefore(sql: Sql, pass: RouteTestRow): Promise<void> {
+  await sql`
+    delete from route_tests
+    where ${ofRoute(sql, pass)} and probe_id = ${pass.probe_id} and started_at < ${pass.started_at}`
+}
+
 const recordColumns = (sql: Sql) => sql`
   tested_at as tested_ms, spoke_at as spoke_ms, passed_at as passed_ms, failing_since as failing_since_ms,
   test_id`

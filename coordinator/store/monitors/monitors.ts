@@ -30,7 +30,7 @@ export async function insertMonitors(sql: Sql, monitors: (MonitorSettings & Moni
     from added`
   await insertRouteChecks(
     sql,
-    monitors.filter(({ kind }) => kind === 'roundtrip'),
+    monitors.filter(({ kind }) => kind !== 'mailbox'),
     nowMs,
   )
   await linkDomains(sql, monitors)

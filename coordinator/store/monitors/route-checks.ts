@@ -28,10 +28,12 @@ export async function claimDueRouteChecks(sql: Sql): Promise<DueRouteCheck[]> {
         join probes p on p.id = a.probe_id
         where a.customer_id = due.customer_id and a.monitor_id = due.monitor_id and a.last_slot is null
           and a.withdrawn_at is null and p.retired_at is null
-          -- A route check is never relayed, and a probe with a relay usually lacks port 25.
-          and (${relayOf(sql)} is null or p.health#>>'{abilities,port_25}' = 'open')
-          and p.health#>>'{abilities,port_25}' is distinct from 'blocked') as vantages
+          and case when m.kind <> 'roundtrip' then 'service_routes' = any(p.capabilities)
+            -- A route check is never relayed, and a probe with a relay usually lacks port 25.
+            else (${relayOf(sql)} is null or p.health#>>'{abilities,port_25}' = 'open')
+              and p.health#>>'{abilities,port_25}' is distinct from 'blocked' end) as vantages
     from due
+    join monitors m on m.customer_id = due.customer_id and m.id = due.monitor_id
     join monitor_states s on s.customer_id = due.customer_id and s.monitor_id = due.monitor_id`
   return rows.map(({ vantages, ...row }) => ({ ...row, vantages: vantages ?? [] }))
 }

@@ -1,5 +1,6 @@
 /** Loads what a review needs, for many monitors in a fixed number of statements. */
 
+import { isService, type Kind } from '../../../common/monitor-types/kinds.ts'
 import type { EscalationPolicy } from '../../core/alerting/escalation.ts'
 import type { MonitorState } from '../../core/evaluation/evidence.ts'
 import { certificatesSeen } from '../../core/monitors/certificates.ts'
@@ -41,6 +42,7 @@ type Row = OfMonitor & {
   name: string
   customer_name: string
   policy: ReviewedMonitor['policy']
+  kind: Kind
   port: number | null
   is_tested: boolean
   decision: string | null
@@ -50,7 +52,7 @@ type Row = OfMonitor & {
 
 export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Promise<ReviewedMonitor[]> {
   const monitors = await sql<Row[]>`
-    select m.customer_id, m.id, m.id as monitor_id, m.name, (m.target->>'port')::int as port,
+    select m.customer_id, m.id, m.id as monitor_id, m.name, m.kind, (m.target->>'port')::int as port,
       m.deleted_at is null and m.pause is null as is_tested, s.decision,
       coalesce(s.state->'blocked', '{}') as blocked, clock_timestamp() as now_ms, (
         select jsonb_build_object('id', id, 'customer_id', customer_id, 'warnings', warnings, 'steps', steps,
@@ -71,10 +73,11 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
     domainsOfMonitors(sql, monitorIds),
   ])
   return monitors.map(
-    ({ customer_id, monitor_id, name, customer_name, policy, port, is_tested, decision, now_ms }) => {
+    ({ customer_id, monitor_id, name, customer_name, policy, kind, port, is_tested, decision, now_ms }) => {
       const latest = { tests: tests.get(monitor_id) ?? [], routes: routes.get(monitor_id) ?? [] }
       const evidence = {
         ...latest,
+        is_service: isService(kind),
         certificates: certificatesSeen(latest, port),
         blocks: blocks.get(monitor_id) ?? [],
         junk: junk.get(monitor_id) ?? [],

@@ -8,20 +8,19 @@ const marks: Record<MonitorRoute['standing'], Mark> = {
     tone: 'good',
     shape: 'check',
     word: 'up',
-    meaning: 'A test message sent directly to this MX host got a reply.',
+    meaning: 'This host passed a test of its own.',
   },
   failing: {
     tone: 'warn',
     shape: 'alert',
     word: 'failing',
-    meaning:
-      'The last two checks of this MX host failed. No alert is sent while mail gets through another way.',
+    meaning: 'The last two checks of this host failed. That is no outage while another way in works.',
   },
   unknown: {
     tone: 'idle',
     shape: 'dots',
     word: 'unknown',
-    meaning: 'No recent check of this MX host was conclusive.',
+    meaning: 'No recent check of this host was conclusive.',
   },
 }
 

@@ -364,3 +364,42 @@ describe('a route test never votes', () => {
     expect((await shown()).routes).toEqual([])
   })
 })
+
+describe('a service monitor', () => {
+  const mx = 'imap.customer.example'
+  const upgradeProbes = () => api.admin`update probes set capabilities = '{service_routes}'`
+  beforeEach(async () => {
+    const target = api.admin.json({ host: mx, port: 993, tls: 'implicit' })
+    await api.admin`update monitors set kind = 'imap', target = ${target} where id = ${monitor.id}`
+  })
+
+  test('is checked only by probes that know how', async () => {
+    expect(await routeCheck()).toBeUndefined()
+    await upgradeProbes()
+    expect(await routeCheck()).toMatchObject({ cause: 'routes' })
+  })
+
+  test('warns of a second certificate that expires, until that one is renewed', async () => {
+    await upgradeProbes()
+    const presenting = (days: number): ResultDetail => ({
+      ...{ mx, address: '192.0.2.1', key_type: 'RSA' },
+      certificate: { subject: mx, issuer: 'CA', valid_from: 0, valid_until: Date.now() + days * 86_400_000 },
+    })
+    await tell({ mx, outcome: 'ok', agoS: 120, detail: presenting(2) })
+    expect((await shown()).notices).toMatchObject([
+      { text: expect.stringMatching(/^the RSA certificate of/) },
+    ])
+    await tell({ mx, outcome: 'refused', agoS: 90, detail: presenting(90) })
+    expect(
+      await api.admin`select from findings where monitor_id = ${monitor.id} and closed_at is null`,
+    ).toHaveLength(1)
+    await tell({ mx, outcome: 'ok', detail: presenting(90) })
+    expect((await shown()).notices).toEqual([])
+  })
+
+  test('keeps one passed test for each location', async () => {
+    await upgradeProbes()
+    for (const agoS of [500, 400, 300, 200, 100]) await tell({ mx, outcome: 'ok', agoS })
+    expect(await api.admin`select from route_tests where monitor_id = ${monitor.id}`).toHaveLength(3)
+  })
+})

@@ -113,6 +113,20 @@ describe('services', () => {
   after(() => mailscout.unwatchAll())
 
   describe('that fail: one SMS names the failure', atOnce, () => {
+    for (const name of eachOf('neighbour'))
+      test(`${name} only warns of an expired RSA certificate beside a valid one`, async () => {
+        const watched = monitorOf(name)
+        const { notices, decision } = await watched.until('a warning', 90_000, async () => {
+          const due = `update route_surveys set due_at = now() where monitor_id = '${watched.id}'`
+          const monitor = await watched.monitor()
+          if (monitor.notices.length > 0) return monitor
+          await lab.database.query(due, 'mailscout')
+          return false
+        })
+        assert.match(notices[0]?.text ?? '', /over IPv4 has been failing .*RSA certificate at .*expired/)
+        assert.deepEqual([decision, watched.sms()], ['up', []])
+      })
+
     for (const { name, outcome, words } of outages) {
       test(name, async () => {
         const watched = monitorOf(name)

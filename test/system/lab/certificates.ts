@@ -29,8 +29,8 @@ export class CertificateAuthority {
   }
 
   /** Returns a PEM file with key and certificate for this host name. With -1 day it has expired. */
-  issue(name: string, { days = 30 } = {}): string {
-    const file = days < 0 ? `${name}.expired` : name
+  issue(name: string, { days = 30, isRsa = false } = {}): string {
+    const file = `${name}${isRsa ? '.rsa' : ''}${days < 0 ? '.expired' : ''}`
     const key = this.#path(`${file}.key`)
     const request = this.#path(`${file}.csr`)
     const certificate = this.#path(`${file}.crt`)
@@ -38,7 +38,7 @@ export class CertificateAuthority {
     const names = ['-subj', `/CN=${name}`, '-addext', `subjectAltName=DNS:${name}`]
     openssl(
       'req',
-      ...newKey,
+      ...(isRsa ? ['-newkey', 'rsa:2048', '-nodes'] : newKey),
       '-keyout',
       key,
       '-out',

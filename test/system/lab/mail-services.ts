@@ -11,7 +11,7 @@ import { awaitPort, mustRunInside } from './processes.ts'
 
 /**
  * `cut`: unreachable from one region · `tarpit`: always greets late · `accounts`: healthy, but its mailboxes
- * are not · `neighbour`: always healthy, and counts as another mail system.
+ * are not · `neighbour`: always up, though its second certificate expires, and counts as another mail system.
  */
 export const troubles = [
   'stopped',
@@ -42,7 +42,7 @@ const [mails, mailBytes] = [4, 25_000]
 
 type Site = { address: string; hostname: string; certificateFile: string }
 /** What is wrong with a site during its failure. */
-type Fault = { certificateFile?: string; withoutTls?: true; stopped?: true }
+type Fault = { rsaFile?: string; certificateFile?: string; withoutTls?: true; stopped?: true }
 
 export class MailServices {
   readonly mailHost: MailHost
@@ -108,7 +108,7 @@ export class MailServices {
   /** Starts every failure. */
   async fall(): Promise<void> {
     const { authority, network } = this.#lab
-    const { expired, hanging, cut } = this.#sites
+    const { expired, hanging, cut, neighbour } = this.#sites
     for (const service of services) network.faults.dropLonger(60, hanging, ports[service])
     network.faults.cut(this.#lab.host('eu'), cut)
     this.#dovecot.setPassword('locked', changedPassword)
@@ -124,6 +124,7 @@ export class MailServices {
       stopped: { stopped: true },
       expired: { certificateFile: authority.issue(expired.hostname, { days: -1 }) },
       misnamed: { certificateFile: this.mailHost.certificateFile },
+      neighbour: { rsaFile: authority.issue(neighbour.hostname, { days: -1, isRsa: true }) },
       plain: { withoutTls: true },
     })
   }
@@ -158,10 +159,11 @@ export class MailServices {
 
   async #configurePostfix(sites: readonly (Site & Fault)[]): Promise<void> {
     const { host } = this.mailHost
-    for (const { address, certificateFile, withoutTls, stopped } of sites) {
+    for (const { address, certificateFile, rsaFile, withoutTls, stopped } of sites) {
       const name = `${address}:${ports.smtp}`
       const level = withoutTls ? 'none' : 'may'
-      const options = `-o smtpd_tls_chain_files=${certificateFile} -o smtpd_tls_security_level=${level}`
+      const files = [certificateFile, rsaFile ?? []].flat().join(',')
+      const options = `-o smtpd_tls_chain_files=${files} -o smtpd_tls_security_level=${level}`
       const change = stopped
         ? ['-MX', `${name}/inet`]
         : ['-M', `${name}/inet=${name} inet n - n - - smtpd ${options}`]
@@ -195,10 +197,11 @@ service ${service} {
   executable = ${service} after-login
 }
 `
-  const site = ({ address, certificateFile, withoutTls }: Site & Fault) => `local ${address} {
+  const site = ({ address, certificateFile, rsaFile, withoutTls }: Site & Fault) => `local ${address} {
   ssl = ${withoutTls ? 'no' : 'yes'}
   ssl_cert = <${certificateFile}
   ssl_key = <${certificateFile}
+${rsaFile ? `  ssl_alt_cert = <${rsaFile}\n  ssl_alt_key = <${rsaFile}` : ''}
 }
 `
   return `protocols = imap pop3

@@ -97,6 +97,7 @@ const smtpCases: [string, Case, string[]][] = [
   ["a broken signature beside a provider's", { raw: await sign(withFooter, byProvider) }, ['dkim bad dkim_body_changed']],
   ['a message that was cut off', { raw: signed.padEnd(rawBytesMax, 'x'), dns: spfFails }, ['spf bad spf_fails', 'dkim unknown', 'dmarc unknown']],
   ['no DMARC record', { dns: { '_dmarc.acme.example': undefined } }, ['dmarc absent dmarc_missing']],
+  ['a space before the DMARC record', { dns: { '_dmarc.acme.example': { TXT: [' v=DMARC1; p=reject'] } } }, ['dmarc absent dmarc_missing']],
   ['SERVFAIL for DMARC', { dns: { '_dmarc.acme.example': 'servfail' } }, ['dmarc unknown']],
   ['nothing aligned', { raw: await sign(plain, byProvider), dns: spfFails }, ['spf bad spf_fails', 'dmarc bad dmarc_fails_enforced']],
   ['nothing aligned, p=none', { raw: await sign(plain, byProvider), dns: { ...spfFails, '_dmarc.acme.example': { TXT: ['v=DMARC1; p=none'] } } }, ['spf bad spf_fails', 'dmarc bad dmarc_fails']],

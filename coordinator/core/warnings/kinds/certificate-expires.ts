@@ -34,8 +34,14 @@ export const certificateExpires: Kind<{ servers: SeenCertificate[] }> = {
   },
 
   // It is not over if the server is unreachable, or if the certificate has expired and now fails the tests.
-  isOver: ({ servers }, { certificates }) =>
+  isOver: ({ servers }, { certificates, routes }) =>
     servers.every((server) => {
+      // Only a route check sees a second certificate.
+      if (
+        server.key_type &&
+        !routes.some(({ mx, outcome }) => mx === server.host.toLowerCase() && outcome === 'ok')
+      )
+        return false
       const presented = certificates.filter((certificate) => serverOf(certificate) === serverOf(server))
       return presented.length > 0 && presented.every((certificate) => keyOf(certificate) !== keyOf(server))
     }),

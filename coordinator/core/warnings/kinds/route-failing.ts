@@ -1,14 +1,23 @@
-/** One MX host or address family fails its per-MX check. */
+/** One host, address or certificate of the target fails its hourly route check. */
 import { routeStaleMs, routeWarning, type SeenRoute, statusOf } from '../../monitors/mail-routes.ts'
 import type { Kind } from '../kind.ts'
 
 export const routeFailing: Kind<SeenRoute & { probe_id: string }> = {
-  observe: ({ routes, now_ms }) =>
+  observe: ({ routes, now_ms, is_service }) =>
     routes.flatMap((route) => {
       const { mx, family, failing_since_ms: since_ms, probe_id, region, outcome, words } = route
       if (statusOf(route, now_ms) !== 'failing' || since_ms === null) return []
       if (probe_id === null || region === null || outcome === null) return []
-      const facts = { mx, family, since_ms, probe_id, region, outcome, words }
+      const facts = {
+        mx,
+        family,
+        since_ms,
+        probe_id,
+        region,
+        outcome,
+        words,
+        ...(is_service && { is_service }),
+      }
       return [{ key: `${mx} ${family}`, urgency: 'normal', since_ms, facts }]
     }),
 

@@ -1,15 +1,19 @@
-/** The status of each route to a monitor's target, if there are several. */
+/** The status of each route to a monitor's target. */
 import type { Monitor } from '../../api/resources.ts'
 import { Mark } from '../../parts/mark.tsx'
 import { Panel } from '../../parts/panel.tsx'
 import { useNow } from '../../state/hooks.ts'
 import { routeMark, routeName, routeNote } from '../../text/mail-routes.ts'
 
-export function RoutesPanel({ monitor: { routes } }: { monitor: Pick<Monitor, 'routes'> }) {
+export function RoutesPanel({ monitor: { routes, kind } }: { monitor: Pick<Monitor, 'routes' | 'kind'> }) {
   const now = useNow()
   if (routes.length === 0) return null
+  const [title, what] =
+    kind === 'roundtrip'
+      ? ['Per-MX checks', 'MX host']
+      : ['Per-address checks', 'address and certificate type']
   return (
-    <Panel title="Per-MX checks">
+    <Panel title={title}>
       <ul class="mail-routes">
         {routes.map((route) => (
           <li key={routeName(route)}>
@@ -21,7 +25,7 @@ export function RoutesPanel({ monitor: { routes } }: { monitor: Pick<Monitor, 'r
         ))}
       </ul>
       <p class="small quiet">
-        Each MX host is checked hourly. These checks do not affect the status or send alerts.
+        Each {what} is checked hourly. A failure opens a warning, and does not affect the status.
       </p>
     </Panel>
   )
