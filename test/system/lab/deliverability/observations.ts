@@ -42,7 +42,7 @@ export class Observations {
         ({ check, subject }) => check !== 'blocklist' || subject.endsWith(` ${blocklist}`),
       )
       const isFine = (check: string, status: string | undefined) =>
-        status === 'good' || (status === 'absent' && ['mta_sts', 'dane'].includes(check))
+        status === 'good' || (status === 'absent' && ['mta_sts', 'tls_rpt', 'dane'].includes(check))
       const unseen = ['dkim', 'blocklist', 'message_dkim'].filter(
         (name) => !all.some(({ check }) => check === name),
       )
