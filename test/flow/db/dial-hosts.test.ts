@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { silentLogger as logger } from '../../../common/log.ts'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import { asAdministrator, openDatabase } from '../../../coordinator/store/db/database.ts'
+import { encode } from '../../../coordinator/store/db/driver/dial/wire.ts'
 import { freePort } from '../../support/free-port.ts'
 import { ask, TcpPostgres } from '../../support/tcp-postgres.ts'
 
@@ -53,6 +54,20 @@ test('finds the primary on servers that hide their WAL position', async () => {
   )
   const url = urlOf(['second', 'first']).replace('postgres:secret', 'hosted')
   expect(await ask(url, whichPort)).toEqual([{ port: ports.first }])
+})
+
+test("Supabase's full pool is a temporary problem, and the error says what to change", async () => {
+  const text =
+    '(EMAXCONNSESSION) max clients reached in session mode - max clients are limited to pool_size: 15'
+  const refusal = encode('E', `SFATAL\0CXX000\0M${text}\0\0`)
+  const pooler = createServer((socket) => socket.once('data', () => socket.end(refusal)))
+  await once(pooler.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void pooler.close())
+  const address = `postgres://scout@127.0.0.1:${(pooler.address() as AddressInfo).port}/db?sslmode=disable`
+  await expect(openDatabase({ address, logger, runtime, waitMs: 0 })).rejects.toMatchObject({
+    code: 'DATABASE_UNAVAILABLE',
+    message: expect.stringContaining('Raise the pool size'),
+  })
 })
 
 test('without a primary, the error says what each host answered', async () => {

@@ -107,5 +107,8 @@ export class Wire {
 function serverError(body: Buffer): Error {
   const fields = body.toString().split('\0')
   const field = (tag: string) => fields.find((text) => text.startsWith(tag))?.slice(1) ?? ''
+  // Supabase's pooler reports "too many connections" as an internal error, which would not be retried.
+  if (field('M').includes('max clients reached'))
+    return codedError('53300', `${field('M')}. Raise the pool size, or use the direct address`)
   return codedError(field('C'), field('M'))
 }
