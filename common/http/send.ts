@@ -6,7 +6,7 @@
  */
 import { request as httpRequest, type IncomingHttpHeaders, type IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
-import { urlToHttpOptions } from 'node:url'
+import { unescape as percentDecode } from 'node:querystring'
 import { type ConnectOptions, chooseProxy, connect, connectToProxy, ProxyError } from './connect.ts'
 import { type Proxies, type ProxyServer, usesTls } from './proxies.ts'
 
@@ -62,7 +62,8 @@ function converse(
     const sending = httpRequest({
       method,
       path: `${forwarder === undefined ? '' : url.origin}${url.pathname}${url.search}`,
-      auth: urlToHttpOptions(url).auth,
+      // Unlike decodeURIComponent, this keeps a percent sign that begins no escape.
+      auth: url.username || url.password ? percentDecode(`${url.username}:${url.password}`) : undefined,
       headers: { host: url.host, 'user-agent': 'mailscout', ...headers, ...length, ...forwarder?.headers },
       createConnection: () => socket,
       signal,

@@ -7,6 +7,9 @@ export function readUrl(typed: string): URL {
   if (!/^https?:\/\/[^\s/]\S*$/i.test(text) || !URL.canParse(text))
     throw new Error('must be a URL that starts with https:// or http://')
   const url = new URL(text)
+  // RFC 1035 §2.3.4. The URL parser accepts empty and overlong labels.
+  if (url.port === '0' || /^\.|\.\.|[^.]{64}|.{255}/.test(url.hostname))
+    throw new Error('must have a valid host name and port')
   url.hash = ''
   return url
 }

@@ -90,6 +90,7 @@ const twilio: Provider = {
       'refused',
       'failed',
     ],
+    ['a trial account', 400, { code: 572006, message: 'Invalid template name.' }, 'refused', 'upgrade'],
     [
       'a number that has said STOP',
       400,
@@ -119,10 +120,10 @@ const vonage: Provider = {
   id: '0A01',
   said: 'status 0',
   wrongLogin: 'status 4 Bad Credentials',
-  receive({ path, fields }) {
+  receive(asked) {
+    const { path, fields } = asked
     if (path !== '/sms/json') return { status: 404, body: 'Not Found' }
-    if (fields.api_key !== 'abcd1234' || fields.api_secret !== 's3cretS3cret0000')
-      return failed('4', 'Bad Credentials')
+    if (!isBasic(asked, 'abcd1234', 's3cretS3cret0000')) return failed('4', 'Bad Credentials')
     if (!isBare(fields.to)) return failed('3', 'Invalid value for parameter: to')
     const text = shown(fields.text ?? '', fields.type === 'unicode')
     const message = { to: fields.to, 'message-id': '0A01', status: '0', 'remaining-balance': '3.14' }
@@ -213,7 +214,7 @@ const messagebird: Provider = {
   settings: { secret: 'live_k3y', sender: 'Scout' },
   id: 'e8077d80',
   said: 'sent',
-  wrongLogin: '2 Request not allowed (incorrect access_key)',
+  wrongLogin: '2 Request not allowed (incorrect access_key); keys of the newer Bird platform',
   receive({ path, headers, json }) {
     if (path !== '/messages')
       return { status: 404, body: { errors: [{ code: 20, description: 'not found', parameter: null }] } }

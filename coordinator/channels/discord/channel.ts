@@ -6,6 +6,7 @@ import { parsed } from '../http/verdict.ts'
 import { messageOf } from './render.ts'
 
 const Saved = Type.Object({ id: Type.String() })
+const Refusal = Type.Object({ code: Type.Number(), message: Type.String() })
 const Limited = Type.Object({ retry_after: Type.Number({ minimum: 0 }) })
 
 export const discord: Channel = {
@@ -27,6 +28,7 @@ export const discord: Channel = {
       if (answer.status === 403) return { outcome: 'refused' }
       const limited = parsed(Limited, answer)
       if (limited !== undefined) return { retryAfterMs: Math.ceil(limited.retry_after * 1000) }
+      if (answer.status === 200 && parsed(Refusal, answer) !== undefined) return { outcome: 'refused' }
       const providerId = parsed(Saved, answer)?.id
       return providerId === undefined
         ? undefined

@@ -3,8 +3,7 @@ import type { OutgoingMessage } from '../channel.ts'
 import { detailsOf, escapeMarkdown, withLink, withoutMentions } from '../plain-text.ts'
 
 const suppressEmbeds = 4
-/** Discord allows 2,000 characters. The rest is reserved for the link. */
-const textLengthMax = 1700
+const contentLengthMax = 2000
 
 /** Discord uses angle brackets for mentions, timestamps and custom emoji. */
 const literal = (text: string): string => escapeMarkdown(withoutMentions(text)).replaceAll('<', '\\<')
@@ -12,7 +11,7 @@ const literal = (text: string): string => escapeMarkdown(withoutMentions(text)).
 export function messageOf(outgoing: OutgoingMessage) {
   const text = `**${literal(outgoing.message.title)}**\n${literal(detailsOf(outgoing))}`
   return {
-    content: withLink(cutTo(text, textLengthMax), outgoing),
+    content: withLink(cutTo(text, contentLengthMax - withLink('', outgoing).length), outgoing),
     allowed_mentions: { parse: [] },
     flags: suppressEmbeds,
   }

@@ -1,6 +1,7 @@
 /** One request to a channel's provider, and what its response means. */
 import { errorMessage, isMailscoutError } from '../../../common/errors.ts'
 import type { SendOptions, Sent } from '../channel.ts'
+import { hasErrorInBody, isWebPage } from './error-in-body.ts'
 import { type Answer, exchange } from './exchange.ts'
 import type { HttpRequest } from './request.ts'
 
@@ -22,9 +23,7 @@ export async function post(
 ): Promise<Sent> {
   try {
     const answer = await exchange(name, request, { runtime, network: outlets.network, isCustomers })
-    const { status, body, retryAfterMs } = answer
-    const text = status >= 300 && status < 400 ? 'redirects are not followed: use the final URL' : body
-    return { outcome: outcomeOf(status), said: `${status} ${text}`, retryAfterMs, ...read?.(answer) }
+    return { ...usualMeaning(answer), retryAfterMs: answer.retryAfterMs, ...read?.(answer) }
   } catch (error) {
     // A name that resolves to a forbidden address may be corrected during the outage.
     const isUnsent =
@@ -33,10 +32,20 @@ export async function post(
   }
 }
 
+function usualMeaning(answer: Answer): Sent {
+  const { status, body } = answer
+  const refused = (text: string): Sent => ({ outcome: 'refused', said: `${status} ${text}` })
+  if (status >= 300 && status < 400) return refused('redirects are not followed: use the final URL')
+  const outcome = outcomeOf(status)
+  if (outcome === 'accepted' && isWebPage(answer)) return refused('with a web page: check the URL')
+  if (outcome === 'accepted' && hasErrorInBody(answer)) return refused(body)
+  return { outcome, said: `${status} ${body}` }
+}
+
 /** Includes 401, 403 and 404, because a token or a proxy may be corrected during the outage. */
 const statusesToRetry: readonly number[] = [401, 403, 404, 407, 408, 425, 429, 502, 503]
 
-function outcomeOf(status: number): Sent['outcome'] {
+export function outcomeOf(status: number): Sent['outcome'] {
   if (status >= 200 && status < 300) return 'accepted'
   if (status === 410) return 'gone'
   if (statusesToRetry.includes(status)) return 'unavailable'

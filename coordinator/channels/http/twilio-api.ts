@@ -1,11 +1,24 @@
 /** The parts of Twilio's REST API that SMS and phone calls share. */
 import { Type } from 'typebox'
+import type { Answer } from './exchange.ts'
 import { basicLogin, formRequest, type HttpRequest } from './request.ts'
+import { parsed } from './verdict.ts'
 
 export const urlDefault = 'https://api.twilio.com'
 
 export const Created = Type.Object({ sid: Type.String(), status: Type.String() })
-export const Refusal = Type.Object({ code: Type.Number(), message: Type.String() })
+const Refusal = Type.Object({ code: Type.Number(), message: Type.String() })
+
+const trialTemplatesOnly = 572006
+
+/** Undefined if the response is not one of Twilio's errors. */
+export function refusalIn(answer: Answer): string | undefined {
+  const refusal = parsed(Refusal, answer)
+  if (refusal === undefined) return undefined
+  const { code, message } = refusal
+  const isTrial = code === trialTemplatesOnly || /\btrial accounts?\b/i.test(message)
+  return `${code} ${isTrial ? 'Alerts need an upgraded Twilio account. ' : ''}${message}`
+}
 
 export const twilioRequest = (
   { account, secret, url = urlDefault }: { account: string; secret: string; url?: string | undefined },

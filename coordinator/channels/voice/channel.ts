@@ -2,7 +2,7 @@
 import type { Channel, OutgoingMessage, SendOptions, Sent } from '../channel.ts'
 import { post, type ResponseReader } from '../http/post.ts'
 import { canCallBack } from '../http/reach.ts'
-import { Created, Refusal, twilioRequest, urlDefault } from '../http/twilio-api.ts'
+import { Created, refusalIn, twilioRequest, urlDefault } from '../http/twilio-api.ts'
 import { parsed, unreadable } from '../http/verdict.ts'
 import { phoneNumber } from '../sms/channel.ts'
 import { callError, numberOf, type VoiceAccount } from './account.ts'
@@ -51,10 +51,11 @@ function call(
 const read: ResponseReader = (answer) => {
   const { status } = answer
   if (status >= 300) {
-    const refusal = parsed(Refusal, answer)
-    return refusal && { said: `${status} ${refusal.code} ${refusal.message}` }
+    const refusal = refusalIn(answer)
+    return refusal === undefined ? undefined : { said: `${status} ${refusal}` }
   }
   const started = parsed(Created, answer)
   if (started === undefined) return { outcome: 'unknown', said: `${status} ${unreadable.note}` }
+  if (started.status === 'failed') return { outcome: 'refused', said: `${status} failed` }
   return { said: `${status} ${started.status}`, providerId: started.sid }
 }

@@ -3,7 +3,8 @@ import { createHmac } from 'node:crypto'
 import type { Runtime } from '../../../common/runtime.ts'
 import type { Channel } from '../channel.ts'
 import { matching, secretUrl } from '../fields.ts'
-import { post, postJson } from '../http/post.ts'
+import { isWebPage } from '../http/error-in-body.ts'
+import { outcomeOf, post, postJson, type ResponseReader } from '../http/post.ts'
 import { eventOf } from './render.ts'
 
 const prefix = 'whsec_'
@@ -39,8 +40,14 @@ export const webhook: Channel = {
       'webhook-timestamp': timestamp,
       'webhook-signature': `v1,${signature}`,
     }
-    const sent = await post('webhook', { ...request, headers: { ...request.headers, ...signed } }, way)
-    // The receiver may be fixed, so everything but 410 is retried.
-    return sent.outcome === 'refused' ? { ...sent, outcome: 'unavailable' } : sent
+    return await post('webhook', { ...request, headers: { ...request.headers, ...signed } }, way, read)
   },
+}
+
+const read: ResponseReader = (answer) => {
+  const outcome = outcomeOf(answer.status)
+  // The receiver may be fixed, so every error status but 410 is retried.
+  if (outcome === 'refused') return { outcome: 'unavailable' }
+  // Unlike a provider's API, somebody's own script may well respond with a page.
+  return outcome === 'accepted' && isWebPage(answer) ? { outcome, said: String(answer.status) } : undefined
 }

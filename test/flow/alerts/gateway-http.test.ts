@@ -372,3 +372,11 @@ describe('failover over real gateways', () => {
     expect(unknownLast(gateways, 'busy').map(({ name }) => name)).toEqual(['good', 'busy'])
   })
 })
+
+test.each(['ERR: 001, Authentication failed', '{"success":false}'])(
+  '200 with %s is a rejection',
+  async (body) => {
+    const gateway = gatewayThat((response) => response.end(body))
+    await expect(gateway.send(sms)).rejects.toMatchObject({ code: 'GATEWAY_REFUSED' })
+  },
+)

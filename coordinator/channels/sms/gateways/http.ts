@@ -1,5 +1,6 @@
 /** A generic gateway that sends one HTTP request, which the operator describes with templates. */
 import { Type } from 'typebox'
+import { hasErrorInBody } from '../../http/error-in-body.ts'
 import type { Answer } from '../../http/exchange.ts'
 import type { HttpRequest } from '../../http/request.ts'
 import { outcomeOf, type Verdict } from '../../http/verdict.ts'
@@ -64,7 +65,8 @@ function fillBody({ body }: Settings, sms: Sms, headers: Record<string, string>)
   return JSON.stringify(fillJson(body, sms))
 }
 
-function read({ status, location, body, complete }: Answer, { success, provider_id }: Settings): Verdict {
+function read(answer: Answer, { success, provider_id }: Settings): Verdict {
+  const { status, location, body, complete } = answer
   if (!(success?.status?.includes(status) ?? outcomeOf(status) === 'accepted')) {
     const outcome = outcomeOf(status)
     const note =
@@ -79,6 +81,8 @@ function read({ status, location, body, complete }: Answer, { success, provider_
     if (!complete) return { outcome: 'unknown', note: 'the response was truncated' }
     return { outcome: 'refused', note: 'the response does not match success.body' }
   }
+  if (success?.body === undefined && hasErrorInBody(answer))
+    return { outcome: 'refused', note: 'if this response means success, set success.body' }
   const match = provider_id === undefined ? null : new RegExp(provider_id).exec(body)
   return { outcome: 'accepted', providerId: match?.[1] ?? match?.[0] }
 }

@@ -12,6 +12,8 @@ const Errors = Type.Object({
 const Recipients = Type.Object({ items: Type.Array(Type.Object({ status: Type.String() })) })
 const Message = Type.Object({ id: Type.String({ minLength: 1 }), recipients: Type.Optional(Recipients) })
 
+const newerKeys = 'keys of the newer Bird platform do not work with this API'
+
 export const messagebird = httpKind({
   fields: { secret: HeaderSecret, sender: Sender, url: BaseUrl },
   request({ secret, sender = senderDefault, url = 'https://rest.messagebird.com' }, { to, text, reference }) {
@@ -23,6 +25,7 @@ export const messagebird = httpKind({
     const outcome = outcomeOf(answer.status)
     const [error] = parsed(Errors, answer)?.errors ?? []
     const response = error && `${error.code} ${error.description}`
+    if (answer.status === 401) return { outcome, response, note: newerKeys }
     if (outcome !== 'accepted') return { outcome, response }
     if (error) return { outcome: 'refused', response }
     const message = parsed(Message, answer)

@@ -2,7 +2,7 @@
 import { Type } from 'typebox'
 import { fieldsOf } from '../../http/callback.ts'
 import { canCallBack } from '../../http/reach.ts'
-import { Created, Refusal, twilioRequest, urlDefault } from '../../http/twilio-api.ts'
+import { Created, refusalIn, twilioRequest, urlDefault } from '../../http/twilio-api.ts'
 import { isSignedByTwilio } from '../../http/twilio-signature.ts'
 import { outcomeOf, parsed, unreadable } from '../../http/verdict.ts'
 import { httpKind } from './http-kind.ts'
@@ -29,10 +29,7 @@ export const twilio = httpKind({
   },
   read(answer) {
     const outcome = outcomeOf(answer.status)
-    if (outcome !== 'accepted') {
-      const refusal = parsed(Refusal, answer)
-      return { outcome, response: refusal && `${refusal.code} ${refusal.message}` }
-    }
+    if (outcome !== 'accepted') return { outcome, response: refusalIn(answer) }
     const message = parsed(Created, answer)
     if (message === undefined) return unreadable
     const { sid: providerId, status } = message

@@ -2,7 +2,7 @@
 import { Type } from 'typebox'
 import { fieldsOf } from '../../http/callback.ts'
 import { canCallBack } from '../../http/reach.ts'
-import { formRequest } from '../../http/request.ts'
+import { basicLogin, formRequest } from '../../http/request.ts'
 import { outcomeOf, parsed, unreadable, type Verdict } from '../../http/verdict.ts'
 import { httpKind } from './http-kind.ts'
 import { Account, BaseUrl, Receipts, Secret, Sender, senderDefault } from './kind.ts'
@@ -35,15 +35,14 @@ export const vonage = httpKind({
     signature_secret: Type.Optional(Secret),
   },
   request({ account, secret, sender = senderDefault, url = urlDefault }, { to, text, receiptUrl }) {
-    const login = { api_key: account, api_secret: secret }
     const message = { text, type: needsUnicode(text) ? 'unicode' : 'text' }
-    return formRequest(`${url}/sms/json`, {
-      ...login,
+    const fields = {
       to: bareNumber(to),
       from: bareNumber(sender),
       ...message,
       ...(receiptUrl === undefined ? {} : { callback: receiptUrl, 'status-report-req': '1' }),
-    })
+    }
+    return formRequest(`${url}/sms/json`, fields, basicLogin(account, secret))
   },
   read(answer) {
     const outcome = outcomeOf(answer.status)
