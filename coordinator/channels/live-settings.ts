@@ -6,7 +6,11 @@ import type { ChannelKind } from '../core/alerts/channels.ts'
 import type { Destination, Outlets } from './channel.ts'
 
 /** `address` is safe to display. */
-export type OperatorDestination = { address: string; destination: Destination }
+export type OperatorDestination = {
+  address: string
+  destination: Destination
+  options?: { monthly_test?: true }
+}
 
 /** `isGuarded`: it was entered through the API, so it may lead only where a contact's URL may. */
 export type Heartbeat = { url: string; isGuarded: boolean }

@@ -10,7 +10,7 @@ export type ShownDestination = {
   kind: ChannelKind
   address: string
   /** The other fields, with secrets masked. */
-  options: Partial<Record<'token' | 'url', string>>
+  options: Partial<Record<'token' | 'url', string>> & { monthly_test?: true }
 }
 
 /** Placeholder for a stored secret. If a client sends it back, the secret is kept. */

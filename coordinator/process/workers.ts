@@ -3,6 +3,7 @@
 import { continueCustomerAction } from '../flow/access/customer-actions.ts'
 import { startDispatcher } from '../flow/alerts/dispatcher.ts'
 import { startEngine } from '../flow/alerts/engine-worker.ts'
+import { queueMonthlyTests } from '../flow/alerts/monthly-tests.ts'
 import { evaluateNextReceipt } from '../flow/alerts/receipts.ts'
 import type { ChannelContext } from '../flow/alerts/send.ts'
 import { reviewSmsAllowances } from '../flow/alerts/sms-allowance.ts'
@@ -37,6 +38,7 @@ import { repeat, type Stop } from './background.ts'
  */
 const beatMs = 1_000
 const reviewMs = 10_000
+const monthlyTestsMs = 300_000
 const tidyMs = 3_600_000
 
 /** Records in the database that this coordinator is alive, for the other coordinators and its successor. */
@@ -159,6 +161,9 @@ function startReviews(context: WorkContext): Stop {
     ),
     repeat(context, 'involving the team', reviewMs, () => openEscalations(database.system)),
     repeat(context, 'reporting alerts that reach nobody', reviewMs, () => reportUnreached(context)),
+    repeat(context, 'queuing monthly tests', monthlyTestsMs, async () =>
+      queueMonthlyTests(context, await database.nowMs()),
+    ),
     repeat(context, 'counting SMS', reviewMs, () => reviewSmsAllowances(context)),
     repeat(context, 'turning the weeks of results', tidyMs, () =>
       rotateWeeks(context, context.retentionDays),

@@ -19,6 +19,7 @@ export const bareFacts: ReadinessFacts = {
   gateways: [{ name: 'console', kind: 'console' }],
   references: [],
   operator_others: [],
+  failing_destinations: [],
   in_use: { sms: true, others: false },
   broken_methods: { count: 0, first: [] },
   email_only: { count: 0, first: [] },

@@ -7,7 +7,7 @@ import type { Tx } from '../../manage/actor.ts'
 import { checkHostNames } from '../../manage/alerts/refused-urls.ts'
 import { maskedUrl, withMasks } from '../../settings/masks.ts'
 import { alertAccountOf } from '../../settings/stored.ts'
-import { disabledOfOperator } from '../../store/alerts/destinations.ts'
+import { problemsOfOperator } from '../../store/alerts/destinations.ts'
 import { showDestination } from '../alerts/destination-view.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
@@ -20,7 +20,7 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
   async function show({ sql }: Tx, stored: SavedSettings): Promise<Static<typeof Settings>> {
     const [{ smtp, voice }, { environment }] = [stored, settings]
     const { builtIn } = context.setup
-    const disabled = await disabledOfOperator(sql)
+    const problems = await problemsOfOperator(sql)
     const outlets = {
       gateways: settings.gateways,
       network: settings.network,
@@ -41,7 +41,7 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
       references: environment.references ?? stored.references,
       blocklists: stored.blocklists.map(withMasks),
       operator_destinations: stored.operator_destinations.map((one) =>
-        showDestination({ ...one, disabled_reason: disabled.get(one.address) ?? null }, outlets),
+        showDestination({ ...one, ...problems.get(one.address) }, outlets),
       ),
       operator_phone: environment.operator_phone,
       locked: {

@@ -9,13 +9,22 @@ export function showDestination(
   method: ContactMethod & { new_secret?: string },
   outlets: Outlets,
 ): Static<typeof ShownDestination> {
-  const { id, kind, address, options, disabled_reason = null, new_secret = null } = method
+  const {
+    id,
+    kind,
+    address,
+    options,
+    disabled_reason = null,
+    failing_reason = null,
+    new_secret = null,
+  } = method
   return {
     ...{ id, kind, address: numberOf(address), ...options },
     ...(kind === 'webhook' ? { secret: new_secret } : {}),
     notice:
       disabled_reason === null
-        ? noticeOf(method, outlets)
+        ? (noticeOf(method, outlets) ??
+          (failing_reason && `keeps failing: ${failing_reason.replace(/\.$/, '')}`))
         : `is disabled after the response: ${disabled_reason}`,
     ...(kind === 'sms' ? {} : { disabled: disabled_reason !== null }),
   }

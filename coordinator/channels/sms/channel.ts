@@ -40,7 +40,8 @@ export const sms: Channel = {
         way,
       )
       attempts.push(...delivery.attempts)
-      if (delivery.outcome !== 'queued' || outgoing.alert.type === 'test') return delivery
+      const isSentOnce = outgoing.alert.type === 'test' && !outgoing.alert.is_monthly
+      if (delivery.outcome !== 'queued' || isSentOnce) return delivery
       // Record this first, so that a later attempt does not give the message to that gateway again.
       holders.push(delivery.gateway)
       await earlier?.noteQueued(delivery.gateway)

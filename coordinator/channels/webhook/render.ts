@@ -18,6 +18,7 @@ export const eventTypes = {
   warning: 'warning.opened',
   warning_cleared: 'warning.cleared',
   destination_disabled: 'destination.disabled',
+  destination_failing: 'destination.failing',
   probe_rejected: 'installation.probe_rejected',
   relay_capped: 'installation.relay_cap',
   probe_listed: 'installation.probe_listed',

@@ -32,6 +32,9 @@ const secret = field(
 )
 const notice = field(orNull(Extra), 'Why alerts may not reach it; null if no problem is known', null)
 const disabled = field(Truth, 'It is gone for good. A successful test message enables it again', false)
+const monthly_test = Type.Optional(
+  field(Truth, 'Send it a test alert every 30 days, on a working day. Default: false', false),
+)
 
 const ignored = ' (ignored in a request)'
 
@@ -41,6 +44,7 @@ export const NewDestination = query({
   token: Type.Optional(token),
   url: Type.Optional(url),
   secret: Type.Optional(secret),
+  monthly_test,
   id: Type.Optional(field(MethodId, 'The method that this one replaces, and whose secrets it may keep')),
   notice: Type.Optional(field(notice, `As in a response${ignored}`)),
   disabled: Type.Optional(field(disabled, `As in a response${ignored}`)),
@@ -53,6 +57,7 @@ export const ShownDestination = Type.Object({
   token: Type.Optional(token),
   url: Type.Optional(url),
   secret: Type.Optional(secret),
+  monthly_test,
   notice,
   disabled: Type.Optional(disabled),
 })

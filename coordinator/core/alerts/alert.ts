@@ -97,11 +97,19 @@ export type UnreachedAlert = {
   incidents: { name: string; reason: string }[]
 }
 
+export type DestinationAlert = {
+  type: 'destination_disabled' | 'destination_failing'
+  owner: string
+  channel: ChannelKind
+  address: string
+  reason: string
+}
+
 /** Notifications that belong to no incident. */
 export type Notice =
   | WarningAlert
   | UnreachedAlert
-  | { type: 'destination_disabled'; owner: string; channel: ChannelKind; address: string; reason: string }
+  | DestinationAlert
   | { type: 'probe_rejected'; name: string; rejected_by: number }
   | { type: 'probe_listed'; name: string; listings: string }
   | { type: 'relay_capped'; name: string; customer_name: string; per_hour: number }
@@ -127,7 +135,7 @@ export type Alert = Zoned &
     | Notice
     | InstallationAlert
     | SelfAlert
-    | { type: 'test' }
+    | { type: 'test'; is_monthly?: true }
     /** An SMS that was queued before version 0.3, without its facts. */
     | { type: 'text'; text: string }
   )
@@ -145,4 +153,5 @@ export type NotificationKind =
   | 'blind'
   | 'blind_resolved'
   | 'sms_exceeded'
+  | 'test'
   | Notice['type']

@@ -1,4 +1,4 @@
-/** Chooses the contact methods through which to report that another method was disabled. */
+/** Chooses the contact methods through which to report that another method does not work. */
 import { type ChannelKind, isPaid, isSystem } from './channels.ts'
 
 type Method = { channel: ChannelKind; contact_name: string; is_same_contact: boolean }

@@ -69,6 +69,16 @@ function draftOf(alert: Alert): Draft {
             'It gets no alerts. Enter a new address, or send it a test message to enable it again.',
         },
       ]
+    case 'destination_failing':
+      return [
+        'warning',
+        `DESTINATION FAILING: ${alert.channel} of ${alert.owner}`,
+        {
+          Address: alert.address,
+          Response: alert.reason,
+          'What to do': 'Alerts do not reach it. Fix the cause, and send it a test message.',
+        },
+      ]
     case 'unreached':
       return [
         alert.is_urgent ? 'alert' : 'warning',
@@ -162,7 +172,10 @@ function draftOf(alert: Alert): Draft {
       return [
         'info',
         'TEST: Mailscout',
-        { Status: 'Nothing is wrong. Alerts about e-mail outages will arrive here.' },
+        {
+          Status: 'Nothing is wrong. Alerts about e-mail outages will arrive here.',
+          Reason: alert.is_monthly && 'This is the monthly test of this destination.',
+        },
       ]
     default: {
       const [level, word, facts] = incidentDraft(alert)

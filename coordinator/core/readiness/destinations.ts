@@ -1,4 +1,4 @@
-/** The channels other than SMS: which contacts they reach, and what is wrong with them. */
+/** Which contacts the channels other than SMS reach, and which destinations do not work. */
 import type { ChannelKind } from '../alerts/channels.ts'
 import type { ContactPhone } from './alerted-phones.ts'
 import type { ReadinessFacts } from './facts.ts'
@@ -44,24 +44,27 @@ export function reviewMethods(
 
 export function destinations({
   broken_methods: broken,
+  failing_destinations: failing,
   email_only: emailOnly,
 }: ReadinessFacts): ReadinessItem {
-  const title = 'Other channels'
-  if (broken.count > 0) {
-    const text = broken.first.map(
-      ({ name, channel, is_disabled }) =>
-        `${channel} of ${name} (${is_disabled ? 'disabled' : 'no account is set up'})`,
+  const title = 'Destinations'
+  const count = broken.count + failing.length
+  if (count > 0) {
+    const first = [
+      ...failing.slice(0, namedMax).map((one) => ({ ...one, why: `keeps failing: ${one.reason}` })),
+      ...broken.first.map((one) => ({ ...one, why: one.is_disabled ? 'disabled' : 'no account is set up' })),
+    ]
+    const text = first.map(({ name, channel, why }) => `${channel} of ${name} (${why})`)
+    const contacts = first.flatMap(({ id, name }) =>
+      id === null ? [] : { kind: 'contact' as const, id, name },
     )
-    return item('destinations', title, 'warning', `Cannot be sent to: ${some(text, broken.count)}.`, {
+    return item('destinations', title, 'warning', `Cannot be sent to: ${some(text, count)}.`, {
       consequence: 'These destinations get no alerts.',
       steps: [
-        step('Give a disabled destination a new address, or send it a test message to enable it again.'),
-        step('Set up the accounts for e-mail and phone calls under Settings.'),
+        step('Correct the address, or fix the cause and send a test message.'),
+        step('The accounts for e-mail, SMS and phone calls are under Settings.'),
       ],
-      concerns: {
-        count: broken.count,
-        first: broken.first.map(({ id, name }) => ({ kind: 'contact', id, name })),
-      },
+      concerns: { count: broken.count + failing.filter(({ id }) => id !== null).length, first: contacts },
     })
   }
   if (emailOnly.count === 0)
@@ -69,7 +72,7 @@ export function destinations({
       'destinations',
       title,
       'ok',
-      'No destination is disabled, and no policy depends on e-mail alone.',
+      'No destination is disabled or failing, and no policy depends on e-mail alone.',
     )
   const text = emailOnly.first.map(({ name, customer }) => `“${name}” (${customer})`)
   return item(

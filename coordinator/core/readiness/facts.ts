@@ -74,6 +74,7 @@ export type ReadinessFacts = {
   in_use: { sms: boolean; others: boolean }
   /** Contacts of those policies with a method that cannot be sent to. */
   broken_methods: Some<Named & { channel: ChannelKind; is_disabled: boolean }>
+  failing_destinations: readonly FailingDestination[]
   /** Those policies that alert only by e-mail. */
   email_only: Some<Named & { customer: string }>
   operator_tests: readonly (OperatorSmsTest & { id: string; state: string })[]
@@ -120,3 +121,6 @@ export type UntestedPhone = Named & {
   /** The newest test SMS to that phone; null: there was none. */
   test: { id: string; state: string; arrived: boolean | null } | null
 }
+
+/** `id` and `name` are the contact's. `id` is null for a destination of the operator. */
+export type FailingDestination = { id: string | null; name: string; channel: ChannelKind; reason: string }

@@ -4,7 +4,7 @@ import { smsExceededText } from './allowance.ts'
 import { causeOf, codeOf, compose, nameOf, type Piece } from './fit-text.ts'
 import { selfAlertText, selfRecoveryText } from './self-alert-text.ts'
 import { allOrNothing, listed } from './system-text.ts'
-import { testSmsText } from './test-sms.ts'
+import { monthlyTestSmsText, testSmsText } from './test-sms.ts'
 import {
   closedText,
   downText,
@@ -70,6 +70,13 @@ export function smsText(given: Alert, linkRoom = 0): string {
       const why = causeOf({ cause: alert.reason })
       return compose([`DISABLED ${alert.channel} of `, named(alert.owner), ' gets no more alerts: ', why])
     }
+    case 'destination_failing':
+      return compose([
+        `FAILING ${alert.channel} of `,
+        named(alert.owner),
+        ': ',
+        causeOf({ cause: alert.reason }),
+      ])
     case 'probe_rejected': {
       const advice = `: ${alert.rejected_by} domains reject its mail. Check blocklists, reverse DNS and SPF`
       return compose(['PROBE REJECTED ', named(alert.name), advice])
@@ -87,7 +94,7 @@ export function smsText(given: Alert, linkRoom = 0): string {
     case 'text':
       return alert.text
     case 'test':
-      return testSmsText
+      return alert.is_monthly ? monthlyTestSmsText : testSmsText
   }
 }
 

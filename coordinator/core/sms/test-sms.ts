@@ -3,6 +3,8 @@ export const testSmsText =
   'TEST: Mailscout monitors e-mail and will send outage alerts to this phone. ' +
   'Nothing is wrong now. Please confirm receipt to your administrator.'
 
+export const monthlyTestSmsText = 'TEST: the monthly test of Mailscout alerts. Nothing is wrong.'
+
 /** One SMS with a link of up to 70 characters. */
 export const linkedTestSmsText = (link: string): string =>
   `TEST: Mailscout will send e-mail outage alerts to this phone. Nothing is wrong. Confirm: ${link}`

@@ -5,11 +5,14 @@
 
 import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
 import { type DeliveryChange, evaluateReceipts, type Receipt } from '../../core/alerts/receipts.ts'
+import { clearFailures } from '../../store/alerts/destination-failures.ts'
+import { destinationKeyOf } from '../../store/alerts/destinations.ts'
 import { addReceipt, changeDelivery, claimDueReceipt, keepWaiting } from '../../store/alerts/receipts.ts'
 import { noteTestReceipt } from '../../store/alerts/tests.ts'
 import { announce } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { DatabaseContext } from '../context.ts'
+import { recordFailure } from './destination-health.ts'
 import { logOutcome } from './send.ts'
 
 const events = {
@@ -56,7 +59,16 @@ async function evaluateDue(context: DatabaseContext, sql: Sql, id?: string): Pro
     said,
     ...(failsOver && { moves_on: true }),
   })
+  const [key, { channel, kind }] = [destinationKeyOf(notification), notification]
   if (failsOver) await announce(tx.sql, 'pages')
+  else if (delivery !== 'failed') await clearFailures(sql, key)
+  else
+    await recordFailure(tx, key, {
+      outcome: 'refused',
+      said: `not delivered (${said})`,
+      channel,
+      isMonthlyTest: kind === 'test',
+    })
   if (delivery === 'failed')
     context.logger.warn({ page: notification.id, gateway, reason: said }, 'a notification was not delivered')
   return true

@@ -11,8 +11,10 @@ import { describeAlert, wholeText } from '../../core/alerts/message.ts'
 import { customerToName, inTimeZone } from '../../core/alerts/reader.ts'
 import { heldForMs, retryInMs } from '../../core/alerts/retries.ts'
 import type { ReadSecretKeys } from '../../keys/secret-keys.ts'
+import { clearFailures } from '../../store/alerts/destination-failures.ts'
 import {
   type DestinationKey,
+  destinationKeyOf,
   findMethodSecret,
   holdDestination,
   readSendingFacts,
@@ -26,7 +28,7 @@ import {
 } from '../../store/alerts/outbox.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
-import { disableGone } from './gone-destination.ts'
+import { recordFailure } from './destination-health.ts'
 import { issueLink } from './phone-link.ts'
 import { logIncidentEvent } from './write-notifications.ts'
 
@@ -36,10 +38,7 @@ export async function sendNotification(
   context: ChannelContext,
   notification: ClaimedNotification,
 ): Promise<void> {
-  const key = {
-    customer_id: notification.recipient === 'operator' ? null : notification.customer_id,
-    address: notification.address,
-  }
+  const key = destinationKeyOf(notification)
   const [facts, link] = await Promise.all([
     readSendingFacts(context.database.system, notification, key),
     issueLink(context, notification),
@@ -52,12 +51,17 @@ export async function sendNotification(
       noteQueued(context.database.system, notification, context.coordinatorId, gateway),
   }
   const outgoing = { ...outgoingOf(notification, facts, link), receiptUrl, earlier }
-  const sent = refusalOf(notification, facts) ?? (await attempt(context, notification, key, outgoing))
+  const withheld = refusalOf(notification, facts)
+  const sent = withheld ?? (await attempt(context, notification, key, outgoing))
   if (sent.outcome !== 'accepted') {
     const { id, channel, address } = notification
     context.logger.warn({ page: id, channel, address, reason: sent.said }, 'a notification was not accepted')
   }
-  await recordSent(context, notification, key, { text: wholeText(outgoing.message), ...sent })
+  await recordSent(context, notification, key, {
+    text: wholeText(outgoing.message),
+    ...sent,
+    isWithheld: withheld !== null,
+  })
 }
 
 function outgoingOf(
@@ -135,7 +139,7 @@ function recordSent(
   context: ChannelContext,
   notification: ClaimedNotification,
   key: DestinationKey,
-  sent: Sent & { text: string },
+  sent: Sent & { text: string; isWithheld: boolean },
 ) {
   const {
     outcome,
@@ -150,6 +154,8 @@ function recordSent(
     const { sql, coordinatorId } = tx
     if (outcome === 'accepted') {
       await acceptNotification(sql, notification, coordinatorId, { gateway, providerId, text, givesReceipt })
+      // A gateway also accepts messages to a dead number, so wait for the receipt if there is one.
+      if (!givesReceipt) await clearFailures(sql, key)
       return await logOutcome(tx, notification, 'page_accepted', { gateway, ...tried })
     }
     const pauseMs =
@@ -163,8 +169,9 @@ function recordSent(
       error,
       inDoubt: sent.inDoubt ?? outcome === 'unknown',
     })
+    const { channel, kind } = notification
+    if (!sent.isWithheld) await recordFailure(tx, key, { ...sent, channel, isMonthlyTest: kind === 'test' })
     if (delayMs !== null) return await holdDestination(sql, key, heldMs)
-    if (outcome === 'gone') await disableGone(tx, notification, key, error)
     await logOutcome(tx, notification, 'page_failed', { error, ...tried })
   })
 }

@@ -10,7 +10,8 @@ import { hasOneCustomer } from '../../store/access/customers.ts'
 import { enableDestination } from '../../store/alerts/destinations.ts'
 import { reviewAfterEdit } from '../../store/alerts/reviews.ts'
 import { endTest, saveTestLink, type TestRow } from '../../store/alerts/tests.ts'
-import type { DatabaseContext } from '../context.ts'
+import { type DatabaseContext, inTransaction } from '../context.ts'
+import { recordFailure } from './destination-health.ts'
 import { makeLink, urlForPhones } from './phone-link.ts'
 
 export type Tested = { customer: OutgoingMessage['customer']; address: string; destination: Destination }
@@ -35,9 +36,14 @@ export async function sendTest(
   const outlets = { gateways, smtp: settings.smtp, voice: settings.voice, network: settings.network }
   const isCustomers = customer !== null && customer.id !== teamId
   const sent = await sendTo(destination, outgoing, { outlets, runtime, callbackUrls, isCustomers })
-  if (sent.outcome !== 'accepted')
+  if (sent.outcome !== 'accepted') {
     logger.warn({ test: test.id, reason: sent.said }, 'a test message was not accepted')
-  else if (await enableDestination(database.system, test))
+    // A test of one gateway says nothing about the number, and customers do not see the gateways' responses.
+    const said = test.channel === 'sms' ? 'no gateway accepted the test' : sent.said
+    const failure = { outcome: sent.outcome, said, channel: test.channel, isMonthlyTest: false }
+    if (gateways.length === settings.gateways.length)
+      await inTransaction(context, (tx) => recordFailure(tx, test, failure))
+  } else if (await enableDestination(database.system, test))
     await reviewAfterEdit(database.system, test.customer_id ?? teamId)
   return await endTest(database.system, test.id, {
     outcome: sent.outcome,

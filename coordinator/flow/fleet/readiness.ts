@@ -15,7 +15,8 @@ import { probesOutside } from '../../core/readiness/return-domains.ts'
 import { phoneError } from '../../core/sms/phone-numbers.ts'
 import type { ReadSecretKeys } from '../../keys/secret-keys.ts'
 import { hasOneCustomer } from '../../store/access/customers.ts'
-import { disabledOfOperator } from '../../store/alerts/destinations.ts'
+import { listFailingMethods } from '../../store/alerts/destination-failures.ts'
+import { problemsOfOperator } from '../../store/alerts/destinations.ts'
 import { listUnreached } from '../../store/alerts/escalations.ts'
 import { readSchedules } from '../../store/alerts/schedules.ts'
 import { listSmsOverages } from '../../store/alerts/sms-allowance.ts'
@@ -132,7 +133,7 @@ async function readFacts({
   const outside = probesOutside(probes, setup.returnDomains).map(({ id }) => id)
   return {
     ...{ now_ms, probes, monitors, newest, overdrafts, operator_tests, stuck, watched_domains, ...phones },
-    ...(await readOperatorFacts(sql, settings)),
+    ...(await readDestinationFacts(sql, settings)),
     unreached: await listUnreached(sql),
     password_error: passwordError?.message ?? null,
     public_url: setup.publicUrl,
@@ -160,16 +161,21 @@ async function readFacts({
   }
 }
 
-async function readOperatorFacts(
+async function readDestinationFacts(
   sql: Sql,
   settings: LiveSettings,
-): Promise<Pick<ReadinessFacts, 'operator_others'>> {
-  const [disabled, withoutAccount] = [await disabledOfOperator(sql), channelsWithoutAccount(settings)]
+): Promise<Pick<ReadinessFacts, 'operator_others' | 'failing_destinations'>> {
+  const [problems, withoutAccount] = [await problemsOfOperator(sql), channelsWithoutAccount(settings)]
   const others = settings.operator.filter(({ destination }) => destination.kind !== 'sms')
+  const own = settings.operator.flatMap(({ address, destination: { kind: channel } }) => {
+    const reason = problems.get(address)?.disabled_reason ?? problems.get(address)?.failing_reason
+    return reason ? [{ id: null, name: 'the operator', channel, reason }] : []
+  })
   return {
+    failing_destinations: [...own, ...(await listFailingMethods(sql))],
     operator_others: others.map(({ address, destination: { kind } }) => ({
       channel: kind,
-      works: !disabled.has(address) && !withoutAccount.includes(kind),
+      works: !problems.has(address) && !withoutAccount.includes(kind),
     })),
   }
 }

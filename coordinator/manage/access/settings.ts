@@ -21,8 +21,15 @@ import { readPhone } from '../../core/sms/phone-numbers.ts'
 import type { FromEnvironment } from '../../settings/installation-settings.ts'
 import { maskedUrl, withMasks, withoutMasks } from '../../settings/masks.ts'
 import { readPublicUrl } from '../../settings/public-url.ts'
-import { noSettings, openSettings, type StoredSettings, sealSetting } from '../../settings/stored.ts'
+import {
+  alertAccountOf,
+  noSettings,
+  openSettings,
+  type StoredSettings,
+  sealSetting,
+} from '../../settings/stored.ts'
 import { lockSettings, readSettingRows, saveSetting } from '../../store/access/settings.ts'
+import { clearFailures } from '../../store/alerts/destination-failures.ts'
 import { announce } from '../../store/db/announce.ts'
 import { type Actor, audit, type Tx } from '../actor.ts'
 import { enableChanged, type ReadDestination, readDestinations } from '../alerts/destinations.ts'
@@ -71,9 +78,17 @@ export async function changeSettings(
   if (before.operator_contact_id !== null && !isDeepStrictEqual(was, is))
     await saveSetting(tx.sql, sealSetting(tx.secretKeys(), 'operator_contact_id', 'none'))
   await enableChanged(tx.sql, null, changed.operator_destinations ?? [], before.operator_destinations)
+  await clearCorrected(tx, before, { ...before, ...changed })
   await announce(tx.sql, 'settings')
   await audit(tx, actor, 'settings.change', { id: 'installation' }, { changed: Object.keys(changed) })
   return { ...before, ...changed }
+}
+
+/** Failures with the previous account say nothing about the new one. */
+export async function clearCorrected({ sql }: Tx, before: StoredSettings, after: StoredSettings) {
+  if (!isDeepStrictEqual(alertAccountOf(before), alertAccountOf(after))) await clearFailures(sql, 'email')
+  if (!isDeepStrictEqual(before.sms_gateways, after.sms_gateways)) await clearFailures(sql, 'sms')
+  if (!isDeepStrictEqual(before.voice, after.voice)) await clearFailures(sql, 'voice')
 }
 
 /** A client may send back what it read, but not change what the environment sets. */

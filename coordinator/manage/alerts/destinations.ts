@@ -94,6 +94,7 @@ function readOne(context: ManageContext, typed: TypedDestination, reading: ReadO
   const shown = shownOf(destination, (text) => context.secretKeys().fingerprint(text))
   return {
     ...shown,
+    options: { ...shown.options, ...(typed.monthly_test && { monthly_test: true }) },
     // Notifications refer to the id and the address, so keep both, even if the fingerprint key has changed.
     ...(same === undefined ? { id: uuidv7(context.runtime) } : { id: same.id, address: same.address }),
     ...(generated === undefined

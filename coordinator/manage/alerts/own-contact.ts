@@ -25,7 +25,10 @@ export async function followOwnContact(
   const isFirst = before.operator_destinations.length === 0 && before.operator_contact_id !== 'none'
   if (before.operator_contact_id !== contact.id && !isFirst) return
   const changed: Partial<StoredSettings> = {
-    operator_destinations: methods.map(({ new_secret: _, ...method }) => method),
+    // The contact gets the monthly test, so the copy needs none.
+    operator_destinations: methods.map(
+      ({ new_secret: _, options: { monthly_test: __, ...options }, ...method }) => ({ ...method, options }),
+    ),
     operator_contact_id: methods.length === 0 ? null : contact.id,
   }
   for (const [name, value] of Object.entries(changed))

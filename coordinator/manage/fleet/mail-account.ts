@@ -6,6 +6,7 @@ import type { MailAccount, MailServer } from '../../settings/mail-account.ts'
 import { sealSetting } from '../../settings/stored.ts'
 import { lockSettings, saveSetting } from '../../store/access/settings.ts'
 import { announce } from '../../store/db/announce.ts'
+import { clearCorrected, readStored } from '../access/settings.ts'
 import { type Actor, audit, type Tx } from '../actor.ts'
 import { fieldError } from '../errors.ts'
 
@@ -40,6 +41,8 @@ function completeServer(
 /** Null removes it. */
 export async function saveMailAccount(tx: Tx, actor: Actor, account: MailAccount | null): Promise<void> {
   await lockSettings(tx.sql)
+  const before = await readStored(tx)
+  await clearCorrected(tx, before, { ...before, mail_account: account })
   await saveSetting(tx.sql, sealSetting(tx.secretKeys(), 'mail_account', account))
   if (account === null)
     await saveSetting(tx.sql, sealSetting(tx.secretKeys(), 'smtp_uses_mail_account', false))

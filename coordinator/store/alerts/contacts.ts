@@ -3,9 +3,9 @@ import { ofListedOwner } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import type { EncryptedSecret } from '../monitors/secrets.ts'
-import { disabledReason } from './destinations.ts'
+import { type DestinationProblem, disabledReason, failingReason } from './destinations.ts'
 
-export type ContactMethod = ShownDestination & { id: string; disabled_reason?: string | null }
+export type ContactMethod = ShownDestination & { id: string } & Partial<DestinationProblem>
 export type ContactRow = {
   id: string
   customer_id: string
@@ -20,7 +20,8 @@ const selection = (sql: Sql) => sql`
     coalesce((
       select jsonb_agg(
         jsonb_build_object('id', method.id, 'kind', method.kind, 'address', method.address,
-          'options', method.options, 'disabled_reason', ${disabledReason(sql, 'method')})
+          'options', method.options, 'disabled_reason', ${disabledReason(sql, 'method')},
+          'failing_reason', ${failingReason(sql, 'method')})
         order by method.id)
       from contact_methods as method
       where method.customer_id = contacts.customer_id and method.contact_id = contacts.id), '[]') as methods

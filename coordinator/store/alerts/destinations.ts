@@ -8,13 +8,26 @@ import type { ClaimedNotification } from './outbox.ts'
 /** `customer_id` is null for the operator's destinations. */
 export type DestinationKey = { customer_id: string | null; address: string }
 
-const isState = (sql: Sql, { customer_id, address }: DestinationKey) =>
+export const destinationKeyOf = ({
+  recipient,
+  customer_id,
+  address,
+}: DestinationKey & { recipient: string }): DestinationKey => ({
+  customer_id: recipient === 'operator' ? null : customer_id,
+  address,
+})
+
+export const isState = (sql: Sql, { customer_id, address }: DestinationKey) =>
   sql`address = ${address} and customer_id is not distinct from ${customer_id}::uuid`
 
-/** `method` is the alias of a `contact_methods` row. Null if the method is enabled. */
-export const disabledReason = (sql: Sql, method: string) => sql`(
-  select d.disabled_reason from destination_states d
+const stateOf = (column: string) => (sql: Sql, method: string) =>
+  sql`(
+  select d.${sql(column)} from destination_states d
   where d.address = ${sql(method)}.address and d.customer_id = ${sql(method)}.customer_id)`
+
+/** Both take the alias of a `contact_methods` row, and are null for a method that works. */
+export const disabledReason = stateOf('disabled_reason')
+export const failingReason = stateOf('failing_reason')
 
 export async function holdDestination(sql: Sql, key: DestinationKey, forMs: number): Promise<void> {
   await sql`
@@ -40,12 +53,14 @@ export async function enableDestination(sql: Sql, key: DestinationKey): Promise<
   return Boolean(row?.disabled_reason)
 }
 
-/** Maps the address of each disabled operator destination to the reason. */
-export async function disabledOfOperator(sql: Sql): Promise<Map<string, string>> {
-  const rows = await sql<{ address: string; disabled_reason: string }[]>`
-    select address, disabled_reason from destination_states
-    where customer_id is null and disabled_reason is not null`
-  return new Map(rows.map(({ address, disabled_reason }) => [address, disabled_reason]))
+export type DestinationProblem = { disabled_reason: string | null; failing_reason: string | null }
+
+/** The operator's destinations that are disabled or failing, by address. */
+export async function problemsOfOperator(sql: Sql): Promise<Map<string, DestinationProblem>> {
+  const rows = await sql<(DestinationProblem & { address: string })[]>`
+    select address, disabled_reason, failing_reason from destination_states
+    where customer_id is null and coalesce(disabled_reason, failing_reason) is not null`
+  return new Map(rows.map(({ address, ...problem }) => [address, problem]))
 }
 
 export type SendingFacts = {
@@ -117,11 +132,11 @@ export async function findMethodSecret(
 
 export type Fallback = Destination & {
   contact_name: string
-  /** Its contact also has the disabled destination. */
+  /** Its contact also has the destination that does not work. */
   is_same_contact: boolean
 }
 
-/** The customer's enabled methods. Those of contacts who have this destination come first. */
+/** The customer's working methods. Those of contacts who have this destination come first. */
 export function listFallbacks(sql: Sql, { customer_id, address }: DestinationKey): Promise<Fallback[]> {
   return sql<Fallback[]>`
     select m.id as recipient, m.id as contact_method_id, m.kind as channel, m.address, c.name as contact_name,
@@ -132,17 +147,17 @@ export function listFallbacks(sql: Sql, { customer_id, address }: DestinationKey
     from contact_methods m
     join contacts c on c.customer_id = m.customer_id and c.id = m.contact_id
     where m.customer_id = ${customer_id} and ${disabledReason(sql, 'm')} is null
+      and ${failingReason(sql, 'm')} is null
     order by is_same_contact desc, m.id limit 100`
 }
 
 export async function contactNameOf(
   sql: Sql,
-  customerId: string,
-  methodId: string | null,
+  { customer_id, address }: DestinationKey,
 ): Promise<string | null> {
   const [row] = await sql<{ name: string }[]>`
     select c.name from contact_methods m
     join contacts c on c.customer_id = m.customer_id and c.id = m.contact_id
-    where m.customer_id = ${customerId} and m.id = ${methodId}`
+    where m.customer_id = ${customer_id} and m.address = ${address} order by m.id limit 1`
   return row?.name ?? null
 }

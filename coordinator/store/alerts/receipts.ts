@@ -24,13 +24,14 @@ export type DueNotification = AcceptedNotification & {
   incident_id: string | null
   kind: NotificationKind
   address: string
+  recipient: string
 }
 
 /** Locks a notification whose receipts are due for processing: the one with `id`, or else the oldest. */
 export async function claimDueReceipt(sql: Sql, id?: string): Promise<DueNotification | undefined> {
   const [notification] = await sql<DueNotification[]>`
     select p.id, p.customer_id, p.incident_id, p.kind, channel, address, gateway, receipts, queued_by,
-      delivery, (extract(epoch from now() - accepted_at) * 1000)::float8 as waited_ms,
+      recipient, delivery, (extract(epoch from now() - accepted_at) * 1000)::float8 as waited_ms,
       p.kind in ('down', 'unconfirmed') and (e.acknowledged_at is not null or i.resolved_at is not null)
         as is_handled
     from pages p

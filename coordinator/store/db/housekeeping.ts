@@ -31,7 +31,9 @@ const expiryConditions = (sql: Sql): Record<string, Part> => ({
     and not exists (select from findings where customer_id = t.customer_id and id = t.subject_id)`,
   sms_replies: sql`received_at < now() - interval '30 days'`,
   sms_tests: sql`channel <> 'sms' and created_at < now() - interval '2 days'`,
-  destination_states: sql`disabled_reason is null and held_until < now()`,
+  destination_states: sql`disabled_reason is null and (held_until is null or held_until < now())
+    and (failures = 0 or customer_id is not null and not exists (
+      select from contact_methods m where m.customer_id = t.customer_id and m.address = t.address))`,
   discoveries: isExpiredDiscovery(sql),
   imports: isExpiredImport(sql),
   domain_requests: sql`created_at < now() - interval '1 hour'`,

@@ -49,7 +49,7 @@ export async function readOperatorNotification(
 ): Promise<{ state: string; created_ms: number } | null> {
   const [notification] = await sql<{ state: string; created_ms: number }[]>`
     select state, created_at as created_ms from pages
-    where recipient = 'operator'
+    where recipient = 'operator' and kind <> 'test'
     -- It may have gone to several destinations, and one is enough.
     order by created_at desc, state = 'accepted' desc limit 1`
   return notification ?? null

@@ -16,7 +16,18 @@ export const blankDestination = (hasSmsGateway: boolean): { kind: ChannelKind } 
 export function DestinationList({ name, one }: { name: string; one: string }) {
   return (
     <Entries name={name} one={one} blank={blankDestination(useSession().hasSmsGateway)}>
-      {(entry) => <DestinationFields name={entry} />}
+      {(entry) => (
+        <>
+          <DestinationFields name={entry} />
+          <Field
+            name={`${entry}.monthly_test`}
+            label="Monthly test alert"
+            none="Off"
+            options={[{ id: 'true', name: 'On' }]}
+            hint="Finds a dead destination early, and keeps a Teams workflow active"
+          />
+        </>
+      )}
     </Entries>
   )
 }

@@ -41,8 +41,8 @@ export const contacts: Collection<Contact> = {
     )
     const onChange = () => {
       reloadTests()
-      // A successful test re-enables a disabled method.
-      if (item.methods.some(({ disabled }) => disabled)) reload()
+      // A successful test clears a method that is disabled or failing.
+      if (item.methods.some(({ notice }) => notice)) reload()
     }
     return (
       <Panel title="Test delivery">

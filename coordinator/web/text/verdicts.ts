@@ -169,6 +169,8 @@ const notificationKinds: Record<NotificationKind, string> = {
   warning: 'Warning',
   warning_cleared: 'Warning cleared',
   destination_disabled: 'Destination disabled',
+  destination_failing: 'Destination failing',
+  test: 'Monthly test',
   unreached: 'Alert not delivered',
   unreached_over: 'No undelivered alerts',
   probe_rejected: 'Probe rejected',

@@ -306,7 +306,7 @@ test('every kind of login and contact method survives an export and an unrelated
     expect((await ask('POST', '/v1/monitors', monitor)).status).toBe(201)
   }
   const methods = [
-    { kind: 'ntfy', address: 'https://ntfy.example/hidden', token: 'tk_hidden' },
+    { kind: 'ntfy', address: 'https://ntfy.example/hidden', token: 'tk_hidden', monthly_test: true },
     { kind: 'pagerduty', address: 'hidden'.padEnd(32, '0'), url: 'https://events.example' },
     { kind: 'webhook', address: 'https://hooks.example/hidden' },
     { kind: 'email', address: user },
@@ -314,6 +314,7 @@ test('every kind of login and contact method survives an export and an unrelated
   expect((await ask('POST', '/v1/contacts', { name: '007', methods })).status).toBe(201)
   const exported = await run(['export'], { MAILSCOUT_KEY: key })
   expect(exported).not.toMatch(/hidden|PRIVATE/)
+  expect(exported).toContain('monthly_test: true')
   expect(await apply(exported, ['--prune'], { MAILSCOUT_KEY: key })).toMatch(/^No changes/)
   const before = await storedSecrets()
   expect(await apply(exported.replaceAll('slow_s: 77', 'slow_s: 78'), [], {})).toContain('3 changed')
