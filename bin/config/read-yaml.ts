@@ -4,6 +4,7 @@
  */
 import { isAlias, isMap, isScalar, LineCounter, type ParsedNode, parseDocument, type YAMLMap } from 'yaml'
 import { configBytesMax } from '../../coordinator/core/config/limits.ts'
+import { pastingErrors } from './pasted.ts'
 
 export type LineError = { line: number; message: string }
 export type Environment = Record<string, string | undefined>
@@ -33,10 +34,16 @@ const syntaxText: Record<string, string> = {
 export function readYaml(text: string, environment: Environment): ConfigFile {
   const lineCounter = new LineCounter()
   const lineAt = (offset: number) => lineCounter.linePos(offset).line
-  const document = parseDocument(text.replace(/\r\n?/g, '\n'), {
+  const source = text.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n')
+  const document = parseDocument(source, {
     ...{ lineCounter, schema: 'failsafe', prettyErrors: false, stringKeys: true },
     customTags: ['null', { tag: '!env', resolve: (name: string) => name }],
   })
+  const pasted = pastingErrors(source, document).map(({ offset, message }) => ({
+    line: lineAt(offset),
+    message,
+  }))
+  if (pasted.length > 0) return { config: undefined, errors: pasted, lineOf: () => 0 }
   const problems = [...document.errors, ...document.warnings]
   // One mistake often causes several errors on its line.
   const byLine = Map.groupBy(problems, ({ pos }) => lineAt(pos[0]))

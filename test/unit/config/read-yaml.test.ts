@@ -35,10 +35,28 @@ test.each(['\n', '\r\n', '\r'])('anchors are merged, and every value has its lin
   expect(['list.0.a', 'list.0.b', 'list.1.missing', 'other'].map(lineOf)).toEqual([2, 5, 7, 0])
 })
 
+test('no-break spaces and fences within values and comments are kept', () => {
+  const text =
+    '#\u00a0note:\u00a0x\na: Acme\u00a0Ltd\nb: "x:\u00a0y"\nc: |\n  ```\n  \u00a0z\nd: MX\u00a0:\u00a0Paris'
+  expect(read(text).config).toEqual({
+    a: 'Acme\u00a0Ltd',
+    b: 'x:\u00a0y',
+    c: '```\n\u00a0z\n',
+    d: 'MX\u00a0:\u00a0Paris',
+  })
+})
+
 const bomb = Array.from({ length: 30 }, (_, n) => `a${n + 1}: &a${n + 1} [*a${n}, *a${n}, *a${n}]`)
 
 test.each([
   ['a:\n\tb: 1', 2, 'not with tabs'],
+  ['a:\n\u00a0\u00a0b: 1\n\u00a0\u00a0c: 1', 2, 'no-break space (U+00A0)'],
+  ['a: 1\npassword:\u00a0hunter2', 2, 'no-break space'],
+  ['a:\n  -\u202fb: 1', 2, 'no-break space (U+202F)'],
+  ['a: { b: 1,\u00a0c: 2 }', 1, 'no-break space'],
+  ['a: 1\n\u200bb: 1', 2, 'invisible character (U+200B)'],
+  ['```yaml\na: 1\n```', 1, 'Markdown'],
+  ['a: 1\n~~~\n', 2, 'Markdown'],
   ['a: 1\na: 2', 2, 'given twice'],
   ['a: 1\n---\nb: 2', 2, 'second document'],
   ['a: 1\npassword: !hunter2', 2, 'the only known tag'],
