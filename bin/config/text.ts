@@ -4,7 +4,10 @@ import type { LineError } from './read-yaml.ts'
 
 const signs = { create: '+', change: '~', delete: '-' }
 
-export function describeApplied({ dry_run, changes, unchanged, kept }: Applied, isPruning: boolean): string {
+export function describeApplied(
+  { dry_run, changes, unchanged, kept, notes = [] }: Applied,
+  isPruning: boolean,
+): string {
   const lines = changes.flatMap(({ action, type, name, customer, differences }) => [
     `${signs[action]} ${type} "${name}"${customer === null ? '' : ` of ${customer}`}`,
     ...differences.map(
@@ -23,7 +26,7 @@ export function describeApplied({ dry_run, changes, unchanged, kept }: Applied, 
   if (kept > 0 && isPruning)
     lines.push(`Customers not in the file: ${kept}. --delete-customers deletes them.`)
   else if (kept > 0) lines.push(`Stored but not in the file: ${kept}. See them with --prune --dry-run.`)
-  return lines.join('\n')
+  return [...lines, ...notes].join('\n')
 }
 
 /** `FILE:LINE: …`, which editors and CI systems turn into links. */

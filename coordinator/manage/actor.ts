@@ -18,7 +18,7 @@ export type ManageContext = DatabaseContext & {
   keys: Pick<CoordinatorKeys, 'rootX' | 'rootKid'>
   secretKeys: ReadSecretKeys
   /** Without it, nothing is looked up in DNS. */
-  setup?: Pick<Setup, 'dnsServers'>
+  setup?: Pick<Setup, 'dnsServers' | 'publicUrl'>
 }
 
 /** An open transaction. The caller commits it, or rolls it back for a dry run. */
@@ -26,6 +26,8 @@ export type Tx = ManageContext & {
   sql: Sql
   /** The caller checks the customer's limits after all its changes, so one object can replace another. */
   countsAtEnd?: true
+  /** A first contact does not become the one that gets alerts about Mailscout. */
+  keepsOperatorContact?: true
 }
 
 export type Actor = {

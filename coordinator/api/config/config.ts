@@ -5,6 +5,8 @@ import { configBytesMax, configTooLarge } from '../../core/config/limits.ts'
 import type { Tx } from '../../manage/actor.ts'
 import { applyConfig, loadSnapshot } from '../../manage/config/apply.ts'
 import { exportConfig } from '../../manage/config/export.ts'
+import { withOperatorContact } from '../../manage/config/operator-contact.ts'
+import { newLinkNotes } from '../../manage/config/plan.ts'
 import { fieldError } from '../../manage/errors.ts'
 import { tryLockConfig } from '../../store/config/snapshot.ts'
 import { dryRun } from '../../store/db/dry-run.ts'
@@ -28,7 +30,7 @@ export function registerConfig(app: ApiServer, context: RouteContext): void {
       },
     },
     ({ identity: { customer_id: whose }, query }) =>
-      read(context, whose, (sql) => exportConfig(sql, whose, query.customer)),
+      read(context, whose, (sql) => exportConfig({ ...context, sql }, whose, query.customer)),
   )
   app.post(
     '/config/apply',
@@ -54,9 +56,7 @@ export function registerConfig(app: ApiServer, context: RouteContext): void {
       if (pruning.delete_customers && actor.scope !== 'operator')
         throw new MailscoutError('FORBIDDEN', "Only an operator may delete customers: use an operator's key")
       const { desired, errors } = readConfig(request.body, actor.customer_id === null)
-      const apply = async (tx: Tx): Promise<Applied> => {
-        if (!(await tryLockConfig(tx.sql, actor.customer_id)))
-          throw new MailscoutError('CONFLICT', 'Another apply or an import is running: try again shortly')
+      const applyEntries = async (tx: Tx): Promise<Applied> => {
         const snapshot = await loadSnapshot(tx, actor, desired)
         const { steps, unchanged, kept } = await applyConfig(tx, actor, desired, snapshot, {
           ...pruning,
@@ -65,7 +65,12 @@ export function registerConfig(app: ApiServer, context: RouteContext): void {
         const changes = steps.map(({ action, list, name, customer, differences }) => ({
           ...{ action, type: nouns[list], name, customer, differences },
         }))
-        return { dry_run, changes, unchanged, kept: kept.length }
+        return { dry_run, changes, unchanged, kept: kept.length, notes: newLinkNotes(steps) }
+      }
+      const apply = async (tx: Tx): Promise<Applied> => {
+        if (!(await tryLockConfig(tx.sql, actor.customer_id)))
+          throw new MailscoutError('CONFLICT', 'Another apply or an import is running: try again shortly')
+        return await withOperatorContact(tx, actor, desired, applyEntries)
       }
       const transact = <T>(work: (tx: Tx) => Promise<T>) => change(context, { request, reply }, work)
       return dry_run ? dryRun(transact, apply) : transact(apply)

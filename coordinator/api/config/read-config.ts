@@ -1,7 +1,7 @@
 /** Parses a request into the desired configuration. Entries are validated separately, to find all errors. */
 import { MailscoutError } from '../../../common/errors.ts'
 import { NewCustomer } from '../../contract/access/customers.ts'
-import { entrySchemas } from '../../contract/config/config.ts'
+import { entrySchemas, NamedContact } from '../../contract/config/config.ts'
 import { unknownName } from '../../contract/expectation.ts'
 import {
   type Desired,
@@ -10,6 +10,8 @@ import {
   type Fields,
   type List,
   type Lists,
+  nameField,
+  type OperatorContact,
   type OwnedList,
   ownedLists,
   teamLists,
@@ -24,7 +26,9 @@ const checkers = Object.fromEntries(
   Object.entries(entrySchemas).map(([list, schema]) => [list, partChecker<Fields>(schema)]),
 ) as Record<List, ReturnType<typeof partChecker<Fields>>>
 
-const sections = ['service_levels', 'team', 'customers']
+const checkContact = partChecker<OperatorContact>(NamedContact)
+
+const sections = ['service_levels', 'team', 'customers', 'operator_contact']
 const customerFields = ['id', ...Object.keys(NewCustomer.properties)]
 /** Limits the errors reported for an object with thousands of unknown fields. */
 const unknownMax = 20
@@ -43,7 +47,9 @@ export function readConfig(body: unknown, isOperator: boolean): { desired: Desir
   const errors: FieldError[] = []
   refuseUnknown(body, '', sections, errors)
   const desired: Desired = {}
-  for (const field of ['service_levels', 'team'].filter((name) => !isOperator && name in body))
+  for (const field of ['service_levels', 'team', 'operator_contact'].filter(
+    (name) => !isOperator && name in body,
+  ))
     errors.push({ field, message: "can only be applied with an operator's key" })
   if (isOperator && 'service_levels' in body)
     desired.service_levels = readList('service_levels', body.service_levels, 'service_levels', errors)
@@ -52,6 +58,8 @@ export function readConfig(body: unknown, isOperator: boolean): { desired: Desir
     desired.team = readLists(body.team, 'team', teamLists, errors)
   } else if (isOperator && 'team' in body)
     errors.push({ field: 'team', message: `must have at least one of ${teamLists.join(', ')}` })
+  if (isOperator && 'operator_contact' in body)
+    desired.operator_contact = readOperatorContact(body.operator_contact, errors)
   if ('customers' in body)
     desired.customers = itemsOf(body.customers, 'customers', errors).flatMap(([item, path]) => {
       refuseUnknown(item, `${path}.`, [...customerFields, ...ownedLists], errors)
@@ -61,6 +69,16 @@ export function readConfig(body: unknown, isOperator: boolean): { desired: Desir
       return entries.map((entry) => ({ ...entry, lists }))
     })
   return { desired, errors }
+}
+
+function readOperatorContact(value: unknown, errors: FieldError[]): OperatorContact | null {
+  const contact = value === null ? null : checkContact(value).value
+  if (contact === undefined)
+    errors.push({
+      field: 'operator_contact',
+      message: 'must be null, or like { customer: Acme, contact: Ann }',
+    })
+  return contact ?? null
 }
 
 function countEntries(body: Fields): number {
@@ -107,11 +125,11 @@ function readEntry(list: List, item: Fields, path: string, errors: FieldError[])
   refuseIfMany(errors)
   const checked = checkers[list](item)
   if (checked.errors === undefined) {
-    const { id, ...fields } = withApiNames(checked.value)
-    return [{ path, name: String(fields.name), fields, ...(typeof id === 'string' && { id }) }]
+    const { id, ...fields } = withApiNames(list, checked.value)
+    return [{ path, name: String(fields[nameField(list)]), fields, ...(typeof id === 'string' && { id }) }]
   }
   for (const { field, message } of checked.errors)
     errors.push({ field: field === 'body' ? path : `${path}.${field}`, message })
-  const { name, id } = item
+  const { [nameField(list)]: name, id } = item
   return typeof name === 'string' ? [{ path, name, fields: null, ...(typeof id === 'string' && { id }) }] : []
 }

@@ -33,16 +33,14 @@ export function registerStatusPages(app: ApiServer, context: ApiContext): void {
   })
   routes.list({ summary: 'List status pages' }, listStatusPages)
   routes.show({ summary: 'Show a status page' }, findStatusPage)
-  routes.create({ summary: 'Create a status page', body: NewStatusPage }, (tx, actor, input) =>
-    createStatusPage(tx, actor, input, context.setup.publicUrl),
-  )
+  routes.create({ summary: 'Create a status page', body: NewStatusPage }, createStatusPage)
   routes.change(
     {
       summary: 'Change, publish or unpublish a status page',
       description: '`monitors` replaces the whole list.',
       body: StatusPageChange,
     },
-    (tx, actor, input) => changeStatusPage(tx, actor, input, context.setup.publicUrl),
+    changeStatusPage,
   )
   routes.change(
     {

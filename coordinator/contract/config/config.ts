@@ -12,6 +12,7 @@ import { SystemName } from '../monitors/mail-systems.ts'
 import { NewWindow } from '../monitors/maintenance-windows.ts'
 import { NewMonitor } from '../monitors/monitors.ts'
 import { field, Id, Int, Name, oneOf, orNull, query, Text, Truth } from '../schemas.ts'
+import { NewStatusPage } from '../status/status-pages.ts'
 
 /** Replaces id references with names. `noun` is the kind of resource that this node's strings refer to. */
 function withNames(node: Node, noun?: string): Node {
@@ -53,7 +54,16 @@ export const entrySchemas: Record<List, TSchema> = {
   mail_systems: entry(query({ name: SystemName })),
   monitors: entry(NewMonitor),
   maintenance_windows: entry(NewWindow),
+  // A stored page is empty once its monitors are deleted, and its export must still apply.
+  status_pages: entry(
+    query({
+      ...NewStatusPage.properties,
+      monitors: Type.With(NewStatusPage.properties.monitors, { minItems: 0 }),
+    }),
+  ),
 }
+
+export const NamedContact = query({ customer: Name, contact: Name })
 
 const monitors = [{ name: 'Acme IMAP', kind: 'imap', target: { host: 'imap.acme.example' } }]
 
@@ -77,7 +87,7 @@ export const ApplyQuery = query({
 })
 
 const Thing = {
-  type: field(oneOf(...Object.values(nouns)), 'What it is', 'monitor'),
+  type: field(oneOf(...Object.values(nouns), 'setting'), 'What it is', 'monitor'),
   name: field(Text, 'Its name', 'Acme IMAP'),
   customer: field(orNull(Text), "Its customer; null for the operator's own, and for a customer", 'Acme'),
 }
@@ -102,5 +112,9 @@ export const Applied = Type.Object({
   changes: Type.Array(Change, { description: 'The changes, in the order of the configuration' }),
   unchanged: field(Int, 'How many entries are stored as they are described', 12),
   kept: field(Int, 'How many stored things are missing from its lists, and were not deleted', 0),
+  notes: Type.Array(Text, {
+    description: 'Consequences to check, such as who gets alerts about Mailscout',
+    examples: [[]],
+  }),
 })
 export type Applied = Static<typeof Applied>

@@ -8,6 +8,7 @@ export const ownedLists = [
   'mail_systems',
   'monitors',
   'maintenance_windows',
+  'status_pages',
 ] as const
 export const teamLists = ['contacts', 'schedules', 'escalation_policies'] as const
 export type OwnedList = (typeof ownedLists)[number]
@@ -22,9 +23,13 @@ export const nouns: Record<List, string> = {
   mail_systems: 'mail system',
   monitors: 'monitor',
   maintenance_windows: 'maintenance window',
+  status_pages: 'status page',
 }
 
-/** In the API's input format, including `name`. */
+/** The field by which an entry is recognized. */
+export const nameField = (list: List) => (list === 'status_pages' ? 'title' : 'name')
+
+/** In the API's input format, including the name. */
 export type Fields = Record<string, unknown>
 
 export type Entry = {
@@ -38,7 +43,14 @@ export type Entry = {
 
 /** A list that is absent is left alone, even when pruning. */
 export type Lists = Partial<Record<OwnedList, Entry[]>>
-export type Desired = { service_levels?: Entry[]; team?: Lists; customers?: (Entry & { lists: Lists })[] }
+export type OperatorContact = { customer: string; contact: string }
+export type Desired = {
+  /** Null: the operator's destinations are set by hand. */
+  operator_contact?: OperatorContact | null
+  service_levels?: Entry[]
+  team?: Lists
+  customers?: (Entry & { lists: Lists })[]
+}
 
 /** `owner`: a customer or the team; null for service levels and customers. References are ids. */
 export type Stored = { list: List; owner: string | null; id: string; name: string; fields: Fields }

@@ -9,6 +9,7 @@ import {
   type FieldError,
   type List,
   type Lists,
+  nameField,
   nameKey,
   nouns,
   ownedLists,
@@ -69,7 +70,8 @@ function matchList(
   const [matches, errors]: [Match[], FieldError[]] = [[], []]
   for (const entry of entries) {
     const { id, name, path } = entry
-    const error = (message: string) => errors.push({ field: `${path}.${id ? 'id' : 'name'}`, message })
+    const error = (message: string) =>
+      errors.push({ field: `${path}.${id ? 'id' : nameField(list)}`, message })
     const found = id === undefined ? (byName.get(nameKey(name)) ?? []) : [byId.get(id) ?? []].flat()
     const [before] = found
     const key = id === undefined ? `name ${nameKey(name)}` : `id ${id}`

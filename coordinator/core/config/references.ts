@@ -12,6 +12,7 @@ export const references = new Map<string, Reference>([
   ['escalation_policy_id', { written: 'escalation_policy', list: 'escalation_policies' }],
   ['team_policy_id', { written: 'team_policy', list: 'escalation_policies', owner: teamId }],
   ['mail_system_id', { written: 'mail_system', list: 'mail_systems' }],
+  ['monitor_id', { written: 'monitor', list: 'monitors' }],
   ['monitor_ids', { written: 'monitors', list: 'monitors' }],
 ])
 
@@ -21,7 +22,11 @@ export const writtenName = (name: string): string => references.get(name)?.writt
 export const writtenPath = (path: string): string => path.split('.').map(writtenName).join('.')
 
 export const withWrittenNames = <T>(value: T): T => renamed(value, writtenName) as T
-export const withApiNames = <T>(value: T): T => renamed(value, (name) => apiNames.get(name) ?? name) as T
+/** The `monitors` of a status page have that name in the API too. */
+export const withApiNames = <T>(list: List, value: T): T =>
+  renamed(value, (name) =>
+    list === 'status_pages' && name === 'monitors' ? name : (apiNames.get(name) ?? name),
+  ) as T
 
 function renamed(value: unknown, rename: (name: string) => string): unknown {
   if (Array.isArray(value)) return value.map((item) => renamed(item, rename))

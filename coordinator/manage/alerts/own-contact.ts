@@ -23,13 +23,23 @@ export async function followOwnContact(
   await lockSettings(tx.sql)
   const before = await readStored(tx)
   const isFirst = before.operator_destinations.length === 0 && before.operator_contact_id !== 'none'
-  if (before.operator_contact_id !== contact.id && !isFirst) return
+  if (before.operator_contact_id !== contact.id && (!isFirst || tx.keepsOperatorContact)) return
+  await copyToOperator(tx, before, methods.length === 0 ? null : contact.id, methods)
+}
+
+/** The caller holds `lockSettings`. */
+export async function copyToOperator(
+  tx: Tx,
+  before: StoredSettings,
+  operator_contact_id: StoredSettings['operator_contact_id'],
+  methods: readonly ReadDestination[],
+): Promise<void> {
   const changed: Partial<StoredSettings> = {
     // The contact gets the monthly test, so the copy needs none.
     operator_destinations: methods.map(
       ({ new_secret: _, options: { monthly_test: __, ...options }, ...method }) => ({ ...method, options }),
     ),
-    operator_contact_id: methods.length === 0 ? null : contact.id,
+    operator_contact_id,
   }
   for (const [name, value] of Object.entries(changed))
     await saveSetting(tx.sql, sealSetting(tx.secretKeys(), name, value))

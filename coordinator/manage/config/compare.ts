@@ -42,6 +42,7 @@ export const defaults: Partial<Record<List, Fields>> = {
   },
   monitors: { escalation_policy_id: null, mail_system_id: null, team_policy_id: null },
   maintenance_windows: { monitor_ids: null },
+  status_pages: { published: false, slug: null, host: null },
 }
 
 /** @throws RequestError */

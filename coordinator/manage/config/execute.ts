@@ -23,6 +23,7 @@ import { RequestError } from '../errors.ts'
 import { changeMailSystem, createMailSystem, removeMailSystem } from '../monitors/mail-systems.ts'
 import { changeWindow, createWindow, removeWindow } from '../monitors/maintenance-windows.ts'
 import { changeMonitor, createMonitor, removeMonitor } from '../monitors/monitors.ts'
+import { changeStatusPage, createStatusPage, removeStatusPage } from '../status/status-pages.ts'
 import { refuseIfMany } from './many-errors.ts'
 import { errorsAt, type Plan, type Step } from './plan.ts'
 import {
@@ -47,6 +48,7 @@ const operations: Record<List, Operations> = {
   mail_systems: [createMailSystem, changeMailSystem, removeMailSystem],
   monitors: [createMonitor, changeMonitor, removeMonitor],
   maintenance_windows: [createWindow, changeWindow, removeWindow],
+  status_pages: [createStatusPage, changeStatusPage, removeStatusPage],
 }
 
 /** Each moved or deleted monitor blocks its probes' results until the commit. */
@@ -76,7 +78,9 @@ export async function execute(
     ...of('change', 'monitors').filter((step) => !moved.has(step)),
     ...of('create', 'monitors'),
   ]
-  const small = ownedLists.filter((list) => list !== 'monitors' && list !== 'maintenance_windows')
+  const small = ownedLists.filter(
+    (list) => !['monitors', 'maintenance_windows', 'status_pages'].includes(list),
+  )
 
   await run.each(of('create', ...small).filter(({ owner }) => owner === teamId))
   await run.each([...of('create', 'service_levels'), ...of('change', 'service_levels')])
@@ -91,6 +95,8 @@ export async function execute(
   if (isWritten && steps.filter(({ action }) => action === 'create').length >= manyCreated)
     await refreshStatistics(tx.sql)
   await run.each(of('create', 'maintenance_windows'))
+  // In this order, so that a page can take over the slug or host of another.
+  for (const action of ['delete', 'change', 'create'] as const) await run.each(of(action, 'status_pages'))
 
   await run.each([...of('change', ...small), ...moved, ...of('change', 'maintenance_windows')])
   await run.each(of('delete', 'maintenance_windows', 'monitors'))

@@ -9,6 +9,7 @@ import { Directory } from '../../core/config/directory.ts'
 import {
   type Fields,
   type List,
+  nameField,
   type OwnedList,
   ownedLists,
   type Stored,
@@ -20,15 +21,18 @@ import { mapReferences, withWrittenNames } from '../../core/config/references.ts
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
 import { countMonitorsOf } from '../../store/config/snapshot.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
-import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'
+import { readStored } from '../access/settings.ts'
+import type { Tx } from '../actor.ts'
 import { fieldError } from '../errors.ts'
 import { showTarget } from '../monitors/login.ts'
 import { defaults, type StoredMethod, shownMethods } from './compare.ts'
+import { exportedOperatorContact } from './operator-contact.ts'
 import { loadOwned, loadUnowned } from './stored.ts'
 
 /** `named`: the name or id of the only customer to export. */
-export async function exportConfig(sql: Sql, whose: Whose, named?: string): Promise<Fields> {
+export async function exportConfig(tx: Tx, whose: Whose, named?: string): Promise<Fields> {
+  const { sql } = tx
   const unowned = await loadUnowned(sql, whose)
   const only = named === undefined ? undefined : new Directory(unowned).find('customers', null, named)
   if (only !== undefined && 'error' in only) throw fieldError('customer', only.error)
@@ -44,11 +48,11 @@ export async function exportConfig(sql: Sql, whose: Whose, named?: string): Prom
   const storedIn = (list: List, owner: string | null) => scopes.get(scopeOf(list, owner)) ?? []
   const levels = new Map(storedIn('service_levels', null).map(({ name, fields }) => [name, fields]))
   const written = (one: Stored, level?: Fields): Fields => {
-    const { name, ...fields } = withoutDefaults(one, level as ServiceLevel)
+    const { [nameField(one.list)]: name, ...fields } = withoutDefaults(one, level as ServiceLevel)
     if (whose !== null) delete fields.team_policy_id
     const needsId = one.list !== 'service_levels' && directory.isAmbiguous(one.id)
     const members = withWrittenNames(mapReferences(fields, (id) => directory.referenceTo(id)))
-    return { name, ...(needsId && { id: one.id }), ...members }
+    return { [nameField(one.list)]: name, ...(needsId && { id: one.id }), ...members }
   }
   // Include empty lists, so that pruning removes objects that are added to them later.
   const listsOf = (owner: string, lists: readonly OwnedList[], level?: Fields) =>
@@ -57,6 +61,7 @@ export async function exportConfig(sql: Sql, whose: Whose, named?: string): Prom
     ...(isWhole && {
       service_levels: storedIn('service_levels', null).map((level) => written(level)),
       team: listsOf(teamId, teamLists),
+      ...exportedOperatorContact(await readStored(tx), directory),
     }),
     customers: customers.map((customer) => ({
       ...written(customer),

@@ -91,6 +91,12 @@ export function planSteps(matching: Matching, stored: readonly Stored[], plannin
   return plan
 }
 
+/** The link of a page without a slug is a secret, so it does not move to another installation. */
+export const newLinkNotes = (steps: readonly Step[]): string[] =>
+  steps
+    .filter(({ action, list, fields }) => action === 'create' && list === 'status_pages' && !fields.slug)
+    .map(({ name, customer }) => `The status page "${name}" of ${customer} gets a new link.`)
+
 export const errorsAt = (path: string, errors: readonly FieldError[]): FieldError[] =>
   errors.map(({ field, message }) => ({ field: `${path}.${writtenPath(field)}`, message }))
 

@@ -1,24 +1,18 @@
 /** The stored configuration, in the form in which it is compared and exported. */
 import { isoTime } from '../../../common/durations.ts'
-import type { List, Stored } from '../../core/config/entries.ts'
+import { type Fields, type List, nameField, type Stored } from '../../core/config/entries.ts'
 import { currentOverrides } from '../../core/config/overrides.ts'
-import {
-  type Owned,
-  readCustomers,
-  readLevels,
-  readOwned,
-  readSecretsOf,
-} from '../../store/config/snapshot.ts'
+import { readCustomers, readLevels, readOwned, readSecretsOf } from '../../store/config/snapshot.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'
 import type { Tx } from '../actor.ts'
 
-const entriesOf = (list: List, rows: readonly (Omit<Owned, 'customer_id'> & Partial<Owned>)[]): Stored[] =>
+const entriesOf = (list: List, rows: readonly (Fields & { id: string; customer_id?: string })[]): Stored[] =>
   rows.map(({ id, customer_id = null, ...fields }) => ({
     list,
     owner: customer_id,
     id,
-    name: fields.name,
+    name: String(fields[nameField(list)]),
     fields,
   }))
 
@@ -46,8 +40,12 @@ export async function loadOwned(sql: Sql, owners: string[], nowMs: number): Prom
     ...one,
     overrides: currentOverrides(one.overrides, nowMs),
   }))
-  return Object.entries({ ...lists, schedules, maintenance_windows: windows }).flatMap(([list, rows]) =>
-    entriesOf(list as List, rows),
+  const status_pages = lists.status_pages.map((page) => ({
+    ...page,
+    monitors: page.monitors.filter(({ monitor_id }) => monitorIds.has(monitor_id)),
+  }))
+  return Object.entries({ ...lists, schedules, status_pages, maintenance_windows: windows }).flatMap(
+    ([list, rows]) => entriesOf(list as List, rows),
   )
 }
 

@@ -6,6 +6,7 @@ import { isReservedHost } from '../../core/status/address.ts'
 import { announce } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { isDuplicate } from '../../store/db/errors.ts'
+import { withSavepoint } from '../../store/db/savepoint.ts'
 import { monitorsUnder } from '../../store/monitors/maintenance.ts'
 import {
   deleteStatusPage,
@@ -23,13 +24,12 @@ export async function createStatusPage(
   tx: Tx,
   actor: Actor,
   input: Static<typeof NewStatusPage>,
-  publicUrl: string,
 ): Promise<StatusPageRow> {
   const customer_id = customerOf(actor, input.customer_id)
   await requireCustomer(tx.sql, customer_id)
   const blank = { id: uuidv7(tx.runtime), published: false, slug: null, host: null, token: newToken(tx) }
   const page = { ...blank, ...input, customer_id }
-  if (page.host !== null) checkHost(actor, page.host, publicUrl)
+  if (page.host !== null) checkHost(tx, actor, page.host)
   await checkMonitors(tx.sql, page)
   await audit(tx, actor, 'status_page.create', page, input)
   return await withinLimits(tx, page, ['status_pages'], () => save(tx.sql, actor, page))
@@ -39,11 +39,10 @@ export async function changeStatusPage(
   tx: Tx,
   actor: Actor,
   { id, ...change }: ById & Static<typeof StatusPageChange>,
-  publicUrl: string,
 ): Promise<StatusPageRow> {
   const before = await lockedStatusPage(tx.sql, actor, id)
   const page = { ...before, ...change }
-  if (page.host !== before.host) checkHost(actor, page.host, publicUrl)
+  if (page.host !== before.host) checkHost(tx, actor, page.host)
   if (change.monitors !== undefined) await checkMonitors(tx.sql, page)
   await audit(tx, actor, 'status_page.change', page, change)
   return await save(tx.sql, actor, page)
@@ -84,7 +83,8 @@ const newToken = ({ runtime }: Tx): string => `p_${Buffer.from(runtime.randomByt
 
 async function save(sql: Sql, actor: Actor, page: Omit<StatusPageRow, 'created_at'>): Promise<StatusPageRow> {
   try {
-    await saveStatusPage(sql, page)
+    // An apply continues after a refusal, to report all errors.
+    await withSavepoint(sql, () => saveStatusPage(sql, page))
   } catch (error) {
     const taken = ['slug', 'host'].find((field) => isDuplicate(error, `status_pages_${field}`))
     throw taken === undefined ? error : fieldError(taken, 'is taken by another status page', 'CONFLICT')
@@ -93,9 +93,9 @@ async function save(sql: Sql, actor: Actor, page: Omit<StatusPageRow, 'created_a
   return await known(sql, actor, page.id)
 }
 
-function checkHost(actor: Actor, host: string | null, publicUrl: string): void {
+function checkHost({ setup }: Tx, actor: Actor, host: string | null): void {
   if (actor.scope !== 'operator') throw fieldError('host', 'can only be changed by an operator', 'FORBIDDEN')
-  if (host !== null && isReservedHost(host, publicUrl))
+  if (host !== null && isReservedHost(host, setup?.publicUrl ?? 'http://localhost'))
     throw fieldError('host', "must not be the installation's own host name, localhost or an IP address")
 }
 

@@ -10,9 +10,10 @@ import type { Sql } from '../db/connection.ts'
 import { ofCustomer, only, type Whose } from '../db/listing.ts'
 import { settingColumns } from '../monitors/monitor-columns.ts'
 import type { EncryptedSecret } from '../monitors/secrets.ts'
+import type { StatusPageRow } from '../status/pages.ts'
 
 type Named = { id: string; name: string }
-export type Owned = Named & { customer_id: string }
+type Owned = Named & { customer_id: string }
 
 /** False if another transaction is changing this configuration. Held until the transaction ends. */
 export async function tryLockConfig(sql: Sql, whose: Whose): Promise<boolean> {
@@ -64,6 +65,9 @@ export async function readOwned(sql: Sql, owners: string[]) {
     maintenance_windows: await sql<(Owned & { monitor_ids: string[] | null; schedule: Schedule })[]>`
       select id, customer_id, name, monitor_ids, schedule
       from maintenance_windows where ${isOwned()} and valid_until is null order by name, id`,
+    status_pages: await sql<Omit<StatusPageRow, 'token' | 'created_at'>[]>`
+      select id, customer_id, title, published, slug, host, monitors
+      from status_pages where ${isOwned()} order by title, id`,
   }
 }
 
