@@ -120,7 +120,9 @@ export function teamJourney() {
       })
       const buffer = Buffer.from(['\ufeffOur clients;;;', 'CLIENT;Server;Port;Types', ...rows].join('\r\n'))
       await ann.press('Overview', 'Add monitor', 'Import a spreadsheet')
-      await ann.field('CSV file').setInputFiles({ name: 'clients.csv', mimeType: 'text/csv', buffer })
+      await ann
+        .field('Excel or CSV file')
+        .setInputFiles({ name: 'clients.csv', mimeType: 'text/csv', buffer })
       await ann.choose('Default service level', 'managed: 3 locations, interval ≥ 15 s')
       await ann.press('Preview', 'Import 60 rows')
       await ann.see('Created 60 customers and 60 monitors.')

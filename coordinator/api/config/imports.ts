@@ -1,22 +1,29 @@
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
-import { Import, ImportQuery, NewImport } from '../../contract/config/imports.ts'
+import { Import, ImportLayout, ImportQuery, LayoutQuery, NewImport } from '../../contract/config/imports.ts'
 import { query } from '../../contract/schemas.ts'
+import { withoutRepeats } from '../../core/imports/duplicates.ts'
+import { columnTitle, examplesOf, findLayout, layoutProblem } from '../../core/imports/layout.ts'
 import { importBytesMax, importState } from '../../core/imports/rows.ts'
+import type { Sheet } from '../../core/imports/sheet.ts'
+import { readTable } from '../../core/imports/table.ts'
 import { fieldError } from '../../manage/errors.ts'
 import { createImport, readImport, removeImport, startImport } from '../../manage/imports/imports.ts'
 import { change } from '../change.ts'
 import type { ApiServer, RouteContext } from '../context.ts'
 import { resourceRoutes } from '../resource.ts'
 import { fileRoute } from './file-route.ts'
+import { decodeTable, readCsv } from './read-csv.ts'
 import { readRows } from './read-rows.ts'
-import { decodeTable, readTable } from './read-table.ts'
+import { isWorkbook, readWorkbook } from './read-workbook.ts'
 
 const tooLarge = `The table must be at most ${importBytesMax / 2 ** 20} MiB: split it into several imports`
+/** The content decides how a file is read: Windows calls a CSV file application/vnd.ms-excel. */
+const fileTypes = /^(?:text\/(?:csv|tab-separated-values)|application\/(?:octet-stream|vnd\.))/
 
 export function registerImports(app: ApiServer, context: RouteContext): void {
-  // Use a separate scope, because no other route accepts CSV.
+  // Use a separate scope, because no other route accepts a file as its body.
   app.register(async (scope) => registerUpload(scope.withTypeProvider(), context))
   const routes = resourceRoutes(app, context, {
     ...{ path: 'imports', name: 'import', Shown: Import, ofOperator: true },
@@ -38,29 +45,67 @@ export function registerImports(app: ApiServer, context: RouteContext): void {
 }
 
 function registerUpload(app: ApiServer, context: RouteContext): void {
-  app.addContentTypeParser<Buffer>('text/csv', { parseAs: 'buffer' }, (_, bytes, done) =>
-    done(null, { csv_base64: bytes.toString('base64') }),
+  app.addContentTypeParser<Buffer>(fileTypes, { parseAs: 'buffer' }, (_, bytes, done) =>
+    done(null, { file_base64: bytes.toString('base64') }),
+  )
+  // JSON escapes and base64 make the body larger than the table.
+  const takesTable = () => fileRoute('operator', 2 * importBytesMax, tooLarge)
+  app.post(
+    '/imports/columns',
+    {
+      ...takesTable(),
+      schema: {
+        tags: ['imports'],
+        summary: 'Show how the columns of a spreadsheet are read',
+        description: 'Takes the same body as an upload, and stores nothing.',
+        querystring: LayoutQuery,
+        body: NewImport,
+        response: { 200: ImportLayout },
+      },
+    },
+    async ({ body, query }): Promise<ImportLayout> => {
+      const sheets = await sheetsOf(body)
+      const layout = findLayout(sheets, query)
+      return {
+        sheets: namesOf(sheets),
+        sheet: layout.sheet.name,
+        header_row: layout.headerRow,
+        columns: layout.fields.map((field, index) => ({
+          heading: columnTitle(layout, index),
+          examples: examplesOf(layout, index),
+          field,
+        })),
+        problem: layoutProblem(layout),
+      }
+    },
   )
   app.post(
     '/imports',
     {
-      // JSON escapes and base64 make the body larger than the table.
-      ...fileRoute('operator', 2 * importBytesMax, tooLarge),
+      ...takesTable(),
       schema: {
         tags: ['imports'],
         summary: 'Upload a spreadsheet of customers and domains',
         description:
           'Prepares a preview, and creates nothing until the import is started. The body may also be the ' +
-          'file itself, as `text/csv`.',
+          'file itself, as `text/csv` or `application/octet-stream`.',
         querystring: ImportQuery,
         body: NewImport,
         response: { 202: Import },
       },
     },
-    (request, reply) => {
-      const { rows, ignored_columns } = readTable(textOf(request.body))
+    async (request, reply) => {
+      const sheets = await sheetsOf(request.body)
+      const layout = findLayout(sheets, request.query)
+      const table = readTable(layout)
       const { service_level = 'standard', preset = 'classic' } = request.query
-      const upload = { service_level, preset, ignored_columns, rows: readRows(rows) }
+      const upload = {
+        service_level,
+        preset,
+        ignored_columns: table.ignored_columns,
+        ignored_sheets: namesOf(sheets.filter((sheet) => sheet !== layout.sheet)),
+        rows: readRows(table),
+      }
       return change(context, { request, reply: reply.code(202) }, async (tx) =>
         showImport(await createImport(tx, request.identity, upload)),
       )
@@ -68,19 +113,28 @@ function registerUpload(app: ApiServer, context: RouteContext): void {
   )
 }
 
-function textOf({ csv, csv_base64 }: Static<typeof NewImport>): string {
-  if ((csv === undefined) === (csv_base64 === undefined))
-    throw fieldError('csv', 'or csv_base64 is required, and only one of them')
-  const bytes = csv === undefined ? Buffer.from(csv_base64 ?? '', 'base64') : Buffer.from(csv)
+const namesOf = (sheets: readonly Sheet[]): string[] => sheets.flatMap(({ name }) => name ?? [])
+
+async function sheetsOf({ csv, csv_base64, file_base64 }: Static<typeof NewImport>): Promise<Sheet[]> {
+  const [content, other] = [csv, csv_base64, file_base64].filter((one) => one !== undefined)
+  if (content === undefined || other !== undefined)
+    throw fieldError('csv', 'or file_base64 is required, and only one of them')
+  const bytes = Buffer.from(content, csv === undefined ? 'base64' : 'utf8')
   if (bytes.length > importBytesMax) throw new MailscoutError('BODY_TOO_LARGE', tooLarge)
-  return csv ?? decodeTable(bytes)
+  return isWorkbook(bytes) ? await readWorkbook(bytes) : [readCsv(csv ?? decodeTable(bytes))]
 }
 
 function showImport({ rows, ...record }: Awaited<ReturnType<typeof readImport>>): Import {
-  const { id, service_level, preset, ignored_columns, is_started, created_at } = record
+  const { id, service_level, preset, ignored_columns, ignored_sheets, is_started, created_at } = record
   return {
-    ...{ id, state: importState(is_started, rows), service_level, preset, ignored_columns },
-    rows: rows.map(({ outcome, ...row }) => ({ ...row, ...outcome })),
+    ...{ id, state: importState(is_started, rows), service_level, preset, ignored_columns, ignored_sheets },
+    rows: withoutRepeats(rows).map(({ outcome: { details, warnings = [], ...outcome }, ...row }) => ({
+      ...row,
+      ...outcome,
+      warnings,
+      // Rows that 0.3 stored have no details.
+      details: outcome.created.map((label, index) => ({ label, settings: details?.[index]?.settings ?? '' })),
+    })),
     created_at: isoTime(created_at),
   }
 }

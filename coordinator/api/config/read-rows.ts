@@ -9,13 +9,15 @@ import { NewMonitor } from '../../contract/monitors/monitors.ts'
 import { Target } from '../../contract/monitors/target.ts'
 import { query } from '../../contract/schemas.ts'
 import { nameKey } from '../../core/config/entries.ts'
-import type { Cells } from '../../core/imports/columns.ts'
+import type { Cells, Column } from '../../core/imports/columns.ts'
+import { markDuplicates } from '../../core/imports/duplicates.ts'
+import { namedAfter, shortened } from '../../core/imports/monitor-names.ts'
 import { customerSettings, noOutcome, type RowMonitor, type RowRequest } from '../../core/imports/rows.ts'
+import type { Table } from '../../core/imports/table.ts'
 import { countries } from '../../core/sms/phone-numbers.ts'
 import { inUnicode } from '../../core/text/international-domains.ts'
 import type { ImportRow } from '../../store/config/imports.ts'
 import { type Checked, partChecker } from './file-route.ts'
-import type { TableRow } from './read-table.ts'
 
 class RowError extends Error {}
 
@@ -38,9 +40,9 @@ function valid<T>({ value, errors }: Checked<T>, columns: Record<string, string>
   throw new RowError(sentences.join(' '))
 }
 
-export function readRows(table: readonly TableRow[]): ImportRow[] {
+export function readRows({ rows, optional }: Table): ImportRow[] {
   const customers = new Map<string, RowRequest['customer']>()
-  return table.map(({ number, cells, surplus }) => {
+  const read = rows.map(({ number, cells, error, isHidden }): ImportRow => {
     const shown = (text = '') => text.slice(0, 200).toWellFormed()
     const row = {
       number,
@@ -48,24 +50,30 @@ export function readRows(table: readonly TableRow[]): ImportRow[] {
       subject: shown(cells.domain ?? cells.address ?? cells.host),
     }
     try {
-      if (surplus)
-        throw new RowError('The row has more cells than the header: put quotes around such a cell.')
-      const request = {
+      if (error !== null) throw new RowError(error)
+      const request: RowRequest = {
         ...readMonitors(cells),
-        ...readContact(cells),
+        ...readOptionalContact(cells, optional),
         customer: readCustomer(cells, customers),
       }
+      if (isHidden) request.warnings = [...(request.warnings ?? []), 'The row is hidden in the workbook.']
       return { ...row, state: request.discover ? 'queued' : 'checking', request, outcome: noOutcome }
     } catch (error) {
       if (!(error instanceof RowError)) throw error
       return { ...row, state: 'failed', request: null, outcome: { ...noOutcome, error: error.message } }
     }
   })
+  return markDuplicates(read)
 }
 
-const countryNames = new Intl.DisplayNames('en', { type: 'region' })
+/** The languages in which the heading Country is guessed. English is last, and so wins. */
+const countryNames = ['de', 'fr', 'es', 'it', 'nl', 'pt', 'en'].map(
+  (language) => new Intl.DisplayNames(language, { type: 'region' }),
+)
 const countryCodes = new Map<string, string>([
-  ...countries.map((code): [string, string] => [nameKey(countryNames.of(code) ?? code), code]),
+  ...countryNames.flatMap((names) =>
+    countries.map((code): [string, string] => [nameKey(names.of(code) ?? code), code]),
+  ),
   ['uk', 'GB'],
   ['usa', 'US'],
 ])
@@ -90,20 +98,43 @@ function readCustomer(cells: Cells, earlier: Map<string, RowRequest['customer']>
   return shared
 }
 
-/** The `contact` column holds a name or, if the other contact columns are empty, an address or number. */
+const methodColumns = { email: 'contact_email', sms: 'contact_phone' } as const
+
+/** What an optional column holds does not keep a customer from being monitored. */
+function readOptionalContact(
+  cells: Cells,
+  optional: readonly Column[],
+): Pick<RowRequest, 'contact' | 'optional_methods' | 'warnings'> {
+  if (optional.length === 0) return readContact(cells)
+  const optional_methods = Object.entries(methodColumns).flatMap(([kind, column]) =>
+    optional.includes(cells[column] ? column : 'contact') ? kind : [],
+  )
+  try {
+    return { ...readContact(cells), optional_methods }
+  } catch (error) {
+    const isRequired = Object.values(methodColumns).some(
+      (column) => cells[column] && !optional.includes(column),
+    )
+    if (isRequired || !(error instanceof RowError)) throw error
+    return { warnings: [error.message] }
+  }
+}
+
+/** The `contact` column holds a name, or an address or number that no other column gives. */
 function readContact({ contact, contact_email, contact_phone }: Cells): Pick<RowRequest, 'contact'> {
-  const isAlone = contact !== undefined && contact_email === undefined && contact_phone === undefined
-  const email = isAlone && contact.includes('@') ? contact : contact_email
-  const phone = isAlone && /^[+(\d][\d\s()./-]+$/.test(contact) ? contact : contact_phone
+  const email = contact_email ?? (/\S@\S/.test(contact ?? '') ? contact : undefined)
+  const phone = contact_phone ?? (/^[+(\d][\d\s()./-]{5,}$/.test(contact ?? '') ? contact : undefined)
+  const listed = email?.split(/[\s,;]+/).filter(Boolean) ?? []
+  const emails = listed.every((one) => one.includes('@')) ? [...new Set(listed)] : [email]
   const methods = [
-    ...(email ? [{ kind: 'email', address: email }] : []),
+    ...emails.map((address) => ({ kind: 'email', address })),
     ...(phone ? [{ kind: 'sms', address: phone }] : []),
   ]
-  if (isAlone && methods.length === 0)
+  if (contact !== undefined && methods.length === 0)
     throw new RowError('The contact cannot be alerted: fill in Contact email or Contact phone.')
   if (methods.length === 0) return {}
   const columns = { name: 'contact', address: 'contact address' }
-  return { contact: valid(checkContact({ name: contact ?? email ?? phone, methods }), columns) }
+  return { contact: valid(checkContact({ name: contact ?? methods[0]?.address, methods }), columns) }
 }
 
 function readTypes(cell = ''): string[] {
@@ -133,14 +164,18 @@ function readMonitors(cells: Cells): Pick<RowRequest, 'monitors' | 'discover'> {
     if (cells.host ?? cells.port) throw new RowError('A round trip is sent to the MX: remove host and port.')
     return { monitors }
   }
-  if (cells.host !== undefined) return { monitors: [...monitors, ...serviceChecks(cells, services)] }
+  const domain = subject?.slice(subject.lastIndexOf('@') + 1)
+  if (cells.host !== undefined) {
+    const checks = serviceChecks(cells, services)
+    return { monitors: [...monitors, ...(domain ? namedAfter(domain, checks, true) : checks)] }
+  }
   if (cells.port !== undefined) throw new RowError('The port needs a host.')
-  if (subject === undefined) throw new RowError('The row has no domain, address or host.')
-  return { monitors, discover: { domain: subject.slice(subject.lastIndexOf('@') + 1), types: services } }
+  if (domain === undefined) throw new RowError('The row has no domain, address or host.')
+  return { monitors, discover: { domain, types: services } }
 }
 
 const monitor = (name: string, kind: string, target: object): RowMonitor =>
-  valid(checkMonitor({ name: [...name].slice(0, 120).join(''), kind, target }))
+  valid(checkMonitor({ name: shortened(name), kind, target }))
 
 function roundTrip(address: string | undefined): RowMonitor {
   if (!address?.includes('@'))

@@ -1,7 +1,9 @@
 import { type Static, Type } from 'typebox'
+import { columnNames } from '../../core/imports/columns.ts'
 import { importStates, rowStates } from '../../core/imports/rows.ts'
+import { headerRowsMax } from '../../core/imports/sheet.ts'
 import { Preset } from '../monitors/monitor-settings.ts'
-import { field, Id, Int, LevelName, oneOf, orNull, query, Text, Time } from '../schemas.ts'
+import { field, Id, Int, LevelName, Name, oneOf, orNull, query, Text, Time } from '../schemas.ts'
 
 const Content = (expects: string, description: string, example: string) =>
   Type.Optional(Type.String({ verbatim: true, expects, description, examples: [example] }))
@@ -11,16 +13,35 @@ const csv = 'Customer,Domain\nAcme,acme.example'
 export const NewImport = Type.With(
   query({
     csv: Content('the text of a table', 'The table as text: CSV, or cells copied from a spreadsheet', csv),
-    csv_base64: Content(
+    file_base64: Content(
       'a file in base64',
-      'Instead of `csv`: the bytes of a CSV file in UTF-8, UTF-16 or Windows-1252',
-      'Q3VzdG9tZXIsRG9tYWluCkFjbWUsYWNtZS5leGFtcGxl',
+      'Instead of `csv`: the bytes of an .xlsx workbook, or of a CSV file in UTF-8, UTF-16 or Windows-1252',
+      btoa(csv),
     ),
+    csv_base64: Content('a file in base64', 'Another name for `file_base64`', btoa(csv)),
   }),
   { examples: [{ csv }] },
 )
 
+const HeaderRow = Type.Integer({ minimum: 0, maximum: headerRowsMax })
+
+export const LayoutQuery = query({
+  sheet: Type.Optional(field(Name, 'The sheet to read. Default: the first visible one with known headings')),
+  header_row: Type.Optional(
+    field(HeaderRow, 'The row with the headings, or 0 for none. Default: guessed', 1),
+  ),
+  columns: Type.Optional(
+    field(
+      Text,
+      `The field of each column from left to right, or nothing to ignore it: ${columnNames.join(', ')}. ` +
+        'Default: guessed',
+      'customer,,domain',
+    ),
+  ),
+})
+
 export const ImportQuery = query({
+  ...LayoutQuery.properties,
   service_level: Type.Optional(
     field(LevelName, 'The service level of new customers whose row names none. Default: standard'),
   ),
@@ -29,6 +50,22 @@ export const ImportQuery = query({
 
 const sentences = (description: string, ...example: string[]) =>
   Type.Array(Text, { description, examples: [example] })
+
+export const ImportLayout = Type.Object({
+  sheets: sentences('The visible sheets of a workbook that have cells', 'Customers'),
+  sheet: field(orNull(Text), 'The sheet that is read; null for CSV', 'Customers'),
+  header_row: field(HeaderRow, 'The row with the headings, or 0 for none', 1),
+  columns: Type.Array(
+    Type.Object({
+      heading: field(Text, 'Its heading, or else its letter', 'Kunde'),
+      examples: sentences('Its first values', 'Acme'),
+      field: field(orNull(Text), 'What it is read as; null if it is ignored', 'customer'),
+    }),
+    { description: 'The columns from left to right' },
+  ),
+  problem: field(orNull(Text), 'Why an upload with these columns would be refused; otherwise null', null),
+})
+export type ImportLayout = Static<typeof ImportLayout>
 
 const Row = Type.Object({
   number: field(Int, 'Its number in the spreadsheet, counting the header and empty rows', 2),
@@ -40,7 +77,16 @@ const Row = Type.Object({
     'ready',
   ),
   created: sentences('What it has created, or will create', 'customer Acme', 'monitor MX mx.acme.example'),
-  existing: sentences('What it names that exists already'),
+  details: Type.Array(
+    Type.Object({
+      label: field(Text, 'An entry of `created`', 'contact Ann'),
+      settings: field(Text, 'What is stored for it', 'SMS +61412345678'),
+    }),
+    { description: 'The settings of what it creates' },
+  ),
+  existing: sentences('What it names that exists already, or that an earlier row creates'),
+  duplicate_of: field(orNull(Int), 'The earlier row that it repeats; otherwise null', null),
+  warnings: sentences('What to check, such as a phone number that cannot be used'),
   left_out: sentences('What it does not create, and why'),
   error: field(orNull(Text), 'Why it failed; otherwise null', null),
 })
@@ -55,6 +101,7 @@ export const Import = Type.Object({
   service_level: field(LevelName, 'The service level of new customers whose row names none'),
   preset: field(Preset, 'The preset of its round trips'),
   ignored_columns: sentences('The headings that were not recognized', 'Notes'),
+  ignored_sheets: sentences('The other visible sheets of the workbook', 'Prices'),
   rows: Type.Array(Row, { description: 'The rows below the header, without empty ones' }),
   created_at: field(Time, 'When it was uploaded. It is deleted 7 days later', '2026-10-05T08:30:41.502Z'),
 })

@@ -8,6 +8,8 @@
  */
 
 import type { Kind, ServiceKind } from '../../../common/monitor-types/kinds.ts'
+import type { List } from '../config/entries.ts'
+
 export const rowStates = ['queued', 'discovering', 'checking', 'ready', 'imported', 'failed'] as const
 export type RowState = (typeof rowStates)[number]
 
@@ -18,18 +20,35 @@ export type RowMonitor = { name: string; kind: Kind; target: object }
 
 export const customerSettings = ['service_level', 'country', 'time_zone'] as const
 
+export type RowContact = { name: string; methods: { kind: 'sms' | 'email'; address: string }[] }
+
 export type RowRequest = {
   customer: { name: string } & Partial<Record<(typeof customerSettings)[number], string>>
-  contact?: { name: string; methods: { kind: 'sms' | 'email'; address: string }[] }
+  contact?: RowContact
+  /** The kinds of method that are left out if they are unusable, instead of failing the row. */
+  optional_methods?: string[]
   monitors: RowMonitor[]
   /** If `types` is empty, the recommended monitors are created. */
   discover?: { domain: string; types: ServiceKind[]; is_repeated?: boolean }
   /** What the discovery found and did not choose. */
   left_out?: string[]
+  warnings?: string[]
+  /** The number of an earlier row that asks for the same. */
+  duplicate_of?: number
 }
 
+/** Within a customer, `key` is equal for the same thing. */
+export type Creation = { list: List; key: string; label: string; settings: string }
+
 /** Sentences and labels for people. In a preview, `created` is what would be created. */
-export type RowOutcome = { created: string[]; existing: string[]; left_out: string[]; error: string | null }
+export type RowOutcome = {
+  created: string[]
+  existing: string[]
+  left_out: string[]
+  error: string | null
+  details?: Creation[]
+  warnings?: string[]
+}
 
 export const noOutcome: RowOutcome = { created: [], existing: [], left_out: [], error: null }
 

@@ -10,10 +10,19 @@ import {
   nouns,
   type Stored,
 } from '../../core/config/entries.ts'
-import { customerSettings, type RowMonitor, type RowRequest } from '../../core/imports/rows.ts'
-import { isDifferentTarget } from '../monitors/target-identity.ts'
+import { contactExists } from '../../core/imports/duplicates.ts'
+import { nameLengthMax, shortened } from '../../core/imports/monitor-names.ts'
+import {
+  customerSettings,
+  type RowContact,
+  type RowMonitor,
+  type RowRequest,
+} from '../../core/imports/rows.ts'
+import type { Country } from '../../core/sms/phone-numbers.ts'
+import { targetKey } from '../monitors/target-identity.ts'
+import { describeMethods, usableContact } from './row-contact.ts'
 
-const nameLengthMax = 120
+export const policyName = ({ name }: RowContact): string => shortened(`Alert ${name}`)
 
 export const label = (list: List, name: string): string => `${nouns[list]} ${name}`
 
@@ -29,21 +38,39 @@ export const customerOnly = ({ customer: { name } }: RowRequest): Desired => ({
 })
 
 export function desiredOf(
-  { customer, contact, monitors }: RowRequest,
+  request: RowRequest,
   serviceLevel: string,
   stored: readonly Stored[],
-): { desired: Desired; existing: string[]; left_out: string[] } {
+): {
+  desired: Desired
+  existing: string[]
+  left_out: string[]
+  warnings: string[]
+  contact: RowContact | undefined
+} {
+  const { customer, monitors } = request
   const isNamed = (name: string) => (one: { name: string }) => nameKey(one.name) === nameKey(name)
   const known = stored.filter(({ list }) => list === 'customers').find(isNamed(customer.name))
   const owned = (wanted: List) => stored.filter(({ list, owner }) => list === wanted && owner === known?.id)
   const existing = known ? [label('customers', known.name)] : []
+  const settings: Fields = known?.fields ?? { service_level: serviceLevel, ...customer }
+  const level = stored
+    .filter(({ list }) => list === 'service_levels')
+    .find(isNamed(`${settings.service_level}`))
+  const { contact, warnings } = usableContact(request, {
+    country: (settings.country ?? null) as Country | null,
+    hasSms: (level?.fields.channels as string[] | undefined)?.includes('sms') ?? true,
+  })
+  const held = contact && (owned('contacts').find(isNamed(contact.name))?.fields as RowContact | undefined)
+  if (held && contact.methods.some(({ address }) => !held.methods.some((one) => one.address === address)))
+    warnings.push(contactExists(describeMethods(contact.methods)))
   const unlessStored = (list: List, one: Entry): Entry[] => {
     const same = owned(list).find(isNamed(one.name))
     if (same !== undefined) existing.push(label(list, same.name))
     return same === undefined ? [one] : []
   }
   const policy = contact && {
-    name: shortened(`Alert ${contact.name}`, nameLengthMax),
+    name: policyName(contact),
     steps: [{ after_s: 0, contact_ids: [contact.name] }],
   }
   const alerting = contact &&
@@ -54,7 +81,8 @@ export function desiredOf(
   const taken = owned('monitors').map(({ fields }) => fields as RowMonitor)
   const added: Entry[] = []
   for (const monitor of monitors) {
-    const same = taken.find((other) => testsTheSame(monitor, other))
+    const key = monitorKey(monitor)
+    const same = taken.find((other) => other.kind === monitor.kind && monitorKey(other) === key)
     if (same !== undefined) existing.push(label('monitors', same.name))
     else {
       const named = { ...monitor, name: freeName(monitor.name, taken) }
@@ -69,16 +97,13 @@ export function desiredOf(
     left_out.push(`Monitors that exist keep their escalation policy, and do not get "${policy.name}".`)
   const own = known ? { name: known.name } : { service_level: serviceLevel, ...customer }
   const desired = { customers: [{ ...entry('customer', own), lists: { ...alerting, monitors: added } }] }
-  return { desired, existing, left_out }
+  return { desired, existing, left_out, warnings, contact }
 }
 
-/** Compares targets, not names, so that a monitor is recognized after it was renamed or given a login. */
-function testsTheSame(one: RowMonitor, other: RowMonitor): boolean {
-  const placeOf = ({ kind, target }: RowMonitor) => {
-    const { auth: _, ...place } = target as { auth?: object }
-    return completeTarget(kind, place as MonitorTarget)
-  }
-  return one.kind === other.kind && !isDifferentTarget(placeOf(one), placeOf(other))
+/** By target, not by name, so that a monitor is recognized after it was renamed or given a login. */
+export function monitorKey({ kind, target }: RowMonitor): string {
+  const { auth: _, ...place } = target as { auth?: object }
+  return `${kind} ${targetKey(completeTarget(kind, place as MonitorTarget))}`
 }
 
 function freeName(wanted: string, taken: readonly { name: string }[]): string {
@@ -88,5 +113,3 @@ function freeName(wanted: string, taken: readonly { name: string }[]): string {
     name = `${shortened(wanted, nameLengthMax - 10)} (${count})`
   return name
 }
-
-const shortened = (text: string, length: number): string => [...text].slice(0, length).join('')

@@ -15,7 +15,13 @@ import type { Sql } from '../../store/db/connection.ts'
 import { type Actor, audit, type ById, type Tx } from '../actor.ts'
 import { fieldError, found } from '../errors.ts'
 
-export type Upload = { service_level: string; preset: Preset; ignored_columns: string[]; rows: ImportRow[] }
+export type Upload = {
+  service_level: string
+  preset: Preset
+  ignored_columns: string[]
+  ignored_sheets: string[]
+  rows: ImportRow[]
+}
 
 export async function createImport(tx: Tx, actor: Actor, { rows, ...upload }: Upload) {
   const level = await findServiceLevelByName(tx.sql, upload.service_level)

@@ -7,6 +7,7 @@ import { isMailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { propose } from '../../core/discovery/propose.ts'
 import { chooseProposals, freeDiscoverySlots } from '../../core/imports/discovered.ts'
+import { namedAfter } from '../../core/imports/monitor-names.ts'
 import type { RowOutcome } from '../../core/imports/rows.ts'
 import type { DatabaseContext } from '../../flow/context.ts'
 import type { HeavyWork } from '../../flow/heavy-work.ts'
@@ -30,10 +31,11 @@ import type { Sql } from '../../store/db/connection.ts'
 import { dryRun } from '../../store/db/dry-run.ts'
 import { isConnectionError, isLostRace } from '../../store/db/errors.ts'
 import { insertDiscovery, lockDiscoveryLoad, readFleetAbilities } from '../../store/monitors/discoveries.ts'
-import type { ManageContext } from '../actor.ts'
+import type { ManageContext, Tx } from '../actor.ts'
 import { applyConfig, loadSnapshot } from '../config/apply.ts'
 import { type FieldError, RequestError } from '../errors.ts'
 import { applyPreset } from '../monitors/monitors.ts'
+import { describeStep } from './describe-step.ts'
 import { customerOnly, desiredOf, label } from './desired-row.ts'
 
 type Context = DatabaseContext & { heavyWork: HeavyWork }
@@ -92,7 +94,7 @@ async function takeReports(sql: Sql): Promise<boolean> {
       propose({ subject, probe_id, report }, fleet),
       types,
     )
-    const monitors = [...request.monitors, ...found]
+    const monitors = [...request.monitors, ...namedAfter(subject, found)]
     if (monitors.length === 0)
       await fail(sql, row, 'No working mail server was found: check the domain, or give the host.', left_out)
     else
@@ -125,9 +127,13 @@ export async function applyRow(context: ManageContext, row: DueRow): Promise<boo
   const { system } = context.database
   const apply = async (sql: Sql): Promise<RowOutcome | undefined> => {
     if (!(await tryLockConfig(sql, null)) || !(await lockRow(sql, row))) return undefined
-    const tx = { ...context, sql }
+    const tx: Tx = { ...context, sql, keepsOperatorContact: true }
     const snapshot = await loadSnapshot(tx, row.actor, customerOnly(row.request))
-    const { desired, existing, left_out } = desiredOf(row.request, row.service_level, snapshot.stored)
+    const { desired, existing, left_out, warnings, contact } = desiredOf(
+      row.request,
+      row.service_level,
+      snapshot.stored,
+    )
     const { steps } = await applyConfig(tx, row.actor, desired, snapshot)
     const names = steps.flatMap(({ list, name }) => (list === 'monitors' ? name : []))
     if (row.preset === 'quick' && row.is_started) {
@@ -148,6 +154,8 @@ export async function applyRow(context: ManageContext, row: DueRow): Promise<boo
       existing,
       left_out: [...left_out, ...(row.request.left_out ?? [])],
       error: null,
+      details: steps.map((step) => describeStep(step, contact, row.preset)),
+      warnings: [...(row.request.warnings ?? []), ...warnings],
     }
     await advanceRow(sql, row, { state: 'imported', outcome })
     return outcome

@@ -5,7 +5,9 @@ import type { MonitorTarget } from '../../../common/wire/assignment.ts'
 
 /** Whether `after` tests something other than `before`. Encryption settings and limits are ignored. */
 export const isDifferentTarget = (before: MonitorTarget, after: MonitorTarget): boolean =>
-  JSON.stringify(destination(before)) !== JSON.stringify(destination(after))
+  targetKey(before) !== targetKey(after)
+
+export const targetKey = (target: MonitorTarget): string => JSON.stringify(destination(target))
 
 type Place = Partial<Record<'address' | 'host' | 'folder' | 'protocol', string>> & {
   port?: number

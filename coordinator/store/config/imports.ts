@@ -13,6 +13,7 @@ export type ImportRecord = {
   service_level: string
   preset: Preset
   ignored_columns: string[]
+  ignored_sheets: string[]
   actor: Importer
   is_started: boolean
   created_at: number
@@ -33,12 +34,20 @@ export const isExpiredImport = (sql: Sql): Part => sql`created_at < now() - inte
 
 export async function insertImport(
   sql: Sql,
-  { id, service_level, preset, ignored_columns, actor }: Omit<ImportRecord, 'is_started' | 'created_at'>,
+  {
+    id,
+    service_level,
+    preset,
+    ignored_columns,
+    ignored_sheets,
+    actor,
+  }: Omit<ImportRecord, 'is_started' | 'created_at'>,
   rows: readonly ImportRow[],
 ): Promise<void> {
   await sql`
-    insert into imports (id, service_level, preset, ignored_columns, actor)
-    values (${id}, ${service_level}, ${preset}, ${sql.json(ignored_columns)}, ${sql.json(actor)})`
+    insert into imports (id, service_level, preset, ignored_columns, ignored_sheets, actor)
+    values (${id}, ${service_level}, ${preset}, ${sql.json(ignored_columns)}, ${sql.json(ignored_sheets)},
+      ${sql.json(actor)})`
   await sql`
     insert into import_rows (import_id, number, customer, subject, state, request, outcome)
     select ${id}, r.* from jsonb_to_recordset(${sql.json(rows as never)})
@@ -47,13 +56,16 @@ export async function insertImport(
 
 export async function findImport(sql: Sql, id: string): Promise<ImportRecord | undefined> {
   const [row] = await sql<ImportRecord[]>`
-    select id, service_level, preset, ignored_columns, actor, is_started, created_at
+    select id, service_level, preset, ignored_columns, ignored_sheets, actor, is_started, created_at
     from imports where id = ${id}`
   return row
 }
 
-export const readImportRows = (sql: Sql, id: string) => sql<Omit<ImportRow, 'request'>[]>`
-  select number, customer, subject, state, outcome from import_rows where import_id = ${id} order by number`
+export const readImportRows = (sql: Sql, id: string) => sql<
+  (Omit<ImportRow, 'request'> & { duplicate_of: number | null })[]
+>`
+  select number, customer, subject, state, outcome, (request->>'duplicate_of')::int as duplicate_of
+  from import_rows where import_id = ${id} order by number`
 
 export async function markStarted(sql: Sql, id: string, actor: Importer): Promise<boolean> {
   const { count } = await sql`

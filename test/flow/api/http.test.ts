@@ -194,6 +194,7 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       'GET /v1/discoveries/{id}',
       'GET /v1/config',
       'POST /v1/config/apply',
+      'POST /v1/imports/columns',
       'POST /v1/imports',
       'GET /v1/imports/{id}',
       'POST /v1/imports/{id}/start',

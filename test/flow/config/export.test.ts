@@ -31,12 +31,12 @@ beforeAll(async () => {
 })
 afterAll(() => Promise.all([old.stop(), fresh.stop()]))
 
-/** The guide to configuration as code names these too. */
+/** Keep the list in docs/guides/config-as-code.md in step. Actions store no configuration of their own. */
 const leftOut = {
   access: ['api-keys', 'people', 'sign-in-rules'],
-  installation: ['probes', 'rollout', 'domains', 'settings', 'branding'],
+  installation: ['probes', 'settings', 'branding'],
   history: ['incidents', 'findings', 'status-updates'],
-  actions: ['config', 'imports', 'discoveries', 'test-messages', 'sms-tests'],
+  actions: ['config', 'imports', 'rollout', 'domains', 'discoveries', 'test-messages', 'sms-tests'],
 }
 
 test('every resource that the API can write is either exported or listed as left out', async () => {

@@ -1,5 +1,6 @@
 /** Imports through the API. The tests run the worker's steps, and answer discoveries instead of a probe. */
 
+import { writeXlsx } from 'hucre/xlsx'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
@@ -87,7 +88,7 @@ test('a preview creates nothing; then the valid rows are imported, and only once
       'customer Acme',
       'contact Ann',
       'escalation policy Alert Ann',
-      'monitor MX mx.shared.example',
+      'monitor MX acme.example',
       'monitor IMAP imap.acme.example',
     ],
     left_out: [expect.stringMatching(/^POP3 .*not trusted/), expect.stringMatching(/^Round trip/)],
@@ -102,7 +103,7 @@ test('a preview creates nothing; then the valid rows are imported, and only once
   await api.operator('POST', `/v1/imports/${uploaded.id}/start`)
   const done = await settled(uploaded.id)
   expect(done.state).toBe('done')
-  expect(done.rows[1].existing).toEqual(['customer Acme', 'monitor MX mx.shared.example'])
+  expect(done.rows[1].existing).toEqual(['customer Acme', 'monitor MX acme.example'])
   expect(await list('customers')).toMatchObject([
     { name: 'Bolt', service_level: 'premium', monitors: 1 },
     { name: 'Acme', service_level: 'single', country: 'AU', monitors: 3 },
@@ -153,6 +154,81 @@ test('the file itself can be the body, and one that is too large is refused', as
       status: 413,
       body: { detail: expect.stringContaining('at most 1 MiB') },
     })
+})
+
+test('a workbook can be the body, and its other sheets are named', async () => {
+  const rows = [
+    ['Customer', 'Host'],
+    ['Book', 'mx.book.example'],
+  ]
+  const file = Buffer.from(
+    await writeXlsx({
+      sheets: [
+        { name: 'Now', rows },
+        { name: 'Former', rows },
+      ],
+    }),
+  )
+  const type = 'application/vnd.openxmlformats-officedocument.spreadsheetml.sheet'
+  const { body } = await api.operator('POST', '/v1/imports', file, { 'content-type': type })
+  expect(body).toMatchObject({ ignored_sheets: ['Former'], rows: [{ customer: 'Book' }] })
+})
+
+test.each(['Kunde;Domäne', 'Client;Domaine'])('the columns %s are guessed', async (header) => {
+  expect(await upload(`${header}\nAa;aa.example`)).toMatchObject({
+    rows: [{ customer: 'Aa', subject: 'aa.example' }],
+  })
+})
+
+test('columns that cannot be guessed are shown, and can be mapped', async () => {
+  const csv = 'Ref;Who;Where\n7;Aa;aa.example'
+  expect((await api.operator('POST', '/v1/imports/columns', { csv })).body).toMatchObject({
+    problem: expect.stringContaining('customer'),
+    columns: [{ field: null }, { heading: 'Who', examples: ['Aa'], field: null }, { field: 'domain' }],
+  })
+  expect((await upload(csv, '?columns=,Customer,domain')).rows).toMatchObject([{ customer: 'Aa' }])
+  expect((await upload(csv, '?columns=,who,domain')).detail).toContain('"who"')
+})
+
+test('Email and Phone make a contact, and the preview shows what will be stored', async () => {
+  const { id } = await upload(`Customer,Host,Contact,Email,Phone,Country
+Eins,mx.other.example,,a@else.example,0151 12345678,Germany
+Zwei,mx.other.example,Bo,b@else.example,4915112345678,
+Zwei,mx2.other.example,Bo,c@else.example,,`)
+  const { rows } = await settled(id)
+  expect(rows[0].details.map(({ label, settings }: Json) => `${label}: ${settings}`)).toEqual([
+    'customer Eins: service level standard, country DE, time zone UTC',
+    'contact a@else.example: e-mail a@else.example, SMS +4915112345678',
+    'escalation policy Alert a@else.example: alerts a@else.example at once',
+    expect.stringMatching(/^monitor SMTP .*: mx.other.example port 25, .*every .*Alert a@else.example$/),
+  ])
+  expect(rows[1]).toMatchObject({ state: 'ready', warnings: [expect.stringContaining('+4915112345678?')] })
+  expect(rows[2].warnings).toEqual([expect.stringContaining('c@else.example')])
+  await api.operator('POST', `/v1/imports/${id}/start`)
+  expect((await settled(id)).rows).toEqual(rows.map((row: Json) => ({ ...row, state: 'imported' })))
+})
+
+test('the preview marks duplicates, and lists everything once, as the import then creates it', async () => {
+  const { id } = await upload(
+    'Customer,Domain\nD2,D2.EXAMPLE.\nd2,d2.example\nD2,shop.example\nD3,d2.example',
+  )
+  const { rows } = await settled(id)
+  expect(rows).toMatchObject([
+    { duplicate_of: null },
+    { duplicate_of: 2, created: [] },
+    { duplicate_of: null, created: ['monitor IMAP imap.shop.example'] },
+    { duplicate_of: null, warnings: ['Row 2 has the same domain for D2.'] },
+  ])
+  await api.operator('POST', `/v1/imports/${id}/start`)
+  expect((await settled(id)).rows).toEqual(rows.map((row: Json) => ({ ...row, state: 'imported' })))
+})
+
+test('a monitor that 0.3 named after its server is not created again', async () => {
+  const target = { host: 'mx.shared.example', port: 25, tls: 'opportunistic' }
+  const { ask } = await api.customer('Early')
+  await ask('POST', '/v1/monitors', { name: 'MX mx.shared.example', kind: 'smtp', target })
+  const { rows } = await imported('Customer,Domain,Types\nEarly,early.example,smtp')
+  expect(rows).toMatchObject([{ created: [], existing: ['customer Early', 'monitor MX mx.shared.example'] }])
 })
 
 test('without a probe, a row that needs one reports that', async () => {

@@ -1,10 +1,15 @@
 /** Tables as spreadsheets save them and people type them. */
 import { expect, test } from 'vitest'
+import { decodeTable, readCsv } from '../../../coordinator/api/config/read-csv.ts'
 import { readRows } from '../../../coordinator/api/config/read-rows.ts'
-import { decodeTable, readTable } from '../../../coordinator/api/config/read-table.ts'
 import { freeDiscoverySlots } from '../../../coordinator/core/imports/discovered.ts'
+import { type Choice, findLayout } from '../../../coordinator/core/imports/layout.ts'
+import { namedAfter } from '../../../coordinator/core/imports/monitor-names.ts'
+import { readTable } from '../../../coordinator/core/imports/table.ts'
 
-const rowsOf = (file: string | Buffer) => readRows(readTable(decodeTable(Buffer.from(file))).rows)
+const layoutOf = (file: string | Buffer, choice: Choice = {}) =>
+  findLayout([readCsv(decodeTable(Buffer.from(file)))], choice)
+const rowsOf = (file: string | Buffer, choice?: Choice) => readRows(readTable(layoutOf(file, choice)))
 const requestsOf = (file: string | Buffer) => rowsOf(file).map((row) => row.request ?? row.outcome.error)
 
 const plain = 'customer,domain\n"Müller, Söhne – GmbH",bücher.example\nAcme,acme.example\n'
@@ -14,6 +19,7 @@ test.each<[string, string | Buffer]>([
   ['plain', plain],
   ['semicolons', 'customer;domain\nMüller, Söhne – GmbH;bücher.example\nAcme;acme.example'],
   ['pasted cells', tabs],
+  ['Markdown fences', ['```csv', plain, '```'].join('\n')],
   ['a BOM', `\ufeff${plain}`],
   ['UTF-16', Buffer.from(`\ufeff${tabs}`, 'utf16le')],
   ['UTF-16, big-endian', Buffer.from(`\ufeff${tabs}`, 'utf16le').swap16()],
@@ -22,6 +28,7 @@ test.each<[string, string | Buffer]>([
   ['a title', `sep=,\n"Our customers; 19" racks,\n,\n${plain}`],
   ['empty rows', plain.replaceAll('\n', '\n\n , \n')],
   ['other headings', plain.replace('customer,domain', '" CUSTOMER  Name ", Domain(s)')],
+  ['a heading on two lines', plain.replace('customer', '"Customer\nname"')],
   ['URLs', plain.replace('bü', 'https://www.Bü').replace('acme.example', 'http://acme.example/about?x=1')],
   ['addresses', plain.replace('domain', 'E-Mail address').replace('bü', 'a@bü').replace('acme', 'b@acme')],
   ['decomposed letters', plain.normalize('NFD')],
@@ -36,6 +43,38 @@ test.each<[string, string | Buffer]>([
   ])
 })
 
+test.each([
+  ['Firma;Name;Domäne;Land;Telefon;Mobil', 'customer,,domain,country,,contact_phone'],
+  ['Société;Nom de domaine (principal);Courriel', 'customer,domain,contact_email'],
+  ['Customer;Kunde;Domain;MX;Email;Contact email', 'customer,,domain,,,contact_email'],
+  ['Customer;Email\nA;a@a.example', 'customer,address'],
+  ['Customer;Zone\nA;a.example', 'customer,domain'],
+  ['Customer;Domain;Email address\nA;a.example;b@b.example', 'customer,domain,contact_email'],
+  ['Customer;Domain;Email address\nA;;a@a.example', 'customer,domain,address'],
+])('the columns of %j are %s', (file, fields) => expect(layoutOf(file).fields.join()).toBe(fields))
+
+test('a table without a header loses no row when it is mapped', () => {
+  const rows = rowsOf('A;a.example\nB;b.example', { columns: 'customer,domain' })
+  expect(rows.map(({ customer }) => customer)).toEqual(['A', 'B'])
+})
+
+test('a cell may list several addresses, and a contact person without any is only a warning', () => {
+  const file = 'Kunde,Domain,Ansprechpartner,E-Mail\nA,a.example,Al,x@b.example; y@b.example\nB,b.example,Bo,'
+  expect(requestsOf(file)).toMatchObject([
+    { contact: { methods: [{ address: 'x@b.example' }, { address: 'y@b.example' }] } },
+    { warnings: [expect.stringContaining('cannot be alerted')] },
+  ])
+})
+
+test("a provider's servers in the same role are told apart", () => {
+  const mx = (host: string) => ({ name: `MX ${host}`, kind: 'smtp' as const, target: { host } })
+  const named = namedAfter('xn--bcher-kva.example', [mx('a.example'), mx('b.example')])
+  expect(named.map(({ name }) => name)).toEqual([
+    'MX bücher.example (a.example)',
+    'MX bücher.example (b.example)',
+  ])
+})
+
 test('rows are numbered as in the spreadsheet', () => {
   const rows = rowsOf('Title\n\ncustomer,domain,notes\nA,a.example,"two\nlines"\n\nB,b.example')
   expect(rows.map(({ number }) => number)).toEqual([4, 6])
@@ -47,6 +86,7 @@ test.each([
   [',imaps://mx.a.example,,', 'IMAP mx.a.example:993'],
   [',mx.a.example:2525,,smtp', 'SMTP mx.a.example:2525'],
   [',mx.a.example,,SMTP + POP', 'SMTP mx.a.example, POP3 mx.a.example'],
+  ['a.example,mx.host.example,,', 'SMTP a.example (mx.host.example)'],
   ['s@a.example,,,Round trip', 'Round trip a.example'],
   ['a.example,,,roundtrip', 'A round trip needs the address'],
   ['a.example,,25,', 'The port needs a host'],
@@ -73,12 +113,12 @@ test("any of a customer's rows may give its settings, but they must agree", () =
 })
 
 test.each([
-  ['', 'No header row'],
+  ['', 'empty'],
   ['Acme,acme.example', 'No header row'],
   ['customer,domain\n,\n', 'no rows'],
   ['customer,client,domain\na,b,c', '"customer" and "client" mean the same'],
   ['customer,domain\nA,a.example\n"B,b.example\nC,c.example', 'Row 3 has a quotation mark'],
-  ['PK\x03\x04', 'workbook'],
+  ['<html><table>', 'HTML'],
   [`customer,domain\n${'A,a.example\n'.repeat(1001)}`, 'more than 1000 rows'],
 ])('a table that cannot be read is refused: %#', (file, why) => expect(() => rowsOf(file)).toThrow(why))
 

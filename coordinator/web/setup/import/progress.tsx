@@ -40,17 +40,14 @@ export function Progress({ id }: { id: string }) {
   )
 }
 
-/** Counts distinct names, because every row that shares a customer lists it in the preview. */
-function countCreated(rows: readonly Row[], what: string): string {
-  const names = rows.flatMap(({ customer, created }) =>
-    created.filter((one) => one.startsWith(`${what} `)).map((one) => `${customer} ${one}`.toLowerCase()),
-  )
-  return several(new Set(names).size, what)
-}
+const countCreated = (rows: readonly Row[], what: string): string =>
+  several(rows.flatMap(({ created }) => created).filter((one) => one.startsWith(`${what} `)).length, what)
 
 function Summary({ shown, path, reload }: { shown: Import; path: string; reload: () => void }) {
   const { api } = useSession()
-  const { state, rows, ignored_columns } = shown
+  const { state, rows, ignored_columns, ignored_sheets } = shown
+  const duplicates = rows.filter(({ duplicate_of }) => duplicate_of !== null).length
+  const warned = rows.filter(({ warnings }) => warnings.length > 0).length
   const count = (...states: Row['state'][]) => rows.filter((row) => states.includes(row.state)).length
   const [starting, start] = useAction(async () => {
     await api.post(`${path}/start`)
@@ -82,6 +79,9 @@ function Summary({ shown, path, reload }: { shown: Import; path: string; reload:
           again: nothing is created twice.
         </p>
       )}
+      {warned > 0 && <p>Check the warnings in {several(warned, 'row')}.</p>}
+      {duplicates > 0 && <p class="quiet">Duplicate rows: {duplicates}</p>}
+      {ignored_sheets.length > 0 && <p class="quiet">Ignored sheets: {ignored_sheets.join(', ')}</p>}
       {ignored_columns.length > 0 && <p class="quiet">Ignored columns: {ignored_columns.join(', ')}</p>}
       <ActionError of={[starting, discarding]} />
       <p class="actions">
@@ -120,34 +120,50 @@ function Rows({ title, rows }: { title: string; rows: readonly Row[] }) {
   return (
     <Panel title={title} note={rows.length}>
       <ul class="rows import-rows">
-        {rows.map(({ number, customer, subject, state, created, existing, left_out, error }) => (
-          <li key={number}>
+        {rows.map((row) => (
+          <li key={row.number}>
             <p>
-              <span class="quiet">Row {number}</span> <span class="strong">{customer}</span> {subject}
+              <span class="quiet">Row {row.number}</span> <span class="strong">{row.customer}</span>{' '}
+              {row.subject}
             </p>
-            <div>
-              {error !== null && <p class="tone-bad">{error}</p>}
-              {waitingText[state] && <p class="quiet">{waitingText[state]}</p>}
-              {created.length > 0 && (
-                <p>
-                  {state === 'imported' ? 'Created' : 'New'}: {created.join(', ')}
-                </p>
-              )}
-              {existing.length > 0 && <p class="quiet">Exists already: {existing.join(', ')}</p>}
-              {left_out.length > 0 && (
-                <details class="quiet">
-                  <summary>Left out: {left_out.length}</summary>
-                  <ul class="bullets">
-                    {left_out.map((sentence) => (
-                      <li key={sentence}>{sentence}</li>
-                    ))}
-                  </ul>
-                </details>
-              )}
-            </div>
+            <Outcome {...row} />
           </li>
         ))}
       </ul>
     </Panel>
+  )
+}
+
+function Outcome({ state, details, existing, duplicate_of, warnings, left_out, error }: Row) {
+  return (
+    <div>
+      {error !== null && <p class="tone-bad">{error}</p>}
+      {duplicate_of !== null && <p class="strong">Duplicate of row {duplicate_of}</p>}
+      {warnings.map((warning) => (
+        <p key={warning} class="tone-warn">
+          {warning}
+        </p>
+      ))}
+      {waitingText[state] && <p class="quiet">{waitingText[state]}</p>}
+      {details.map(({ label, settings }) => (
+        <p key={label}>
+          {state === 'imported' ? 'Created' : 'New'} {label}
+          {settings && <span class="quiet">: {settings}</span>}
+        </p>
+      ))}
+      {existing.length > 0 && duplicate_of === null && (
+        <p class="quiet">Exists, or is in an earlier row: {existing.join(', ')}</p>
+      )}
+      {left_out.length > 0 && (
+        <details class="quiet">
+          <summary>Left out: {left_out.length}</summary>
+          <ul class="bullets">
+            {left_out.map((sentence) => (
+              <li key={sentence}>{sentence}</li>
+            ))}
+          </ul>
+        </details>
+      )}
+    </div>
   )
 }

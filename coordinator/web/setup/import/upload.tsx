@@ -1,18 +1,20 @@
-/** The first step of an import: a file or pasted cells, and the service level of new customers. */
+/** The first step of an import: a file or pasted cells, its columns, and the default service level. */
 
 import { useId, useState } from 'preact/hooks'
-import type { Import } from '../../../contract/config/imports.ts'
+import type { Import, ImportLayout } from '../../../contract/config/imports.ts'
 import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
+import type { Choice } from '../../../core/imports/layout.ts'
 import { importBytesMax, importRowsMax } from '../../../core/imports/rows.ts'
 import type { LevelPresets, ServiceLevel } from '../../api/resources.ts'
 import { withQuery } from '../../links.ts'
 import { ActionError, Loaded } from '../../parts/panel.tsx'
 import { Select } from '../../parts/select.tsx'
-import { useAction, useLoad } from '../../state/hooks.ts'
+import { useAction, useDebounced, useLoad } from '../../state/hooks.ts'
 import { useAll } from '../../state/lists.ts'
 import { useSession } from '../../state/session.tsx'
 import { PresetChoice } from '../monitors/preset-choice.tsx'
 import { levelText } from '../service-levels.tsx'
+import { Columns } from './columns.tsx'
 
 export function Upload() {
   return (
@@ -28,37 +30,73 @@ async function base64Of(file: File): Promise<string> {
   return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''))
 }
 
+type Source = { file: File | undefined; csv: string }
+
+/** The user's table, and how the coordinator reads it. Another table starts with guessed columns again. */
+function useTable() {
+  const { api } = useSession()
+  const [{ file, csv, edits }, setSource] = useState<Source & { edits: number }>({
+    file: undefined,
+    csv: '',
+    edits: 0,
+  })
+  const [choice, setChoice] = useState<Choice>({})
+  const send = async <T,>(path: string, query: object = {}) =>
+    api.post<T>(
+      withQuery(path, { ...query, ...choice, header_row: choice.header_row?.toString() }),
+      file === undefined ? { csv } : { file_base64: await base64Of(file) },
+    )
+  const error = errorOf(file, csv)
+  const asked = JSON.stringify([edits, choice])
+  const isDue = useDebounced(asked, 200) === asked && error === ''
+  const [layout] = useLoad(() => send<ImportLayout>('/imports/columns'), isDue ? asked : null)
+  const change = (source: Partial<Source>) => {
+    setSource({ file, csv, ...source, edits: edits + 1 })
+    setChoice({})
+  }
+  const problem =
+    layout.state === 'failed' ? layout.sentence : layout.state === 'ready' && layout.value.problem
+  return {
+    csv,
+    change,
+    choice,
+    setChoice,
+    send,
+    error,
+    problem: error === '' && problem,
+    layout: error === '' && layout.state === 'ready' && layout.value,
+  }
+}
+
 function UploadForm({ levels }: { levels: readonly ServiceLevel[] }) {
   const { api } = useSession()
   const id = useId()
-  const [file, setFile] = useState<File | undefined>()
-  const [csv, setCsv] = useState('')
+  const table = useTable()
   const [level, setLevel] = useState((levels.find(({ name }) => name === 'standard') ?? levels[0])?.name)
   const [preset, setPreset] = useState<Preset>('quick')
   const levelId = levels.find(({ name }) => name === level)?.id ?? null
   const [figures] = useLoad(() => api.get<LevelPresets>(`/service-levels/${levelId}/presets`), levelId)
   const [error, setError] = useState('')
   const [doing, upload] = useAction(async () => {
-    const body = file === undefined ? { csv } : { csv_base64: await base64Of(file) }
-    const created = await api.post<Import>(withQuery('/imports', { service_level: level, preset }), body)
+    const created = await table.send<Import>('/imports', { service_level: level, preset })
     location.assign(`#/import/${created.id}`)
   })
   const onSubmit = (event: Event) => {
     event.preventDefault()
-    const found = errorOf(file, csv)
-    setError(found)
-    if (found === '') upload()
+    setError(table.error)
+    if (table.error === '') upload()
   }
+  const sentence = (error === table.error && error) || table.problem
   return (
     <form class="panel form" onSubmit={onSubmit}>
       <div class="fields">
         <div class="field field-wide">
-          <label for={`${id}-file`}>CSV file</label>
+          <label for={`${id}-file`}>Excel or CSV file</label>
           <input
             id={`${id}-file`}
             type="file"
-            accept=".csv,.tsv,.txt,text/csv,text/plain"
-            onChange={({ currentTarget }) => setFile(currentTarget.files?.[0])}
+            accept=".xlsx,.xlsm,.csv,.tsv,.txt,text/csv,text/plain"
+            onChange={({ currentTarget }) => table.change({ file: currentTarget.files?.[0] })}
           />
         </div>
         <div class="field field-wide">
@@ -71,15 +109,15 @@ function UploadForm({ levels }: { levels: readonly ServiceLevel[] }) {
             autoCapitalize="off"
             spellcheck={false}
             placeholder={'Customer, Domain\nAcme, acme.example'}
-            value={csv}
-            onInput={({ currentTarget }) => setCsv(currentTarget.value)}
+            value={table.csv}
+            onInput={({ currentTarget }) => table.change({ csv: currentTarget.value })}
           />
           <p class="field-hint" id={`${id}-hint`}>
-            Include the header row. Required columns: Customer, and Domain or Address. Optional: Service
-            level, Host, Port, Monitor types, Country, Contact, Contact email, Contact phone. Up to{' '}
+            Each row needs a customer, and a domain, address or host. Up to{' '}
             {importRowsMax.toLocaleString('en')} rows.
           </p>
         </div>
+        {table.layout && <Columns layout={table.layout} choice={table.choice} onChange={table.setChoice} />}
         <Select
           label="Default service level"
           options={levels.map((one) => ({ id: one.name, name: `${one.name}: ${levelText(one)}` }))}
@@ -93,7 +131,7 @@ function UploadForm({ levels }: { levels: readonly ServiceLevel[] }) {
           note="For each round trip. Quick takes a longer interval where a sending limit requires it."
         />
       </div>
-      <ActionError of={[error === '' ? doing : { state: 'failed', sentence: error }]} />
+      <ActionError of={[sentence ? { state: 'failed', sentence } : doing]} />
       <p class="actions">
         <button type="submit" class="button button-primary" aria-busy={doing.state === 'busy'}>
           Preview

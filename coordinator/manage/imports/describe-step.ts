@@ -1,0 +1,41 @@
+/** Describes what a row stores, from the steps that store it. Pure. */
+import { formatDuration } from '../../../common/durations.ts'
+import type { MonitorTarget } from '../../../common/wire/assignment.ts'
+import { completeTarget } from '../../contract/monitors/complete-target.ts'
+import type { Preset } from '../../contract/monitors/monitor-settings.ts'
+import { type Fields, nameKey } from '../../core/config/entries.ts'
+import type { Creation, RowContact, RowMonitor } from '../../core/imports/rows.ts'
+import { several } from '../../core/text/numbers.ts'
+import type { Step } from '../config/plan.ts'
+import { label, monitorKey, policyName } from './desired-row.ts'
+import { describeMethods } from './row-contact.ts'
+
+export function describeStep(step: Step, contact: RowContact | undefined, preset: Preset): Creation {
+  const { list, name, fields } = step
+  return {
+    list,
+    key: list === 'monitors' ? monitorKey(fields as RowMonitor) : nameKey(label(list, name)),
+    label: label(list, name),
+    settings: settingsOf(step, contact, preset).filter(Boolean).join(', '),
+  }
+}
+
+function settingsOf({ list, fields }: Step, contact: RowContact | undefined, preset: Preset): unknown[] {
+  if (list === 'customers') {
+    const { service_level, country, time_zone } = fields
+    return [`service level ${service_level}`, country && `country ${country}`, `time zone ${time_zone}`]
+  }
+  if (list === 'contacts') return [describeMethods(contact?.methods ?? [])]
+  if (list === 'escalation_policies') return [`alerts ${contact?.name} at once`]
+  const { kind, target } = fields as RowMonitor
+  const { address, host, port, tls } = completeTarget(kind, target as MonitorTarget) as Fields
+  // Quick's interval depends on the monitors that share a sending limit when the row is imported.
+  const isQuick = kind === 'roundtrip' && preset === 'quick'
+  return [
+    address ?? `${host} port ${port}`,
+    tls && `TLS ${tls}`,
+    isQuick ? 'preset Quick' : `every ${formatDuration(Number(fields.period_s) * 1000)}`,
+    several(Number(fields.vantages), 'location'),
+    contact ? `policy ${policyName(contact)}` : 'no policy of its own',
+  ]
+}
