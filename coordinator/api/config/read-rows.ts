@@ -100,31 +100,33 @@ function readCustomer(cells: Cells, earlier: Map<string, RowRequest['customer']>
 
 const methodColumns = { email: 'contact_email', sms: 'contact_phone' } as const
 
+const hasRequiredMethod = (cells: Cells, optional: readonly Column[]): boolean =>
+  Object.values(methodColumns).some((column) => cells[column] && !optional.includes(column))
+
 /** What an optional column holds does not keep a customer from being monitored. */
 function readOptionalContact(
   cells: Cells,
   optional: readonly Column[],
 ): Pick<RowRequest, 'contact' | 'optional_methods' | 'warnings'> {
-  if (optional.length === 0) return readContact(cells)
+  if (optional.length === 0) return readContact(cells, optional)
   const optional_methods = Object.entries(methodColumns).flatMap(([kind, column]) =>
     optional.includes(cells[column] ? column : 'contact') ? kind : [],
   )
   try {
-    return { ...readContact(cells), optional_methods }
+    return { ...readContact(cells, optional), optional_methods }
   } catch (error) {
-    const isRequired = Object.values(methodColumns).some(
-      (column) => cells[column] && !optional.includes(column),
-    )
-    if (isRequired || !(error instanceof RowError)) throw error
+    if (hasRequiredMethod(cells, optional) || !(error instanceof RowError)) throw error
     return { warnings: [error.message] }
   }
 }
 
-/** The `contact` column holds a name, or an address or number that no other column gives. */
-function readContact({ contact, contact_email, contact_phone }: Cells): Pick<RowRequest, 'contact'> {
-  const email = contact_email ?? (/\S@\S/.test(contact ?? '') ? contact : undefined)
-  const phone = contact_phone ?? (/^[+(\d][\d\s()./-]{5,}$/.test(contact ?? '') ? contact : undefined)
-  const listed = email?.split(/[\s,;]+/).filter(Boolean) ?? []
+/** The `contact` column holds a name or, without Contact email and Contact phone, an address or number. */
+function readContact(cells: Cells, optional: readonly Column[]): Pick<RowRequest, 'contact'> {
+  const { contact, contact_email, contact_phone } = cells
+  const alone = hasRequiredMethod(cells, optional) ? '' : (contact ?? '')
+  const email = [alone.includes('@') && alone, contact_email].filter(Boolean).join(', ')
+  const phone = contact_phone ?? /^[+(\d][\d\s()./-]+$/.exec(alone)?.[0]
+  const listed = email.split(/[\s,;]+/).filter(Boolean)
   const emails = listed.every((one) => one.includes('@')) ? [...new Set(listed)] : [email]
   const methods = [
     ...emails.map((address) => ({ kind: 'email', address })),
