@@ -8,6 +8,7 @@ import {
   redacted,
   responseIn,
 } from '../dialogue/failure.ts'
+import { withLoginAdvice } from '../dialogue/login-advice.ts'
 import {
   asUnsupported,
   blamesMethod,
@@ -238,7 +239,9 @@ export class ImapSession {
     const hint = /authenticated but not connected/i.test(text)
       ? ' Exchange accepted the login, but it has no access to this mailbox, or IMAP is turned off for it.'
       : ''
-    return new DialogueError(category, `${how} ${JSON.stringify(reply.text)}.${hint}`, { reply })
+    return new DialogueError(category, withLoginAdvice(`${how} ${JSON.stringify(reply.text)}.${hint}`), {
+      reply,
+    })
   }
 }
 

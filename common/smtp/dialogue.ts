@@ -8,6 +8,7 @@ import {
   noLoginMethod,
   redacted,
 } from '../dialogue/failure.ts'
+import { withLoginAdvice } from '../dialogue/login-advice.ts'
 import { asUnsupported, logInByFirst, type Mechanism, mechanismsFor, SaslExchange } from '../dialogue/sasl.ts'
 import { Talk, type TalkOptions } from '../dialogue/talk.ts'
 import { isTemporaryLoginFailure } from '../dialogue/temporary-login-failure.ts'
@@ -161,7 +162,9 @@ export class SmtpDialogue {
   }
 
   #refusal(response: SmtpResponse): string {
-    return `The server responded ${JSON.stringify(formatResponse(response))} at stage ${this.talk.stage}.`
+    return withLoginAdvice(
+      `The server responded ${JSON.stringify(formatResponse(response))} at stage ${this.talk.stage}.`,
+    )
   }
 
   /** Sends EHLO, and falls back to HELO (RFC 5321 §3.2). */

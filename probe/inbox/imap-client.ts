@@ -1,5 +1,6 @@
 /** The IMAP client for the return mailbox: connection limits, reconnect back-off and error messages. */
 import { ImapFlow, type ImapFlowOptions } from 'imapflow'
+import { withLoginAdvice } from '../../common/dialogue/login-advice.ts'
 import { type TlsChoices, tlsOptionsOf } from '../../common/dialogue/tls-options.ts'
 import { explainTls } from '../../common/dialogue/tls-problem.ts'
 import { errorMessage } from '../../common/errors.ts'
@@ -89,5 +90,7 @@ export function imapMessage(error: unknown): string {
   const outdated = explainTls(error)
   if (outdated !== undefined) return `TLS failed: ${outdated}`
   const text = error instanceof Error && 'responseText' in error ? String(error.responseText ?? '') : ''
-  return printable(text === '' ? errorMessage(error) : `${errorMessage(error)}: ${text}`).slice(0, 300)
+  return printable(
+    text === '' ? errorMessage(error) : `${errorMessage(error)}: ${withLoginAdvice(text)}`,
+  ).slice(0, 300)
 }

@@ -1,6 +1,7 @@
 /** One SMTP session with the relay. */
 import type { Credentials } from '../../common/dialogue/credentials.ts'
 import { DialogueFailure, formatResponse, type StageTime } from '../../common/dialogue/failure.ts'
+import { withLoginAdvice } from '../../common/dialogue/login-advice.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { type Instant, instantNow, type Runtime } from '../../common/runtime.ts'
 import { machineName, submitMail } from '../../common/smtp/submit.ts'
@@ -55,10 +56,10 @@ export async function submitToRelay(
     return {
       ...{ ok: false, stages: relayStages(stages), stage: relayStage(stage), smtpStage: stage },
       code: reply?.code,
-      response: (reply?.code === undefined ? errorMessage(error) : formatResponse(reply)).slice(
-        0,
-        textCharsMax,
-      ),
+      response: (reply?.code === undefined
+        ? errorMessage(error)
+        : withLoginAdvice(formatResponse(reply))
+      ).slice(0, textCharsMax),
     }
   }
 }

@@ -2,6 +2,7 @@
 import { isIP } from 'node:net'
 import type { TlsReport } from '../../common/dialogue/certificate.ts'
 import { DialogueFailure, formatResponse, responseIn } from '../../common/dialogue/failure.ts'
+import { loginAdvice } from '../../common/dialogue/login-advice.ts'
 import { errorMessage, isMailscoutError } from '../../common/errors.ts'
 import { responseCharsMax } from '../../common/limits.ts'
 import type { Tried } from '../../common/smtp/try-hosts.ts'
@@ -40,7 +41,8 @@ function evaluationOf(error: DialogueFailure): Pick<Failure, 'outcome' | 'perman
       : isAboutUs(reply.enhanced, responseIn(error)))
   switch (category) {
     case 'permanent':
-      if (stage === 'auth') return { outcome: 'auth', permanent: false }
+      // Microsoft may refuse a password only at MAIL, with a code that otherwise means a blocked address.
+      if (stage === 'auth' || loginAdvice(responseIn(error))) return { outcome: 'auth', permanent: false }
       return { outcome: aboutUs ? 'blocked' : 'refused', permanent: true }
     case 'unsupported':
       return { outcome: 'refused', permanent: true }

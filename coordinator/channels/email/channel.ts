@@ -4,6 +4,7 @@ import { createSecureContext } from 'node:tls'
 import type { SendMailOptions } from 'nodemailer'
 import MailComposer from 'nodemailer/lib/mail-composer'
 import { DialogueFailure, formatResponse } from '../../../common/dialogue/failure.ts'
+import { loginAdvice } from '../../../common/dialogue/login-advice.ts'
 import { errorMessage } from '../../../common/errors.ts'
 import { isMailAddress } from '../../../common/mail/headers.ts'
 import type { Runtime } from '../../../common/runtime.ts'
@@ -73,6 +74,7 @@ function outcomeOf(error: unknown): Sent['outcome'] {
   if (!(error instanceof DialogueFailure)) return 'unavailable'
   const { acceptedUnknown, category, stage, reply } = error
   if (acceptedUnknown) return 'unknown'
+  if (loginAdvice(reply?.text ?? '') !== undefined) return 'unavailable'
   const isAboutMessage = stage === 'data' || stage === 'accept' || /\b5\.1\.[1-3]\b/.test(reply?.text ?? '')
   return category === 'permanent' && isAboutMessage ? 'refused' : 'unavailable'
 }

@@ -1,3 +1,4 @@
+import { withLoginAdvice } from '../../../common/dialogue/login-advice.ts'
 import { formatDuration } from '../../../common/durations.ts'
 import { relayCapOf } from '../../../common/wire/relay-cap.ts'
 import type { Outcome } from '../../../common/wire/results.ts'
@@ -100,7 +101,7 @@ function sentence(
   const inMailbox = service === 'mailbox'
   // In a mailbox check, the message may be rejected before it reaches the mailbox.
   const what = inMailbox && (detail.port === undefined || isOutgoing) ? 'mail' : (service ?? 'mail')
-  const response = words === null ? '' : `: ${words}`
+  const response = words === null ? '' : `: ${withLoginAdvice(words)}`
   // A bounce does not come from the server that the probe contacted.
   const by = detail.mx === undefined || detail.dsn_words !== undefined ? '' : ` (${detail.mx})`
   const awaited = isOutgoing ? 'received' : inMailbox ? 'found' : 'back'

@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto'
 import { type Credentials, type Endpoint, redactor } from '../../../common/dialogue/credentials.ts'
 import { DialogueError, redacted } from '../../../common/dialogue/failure.ts'
+import { withLoginAdvice } from '../../../common/dialogue/login-advice.ts'
 import {
   asUnsupported,
   blamesMethod,
@@ -171,9 +172,13 @@ export class Pop3Session {
       : isTemporaryLoginFailure(reply)
         ? 'temporary'
         : 'permanent'
-    return new DialogueError(category, `The server responded ${JSON.stringify(redactedReply.text)}.`, {
-      reply: redactedReply,
-    })
+    return new DialogueError(
+      category,
+      withLoginAdvice(`The server responded ${JSON.stringify(redactedReply.text)}.`),
+      {
+        reply: redactedReply,
+      },
+    )
   }
 
   #response(octets: string): string {
