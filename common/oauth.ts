@@ -33,6 +33,9 @@ export type AccessTokens = {
   forget(): void
 }
 
+/** A client to request tokens with, or tokens that somebody else requests. */
+export type TokenSource = OAuthClient | AccessTokens
+
 /** Must not follow a redirect, which would send the secrets elsewhere. */
 export type PostForm = (
   url: string,

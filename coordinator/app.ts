@@ -117,6 +117,7 @@ function createSettings(
     environment: {
       sms_gateways: config.gateways === defaultGateways ? null : config.gateways,
       references: config.references.length === 0 ? null : config.references,
+      smtp: config.smtp,
       operator_phone: config.operatorPhone,
       public_url: config.hasPublicUrl ? config.publicUrl : null,
       heartbeat_url: config.heartbeatUrl?.href ?? null,
@@ -124,6 +125,7 @@ function createSettings(
     },
     network,
     logger,
+    runtime,
     secretKeys: secretKeysFrom(config, runtime),
     cacheFile: join(config.dataDir, 'settings-cache.json'),
     createGateways: (gateways) =>

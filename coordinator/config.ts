@@ -15,11 +15,13 @@ import { createAddressPolicy, parseAllowedTargets } from '../common/smtp/address
 import { mailboxError, readMailbox, readServer } from '../common/typed.ts'
 import type { Reference } from '../common/wire/assignment.ts'
 import { type BackupSettings, readBackupSettings } from './backup/settings.ts'
+import type { SmtpAccount } from './channels/email/account.ts'
 import type { Network } from './channels/http/network.ts'
 import { defaultGateways, type GatewaySettings, parseGateways } from './channels/sms/gateways/config.ts'
 import { readPhone } from './core/sms/phone-numbers.ts'
 import { parsePublicUrl } from './settings/public-url.ts'
 import { readSingleSignOn, type SingleSignOn } from './settings/single-sign-on.ts'
+import { readSmtpVariables } from './settings/smtp-variables.ts'
 import { readDatabaseUrl, withDefaults } from './store/db/connection.ts'
 
 export type CoordinatorConfig = {
@@ -48,6 +50,7 @@ export type CoordinatorConfig = {
   /** For the check of a probe's DNS records; empty means the system's. */
   dnsServers: string[]
   gateways: GatewaySettings[]
+  smtp: SmtpAccount | null
   network: Network
   /** The networks of `network.targets`; null: the stored ones apply. */
   allowTargets: string[] | null
@@ -102,6 +105,7 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
     returnDomains: settings.parsed('MAILSCOUT_RETURN_DOMAINS', [], parseReturnDomains),
     dnsServers: readDnsServers(settings),
     gateways: settings.parsed('MAILSCOUT_SMS_GATEWAYS', defaultGateways, parseGateways),
+    smtp: readSmtpVariables(settings),
     network: {
       proxies: readProxies(environment),
       targets: createAddressPolicy(allowTargets ?? []),

@@ -13,11 +13,12 @@ import { errorMessage } from '../common/errors.ts'
 import { type Proxies, proxyVariablesOf, readProxies } from '../common/http/proxies.ts'
 import { isMailAddress } from '../common/mail/headers.ts'
 import { parseAllowedTargets } from '../common/smtp/address-policy.ts'
+import { parseSmtpUrl } from '../common/smtp-url.ts'
 import { mailboxError, readMailbox } from '../common/typed.ts'
 import { readEnrolmentToken } from '../common/wire/enrolment-token.ts'
 import { relayPerHourDefault } from '../common/wire/relay-cap.ts'
 import { type InboxConfig, parseInbox } from './inbox/setting.ts'
-import { parseRelay, type RelayConfig } from './relay/setting.ts'
+import type { RelayConfig } from './relay/setting.ts'
 
 export type ProbeConfig = {
   /** Coordinator URLs, in order of preference. */
@@ -79,7 +80,7 @@ function readMailSettings(settings: SettingsReader): Pick<ProbeConfig, 'returnAd
   const inbox = settings.parsed('MAILSCOUT_INBOX', undefined, parseInbox)
   const login = inbox?.kind === 'imap' && isMailAddress(inbox.user) ? inbox.user : undefined
   const returnAddress = settings.parsed('MAILSCOUT_RETURN_ADDRESS', login, parseReturnAddress)
-  const account = settings.parsed('MAILSCOUT_RELAY', undefined, parseRelay)
+  const account = settings.parsed('MAILSCOUT_RELAY', undefined, parseSmtpUrl)
   const perHour = settings.integer('MAILSCOUT_RELAY_PER_HOUR', relayPerHourDefault, {
     min: 3,
     max: 1_000_000,

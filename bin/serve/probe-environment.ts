@@ -32,7 +32,8 @@ export function probeEnvironment(place: Place, given: Environment, plan: ProbePl
   }
 }
 
-function accountVariables({ address, user, password, smtp, imap }: MailAccount): Environment {
+/** With OAuth the password is a placeholder, which the probe's thread replaces with access tokens. */
+function accountVariables({ address, user, password = 'oauth', smtp, imap }: MailAccount): Environment {
   const login = `${encodeURIComponent(user)}:${encodeURIComponent(password)}`
   const url = (protocol: string, { host, port, tls }: MailAccount['smtp']) =>
     `${protocol}${tls === 'implicit' ? 's' : ''}://${login}@${inUrl(host)}:${port}`

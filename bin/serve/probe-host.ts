@@ -5,6 +5,7 @@ import { Worker } from 'node:worker_threads'
 import type { Environment } from '../../common/config.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { domainOf } from '../../common/mail/headers.ts'
+import type { AccessTokens } from '../../common/oauth.ts'
 import { createResolver } from '../../common/smtp/mx.ts'
 import { isReturnAddress } from '../../common/wire/abilities.ts'
 import type {
@@ -20,6 +21,7 @@ import { providerOf } from '../../probe/discovery/providers.ts'
 import { type Identity, loadIdentity, loadProbeKey } from '../../probe/link/identity.ts'
 import { mailVariableOf, probeEnvironment, probeFolder } from './probe-environment.ts'
 import type { Task } from './probe-thread.ts'
+import { offerTokens } from './token-port.ts'
 
 /** The longest that a probe takes to stop gracefully. */
 const stopMsMax = 10_000
@@ -37,15 +39,17 @@ export function createProbeHost(config: CoordinatorConfig, given: Environment): 
       if (identity?.rootX !== rootX || identity.keyPair.x !== probeX) return false
       return returnAddress === (isReturnAddress(identity.returnAddress) ? identity.returnAddress : undefined)
     },
-    start(plan, enrollment) {
+    start(plan, enrollment, tokens) {
       if (enrollment !== null) {
         // Keep queued results, unless they belong to another installation.
         const isOurs = identityIn(folder)?.rootX === enrollment.rootX
         rmSync(isOurs ? join(folder, 'identity.json') : folder, { recursive: true, force: true })
       }
-      return runProbe({ ...environmentOf(plan), MAILSCOUT_ENROLMENT_TOKEN: enrollment?.token })
+      const environment = { ...environmentOf(plan), MAILSCOUT_ENROLMENT_TOKEN: enrollment?.token }
+      // The stored account's tokens must not go to the servers that the variables name.
+      return runProbe(environment, mailVariableOf(given) === null ? tokens : undefined)
     },
-    testAccount: (account) => testAccount(environmentOf({ account, networks: [] })),
+    testAccount: (account, tokens) => testAccount(environmentOf({ account, networks: [] }), tokens),
     findProvider: (address) => findProvider(domainOf(address), dnsServers),
   }
 }
@@ -59,8 +63,12 @@ function identityIn(folder: string): Identity | undefined {
   }
 }
 
-function startThread(task: Task): { worker: Worker; ended: Promise<string> } {
-  const worker = new Worker(join(import.meta.dirname, './probe-thread.ts'), { workerData: task })
+function startThread(task: Task, tokens?: AccessTokens): { worker: Worker; ended: Promise<string> } {
+  const tokenPort = tokens && offerTokens(tokens)
+  const worker = new Worker(join(import.meta.dirname, './probe-thread.ts'), {
+    workerData: { ...task, tokenPort },
+    transferList: tokenPort ? [tokenPort] : [],
+  })
   let reason = 'it ended unexpectedly'
   worker.on('error', (error) => {
     reason = errorMessage(error)
@@ -68,8 +76,8 @@ function startThread(task: Task): { worker: Worker; ended: Promise<string> } {
   return { worker, ended: new Promise((resolve) => worker.once('exit', () => resolve(reason))) }
 }
 
-function runProbe(environment: Environment): ProbeRun {
-  const { worker, ended } = startThread({ work: 'run', environment })
+function runProbe(environment: Environment, tokens?: AccessTokens): ProbeRun {
+  const { worker, ended } = startThread({ work: 'run', environment }, tokens)
   return {
     ready: new Promise((resolve) => worker.once('message', () => resolve())),
     ended,
@@ -82,8 +90,8 @@ function runProbe(environment: Environment): ProbeRun {
   }
 }
 
-function testAccount(environment: Environment): Promise<AccountTest> {
-  const { worker, ended } = startThread({ work: 'test', environment })
+function testAccount(environment: Environment, tokens?: AccessTokens): Promise<AccountTest> {
+  const { worker, ended } = startThread({ work: 'test', environment }, tokens)
   return Promise.race([
     new Promise<AccountTest>((resolve) => worker.once('message', resolve)),
     ended.then((detail): AccountTest => ({ ok: false, steps: [{ name: 'mailbox', ok: false, detail }] })),

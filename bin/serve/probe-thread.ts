@@ -2,20 +2,23 @@
  * The thread of the built-in probe, or of one test of a mail account. An unexpected error ends only the
  * thread, and a busy coordinator does not distort the times that the probe measures.
  */
-import { parentPort, workerData } from 'node:worker_threads'
+import { type MessagePort, parentPort, workerData } from 'node:worker_threads'
 import type { Environment } from '../../common/config.ts'
+import type { AccessTokens } from '../../common/oauth.ts'
 import { systemRuntime as runtime } from '../../common/runtime.ts'
-import { readProbeConfig } from '../../probe/config.ts'
+import { type ProbeConfig, readProbeConfig } from '../../probe/config.ts'
 import { terminalLogger } from './terminal-log.ts'
+import { tokensFrom } from './token-port.ts'
 
 export type Task = { work: 'run' | 'test'; environment: Environment }
 
-const { work, environment } = workerData as Task
-const config = readProbeConfig(environment)
+const { work, environment, tokenPort } = workerData as Task & { tokenPort?: MessagePort }
+const tokens = tokenPort && tokensFrom(tokenPort)
+const config = withTokens(readProbeConfig(environment), tokens)
 
 if (work === 'test') {
   const { tryAccount } = await import('../../probe/relay/try-account.ts')
-  parentPort?.postMessage(await tryAccount(config, runtime))
+  parentPort?.postMessage(await tryAccount(config, runtime, tokens))
 } else {
   const { startProbe } = await import('../../probe/app.ts')
   const logger = terminalLogger('probe', config.logLevel)
@@ -29,4 +32,11 @@ if (work === 'test') {
   })
   await starting
   parentPort?.postMessage('ready')
+}
+
+function withTokens(given: ProbeConfig, oauth: AccessTokens | undefined): ProbeConfig {
+  if (oauth === undefined || given.inbox?.kind !== 'imap' || given.relay === undefined) return given
+  const { password: _, ...inbox } = given.inbox
+  const relay = { ...given.relay, login: { user: inbox.user, oauth } }
+  return { ...given, inbox: { ...inbox, oauth }, relay }
 }

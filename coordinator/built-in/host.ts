@@ -2,6 +2,8 @@
  * What the coordinator needs to run its built-in probe. bin/serve implements it, because the coordinator may
  * not import the probe.
  */
+
+import type { AccessTokens } from '../../common/oauth.ts'
 import type { Stop } from '../process/background.ts'
 import type { MailAccount, MailServer } from '../settings/mail-account.ts'
 
@@ -27,10 +29,10 @@ export type ProbeHost = {
   readonly mailVariable: string | null
   /** Whether the probe's folder has an identity for this plan, with the keys that the coordinator knows. */
   isEnrolled(plan: ProbePlan, known: { rootX: string; probeX: string }): boolean
-  /** With a token, the probe drops its identity and enrolls again. */
-  start(plan: ProbePlan, enrollment: { token: string; rootX: string } | null): ProbeRun
+  /** With a token, the probe drops its identity and enrolls again. `tokens` are for OAuth. */
+  start(plan: ProbePlan, enrollment: { token: string; rootX: string } | null, tokens?: AccessTokens): ProbeRun
   /** Never rejects. */
-  testAccount(account: MailAccount): Promise<AccountTest>
+  testAccount(account: MailAccount, tokens?: AccessTokens): Promise<AccountTest>
   /** Null if the address's domain is not hosted by a known provider. */
   findProvider(address: string): Promise<KnownProvider | null>
 }

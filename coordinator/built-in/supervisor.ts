@@ -72,7 +72,7 @@ export class BuiltInProbe {
     if (this.#failure?.plan !== text) this.#status = { state: 'starting', problem: null }
     await this.#stopRun()
     const enrollment = isEnrolled ? null : { token: await this.#newToken(), rootX: keys.rootX }
-    this.#watch(this.host.start(plan, enrollment), text)
+    this.#watch(this.host.start(plan, enrollment, settings.tokensOf(plan.account)), text)
   }
 
   /** Re-enrolls the existing row, so that the probe keeps its id and its history. */

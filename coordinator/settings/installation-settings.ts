@@ -1,23 +1,28 @@
 /** The effective settings. The environment takes precedence over what is stored. */
 import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
+import type { AccessTokens } from '../../common/oauth.ts'
+import type { Runtime } from '../../common/runtime.ts'
 import { createAddressPolicy } from '../../common/smtp/address-policy.ts'
 import type { Reference } from '../../common/wire/assignment.ts'
+import type { AccountSecret, SmtpAccount } from '../channels/email/account.ts'
 import type { Network } from '../channels/http/network.ts'
 import type { Heartbeat, LiveSettings, OperatorDestination } from '../channels/live-settings.ts'
 import { defaultGateways, type GatewaySettings } from '../channels/sms/gateways/config.ts'
 import type { Gateway } from '../channels/sms/gateways/gateway.ts'
 import type { ReadSecretKeys } from '../keys/secret-keys.ts'
-import { readSettingRows, type SettingRow } from '../store/access/settings.ts'
+import { readSettingRows, type SettingRow, saveSetting } from '../store/access/settings.ts'
 import type { Sql } from '../store/db/connection.ts'
+import { accountTokens, type Rotations } from './account-tokens.ts'
 import { readCache, textOfRows, writeCache } from './cache-file.ts'
 import type { MailAccount } from './mail-account.ts'
-import { alertAccountOf, noSettings, openSettings, type StoredSettings } from './stored.ts'
+import { alertAccountOf, noSettings, openSettings, type StoredSettings, sealSetting } from './stored.ts'
 
 /** Null: the variable is not set. */
 export type FromEnvironment = {
   sms_gateways: GatewaySettings[] | null
   references: Reference[] | null
+  smtp: SmtpAccount | null
   operator_phone: string | null
   public_url: string | null
   heartbeat_url: string | null
@@ -30,6 +35,7 @@ type Options = {
   network: Network
   secretKeys: ReadSecretKeys
   logger: Logger
+  runtime: Runtime
   /** Null in a worker process, which never starts without the database. */
   cacheFile: string | null
   createGateways: (settings: readonly GatewaySettings[]) => readonly Gateway[]
@@ -46,6 +52,10 @@ export class InstallationSettings implements LiveSettings {
   #applied = textOfRows([])
   #cached: string
   #loading: Promise<unknown> = Promise.resolve()
+  #sql: Sql | undefined
+  readonly #tokens = new Map<string, AccessTokens>()
+  /** Rotated refresh tokens wait here while the database is down, or their account is only being tested. */
+  readonly #unsaved = new Map<string, string>()
 
   constructor(options: Options) {
     this.#options = options
@@ -88,8 +98,20 @@ export class InstallationSettings implements LiveSettings {
     return this.#stored.public_url !== null || this.#stored.monitored_networks !== null
   }
 
-  get smtp() {
-    return alertAccountOf(this.#stored)
+  get smtp(): SmtpAccount | null {
+    const account = this.environment.smtp ?? alertAccountOf(this.#stored)
+    return account && { ...account, tokens: this.tokensOf(account) }
+  }
+
+  /** Undefined without OAuth. Everything that uses one account shares its tokens. */
+  tokensOf(account: AccountSecret | null): AccessTokens | undefined {
+    if (account?.oauth === undefined) return undefined
+    const key = JSON.stringify(account.oauth)
+    const { runtime, network } = this.#options
+    const tokens =
+      this.#tokens.get(key) ?? accountTokens(account.oauth, this.#rotations, { runtime, network })
+    this.#tokens.set(key, tokens)
+    return tokens
   }
 
   get voice() {
@@ -117,13 +139,46 @@ export class InstallationSettings implements LiveSettings {
 
   /** Loads run one at a time, so that older rows never replace newer ones. */
   load(sql: Sql): Promise<void> {
+    this.#sql = sql
     const loaded = this.#loading.then(async () => {
-      const rows = await readSettingRows(sql)
-      this.#apply(rows)
-      this.#cache(rows)
+      await this.#read(sql)
+      await this.#saveRotations(sql)
     })
     this.#loading = loaded.catch(() => {})
     return loaded
+  }
+
+  async #read(sql: Sql): Promise<void> {
+    const rows = await readSettingRows(sql)
+    this.#apply(rows)
+    this.#cache(rows)
+  }
+
+  readonly #rotations: Rotations = {
+    latestOf: (entered) => {
+      const saved = [this.#stored.smtp_refresh_token, this.#stored.mail_account_refresh_token]
+      return this.#unsaved.get(entered) ?? saved.find((one) => one?.entered === entered)?.latest ?? entered
+    },
+    rotate: (entered, latest) => {
+      this.#unsaved.set(entered, latest)
+      // An alert must not wait for the database. The next regular load tries again, and reports an error.
+      if (this.#sql !== undefined) this.load(this.#sql).catch(() => {})
+    },
+  }
+
+  async #saveRotations(sql: Sql): Promise<void> {
+    const accounts = Object.entries({
+      smtp_refresh_token: this.environment.smtp ?? this.#stored.smtp,
+      mail_account_refresh_token: this.#stored.mail_account,
+    })
+    for (const [entered, latest] of this.#unsaved) {
+      const users = accounts.filter(([, account]) => account?.oauth?.refresh_token === entered)
+      if (users.length === 0) continue
+      for (const [name] of users)
+        await saveSetting(sql, sealSetting(this.#options.secretKeys(), name, { entered, latest }))
+      await this.#read(sql)
+      if (this.#unsaved.get(entered) === latest) this.#unsaved.delete(entered)
+    }
   }
 
   #apply(rows: readonly SettingRow[]): void {

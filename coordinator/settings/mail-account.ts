@@ -1,10 +1,11 @@
 /** An outside account through which the built-in probe sends test messages and receives replies. */
+import type { AccountSecret } from '../channels/email/account.ts'
+
 export type MailServer = { host: string; port: number; tls: 'implicit' | 'starttls' }
 
-export type MailAccount = {
+export type MailAccount = AccountSecret & {
   address: string
   user: string
-  password: string
   smtp: MailServer
   imap: MailServer
 }

@@ -13,6 +13,9 @@ import type { MailAccount } from './mail-account.ts'
 
 export type StoredDestination = ShownDestination & { id: string; destination: Destination }
 
+/** Kept apart from its account, so that a rotation neither restarts the probe nor overwrites an edit. */
+export type RotatedToken = { entered: string; latest: string }
+
 export type StoredSettings = {
   sms_gateways: GatewaySettings[]
   smtp: SmtpAccount | null
@@ -30,6 +33,8 @@ export type StoredSettings = {
   destination_networks: string[]
   mail_account: MailAccount | null
   heartbeat_url: string | null
+  smtp_refresh_token: RotatedToken | null
+  mail_account_refresh_token: RotatedToken | null
 }
 
 export const noSettings: StoredSettings = {
@@ -46,13 +51,15 @@ export const noSettings: StoredSettings = {
   destination_networks: [],
   mail_account: null,
   heartbeat_url: null,
+  smtp_refresh_token: null,
+  mail_account_refresh_token: null,
 }
 
 /** The account that alert e-mails are sent through. */
 export function alertAccountOf(stored: StoredSettings): SmtpAccount | null {
   if (!stored.smtp_uses_mail_account || stored.mail_account === null) return stored.smtp
-  const { smtp, user, password, address } = stored.mail_account
-  return { ...smtp, user, password, from: address }
+  const { smtp, imap: _, address, ...login } = stored.mail_account
+  return { ...smtp, ...login, from: address }
 }
 
 /** Stands in for the customer id, which binds a ciphertext to its owner and name. */

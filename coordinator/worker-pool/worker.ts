@@ -54,7 +54,7 @@ function open({ settings: given }: TaskMessage) {
     targets: createAddressPolicy(environment.destination_networks ?? []),
   }
   const settings = new InstallationSettings({
-    ...{ environment, network, logger, secretKeys, cacheFile: null },
+    ...{ environment, network, logger, runtime, secretKeys, cacheFile: null },
     createGateways: (gateways) => createGateways(gateways, { runtime, network, write: () => {} }),
   })
   const { database, onReplica, recover } = openForTasks(

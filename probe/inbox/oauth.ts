@@ -7,21 +7,22 @@ import { sendRequest } from '../../common/http/send.ts'
 import {
   type AccessTokens,
   accessTokensOf,
-  type OAuthClient,
   type PostForm,
   type RefreshToken,
+  type TokenSource,
 } from '../../common/oauth.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { Store } from '../store.ts'
 
 export function createAccessTokens(options: {
-  client: OAuthClient
+  client: TokenSource
   store: Store
   runtime: Runtime
   proxies?: Proxies
   table?: 'refresh_token' | 'relay_refresh_token'
 }): AccessTokens {
   const { client, store, runtime, proxies = noProxies, table = 'refresh_token' } = options
+  if ('current' in client) return client
   const refreshToken =
     client.refreshToken === undefined ? undefined : storedRefreshToken(store, table, client.refreshToken)
   return accessTokensOf({ client, refreshToken, runtime, post: postThrough(proxies) })

@@ -1,6 +1,5 @@
 /** Parses MAILSCOUT_INBOX: a URL that says where replies arrive and how to read them. */
 
-import type { TlsChoices } from '../../common/dialogue/tls-options.ts'
 import {
   type AccountLogin,
   accountOptions,
@@ -8,7 +7,9 @@ import {
   loginOf,
   optionsOf,
   tlsChoicesOf,
-} from '../account-url.ts'
+} from '../../common/account-url.ts'
+import type { TlsChoices } from '../../common/dialogue/tls-options.ts'
+import type { TokenSource } from '../../common/oauth.ts'
 
 export type InboxConfig =
   /** The probe's own listener for returned mail. `certificate` and `key` are files. */
@@ -22,7 +23,7 @@ export type InboxConfig =
       mailbox: string
       /** The spam folder. Defaults to the one that the server marks as such. */
       junk?: string | false
-    } & AccountLogin &
+    } & AccountLogin<TokenSource> &
       TlsChoices)
 
 const forms =

@@ -1,61 +1,11 @@
-/** Reads MAILSCOUT_RELAY: the outside mail account through which a probe submits its test messages. */
+/** The outside mail account through which a probe submits its test messages. */
+import type { AccountLogin } from '../../common/account-url.ts'
+import type { TokenSource } from '../../common/oauth.ts'
+import type { SmtpUrl } from '../../common/smtp-url.ts'
 
-import { isIP } from 'node:net'
-import { domainToASCII } from 'node:url'
-import type { TlsChoices } from '../../common/dialogue/tls-options.ts'
-import { isHostName } from '../../common/smtp/mx.ts'
-import {
-  type AccountLogin,
-  accountOptions,
-  decoded,
-  loginOf,
-  optionsOf,
-  tlsChoicesOf,
-} from '../account-url.ts'
-
-export type RelayAccount = TlsChoices & {
-  host: string
-  port: number
-  /** The certificate is verified in both cases. */
-  tls: 'implicit' | 'starttls'
-  /** Absent for a relay that authorizes the probe by its IP address. */
-  login?: AccountLogin
-}
+export type RelayAccount = Omit<SmtpUrl, 'login'> & { login?: AccountLogin<TokenSource> }
 
 export type RelayConfig = RelayAccount & {
   /** The hourly limit of relayed test messages per customer. */
   perHour: number
-}
-
-const forms =
-  'must be smtps://USER:PASSWORD@HOST[:465] or, for STARTTLS, smtp://USER:PASSWORD@HOST[:587] ' +
-  '(with / ? # and % in the password percent-encoded)'
-
-const userScope = 'https://outlook.office.com/SMTP.Send offline_access'
-
-/** The text contains a password, so error messages never quote it. */
-export function parseRelay(text: string): RelayAccount {
-  const url = URL.parse(text)
-  if (url === null || !/^smtps?:$/.test(url.protocol)) throw new Error(forms)
-  // A path or fragment is usually the rest of a password that was not percent-encoded.
-  if (url.pathname.length > 1 || url.hash !== '') throw new Error(forms)
-  const named = decoded(url.hostname).replace(/^\[(.*)\]$|\.$/, '$1')
-  const host = isIP(named) === 0 ? domainToASCII(named) : named
-  if (isIP(host) === 0 && !isHostName(host)) throw new Error(forms)
-  const options = optionsOf(url, accountOptions)
-  const login = loginOf(url, host, options, userScope)
-  if (login === undefined && url.username + url.password !== '')
-    throw new Error(`${forms}: the user or the password is missing`)
-  const isImplicit = url.protocol === 'smtps:'
-  const port = url.port === '' ? (isImplicit ? 465 : 587) : Number(url.port)
-  // Either mix-up would only show as a timeout.
-  if (port === (isImplicit ? 587 : 465))
-    throw new Error(`must start with ${isImplicit ? 'smtp' : 'smtps'}:// for port ${port}`)
-  return {
-    host,
-    port,
-    tls: isImplicit ? 'implicit' : 'starttls',
-    ...tlsChoicesOf(options),
-    ...(login && { login }),
-  }
 }

@@ -1,8 +1,10 @@
 /** Tests a mail account before a probe relies on it: the mailbox, the relay, and delivery between them. */
 
 import type { ImapFlow } from 'imapflow'
+import { credentialsOf } from '../../common/dialogue/credentials.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { domainOf, header, mailDate } from '../../common/mail/headers.ts'
+import type { AccessTokens } from '../../common/oauth.ts'
 import { type Runtime, sleep, uuidv7 } from '../../common/runtime.ts'
 import type { ProbeConfig } from '../config.ts'
 import { createClient, imapMessage, within } from '../inbox/imap-client.ts'
@@ -16,10 +18,11 @@ const stepMsMax = 15_000
 const deliveryMsMax = 30_000
 const lookEveryMs = 500
 
-/** Supports password logins only. Never rejects, and stops at the first step that fails. */
+/** `tokens` are for an account with OAuth. Never rejects, and stops at the first step that fails. */
 export async function tryAccount(
   { inbox, relay, returnAddress }: Pick<ProbeConfig, 'inbox' | 'relay' | 'returnAddress'>,
   runtime: Runtime,
+  tokens?: AccessTokens,
 ): Promise<AccountTest> {
   const steps: AccountStep[] = []
   const step = async (name: AccountStep['name'], work: () => Promise<string>) => {
@@ -30,7 +33,15 @@ export async function tryAccount(
   if (inbox?.kind !== 'imap' || relay === undefined || returnAddress === undefined)
     return { ok: false, steps: [{ name: 'mailbox', ok: false, detail: 'A mailbox and a relay are needed.' }] }
 
-  const client = createClient(inbox)
+  let token: string | undefined
+  try {
+    // A permission that was granted since the last test is only in a new token.
+    tokens?.forget()
+    token = (await tokens?.current())?.text
+  } catch (error) {
+    return { ok: false, steps: [{ name: 'mailbox', ok: false, detail: errorMessage(error) }] }
+  }
+  const client = createClient(inbox, token)
   client.on('error', () => {})
   const imap = <T>(work: Promise<T>): Promise<T> =>
     within(runtime, stepMsMax, client, work).catch((error: unknown) => {
@@ -45,7 +56,8 @@ export async function tryAccount(
   })
   await step('relay', async () => {
     const message = { from: returnAddress, to: returnAddress, text: messageOf(id, returnAddress, runtime) }
-    const credentials = async () => (relay.login?.oauth === undefined ? relay.login : undefined)
+    const credentials = async () =>
+      relay.login && credentialsOf(relay.login, token ?? relay.login.password ?? '')
     const how = { runtime, credentials, budgetMs: stepMsMax, signal: new AbortController().signal }
     const { ok, response } = await submitToRelay(relay, message, how)
     if (!ok) throw new Error(`${relay.host}: ${response}`)

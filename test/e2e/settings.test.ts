@@ -21,6 +21,7 @@ import { whyNoDovecot } from '../support/dovecot.ts'
 import { mailProvider } from '../support/mail-provider.ts'
 import { providerWords } from '../support/provider-words.ts'
 import { type Served, startServe } from '../support/served.ts'
+import { tokenEndpoint } from '../support/token-endpoint.ts'
 
 describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
   const certificate = makeCertificate('localhost')
@@ -134,12 +135,32 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
   })
 
   test.skipIf(certificate === undefined || whyNoDovecot())(
-    'uses one account for both, and completes the checks of a domain',
+    'uses one OAuth account for both, and completes the checks of a domain',
     async () => {
-      const provider = await mailProvider(certificate ?? { key: '', cert: '' })
+      const endpoint = await tokenEndpoint('microsoft', 'scout@provider.example')
+      onTestFinished(endpoint.close)
+      const provider = await mailProvider(certificate ?? { key: '', cert: '' }, { ...endpoint, folder })
       onTestFinished(provider.close)
       const account = provider.account('scout@provider.example')
-      await served.ask('PUT', '/v1/settings/mail-account', account)
+      await edit('Account for test messages')
+      await page.getByLabel('Login method').selectOption('oauth')
+      const typed = {
+        'E-mail address': account.address,
+        'Token URL': endpoint.tokenUrl,
+        'Client ID': 'scout',
+        'Client secret': 'mistyped',
+        'Refresh token (optional)': 'entered',
+        'Scope (optional)': 'offline_access',
+        'SMTP server': `127.0.0.1:${account.smtp.port}`,
+        'IMAP server': `127.0.0.1:${account.imap.port}`,
+      }
+      for (const [label, text] of Object.entries(typed)) await field(label).fill(text)
+      await button('Test and save').click()
+      await see('AADSTS7000215')
+      await look('oauth-account')
+      await field('Client secret').fill('let+me/in~')
+      await button('Test and save').click()
+      await see('The account works and is saved.')
       await edit('Account for alert e-mails')
       await look('alert-account')
       await button('Save').click()
@@ -151,10 +172,20 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
         method_id: contact.methods[0].id,
       })
       expect(sent.body.outcome).toBe('accepted')
+      await open(`contacts/${contact.id}`)
+      await field('Monthly test alert').selectOption('On')
+      await look('monthly-test')
+      await button('Save').click()
+      await expect
+        .poll(() => get(`/contacts/${contact.id}`))
+        .toMatchObject({ methods: [{ monthly_test: true }] })
 
       await expect
         .poll(() => get('/probes'))
         .toMatchObject({ data: [{ state: 'connected', return_address: account.address }] })
+      // The probe logs in too, and shares the token of the second test with the alert e-mail.
+      await expect.poll(() => provider.dovecot.log().match(/Login: .*XOAUTH2/g)).toHaveLength(2)
+      expect(endpoint.asked).toHaveLength(2)
       const monitor = {
         customer_id,
         name: 'Mail',

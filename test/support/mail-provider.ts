@@ -7,18 +7,27 @@ import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { SMTPServer } from 'smtp-server'
 import type { TestCertificate } from './certificate.ts'
-import { createDovecot } from './dovecot.ts'
+import { createDovecot, withTokensAndJunk } from './dovecot.ts'
 
 /** A mailbox exists once its user has logged in by IMAP. */
-export async function mailProvider(certificate: TestCertificate) {
-  const dovecot = await createDovecot(certificate)
+export async function mailProvider(
+  certificate: TestCertificate,
+  tokens?: { checkUrl: string; folder: string },
+) {
+  const dovecot = await createDovecot(
+    certificate,
+    tokens && withTokensAndJunk(tokens.checkUrl, tokens.folder),
+  )
   await dovecot.start()
   const submission = new SMTPServer({
     ...certificate,
     disableReverseLookup: true,
     closeTimeout: 1,
-    onAuth: ({ username, password }, _session, done) =>
-      password === dovecot.password ? done(null, { user: username }) : done(new Error('Wrong password')),
+    authMethods: tokens ? ['XOAUTH2'] : ['PLAIN', 'LOGIN'],
+    async onAuth({ username, password, accessToken }, _session, done) {
+      const isGood = tokens ? (await fetch(tokens.checkUrl + accessToken)).ok : password === dovecot.password
+      done(isGood ? null : new Error('Wrong password'), { user: username })
+    },
     async onData(stream, { envelope }, done) {
       const maildir = join(dovecot.mailDirectory, envelope.rcptTo[0]?.address ?? '')
       const message = await buffer(stream)

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { silentLogger } from '../../common/log.ts'
 import { systemRuntime } from '../../common/runtime.ts'
 import type { Reference } from '../../common/wire/assignment.ts'
+import type { SmtpAccount } from '../../coordinator/channels/email/account.ts'
 import { directNetwork, type Network } from '../../coordinator/channels/http/network.ts'
 import type { Gateway } from '../../coordinator/channels/sms/gateways/gateway.ts'
 import type { DatabaseContext } from '../../coordinator/flow/context.ts'
@@ -19,6 +20,7 @@ type Given = {
   /** Null means the stored references. */
   references?: Reference[] | null
   network?: Network
+  smtp?: SmtpAccount | null
 }
 
 export const testKeys: ReadSecretKeys = secretKeysFrom(
@@ -31,11 +33,13 @@ export function testSettings({
   operatorPhone = null,
   references = [{ address: 'scout@reference.example' }],
   network = directNetwork,
+  smtp = null,
 }: Given = {}): InstallationSettings {
   return new InstallationSettings({
     environment: {
       sms_gateways: null,
       references,
+      smtp,
       operator_phone: operatorPhone,
       public_url: null,
       heartbeat_url: null,
@@ -44,6 +48,7 @@ export function testSettings({
     network,
     secretKeys: testKeys,
     logger: silentLogger,
+    runtime: systemRuntime,
     cacheFile: join(tmpdir(), `mailscout-test-settings-${randomUUID()}.json`),
     createGateways: () => gateways,
   })

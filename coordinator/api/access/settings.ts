@@ -2,6 +2,7 @@
 import type { Static } from 'typebox'
 import { Settings, SettingsChange } from '../../contract/access/settings.ts'
 import { builtInProbeId } from '../../core/operations/built-in.ts'
+import { showAccount } from '../../manage/access/account-login.ts'
 import { changeSettings, readStored, type SavedSettings, variables } from '../../manage/access/settings.ts'
 import type { Tx } from '../../manage/actor.ts'
 import { checkHostNames } from '../../manage/alerts/refused-urls.ts'
@@ -18,13 +19,14 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
   const common = { tags: ['settings'], response: { 200: Settings } }
 
   async function show({ sql }: Tx, stored: SavedSettings): Promise<Static<typeof Settings>> {
-    const [{ smtp, voice }, { environment }] = [stored, settings]
+    const [{ voice }, { environment }] = [stored, settings]
+    const smtp = environment.smtp ?? stored.smtp
     const { builtIn } = context.setup
     const problems = await problemsOfOperator(sql)
     const outlets = {
       gateways: settings.gateways,
       network: settings.network,
-      smtp: alertAccountOf(stored),
+      smtp: environment.smtp ?? alertAccountOf(stored),
       voice,
     }
     return {
@@ -32,10 +34,10 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
       heartbeat_url: maskedUrl(environment.heartbeat_url ?? stored.heartbeat_url),
       monitored_networks: stored.monitored_networks ?? [],
       destination_networks: environment.destination_networks ?? stored.destination_networks,
-      mail_account: stored.mail_account && withMasks(stored.mail_account),
+      mail_account: stored.mail_account && showAccount(stored.mail_account),
       built_in_probe: builtIn === undefined ? null : { id: builtInProbeId, ...builtIn.status },
       sms_gateways: (environment.sms_gateways ?? stored.sms_gateways).map(withMasks),
-      smtp: smtp && withMasks(smtp),
+      smtp: smtp && showAccount(smtp),
       smtp_uses_mail_account: stored.smtp_uses_mail_account,
       voice: voice && (withMasks(voice) as Static<typeof Settings>['voice']),
       references: environment.references ?? stored.references,
@@ -50,6 +52,7 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
         public_url: environment.public_url && variables.public_url,
         destination_networks: environment.destination_networks && variables.destination_networks,
         heartbeat_url: environment.heartbeat_url && variables.heartbeat_url,
+        smtp: environment.smtp && variables.smtp,
         mail_account: builtIn?.host.mailVariable ?? null,
       },
     }

@@ -43,7 +43,7 @@ export function registerMailAccount(app: ApiServer, context: ApiContext): void {
     // Each test uses a thread, and providers lock an account after a few wrong passwords.
     if (isTesting) throw new RateLimited('Another test of the account is still running', 10)
     isTesting = true
-    const result = await tester.testAccount(account).finally(() => {
+    const result = await tester.testAccount(account, settings.tokensOf(account)).finally(() => {
       isTesting = false
     })
     passed = result.ok ? { account, test: result, untilMs: runtime.monotonicMs() + passLastsMs } : null

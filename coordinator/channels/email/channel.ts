@@ -45,23 +45,30 @@ export const email: Channel = {
 export const noAccount: Sent = { outcome: 'unavailable', said: 'no account for alert e-mails is set up' }
 
 export async function sendMail(smtp: SmtpAccount, mail: SendMailOptions, runtime: Runtime): Promise<Sent> {
-  const { host, port, tls, user, password = '' } = smtp
+  const { host, port, tls, user, tokens, ca, legacy_tls } = smtp
   const composed = new MailComposer(mail).compile()
   const {
     from,
     to: [to = '', ...alsoTo],
   } = composed.getEnvelope()
   try {
+    const password = (await tokens?.current())?.text ?? smtp.password ?? ''
     const text = (await composed.build()).toString('latin1').replace(/\r\n?|\n/g, '\r\n')
     const { reply, rejected } = await submitMail({
       ...{ host, port, runtime, openingMs, deadlineMs, heloName: machineName() },
-      ...{ tls: tlsModes[tls], verify: tls !== 'none', tlsContext: createSecureContext() },
-      ...(user !== undefined && { auth: { user, password }, isAuthOptional: true }),
+      ...{ tls: tlsModes[tls], verify: tls !== 'none', ca, legacy_tls },
+      ...(ca === undefined && !legacy_tls && { tlsContext: createSecureContext() }),
+      ...(user !== undefined && {
+        auth: { user, password, isToken: tokens !== undefined },
+        isAuthOptional: true,
+      }),
       ...{ envelope: { from: from || '', to }, alsoTo, message: Buffer.from(text, 'latin1') },
     })
     const others = rejected.length === 0 ? '' : `rejected for ${rejected.join(', ')}; otherwise `
     return { outcome: 'accepted', said: others + formatResponse(reply), providerId: composed.messageId() }
   } catch (error) {
+    // A permission that is granted later is only in a new token.
+    if (error instanceof DialogueFailure && error.stage === 'auth') tokens?.forget()
     return { outcome: outcomeOf(error), said: errorMessage(error) }
   }
 }

@@ -3,6 +3,7 @@ import { domainCheckLimits } from '../../../common/deliverability/limits.ts'
 import { countries } from '../../core/sms/phone-numbers.ts'
 import { NewDestination, ShownDestination } from '../alerts/destinations.ts'
 import { MailAccount } from '../fleet/mail-account.ts'
+import { oauthLogins } from '../monitors/login.ts'
 import { Detail, field, oneOf, orNull, query, Truth } from '../schemas.ts'
 import { host, line, mailbox, port, secret } from './setting-fields.ts'
 
@@ -18,6 +19,7 @@ export const Smtp = query({
   ),
   user: Type.Optional(line('The user name, if the server needs a login', 'alerts@example.org')),
   password: Type.Optional(secret('The password')),
+  ...oauthLogins,
   from: mailbox('The sender of notifications', 'alerts@example.org'),
 })
 
@@ -166,6 +168,7 @@ const readOnly = {
       public_url: lock('the public URL'),
       heartbeat_url: lock('the heartbeat URL'),
       destination_networks: lock('the networks for destinations'),
+      smtp: lock('the account for alert e-mails'),
       mail_account: lock("the built-in probe's mail"),
     },
     { description: 'What the environment sets, and can only be changed there. Read-only' },

@@ -2,6 +2,7 @@
 import { Type } from 'typebox'
 import { HostName } from '../../../common/wire/schema.ts'
 import { line, mailbox, port, secret } from '../access/setting-fields.ts'
+import { oauthLogins } from '../monitors/login.ts'
 import { readPastedHost } from '../monitors/pasted-host.ts'
 import { field, oneOf, orNull, query, Text, Truth } from '../schemas.ts'
 
@@ -47,7 +48,8 @@ const imap = server('The server with the mailbox', 'imap.example.net', {
 export const MailAccount = query({
   address,
   user: Type.Optional(line('The user name for both servers. Default: the address', 'scout@example.net')),
-  password: secret('The password, or an app password'),
+  password: Type.Optional(secret('The password, or an app password')),
+  ...oauthLogins,
   smtp,
   imap,
 })

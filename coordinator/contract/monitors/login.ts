@@ -77,6 +77,8 @@ const ServiceAccount = Type.Object(
   },
 )
 
+export const oauthLogins = { oauth: Type.Optional(OAuth), service_account: Type.Optional(ServiceAccount) }
+
 export const Login = Type.Object(
   {
     user: Type.String({
@@ -101,8 +103,7 @@ export const Login = Type.Object(
         examples: ['correct horse battery staple'],
       }),
     ),
-    oauth: Type.Optional(OAuth),
-    service_account: Type.Optional(ServiceAccount),
+    ...oauthLogins,
   },
   {
     additionalProperties: false,

@@ -3,21 +3,14 @@
  * service account or an application may have access to every mailbox of a domain. Tokens are kept in memory
  * and shared by a monitor's probes.
  */
-import { createPrivateKey } from 'node:crypto'
-import { redactor } from '../../../common/dialogue/credentials.ts'
 import { hourMs, minuteMs } from '../../../common/durations.ts'
 import { errorMessage, isMailscoutError } from '../../../common/errors.ts'
 import { accessTokenCharsMax } from '../../../common/limits.ts'
-import { type OAuthClient, type PostForm, requestToken } from '../../../common/oauth.ts'
-import type { OAuthGrant } from '../../../common/wire/assignment.ts'
-import { exchange } from '../../channels/http/exchange.ts'
+import { requestToken } from '../../../common/oauth.ts'
+import { clientOf, postingForms, type StoredOAuth, withoutSecrets } from '../../channels/http/oauth-client.ts'
 import type { ReadSecretKeys } from '../../keys/secret-keys.ts'
 import { type EncryptedSecret, replaceSecret } from '../../store/monitors/secrets.ts'
 import type { DatabaseContext } from '../context.ts'
-
-export type OAuthSecrets = { client_secret?: string; refresh_token?: string; private_key?: string }
-/** The grant is stored inside the secret, so the credentials go only to the URL they were entered for. */
-export type StoredOAuth = OAuthGrant & OAuthSecrets & { user: string }
 
 /** Times are monotonic. No new token is requested before `renewAtMs`. */
 export type Issued = { renewAtMs: number } & (
@@ -66,14 +59,15 @@ export class MonitorTokens {
   }
 
   async #request(secret: EncryptedSecret, nowMs: number): Promise<Issued> {
-    const { database, runtime, secretKeys } = this.#context
+    const { database, runtime, secretKeys, settings } = this.#context
     let stored: StoredOAuth | undefined
     try {
       stored = JSON.parse(secretKeys().decrypt(secret)) as StoredOAuth
       const { accessToken, lifetimeMs, refreshToken } = await requestToken(
         clientOf(stored),
         runtime.wallMs(),
-        this.#post,
+        // A customer has chosen the URL, so it obeys the same address policy as a webhook.
+        postingForms({ runtime, network: settings.network, isCustomers: true }),
       )
       if (!/^[!-~]+$/.test(accessToken) || accessToken.length > accessTokenCharsMax)
         throw new Error('the token URL returned something that is not an access token')
@@ -97,19 +91,6 @@ export class MonitorTokens {
     }
   }
 
-  /** A customer has chosen the URL, so it obeys the same address policy as a webhook. */
-  readonly #post: PostForm = (url, form, signal) => {
-    const { runtime, settings } = this.#context
-    const headers = { 'content-type': 'application/x-www-form-urlencoded' }
-    const request = {
-      url: new URL(url),
-      method: 'POST',
-      headers,
-      body: `${new URLSearchParams(form)}`,
-    } as const
-    return exchange('token URL', request, { runtime, network: settings.network, signal, isCustomers: true })
-  }
-
   #prune(nowMs: number): void {
     if (nowMs < this.#prunedMs + hourMs) return
     this.#prunedMs = nowMs
@@ -117,26 +98,7 @@ export class MonitorTokens {
   }
 }
 
-function clientOf({ token_url, client_id, scope, user, ...secrets }: StoredOAuth): OAuthClient {
-  const { client_secret: secret, refresh_token: refreshToken, private_key: key } = secrets
-  return {
-    tokenUrl: token_url,
-    id: client_id,
-    ...(scope && { scope }),
-    ...(secret && { secret }),
-    ...(refreshToken && { refreshToken }),
-    ...(key && { delegation: { key: createPrivateKey(key), user } }),
-  }
-}
-
 const isRejection = (error: unknown): boolean =>
   error instanceof Error &&
   (('authenticationFailed' in error && error.authenticationFailed === true) ||
     isMailscoutError(error.cause, 'GATEWAY_REFUSED'))
-
-/** A provider's error may quote the request. */
-const withoutSecrets = (text: string, stored: StoredOAuth | undefined): string =>
-  [stored?.client_secret, stored?.refresh_token].reduce<string>(
-    (rest, password) => (password === undefined ? rest : redactor({ user: '', password })(rest)),
-    text,
-  )

@@ -14,6 +14,7 @@ import type { SmtpAccount } from '../../channels/email/account.ts'
 import { readServerUrl, readUrl } from '../../channels/fields.ts'
 import { literalRefusal } from '../../channels/http/network.ts'
 import { type GatewaySettings, readGateways } from '../../channels/sms/gateways/config.ts'
+import { hasOverlongSender } from '../../channels/sms/gateways/numbers.ts'
 import { isMasked } from '../../channels/stored-destination.ts'
 import type { VoiceAccount } from '../../channels/voice/account.ts'
 import type { SettingsChange, Smtp, Voice } from '../../contract/access/settings.ts'
@@ -35,6 +36,8 @@ import { type Actor, audit, type Tx } from '../actor.ts'
 import { enableChanged, type ReadDestination, readDestinations } from '../alerts/destinations.ts'
 import { refusalError } from '../alerts/refused-urls.ts'
 import { fieldError, RequestError } from '../errors.ts'
+import { isOwnMachine } from '../monitors/oauth-login.ts'
+import { readAccountSecret, showAccount } from './account-login.ts'
 
 type Change = Static<typeof SettingsChange>
 /** Includes newly generated signing secrets. */
@@ -44,6 +47,7 @@ export type SavedSettings = Omit<StoredSettings, 'operator_destinations'> & {
 
 export const variables = {
   sms_gateways: 'MAILSCOUT_SMS_GATEWAYS',
+  smtp: 'MAILSCOUT_SMTP',
   references: 'MAILSCOUT_REFERENCES',
   public_url: 'PUBLIC_URL',
   heartbeat_url: 'MAILSCOUT_HEARTBEAT_URL',
@@ -63,7 +67,7 @@ export async function changeSettings(
 ): Promise<SavedSettings> {
   await lockSettings(tx.sql)
   const before = await readStored(tx)
-  const shown = before.mail_account && withMasks(before.mail_account)
+  const shown = before.mail_account && showAccount(before.mail_account)
   if (change.mail_account !== undefined && !isDeepStrictEqual(change.mail_account, shown))
     throw fieldError('mail_account', 'must be tested first: use PUT or DELETE /v1/settings/mail-account')
   const changed = readChange(tx, withoutLocked(change, environment), before)
@@ -78,14 +82,21 @@ export async function changeSettings(
   if (before.operator_contact_id !== null && !isDeepStrictEqual(was, is))
     await saveSetting(tx.sql, sealSetting(tx.secretKeys(), 'operator_contact_id', 'none'))
   await enableChanged(tx.sql, null, changed.operator_destinations ?? [], before.operator_destinations)
-  await clearCorrected(tx, before, { ...before, ...changed })
+  await afterAccountChanges(tx, before, { ...before, ...changed })
   await announce(tx.sql, 'settings')
   await audit(tx, actor, 'settings.change', { id: 'installation' }, { changed: Object.keys(changed) })
   return { ...before, ...changed }
 }
 
-/** Failures with the previous account say nothing about the new one. */
-export async function clearCorrected({ sql }: Tx, before: StoredSettings, after: StoredSettings) {
+/** Drops what belonged to a previous account: its rotated refresh token, and the failures with it. */
+export async function afterAccountChanges(
+  { sql, secretKeys }: Tx,
+  before: StoredSettings,
+  after: StoredSettings,
+) {
+  for (const name of ['smtp', 'mail_account'] as const)
+    if (before[name]?.oauth?.refresh_token !== after[name]?.oauth?.refresh_token)
+      await saveSetting(sql, sealSetting(secretKeys(), `${name}_refresh_token`, null))
   if (!isDeepStrictEqual(alertAccountOf(before), alertAccountOf(after))) await clearFailures(sql, 'email')
   if (!isDeepStrictEqual(before.sms_gateways, after.sms_gateways)) await clearFailures(sql, 'sms')
   if (!isDeepStrictEqual(before.voice, after.voice)) await clearFailures(sql, 'voice')
@@ -96,6 +107,7 @@ function withoutLocked(change: Change, environment: FromEnvironment): Change {
   const rest = { ...change }
   const shown = {
     ...environment,
+    smtp: environment.smtp && showAccount(environment.smtp),
     sms_gateways: environment.sms_gateways?.map(withMasks),
     heartbeat_url: maskedUrl(environment.heartbeat_url),
   }
@@ -122,7 +134,7 @@ function readChange(tx: Tx, change: Change, before: StoredSettings): Partial<Sav
     ...(allowed && { destination_networks: readNetworks('destination_networks', allowed) }),
     ...(change.heartbeat_url !== undefined && { heartbeat_url: readHeartbeatUrl(tx, change, before) }),
     ...(sms_gateways && { sms_gateways: readSmsGateways(sms_gateways, before.sms_gateways) }),
-    ...(smtp !== undefined && { smtp: smtp && readSmtp(unmasked('smtp', smtp, before.smtp)) }),
+    ...(smtp !== undefined && { smtp: smtp && readSmtp(smtp, before.smtp) }),
     ...readSharing(change, before),
     ...(voice !== undefined && { voice: voice && readVoice(unmasked('voice', voice, before.voice)) }),
     ...(references && { references }),
@@ -195,6 +207,12 @@ function readSmsGateways(
     ),
   )
   const { settings, errors } = readGateways(whole)
+  // Only for a new sender, because a stored one must not block other changes.
+  const tooLong = settings.findIndex(
+    (one) => hasOverlongSender(one) && !before.some((old) => isDeepStrictEqual(old, one)),
+  )
+  if (tooLong >= 0)
+    throw fieldError(`sms_gateways.${tooLong}.sender`, 'must be a number, or a name of up to 11 characters')
   if (errors.length === 0) return settings
   throw new RequestError(
     errors.map((error) => {
@@ -220,11 +238,21 @@ function readBlocklists(typed: readonly BlocklistSetting[], before: readonly Blo
 
 const ports = { starttls: 587, implicit: 465, none: 25 }
 
-function readSmtp(typed: Static<typeof Smtp>): SmtpAccount {
-  const { tls = typed.port === 465 ? 'implicit' : 'starttls', port = ports[tls], user, password } = typed
-  if ((user === undefined) !== (password === undefined))
-    throw fieldError(`smtp.${user === undefined ? 'user' : 'password'}`, 'is required for a login')
-  return { ...typed, tls, port }
+function readSmtp(typed: Static<typeof Smtp>, stored: SmtpAccount | null): SmtpAccount {
+  const { host, from, user, tls = typed.port === 465 ? 'implicit' : 'starttls', port = ports[tls] } = typed
+  // This mismatch would otherwise show only as a timeout, during an outage.
+  if (port === (tls === 'implicit' ? 587 : 465) && (port !== stored?.port || tls !== stored.tls))
+    throw fieldError('smtp.tls', `does not match port ${port}: leave it at its default`)
+  const server = { host, port, tls, from }
+  const hasOAuth = (typed.oauth ?? typed.service_account) !== undefined
+  if (user === undefined && typed.password !== undefined)
+    throw fieldError('smtp.user', 'is required for a login')
+  if (user === undefined && !hasOAuth) return server
+  // An application's token may open every mailbox of the organization.
+  if (hasOAuth && tls === 'none' && !isOwnMachine(host)) throw fieldError('smtp.tls', 'is required for OAuth')
+  const login = { ...typed, user: user ?? from }
+  const secret = readAccountSecret(login, { path: 'smtp.', host, stored, isSameHost: host === stored?.host })
+  return { ...server, user: login.user, ...secret }
 }
 
 function readVoice({ sender, url, ...typed }: Static<typeof Voice>): VoiceAccount {

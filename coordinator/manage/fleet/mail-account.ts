@@ -1,27 +1,25 @@
 /** Reading and storing the built-in probe's mail account. */
 import type { Static } from 'typebox'
-import { mask } from '../../channels/stored-destination.ts'
 import type { MailAccount as Typed } from '../../contract/fleet/mail-account.ts'
 import type { MailAccount, MailServer } from '../../settings/mail-account.ts'
 import { sealSetting } from '../../settings/stored.ts'
 import { lockSettings, saveSetting } from '../../store/access/settings.ts'
 import { announce } from '../../store/db/announce.ts'
-import { clearCorrected, readStored } from '../access/settings.ts'
+import { readAccountSecret } from '../access/account-login.ts'
+import { afterAccountChanges, readStored } from '../access/settings.ts'
 import { type Actor, audit, type Tx } from '../actor.ts'
 import { fieldError } from '../errors.ts'
 
 type TypedAccount = Static<typeof Typed>
 
-/** Fills in the defaults, and replaces a masked password with the stored one. */
+/** Fills in the defaults, and the stored secrets that the request keeps. */
 export function readMailAccount(typed: TypedAccount, stored: MailAccount | null): MailAccount {
   const { address, user = address } = typed
   const smtp = completeServer('smtp', typed.smtp, { implicit: 465, starttls: 587 }, 'starttls')
   const imap = completeServer('imap', typed.imap, { implicit: 993, starttls: 143 }, 'implicit')
-  if (typed.password !== mask) return { address, user, password: typed.password, smtp, imap }
-  if (stored === null) throw fieldError('password', 'is a mask, but none is stored: enter it')
-  if (smtp.host !== stored.smtp.host || imap.host !== stored.imap.host)
-    throw fieldError('password', 'must be entered again, because a host has changed')
-  return { address, user, password: stored.password, smtp, imap }
+  const isSameHost = smtp.host === stored?.smtp.host && imap.host === stored.imap.host
+  const secret = readAccountSecret({ ...typed, user }, { path: '', host: smtp.host, stored, isSameHost })
+  return { address, user, ...secret, smtp, imap }
 }
 
 function completeServer(
@@ -42,7 +40,7 @@ function completeServer(
 export async function saveMailAccount(tx: Tx, actor: Actor, account: MailAccount | null): Promise<void> {
   await lockSettings(tx.sql)
   const before = await readStored(tx)
-  await clearCorrected(tx, before, { ...before, mail_account: account })
+  await afterAccountChanges(tx, before, { ...before, mail_account: account })
   await saveSetting(tx.sql, sealSetting(tx.secretKeys(), 'mail_account', account))
   if (account === null)
     await saveSetting(tx.sql, sealSetting(tx.secretKeys(), 'smtp_uses_mail_account', false))

@@ -2,8 +2,8 @@
 import { isLocalhost } from '../../../common/http/resolve.ts'
 import { google, microsoft, oauthPreset, tenantOf } from '../../../common/oauth-presets.ts'
 import type { OAuthGrant } from '../../../common/wire/assignment.ts'
+import type { OAuthSecrets } from '../../channels/http/oauth-client.ts'
 import type { Login } from '../../contract/monitors/login.ts'
-import type { OAuthSecrets } from '../../flow/monitors/access-tokens.ts'
 import type { FieldError } from '../errors.ts'
 import { readRsaKey } from './pem.ts'
 
@@ -63,10 +63,12 @@ function takeServiceAccount(account: NonNullable<Login['service_account']>): Tak
   return { grant, secrets: { private_key: private_key ?? '' }, errors }
 }
 
+export const isOwnMachine = (host: string): boolean => isLocalhost(host) || /^127(\.\d+){3}$/.test(host)
+
 function urlErrors(field: string, text: string): FieldError[] {
   const url = URL.parse(text)
-  const isOwnMachine = url !== null && (isLocalhost(url.hostname) || /^127(\.\d+){3}$/.test(url.hostname))
-  const isValid = url !== null && url.username === '' && (url.protocol === 'https:' || isOwnMachine)
+  const isValid =
+    url !== null && url.username === '' && (url.protocol === 'https:' || isOwnMachine(url.hostname))
   return isValid ? [] : [{ field, message: 'must be an https:// address without a user name' }]
 }
 

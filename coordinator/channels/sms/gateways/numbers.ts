@@ -14,3 +14,11 @@ export const plusNumber = (number: string): string =>
 
 /** Whether the text has a character outside the GSM alphabet: Cyrillic, most of Greek, Chinese. */
 export const needsUnicode = (text: string): boolean => septets(text) === null
+
+/** An SMS has room for a name of 11 characters. Twilio also takes the ID of a messaging service. */
+export function hasOverlongSender(gateway: object): boolean {
+  const sender = 'sender' in gateway ? String(gateway.sender) : ''
+  return sender.length > 11 && !longNumber.test(sender) && !isMessagingService(sender)
+}
+
+export const isMessagingService = (sender: string): boolean => /^MG[0-9a-f]{32}$/i.test(sender)

@@ -7,7 +7,7 @@ import { isSignedByTwilio } from '../../http/twilio-signature.ts'
 import { outcomeOf, parsed, unreadable } from '../../http/verdict.ts'
 import { httpKind } from './http-kind.ts'
 import { Account, BaseUrl, Receipts, Secret, Sender, senderDefault } from './kind.ts'
-import { plusNumber } from './numbers.ts'
+import { isMessagingService, plusNumber } from './numbers.ts'
 
 /** Twilio may accept the request although the message has already failed. */
 const failedStatuses: readonly string[] = ['failed', 'undelivered', 'canceled']
@@ -22,8 +22,7 @@ export const twilio = httpKind({
     signature_secret: Type.Optional(Secret),
   },
   request({ sender = senderDefault, ...login }, { to, text, receiptUrl }) {
-    const isService = /^MG[0-9a-f]{32}$/i.test(sender)
-    const from = isService ? { MessagingServiceSid: sender } : { From: plusNumber(sender) }
+    const from = isMessagingService(sender) ? { MessagingServiceSid: sender } : { From: plusNumber(sender) }
     const receipt = receiptUrl === undefined ? {} : { StatusCallback: receiptUrl }
     return twilioRequest(login, 'Messages', { To: to, ...from, Body: text, ...receipt })
   },

@@ -1,6 +1,6 @@
-/** The login of a monitor, with only the fields of the chosen method. */
+/** The login of a monitor or a mail account, with only the fields of the chosen method. */
 import { useState } from 'preact/hooks'
-import { Field, Group } from '../../forms/fields.tsx'
+import { Field, type FieldProps, Group } from '../../forms/fields.tsx'
 import { useForm } from '../../forms/form.tsx'
 import { JsonField } from '../../forms/json-field.tsx'
 import { valueAt } from '../../forms/values.ts'
@@ -14,31 +14,38 @@ const methods = {
 }
 type Method = keyof typeof methods
 
-function methodOf(login: unknown): Method {
-  if (valueAt(login, 'service_account') !== undefined) return 'google'
-  if (valueAt(login, 'oauth') === undefined) return 'password'
-  return valueAt(login, 'oauth.token_url') === undefined ? 'microsoft' : 'oauth'
+function methodOf(values: unknown, prefix: string): Method {
+  if (valueAt(values, `${prefix}service_account`) !== undefined) return 'google'
+  if (valueAt(values, `${prefix}oauth`) === undefined) return 'password'
+  return valueAt(values, `${prefix}oauth.token_url`) === undefined ? 'microsoft' : 'oauth'
 }
 
 const kept = 'When editing, leave both secrets empty to keep them'
 
-export function LoginFields({ name }: { name: string }) {
+export const LoginFields = ({ name }: { name: string }) => (
+  <Group title="Login">
+    <Field name={`${name}.user`} />
+    <LoginMethod prefix={`${name}.`} />
+  </Group>
+)
+
+type MethodProps = { prefix: string; password?: Omit<FieldProps, 'name'> }
+
+export function LoginMethod({ prefix, password }: MethodProps) {
   const { values, set } = useForm()
-  const [method, setMethod] = useState(methodOf(valueAt(values, name)))
+  const [method, setMethod] = useState(methodOf(values, prefix))
   const choose = (chosen: string) => {
-    const user = valueAt(values, `${name}.user`)
-    set(name, user === undefined ? undefined : { user })
+    for (const member of ['password', 'oauth', 'service_account']) set(prefix + member, undefined)
     setMethod(chosen as Method)
   }
-  const oauth = `${name}.oauth`
+  const oauth = `${prefix}oauth`
   return (
-    <Group title="Login">
-      <Field name={`${name}.user`} />
+    <>
       <Select label="Login method" options={optionsFrom(methods)} value={method} onChange={choose} />
-      {method === 'password' && <Field name={`${name}.password`} />}
+      {method === 'password' && <Field name={`${prefix}password`} {...password} />}
       {method === 'google' && (
         <JsonField
-          name={`${name}.service_account`}
+          name={`${prefix}service_account`}
           label="Key file"
           hint="Paste the service account’s JSON key file. The key is never shown again"
         />
@@ -61,6 +68,6 @@ export function LoginFields({ name }: { name: string }) {
         </>
       )}
       {method === 'oauth' && <Field name={`${oauth}.scope`} label="Scope (optional)" hint="" />}
-    </Group>
+    </>
   )
 }

@@ -10,6 +10,7 @@ import { StateShape } from '../../parts/mark.tsx'
 import { Page } from '../../parts/page.tsx'
 import { useDebounced } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
+import { LoginMethod } from '../monitors/login-fields.tsx'
 import { Locked } from './locked.tsx'
 import type { Row } from './row.tsx'
 import { Cancel } from './section-page.tsx'
@@ -122,14 +123,12 @@ export function MailAccountPage({ settings }: { settings: Settings }) {
 
 function Fields({ isNew }: { isNew: boolean }) {
   const provider = useProvider()
+  const hint = isNew ? 'Many providers require an app password' : 'Enter it again if you change a server'
   const known = provider === null ? '' : `Filled in for ${provider}`
   return (
     <>
       <Field name="address" label="E-mail address" hint="Replies to test messages arrive here" />
-      <Field
-        name="password"
-        hint={isNew ? 'Many providers require an app password' : 'Enter it again if you change a server'}
-      />
+      <LoginMethod prefix="" password={{ hint }} />
       <Field name="smtp.host" label="SMTP server" hint={known} />
       <Field name="imap.host" label="IMAP server" hint={known} />
       <details class="disclose field-wide">

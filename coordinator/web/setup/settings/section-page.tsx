@@ -29,7 +29,7 @@ export function SectionPage({ section, settings, reload }: DetailsProps & { sect
     location.assign(settingsHref())
   }
   const remove = async () => onDone(await session.api.send<Settings>('PATCH', '/settings', removal?.change))
-  const tools = removal && value !== '' && session.mayAct && (
+  const tools = removal && value !== '' && variable === null && session.mayAct && (
     <Confirm button="Remove" title="Remove the account?" act={remove}>
       <p>{removal.warning}</p>
     </Confirm>

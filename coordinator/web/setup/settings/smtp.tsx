@@ -4,6 +4,7 @@ import type { Settings } from '../../api/resources.ts'
 import { Field } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
 import { optionsFrom, Select } from '../../parts/select.tsx'
+import { LoginMethod } from '../monitors/login-fields.tsx'
 import type { FormProps, Section } from './section.ts'
 
 export const smtp: Section = {
@@ -14,7 +15,7 @@ export const smtp: Section = {
     'Needed only for alerts and reports by e-mail. Use a server that does not depend on the monitored ' +
     'ones. To test it, send a test to an e-mail destination.',
   value({ smtp, smtp_uses_mail_account }) {
-    if (smtp_uses_mail_account) return 'Same as for test messages'
+    if (smtp_uses_mail_account && !smtp) return 'Same as for test messages'
     return smtp ? `${smtp.from} through ${smtp.host}` : ''
   },
   Form: AccountForm,
@@ -39,7 +40,7 @@ function AccountForm({ settings: { smtp, mail_account }, ...rest }: FormProps) {
       {chosen === 'shared' ? (
         <Form<Settings> key="shared" {...form} initial={{}} draft={{ smtp_uses_mail_account: true }}>
           <p class="field-wide">
-            Alerts are sent from {mail_account?.address}. A changed password applies to both, and both count
+            Alerts are sent from {mail_account?.address}. A changed login applies to both, and both count
             towards the provider’s sending limit.
           </p>
         </Form>
@@ -54,10 +55,9 @@ function AccountForm({ settings: { smtp, mail_account }, ...rest }: FormProps) {
           />
           <Field name="smtp.tls" none="Default (by port)" />
           <Field name="smtp.user" label="User (optional)" />
-          <Field
-            name="smtp.password"
-            label="Password (optional)"
-            hint="Enter it again if you change the host"
+          <LoginMethod
+            prefix="smtp."
+            password={{ label: 'Password (optional)', hint: 'Enter it again if you change the host' }}
           />
         </Form>
       )}

@@ -1,21 +1,21 @@
 /**
- * Parses the login and TLS options in a mail account URL (MAILSCOUT_INBOX and MAILSCOUT_RELAY). The URL
+ * Parses the login and TLS options in a mail account URL (such as MAILSCOUT_INBOX). The URL
  * contains secrets, so error messages never quote it.
  */
 
 import { readFileSync } from 'node:fs'
-import type { TlsChoices } from '../common/dialogue/tls-options.ts'
-import type { OAuthClient } from '../common/oauth.ts'
-import { google, oauthPreset } from '../common/oauth-presets.ts'
-import { readCertificates } from '../common/pem.ts'
+import type { TlsChoices } from './dialogue/tls-options.ts'
+import type { OAuthClient } from './oauth.ts'
+import { google, oauthPreset } from './oauth-presets.ts'
+import { readCertificates } from './pem.ts'
 
 const oauthOptions = ['client_id', 'client_secret', 'refresh_token', 'tenant', 'token_url', 'scope'] as const
 export const accountOptions = [...oauthOptions, 'ca_file', 'legacy_tls'] as const
 type AccountOptions = Partial<Record<(typeof accountOptions)[number], string>>
 
-export type AccountLogin = { user: string } & (
+export type AccountLogin<OAuth = OAuthClient> = { user: string } & (
   | { password: string; oauth?: never }
-  | { oauth: OAuthClient; password?: never }
+  | { oauth: OAuth; password?: never }
 )
 
 /**
