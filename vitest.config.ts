@@ -25,7 +25,7 @@ const last = { sequence: { groupOrder: 1 } }
 /** These spend most of their time waiting for real processes and timers. */
 const slowFlows = [
   'test/flow/api/worker-pool.test.ts',
-  'test/flow/db/{backup,coordinator-start,dial-hosts,dial-tls,embedded,pgbouncer,replica}.test.ts',
+  'test/flow/db/{backup,change-version,coordinator-start,dial-hosts,dial-tls,embedded,pgbouncer,replica}.test.ts',
   'test/flow/fleet/serve.test.ts',
   'test/flow/monitors/{logins,oauth}.test.ts',
   'test/flow/probe/{inbox-imap,mailbox,process,round-trip}.test.ts',

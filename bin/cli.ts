@@ -110,6 +110,11 @@ mailscout doctor probe ADDRESS …  also tests other probes' inboxes from here`,
     help: '  DATABASE_URL               the empty database to move to',
     ...ofCoordinator,
   },
+  'upgrade-database': {
+    usage: '[VERSION]',
+    summary: "moves a stopped coordinator's embedded database to another PostgreSQL version",
+    ...ofCoordinator,
+  },
   'rotate-secrets': {
     summary: 're-encrypts monitor passwords with the newest key',
     help: databaseUrl,
@@ -120,7 +125,7 @@ mailscout doctor probe ADDRESS …  also tests other probes' inboxes from here`,
 const overview = `mailscout ${version}: monitors e-mail and alerts you when it stops working
 
 ${Object.entries(commands)
-  .map(([name, { usage = '', summary }]) => `  ${`${name} ${usage}`.padEnd(17)}${summary}`)
+  .map(([name, { usage = '', summary }]) => `  ${`${name} ${usage}`.padEnd(28)}${summary}`)
   .join('\n')}
 
 mailscout COMMAND --help lists a command's settings. Documentation: ${manual('README.md')}`

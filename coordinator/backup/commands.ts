@@ -1,5 +1,6 @@
-/** The `backup`, `restore` and `move` commands, which transfer the database and keys in one file. */
-import { existsSync, readdirSync, readFileSync, renameSync, statSync } from 'node:fs'
+/** The commands that transfer the database and keys in one file. */
+
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { isoTime } from '../../common/durations.ts'
@@ -11,6 +12,7 @@ import { loadSnapshot, openSnapshot } from '../store/db/backup.ts'
 import type { DatabaseAddress } from '../store/db/connection.ts'
 import { asAdministrator } from '../store/db/database.ts'
 import { prepareRoles } from '../store/db/roles.ts'
+import { type Change, changeVersion, replaceUnreadable } from '../store/embedded/change-version.ts'
 import { runningConnection, startEmbeddedPostgres } from '../store/embedded/embedded.ts'
 import { type Backup, readBackup, writeBackup } from './file.ts'
 import { type ShowProgress, withProgress } from './progress.ts'
@@ -41,26 +43,57 @@ export async function backUp(options: BackupOptions, path: string): Promise<void
 }
 
 export async function restore(options: BackupOptions, path: string): Promise<void> {
-  await load(options, path)
+  const backup = await read(options, path)
+  const fill: Work = (address) => load(options, backup, address)
+  const change =
+    options.config.databaseUrl === null && (await replaceUnreadable({ ...options, ...options.config }, fill))
+  if (change) options.write(changeText(change))
+  else await atDatabase(options, fill)
+  options.write(restoredText(backup))
   options.write(
     'Warning: API keys, sessions, probes and status page links that were revoked after this backup ' +
       'was made work again. Revoke them once more.\n',
   )
 }
 
-async function load(options: BackupOptions, path: string): Promise<void> {
-  const backup = withProgress(await readBackup(path, options.config.backups.passphrase), 'Restoring', options)
-  await atDatabase(options, (address) =>
-    asAdministrator({ ...options, address, waitMs }, async (pool) => {
-      await prepareRoles(pool)
-      await pool.begin(async (sql) => {
-        await loadSnapshot(sql, backup)
-        // Write the keys before the commit, so that a restore that fails here can be repeated.
-        putKeys(options, backup.keys)
-      })
-    }),
-  )
-  options.write(`Restored the backup from ${backup.made_at}. Start the coordinator with the same settings.\n`)
+const read = async (options: BackupOptions, path: string): Promise<Backup> =>
+  withProgress(await readBackup(path, options.config.backups.passphrase), 'Restoring', options)
+
+async function load(options: BackupOptions, backup: Backup, address: DatabaseAddress): Promise<void> {
+  await asAdministrator({ ...options, address, waitMs }, async (pool) => {
+    await prepareRoles(pool)
+    await pool.begin(async (sql) => {
+      await loadSnapshot(sql, backup)
+      // Write the keys before the commit, so that a restore that fails here can be repeated.
+      putKeys(options, backup.keys)
+    })
+  })
+}
+
+const restoredText = ({ made_at }: Backup): string =>
+  `Restored the backup from ${made_at}. Start the coordinator with the same settings.\n`
+
+const changeText = ({ major, kept }: Change): string =>
+  kept === undefined
+    ? `The database already uses PostgreSQL ${major}.\n`
+    : `The database now uses PostgreSQL ${major}. The old one is kept in ${kept}: delete it once all works.\n`
+
+/** Moves the embedded database to version `to`, by default the newest. Throws CONFLICT if it runs. */
+export async function upgradeDatabase(options: BackupOptions, to?: number): Promise<void> {
+  const { config } = options
+  const keys = installedKeys(config.dataDir)
+  const path = join(config.dataDir, `before-upgrade-${options.runtime.wallMs()}.backup`)
+  const steps: Parameters<typeof changeVersion>[1] = {
+    to,
+    save: (address) => save(options, address, keys, path),
+    load: async (address) => load(options, await read(options, path), address),
+  }
+  const change =
+    config.databaseUrl === null &&
+    (await changeVersion({ ...options, ...config }, steps).finally(() => rmSync(path, { force: true })))
+  if (!change)
+    throw new MailscoutError('CONFIG_INVALID', 'This installation does not use the embedded database.')
+  options.write(changeText(change))
 }
 
 /** Copies the embedded database to DATABASE_URL and leaves it unchanged. Throws CONFLICT if it is running. */
@@ -72,7 +105,9 @@ export async function move(options: BackupOptions): Promise<void> {
   const path = join(config.dataDir, 'before-move.backup')
   await atEmbedded(options, async (address) => {
     await save(options, address, keys, path)
-    await load(options, path)
+    const backup = await read(options, path)
+    await atDatabase(options, (target) => load(options, backup, target))
+    options.write(restoredText(backup))
   })
   options.write(`Once that works, ${path} and ${join(config.dataDir, 'postgres')} can be deleted.\n`)
 }

@@ -2,7 +2,7 @@
 import { resolve } from 'node:path'
 import { MailscoutError } from '../../common/errors.ts'
 import type { CoordinatorOptions } from '../app.ts'
-import { backUp, move, restore } from '../backup/commands.ts'
+import { backUp, move, restore, upgradeDatabase } from '../backup/commands.ts'
 import { runRotation } from './rotate-secrets.ts'
 import { printSignInLink } from './sign-in.ts'
 
@@ -16,10 +16,13 @@ export function readCommand(args: readonly string[]): Command | undefined {
   if (name === 'backup' && hasFile) return (options) => backUp(options, resolve(file))
   if (name === 'restore' && hasFile) return (options) => restore(options, resolve(file))
   if (name === 'move' && args.length === 1) return move
+  if (name === 'upgrade-database' && args.length <= 2 && /^\d*$/.test(file))
+    return (options) => upgradeDatabase(options, file === '' ? undefined : Number(file))
   if (name === 'rotate-secrets' && args.length === 1) return runRotation
   if (name === 'sign-in' && args.length === 1) return printSignInLink
   throw new MailscoutError(
     'CONFIG_INVALID',
-    `Unknown command ${args.join(' ')}. Use sign-in, rotate-secrets, backup FILE, restore FILE or move`,
+    `Unknown command ${args.join(' ')}. Use sign-in, rotate-secrets, backup FILE, restore FILE, move ` +
+      'or upgrade-database [VERSION]',
   )
 }

@@ -1,24 +1,22 @@
 /**
  * The embedded database: a real PostgreSQL in DATA_DIR/postgres, started and stopped by the coordinator.
  *
- * Startup: choose a folder → find binaries → lock → initdb (first start) → stop an orphaned server → start.
+ * Startup: choose a folder → lock → stop an orphaned server → find binaries → initdb (first start) → start.
  *
  * For the alternatives, see docs/decisions/0002-embedded-postgresql.md.
  */
-import { execFile } from 'node:child_process'
-import { chown, mkdir, readFile, rename, rm, stat } from 'node:fs/promises'
+
+import { readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { promisify } from 'node:util'
-import { errorMessage, MailscoutError } from '../../../common/errors.ts'
+import { MailscoutError } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/log.ts'
 import type { Runtime } from '../../../common/runtime.ts'
-import { type Binaries, findBinaries, toolEnvironment } from './binaries.ts'
+import { type Available, type Binaries, chooseBinaries, findBinaries } from './binaries.ts'
+import { createCluster, majorOfData, switchToNext, unfinishedIn } from './cluster.ts'
 import { stopOrphan } from './leftovers.ts'
 import { takeOwnership } from './ownership.ts'
 import { choosePlace, type Place } from './place.ts'
 import { type ServerExit, type ServerSettings, startServer } from './server.ts'
-
-const run = promisify(execFile)
 
 export type EmbeddedPostgres = {
   /** For `openDatabase`: the host is the folder of the socket. */
@@ -47,20 +45,22 @@ export type EmbeddedOptions = {
   onUnexpectedExit?: (exit: ServerExit) => void
 }
 
-const initdbMsMax = 120_000
-
 /**
  * Throws CONFIG_INVALID if this machine or DATA_DIR is not suitable, CONFLICT if another coordinator uses
  * the folder, and DATABASE_UNAVAILABLE if the server does not start. Each message says what to do.
  */
 export async function startEmbeddedPostgres(options: EmbeddedOptions): Promise<EmbeddedPostgres> {
   const { logger, runtime, settings = {} } = options
-  const place = await choosePlace(options)
-  const binaries = await findBinaries(place, options)
-  const releaseOwnership = await takeOwnership(place)
+  const { place, available, major, release } = await lockPlace(options)
   try {
-    await ensureCluster(place, binaries, logger)
-    await stopOrphan(place, runtime, logger)
+    const binaries = await binariesForData(place, available, major)
+    const [newest = 0] = available.keys()
+    if (newest > binaries.major)
+      logger.warn(`the database uses PostgreSQL ${major}: "mailscout upgrade-database" moves it to ${newest}`)
+    if (major === undefined) {
+      logger.info({ folder: place.data }, 'creating the embedded database')
+      await createCluster(place, binaries)
+    }
     const server = await startServer({ binaries, place, settings, logger, runtime })
     logger.info({ folder: place.folder, pid: server.pid }, 'the embedded PostgreSQL is ready')
 
@@ -70,7 +70,7 @@ export async function startEmbeddedPostgres(options: EmbeddedOptions): Promise<E
     })
     const stop = async () => {
       await server.stop()
-      await cleanUp(place, releaseOwnership)
+      await release()
     }
     return {
       connection: connectionAt(place.sockets),
@@ -82,7 +82,7 @@ export async function startEmbeddedPostgres(options: EmbeddedOptions): Promise<E
       },
     }
   } catch (error) {
-    await cleanUp(place, releaseOwnership)
+    await release()
     throw error
   }
 }
@@ -90,59 +90,42 @@ export async function startEmbeddedPostgres(options: EmbeddedOptions): Promise<E
 /** The connection details of the server that a running coordinator has started. */
 export async function runningConnection(options: EmbeddedOptions): Promise<EmbeddedPostgres['connection']> {
   const place = await choosePlace(options)
-  await cleanUp(place, async () => {})
+  await removeSockets(place)
   // The fifth line names the folder of the socket.
   const lines = (await readFile(join(place.data, 'postmaster.pid'), 'utf8').catch(() => '')).split('\n')
   return connectionAt(lines[4] || place.sockets)
 }
 
-const connectionAt = (host: string) => ({ host, port: 5432, user: 'postgres', database: 'postgres' })
+export const connectionAt = (host: string) => ({ host, port: 5432, user: 'postgres', database: 'postgres' })
 
-async function cleanUp(place: Place, releaseOwnership: () => Promise<void>): Promise<void> {
+async function removeSockets(place: Place): Promise<void> {
   if (place.socketsAreTemporary) await rm(place.sockets, { recursive: true, force: true })
-  await releaseOwnership()
 }
 
-/** The first start creates the data folder under another name, so an interrupted initdb is never used. */
-async function ensureCluster(place: Place, binaries: Binaries, logger: Logger): Promise<void> {
-  if (await stat(place.data).catch(() => undefined)) return refuseOtherMajor(place, binaries)
-
-  const unfinished = join(place.folder, 'data.unfinished')
-  await rm(unfinished, { recursive: true, force: true })
-  await mkdir(unfinished, { mode: 0o700 })
-  if (place.runAs !== undefined) await chown(unfinished, place.runAs.uid, place.runAs.gid)
-  logger.info({ folder: place.data }, 'creating the embedded database')
-  // The built-in locale sorts the same on every machine. That of the C library changes with its version,
-  // which breaks indexes.
-  const locale = ['--locale-provider=builtin', '--builtin-locale=C.UTF-8', '--locale=C', '-E', 'UTF8']
+/** Takes the folder, and clears up after a process that was killed. `major` is that of the data, if any. */
+export async function lockPlace(options: EmbeddedOptions) {
+  const place = await choosePlace(options)
+  const releaseOwnership = await takeOwnership(place)
+  const release = () => removeSockets(place).then(releaseOwnership)
   try {
-    await run(
-      binaries.initdb,
-      ['-D', unfinished, '-U', 'postgres', '-A', 'trust', ...locale, '--no-instructions'],
-      {
-        cwd: '/',
-        env: toolEnvironment,
-        timeout: initdbMsMax,
-        ...place.runAs,
-      },
-    )
+    for (const one of [place, unfinishedIn(place)]) await stopOrphan(one, options.runtime, options.logger)
+    await switchToNext(place)
+    return { place, release, available: await findBinaries(place, options), major: await majorOfData(place) }
   } catch (error) {
-    await rm(unfinished, { recursive: true, force: true })
-    throw new MailscoutError(
-      'DATABASE_UNAVAILABLE',
-      `The embedded database could not be created in ${place.folder}: ${errorMessage(error)}`,
-      { cause: error },
-    )
+    await release()
+    throw error
   }
-  await rename(unfinished, place.data)
 }
 
-async function refuseOtherMajor(place: Place, binaries: Binaries): Promise<void> {
-  const major = (await readFile(join(place.data, 'PG_VERSION'), 'utf8').catch(() => '')).trim()
-  if (major === binaries.major) return
+export async function binariesForData(
+  place: Place,
+  available: Available,
+  major: number | undefined,
+): Promise<Binaries> {
+  if (major === undefined || available.has(major)) return await chooseBinaries(available, major)
   throw new MailscoutError(
     'CONFIG_INVALID',
-    `${place.data} was created by PostgreSQL ${major === '' ? '(unknown)' : major}, but this version ` +
-      `includes ${binaries.major}: upgrade the data with pg_upgrade, or set another DATA_DIR.`,
+    `${place.data} was created by PostgreSQL ${major}, which is not installed. The data is untouched. ` +
+      'Install that version, or run "mailscout restore FILE" with your latest backup.',
   )
 }

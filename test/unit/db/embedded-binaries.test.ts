@@ -20,15 +20,15 @@ async function install(name: string, programs: Record<string, string>): Promise<
   return folder
 }
 
-test('a local PostgreSQL is used if it is complete and has the version that the data need', async () => {
+test('a local PostgreSQL is used if it is complete and of a supported version', async () => {
   const [of18, of15] = ['postgres (PostgreSQL) 18.6', 'postgres (PostgreSQL) 15.14 (Debian 15.14-0+deb12u1)']
   const older = await install('older', { postgres: of15, initdb: '' })
   const alone = await install('alone', { postgres: of18 })
   const whole = await install('whole', { postgres: of18, initdb: '' })
-  expect(await findInstalled(['', 'bin', join(home, 'none'), older, alone], undefined)).toBeUndefined()
-  expect(await findInstalled([older, alone, whole], undefined)).toEqual({
-    major: '18',
-    postgres: join(whole, 'postgres'),
-    initdb: join(whole, 'initdb'),
-  })
+  const outdated = await install('outdated', { postgres: 'postgres (PostgreSQL) 14.9', initdb: '' })
+  expect(await findInstalled(['', 'bin', join(home, 'none'), outdated, alone], undefined)).toEqual([])
+  expect(await findInstalled([older, alone, whole], undefined)).toMatchObject([
+    { major: 15 },
+    { major: 18, postgres: join(whole, 'postgres'), initdb: join(whole, 'initdb') },
+  ])
 })

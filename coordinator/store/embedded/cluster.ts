@@ -1,0 +1,77 @@
+/**
+ * The embedded database's data folder. A new one is made as `data.unfinished`, and renamed to `data.next`
+ * once it is complete. So whenever the process is killed, either the old data or the new is used, whole.
+ */
+import { execFile } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { chown, mkdir, readFile, rename, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { errorMessage, MailscoutError } from '../../../common/errors.ts'
+import { type Binaries, toolEnvironment } from './binaries.ts'
+import type { Place } from './place.ts'
+
+const initdbMsMax = 120_000
+
+export const unfinishedIn = (place: Place): Place => ({ ...place, data: `${place.data}.unfinished` })
+
+/** The version that made the data, and alone can read it. Undefined if there is no data. */
+export async function majorOfData({ data }: Place): Promise<number | undefined> {
+  if (!existsSync(data)) return undefined
+  const major = Number(await readFile(join(data, 'PG_VERSION'), 'utf8').catch(() => ''))
+  if (major > 0) return major
+  throw new MailscoutError(
+    'CONFIG_INVALID',
+    `${data} has no valid PG_VERSION: move it away, and restore a backup.`,
+  )
+}
+
+/** Both sort by bytes. The order of other locales changes with the C library, which breaks indexes. */
+const localeOf = ({ major }: Binaries): string[] =>
+  major >= 17
+    ? ['--locale=C', '--locale-provider=builtin', '--builtin-locale=C.UTF-8']
+    : ['--locale=C', `--lc-ctype=${process.platform === 'darwin' ? 'UTF-8' : 'C.UTF-8'}`]
+
+/** Makes an empty database, lets `fill` work on it, and puts it in place. Returns the old one's folder. */
+export async function createCluster(
+  place: Place,
+  binaries: Binaries,
+  fill?: (unfinished: Place) => Promise<void>,
+): Promise<string | undefined> {
+  const unfinished = unfinishedIn(place)
+  const remove = () => rm(unfinished.data, { recursive: true, force: true })
+  await remove()
+  try {
+    await initdb(unfinished, binaries)
+    await fill?.(unfinished)
+    await rename(unfinished.data, `${place.data}.next`)
+  } finally {
+    await remove()
+  }
+  return await switchToNext(place)
+}
+
+/** Does nothing unless a complete new database waits. Returns where the old one is kept. */
+export async function switchToNext(place: Place): Promise<string | undefined> {
+  const { data } = place
+  if (!existsSync(`${data}.next`)) return undefined
+  const major = await majorOfData(place)
+  let kept = `${data}.${major}`
+  for (let copy = 2; existsSync(kept); copy++) kept = `${data}.${major}-${copy}`
+  if (major !== undefined) await rename(data, kept)
+  await rename(`${data}.next`, data)
+  return major === undefined ? undefined : kept
+}
+
+async function initdb({ data, folder, runAs }: Place, binaries: Binaries): Promise<void> {
+  await mkdir(data, { mode: 0o700 })
+  if (runAs !== undefined) await chown(data, runAs.uid, runAs.gid)
+  const args = ['-D', data, '-U', 'postgres', '-A', 'trust', '-E', 'UTF8', '--no-instructions']
+  const how = { cwd: '/', env: toolEnvironment, timeout: initdbMsMax, ...runAs }
+  await promisify(execFile)(binaries.initdb, [...args, ...localeOf(binaries)], how).catch(
+    (cause: unknown) => {
+      const text = `The embedded database could not be created in ${folder}: ${errorMessage(cause)}`
+      throw new MailscoutError('DATABASE_UNAVAILABLE', text, { cause })
+    },
+  )
+}
