@@ -9,7 +9,10 @@ const lingerMs = 50
 
 export async function check(args: readonly string[]): Promise<void> {
   const machine = { runtime, environment: process.env, hostname: hostname(), promptPassword }
-  const { output, exitCode } = await runCheck(args, machine)
+  const { output, exitCode } = await runCheck(args, {
+    ...machine,
+    ...(process.stdout.isTTY && { columns: process.stdout.columns || 80 }),
+  })
   process.exitCode = exitCode
   // A reader such as `head -1` may close the pipe early, which must not change the exit status.
   process.stdout.on('error', () => {})

@@ -4,6 +4,7 @@
  */
 
 import { systemRuntime } from '../common/runtime.ts'
+import { terminalLogger } from '../common/terminal-log.ts'
 import { startCoordinator } from '../coordinator/app.ts'
 import { DailyBackup } from '../coordinator/backup/daily.ts'
 import { readCoordinatorConfig } from '../coordinator/config.ts'
@@ -11,7 +12,6 @@ import { runProcess } from '../coordinator/process/lifecycle.ts'
 import { outageInOneLine } from '../coordinator/process/outage-log.ts'
 import { greeting } from './serve/greeting.ts'
 import { createProbeHost } from './serve/probe-host.ts'
-import { terminalLogger } from './serve/terminal-log.ts'
 
 await runProcess({ isCommand: false }, async (prepare) => {
   const environment = { ...process.env, LOG_LEVEL: process.env.LOG_LEVEL?.trim() || 'warn' }

@@ -2,8 +2,10 @@
  * `npm run coordinator`: reads the settings, starts, and stops on SIGTERM or SIGINT. If a command is given,
  * runs only that command.
  */
+
 import { createLogger } from '../common/log.ts'
 import { systemRuntime } from '../common/runtime.ts'
+import { terminalLogger } from '../common/terminal-log.ts'
 import { startCoordinator } from './app.ts'
 import { readCommand } from './commands/commands.ts'
 import { readCoordinatorConfig } from './config.ts'
@@ -14,11 +16,14 @@ const args = process.argv.slice(2)
 
 await runProcess({ isCommand: args.length > 0 }, async (prepare) => {
   const command = readCommand(args)
-  const config = readCoordinatorConfig(process.env)
-  const options = prepare(
-    config,
-    createLogger('coordinator', config.logLevel, outageInOneLine(systemRuntime)),
-  )
+  // A command says itself what it has done, so its log is for problems.
+  const LOG_LEVEL = process.env.LOG_LEVEL?.trim() || (command && 'warn')
+  const config = readCoordinatorConfig({ ...process.env, LOG_LEVEL })
+  const filter = outageInOneLine(systemRuntime)
+  const logger = command
+    ? terminalLogger('', config.logLevel, filter)
+    : createLogger('coordinator', config.logLevel, filter)
+  const options = prepare(config, logger)
   if (command === undefined) return await startCoordinator(options)
   await command(options)
   return undefined

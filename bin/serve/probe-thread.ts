@@ -6,8 +6,8 @@ import { type MessagePort, parentPort, workerData } from 'node:worker_threads'
 import type { Environment } from '../../common/config.ts'
 import type { AccessTokens } from '../../common/oauth.ts'
 import { systemRuntime as runtime } from '../../common/runtime.ts'
+import { terminalLogger } from '../../common/terminal-log.ts'
 import { type ProbeConfig, readProbeConfig } from '../../probe/config.ts'
-import { terminalLogger } from './terminal-log.ts'
 import { tokensFrom } from './token-port.ts'
 
 export type Task = { work: 'run' | 'test'; environment: Environment }

@@ -42,13 +42,23 @@ export function deliverabilityGaps({ checks }: DeliverabilityReport): string[] {
 
 const labels = { good: 'OK', bad: 'WARNING', advice: 'advice', unknown: 'unknown' }
 
-export function deliverabilityLines({ checks }: DeliverabilityReport): string[] {
-  // All checks have the same detail if, say, the domain does not exist. Advice on each would only distract.
-  const details = new Set(checks.map(({ detail }) => detail))
-  if (details.size === 1) return ['Deliverability', ...[...details].map((detail) => `  ${detail}`)]
-  const rows = checks.flatMap(({ check, status, detail, impact, fix }) => [
-    `${checkTitles[check].padEnd(13)}${labels[status].padEnd(9)}${detail}`,
-    ...(impact === undefined ? [] : [`${' '.repeat(22)}${impact}`, `${' '.repeat(22)}Fix: ${fix}`]),
+/** Each has a title, a status and a text. */
+export const deliverabilityRows = ({ checks }: DeliverabilityReport): string[][] =>
+  checks.flatMap(({ check, status, detail, impact, fix }) => [
+    [checkTitles[check], labels[status], detail],
+    ...(impact === undefined
+      ? []
+      : [
+          ['', '', impact],
+          ['', '', `Fix: ${fix}`],
+        ]),
   ])
-  return ['Deliverability', ...rows.map((row) => `  ${row}`)]
+
+export function deliverabilityLines(report: DeliverabilityReport): string[] {
+  // All checks have the same detail if, say, the domain does not exist. Advice on each would only distract.
+  const details = new Set(report.checks.map(({ detail }) => detail))
+  const rows = deliverabilityRows(report).map(
+    ([title = '', status = '', text]) => title.padEnd(13) + status.padEnd(9) + text,
+  )
+  return ['Deliverability', ...(details.size === 1 ? [...details] : rows).map((row) => `  ${row}`)]
 }

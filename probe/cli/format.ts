@@ -1,9 +1,9 @@
-/** Prints a report as Nagios plugin output or as JSON. All server responses are sanitized here. */
+/** Prints a report for people, for Nagios or as JSON. All server responses are sanitized here. */
 import { domainToUnicode } from 'node:url'
 import { printable } from '../../common/printable.ts'
 import type { Source } from '../discovery/candidates.ts'
 import type { Thresholds } from './arguments.ts'
-import { deliverabilityLines } from './deliverability.ts'
+import { deliverabilityLines, deliverabilityRows } from './deliverability.ts'
 import { formatMs } from './diagnose.ts'
 import type { Report, ServiceReport } from './report.ts'
 
@@ -11,20 +11,47 @@ import type { Report, ServiceReport } from './report.ts'
 export const formatJson = (report: Report): string =>
   JSON.stringify(report, (_, value: unknown) => (typeof value === 'string' ? printable(value) : value), 2)
 
-/** `run` is absent when reporting a usage error. */
-export function formatText(report: Report, run?: Thresholds & { target: string }): string {
+/** `run` is absent when reporting a usage error. `columns`: the width of the terminal, if it is one. */
+export function formatText(report: Report, run?: Thresholds & { target: string }, columns?: number): string {
   const { status, summary, provider, services, deliverability, notes } = report
-  const lines = [
-    `${status} - ${summary}`,
-    ...(provider === undefined ? [] : ['', `Provider: ${provider}`]),
-    ...services.flatMap((service) => ['', ...serviceLines(service)]),
-    ...(deliverability === undefined ? [] : ['', ...deliverabilityLines(deliverability)]),
-    ...(notes.length === 0 ? [] : ['', ...notes.map((note) => `Note: ${note}`)]),
-  ]
+  const clean = (text: string) => printable(asTyped(text, run?.target))
+  const verdict = `${status} - ${summary}`
+  const ofProvider = provider === undefined ? [] : ['', `Provider: ${provider}`]
+  const ofNotes = notes.length === 0 ? [] : ['', ...notes.map((note) => `Note: ${note}`)]
+  const details = (some: ServiceReport[]) => some.flatMap((service) => ['', ...serviceLines(service)])
+  const isDomain = deliverability !== undefined || services.some(({ sources }) => sources !== undefined)
+  if (columns !== undefined && isDomain) {
+    const rows = [
+      ['Check', 'Status', 'Result'],
+      ...services.map(({ url, status, diagnosis }) => [url, status, diagnosis]),
+      ...(deliverability === undefined ? [] : deliverabilityRows(deliverability)),
+    ]
+    const troubled = services.filter((service) => service.status !== 'OK')
+    const rest = [...details(troubled), ...ofProvider, ...ofNotes, '', verdict]
+    return [
+      ...tableLines(
+        rows.map((row) => row.map(clean)),
+        columns,
+      ),
+      ...rest.map(clean),
+    ].join('\n')
+  }
+  const checks = deliverability === undefined ? [] : ['', ...deliverabilityLines(deliverability)]
+  const lines = [verdict, ...ofProvider, ...details(services), ...checks, ...ofNotes]
   // Nagios treats everything after a | on any line as performance data.
-  const [first, ...rest] = lines.map((line) => printable(asTyped(line, run?.target)).replaceAll('|', '/'))
-  const data = run === undefined ? '' : performanceData(services, run)
+  const [first, ...rest] = lines.map((line) => clean(line).replaceAll('|', '/'))
+  const data = run === undefined || columns !== undefined ? '' : performanceData(services, run)
   return [data === '' ? first : `${first} | ${data}`, ...rest].join('\n')
+}
+
+/** Rows of a name, a status and a text, which wraps within its column. */
+function tableLines(rows: readonly string[][], columns: number): string[] {
+  const nameWidth = Math.max(...rows.map(([name = '']) => name.length)) + 2
+  return rows.flatMap(([name = '', status = '', text = '']) => {
+    const start = name.padEnd(nameWidth) + status.padEnd(10)
+    const line = new RegExp(`\\S.{0,${Math.max(24, columns - start.length) - 1}}(?= |$)|\\S+`, 'g')
+    return (text.match(line) ?? ['']).map((part, at) => (at === 0 ? start : ' '.repeat(start.length)) + part)
+  })
 }
 
 /** Shows in Unicode the labels that the user typed in Unicode, and no others. */

@@ -21,6 +21,8 @@ export type Machine = {
   runtime: Runtime
   environment: Environment
   hostname: string
+  /** Set if the output goes to a terminal. */
+  columns?: number
   promptPassword: (question: string) => Promise<string | undefined>
 }
 
@@ -33,7 +35,7 @@ export async function runCheck(
 ): Promise<{ output: string; exitCode: number }> {
   if (argv.some((word) => ['--help', '-h', 'help'].includes(word))) return { output: help, exitCode: 0 }
   const finish = (report: Report, args?: Arguments) => ({
-    output: argv.includes('--json') ? formatJson(report) : formatText(report, args),
+    output: argv.includes('--json') ? formatJson(report) : formatText(report, args, machine.columns),
     exitCode: exitCodes[report.status],
   })
   try {

@@ -17,11 +17,17 @@ const domain: Table = {
   '2.0.0.127.key.zen.dq.spamhaus.net': { A: ['127.0.0.2'] },
 }
 
-async function check(line: string) {
+async function check(line: string, terminal: { columns?: number } = {}) {
   await using resolver = await testResolver(domain)
   const environment = { MAILSCOUT_DNS: resolver.address }
   const promptPassword = async () => undefined
-  return await runCheck(line.split(' '), { runtime, environment, hostname: 'nagios.test', promptPassword })
+  return await runCheck(line.split(' '), {
+    runtime,
+    environment,
+    hostname: 'nagios.test',
+    promptPassword,
+    ...terminal,
+  })
 }
 
 test('says what is wrong, who rejects mail and what to change', async () => {
@@ -31,6 +37,17 @@ test('says what is wrong, who rejects mail and what to change', async () => {
   expect(output).not.toMatch(/Blocklist|DKIM key/)
   expect((await check('acme.test --services-only')).output).not.toContain('SPF')
   expect((await check('other.test')).output).toMatch(/Deliverability\n {2}other.test does not exist in DNS.$/)
+})
+
+test('a terminal gets a table that fits, and the verdict last', async () => {
+  const [piped, shown] = [await check('acme.test'), await check('acme.test', { columns: 70 })]
+  const [table = ''] = shown.output.split('\n\n')
+  expect(table).toMatch(/^Check +Status +Result\n.*SPF record +WARNING +acme.test has 2 SPF/s)
+  expect(Math.max(...table.split('\n').map((line) => line.length))).toBeLessThanOrEqual(70)
+  expect([shown.output.split('\n').at(-1), shown.exitCode]).toEqual([
+    piped.output.split('\n')[0],
+    piped.exitCode,
+  ])
 })
 
 test('checks the given keys and lists, and prints no access key', async () => {

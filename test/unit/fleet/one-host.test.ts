@@ -1,7 +1,7 @@
 /** The decisions behind `mailscout serve`: what people type, the probe's settings, and readiness. */
 import { describe, expect, test } from 'vitest'
 import { probeEnvironment } from '../../../bin/serve/probe-environment.ts'
-import { plainLine } from '../../../bin/serve/terminal-log.ts'
+import { plainLine } from '../../../common/terminal-log.ts'
 import { builtInProbeId } from '../../../coordinator/core/operations/built-in.ts'
 import type { ProbeFact, ReadinessFacts } from '../../../coordinator/core/readiness/facts.ts'
 import { evaluateReadiness } from '../../../coordinator/core/readiness/readiness.ts'

@@ -1,5 +1,5 @@
-/** The log of `mailscout serve`: human-readable lines instead of JSON. */
-import { createLogger, type LogFilter, type Logger } from '../../common/log.ts'
+/** The log of `mailscout serve` and of commands: human-readable lines instead of JSON. */
+import { createLogger, type LogFilter, type Logger } from './log.ts'
 
 type Entry = { time: string; level: string; msg?: string; part?: string; err?: { message?: string } }
 
