@@ -2,21 +2,19 @@
  * Builds dist/lib for the installed package: the same tree compiled to JavaScript, because Node does not
  * strip types below node_modules.
  */
-import { cpSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { transform } from 'esbuild'
+import { copyDependencies, root, serverFiles } from './build-dependencies.ts'
 import { buildResponder } from './build-responder.ts'
+import { billOfMaterials } from './build-sbom.ts'
 import { buildWeb } from './build-web.ts'
 
-const root = join(import.meta.dirname, '..')
 const lib = join(root, 'dist/lib')
-const files = globSync(['package.json', '{bin,common,coordinator,probe,responder}/**/*.*'], {
-  cwd: root,
-  exclude: ['coordinator/web/**', 'bin/build*', 'bin/*.mjs'],
-})
 
 rmSync(lib, { recursive: true, force: true })
-for (const file of files) {
+for (const file of serverFiles) {
   const target = join(lib, file.replace(/\.ts$/, '.js'))
   mkdirSync(dirname(target), { recursive: true })
   if (!file.endsWith('.ts')) cpSync(join(root, file), target)
@@ -26,7 +24,9 @@ for (const file of files) {
     writeFileSync(target, code.replace(/("[\w./-]+)\.ts"/g, '$1.js"'))
   }
 }
+writeFileSync(join(lib, 'sbom.cdx.json'), await billOfMaterials())
 await Promise.all([
+  copyDependencies(lib),
   buildResponder(join(lib, 'dist/mailscout-responder.cjs')),
   buildWeb(join(lib, 'dist/web')),
 ])

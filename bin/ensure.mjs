@@ -43,7 +43,7 @@ if (!installed() && lstatSync(packages, { throwIfNoEntry: false })?.isSymbolicLi
 
 function install() {
   console.log('mailscout: installing the locked packages (once; about 20 s)')
-  const done = spawnSync('npm', ['ci', '--loglevel=error'], {
+  const done = spawnSync('npm', ['ci', '--include=dev', '--loglevel=error'], {
     cwd: root,
     stdio: 'inherit',
     shell: process.platform === 'win32',

@@ -11,7 +11,7 @@ const isFromGit = basename(process.cwd()).startsWith('git-clone')
 // folder, and the result is ENOTEMPTY, or a reported success with a broken command.
 if (isFromGit && (npm_config_global === 'true' || npm_config_location === 'global')) {
   console.error(`mailscout: npm cannot install this package globally from a Git URL. Pack it first:
-  npm pack git+URL
+  npm pack --silent --allow-git=all git+URL
   npm install -g mailscout-${process.env.npm_package_version ?? 'VERSION'}.tgz`)
   process.exit(1)
 }
@@ -21,7 +21,7 @@ if (isFromGit || npm_command === 'pack' || npm_command === 'publish') {
   // Standard output is for the name of the packed file.
   const run = (program, ...words) => execFileSync(program, words, { stdio: ['ignore', 2, 2] })
   if (!existsSync('node_modules/vite'))
-    run('npm', 'ci', '--global=false', '--prefix=.', '--include=dev', '--ignore-scripts')
+    run('npm', 'ci', '--global=false', '--prefix=.', '--include=dev', '--ignore-scripts', '--loglevel=error')
   // The pinned Node is first on the PATH.
   run('node', 'bin/build-package.ts')
 }
