@@ -34,6 +34,7 @@ sh install.sh --uninstall [--dry-run]
   --wait SECONDS     wait for the first test message and report the result
   --dry-run          show what would be done without changing anything
   --uninstall        undo the installation
+  --keep-data        with --uninstall: keep the settings and logs
 END
 }
 
@@ -46,12 +47,13 @@ has() { command -v "$1" >/dev/null 2>&1; }
 lower() { tr '[:upper:]' '[:lower:]'; }
 
 address='' root_keys='' return_domains='' from='' given_program='' sha256='' system='' node='' wait_s=0
-envelope_from='' keep_copies=no dry_run=no uninstall=no
+envelope_from='' keep_copies=no dry_run=no uninstall=no keep_data=no
 while [ $# -gt 0 ]; do
   case $1 in
     --keep-copies) keep_copies=yes ;;
     --dry-run) dry_run=yes ;;
     --uninstall) uninstall=yes ;;
+    --keep-data) keep_data=yes ;;
     --help) usage && exit 0 ;;
     *)
       [ $# -ge 2 ] || fail "unknown option $1, or its value is missing; see --help"
@@ -577,6 +579,8 @@ choose_form() {
   openssl version 2>/dev/null | grep -q '^OpenSSL [3-9]' ||
     fail 'Node.js 18+ or OpenSSL 3+ is needed: apt-get install nodejs, or dnf install nodejs'
   program=$library/mailscout-responder.sh flags='' node=/bin/sh
+  # The Debian package's file is used in place, so that apt updates it.
+  case $given_program in /usr/share/mailscout-responder/*) program=$given_program ;; esac
 }
 
 fetch_program() {
@@ -733,7 +737,8 @@ if [ "$uninstall" = yes ]; then
     set_rules .mailfilter
   done
   for folder in $smrsh_folders /usr/local/bin; do remove "$prefix$folder/mailscout-responder"; done
-  remove "$library" "$config" "$state"
+  remove "$library"
+  [ "$keep_data" = yes ] || remove "$config" "$state"
   [ "$dry_run" = yes ] || rmdir "${config%/*}" 2>/dev/null || true
   exit 0
 fi

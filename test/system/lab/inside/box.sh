@@ -5,6 +5,7 @@
 #   box.sh FOLDER SCRIPT ARGUMENT …
 #
 # With BOX_SYSTEMD=yes, systemd is process 1 there and runs the script, which writes its words into a file.
+# BOX_ROOT names another root file system to copy.
 exec unshare --mount --net --pid --fork --uts --ipc --cgroup --kill-child sh -e -c '
   folder=$1
   shift
@@ -12,7 +13,7 @@ exec unshare --mount --net --pid --fork --uts --ipc --cgroup --kill-child sh -e 
   mkdir -p "$folder/box"
   mount -t tmpfs tmpfs "$folder/box"
   mkdir "$folder/box/upper" "$folder/box/work" "$folder/box/root"
-  mount -t overlay -o "lowerdir=/,upperdir=$folder/box/upper,workdir=$folder/box/work" box "$folder/box/root"
+  mount -t overlay -o "lowerdir=${BOX_ROOT:-/},upperdir=$folder/box/upper,workdir=$folder/box/work" box "$folder/box/root"
   cd "$folder/box/root"
   mount -t proc proc proc
   for own in dev run tmp; do mount -t tmpfs tmpfs "$own"; done
