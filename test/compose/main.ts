@@ -2,39 +2,18 @@
  * `npm run test:compose`: the files of deploy/ on a real Docker, with each kind of container killed and cut
  * off.
  */
+
 import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
 import { demoRegions, responderConfig, setUpMonitor, setUpProbe } from '../../bin/demo-setup.ts'
-import { until } from '../system/lab/until.ts'
-import {
-  api,
-  centre,
-  folder,
-  network,
-  prefix,
-  removeAll,
-  root,
-  sh,
-  startMailSystem,
-  startProbe,
-  trustProxy,
-} from './site.ts'
+import { folder, prefix, root, sh, soon } from './docker.ts'
+import { api, centre, network, removeAll, startMailSystem, startProbe, trustProxy } from './site.ts'
 
 const services = ['coordinator-a', 'coordinator-b', 'proxy', 'db']
 const containers: Record<string, string> = {}
 const load = 30
 let monitor = ''
 
-const soon = (what: string, look: () => Promise<unknown>) =>
-  until(
-    what,
-    () =>
-      look().then(
-        (seen) => seen !== false,
-        () => false,
-      ),
-    { withinMs: 150_000, everyMs: 1000 },
-  )
 const sql = (query: string) => sh(`docker exec ${containers.db} psql -U mailscout -Atc "${query}"`)
 const decided = (decision: string) =>
   soon(

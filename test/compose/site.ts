@@ -1,24 +1,16 @@
 /** Runs each compose file of deploy/ in its own folder, as if on separate hosts, joined by one network. */
-import { execFile } from 'node:child_process'
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+
+import { cpSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { promisify } from 'node:util'
 import type { Api } from '../../bin/api.ts'
 import { type DemoRegion, returnAddress } from '../../bin/demo-setup.ts'
+import { folder, key, prefix, root, sh } from './docker.ts'
 
-export const root = join(import.meta.dirname, '../..')
-export const folder = mkdtempSync(join(tmpdir(), 'mailscout-compose-'))
-export const prefix = `scout${process.pid}`
 export const network = `${prefix}centre_default`
 /** For a .local name, Caddy uses its internal CA and contacts no outside one. */
 const domain = 'mailscout.local'
-const key = 'the-key-of-the-operator-of-this-test-run'
 const authority = join(folder, 'root.crt')
 const removals: (() => Promise<unknown>)[] = []
-
-export const sh = async (line: string, cwd = folder): Promise<string> =>
-  (await promisify(execFile)('sh', ['-ec', line], { cwd, maxBuffer: 2 ** 28 })).stdout.trim()
 
 function project(name: string, kind: string, settings: Record<string, string>, override?: object) {
   const place = join(folder, prefix + name)
