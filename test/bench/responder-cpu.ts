@@ -1,4 +1,4 @@
-/** `responder-cpu`: the mail server's CPU time per test message, compared with an empty Node program. */
+/** `responder-cpu`: the mail server's CPU time per test message, compared with a minimal Node program. */
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { shProgramPath } from '../../coordinator/api/monitors/responder-files.ts'
@@ -18,22 +18,17 @@ export async function benchResponderCpu(): Promise<Row[]> {
     site.configure({ sendmail: site.at('sendmail') })
     writeFileSync(site.at('sendmail'), '#!/bin/sh\nexec cat >/dev/null\n', { mode: 0o755 })
     writeFileSync(site.at('mail'), makeTestMail())
-    writeFileSync(site.at('empty.cjs'), '')
     writeFileSync(site.at('least.cjs'), leastProgram)
     const measured = Array.from({ length: runs }, () => ({
-      empty: cpuMs(site, process.execPath, '--jitless', 'empty.cjs'),
       least: cpuMs(site, process.execPath, '--jitless', 'least.cjs'),
       node: cpuMs(site, process.execPath, '--jitless', 'mailscout-responder.cjs'),
       sh: cpuMs(site, 'sh', shProgramPath),
     }))
     if (site.journal().filter(({ msg }) => msg === 'answered').length !== 2 * runs * mailsPerRun)
       throw new Error('not every mail was answered')
-    const of = (form: 'empty' | 'least' | 'node' | 'sh') => median(measured.map((run) => run[form]))
-    console.error(
-      `responder-cpu: loading crypto and running sendmail alone take ${of('least').toFixed(1)} ms`,
-    )
+    const of = (form: 'least' | 'node' | 'sh') => median(measured.map((run) => run[form]))
     return [
-      rowOf('responder-cpu', of('node'), of('empty'), 1.5),
+      rowOf('responder-cpu', of('node'), of('least'), 1.3),
       rowOf('responder-cpu sh', of('sh'), of('node'), 1),
     ]
   } finally {
