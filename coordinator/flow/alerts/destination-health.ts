@@ -21,7 +21,11 @@ import {
 import type { Transaction } from '../context.ts'
 import { operatorsOf, writeNotices } from './write-notifications.ts'
 
-type Failure = Pick<Sent, 'outcome' | 'said'> & { channel: ChannelKind; isMonthlyTest: boolean }
+type Failure = Pick<Sent, 'outcome' | 'said'> & {
+  channel: ChannelKind
+  isMonthlyTest: boolean
+  isUndelivered?: true
+}
 
 export async function recordFailure(tx: Transaction, key: DestinationKey, failure: Failure): Promise<void> {
   const { sql } = tx
@@ -31,7 +35,7 @@ export async function recordFailure(tx: Transaction, key: DestinationKey, failur
       await report(tx, key, { type: 'destination_disabled', channel, reason }, false)
     return
   }
-  const failures = await countFailure(sql, key, channel)
+  const failures = await countFailure(sql, key, channel, failure.isUndelivered ?? false)
   const isRejected = outcome === 'refused'
   const { isFailing, needsReport } = healthAfter(failures, { isRejected, isMonthlyTest })
   if (isFailing) await markFailing(sql, key, reason)

@@ -61,13 +61,15 @@ async function evaluateDue(context: DatabaseContext, sql: Sql, id?: string): Pro
   })
   const [key, { channel, kind }] = [destinationKeyOf(notification), notification]
   if (failsOver) await announce(tx.sql, 'pages')
-  else if (delivery !== 'failed') await clearFailures(sql, key)
+  // Without a receipt we know that the gateway works, but not that the number does.
+  else if (delivery !== 'failed') await clearFailures(sql, key, { unlessUndelivered: delivery === 'missing' })
   else
     await recordFailure(tx, key, {
       outcome: 'refused',
       said: `not delivered (${said})`,
       channel,
       isMonthlyTest: kind === 'test',
+      isUndelivered: true,
     })
   if (delivery === 'failed')
     context.logger.warn({ page: notification.id, gateway, reason: said }, 'a notification was not delivered')

@@ -6,13 +6,19 @@ import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import { type DestinationKey, isState } from './destinations.ts'
 
-export const countFailure = async (sql: Sql, key: DestinationKey, channel: ChannelKind) =>
+export const countFailure = async (
+  sql: Sql,
+  key: DestinationKey,
+  channel: ChannelKind,
+  isUndelivered: boolean,
+) =>
   only(
     await sql<(Failures & { is_reported: boolean })[]>`
-      insert into destination_states as d (customer_id, address, channel, failures, failing_since)
-      values (${key.customer_id}, ${key.address}, ${channel}, 1, now())
+      insert into destination_states as d (customer_id, address, channel, failures, failing_since,
+        is_undelivered)
+      values (${key.customer_id}, ${key.address}, ${channel}, 1, now(), ${isUndelivered})
       on conflict (address, customer_id) do update set channel = excluded.channel, failures = d.failures + 1,
-        failing_since = coalesce(d.failing_since, now())
+        failing_since = coalesce(d.failing_since, now()), is_undelivered = excluded.is_undelivered
       returning failures as count, is_reported or disabled_reason is not null as is_reported,
         (extract(epoch from now() - failing_since) * 1000)::float8 as span_ms`,
   )
@@ -47,11 +53,16 @@ export async function wasReportedToOperator(sql: Sql, channel: ChannelKind): Pro
 }
 
 /** For one destination, or for all of a channel whose account has changed. */
-export async function clearFailures(sql: Sql, which: DestinationKey | ChannelKind): Promise<void> {
+export async function clearFailures(
+  sql: Sql,
+  which: DestinationKey | ChannelKind,
+  { unlessUndelivered = false } = {},
+): Promise<void> {
   await sql`
     update destination_states
     set failures = 0, failing_since = null, failing_reason = null, is_reported = false
-    where failures > 0 and ${typeof which === 'string' ? sql`channel = ${which}` : isState(sql, which)}`
+    where failures > 0 and not (is_undelivered and ${unlessUndelivered})
+      and ${typeof which === 'string' ? sql`channel = ${which}` : isState(sql, which)}`
 }
 
 export const listFailingMethods = (sql: Sql): Promise<FailingDestination[]> =>

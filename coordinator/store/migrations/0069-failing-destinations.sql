@@ -4,6 +4,8 @@ alter table destination_states
   add column failures integer not null default 0,
   add column failing_since timestamptz,
   add column failing_reason text,
+  -- The latest failure came from a delivery receipt.
+  add column is_undelivered boolean not null default false,
   add column is_reported boolean not null default false;
 
 create index pages_about_destinations on pages (created_at)

@@ -4,7 +4,7 @@ import { dayMs } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import { channelKinds } from '../../../coordinator/core/alerts/channels.ts'
 import { queueMonthlyTests } from '../../../coordinator/flow/alerts/monthly-tests.ts'
-import { takeReceipt } from '../../../coordinator/flow/alerts/receipts.ts'
+import { evaluateNextReceipt, takeReceipt } from '../../../coordinator/flow/alerts/receipts.ts'
 import { tidyUp } from '../../../coordinator/store/db/housekeeping.ts'
 import { dropEarlierAlerts, passAlertTime } from '../../support/alert-time.ts'
 import { type Json, startTestApi } from '../../support/api.ts'
@@ -147,4 +147,23 @@ test('an SMS that is accepted but not delivered counts as failed', async () => {
   await takeReceipt(context, sent?.id, 'sms', { delivery: 'failed', said: 'unknown subscriber' })
   await sendAll()
   expect(reportsBy('ntfy')).toEqual(['sms of Alice'])
+})
+
+test('a dead number stays failing while its next receipt is late, until one reports delivery', async () => {
+  const { monthly, context, monitor, sendAll } = await customerWith([
+    { kind: 'sms', address: withReceipts, monthly_test: true },
+    ntfy,
+  ])
+  await monthly()
+  const [sent] = await api.admin`select id from pages where kind = 'test'`
+  await takeReceipt(context, sent?.id, 'sms', { delivery: 'failed', said: 'expired' })
+  await monitor.goDown()
+  await sendAll()
+  const [alert] = await api.admin`
+    update pages set accepted_at = now() - interval '1 hour', receipt_due_at = now()
+    where delivery = 'awaited' and address = ${withReceipts} returning id`
+  while (await evaluateNextReceipt(context));
+  expect((await readiness()).finding).toContain('sms of Alice (keeps failing')
+  await takeReceipt(context, alert?.id, 'sms', { delivery: 'delivered', said: 'delivered' })
+  expect((await readiness()).status).toBe('ok')
 })
