@@ -240,9 +240,6 @@ const ports = { starttls: 587, implicit: 465, none: 25 }
 
 function readSmtp(typed: Static<typeof Smtp>, stored: SmtpAccount | null): SmtpAccount {
   const { host, from, user, tls = typed.port === 465 ? 'implicit' : 'starttls', port = ports[tls] } = typed
-  // This mismatch would otherwise show only as a timeout, during an outage.
-  if (port === (tls === 'implicit' ? 587 : 465) && (port !== stored?.port || tls !== stored.tls))
-    throw fieldError('smtp.tls', `does not match port ${port}: leave it at its default`)
   const server = { host, port, tls, from }
   const hasOAuth = (typed.oauth ?? typed.service_account) !== undefined
   if (user === undefined && typed.password !== undefined)

@@ -45,7 +45,6 @@ test.each([
   ['oauth.refresh_token', { oauth: { ...client, token_url: 'https://other.example/token' } }],
   ['oauth', { user: 'alerts', password: 'as well' }],
   ['tls', { host: 'smtp.example.org' }],
-  ['tls', { port: 465, tls: 'starttls' }],
 ])('smtp.%s is refused after %j', async (field, changed) => {
   await change({ smtp: account })
   const { body } = await change({ smtp: { ...account, ...changed } })
