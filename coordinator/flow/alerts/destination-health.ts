@@ -65,6 +65,8 @@ async function report(
   const isOwn = customer_id === null || (customer_id === teamId && others.length === 0)
   if (!isOwn && (await wasReportedToOperator(sql, problem.channel))) return
   const covered = [address, ...others.map((other) => other.address)]
-  const operators = operatorsOf(tx).filter((one) => !covered.includes(one.address))
+  const operators = operatorsOf(tx).filter(
+    (one) => !covered.includes(one.address) && !unusable.includes(one.channel),
+  )
   await writeNotices(tx, customer_id, alert, operators)
 }
