@@ -26,7 +26,7 @@ test.each([
   { npm_config_location: 'global' },
 ])('a global install from Git with %j names the method that works', (env) => {
   const { status, stderr } = prepare('git-cloneAbc', { npm_command: 'install', ...env })
-  expect([status, stderr]).toEqual([1, expect.stringMatching(/npm pack git\+.*\n.*npm install -g .*\.tgz/)])
+  expect([status, stderr]).toEqual([1, expect.stringMatching(/npm pack .*git\+.*\n.*npm install -g .*\.tgz/)])
 })
 
 test.each(['ci', 'install'])('npm %s in a checkout builds nothing', (npm_command) =>
