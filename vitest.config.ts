@@ -22,14 +22,15 @@ const withDatabase = {
 /** For projects that keep both cores busy, which would delay the slow flow tests. */
 const last = { sequence: { groupOrder: 1 } }
 
-/** These spend most of their time waiting for real processes and timers. */
+/** These take longest, mostly waiting for real processes and timers. */
 const slowFlows = [
+  'test/flow/alerts/{evaluate-notifications,self-monitoring,team,transcripts}.test.ts',
   'test/flow/api/worker-pool.test.ts',
   'test/flow/db/{backup,change-version,coordinator-start,dial-hosts,dial-tls,embedded,pgbouncer,replica}.test.ts',
-  'test/flow/fleet/serve.test.ts',
-  'test/flow/monitors/{logins,oauth}.test.ts',
+  'test/flow/fleet/{evaluate-fleet,serve}.test.ts',
+  'test/flow/monitors/{logins,oauth,pauses,presets}.test.ts',
   'test/flow/probe/{inbox-imap,mailbox,process,round-trip}.test.ts',
-  'test/flow/responder/install.test.ts',
+  'test/flow/responder/{agent-imap,install,sh}.test.ts',
 ]
 
 /**
