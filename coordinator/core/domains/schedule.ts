@@ -45,3 +45,9 @@ export const confirming = (schedule: Schedule, nowMs: number): Schedule =>
   schedule.repeats >= repeatsMax
     ? schedule
     : { ...schedule, ask_all: true, due_ms: Math.min(schedule.due_ms, nowMs + confirmAfterMs) }
+
+/** The next check was planned before the problem was confirmed. */
+export const withProblem = (schedule: Schedule, nowMs: number): Schedule => ({
+  ...schedule,
+  due_ms: Math.min(schedule.due_ms, nowMs + intervalWithProblemMs),
+})

@@ -9,7 +9,7 @@ import { type CheckName, domainChecks, messageChecks } from '../../../common/del
 import { uuidv7 } from '../../../common/runtime.ts'
 import type { CheckResult, DomainCheckReport, MessageSample } from '../../../common/wire/deliverability.ts'
 import { withRecords } from '../../core/domains/records.ts'
-import { confirming } from '../../core/domains/schedule.ts'
+import { confirming, withProblem } from '../../core/domains/schedule.ts'
 import { recentSenders } from '../../core/domains/senders.ts'
 import {
   hasProblem,
@@ -64,6 +64,8 @@ export async function takeDomainReport(
       await testEarly({ sql, runtime }, { customer_id, domain_id })
     if (tallies.some(isUnsettled) || changes.length > 0)
       await changeSchedule(sql, domain.id, (schedule) => confirming(schedule, observer.now_ms))
+    if (hasProblem(tallies) && !hasProblem(domain.tallies))
+      await changeSchedule(sql, domain.id, (schedule) => withProblem(schedule, observer.now_ms))
     if (hasProblem(domain.tallies) || hasProblem(tallies)) await requestDomainReview(sql, domain.id)
   })
 }
@@ -85,6 +87,8 @@ export async function takeSample(
     await saveLink(sql, { ...link, tallies, senders, sample: { ...message, ...by } })
     if (tallies.some(isUnsettled) || hasNewsForDomain(link, message))
       await changeSchedule(sql, link.domain_id, (schedule) => confirming(schedule, now_ms))
+    if (hasProblem(tallies) && !hasProblem(link.tallies))
+      await changeSchedule(sql, link.domain_id, (schedule) => withProblem(schedule, now_ms))
     if (hasProblem(link.tallies) || hasProblem(tallies)) await requestReview(sql, link)
   })
 }

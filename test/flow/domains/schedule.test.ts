@@ -41,6 +41,14 @@ test('a problem is checked from all locations, but not indefinitely if they disa
   expect(rounds).toEqual([both, both, both, []])
 })
 
+test('a problem that was just confirmed is checked again after 15 minutes', async () => {
+  const { asked, report } = await settledDomain()
+  await report(['eu'], [result('spf', 'bad', 'spf_duplicate')])
+  await asked(minute)
+  await report(['us'], [result('spf', 'bad', 'spf_duplicate')])
+  expect(await asked(15 * minute)).toHaveLength(1)
+})
+
 test('a new address and selector are looked up soon, and a shared address at the next regular check', async () => {
   const { sample, askedAfter } = await settledDomain()
   await sample(['eu'], [])
