@@ -29,6 +29,7 @@ export const bareFacts: ReadinessFacts = {
   busy_mailboxes: [],
   loaded_probes: [],
   listed_probes: [],
+  unusable_blocklists: [],
   on_call_gaps: [],
   unreached: [],
   long_pending: { count: 0, first: [] },

@@ -82,6 +82,7 @@ export type ReadinessFacts = {
   probes: readonly ProbeFact[]
   /** `listings`: in whole sentences. */
   listed_probes: readonly (Named & { listings: string })[]
+  unusable_blocklists: readonly string[]
   watched_domains: number
   monitors: {
     count: number

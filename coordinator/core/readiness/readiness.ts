@@ -4,6 +4,7 @@
  */
 
 import { dailyBackups } from './backups.ts'
+import { blocklists } from './blocklists.ts'
 import { builtInProbe } from './built-in-probe.ts'
 import { destinations } from './destinations.ts'
 import { diskSpace } from './disk.ts'
@@ -51,6 +52,7 @@ const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
   inboxes,
   rejectedProbes,
   listedProbes,
+  blocklists,
   clocks,
   providerLimits,
   smsPerDay,

@@ -7,6 +7,7 @@ import { domainOf } from '../../../common/mail/headers.ts'
 import type { Runtime } from '../../../common/runtime.ts'
 import { channelsWithoutAccount, type LiveSettings, operatorPhoneOf } from '../../channels/live-settings.ts'
 import { reviewPhones } from '../../core/readiness/alerted-phones.ts'
+import { unusableLists } from '../../core/readiness/blocklists.ts'
 import { reviewMethods } from '../../core/readiness/destinations.ts'
 import type { ReadinessFacts } from '../../core/readiness/facts.ts'
 import { findGaps } from '../../core/readiness/on-call.ts'
@@ -24,6 +25,7 @@ import { countedDomains, listOperatorTests, readStuckNotifications } from '../..
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Database } from '../../store/db/database.ts'
+import { sampleBlocklistTallies } from '../../store/domains/domains.ts'
 import { listListedProbes } from '../../store/domains/listed-probes.ts'
 import { readDiskUse } from '../../store/embedded/disk-use.ts'
 import { listLoadedProbes } from '../../store/fleet/probes.ts'
@@ -131,6 +133,7 @@ async function readFacts({
     ])
   const [busy_mailboxes, loaded_probes] = await Promise.all([listBusyMailboxes(sql), listLoadedProbes(sql)])
   const outside = probesOutside(probes, setup.returnDomains).map(({ id }) => id)
+  const zones = settings.blocklists.map(({ zone }) => zone)
   return {
     ...{ now_ms, probes, monitors, newest, overdrafts, operator_tests, stuck, watched_domains, ...phones },
     ...(await readDestinationFacts(sql, settings)),
@@ -154,6 +157,7 @@ async function readFacts({
     relay_loads: await listRelayLoads(sql, null),
     relay_capped: await listCapped(sql, hourMs),
     listed_probes: await listListedProbes(sql),
+    unusable_blocklists: zones.length === 0 ? [] : unusableLists(zones, await sampleBlocklistTallies(sql)),
     long_pending: await nameLongPending(sql),
     unanswered: await nameMonitorsOf(sql, outside),
     operator_phone:

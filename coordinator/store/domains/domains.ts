@@ -70,3 +70,11 @@ export async function findDomain(sql: Sql, whose: Whose, id: string): Promise<Do
     order by ${isBad(sql, sql`l.summary`)} desc, l.sample is null, m.id limit ${monitorsShownMax}`
   return { ...domain, monitors }
 }
+
+/** The checks of some domains with blocklist results. A list that fails does so for all of them. */
+export async function sampleBlocklistTallies(sql: Sql): Promise<Tally[]> {
+  const rows = await sql<{ tallies: Tally[] }[]>`
+    select tallies from domains
+    where summary ? 'blocklist' and checked_at > now() - interval '3 hours' limit 30`
+  return rows.flatMap(({ tallies }) => tallies)
+}

@@ -93,3 +93,18 @@ test('a listed probe shows in readiness, and the operator is notified once', asy
   expect(await readinessAfter('good')).toBeUndefined()
   expect((await api.operator('GET', '/v1/domains')).body.data).toHaveLength(1)
 })
+
+test('a list that no location can use shows in readiness, once that lasts', async () => {
+  await save({ zone: 'bl.example' })
+  const { report } = await checkedDomain(api)
+  const subject = '192.0.2.25 bl.example'
+  const refused = [result('blocklist', 'unknown', 'blocklist_unusable', subject)]
+  const shown = async () =>
+    (await api.operator('GET', '/v1/readiness')).body.items.find(({ id }: Json) => id === 'blocklists')
+  await report(['eu', 'us', 'eu'], refused)
+  expect(await shown()).toBeUndefined()
+  await report(['eu'], refused)
+  expect(await shown()).toMatchObject({ status: 'warning', finding: refused[0]?.detail })
+  await report(['us'], [result('blocklist', 'good', undefined, subject)])
+  expect(await shown()).toBeUndefined()
+})
