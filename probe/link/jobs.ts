@@ -29,20 +29,23 @@ export function createJobs(options: {
   keys: CoordinatorKeys
 }): Jobs {
   const { runtime, store, identity, keys } = options
-  store.database.exec(
-    'CREATE TABLE IF NOT EXISTS jobs_seen (name TEXT PRIMARY KEY, forget_ms INTEGER NOT NULL)',
-  )
+  store.database.exec(`
+    CREATE TABLE IF NOT EXISTS jobs_seen (name TEXT PRIMARY KEY, forget_ms INTEGER NOT NULL);
+    CREATE INDEX IF NOT EXISTS jobs_seen_by_age ON jobs_seen (forget_ms)`)
   const record = store.database.prepare(
     'INSERT INTO jobs_seen (name, forget_ms) VALUES (?, ?) ON CONFLICT (name) DO NOTHING',
   )
   const forget = store.database.prepare('DELETE FROM jobs_seen WHERE forget_ms < ?')
 
-  /** True only if neither the document nor its job has been seen before. */
+  /**
+   * True only if neither the document nor its job has been seen before. It needs no disk sync of its own:
+   * recording the test syncs the log, with this commit in it, before anything is sent.
+   */
   const isNew = (names: readonly string[], forgetMs: number): boolean =>
     store.transaction(() => {
       forget.run(runtime.wallMs())
       return names.every((name) => Number(record.run(name, forgetMs).changes) === 1)
-    })
+    }, 'process')
 
   return {
     async accept(jws) {
