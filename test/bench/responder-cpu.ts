@@ -43,7 +43,9 @@ function rowOf(row: string, ours: number, floor: number, most: number): Row {
 
 /** Per message, including child processes. */
 function cpuMs(site: BuiltResponder, ...command: string[]): number {
-  const script = `{ time for _ in {1..${mailsPerRun}}; do "$@" <mail 2>/dev/null; done; } 2>&1`
+  // A here-string is a pipe, which is what mail servers use. For a file, Node would load other modules.
+  const loop = `for _ in {1..${mailsPerRun}}; do "$@" <<<"$mail" 2>/dev/null; done`
+  const script = `mail=$(<mail); { time ${loop}; } 2>&1`
   const env = { PATH: process.env.PATH, TIMEFORMAT: '%U %S', MAILSCOUT_RESPONDER_CONFIG: 'responder.json' }
   const said = execFileSync('bash', ['--norc', '-c', script, 'bash', ...command], { cwd: site.folder, env })
   const [userS, systemS] = String(said).split(' ')
