@@ -134,13 +134,17 @@ export const testsNowAtOnce = 100
 const isWaitingFor = (sql: Sql, probeId: string): Part =>
   sql`j.probe_id = ${probeId} and j.taken_at is null and j.expires_at > now()`
 
-/** The jobs in `from` that still apply. Jobs for an earlier target are omitted. */
+/**
+ * The jobs in `from` that still apply. Jobs for an earlier target are omitted. Monitors are looked up one by
+ * one, because in a burst the statistics are out of date, and a join would read all of them.
+ */
 const sendable = (sql: Sql, from: Part): Part => sql`
   select j.id, j.customer_id, j.cause, j.retry_login, coalesce(j.turn_at, j.created_at) as created_at,
     j.expires_at, greatest(0, extract(epoch from j.turn_at - now()) * 1000)::float8 as wait_ms,
     j.monitor_id, ${planColumns(sql)}
   from ${from} j
-  join monitors m on m.customer_id = j.customer_id and m.id = j.monitor_id
+  cross join lateral (
+    select * from monitors where customer_id = j.customer_id and id = j.monitor_id offset 0) m
   where m.deleted_at is null and m.pause is null and ${ofTarget(sql, sql`j`, sql`m.target_generation`)}`
 
 type JobRow = Omit<JobToSend, 'plan'> & TestPlan
@@ -153,9 +157,11 @@ function jobOf(row: JobRow): JobToSend {
 
 /** The oldest jobs that the probe has not taken yet and may still start. */
 export async function readJobsToSend(sql: Sql, probeId: string): Promise<JobToSend[]> {
-  const oldest = (cause: Part, limit: number) => sql`
-    ${sendable(sql, sql`jobs`)} and ${isWaitingFor(sql, probeId)} and ${cause}
-    order by j.expires_at, j.id limit ${limit}`
+  // Sorted before the join, so that it stops at the limit.
+  const waiting = (cause: Part) => sql`(
+    select * from jobs j where ${isWaitingFor(sql, probeId)} and ${cause} order by expires_at, id)`
+  const oldest = (cause: Part, limit: number) =>
+    sql`${sendable(sql, waiting(cause))} order by j.expires_at, j.id limit ${limit}`
   const rows = await sql<JobRow[]>`
     (${oldest(sql`j.cause <> 'test_now'`, 500)})
     union all (${oldest(sql`j.cause = 'test_now'`, testsNowAtOnce)})`
