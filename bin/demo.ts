@@ -5,7 +5,6 @@
  */
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { join, resolve } from 'node:path'
 import { readDnsServers, SettingsReader } from '../common/config.ts'
 import { errorMessage } from '../common/errors.ts'
@@ -23,6 +22,7 @@ import {
   setUpProbe,
   setUpStatusPage,
 } from './demo-setup.ts'
+import { freePort, tryPort } from './free-port.ts'
 
 type DemoState = { operatorKey: string; ports: Record<string, number> }
 
@@ -53,7 +53,7 @@ async function start(): Promise<void> {
   mkdirSync(dataDir, { recursive: true, mode: 0o755 })
   mkdirSync(join(dataDir, 'logs'), { recursive: true, mode: 0o700 })
   await claim()
-  await freePort(port, host).catch((error: unknown) => {
+  await tryPort(port, host).catch((error: unknown) => {
     throw new Error(
       `port ${port} cannot be used (${errorMessage(error)}).\n  Stop the program using it, or choose ` +
         `another: PORT=${port === 8081 ? 8082 : 8081} ${commands.start}`,
@@ -222,14 +222,4 @@ async function loadState(): Promise<DemoState> {
   const state = { operatorKey: randomBytes(32).toString('base64url'), ports }
   writeFileSync(path, JSON.stringify(state, null, 2), { mode: 0o600 })
   return state
-}
-
-function freePort(wanted = 0, at = '127.0.0.1'): Promise<number> {
-  return new Promise((done, fail) => {
-    const server = createServer().once('error', fail)
-    server.listen(wanted, at, () => {
-      const bound = server.address()
-      server.close(() => done(typeof bound === 'object' && bound !== null ? bound.port : 0))
-    })
-  })
 }

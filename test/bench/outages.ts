@@ -4,7 +4,7 @@ import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
 import { startChild } from '../../bin/demo-child.ts'
-import { freePort } from '../support/free-port.ts'
+import { freePort } from '../../bin/free-port.ts'
 import type { Coordinator } from './coordinator.ts'
 
 const root = join(import.meta.dirname, '../..')

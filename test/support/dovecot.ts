@@ -17,8 +17,8 @@ import {
 import { connect } from 'node:net'
 import { tmpdir, userInfo } from 'node:os'
 import { join } from 'node:path'
+import { freePort } from '../../bin/free-port.ts'
 import type { TestCertificate } from './certificate.ts'
-import { freePort } from './free-port.ts'
 
 const program = '/usr/sbin/dovecot'
 

@@ -3,8 +3,8 @@ import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { freePort } from '../../bin/free-port.ts'
 import type { Answer } from './api.ts'
-import { freePort } from './free-port.ts'
 
 const checkout = join(import.meta.dirname, '../../bin/cli.ts')
 

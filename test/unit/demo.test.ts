@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { runningDemo } from '../../bin/demo-process.ts'
+import { freePort } from '../../bin/free-port.ts'
 
 let directory: string
 beforeEach(() => {
@@ -37,4 +38,11 @@ test('a leftover file is not taken for a running demo, even if its process id wa
     writeFileSync(file, text)
     expect(await runningDemo(file)).toBeUndefined()
   }
+})
+
+test('its ports differ, and lie below those that Linux gives to other sockets', async () => {
+  const ports = new Set<number>()
+  for (let count = 0; count < 500; count++) ports.add(await freePort())
+  expect(ports.size).toBe(500)
+  expect(Math.max(...ports)).toBeLessThan(32_768)
 })

@@ -2,12 +2,12 @@ import { once } from 'node:events'
 import { createSecureContext } from 'node:tls'
 import { SMTPServer, type SMTPServerOptions } from 'smtp-server'
 import { describe, expect, it } from 'vitest'
+import { freePort } from '../../../bin/free-port.ts'
 import { DialogueFailure } from '../../../common/dialogue/failure.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { type SendOptions, sendMail } from '../../../common/smtp/client.ts'
 import { makeCertificate } from '../../support/certificate.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
-import { freePort } from '../../support/free-port.ts'
 import {
   acceptingScript,
   type ScriptStep,

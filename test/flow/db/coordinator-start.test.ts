@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { type TestContext, test } from 'vitest'
+import { freePort } from '../../../bin/free-port.ts'
 import { freshDatabase } from '../../support/database.ts'
 import { DatabaseRelay } from '../../support/database-relay.ts'
-import { freePort } from '../../support/free-port.ts'
 
 /** Starts a coordinator on its own database, which disappears when this statement is first sent. */
 async function start(

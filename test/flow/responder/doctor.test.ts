@@ -7,7 +7,7 @@ import { tmpdir, userInfo } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { buildResponder } from '../../../bin/build-responder.ts'
-import { freePort } from '../../support/free-port.ts'
+import { freePort } from '../../../bin/free-port.ts'
 import { makeTestMail, makeToken, returnAddress, root, target } from '../../support/mails.ts'
 import { acceptingScript, scriptServer } from '../../support/smtp-script-server.ts'
 

@@ -8,8 +8,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { buildResponder } from '../../../bin/build-responder.ts'
+import { freePort } from '../../../bin/free-port.ts'
 import { readReturnedMail } from '../../../common/mail/inbound-mail.ts'
-import { freePort } from '../../support/free-port.ts'
 import {
   makeKeys,
   makeTestMail,
