@@ -39,7 +39,7 @@ export function createJobs(options: {
 
   /**
    * True only if neither the document nor its job has been seen before. It needs no disk sync of its own:
-   * recording the test syncs the log, with this commit in it, before anything is sent.
+   * recording the test syncs the log, with this commit in it, before the test starts.
    */
   const isNew = (names: readonly string[], forgetMs: number): boolean =>
     store.transaction(() => {
