@@ -13,7 +13,9 @@ export function install(version: Version): void {
   const cwd = `${folderOf(version)}.${process.pid}`
   try {
     checkOutRelease(version, cwd)
-    execFileSync('npm', ['ci', '--omit=dev', '--no-audit', '--no-fund'], { cwd, stdio: 'inherit' })
+    // 0.4 lists its libraries as development dependencies.
+    const packages = version === '0.4' ? '--include=dev' : '--omit=dev'
+    execFileSync('npm', ['ci', packages, '--no-audit', '--no-fund'], { cwd, stdio: 'inherit' })
     renameSync(cwd, folderOf(version))
   } finally {
     rmSync(cwd, { recursive: true, force: true })
