@@ -26,6 +26,7 @@ const last = { sequence: { groupOrder: 1 } }
 const slowFlows = [
   'test/flow/alerts/{evaluate-notifications,self-monitoring,team,transcripts}.test.ts',
   'test/flow/api/worker-pool.test.ts',
+  'test/flow/common/slow-dns.test.ts',
   'test/flow/db/{backup,change-version,coordinator-start,dial-hosts,dial-tls,embedded,pgbouncer,replica}.test.ts',
   'test/flow/fleet/{evaluate-fleet,serve}.test.ts',
   'test/flow/monitors/{logins,oauth,pauses,presets}.test.ts',

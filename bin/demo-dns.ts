@@ -10,6 +10,7 @@ import packet, { type Answer, type Packet, type Question } from 'dns-packet'
 import { exchange } from '../common/dns/exchange.ts'
 import { normalName, type RecordType } from '../common/dns/records.ts'
 import { isWithin } from '../common/domains.ts'
+import { dnsQueryMsMax } from '../common/limits.ts'
 import { systemRuntime as runtime } from '../common/runtime.ts'
 import { demoDomains } from './demo-setup.ts'
 
@@ -60,7 +61,7 @@ async function realAnswer({ name, type }: Question, checkingDisabled: boolean, r
   const question = { name: normalName(name), type: type as RecordType, checkingDisabled }
   const response = await exchange(server, question, {
     runtime,
-    timeoutMs: 2000,
+    timeoutMs: dnsQueryMsMax,
     signal: new AbortController().signal,
   })
   const { flags = serverFailure, answers = [] } = typeof response === 'string' ? {} : response

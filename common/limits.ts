@@ -53,3 +53,6 @@ export const responseCharsMax = 1000
  * hour, and self-checks must not exhaust that during a long outage.
  */
 export const selfCheckIntervalMsMin = 7000
+
+/** How long one DNS query waits. A resolver needs seconds if the first name server that it tries is down. */
+export const dnsQueryMsMax = 3500

@@ -1,5 +1,4 @@
 /** Checks whether a domain's SPF record allows a probe's IP address to send its mail (RFC 7208). */
-import type { Resolver } from 'node:dns/promises'
 
 /** `unknown`: the result depends on the sender's local part. Null: the DNS lookup failed. */
 export type SpfVerdict = 'pass' | 'fail' | 'none' | 'invalid' | 'unknown' | null
@@ -10,7 +9,7 @@ const evaluationMsMax = 10_000
 export async function checkSenderSpf(
   domain: string,
   ip: string,
-  dns: Pick<Resolver, 'resolve'>,
+  dns: { resolve(name: string, type: string): Promise<unknown> },
 ): Promise<SpfVerdict> {
   // Loaded lazily, because it takes about 30 MiB.
   const { spf } = await import('mailauth/lib/spf/index.js')

@@ -4,6 +4,7 @@
  */
 import { Resolver } from 'node:dns/promises'
 import { setMaxListeners } from 'node:events'
+import { dnsQueryMsMax } from '../limits.ts'
 import type { Runtime } from '../runtime.ts'
 import { exchange, type Question } from './exchange.ts'
 import {
@@ -41,11 +42,10 @@ export type DnsClientOptions = {
   timeoutMs?: number
 }
 
-const timeoutMsDefault = 2500
 const triesMax = 3
 
 export function createDnsClient(options: DnsClientOptions): DnsClient {
-  const { runtime, lookupsMax, timeoutMs = timeoutMsDefault } = options
+  const { runtime, lookupsMax, timeoutMs = dnsQueryMsMax } = options
   const servers = options.servers.length > 0 ? options.servers : new Resolver().getServers()
   // Each pending query listens for the abort, and Node warns about more than ten listeners.
   const signal = AbortSignal.any([options.signal])

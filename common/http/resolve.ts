@@ -5,8 +5,9 @@
 import { Resolver } from 'node:dns/promises'
 import { readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
+import { dnsQueryMsMax } from '../limits.ts'
 
-const resolverOptions = { timeout: 1500, tries: 2 }
+const resolverOptions = { timeout: dnsQueryMsMax, tries: 2 }
 
 export const isLocalhost = (host: string): boolean => host === 'localhost' || host.endsWith('.localhost')
 

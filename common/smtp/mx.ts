@@ -1,8 +1,9 @@
 /** Finds a domain's mail servers, in the order in which a sender should try them (RFC 5321 §5.1). */
 import type { SrvRecord } from 'node:dns'
-import { lookup, Resolver } from 'node:dns/promises'
+import { lookup } from 'node:dns/promises'
 import { isIP } from 'node:net'
 import { domainToASCII } from 'node:url'
+import { createDnsAsker } from '../dns/resolver.ts'
 import { errorMessage, isMailscoutError, MailscoutError } from '../errors.ts'
 import type { Runtime } from '../runtime.ts'
 
@@ -30,41 +31,22 @@ export type SrvResolver = { resolveSrv(name: string): Promise<SrvRecord[]> }
 export const mailHostsMax = 10
 export const mailAddressesMax = 20
 
-/**
- * @param servers DNS servers as IP addresses, with a port where it is not 53 (`192.0.2.1:5353`,
- * `[::1]:5353`); default: the system's.
- * @param timeoutMs for each of two tries.
- */
-export function createResolver(servers?: readonly string[], timeoutMs = 3000): MailResolver & SrvResolver {
-  const create = () => new Resolver({ timeout: timeoutMs, tries: 2 })
-  const own = servers !== undefined && servers.length > 0
-  let resolver = create()
-  if (own) resolver.setServers(servers)
-  // A resolver reads the system's settings only once. Recreate it after a failure, because they may have
-  // changed, for example after a move to another network.
-  const asking = async <T>(ask: (resolver: Resolver) => Promise<T>): Promise<T> => {
-    const asked = resolver
-    try {
-      return await ask(asked)
-    } catch (error) {
-      if (!own && asked === resolver && !isNegativeAnswer(error)) resolver = create()
-      throw error
-    }
-  }
+/** The parameters are those of `createDnsAsker`. */
+export function createResolver(
+  servers: readonly string[] = [],
+  timeoutMs?: number,
+): MailResolver & SrvResolver {
+  const asking = createDnsAsker(servers, timeoutMs)
   return {
     resolveMx: (domain) => asking((asked) => asked.resolveMx(domain)),
     resolveSrv: (name) => asking((asked) => asked.resolveSrv(name)),
     resolve4: (host) => asking((asked) => asked.resolve4(host)),
     resolve6: (host) => asking((asked) => asked.resolve6(host)),
-    ...(own
+    ...(servers.length > 0
       ? {}
       : { lookup: async (host) => (await lookup(host, { all: true })).map(({ address }) => address) }),
   }
 }
-
-/** True if the error is a definite negative answer from DNS. */
-export const isNegativeAnswer = (error: unknown): boolean =>
-  ['ENOTFOUND', 'ENODATA'].includes(String(codeOf(error)))
 
 /**
  * The mail hosts of `domain`, best first, each with its addresses. Never empty.

@@ -2,6 +2,7 @@
 import type { Environment } from '../../common/config.ts'
 import type { Credentials } from '../../common/dialogue/credentials.ts'
 import { errorMessage } from '../../common/errors.ts'
+import { dnsQueryMsMax } from '../../common/limits.ts'
 import { printable } from '../../common/printable.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { checkTarget, createAddressPolicy } from '../../common/smtp/address-policy.ts'
@@ -55,7 +56,7 @@ async function check(args: Arguments, machine: Machine): Promise<Report> {
   const policy = createAddressPolicy(['0.0.0.0/0', '::/0'])
   const options = {
     runtime,
-    resolver: createResolver(dnsServers, Math.min(3000, Math.ceil(args.timeoutMs / 3))),
+    resolver: createResolver(dnsServers, Math.min(dnsQueryMsMax, args.timeoutMs)),
     sender: args.from ?? `mailscout@${isHostName(hostname) ? hostname : 'localhost'}`,
     deadlineMs: args.timeoutMs,
     signal: new AbortController().signal,

@@ -1,7 +1,9 @@
 /** Finds the monitors to propose for a domain or a mail address. Discovery never logs in. */
+
+import { isNegativeAnswer } from '../../common/dns/resolver.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { domainOf } from '../../common/mail/headers.ts'
-import { isNegativeAnswer, type MailResolver, mailExchanges, type SrvResolver } from '../../common/smtp/mx.ts'
+import { type MailResolver, mailExchanges, type SrvResolver } from '../../common/smtp/mx.ts'
 import type { Service, ServiceResult } from '../checks/service.ts'
 import { findAutoconfig, type HttpGet } from './autoconfig.ts'
 import { candidatesOf } from './candidates.ts'

@@ -36,7 +36,7 @@ export async function runDiscovery(
     signal,
     notePort25,
     deadlineMs: checkMsMax,
-    resolver: createResolver(config.dnsServers, 2000),
+    resolver: createResolver(config.dnsServers),
     policy: createAddressPolicy(config.allowTargets),
     proxies: config.proxies,
     onPrivate: (host, address) => privateHosts.set(host, address),

@@ -1,22 +1,20 @@
 /** Checks the DNS records that mail servers look up before accepting a probe's mail. */
-import { Resolver } from 'node:dns/promises'
 import { isIPv6 } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { checkSenderSpf } from '../../common/deliverability/sender-spf.ts'
+import { type AskDns, createDnsAsker } from '../../common/dns/resolver.ts'
 import { examine } from '../../common/doctor/examine.ts'
 import { type Finding, failed, passed, remark } from '../../common/doctor/finding.ts'
 import { checkTarget, createAddressPolicy } from '../../common/smtp/address-policy.ts'
 
 export async function examineNames(domain: string, servers: readonly string[]): Promise<Finding[]> {
-  const resolver = new Resolver({ timeout: 3000, tries: 1 })
-  if (servers.length > 0) resolver.setServers(servers)
-  const dns = recordsOf(resolver)
+  const dns = recordsOf(createDnsAsker(servers))
   const exchangers = await dns.exchangers(domain)
   const named = [...new Set((await Promise.all([domain, ...exchangers].map(dns.addresses))).flat())]
   if (named.length === 0)
     return [
       failed(
-        `DNS: ${resolver.getServers().join(', ')} returns no mail server address for ${domain}`,
+        `DNS: ${(await dns.servers()).join(', ')} returns no mail server address for ${domain}`,
         'Add an MX and an A record. If they exist, check MAILSCOUT_DNS or /etc/resolv.conf.',
       ),
     ]
@@ -27,29 +25,34 @@ export async function examineNames(domain: string, servers: readonly string[]): 
   if (own.length === 0)
     findings.push(remark(`no public IP address here: assuming that mail leaves from that of ${domain}`))
   for (const ip of own.length > 0 ? own : named)
-    findings.push(await examineReverse(ip, domain, resolver), await examineSpf(ip, domain, resolver))
+    findings.push(await examineReverse(ip, domain, dns), await examineSpf(ip, domain, dns))
   return findings
 }
 
-const recordsOf = (resolver: Resolver) => ({
+const recordsOf = (ask: AskDns) => ({
+  servers: () => ask(async (resolver) => resolver.getServers()),
+  resolve: (name: string, type: string) => ask((resolver) => resolver.resolve(name, type)),
+  names: (ip: string) => ask((resolver) => resolver.reverse(ip)).catch(() => []),
   exchangers: async (name: string) =>
-    (await resolver.resolveMx(name).catch(() => [])).map(({ exchange }) => exchange),
-  addresses: async (name: string) => [
-    ...(await resolver.resolve4(name).catch(() => [])),
-    ...(await resolver.resolve6(name).catch(() => [])),
-  ],
+    (await ask((resolver) => resolver.resolveMx(name)).catch(() => [])).map(({ exchange }) => exchange),
+  async addresses(name: string) {
+    const ipv4 = ask((resolver) => resolver.resolve4(name)).catch(() => [])
+    const ipv6 = ask((resolver) => resolver.resolve6(name)).catch(() => [])
+    return [...(await ipv4), ...(await ipv6)]
+  },
 })
+type Records = ReturnType<typeof recordsOf>
 
-const examineReverse = (ip: string, domain: string, resolver: Resolver) =>
+const examineReverse = (ip: string, domain: string, dns: Records) =>
   examine('reverse DNS', `Ask your provider to set the PTR record of ${ip} to ${domain}.`, async () => {
-    const [name] = await resolver.reverse(ip).catch(() => [])
+    const [name] = await dns.names(ip)
     if (name === undefined) throw new Error(`${ip} has no PTR record`)
-    if ((await recordsOf(resolver).addresses(name)).includes(ip)) return `${ip} is ${name}`
+    if ((await dns.addresses(name)).includes(ip)) return `${ip} is ${name}`
     throw new Error(`${ip} has the PTR record ${name}, which does not resolve back to it`)
   })
 
-async function examineSpf(ip: string, domain: string, resolver: Resolver): Promise<Finding> {
-  const verdict = await checkSenderSpf(domain, ip, resolver)
+async function examineSpf(ip: string, domain: string, dns: Records): Promise<Finding> {
+  const verdict = await checkSenderSpf(domain, ip, dns)
   if (verdict === null)
     return failed(
       `SPF: DNS gave no answer for the record of ${domain}, or for a name in it`,

@@ -25,6 +25,8 @@ export type TestResolver = {
   /** Zones whose answers have AD. The root is signed as long as it `validates`. */
   signed: string[]
   validates: boolean
+  /** How long an answer over UDP takes. */
+  delayMs: number
   /** `TYPE NAME`, then ` CD` and ` TCP` where they apply. */
   asked: string[]
   /** Replaces the response to a query over UDP by any number of datagrams. */
@@ -36,14 +38,17 @@ const codes = { servfail: 2, bogus: 2, no_name: 3, refused: 5 }
 
 export async function testResolver(table: Table = {}, signed: string[] = []): Promise<TestResolver> {
   const { udp, tcp, port } = await listenOnBoth()
+  const delayed: NodeJS.Timeout[] = []
   const resolver: TestResolver = {
     address: `127.0.0.1:${port}`,
     table,
     signed,
     validates: true,
+    delayMs: 0,
     asked: [],
     tamper: (response) => [response],
     [Symbol.dispose]() {
+      for (const timer of delayed) clearTimeout(timer)
       udp.close()
       tcp.close()
     },
@@ -53,8 +58,11 @@ export async function testResolver(table: Table = {}, signed: string[] = []): Pr
     if (response === undefined) return
     const truncated = { ...response, answers: [], flags: (response.flags ?? 0) | packet.TRUNCATED_RESPONSE }
     const bytes = packet.encode(packet.encodingLength(response) > 1232 ? truncated : response)
-    for (const datagram of resolver.tamper(bytes, resolver.asked.at(-1) ?? ''))
-      udp.send(datagram, from.port, from.address)
+    for (const datagram of resolver.tamper(bytes, resolver.asked.at(-1) ?? '')) {
+      const send = () => udp.send(datagram, from.port, from.address)
+      if (resolver.delayMs === 0) send()
+      else delayed.push(setTimeout(send, resolver.delayMs))
+    }
   })
   tcp.on('connection', (socket) => {
     socket.on('error', () => {})

@@ -1,9 +1,10 @@
 /** Looks up a probe's DNS records (core/fleet/probe-records.ts). It never connects to the hosts in them. */
-import { Resolver } from 'node:dns/promises'
+import type { Resolver } from 'node:dns/promises'
 import { isIPv6 } from 'node:net'
 import { checkSenderSpf } from '../../../common/deliverability/sender-spf.ts'
+import { createDnsAsker, isNegativeAnswer } from '../../../common/dns/resolver.ts'
 import { ipv6Groups } from '../../../common/smtp/address-policy.ts'
-import { isNegativeAnswer, mailHostsMax } from '../../../common/smtp/mx.ts'
+import { mailHostsMax } from '../../../common/smtp/mx.ts'
 import type { Answers } from '../../core/fleet/probe-records.ts'
 
 /** A chain of slow lookups must end before the request does. */
@@ -15,19 +16,26 @@ export async function lookUpRecords(
   given: string | undefined,
   servers: readonly string[],
 ): Promise<Answers> {
-  const resolver = new Resolver({ timeout: 2000, tries: 1 })
-  if (servers.length > 0) resolver.setServers(servers)
+  const askDns = createDnsAsker(servers)
   const deadline = AbortSignal.timeout(lookupsMsMax)
   /** Returns an empty list if there is no such record. Rejects if DNS does not answer. */
-  const ask = async <T>(lookUp: () => Promise<T[]>): Promise<T[]> => {
+  const ask = async <T>(lookUp: (resolver: Resolver) => Promise<T[]>): Promise<T[]> => {
     deadline.throwIfAborted()
-    return await lookUp().catch((error: unknown) => (isNegativeAnswer(error) ? [] : Promise.reject(error)))
+    return await askDns(lookUp).catch((error: unknown) =>
+      isNegativeAnswer(error) ? [] : Promise.reject(error),
+    )
   }
   const dns = {
+    resolve: (name: string, type: string) => askDns((resolver) => resolver.resolve(name, type)),
     exchangers: async (name: string) =>
-      (await ask(() => resolver.resolveMx(name))).map(({ exchange }) => exchange),
+      (await ask((resolver) => resolver.resolveMx(name))).map(({ exchange }) => exchange),
     addresses: async (name: string) =>
-      (await Promise.all([ask(() => resolver.resolve4(name)), ask(() => resolver.resolve6(name))])).flat(),
+      (
+        await Promise.all([
+          ask((resolver) => resolver.resolve4(name)),
+          ask((resolver) => resolver.resolve6(name)),
+        ])
+      ).flat(),
   }
   const withAddresses = (hosts: string[]) =>
     Promise.all(
@@ -42,10 +50,10 @@ export async function lookUpRecords(
   const [exchangers, spf, pointers] = await Promise.all([
     orNull(dns.exchangers(domain).then(withAddresses)),
     // Any address is enough to check that a valid record exists.
-    orNull(checkSenderSpf(domain, address ?? '0.0.0.0', resolver)),
+    orNull(checkSenderSpf(domain, address ?? '0.0.0.0', dns)),
     address === null
       ? null
-      : orNull(ask(() => resolver.resolvePtr(reverseName(address))).then(withAddresses)),
+      : orNull(ask((resolver) => resolver.resolvePtr(reverseName(address))).then(withAddresses)),
   ])
   return { domain, address, addresses, exchangers, spf, pointers }
 }
