@@ -34,6 +34,8 @@ const idleMs = 90_000
 const graceMsMax = 5_000
 /** V8 is slow to release memory, so a worker whose heap exceeds this exits after its task. */
 const keptHeapBytesMax = 128 * 2 ** 20
+/** Each worker that dies as it starts cancels all waiting tasks, so this exceeds the size of a pool. */
+const submissionsMax = 5
 
 export class WorkerPool implements HeavyWork {
   readonly #options: PoolOptions
@@ -59,7 +61,12 @@ export class WorkerPool implements HeavyWork {
       idleTimeout: idleMs,
       maxMemoryLimitBeforeRecycle: keptHeapBytesMax,
     })
-    this.#processes.on('error', (error) => reportFailure(options.logger, 'worker process', error))
+    this.#processes.on('error', (error) => {
+      reportFailure(options.logger, 'worker process', error)
+      // If the worker died as it started, tinypool starts no other, and its task would wait until the
+      // timeout.
+      this.#processes.cancelPendingTasks()
+    })
   }
 
   async run<Input, Output>(
@@ -92,6 +99,20 @@ export class WorkerPool implements HeavyWork {
       throw new MailscoutError('NOT_READY', 'This coordinator is shutting down: retry the request')
   }
 
+  /**
+   * Resolves with null if the worker ended. A canceled task has not begun, so it is safe to submit it again.
+   */
+  async #submit(message: TaskMessage, signal: AbortSignal): Promise<ResultMessage | null> {
+    for (let count = 0; count < submissionsMax && !this.#isStopped; count++) {
+      try {
+        return await this.#processes.run(message, { signal })
+      } catch (error) {
+        if (!(error instanceof Error && error.name === 'CancelError')) break
+      }
+    }
+    return null
+  }
+
   async #send<Input>(turn: Turn, task: Task<Input, unknown>, input: Input): Promise<ResultMessage> {
     const { settings, setup, timeoutMs, heapMb, runtime, logger } = this.#options
     const message: TaskMessage = {
@@ -101,10 +122,7 @@ export class WorkerPool implements HeavyWork {
     this.#refuseIfStopped()
     const killing = new AbortController()
     const cancel = runtime.setTimer(timeoutMs + Math.min(timeoutMs, graceMsMax), () => killing.abort())
-    const result: ResultMessage | null = await this.#processes
-      .run(message, { signal: killing.signal })
-      .catch(() => null)
-      .finally(cancel)
+    const result = await this.#submit(message, killing.signal).finally(cancel)
     for (const line of result?.log ?? []) {
       const { level, time: _, part: __, msg, ...facts } = JSON.parse(line)
       logger[level as 'info'](facts, msg)

@@ -1,5 +1,7 @@
 /** Real worker processes, whose limits end a task without harm to the coordinator or the data. */
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import type { ChildProcess } from 'node:child_process'
+import { subscribe, unsubscribe } from 'node:diagnostics_channel'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { createLogger } from '../../../common/log.ts'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import { readCoordinatorConfig } from '../../../coordinator/config.ts'
@@ -59,6 +61,25 @@ test('after that, tasks run again in another process, and their log arrives', as
     1,
   )
   expect(logged).toContainEqual(expect.objectContaining({ level: 'warn', msg: 'renamed', oddity: 'none' }))
+})
+
+function killNextWorkers(count: number): void {
+  let left = count
+  const kill = (message: unknown) => {
+    const child = (message as { process: ChildProcess }).process
+    if (left-- > 0) child.once('spawn', () => child.kill('SIGKILL'))
+  }
+  subscribe('child_process', kill)
+  onTestFinished(() => void unsubscribe('child_process', kill))
+}
+
+test.each([
+  ['every worker dies as it starts, the task fails at once', Number.POSITIVE_INFINITY, 'process ended'],
+  ['one worker dies as it starts, the next one runs the task', 1, 'on purpose'],
+])('if %s', async (_, deaths, text) => {
+  killNextWorkers(deaths)
+  const running = tight?.forAlerts.run({ owner: 'any', name: 'any' }, oddTask, (): Oddity => 'throws')
+  await expect(running).rejects.toThrow(text)
 })
 
 test("a heavy route runs with its caller's identity, ignoring a forged identity header", async () => {
