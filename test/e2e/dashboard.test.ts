@@ -197,18 +197,6 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await headline('Submission mail.example.com')
   })
 
-  it('shows that tests pass again while the recovery notification is pending', async () => {
-    const id = await scene.fail(own.roundTrip)
-    await api.admin`
-      update monitor_states set state = jsonb_set(state, '{incident}',
-        state->'incident' || ${api.admin.json({ well_since_ms: Date.now(), flapping: true })})
-      where incident_id = ${id}`
-    await open()
-    await headline('1 monitor has been recovering since')
-    await see(/Mail has been working since .* The incident resolves at/)
-    expect(await page.title()).toBe('Mailscout')
-  })
-
   it('warns that nobody would be alerted, and shows a warning until it clears', async () => {
     const { id, customer_id } = own.imap
     await open()

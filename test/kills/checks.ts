@@ -3,6 +3,8 @@
  * including what to search for in the logs.
  */
 
+import { steadyAfterMs } from '../../coordinator/core/alerting/flapping.ts'
+import { updateEveryMs } from '../../coordinator/core/alerting/updates.ts'
 import {
   type History,
   type Interval,
@@ -193,25 +195,9 @@ function lateNotifications(history: History): string[] {
 const has = (incident: SeenIncident, ...types: string[]): boolean =>
   incident.events.some(({ type }) => types.includes(type))
 
-/**
- * The recovery notification of an unstable monitor waits until tests have passed for half an hour, and until
- * the past hour has at most one notification.
- */
-const recoveryWaitsMsMax = 65 * 60_000
-
-const waitsForRecovery = ({ flapping, events }: SeenIncident): boolean =>
-  flapping ||
-  events.findLast(({ type }) => type === 'all_clear_waits' || type === 'fails_again')?.type ===
-    'all_clear_waits'
-
 /** By now all mail systems work and all processes run, so whatever is still open would stay open. */
-function stuckIncidents({ incidents, pages, outages, endedMs }: History): string[] {
-  const lastOutageMs = Math.max(0, ...Object.values(outages).flatMap((list) => list.map(({ toMs }) => toMs)))
-  const open = incidents.filter(
-    (incident) =>
-      incident.resolvedMs === null &&
-      !(waitsForRecovery(incident) && endedMs < lastOutageMs + recoveryWaitsMsMax),
-  )
+function stuckIncidents({ incidents, pages, endedMs }: History): string[] {
+  const open = incidents.filter(({ resolvedMs }) => resolvedMs === null)
   const waiting = pages.filter(
     ({ state, writtenMs }) => ['pending', 'sending'].includes(state) && writtenMs < endedMs - 60_000,
   )
@@ -228,7 +214,8 @@ function untoldIncidents(history: History): string[] {
   const tried = new Set(sms.map(({ pageId }) => pageId))
   const ofIncident = Map.groupBy(pages, ({ incidentId }) => incidentId)
   return incidents.flatMap((incident) => {
-    if (has(incident, 'nobody_to_page', 'no_policy')) return []
+    if (has(incident, 'nobody_to_page', 'no_policy', 'page_suppressed_by_flapping', 'all_clear_waits'))
+      return []
     // When many monitors cannot be evaluated, one notification covers them all. It belongs to another
     // incident.
     if (incident.kind === 'unconfirmed' && has(incident, 'page_suppressed_by_blind_spell')) return []
@@ -254,12 +241,19 @@ function untoldIncidents(history: History): string[] {
 const recoveryOf: Readonly<Record<string, string>> = { down: 'resolved', unconfirmed: 'unconfirmed_resolved' }
 
 /** Every phone that got the alert must get the recovery notification. */
-function missingAllClears({ incidents, pages, sms }: History): string[] {
+function missingAllClears({ incidents, pages, sms, endedMs }: History): string[] {
   const rang = new Set(sms.filter(({ sent }) => sent).map(({ pageId }) => pageId))
   const ofIncident = Map.groupBy(pages, ({ incidentId }) => incidentId)
   return incidents.flatMap((incident) => {
     if (incident.resolvedMs === null) return []
-    const all = (ofIncident.get(incident.id) ?? []).filter(({ id }) => rang.has(id))
+    // One recovery notification covers a series of flaps, once the monitor is steady.
+    const series = incident.flapping
+      ? incidents.filter((one) => one.monitorId === incident.monitorId && one.openedMs >= incident.openedMs)
+      : [incident]
+    const mayWait = ({ flapping, resolvedMs }: SeenIncident) =>
+      flapping && endedMs < (resolvedMs ?? endedMs) + steadyAfterMs + updateEveryMs
+    if (series.some(mayWait)) return []
+    const all = series.flatMap(({ id }) => ofIncident.get(id) ?? []).filter(({ id }) => rang.has(id))
     return all
       .filter(
         ({ kind, to }) =>

@@ -48,7 +48,7 @@ export type SeenIncident = {
   sinceMs: number
   openedMs: number
   resolvedMs: number | null
-  /** A flapping incident stays open until tests have passed for half an hour. */
+  /** It may continue the escalation of the incident before it, and its recovery notification waits. */
   flapping: boolean
   events: readonly IncidentEvent[]
 }

@@ -11,7 +11,7 @@ import type { Installation } from './installation.ts'
  */
 const restMsMax = 240_000
 
-type Monitor = { id: string; decision: string; decision_reason: string; recovery: object | null }
+type Monitor = { id: string; decision: string }
 
 export async function allUp(
   api: Api,
@@ -39,23 +39,10 @@ export async function atRest({ api, coordinators }: Installation, signal: AbortS
   for (;;) {
     const [monitors, open, notifications] = await Promise.all([
       api.all<Monitor>('/v1/monitors'),
-      api.all<{ id: string; monitor_id: string; flapping: boolean; acknowledged_at: string | null }>(
-        '/v1/incidents?open=true',
-      ),
-      api.get<{ data: { incident_id: string | null; state: string }[] }>('/v1/pages?limit=500'),
+      api.all('/v1/incidents?open=true'),
+      api.get<{ data: { state: string }[] }>('/v1/pages?limit=500'),
     ])
-    const told = new Set(notifications.data.map(({ incident_id }) => incident_id))
-    // A recovering incident may stay open for up to an hour, but the mass-outage hold may still delay its
-    // first alert.
-    const recovering = new Set(monitors.flatMap(({ id, recovery }) => (recovery === null ? [] : [id])))
-    const unwell = monitors.filter(
-      ({ decision, decision_reason }) => decision !== 'up' && decision_reason !== 'flapping',
-    )
-    const unsettled = open.filter(
-      ({ id, monitor_id, acknowledged_at }) =>
-        !recovering.has(monitor_id) || (!told.has(id) && acknowledged_at === null),
-    )
-    const busy = unwell.length + unsettled.length
+    const busy = monitors.filter(({ decision }) => decision !== 'up').length + open.length
     const waiting = notifications.data.filter(
       ({ state }) => state === 'pending' || state === 'sending',
     ).length

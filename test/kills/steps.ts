@@ -3,11 +3,10 @@
  * when it was taken.
  */
 import { roundGapS } from '../../coordinator/core/alerting/escalation.ts'
+import { steadyAfterMs } from '../../coordinator/core/alerting/flapping.ts'
 import {
   type History,
   type IncidentEvent,
-  type Interval,
-  intersect,
   longestServed,
   type Policy,
   type SeenIncident,
@@ -45,14 +44,14 @@ export function stepsOf(history: History): DueStep[] {
   const policies = new Map(history.monitors.map(({ id, policy }) => [id, policy]))
   return history.incidents.flatMap((incident) => {
     const policy = policies.get(incident.monitorId)
-    return policy === undefined ? [] : stepsOfIncident(incident, policy, history.endedMs, service)
+    return policy === undefined ? [] : stepsOfIncident(incident, policy, history, service)
   })
 }
 
 function stepsOfIncident(
   incident: SeenIncident,
   policy: Policy,
-  endedMs: number,
+  { incidents, endedMs }: History,
   service: ReturnType<typeof serviceTimes>,
 ): DueStep[] {
   const { events } = incident
@@ -61,13 +60,18 @@ function stepsOfIncident(
   if (begun === undefined) return []
   const overMs =
     events.find(({ type, atMs }) => endings.includes(type) && atMs >= begun.atMs)?.atMs ?? endedMs
-  const able = intersect(service, goneTimes(events))
+  const earlier = earlierEvents(incident, incidents)
   const steps: DueStep[] = []
   let sinceMs = begun.atMs
   for (let round = 0; round <= policy.repeat; round++) {
     for (const [step, { after_s }] of policy.steps.entries()) {
+      const takenEarlier = earlier.find((event) => isStep(event, step, round))
+      if (takenEarlier !== undefined) {
+        sinceMs = takenEarlier.atMs
+        continue
+      }
       const askedMs = sinceMs + (after_s + (round > 0 && step === 0 ? roundGapS : 0)) * 1000
-      const dueMs = round + step === 0 ? Math.max(askedMs, heldUntilMs(events)) : askedMs
+      const dueMs = Math.max(askedMs, begun.atMs, heldUntilMs(events))
       if (dueMs >= overMs) return steps
       const takenMs = events.find((event) => isStep(event, step, round))?.atMs ?? null
       steps.push({
@@ -76,7 +80,7 @@ function stepsOfIncident(
         round,
         dueMs,
         takenMs,
-        servedMs: longestServed(able, dueMs, takenMs ?? overMs),
+        servedMs: longestServed(service, dueMs, takenMs ?? overMs),
       })
       if (takenMs === null) return steps
       sinceMs = takenMs
@@ -85,17 +89,17 @@ function stepsOfIncident(
   return steps
 }
 
-/**
- * The periods in which alerts may be sent: not while tests pass again and the recovery notification is
- * pending.
- */
-function goneTimes(events: readonly IncidentEvent[]): Interval[] {
-  const turns = events.filter(({ type }) => type === 'all_clear_waits' || type === 'fails_again')
-  const begins = [0, ...turns.flatMap(({ type, atMs }) => (type === 'fails_again' ? [atMs] : []))]
-  return begins.map((fromMs) => {
-    const back = turns.find(({ type, atMs }) => type === 'all_clear_waits' && atMs >= fromMs)
-    return { fromMs, toMs: back?.atMs ?? Number.POSITIVE_INFINITY }
-  })
+/** The logs of the unacknowledged flaps whose escalation the incident continues, oldest first. */
+function earlierEvents(incident: SeenIncident, incidents: readonly SeenIncident[]): IncidentEvent[] {
+  const [previous] = incidents
+    .filter((one) => one.monitorId === incident.monitorId && one.openedMs < incident.openedMs)
+    .filter(({ kind, openedMs, resolvedMs }) => kind === 'down' && resolvedMs !== openedMs)
+    .toSorted((a, b) => b.openedMs - a.openedMs)
+  if (!incident.flapping || previous === undefined) return []
+  const isOver =
+    previous.events.some(({ type }) => type === 'acknowledged') ||
+    incident.openedMs >= (previous.resolvedMs ?? 0) + steadyAfterMs
+  return isOver ? [] : [...earlierEvents(previous, incidents), ...previous.events]
 }
 
 const isStep = ({ type, detail }: IncidentEvent, step: number, round: number): boolean =>

@@ -83,8 +83,8 @@ export const alertingMutants: Mutant[] = [
     [
       'recovery-never-sent',
       'alerting/due',
-      'if (end === null || !believesDown(entries)) return lines',
-      'if (end !== undefined) return lines',
+      'if (end !== null && believesDown(entries))',
+      'if (end === undefined)',
       'Everybody who was alerted is notified of the recovery.',
     ],
     [

@@ -413,8 +413,8 @@ export const incidentMutants: Mutant[] = [
   {
     name: 'all-clear-settles-all',
     file: 'coordinator/core/evaluation/incident.ts',
-    find: 'settleUpTo(lastPassMs(votes), state, evidence)',
-    replace: 'settleUpTo(Math.max(nowMs, lastPassMs(votes)), state, evidence)',
+    find: 'wellSinceMs ?? 0',
+    replace: 'nowMs',
     why: 'A recovery settles no failure that was sent after the passes on which it rests.',
     caughtBy: {
       file: 'test/unit/incidents/core-settling.test.ts',

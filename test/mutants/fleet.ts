@@ -1,8 +1,7 @@
 /** Mutations of the rules that span several outages: flapping, past outages, and fleet-wide failures. */
 import type { Mutant } from './mutant.ts'
 
-const flapping = 'test/scenarios/flapping.test.ts'
-const transcripts = 'test/scenarios/evaluation-transcripts.test.ts'
+const transcripts = 'test/flow/alerts/transcripts.test.ts'
 const guard = 'test/unit/fleet/core-mass-outage-hold.test.ts'
 const verdict = 'test/unit/incidents/core-verdict.test.ts'
 const fleet = 'test/flow/fleet/evaluate-fleet.test.ts'
@@ -10,44 +9,63 @@ const fleet = 'test/flow/fleet/evaluate-fleet.test.ts'
 export const noticeMutants: Mutant[] = [
   {
     name: 'flapping-never-noticed',
-    file: 'coordinator/core/evaluation/flapping.ts',
-    find: '.length >= flappingThreshold',
+    file: 'coordinator/core/alerting/flapping.ts',
+    find: '.length >= ordinaryOutagesMax',
     replace: '.length > 1000',
-    why: 'Mail that comes and goes is one unstable incident, not a storm of notices.',
-    caughtBy: { file: flapping, test: 'a flapping monitor > has the reason flapping while it lasts' },
+    why: 'The third outage within an hour is UNSTABLE.',
+    caughtBy: {
+      file: transcripts,
+      test: 'flapping > the second outage is ordinary, and the UP of the third waits for 15 minutes of passes',
+    },
   },
   {
     name: 'unstable-ends-at-first-return',
-    file: 'coordinator/core/evaluation/flapping.ts',
-    find: 'passingSinceMs + (incident.flapping ? steadyMs : 0)',
-    replace: 'passingSinceMs',
-    why: 'The incident of an unstable monitor ends when mail has returned steadily.',
+    file: 'coordinator/core/alerting/flapping.ts',
+    find: 'endedMs + steadyAfterMs',
+    replace: 'endedMs',
+    why: 'The UP of a flapping monitor waits for 15 minutes of passes.',
     caughtBy: {
-      file: flapping,
-      test: 'a flapping monitor > reports down, up and down, then keeps the incident open until stable for half an hour',
+      file: transcripts,
+      test: 'flapping > the second outage is ordinary, and the UP of the third waits for 15 minutes of passes',
     },
   },
   {
-    name: 'cancelled-page-is-a-notice',
-    file: 'coordinator/store/incidents/customer-notified.ts',
-    find: "p.state not in ('cancelled', 'failed')",
-    replace: 'true',
-    why: 'An outage that was never notified does not count towards flapping, and delays no recovery.',
+    name: 'acknowledgement-outlives-incident',
+    file: 'coordinator/core/alerting/series.ts',
+    find: 'if (previous.acknowledged !== null) return',
+    replace: 'if (previous.acknowledged === undefined) return',
+    why: 'An acknowledged escalation is not handed on.',
     caughtBy: {
-      file: 'test/flow/incidents/store-incidents.test.ts',
-      test: 'the flapping limit > counts one notification for all steps and recipients, unless nobody gets it',
+      file: transcripts,
+      test: 'flapping > whoever acknowledged in a later step is alerted at once too',
     },
   },
   {
-    name: 'past-outages-storm',
+    name: 'flap-restarts-escalation',
+    file: 'coordinator/core/alerting/series.ts',
+    find: 'return { ...series, last, asked }',
+    replace: 'return {}',
+    why: 'Steps go on across unacknowledged flaps.',
+    caughtBy: {
+      file: transcripts,
+      test: 'flapping > steps go on across unacknowledged flaps, and wait while tests pass',
+    },
+  },
+  {
+    name: 'undelivered-never-reported',
     file: 'coordinator/core/alerting/past.ts',
-    find: "if (!isFlapping({ notified_ms }, out.nowMs)) return 'due'",
-    replace: "if (notified_ms.length >= 0) return 'due'",
-    why: 'Past outages wake nobody more often than the hour allows.',
-    caughtBy: {
-      file: 'test/flow/incidents/evaluate-past.test.ts',
-      test: 'a past outage, reported one result at a time while another region stayed connected > that was many outages sends at most two notifications an hour, and logs the rest',
-    },
+    find: 'if (!wasDue ||',
+    replace: 'if (wasDue ||',
+    why: 'An outage that nobody was told about is reported afterwards.',
+    caughtBy: { file: transcripts, test: 'undelivered > the channel is down together with the server' },
+  },
+  {
+    name: 'minority-ends-outage',
+    file: 'coordinator/core/evaluation/incident.ts',
+    find: 'votes.map(withEarlierFailure)',
+    replace: 'votes',
+    why: 'A location fails until it has a new result.',
+    caughtBy: { file: 'test/scenarios/evaluation-transcripts.test.ts', test: 'quorum > more fail than pass' },
   },
   {
     name: 'past-outage-told-in-pieces',

@@ -44,8 +44,8 @@ export const notificationMutants: Mutant[] = [
   {
     name: 'unconfirmed-pages-the-customer',
     file: 'coordinator/core/alerting/holds.ts',
-    find: "kind === 'escalation' ? Math.max(at_ms, allowedMs > input.now_ms ? allowedMs : 0) : null",
-    replace: "kind === 'escalation' ? at_ms : allowedMs",
+    find: "kind === 'escalation' ? at_ms : null",
+    replace: "kind === 'escalation' ? at_ms : input.now_ms",
     why: 'Too few healthy locations are reported to the operator only.',
     caughtBy: {
       file: 'test/flow/alerts/transcripts.test.ts',
@@ -66,10 +66,13 @@ export const notificationMutants: Mutant[] = [
   {
     name: 'all-clear-after-newer-trouble',
     file: 'coordinator/core/alerting/updates.ts',
-    find: 'withoutSuperseded(members).flatMap(',
-    replace: 'members.flatMap(',
+    find: 'withoutSuperseded(members))',
+    replace: 'members)',
     why: 'After an alert about a new outage, the earlier recovery is not sent.',
-    caughtBy: { file: 'test/flow/alerts/transcripts.test.ts', test: 'unconfirmed > three notices an hour' },
+    caughtBy: {
+      file: 'test/flow/alerts/transcripts.test.ts',
+      test: 'flapping > an acknowledgement ends with its incident',
+    },
   },
   {
     name: 'given-up-while-awaited',

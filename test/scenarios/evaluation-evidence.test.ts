@@ -62,8 +62,6 @@ const evidence = (locations: LocationEvidence[], changes: Partial<Evidence> = {}
   pool: [],
   observing_since_ms: ago(86_400),
   late_since_ms: null,
-  notified_ms: [],
-  incident_notified: true,
   ...changes,
 })
 const up: MonitorState = {

@@ -10,7 +10,6 @@ import type {
   MonitorState,
 } from '../../coordinator/core/evaluation/evidence.ts'
 import { independentLocations } from '../../coordinator/core/evaluation/failure-domain.ts'
-import { withNotifications } from '../../coordinator/core/evaluation/flapping.ts'
 import type { TestFact } from '../../coordinator/core/evaluation/verdict.ts'
 import { defaultRules } from '../support/evaluation-setting.ts'
 
@@ -105,13 +104,6 @@ const evidenceOf = fc.record({
   ),
   observing_since_ms: fc.integer({ min: 0, max: 5000 }).map((ago) => nowMs - ago * s),
   late_since_ms: fc.option(fc.integer({ min: 0, max: 8000 }).map((ago) => nowMs - ago * s)),
-  notified_ms: fc
-    .array(
-      fc.integer({ min: 0, max: 8000 }).map((ago) => nowMs - ago * s),
-      { maxLength: 3 },
-    )
-    .map((told) => told.sort((a, b) => b - a)),
-  incident_notified: fc.boolean(),
 })
 
 /** A state left by an earlier evaluation under the same rules. */
@@ -136,7 +128,7 @@ describe('for any evidence', () => {
       fc.property(history, ({ rules, before, evidence, watched, laterS }) => {
         const state = stateAfter(rules, before, watched, nowMs - laterS * s)
         const first = evaluate(state, rules, evidence, nowMs)
-        const second = evaluate(first.state, rules, withNotifications(evidence, first.effects, nowMs), nowMs)
+        const second = evaluate(first.state, rules, evidence, nowMs)
         expect(second.effects).toEqual([])
         expect(second.state).toEqual(first.state)
       }),

@@ -5,7 +5,6 @@
 
 import { evaluate, initialMonitorState, isSteadilyUp } from '../../coordinator/core/evaluation/evaluate.ts'
 import type { MonitorState } from '../../coordinator/core/evaluation/evidence.ts'
-import { withNotifications } from '../../coordinator/core/evaluation/flapping.ts'
 import type { SimBatch, SimJob, Surroundings } from './coordination.ts'
 import { Jobs } from './jobs.ts'
 import type { SimProbe } from './probe.ts'
@@ -32,8 +31,6 @@ export class SimCoordinator {
   readonly #results: Results
   readonly #jobs: Jobs
   #state: MonitorState
-  /** When the customer was notified, newest first. */
-  #toldMs: number[] = []
   #startedMs: number
   #evaluateAtMs: number | null = null
   #evaluateEvent = 0
@@ -102,14 +99,9 @@ export class SimCoordinator {
     if (!this.isUp) return
     const { events, rules, onEffect, note } = this.#around
     const before = this.#state
-    const evidence = {
-      ...this.#results.evidence(before, this.seats, this.#startedMs),
-      notified_ms: this.#toldMs,
-      incident_notified: true,
-    }
+    const evidence = this.#results.evidence(before, this.seats, this.#startedMs)
     const { state, effects, wake_ms, votes, awaiting_proof } = evaluate(before, rules, evidence, events.nowMs)
     this.#state = state
-    this.#toldMs = withNotifications(evidence, effects, events.nowMs).notified_ms
     this.#results.judged(state)
     this.#awaitingSelfCheck = new Set(awaiting_proof)
     if (state.decision !== before.decision) note(() => `decision ${state.decision} ${state.reason}`)

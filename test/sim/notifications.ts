@@ -1,6 +1,5 @@
 /** The notifications that were sent, in the form that the oracle reads. */
 import type { Effect, VoteView } from '../../coordinator/core/evaluation/evidence.ts'
-import type { Span } from './oracle.ts'
 
 export type Notification = {
   atMs: number
@@ -21,8 +20,7 @@ export type EvaluatedEffect = Exclude<Effect, { kind: 'ask' }>
 /** A blocked sender is shown as a warning and alerts nobody. */
 type AlertingEffect = Exclude<EvaluatedEffect, { kind: 'sender_blocked' | 'block_ended' }>
 
-/** The notifications sent, and the past outages that were only logged because of the hourly limit. */
-export type Told = { pages: Notification[]; withheld: Span[] }
+export type Told = { pages: Notification[] }
 
 /** Adds or resolves notifications. Returns the log line. */
 export function carryOut(told: Told, effect: EvaluatedEffect, votes: VoteView[], atMs: number): string {
@@ -38,17 +36,13 @@ export function carryOut(told: Told, effect: EvaluatedEffect, votes: VoteView[],
 const stillGoodMs = (knownMs: number | null | undefined, sinceMs: number): number | null =>
   typeof knownMs === 'number' && knownMs < sinceMs ? knownMs : null
 
-function tell({ pages, withheld }: Told, effect: AlertingEffect, votes: VoteView[], atMs: number): string {
+function tell({ pages }: Told, effect: AlertingEffect, votes: VoteView[], atMs: number): string {
   if (effect.kind === 'resolve_incident') {
     for (const notification of pages) notification.resolvedMs ??= atMs
     return 'RESOLVED'
   }
   if (effect.kind === 'past_incident') {
     const { since_ms: sinceMs, last_good_ms: lastGoodMs, votes: pastVotes } = effect
-    if (effect.withheld) {
-      withheld.push({ fromMs: sinceMs, toMs: effect.ended_ms })
-      return `withheld: past since ${new Date(sinceMs).toISOString()}`
-    }
     pages.push({
       atMs,
       kind: 'past',
@@ -60,7 +54,6 @@ function tell({ pages, withheld }: Told, effect: AlertingEffect, votes: VoteView
     })
     return `PAGE past since ${new Date(sinceMs).toISOString()}`
   }
-  if (effect.kind === 'flapping_over') return 'a series no longer'
   if (effect.kind === 'corroborate_incident') {
     const open = pages.findLast((notification) => notification.resolvedMs === null)
     if (open !== undefined && effect.witnessed) open.corroboratedMs ??= atMs

@@ -72,7 +72,7 @@ describe('a simulated outage', () => {
 
 describe('the stored start of an initially unconfirmed outage is', () => {
   const openedMs = fromMs + hourMs
-  const unknown = { flapping: false, votes: [] }
+  const unknown = { votes: [] }
   test.each<[string, number | null, number | null, number | null]>([
     [
       'after the good test that is known as it is confirmed',
@@ -85,7 +85,7 @@ describe('the stored start of an initially unconfirmed outage is', () => {
     ['nor after one that was sent with its first failing test', fromMs, null, null],
     ['and where none was known at all, after none', null, null, null],
   ])('%s', (_, knownMs, last_good_ms, expected) => {
-    const told: Told = { pages: [], withheld: [] }
+    const told: Told = { pages: [] }
     const silence = { since_ms: openedMs, last_good_ms: knownMs, witnessed: false, ...unknown }
     carryOut(told, { kind: 'open_incident', incident_kind: 'unconfirmed', ...silence }, [], openedMs)
     carryOut(

@@ -57,7 +57,7 @@ describe('a simulated outage', () => {
     const world = new World({ ...setting, rules: { ...setting.rules, mode } }, new Random(1n))
     world.fold(startMs - minuteMs)
     expect(world.play(troubles, startMs + 8 * hourMs + restMs(setting))).toBe(true)
-    const { pages, withheld, watches, failedMails, tests, mail, coordinator, events } = world
+    const { pages, watches, failedMails, tests, mail, coordinator, events } = world
     const { outages, violations } = evaluateHistory({
       setting: world.setting,
       troubles,
@@ -71,7 +71,7 @@ describe('a simulated outage', () => {
       holders: coordinator.seats.all,
       endMs: events.nowMs,
     }
-    const past = evaluatePastOutages({ setting: world.setting, troubles, outages, pages, withheld, ...known })
+    const past = evaluatePastOutages({ setting: world.setting, troubles, outages, pages, ...known })
     return { told: pages.map(({ kind }) => kind).filter((kind) => kind !== 'unconfirmed'), past, violations }
   }
 
@@ -141,7 +141,6 @@ describe('the oracle for past outages', () => {
       setting,
       troubles: [outage, nobodyThere],
       pages: [notification],
-      withheld: [],
       tests: [one, other, again],
     },
     outages: [{ fromMs: outage.fromMs, toMs: outage.toMs, must: null, detectionMs: null }],
@@ -197,11 +196,6 @@ describe('the oracle for past outages', () => {
       what: 'takes one that was opened for it',
       history: { pages: [{ ...notification, kind: 'down', resolvedMs: awayUntilMs + hourMs }] },
       says: due,
-    },
-    {
-      what: 'counts what stands in the log alone',
-      history: { pages: [], withheld: [{ fromMs: beganMs, toMs: outage.toMs }] },
-      says: counted({ due: 1, withheld: 1 }),
     },
     {
       what: 'leaves what had to be reported at once to the other oracle',

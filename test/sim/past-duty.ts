@@ -39,8 +39,6 @@ export type Unasked = (typeof unasked)[number]
 export type PastCounts = {
   due: number
   missed: number
-  /** Due, but not sent because the hourly notification limit was reached. */
-  withheld: number
   unasked: Record<Unasked, number>
 }
 
@@ -51,8 +49,6 @@ export type PastHistory = {
   troubles: readonly Trouble[]
   outages: readonly OutageAccount[]
   pages: readonly Notification[]
-  /** Outages that were only logged. */
-  withheld: readonly Span[]
   tests: readonly KnownTest[]
   losses: ReadonlyMap<string, Loss>
   /** The probes assigned to the monitor at the end, and since when. */
@@ -63,7 +59,6 @@ export type PastHistory = {
 export const emptyPastCounts = (): PastCounts => ({
   due: 0,
   missed: 0,
-  withheld: 0,
   unasked: {
     ...{ seen: 0, heard_meanwhile: 0, too_little: 0, replaced: 0, own_side: 0 },
     ...{ other_failures: 0, too_many_tests: 0, disturbed: 0, cut_short: 0 },
@@ -71,7 +66,7 @@ export const emptyPastCounts = (): PastCounts => ({
 })
 
 export function addPastCounts(into: PastCounts, counts: PastCounts): void {
-  for (const name of ['due', 'missed', 'withheld'] as const) into[name] += counts[name]
+  for (const name of ['due', 'missed'] as const) into[name] += counts[name]
   for (const why of unasked) into.unasked[why] += counts.unasked[why]
 }
 
@@ -89,11 +84,8 @@ export function evaluatePastOutages(history: PastHistory): {
     }
     counts.due += 1
     if (history.pages.some((notification) => covers(notification, outage, asked))) continue
-    if (history.withheld.some((span) => overlap(span, outage))) counts.withheld += 1
-    else {
-      counts.missed += 1
-      violations.push({ kind: 'past_missed', atMs: outage.fromMs, what: missing(outage, asked) })
-    }
+    counts.missed += 1
+    violations.push({ kind: 'past_missed', atMs: outage.fromMs, what: missing(outage, asked) })
   }
   return { counts, violations }
 }

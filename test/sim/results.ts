@@ -162,11 +162,7 @@ export class Results {
 
   testsOf = (probeId: string): readonly { fact: TestFact }[] => this.#knownOf(probeId).tests.all
 
-  evidence(
-    state: MonitorState,
-    seats: Seats,
-    observing_since_ms: number,
-  ): Omit<Evidence, 'notified_ms' | 'incident_notified'> {
+  evidence(state: MonitorState, seats: Seats, observing_since_ms: number): Evidence {
     const { events, probes, lastSeenMs } = this.#around
     const substitutes = Object.values(state.suspicion?.substitutes ?? {})
     const voting = probes.filter(

@@ -133,8 +133,8 @@ function accountForPast(
   troubles: readonly Trouble[],
   outages: readonly OutageAccount[],
 ): void {
-  const { setting, pages, withheld, tests, mail, coordinator, events } = world
-  const told = { pages, withheld, tests: tests.all, losses: mail.losses }
+  const { setting, pages, tests, mail, coordinator, events } = world
+  const told = { pages, tests: tests.all, losses: mail.losses }
   const known = { holders: coordinator.seats.all, endMs: events.nowMs }
   const { counts, violations } = evaluatePastOutages({ setting, troubles, outages, ...told, ...known })
   addPastCounts(report.past, counts)

@@ -15,7 +15,6 @@ import type { CrashPoint } from './life.ts'
 import { Links } from './links.ts'
 import { MailWorld } from './mail.ts'
 import { carryOut, type EvaluatedEffect, type Notification } from './notifications.ts'
-import type { Span } from './oracle.ts'
 import { SimProbe } from './probe.ts'
 import { ProbeCrashes } from './probe-crashes.ts'
 import { ProbePromises } from './probe-promises.ts'
@@ -43,7 +42,6 @@ export class World {
   readonly probes: SimProbe[]
   readonly coordinator: SimCoordinator
   readonly pages: Notification[] = []
-  readonly withheld: Span[] = []
   readonly watches: Watch[] = []
   readonly failedMails = new Set<string>()
   readonly returned: Returned[] = []
@@ -157,7 +155,6 @@ export class World {
     this.coordinator.fold()
     this.#forgetTests()
     this.pages.length = 0
-    this.withheld.length = 0
     this.watches.length = 0
     this.failedMails.clear()
     this.mail.responder.forget()

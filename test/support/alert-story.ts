@@ -12,27 +12,20 @@ import { systemRuntime } from '../../common/runtime.ts'
 import type { ApiContext } from '../../coordinator/api/context.ts'
 import { applyAnswer } from '../../coordinator/api/phone/answer.ts'
 import type { Gateway, Sms } from '../../coordinator/channels/sms/gateways/gateway.ts'
-import type {
-  Effect,
-  MonitorState,
-  OpenIncident,
-  VoteView,
-} from '../../coordinator/core/evaluation/evidence.ts'
-import { isFlapping } from '../../coordinator/core/evaluation/flapping.ts'
+import { newIncident } from '../../coordinator/core/evaluation/confirmation.ts'
+import type { Effect, VoteView } from '../../coordinator/core/evaluation/evidence.ts'
 import { acknowledge } from '../../coordinator/flow/alerts/acknowledge.ts'
 import { reportUnreached } from '../../coordinator/flow/alerts/unreached.ts'
 import { inTransaction, type Transaction } from '../../coordinator/flow/context.ts'
 import {
   confirmOpenIncident,
   noteCorroboration,
-  noteReturn,
   openIncident,
   recordPastIncident,
   resolveOpenIncident,
 } from '../../coordinator/flow/incidents/incident.ts'
 import { findAlertedByCode } from '../../coordinator/store/alerts/phone-links.ts'
 import { openEscalations } from '../../coordinator/store/alerts/reviews.ts'
-import { readNotified } from '../../coordinator/store/incidents/customer-notified.ts'
 import {
   type ClaimedMonitor,
   lockMonitor,
@@ -74,8 +67,6 @@ export const decided = [
   'unseen',
   'confirmed',
   'past',
-  'returning',
-  'failing',
   'resolved',
   'acknowledged',
   'put_off',
@@ -90,7 +81,6 @@ const toldEvents = [
   'page_cancelled',
   'page_failed',
   'all_clear_waits',
-  'fails_again',
   'nobody_to_page',
   'no_policy',
   'policy_changed',
@@ -158,9 +148,11 @@ export class AlertStory {
           where monitor_id = ${monitor.monitor_id}`
       const state = {
         ...monitor.state,
-        incident: incidentId === null ? null : this.#incidentOf(what, monitor.state),
+        incident:
+          incidentId === null
+            ? null
+            : (monitor.state.incident ?? newIncident('down', this.#nowMs, this.#nowMs)),
       }
-      await noteReturn(tx, monitor, incidentId, state)
       await saveEvaluation(tx.sql, monitor, {
         state,
         incidentId,
@@ -204,8 +196,7 @@ export class AlertStory {
 
   async #carryOut(what: string, tx: Transaction, monitor: ClaimedMonitor): Promise<string | null> {
     const nowMs = this.#nowMs
-    const flapping = what === 'down' && isFlapping(await readNotified(tx.sql, monitor), nowMs)
-    const known = { since_ms: nowMs - 60_000, last_good_ms: null, flapping, votes: failing }
+    const known = { since_ms: nowMs - 60_000, last_good_ms: null, votes: failing }
     const opening = (
       incident_kind: 'down' | 'unconfirmed',
       witnessed = false,
@@ -219,7 +210,6 @@ export class AlertStory {
       await recordPastIncident(tx, monitor, {
         kind: 'past_incident',
         ...known,
-        withheld: false,
         ...{ last_fail_ms: known.since_ms, first_pass_ms: null, ended_ms: nowMs },
       })
       return null
@@ -231,7 +221,6 @@ export class AlertStory {
       })
       return null
     }
-    if (what === 'returning' || what === 'failing') return incident_id
     if (what === 'seen' || what === 'unseen') {
       const effect = { kind: 'corroborate_incident', witnessed: what === 'seen', votes: failing } as const
       await noteCorroboration(tx, monitor, incident_id, effect)
@@ -248,22 +237,6 @@ export class AlertStory {
       await acknowledge(tx, { ...monitor, id: incident_id, kind }, 'a person', rights)
     }
     return incident_id
-  }
-
-  #incidentOf(what: string, { incident }: MonitorState): OpenIncident {
-    const nowMs = this.#nowMs
-    const known: OpenIncident = incident ?? {
-      ...{
-        kind: 'down',
-        since_ms: nowMs,
-        opened_ms: nowMs,
-        asked_ms: nowMs,
-        flapping: false,
-        well_since_ms: null,
-      },
-    }
-    if (what === 'returning') return { ...known, well_since_ms: nowMs }
-    return what === 'failing' ? { ...known, well_since_ms: null } : known
   }
 
   #gateway = (name: string): Gateway => ({

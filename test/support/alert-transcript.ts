@@ -134,12 +134,26 @@ const directives: Record<string, (scene: Scene, line: Line) => Promise<string[] 
   /**
    * `now down m1 m2`: applies an evaluation result or a user action (`acknowledged`, or `put_off` by the
    * operator). `witnessed`: unconfirmed, but corroborated by a quorum; `seen` and `unseen` start and end
-   * that. `returning`: the votes pass and the recovery notification is pending; `failing`: they fail again.
+   * that.
    */
   async now(scene, line) {
     check(line, null, [])
     const [what, ...names] = line.words
     for (const name of names) await (await begun(scene)).does(oneOf(line, what, decided), name)
+    return undefined
+  },
+  /** `flaps m1 m2`: two outages of a minute, at 0:00 and 2:00. The story goes on at 4:00. */
+  async flaps(scene, line) {
+    const story = await begun(scene)
+    for (const [minute, what] of (['down', 'resolved', 'down', 'resolved'] as const).entries()) {
+      for (const name of line.words) await story.does(what, name)
+      await story.until((minute + 1) * 60)
+    }
+    return undefined
+  },
+  /** `skip 9:00`: time passes, and what happens is not shown. */
+  async skip(scene, line) {
+    await (await begun(scene)).until(secondsOf(line, line.words[0]))
     return undefined
   },
   /** `until 40:30`: time passes. */

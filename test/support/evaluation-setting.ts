@@ -41,8 +41,6 @@ export type Setting = {
   retired?: (region: string, at: number) => boolean
   /** A coordinator is running. */
   coordinating?: (at: number) => boolean
-  /** The monitor is in maintenance, so nobody is alerted. */
-  maintained?: (at: number) => boolean
   /** The evidence about the probe from its other monitors. */
   contradicted?: (region: string, at: number) => { contradicted: number; monitors_held: number }
   /** Many other mail systems reject the probe as a sender. */

@@ -34,8 +34,6 @@ import { ballots, clock, startMs } from './evaluation-words.ts'
 
 const heartbeatMs = 5000
 
-type Opening = Extract<Effect, { kind: 'open_incident' | 'confirm_incident' }>
-
 /** A change of the status or of its reason. */
 export type Change = { from: MonitorStatus; to: MonitorStatus; reason: EvaluationReason }
 
@@ -43,8 +41,6 @@ export class Story {
   readonly lines: string[] = []
   readonly rules: MonitorRules
   readonly opened: { at: number; kind: string }[] = []
-  /** When the customer was notified of an outage or of its end. */
-  readonly notices: number[] = []
   readonly changes: Change[] = []
   state: MonitorState
   readonly #setting: Required<Setting>
@@ -56,8 +52,6 @@ export class Story {
   #observingSinceMs = startMs - 86_400_000
   #tests = 0
   #lateSinceMs: number | null = null
-  /** An outage that is not reported before maintenance ends. */
-  #held: Opening | null = null
 
   constructor(setting: Setting = {}) {
     const regions = setting.regions ?? ['eu', 'us', 'ap']
@@ -73,7 +67,6 @@ export class Story {
       linked: () => true,
       alive: () => true,
       coordinating: () => true,
-      maintained: () => false,
       contradicted: () => ({ contradicted: 0, monitors_held: 1 }),
       retired: () => false,
       listed: () => false,
@@ -148,8 +141,6 @@ export class Story {
         .map((probe) => ({ probe_id: probe.region, domain: this.#setting.domainOf(probe.region) })),
       observing_since_ms: this.#observingSinceMs,
       late_since_ms: this.#lateSinceMs,
-      notified_ms: this.notices.map((at) => startMs + at * 1000).reverse(),
-      incident_notified: this.#held === null,
       without_references: this.#setting.withoutReferences,
     }
   }
@@ -183,8 +174,6 @@ export class Story {
   resolveByHand(): void {
     const before = this.state
     this.state = resolveByHand(before, this.#nowMs)
-    if (before.incident?.kind === 'down' && this.#held === null) this.notices.push(this.second())
-    this.#held = null
     this.#noteChange(before, () => [this.state])
     this.judge()
   }
@@ -217,7 +206,7 @@ export class Story {
         break
       case 'open_incident':
         this.opened.push({ at: this.second(), kind: effect.incident_kind })
-        if (effect.incident_kind === 'down') this.#tellOutage(effect)
+        if (effect.incident_kind === 'down') this.#tellCustomer('', effect)
         else this.#tell(`PAGE operator, since ${clock(effect.since_ms)}: ${ballots(effect.votes)}`)
         if (effect.witnessed) this.#tell('witnessed')
         break
@@ -225,12 +214,10 @@ export class Story {
         this.#tell(effect.witnessed ? 'witnessed' : 'witnessed no longer')
         break
       case 'confirm_incident':
-        this.#tellOutage(effect)
+        this.#tellCustomer('', effect)
         break
       case 'past_incident':
-        if (effect.withheld)
-          this.#tell(`withheld, over at ${clock(effect.ended_ms)}, since ${clock(effect.since_ms)}`)
-        else this.#tellCustomer(`, over at ${clock(effect.ended_ms)}`, effect)
+        this.#tellCustomer(`, over at ${clock(effect.ended_ms)}`, effect)
         break
       case 'sender_blocked':
         this.#tell(`notice ${effect.probe_id} is blocked`)
@@ -239,23 +226,11 @@ export class Story {
         this.#tell(`notice ${effect.probe_id} is blocked no longer`)
         break
       case 'resolve_incident':
-        // The end of an unconfirmed incident is reported to the operator.
-        if (effect.well_since_ms !== null && this.#held === null) this.notices.push(this.second())
-        this.#tell(this.#held === null ? 'RESOLVED' : 'RESOLVED, told to nobody')
-        this.#held = null
+        this.#tell('RESOLVED')
     }
   }
 
-  /** During maintenance the alert waits for its end, as in the alerting engine. */
-  #tellOutage(outage: Opening): void {
-    const isHeld = this.#setting.maintained(this.second())
-    this.#held = isHeld ? outage : null
-    if (isHeld) this.#tell(`held, since ${clock(outage.since_ms)}: ${ballots(outage.votes)}`)
-    else this.#tellCustomer(this.state.incident?.flapping ? ', unstable' : '', outage)
-  }
-
   #tellCustomer(how: string, { since_ms, votes }: { since_ms: number; votes: VoteView[] }): void {
-    this.notices.push(this.second())
     this.#tell(`PAGE customer${how}, since ${clock(since_ms)}: ${ballots(votes)}`)
   }
 
@@ -267,7 +242,6 @@ export class Story {
   /** Every 5 s: records what is online, and delivers queued results. */
   #heartbeat(wasCoordinating: boolean): void {
     const coordinating = this.#coordinating(this.#nowMs)
-    if (this.#held !== null && !this.#setting.maintained(this.second())) this.#tellOutage(this.#held)
     if (coordinating && !wasCoordinating) this.judge()
     for (const probe of wasCoordinating ? this.#probes.filter(this.#linked) : []) {
       if (this.#nowMs - probe.lastSeenMs > heartbeatMs) probe.connectedMs = this.#nowMs

@@ -20,7 +20,6 @@ type Scene = {
   dead: Stretch[]
   cut: Stretch[]
   away: Stretch[]
-  maintenance: Stretch[]
   story: Story | null
 }
 
@@ -45,7 +44,6 @@ export function playTranscript({ steps }: Transcript): {
     dead: [],
     cut: [],
     away: [],
-    maintenance: [],
     story: null,
   }
   const told = new Map<Step, string[]>()
@@ -131,12 +129,6 @@ const directives: Record<string, (scene: Scene, line: Line) => string[] | undefi
     scene.away.push(stretchOf(line))
     return undefined
   },
-  /** `maintenance from=10:00 to=40:00`: nobody is alerted. */
-  maintenance(scene, line) {
-    check(line, [], ['from', 'to', 'every'])
-    scene.maintenance.push(stretchOf(line))
-    return undefined
-  },
   /** `test-now eu`: somebody asks for a test. */
   'test-now'(scene, line) {
     check(line, null, [])
@@ -179,7 +171,6 @@ function begun(scene: Scene): Story {
       monitors_held: 4,
     }),
     linked: (region, at) => !isIn(scene.cut, region, at),
-    maintained: (at) => isIn(scene.maintenance, null, at),
     coordinating: (at) => !isIn(scene.away, null, at),
     domainOf: (region) =>
       scene.domains.get(region) ?? { region, asn: null, return_domain: `${region}.probe.example` },

@@ -251,8 +251,6 @@ export async function simulatedEvidence(): Promise<EvidenceGround> {
     async evidence(state = {}) {
       return {
         ...results.evidence({ ...initialMonitorState(startMs), ...state }, seats, startMs),
-        notified_ms: [],
-        incident_notified: false,
       }
     },
   }

@@ -130,7 +130,7 @@ type Trouble = {
   sinceMs: number
   code?: string
   unproven?: boolean
-  backMs?: number
+  flapping?: boolean
 }
 
 async function addTroubles(
@@ -144,7 +144,7 @@ async function addTroubles(
     { place: 1, decision: 'down', sinceMs: 5 * dayMs, code: 'DAY5' },
     { place: middle, decision: 'down', sinceMs: 12 * minuteMs, code: 'K7QX' },
     { place: middle + 1, decision: 'unconfirmed', sinceMs: 2 * hourMs, code: 'W2W2', unproven: true },
-    { place: middle + 2, decision: 'down', sinceMs: 70 * minuteMs, code: 'BACK', backMs: 8 * minuteMs },
+    { place: middle + 2, decision: 'down', sinceMs: 70 * minuteMs, code: 'FLAP', flapping: true },
     { place: middle + 3, decision: 'down', sinceMs: 30 * minuteMs, code: 'HELD' },
     { place: middle + 4, decision: 'suspected', sinceMs: 2 * minuteMs },
     { place: middle + 5, decision: 'partial', sinceMs: 50 * minuteMs },
@@ -162,7 +162,7 @@ async function addTroubles(
 
 async function addTrouble(
   sql: Sql,
-  { place, decision, sinceMs, code, unproven = false, backMs }: Trouble,
+  { place, decision, sinceMs, code, unproven = false, flapping = false }: Trouble,
   probes: readonly { id: string; region: string }[],
   nowMs: number,
 ): Promise<void> {
@@ -180,23 +180,16 @@ async function addTrouble(
     const text = `${unproven ? 'probe not verified: ' : ''}mail accepted, not back in 10 min`
     const cause = { outcome: 'timeout', place: unproven ? 'our_side' : 'accepted_then_lost', text } as const
     const times = { last_good_at: since_at - 5 * minuteMs, opened_at: since_at + 11 * minuteMs }
-    await insertIncident(sql, { ...incident, ...times, flapping: backMs !== undefined, cause, vantages })
+    await insertIncident(sql, { ...incident, ...times, flapping, cause, vantages })
     await storeInFull(sql, monitor.monitor_id)
     await sql`
       update full_results set outcome = 'timeout', returned_at = null, rtt_ms = null,
         finished_at = least(now(), started_at + interval '10 minutes'),
         boot_id = ${unproven ? null : 'boot'}
       where customer_id = ${monitor.customer_id} and monitor_id = ${monitor.monitor_id}
-        and started_at >= ${since_at}
-        and started_at <= now() - ${backMs ?? 0} * interval '1 millisecond'`
+        and started_at >= ${since_at}`
   }
-  const open =
-    incident === null
-      ? null
-      : {
-          ...newIncident(kind, since_at, since_at + 11 * minuteMs),
-          well_since_ms: backMs === undefined ? null : nowMs - backMs,
-        }
+  const open = incident === null ? null : newIncident(kind, since_at, since_at + 11 * minuteMs)
   const state = {
     ...initialMonitorState(since_at),
     watched: decision !== 'pending',

@@ -175,8 +175,7 @@ export function countsOf(
   const status = (monitor: Monitor) => (inMaintenance(monitor, nowMs) ? 'maintenance' : statusOf(monitor))
   const openOf = ({ id }: Monitor) =>
     incidents.find(({ monitor_id, resolved_at }) => monitor_id === id && resolved_at === null)
-  const since = (monitor: Monitor) =>
-    monitor.recovery?.since ?? openOf(monitor)?.since_at ?? monitor.decision_since
+  const since = (monitor: Monitor) => openOf(monitor)?.since_at ?? monitor.decision_since
   return {
     monitors: monitors.length,
     standings: statuses.flatMap((each) => {

@@ -206,11 +206,18 @@ describe('notifications', () => {
     'a step that falls due while mail works again, and is taken after mail %s',
     (_when, failsMs, takenMs, faults) => {
       const [opened, first] = incident.events
-      const back = { type: 'all_clear_waits', atMs: 124_000, detail: {} }
-      const again = { type: 'fails_again', atMs: failsMs, detail: {} }
+      const back = { type: 'resolved', atMs: 124_000, detail: {} }
+      const again = { type: 'opened', atMs: failsMs, detail: {} }
       const taken = { type: 'paged', atMs: takenMs, detail: { step: 1, round: 0 } }
-      const events = [opened, first, back, again, taken] as IncidentEvent[]
-      const found = spoiled({ ...withIncident({ events, resolvedMs: null, flapping: true }) })
+      const before = { ...incident, events: [opened, first, back] as IncidentEvent[], resolvedMs: back.atMs }
+      const flap = {
+        ...incident,
+        events: [again, taken],
+        openedMs: failsMs,
+        resolvedMs: null,
+        flapping: true,
+      }
+      const found = spoiled({ incidents: [before, flap] })
       expect(found.filter((check) => check === 'a due step was late')).toEqual(faults)
     },
   )
@@ -326,12 +333,9 @@ describe('steps', () => {
   test('an incident that is still open long after mail recovered is stuck', () => {
     const events = incident.events.filter(({ type }) => type !== 'resolved')
     expect(spoiled(withIncident({ resolvedMs: null, events }))).toEqual(['an incident is stuck'])
-    expect(spoiled(withIncident({ resolvedMs: null, events, flapping: true }))).toEqual([])
-    const atMs = (events.at(-1)?.atMs ?? 0) + 1
-    const waits = [...events, { type: 'all_clear_waits', atMs, detail: {} }]
-    expect(spoiled(withIncident({ resolvedMs: null, events: waits }))).toEqual([])
-    const again = [...waits, { type: 'fails_again', atMs: atMs + 1, detail: {} }]
-    expect(spoiled(withIncident({ resolvedMs: null, events: again }))).toEqual(['an incident is stuck'])
+    expect(spoiled(withIncident({ resolvedMs: null, events, flapping: true }))).toEqual([
+      'an incident is stuck',
+    ])
   })
 })
 

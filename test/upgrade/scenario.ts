@@ -77,8 +77,7 @@ if (version === '0.3')
 
 step('an outage that old probes find alerts', async () => {
   await installation.stop('customer')
-  // A second outage within an hour is flapping, so this also shows that the release's DOWN still counts.
-  await expectAlerts('DOWN', 'UP', 'UNSTABLE')
+  await expectAlerts('DOWN', 'UP', 'DOWN')
   assert.equal((await list('incidents', 'id')).length, 2)
 })
 

@@ -35,7 +35,6 @@ export function showMonitor(
     decision_since,
     decision,
     maintenance,
-    recovery,
     steps,
     pause,
     resume_at,
@@ -77,10 +76,7 @@ export function showMonitor(
         ? null
         : { id: maintenance.id, ends_at: maintenance.endless ? null : isoTime(maintenance.ends_ms) },
     pause: pause && { since: isoTime(pause.since_ms), until: isoOrNull(resume_at), by: pause.by },
-    recovery:
-      recovery === null
-        ? null
-        : { since: isoTime(recovery.since_ms), closes_at: isoTime(recovery.closes_ms) },
+    recovery: null,
     decision: decision as Monitor['decision'],
     created_at: isoTime(created_at),
     decision_since: isoTime(decision_since),

@@ -52,7 +52,8 @@ export async function applyAnswer(
 }
 
 async function linksPerIncident(sql: Sql, link: PhoneLink, codes: readonly string[] | undefined) {
-  if (codes?.length === 0 || link.is_operator) return [link]
+  if (link.is_operator) return [link]
+  if (codes?.length === 0) return link.is_due ? [link] : []
   return (await readListed(sql, link.page_id, codes !== undefined))
     .filter(({ code }) => codes?.includes(code) ?? true)
     .toSorted((a, b) => a.id.localeCompare(b.id))

@@ -12,16 +12,12 @@ import {
 } from '../../store/alerts/phone-links.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import type { Recovery } from '../../store/incidents/customer-notified.ts'
 import { readIncident } from '../../store/incidents/incident-log.ts'
 import { findIncident, type ReadIncident } from '../../store/incidents/incidents.ts'
-import { findMonitor } from '../../store/monitors/monitor-rows.ts'
 
 export type Story = {
   link: PhoneLink
   incident: ReadIncident
-  /** Set if tests pass again, but the recovery notification is not yet due. */
-  recovery: Recovery | null
   /** Who is alerted next, or null if nobody is left. */
   next: NextCall | null
   events: ShownEvent[]
@@ -44,19 +40,17 @@ const asTeamSeesIt = (incident: ReadIncident): ReadIncident => ({
 })
 
 export async function readStory(sql: Sql, link: PhoneLink): Promise<Story | null> {
-  const { customer_id, incident_id, monitor_id } = link
+  const { customer_id, incident_id } = link
   const [incident, row] = [
     await findIncident(sql, link.is_team ? null : customer_id, incident_id),
     await readIncident(sql, customer_id, incident_id),
   ]
   if (incident === undefined || row === null) return null
   const isOfMany = link.kind === 'fleet' || link.kind === 'blind'
-  const isOpen = incident.resolved_at === null
   return {
     link,
     incident: link.is_team ? asTeamSeesIt(incident) : incident,
     group: link.is_operator ? [] : await readListed(sql, link.page_id, true),
-    recovery: isOpen ? ((await findMonitor(sql, customer_id, monitor_id))?.recovery ?? null) : null,
     next: await findNextCall(sql, link),
     events: await listShownEvents(sql, link),
     put_off_ms: row.put_off_at,

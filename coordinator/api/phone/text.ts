@@ -43,7 +43,7 @@ export function screenOf(story: Story): Screen {
     settled,
     facts: factsOf(story),
   }
-  if (settled !== null) return open
+  if (settled !== null || !(link.is_operator || link.is_due)) return open
   return { ...open, have: effectOf(story), ...nextAlertOf(story) }
 }
 
@@ -69,7 +69,7 @@ function markOf({ link, incident }: Story): string {
 }
 
 function factsOf(story: Story): string[] {
-  const { link, incident, recovery, now_ms } = story
+  const { link, incident, now_ms } = story
   if (link.kind === 'fleet') return fleetFacts(story)
   const since = `Since ${time(incident.since_at, story)}, for ${howLong(now_ms - incident.since_at)}.`
   if (link.kind === 'blind')
@@ -77,14 +77,7 @@ function factsOf(story: Story): string[] {
       since,
       'Too few probes are healthy to tell whether mail works. Check the probes and reference servers.',
     ]
-  const back =
-    recovery === null
-      ? []
-      : [
-          `Working again since ${time(recovery.since_ms, story)}. The incident resolves at ` +
-            `${time(recovery.closes_ms, story)} if it stays up.`,
-        ]
-  return [since, causeOf(story, causeMax), ...back]
+  return [since, causeOf(story, causeMax)]
 }
 
 /** The cause is truncated to keep the buttons visible. The full server response appears below them. */
@@ -127,11 +120,10 @@ function acknowledgementOf(story: Story): string | null {
 }
 
 function nextAlertOf(story: Story): Pick<Screen, 'next' | 'nobody'> {
-  const { link, next, recovery, now_ms } = story
+  const { link, next, now_ms } = story
   if (link.is_operator) return { next: null, nobody: null }
   if (next === null) return { next: null, nobody: 'There is nobody else to alert.' }
   const who = next.names.join(', ')
-  if (recovery !== null) return { next: null, nobody: `${who} will be alerted only if it fails again.` }
   if (next.held)
     return {
       next: null,
@@ -167,7 +159,7 @@ function detailsOf(story: Story, isOfMany: boolean): Screen['details'] {
 }
 
 function ending(story: Story, endedMs: number): Pick<Screen, 'tone' | 'mark' | 'facts' | 'settled'> {
-  const { kind, first_pass_at, since_at } = story.incident
+  const { kind, first_pass_at, since_at, flapping } = story.incident
   const how = story.events.findLast(({ type }) => type in endings)?.type ?? 'resolved'
   const isBack = how === 'resolved'
   const whenMs = isBack && kind === 'down' ? (first_pass_at ?? endedMs) : endedMs
@@ -176,7 +168,10 @@ function ending(story: Story, endedMs: number): Pick<Screen, 'tone' | 'mark' | '
   const back = kind === 'unconfirmed' ? 'CONFIRMED OK' : 'UP'
   return {
     ...{ tone: isBack ? 'good' : 'idle', mark: isBack ? back : 'CLOSED' },
-    settled: 'This incident is over. No action is needed.',
+    settled:
+      isBack && flapping
+        ? 'This incident is over, but the monitor is flapping. It may fail again until you get UP.'
+        : 'This incident is over. No action is needed.',
     facts: [
       `${prefix} ${time(whenMs, story)}.`,
       `It began at ${time(since_at, story)} and lasted ${howLong(whenMs - since_at)}.`,

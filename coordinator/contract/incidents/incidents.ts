@@ -88,7 +88,7 @@ export const Incident = Type.Object({
   opened_at: field(Time, 'When the incident was opened', at('15:54:21.114')),
   flapping: field(
     Truth,
-    'Whether the monitor is flapping. If so, the incident stays open until it is stable',
+    'Whether the monitor is flapping. If so, people get the recovery notification after 15 minutes of passes',
     false,
   ),
   acknowledged_at: field(orNull(Time), 'When it was acknowledged; null if not yet', at('15:57:02.460')),

@@ -120,8 +120,8 @@ export const Monitor = Type.Object({
     examples: [null],
   }),
   recovery: Type.Union([Recovery, Type.Null()], {
-    description:
-      'Set while tests pass again but the incident is kept open because of flapping. Otherwise null',
+    description: 'Always null, because an incident is resolved as soon as tests pass',
+    deprecated: true,
     examples: [null],
   }),
   verdicts: Type.Array(Verdict, { description: 'The latest result from each location' }),
@@ -234,8 +234,7 @@ export const Counts = Type.Object({
   standings: Type.Array(StatusCount, {
     description:
       'The number of monitors per displayed status, worst first. This is their `decision`, except for ' +
-      '`paused` and `maintenance` (which override it) and `recovering` (tests pass again, but the ' +
-      'recovery notification has not been sent yet)',
+      '`paused` and `maintenance`, which override it. No monitor is `recovering`',
   }),
 })
 

@@ -3,7 +3,6 @@ import { secondMs } from '../../../common/durations.ts'
 import type { NotificationKind } from '../alerts/alert.ts'
 import { supportsAlert } from '../alerts/carries.ts'
 import { isSystem } from '../alerts/channels.ts'
-import { recoveryMs } from '../evaluation/flapping.ts'
 import { maintenanceHold } from './holds.ts'
 import type { Destination, Entry } from './inputs.ts'
 import { alertKindOf, believesDown, countsAsSent, has, mayHaveArrived, retryMs } from './notified.ts'
@@ -46,14 +45,12 @@ export function dueNotifications(
   )
     addIfDue(kind, 'down', 0, { step: method.step, round: method.round })
   if (incident === null) return lines
-  if (progress.past === 'due' && method && !has(entries, 'past')) addIfDue('past', 'past')
+  if (end !== null && method && !has(entries, 'down', mayHaveArrived) && !has(entries, 'past'))
+    addIfDue('past', 'past')
   if (isAcknowledgementDue(context, escalated, to, entries)) addIfDue('acknowledged', 'acknowledged')
   const remindMs = reminderMs(context, escalated, to, entries)
   if (remindMs !== null) addIfDue('reminder', 'reminder', remindMs)
-  if (end === null || !believesDown(entries)) return lines
-  // Evaluation keeps a confirmed incident open for the flapping limit. An unconfirmed one waits here.
-  const notified = { notified_ms: incident.notified_ms, incident_notified: true }
-  addIfDue('resolved', 'resolved', incident.status === 'down' ? 0 : recoveryMs(incident, notified, end.at_ms))
+  if (end !== null && believesDown(entries)) addIfDue('resolved', 'resolved')
   return lines
 }
 

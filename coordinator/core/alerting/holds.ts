@@ -1,6 +1,5 @@
 /** The holds that delay a subject's alerts, and when its escalation may start. */
 import { dayMs, isoTime } from '../../../common/durations.ts'
-import { notificationAllowedMs } from '../evaluation/flapping.ts'
 import { type CustomerNotification, customerNotification } from '../evaluation/unconfirmed.ts'
 import { sawFailure } from '../evaluation/votes.ts'
 import { lastEnded, type MaintenanceWindow, maintenanceAt } from '../monitors/maintenance.ts'
@@ -84,11 +83,9 @@ export function unconfirmedNotification(
 
 /** The time from which the first step's delay counts, or null if the subject does not currently escalate. */
 export function startMs(subject: Subject, input: RunInput): number | null {
-  const { from_ms = 0 } = subject.progress
+  const { from_ms = 0, series } = subject.progress
   if (subject.incident === null || subject.incident.status === 'down')
-    return Math.max(subject.incident?.down_ms ?? subject.opened_ms, from_ms)
+    return Math.max(series?.since_ms ?? subject.incident?.down_ms ?? subject.opened_ms, from_ms)
   const { kind, at_ms } = unconfirmedNotification(subject, input)
-  // Unlike a confirmed outage, an unconfirmed one waits until the flapping limit allows another notification.
-  const allowedMs = notificationAllowedMs({ notified_ms: subject.incident.notified_ms }, input.now_ms)
-  return kind === 'escalation' ? Math.max(at_ms, allowedMs > input.now_ms ? allowedMs : 0) : null
+  return kind === 'escalation' ? at_ms : null
 }

@@ -35,6 +35,14 @@ export type Entry = Destination & {
 
 export type Unreached = { since_ms: number; reason: string; is_nobody: boolean }
 
+/** What a flapping outage takes over from the one before it (series.ts). */
+export type Series = Pick<Progress, 'last' | 'asked'> & {
+  /** If no step has been taken: the time from which the first step's delay counts. */
+  since_ms?: number
+  /** The addresses that were alerted to an acknowledged outage. They do not wait for their step. */
+  alerted?: string[]
+}
+
 /** The engine's state for one subject and owner. It is stored as JSON, and starts empty. */
 export type Progress = {
   last?: TakenStep | undefined
@@ -54,6 +62,9 @@ export type Progress = {
   past?: 'waiting' | 'due' | 'dropped'
   /** The incident of the same mail system whose escalation this one follows. */
   joined?: string | undefined
+  series?: Series
+  /** The log says that the recovery notification waits because of flapping. */
+  recovery_waits?: true
   lacks_policy?: boolean | undefined
   /** The time of the last edit. Deliveries that failed before it are retried at once. */
   edited_ms?: number
@@ -77,8 +88,8 @@ export type Incident = {
   corroborated_ms: number | null
   /** While unconfirmed: the operator's acknowledgement. */
   put_off: Acknowledgement | null
-  /** The times of the monitor's notifications that count towards the flapping limit, newest first. */
-  notified_ms: number[]
+  /** A new failure of the monitor is being confirmed. */
+  is_suspected: boolean
 }
 
 /** An incident or escalating warning, with the escalation state of one owner (the customer or the team). */

@@ -27,6 +27,7 @@ export type LogEventType =
   | 'reminded'
   | 'page_suppressed_by_maintenance'
   | 'page_suppressed_by_flapping'
+  | 'all_clear_waits'
   | 'page_held_by_fleet_guard'
 
 /** The customer can read the incident's log, so it shows only a few of the team's events, without names. */
@@ -42,6 +43,8 @@ export class Outcome {
   readonly messages: Message[] = []
   /** Queued messages that must not be sent any more. */
   readonly cancelled = new Set<string>()
+  /** Messages that were sent earlier, and now stand for this subject too. */
+  readonly carried: { subject: Subject; message_id: string }[] = []
   readonly events: { subject: Subject; type: LogEventType; detail: Record<string, unknown> }[] = []
   /** The time of the next run, by subject id. A subject without an entry is finished. */
   readonly nextRuns = new Map<string, number>()

@@ -1,35 +1,43 @@
-/** An outage that was over before anybody could be alerted is reported once, to the first step. */
-import { isFlapping } from '../evaluation/flapping.ts'
+/** An outage that is over is reported once to those who should have been alerted, and were not. */
+import { isSystem } from '../alerts/channels.ts'
 import { maintenanceOver } from '../monitors/maintenance.ts'
 import { isInMaintenance, isInMassOutage } from './holds.ts'
-import type { IncidentSubject, Subject } from './inputs.ts'
+import type { Entry, IncidentSubject, Method, Subject } from './inputs.ts'
 import { followUpMsMax, has } from './notified.ts'
 import { namesOf } from './recipients.ts'
 import type { Context, Escalated } from './steps.ts'
 
-/** Includes an outage that opened and ended between two runs, if it outlasted the first step's delay. */
-export function isPast({ incident, end, opened_ms, is_new, policy, progress }: Subject): boolean {
+/** The outage was over before its escalation could start, although it outlasted the first step's delay. */
+export function isPast({
+  incident,
+  end,
+  opened_ms,
+  is_new,
+  policy,
+  progress,
+  acknowledged,
+}: Subject): boolean {
   if (progress.past !== undefined) return true
-  if (!is_new || incident?.status !== 'down' || end?.by !== 'resolved') return false
-  return end.at_ms === opened_ms || end.at_ms >= opened_ms + (policy?.steps[0]?.after_s ?? 0) * 1000
+  if (incident?.status !== 'down' || end?.by !== 'resolved') return false
+  if (progress.last !== undefined || progress.hold !== undefined || acknowledged !== null) return false
+  if (is_new)
+    return end.at_ms === opened_ms || end.at_ms >= opened_ms + (policy?.steps[0]?.after_s ?? 0) * 1000
+  // The first step fell due while no coordinator was running.
+  return progress.next !== undefined && progress.next.due_ms < end.at_ms
 }
 
 export const wasInMaintenance = ({ windows, since_ms, end }: Subject) =>
   end === null ? null : maintenanceOver(windows, { start_ms: since_ms, end_ms: end.recovered_ms })
 
-/** `reported`: the past outages of the same group that this run has already decided to report. */
-export function reportPast(context: Context, subject: IncidentSubject, reported: Subject[]): Escalated {
+/** A past outage goes to the first step that reaches anybody. */
+export function reportPast(context: Context, subject: IncidentSubject): Escalated {
   const { out, recipients } = context
   const { progress, policy, log } = subject
   const methods = recipients.first(policy)
   if (progress.past === undefined || progress.past === 'waiting') {
-    progress.past = decide(
-      context,
-      subject,
-      reported.filter(({ monitor_id }) => monitor_id === subject.monitor_id).length,
-    )
+    progress.past = decide(context, subject)
+    progress.next = undefined
     if (progress.past === 'due') {
-      reported.push(subject)
       progress.from_ms = out.nowMs
       out.log(subject, methods.length === 0 ? 'nobody_to_page' : 'paged', {
         kind: 'past',
@@ -41,21 +49,51 @@ export function reportPast(context: Context, subject: IncidentSubject, reported:
   const isDue = progress.past === 'due' && policy !== null && out.nowMs < untilMs
   if (isDue && !has(log, 'past'))
     out.scheduleRun(subject, Math.min(untilMs, recipients.nextHandoverMs(policy)))
-  const due = new Map(
-    (isDue ? methods : []).map((method) => [method.address, { ...method, step: 0, round: 0 }]),
-  )
-  return { subject, isAlerting: false, due, contacts: [] }
+  return { subject, isAlerting: false, due: byAddress(isDue ? methods : []), contacts: [] }
 }
 
-function decide({ input, out }: Context, subject: IncidentSubject, justReported: number) {
+const byAddress = (methods: readonly Method[]): Escalated['due'] =>
+  new Map(methods.map((method) => [method.address, { ...method, step: 0, round: 0 }]))
+
+/** Finds who was due while the outage lasted, and by the notification log never heard of it. */
+export function reportUndelivered({ out, recipients }: Context, escalated: Escalated): Escalated {
+  const { subject, contacts } = escalated
+  const { incident, end, acknowledged, policy, progress } = subject
+  if (incident === null || end === null) return escalated
+  const untilMs = end.at_ms + followUpMsMax
+  const wasDue = incident.status === 'down' && progress.last !== undefined && acknowledged === null
+  if (!wasDue || end.by !== 'resolved' || policy === null || out.nowMs >= untilMs)
+    return { ...escalated, due: new Map() }
+  const arrived = subject.log.filter(hasArrived)
+  if (arrived.length === 0) {
+    out.scheduleRun(subject, Math.min(untilMs, recipients.nextHandoverMs(policy)))
+    const methods = escalated.due.size > 0 ? [...escalated.due.values()] : recipients.first(policy)
+    return { ...escalated, due: byAddress(methods) }
+  }
+  const reached = new Set(arrived.map(({ address }) => address))
+  const missed = contacts.flatMap(({ methods }) => {
+    // A call may go unanswered, and a program does not speak for its owner.
+    const hasRead = methods.some(
+      ({ address, channel }) => reached.has(address) && channel !== 'voice' && !isSystem(channel),
+    )
+    // Somebody else has been told, so whoever came on duty afterwards needs no report.
+    if (!methods.some(({ address }) => Object.hasOwn(progress.asked ?? {}, address))) return []
+    return methods.filter(
+      ({ address, channel, is_disabled }) =>
+        !is_disabled && !reached.has(address) && (isSystem(channel) || !hasRead),
+    )
+  })
+  return { ...escalated, due: byAddress(missed) }
+}
+
+const hasArrived = ({ kind, state, in_doubt }: Entry): boolean =>
+  ['down', 'resolved', 'past'].includes(kind) && (state === 'sent' || state === 'sending' || in_doubt)
+
+function decide({ input, out }: Context, subject: IncidentSubject) {
   const maintenance = wasInMaintenance(subject)
   if (maintenance !== null) {
     out.log(subject, 'page_suppressed_by_maintenance', { window_id: maintenance.id })
     return 'dropped'
   }
-  if (isInMaintenance(out, subject, true) || isInMassOutage(out, subject, input)) return 'waiting'
-  const notified_ms = [...Array<number>(justReported).fill(out.nowMs), ...subject.incident.notified_ms]
-  if (!isFlapping({ notified_ms }, out.nowMs)) return 'due'
-  out.log(subject, 'page_suppressed_by_flapping')
-  return 'dropped'
+  return isInMaintenance(out, subject, true) || isInMassOutage(out, subject, input) ? 'waiting' : 'due'
 }

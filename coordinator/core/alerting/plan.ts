@@ -9,23 +9,27 @@
 import { minuteMs } from '../../../common/durations.ts'
 import { isSystem } from '../alerts/channels.ts'
 import { type Addressee, dueNotifications } from './due.ts'
+import { steadyAfterMs, steadyMs } from './flapping.ts'
 import { byAge, groupsOf } from './groups.ts'
 import type { Entry, IncidentSubject, RunInput, Subject } from './inputs.ts'
 import { alertKindOf, has, isQueued } from './notified.ts'
 import { Outcome } from './outcome.ts'
-import { isPast, reportPast } from './past.ts'
+import { isPast, reportPast, reportUndelivered } from './past.ts'
 import { Recipients } from './recipients.ts'
+import { continueSeries } from './series.ts'
 import { type Context, type Escalated, escalate } from './steps.ts'
 import { followUpUnconfirmed } from './unconfirmed.ts'
 import { lateMs, unreachedOf } from './unreached.ts'
-import { updateEveryMs, updatePerson } from './updates.ts'
-import { alertAbout } from './wording.ts'
+import { type Member, updatePerson } from './updates.ts'
+import { eventAbout } from './wording.ts'
 
 /** Active subjects are rechecked this often, in case an input has changed without triggering a run. */
 export const recheckMs = 5 * minuteMs
 
 /** `subjects`: copies, with their new progress. */
-export type Plan = Pick<Outcome, 'messages' | 'cancelled' | 'events' | 'nextRuns'> & { subjects: Subject[] }
+export type Plan = Pick<Outcome, 'messages' | 'cancelled' | 'carried' | 'events' | 'nextRuns'> & {
+  subjects: Subject[]
+}
 
 export function planAlerts(input: RunInput): Plan {
   const { now_ms } = input
@@ -43,18 +47,7 @@ export function planAlerts(input: RunInput): Plan {
       ),
     ),
   )
-  for (const group of groupsOf(subjects)) {
-    const leaders = new Map<string, Subject>()
-    const reported: Subject[] = []
-    const members = group.map((subject) =>
-      isIncident(subject) && isPast(subject)
-        ? reportPast(context, subject, reported)
-        : escalate(context, subject, leaders),
-    )
-    notifyGroup(context, members, names)
-    const open = new Map(group.flatMap((one) => (one.end === null ? [[one.id, one] as const] : [])))
-    for (const member of members) updateProgress(context, member, open)
-  }
+  for (const group of groupsOf(subjects)) planGroup(context, group, names)
   followUpUnconfirmed(
     context,
     subjects.filter(isIncident).filter(({ was_unconfirmed }) => was_unconfirmed),
@@ -70,9 +63,31 @@ export function planAlerts(input: RunInput): Plan {
 const isIncident = (subject: Subject): subject is IncidentSubject => subject.incident !== null
 
 /** `names`: the contact name of each enabled destination, by address. */
+function planGroup(context: Context, group: readonly Subject[], names: ReadonlyMap<string, string>): void {
+  const { out } = context
+  const byMonitor = Map.groupBy(group.toSorted(byAge), ({ monitor_id }) => monitor_id)
+  continueSeries(out, [...byMonitor.values()])
+  const leaders = new Map<string, Subject>()
+  const members = group.map((subject) => {
+    const escalated =
+      isIncident(subject) && isPast(subject)
+        ? reportPast(context, subject)
+        : reportUndelivered(context, escalate(context, subject, leaders))
+    return { ...escalated, steady_ms: steadyMs(subject, byMonitor.get(subject.monitor_id) ?? []) }
+  })
+  notifyGroup(context, members, names)
+  const open = new Map(group.flatMap((one) => (one.end === null ? [[one.id, one] as const] : [])))
+  for (const member of members) updateProgress(context, member, open)
+  // A monitor's later outages show what has become of an earlier one, so they must not finish before it.
+  for (const subjects of byMonitor.values()) {
+    const firstActive = subjects.findIndex(({ id }) => out.nextRuns.has(id))
+    if (firstActive >= 0) for (const subject of subjects.slice(firstActive)) out.keep(subject)
+  }
+}
+
 function notifyGroup(
   context: Context,
-  members: readonly Escalated[],
+  members: readonly Omit<Member, 'entries'>[],
   names: ReadonlyMap<string, string>,
 ): void {
   const addressees = new Map<string, Addressee>()
@@ -99,7 +114,7 @@ function notifyGroup(
     // A program keeps its own record of each incident, so it gets every event, and none is canceled.
     else
       for (const line of theirs.flatMap((member) => dueNotifications(context, member, to, member.entries)))
-        context.out.messages.push({ to, lines: [line], alert: alertAbout(context.input, line) })
+        context.out.messages.push({ to, lines: [line], alert: eventAbout(context.input, line) })
   }
 }
 
@@ -128,7 +143,8 @@ function updateProgress(
   const isOpen =
     end === null && (subject.incident !== null || (subject.acknowledged === null && subject.policy !== null))
   if (isOpen || log.some(isQueued)) out.keep(subject)
-  // Keep an ended subject while its log entries still affect the time of the group's next update.
-  for (const { written_ms, sent_ms } of end === null ? [] : log)
-    out.scheduleRun(subject, (sent_ms ?? written_ms) + updateEveryMs)
+  if (end === null) return
+  // An ended subject still affects the time of the group's next update, and the next outage of a series.
+  const lastMs = log.reduce((ms, entry) => Math.max(ms, entry.sent_ms ?? entry.written_ms), end.at_ms)
+  out.scheduleRun(subject, lastMs + steadyAfterMs)
 }

@@ -12,7 +12,10 @@ export type Context = { input: RunInput; out: Outcome; recipients: Recipients }
 
 export type DueMethod = Method & { step: number; round: number }
 
-/** `isAlerting` is false while the subject is held, acknowledged or over. `due` is keyed by address. */
+/**
+ * `isAlerting` is false while the subject is held, acknowledged or over. `due` is keyed by address. Once the
+ * subject is over, it has only those who are owed a report (past.ts).
+ */
 export type Escalated = {
   subject: Subject
   isAlerting: boolean
@@ -72,12 +75,18 @@ function logMissingPolicy({ out }: Context, subject: Subject): void {
   subject.progress.lacks_policy = lacks || undefined
 }
 
-/** One outage has one escalation, so a subject adopts the steps that its group has already taken. */
+/** One outage has one escalation, so a subject adopts the steps that its series or group has taken. */
 function start(context: Context, subject: Subject, policy: Policy, leader: Subject | undefined): void {
   const { input, out } = context
   const first = nextStep(context, subject, policy)
   if (subject.incident?.status === 'unconfirmed') out.scheduleRun(subject, input.operator.reachable_until_ms)
   if (first === null || !out.isDue(subject, first.due_ms) || isInMassOutage(out, subject, input)) return
+  const { series } = subject.progress
+  if (series?.last !== undefined) {
+    subject.progress.last = series.last
+    subject.progress.asked = series.asked ?? {}
+    return
+  }
   if (leader === undefined) {
     takeStep(context, subject, policy, first)
     return
@@ -93,10 +102,13 @@ function start(context: Context, subject: Subject, policy: Policy, leader: Subje
 }
 
 function nextStep({ input, out, recipients }: Context, subject: Subject, policy: Policy): StepCursor | null {
-  const { last, hastened } = subject.progress
+  const { last, hastened, series } = subject.progress
   if (last === undefined) {
     const fromMs = startMs(subject, input)
-    return fromMs === null ? null : firstStep(policy, fromMs)
+    if (fromMs === null) return null
+    // The first step's delay has passed once in this series.
+    const hasWaited = series?.last !== undefined || (series?.alerted ?? []).length > 0
+    return hasWaited ? { step: 0, round: 0, due_ms: fromMs } : firstStep(policy, fromMs)
   }
   if (hastened !== undefined) return { ...hastened, due_ms: out.nowMs }
   const next = stepAfter(policy, last, last.taken_ms)
@@ -161,5 +173,10 @@ function dueMethods({ recipients }: Context, { progress }: Subject, policy: Poli
     .flatMap(({ step, round, ...targets }) =>
       recipients.methodsOf(targets).map((method) => ({ ...method, step, round })),
     )
-  return new Map(methods.map((method) => [method.address, method]))
+  const alerted = new Set(progress.series?.alerted)
+  const early = (alerted.size === 0 ? [] : policy.steps)
+    .flatMap(recipients.methodsOf)
+    .filter(({ address }) => alerted.has(address))
+    .map((method) => ({ ...method, step: 0, round: 0 }))
+  return new Map([...early, ...methods].map((method) => [method.address, method]))
 }

@@ -7,7 +7,7 @@ import type { NotificationKind } from '../alerts/alert.ts'
 import { type Addressee, dueNotifications } from './due.ts'
 import type { Entry, Subject } from './inputs.ts'
 import { alertKindOf, believesDown, has, mayHaveArrived } from './notified.ts'
-import type { Line, Message } from './outcome.ts'
+import type { Line, Message, Outcome } from './outcome.ts'
 import type { Context, Escalated } from './steps.ts'
 import { alertAbout } from './wording.ts'
 
@@ -15,8 +15,8 @@ const firstUpdateMs = 2 * minuteMs
 /** Equal to the default test interval during an incident, so most recoveries fit into one update. */
 export const updateEveryMs = 5 * minuteMs
 
-/** `entries`: the subject's log entries for this person. */
-export type Member = Escalated & { entries: Entry[] }
+/** `entries`: the subject's log entries for this person. `steady_ms`: see flapping.ts. */
+export type Member = Escalated & { entries: Entry[]; steady_ms: number }
 
 export function updatePerson(context: Context, to: Addressee, members: readonly Member[]): void {
   const { out } = context
@@ -68,7 +68,9 @@ function nextMessage(
 ): Message | null {
   const { out, input } = context
   const dueByKind = Map.groupBy(
-    withoutSuperseded(members).flatMap((member) => dueNotifications(context, member, to, member.entries)),
+    withoutUnsteady(out, to, withoutSuperseded(members)).flatMap((member) =>
+      dueNotifications(context, member, to, member.entries),
+    ),
     ({ subject, kind }) => (kind === alertKindOf(subject) ? 'down' : kind),
   )
   if (dueByKind.size === 0) return null
@@ -76,6 +78,8 @@ function nextMessage(
   const is_update = down.some(({ entries }) => believesDown(entries))
   const spacedMs = is_update && !isDue ? nextUpdateMs(members) : 0
   const recoveries = dueByKind.get('resolved') ?? []
+  const missed = missedDuring(recoveries, dueByKind.get('past') ?? [])
+  dueByKind.set('resolved', [...recoveries, ...missed])
   // A server's services recover one after another, so a partial recovery waits for the rest.
   const settledMs =
     recoveries.reduce((ms, { subject }) => Math.min(ms, subject.end?.at_ms ?? ms), out.nowMs) + updateEveryMs
@@ -117,6 +121,41 @@ function nextMessage(
   return null
 }
 
+/** Unreported failures from the time of a reported outage are named in its recovery, to save a message. */
+function missedDuring(recoveries: readonly Line[], past: readonly Line[]): Line[] {
+  const fromMs = recoveries.reduce(
+    (ms, { subject }) => Math.min(ms, subject.opened_ms),
+    Number.POSITIVE_INFINITY,
+  )
+  const untilMs = recoveries.reduce((ms, { subject }) => Math.max(ms, subject.end?.at_ms ?? 0), 0)
+  return past.filter(
+    ({ subject: { opened_ms, progress } }) =>
+      progress.past === undefined && opened_ms >= fromMs && opened_ms <= untilMs,
+  )
+}
+
+/**
+ * Leaves out the flapping monitors whose UP or WAS DOWN must wait. Those that become steady within one
+ * update's time share a message.
+ */
+function withoutUnsteady(out: Outcome, to: Addressee, members: readonly Member[]): Member[] {
+  const recovered = members.filter(
+    ({ subject, entries, due, steady_ms }) =>
+      steady_ms > 0 && subject.end !== null && (believesDown(entries) || due.has(to.address)),
+  )
+  const times = recovered.map(({ steady_ms }) => steady_ms).toSorted((a, b) => a - b)
+  const togetherMs = times.findLast((ms) => ms <= (times[0] ?? 0) + updateEveryMs) ?? 0
+  const waiting = new Set(
+    recovered.filter(({ subject, steady_ms }) => !out.isDue(subject, Math.max(steady_ms, togetherMs))),
+  )
+  for (const { subject } of waiting) {
+    out.keep(subject)
+    if (!subject.progress.recovery_waits) out.log(subject, 'all_clear_waits')
+    subject.progress.recovery_waits = true
+  }
+  return members.filter((member) => !waiting.has(member))
+}
+
 /** If the person was alerted to a later outage of the same monitor, only that one's recovery is reported. */
 function withoutSuperseded(members: readonly Member[]): Member[] {
   const newestMs = new Map<string, number>()
@@ -125,7 +164,8 @@ function withoutSuperseded(members: readonly Member[]): Member[] {
       newestMs.set(subject.monitor_id, Math.max(subject.opened_ms, newestMs.get(subject.monitor_id) ?? 0))
   return members.filter(
     ({ subject, entries }) =>
-      !believesDown(entries) || subject.opened_ms >= (newestMs.get(subject.monitor_id) ?? 0),
+      !(believesDown(entries) || subject.incident?.flapping) ||
+      subject.opened_ms >= (newestMs.get(subject.monitor_id) ?? 0),
   )
 }
 

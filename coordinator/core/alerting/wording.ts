@@ -3,9 +3,9 @@ import type { Alert, IncidentAlert, NotificationFacts, SummaryAlert } from '../a
 import { withoutDoubt } from '../alerts/cause.ts'
 import { listOf } from '../alerts/summary.ts'
 import type { VoteView } from '../evaluation/evidence.ts'
-import { earliestRecoveryMs } from '../evaluation/flapping.ts'
 import { sawFailure } from '../evaluation/votes.ts'
 import { nameWithin } from '../monitors/mail-system.ts'
+import { steadyAfterMs } from './flapping.ts'
 import type { IncidentSubject, RunInput, Subject } from './inputs.ts'
 import type { Line } from './outcome.ts'
 
@@ -44,8 +44,13 @@ function incidentAlert(subject: IncidentSubject, kind: Line['kind'], nowMs: numb
     return { type: 'maybe_down', ...facts, cause: withoutDoubt(facts.cause), failing_regions }
   }
   if (!incident.flapping) return { type: 'down', ...facts }
-  const earlierMs = incident.notified_ms.filter((atMs) => atMs < (incident.down_ms ?? subject.opened_ms))
-  return { type: 'down', ...facts, up_from_ms: earliestRecoveryMs(incident, earlierMs, nowMs) }
+  return { type: 'down', ...facts, up_from_ms: nowMs + steadyAfterMs }
+}
+
+/** Flapping delays nothing for a program, so its events are ordinary ones. */
+export function eventAbout(input: RunInput, line: Line): Alert {
+  const alert = alertAbout(input, line)
+  return alert.type === 'down' ? { ...alert, flapping: false } : alert
 }
 
 /** `named`: subjects with the first line's notification kind. `stillDown`, `ended`: the others. */
@@ -93,15 +98,20 @@ export function alertAbout(input: RunInput, { subject, kind }: Line, contents?: 
     ...{ place, is_server: title === null, ...(title !== null && ofCustomer) },
     named: list(kind === 'resolved' ? [] : named),
     still_down: list(stillDown),
-    up: list(over.filter(({ end }) => end?.by === 'resolved')),
+    up: list(oncePerMonitor(over.filter(({ end }) => end?.by === 'resolved'))),
     closed: list(over.filter(({ end }) => end?.by !== 'resolved')),
     ...(kind === 'resolved' && stillDown[0]?.incident
       ? { reason: stillDown[0].incident.cause, code: stillDown[0].incident.code }
       : { reason: alone.cause, code: alone.code }),
     since_ms: all.reduce((ms, { since_ms }) => Math.min(ms, since_ms), subject.since_ms),
+    ...(named.every(({ incident }) => incident?.flapping) && { flapping: true }),
     ...('acknowledged_ms' in alone && { by: alone.by }),
   }
 }
+
+const oncePerMonitor = (subjects: readonly Subject[]): Subject[] => [
+  ...new Map(subjects.map((subject) => [subject.monitor_id, subject])).values(),
+]
 
 const commonest = (names: (string | null)[]): string =>
   [...Map.groupBy(names, (name) => name)]

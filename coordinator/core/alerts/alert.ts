@@ -85,6 +85,8 @@ export type SummaryAlert = OfCustomer & {
   code: string
   since_ms: number
   by?: string
+  /** All of `named` are flapping. */
+  flapping?: true
 }
 
 /** For the operator: the number of open incidents whose alerts missed a recipient, and the newest few. */

@@ -270,7 +270,7 @@ function incidentDraft(alert: IncidentAlert): Draft {
       return [
         'warning',
         'WAS DOWN',
-        { Status: 'The outage was over when it was detected.', ...trouble, ...lasted(alert.ended_ms) },
+        { Status: 'The outage was over before you could be alerted.', ...trouble, ...lasted(alert.ended_ms) },
       ]
   }
 }

@@ -43,7 +43,8 @@ export function headlineOf(alert: SummaryAlert): { level: Level; word: string; s
   const isOver = of === 'resolved' && still_down.count === 0
   const over: [Level, string] =
     closed.count === 0 ? ['recovery', 'UP'] : ['info', up.count === 0 ? 'CLOSED' : 'UP OR CLOSED']
-  const [level, word] = isOver ? over : headlines[of]
+  const [level, usualWord] = isOver ? over : headlines[of]
+  const word = of === 'down' && alert.flapping ? 'UNSTABLE' : usualWord
   if (!is_server)
     return { level, word, subject: fullNameOf({ monitor_name: place, ...(customer && { customer }) }) }
   const count = named.count || still_down.count || up.count + closed.count

@@ -11,7 +11,6 @@ import type {
   MonitorState,
   OpenIncident,
 } from './evidence.ts'
-import { isFlapping } from './flapping.ts'
 import { hedge } from './hedge.ts'
 import { openEffect, outageAsKnown, withCorroboration } from './incident-opening.ts'
 import { decide, type Quorum } from './quorum.ts'
@@ -69,7 +68,7 @@ export function evaluateConfirmation(
   const waiting = { deadlineMs, holdEndsMs, incidentOpen: incident !== null }
   const asking = requestMissingVotes(round, votes, waiting, rules, nowMs)
   const hedging = hedge(asking.confirmation.asked, moment)
-  const opening = unconfirmed ? [openEffect('unconfirmed', round, evidence, votes, false, witnessed)] : []
+  const opening = unconfirmed ? [openEffect('unconfirmed', round, evidence, votes, witnessed)] : []
   const next = {
     ...state,
     suspicion: { ...asking.confirmation, asked: hedging.asked },
@@ -153,15 +152,14 @@ function declareDown(
   { round, votes }: RoundResult,
   { evidence, nowMs }: Moment,
 ): Evaluation {
-  const flapping = isFlapping(evidence, nowMs)
   const effect: Effect =
     state.incident === null
-      ? openEffect('down', round, evidence, votes, flapping, false)
-      : { kind: 'confirm_incident', ...outageAsKnown(round, evidence, votes, flapping) }
-  const incident = { ...newIncident('down', round.since_ms, nowMs), flapping }
+      ? openEffect('down', round, evidence, votes, false)
+      : { kind: 'confirm_incident', ...outageAsKnown(round, evidence, votes) }
+  const incident = newIncident('down', round.since_ms, nowMs)
   const down = { ...state, suspicion: null, hedge: null, incident }
   return {
-    state: withStatus(down, 'down', flapping ? 'flapping' : 'quorum_fails', nowMs),
+    state: withStatus(down, 'down', 'quorum_fails', nowMs),
     effects: [effect],
     // Evaluate the new incident at once. It then has its own schedule.
     wake_ms: nowMs,
@@ -177,9 +175,7 @@ function settle(
 ): Evaluation {
   const reason = result === 'up' ? 'nothing_fails' : 'some_vantages_pass'
   const effects: Effect[] =
-    state.incident === null
-      ? []
-      : [{ kind: 'resolve_incident', well_since_ms: null, votes: votes.map(viewOf) }]
+    state.incident === null ? [] : [{ kind: 'resolve_incident', votes: votes.map(viewOf) }]
   return {
     state: withStatus(
       { ...settleUpTo(lastPassMs(votes), state, evidence), suspicion: null, hedge: null, incident: null },
@@ -198,8 +194,6 @@ export const newIncident = (kind: OpenIncident['kind'], sinceMs: number, nowMs: 
   since_ms: sinceMs,
   opened_ms: nowMs,
   asked_ms: nowMs,
-  flapping: false,
-  well_since_ms: null,
 })
 
 /** Sets the status and its reason. `decision_since_ms` changes only if the status does. */

@@ -19,7 +19,6 @@ import type {
   MonitorState,
   OpenIncident,
 } from './evidence.ts'
-import { afterNotifications } from './flapping.ts'
 import { evaluateIncident } from './incident.ts'
 import { withLoginRetries, withoutSkippedLogins } from './logins.ts'
 import {
@@ -106,14 +105,12 @@ export function evaluate(
   return { ...withLoginRetries(all, real, nowMs), awaiting_proof }
 }
 
-export function evaluateSteps(state: MonitorState, first: Moment): [Evaluation, ...Evaluation[]] {
-  let moment = first
+export function evaluateSteps(state: MonitorState, moment: Moment): [Evaluation, ...Evaluation[]] {
   const steps: [Evaluation, ...Evaluation[]] = [evaluateOnce(state, moment)]
   for (
     let last = steps[0];
-    last.wake_ms !== null && last.wake_ms <= first.nowMs && steps.length < stepsMax;
+    last.wake_ms !== null && last.wake_ms <= moment.nowMs && steps.length < stepsMax;
   ) {
-    moment = afterNotifications(moment, last.effects)
     last = evaluateOnce(last.state, moment)
     steps.push(last)
   }
@@ -141,7 +138,7 @@ function withPastOutages(
   moment: Moment,
   shouldReport = (_: PastOutage, _endedMs: number): boolean => true,
 ): Evaluation {
-  const reported = reportPastOutages(before, afterNotifications(moment, evaluation.effects), shouldReport)
+  const reported = reportPastOutages(before, moment, shouldReport)
   const settled_all_ms = Math.max(evaluation.state.settled_all_ms, reported.state.settled_all_ms)
   const endsIncident = before.incident?.kind === 'down'
   // An offline location may still send delayed results. They are not waited for after an incident.
@@ -154,7 +151,7 @@ function withPastOutages(
   }
 }
 
-/** A new outage is confirmed. Earlier past outages are reported first, so they count towards flapping. */
+/** A new outage is confirmed. Earlier past outages are reported first. */
 function withEarlierOutages(
   evaluation: Evaluation,
   incident: OpenIncident,
@@ -165,10 +162,7 @@ function withEarlierOutages(
   const earlier = evaluateDelayedResults({ ...before, incident }, moment)
   const { settled, settled_all_ms, late } = earlier.state
   const asked = { ...before, settled, settled_all_ms }
-  const next =
-    earlier.effects.length === 0
-      ? evaluation
-      : evaluateConfirmation(asked, confirmation, afterNotifications(moment, earlier.effects))
+  const next = earlier.effects.length === 0 ? evaluation : evaluateConfirmation(asked, confirmation, moment)
   return {
     ...next,
     state: { ...next.state, settled, settled_all_ms, late },
@@ -179,12 +173,11 @@ function withEarlierOutages(
 /** While an incident is open, outages from before it can still be reported. */
 function evaluateOngoingOutage(state: MonitorState, incident: OpenIncident, moment: Moment): Evaluation {
   const earlier = evaluateDelayedResults(state, moment)
-  const known = afterNotifications(moment, earlier.effects)
-  const evaluation = evaluateIncident(earlier.state, incident, known)
+  const evaluation = evaluateIncident(earlier.state, incident, moment)
   const isBefore = (_: PastOutage, endedMs: number) => endedMs < incident.since_ms
   const last =
     evaluation.state.incident === null
-      ? withPastOutages(evaluation, earlier.state, known, isBefore)
+      ? withPastOutages(evaluation, earlier.state, moment, isBefore)
       : { ...evaluation, wake_ms: earliest(evaluation.wake_ms, earlier.wake_ms) }
   return { ...last, effects: [...earlier.effects, ...last.effects] }
 }

@@ -57,10 +57,6 @@ export type Evidence<Test = TestFact> = {
   observing_since_ms: number
   /** The start of the oldest unsettled failing test whose result was delayed, or null. */
   late_since_ms: number | null
-  /** The times of the outage and recovery notifications within the flapping window, newest first. */
-  notified_ms: number[]
-  /** An alert about the open incident has been sent or queued. */
-  incident_notified: boolean
   without_references?: boolean
 }
 
@@ -88,10 +84,8 @@ export type OpenIncident = {
   opened_ms: number
   /** When unscheduled tests were last requested. */
   asked_ms: number
-  /** The monitor is flapping, so the incident ends only after tests have passed for a while (flapping.ts). */
-  flapping: boolean
-  /** Since when the votes have continuously shown a recovery, or null if they do not. */
-  well_since_ms: number | null
+  /** Only in states from before 0.5, which kept a flapping incident open after its recovery at this time. */
+  well_since_ms?: number | null
   /** For an unconfirmed incident: whether it is corroborated (corroboration.ts). */
   witnessed?: boolean
 }
@@ -150,7 +144,6 @@ export type EvaluationReason =
   | 'tests_say_nothing'
   | 'too_few_witnesses'
   | 'over_before_heard'
-  | 'flapping'
   | 'recovered'
   | 'resolved_by_hand'
   | 'paused'
@@ -175,7 +168,6 @@ export type Effect =
       incident_kind: 'down' | 'unconfirmed'
       since_ms: number
       last_good_ms: number | null
-      flapping: boolean
       /** For an unconfirmed incident: whether it is corroborated (corroboration.ts). */
       witnessed: boolean
       votes: VoteView[]
@@ -190,12 +182,9 @@ export type Effect =
       kind: 'confirm_incident'
       since_ms: number
       last_good_ms: number | null
-      flapping: boolean
       votes: VoteView[]
     }
-  /** The open incident no longer counts as flapping, and the customer has not been alerted to it yet. */
-  | { kind: 'flapping_over' }
-  /** A past outage, opened and resolved together. `withheld`: the flapping limit suppresses its alert. */
+  /** A past outage, opened and resolved together. */
   | {
       kind: 'past_incident'
       since_ms: number
@@ -207,11 +196,9 @@ export type Effect =
       last_fail_ms: number
       first_pass_ms: number | null
       ended_ms: number
-      withheld: boolean
       votes: VoteView[]
     }
-  /** `well_since_ms`: since when the votes show a recovery, or null if the outage was never confirmed. */
-  | { kind: 'resolve_incident'; well_since_ms: number | null; votes: VoteView[] }
+  | { kind: 'resolve_incident'; votes: VoteView[] }
   /** The target rejects this location by policy, until a test passes or the location is unassigned. */
   | { kind: 'sender_blocked'; probe_id: string; test_id: string }
   | { kind: 'block_ended'; probe_id: string }

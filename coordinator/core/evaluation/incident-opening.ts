@@ -16,26 +16,19 @@ export function openEffect(
   confirmation: Confirmation,
   evidence: Evidence,
   votes: CastVote[],
-  flapping: boolean,
   witnessed: boolean,
 ): Effect {
   return {
     kind: 'open_incident',
     incident_kind: kind,
-    ...outageAsKnown(confirmation, evidence, votes, flapping),
+    ...outageAsKnown(confirmation, evidence, votes),
     witnessed,
   }
 }
 
-export const outageAsKnown = (
-  { since_ms }: Confirmation,
-  evidence: Evidence,
-  votes: CastVote[],
-  flapping: boolean,
-) => ({
+export const outageAsKnown = ({ since_ms }: Confirmation, evidence: Evidence, votes: CastVote[]) => ({
   since_ms,
   last_good_ms: lastGoodMs(evidence, since_ms),
-  flapping,
   votes: votes.map(viewOf),
 })
 

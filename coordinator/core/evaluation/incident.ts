@@ -3,7 +3,6 @@
 import { withStatus } from './confirmation.ts'
 import type { Effect, Evaluation, Moment, MonitorRules, MonitorState, OpenIncident } from './evidence.ts'
 import { independentCount } from './failure-domain.ts'
-import { isFlappingOver, recoveryMs } from './flapping.ts'
 import { lastPassMs, settleUpTo } from './settled.ts'
 import { isPass, staleAfterMs } from './verdict.ts'
 import {
@@ -24,37 +23,26 @@ export function evaluateIncident(state: MonitorState, incident: OpenIncident, mo
   const votes = votesSince(incident.opened_ms, moment)
   const views = votes.map(viewOf)
   const relevant = votes.filter((vote) => !isUnavailable(vote, moment))
-  const well_since_ms = recovered(relevant, incident.opened_ms, rules)
-    ? (incident.well_since_ms ?? nowMs)
-    : null
-  const endsMs = well_since_ms === null ? null : recoveryMs(incident, evidence, well_since_ms)
-  if (endsMs !== null && nowMs >= endsMs) {
+  const wellSinceMs = incident.well_since_ms ?? null
+  if (wellSinceMs !== null || recovered(relevant, incident.opened_ms, rules)) {
     const ended = {
-      ...settleUpTo(lastPassMs(votes), state, evidence),
+      ...settleUpTo(Math.max(lastPassMs(votes), wellSinceMs ?? 0), state, evidence),
       incident: null,
       suspicion: null,
       hedge: null,
     }
     return {
       state: withStatus(ended, 'up', 'recovered', nowMs),
-      effects: [{ kind: 'resolve_incident', well_since_ms, votes: views }],
+      effects: [{ kind: 'resolve_incident', votes: views }],
       wake_ms: nowMs,
       votes: views,
     }
   }
-  const flappingOver = isFlappingOver(incident, evidence, nowMs)
-  const asking = requestTests(
-    votes,
-    independentVoteCount(relevant),
-    { ...incident, well_since_ms, flapping: incident.flapping && !flappingOver },
-    rules,
-    nowMs,
-  )
-  const reason = endsMs !== null ? 'flapping' : flappingOver ? 'quorum_fails' : state.reason
+  const asking = requestTests(votes, independentVoteCount(relevant), incident, rules, nowMs)
   return {
-    state: withStatus({ ...state, incident: asking.incident }, 'down', reason, nowMs),
-    effects: [...(flappingOver ? [{ kind: 'flapping_over' as const }] : []), ...asking.effects],
-    wake_ms: Math.min(asking.wakeMs, endsMs ?? asking.wakeMs),
+    state: withStatus({ ...state, incident: asking.incident }, 'down', 'quorum_fails', nowMs),
+    effects: asking.effects,
+    wake_ms: asking.wakeMs,
     votes: views,
   }
 }
@@ -77,13 +65,23 @@ function isUnavailable(vote: CastVote, { rules, evidence, nowMs }: Moment): bool
  * only one independent location, a probe must pass twice in a row.
  */
 export function recovered(votes: CastVote[], openedMs: number, rules: MonitorRules): boolean {
-  const { failing, passing } = tallyVotes(votes)
+  const { failing, passing } = tallyVotes(votes.map(withEarlierFailure))
   if (passing === 0 || failing >= rules.quorum) return false
   if (independentVoteCount(votes) > 1) return passing >= 2
   return votes.some(({ location, vote }) => {
     const previous = testsSince(location, openedMs)[1]
     return vote === 'pass' && previous !== undefined && isPass(previous.outcome)
   })
+}
+
+/**
+ * A pass arrives within seconds, and a failure only at its timeout. If a failing location had no vote until
+ * then, a minority that never failed would end the incident again and again.
+ */
+function withEarlierFailure(vote: CastVote): CastVote {
+  if (vote.vote !== 'missing' || vote.reason === 'stale' || vote.location.lost) return vote
+  const newest = vote.location.tests.find(({ verdict }) => verdict !== 'waiting')
+  return newest?.verdict === 'fail' ? { ...vote, vote: 'fail' } : vote
 }
 
 const independentVoteCount = (votes: CastVote[]): number =>
@@ -113,8 +111,7 @@ function requestTests(
   nowMs: number,
 ) {
   const intervalMs = incident.asked_ms + rules.open_period_s * 1000
-  const mayRecover =
-    lastRecoverySignMs(votes, incident.opened_ms) > incident.asked_ms && incident.well_since_ms === null
+  const mayRecover = lastRecoverySignMs(votes, incident.opened_ms) > incident.asked_ms
   const recoveryMs = mayRecover ? incident.asked_ms + recoveryAskMs : Number.POSITIVE_INFINITY
   const nextMs = Math.min(intervalMs, recoveryMs)
   if (nowMs < nextMs) return { incident, effects: [], wakeMs: nextMs }

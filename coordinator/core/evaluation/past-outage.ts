@@ -16,7 +16,6 @@ import type {
   MonitorRules,
   MonitorState,
 } from './evidence.ts'
-import { afterNotifications, isFlapping } from './flapping.ts'
 import { recovered } from './incident.ts'
 import { lastGoodMs } from './incident-opening.ts'
 import { lookbackMs, replay } from './replay.ts'
@@ -141,11 +140,7 @@ export function reportPastOutages(
     const past = findPastOutage(reported.state, moment.rules, moment.evidence, fromMs)
     if (past === null) return reported
     fromMs = past.since_ms - lookbackMs(moment.rules)
-    const effect = pastIncident(
-      past,
-      ongoingSinceMs(reported.state),
-      afterNotifications(moment, reported.effects),
-    )
+    const effect = pastIncident(past, ongoingSinceMs(reported.state), moment)
     const span = { since_ms: past.since_ms, ended_ms: Math.max(effect.ended_ms, past.decided_ms) }
     // Results that arrive later may extend an outage that was already reported.
     const isKnownOutage = reported.state.late?.told.some(
@@ -181,7 +176,6 @@ function pastIncident(
   const last_fail_ms = lastFailMs(since_ms, ended_ms, evidence)
   return {
     ...{ kind: 'past_incident', since_ms, last_good_ms, last_fail_ms, first_pass_ms, ended_ms },
-    withheld: isFlapping(evidence, nowMs),
     votes: votes.map(viewOf),
   }
 }

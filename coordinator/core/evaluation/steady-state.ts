@@ -41,9 +41,7 @@ export function evaluateSteadyState(state: MonitorState, moment: Moment): Evalua
     state: withStatus({ ...delayed.state, incident: null }, decision, reasonOf(decision, reason), nowMs),
     effects: [
       ...hedging.effects,
-      ...(state.incident === null
-        ? []
-        : [{ kind: 'resolve_incident' as const, well_since_ms: null, votes: [] }]),
+      ...(state.incident === null ? [] : [{ kind: 'resolve_incident' as const, votes: [] }]),
       ...delayed.effects,
     ],
     wake_ms: Math.min(staleMs + 1000, ...[hedging.wake_ms, delayed.wake_ms].filter((atMs) => atMs !== null)),
@@ -153,7 +151,7 @@ function evaluateMissingResults(
   }
   // The previous status was based on results, so the gap cannot have begun before it.
   const since_ms = Math.max(missingSinceMs(planned, rules, nowMs), state.decision_since_ms)
-  const known = { since_ms, last_good_ms: lastGoodMs(evidence, since_ms), flapping: false, witnessed, votes }
+  const known = { since_ms, last_good_ms: lastGoodMs(evidence, since_ms), witnessed, votes }
   return {
     state: { ...unconfirmed, incident: { ...newIncident('unconfirmed', since_ms, nowMs), witnessed } },
     effects: [...asking, { kind: 'open_incident', incident_kind: 'unconfirmed', ...known }],

@@ -1,10 +1,7 @@
 /** The status shown to users, which can differ from the evaluated status. */
 import type { MonitorStatus } from '../evaluation/evidence.ts'
 
-/**
- * `maintenance` overrides the evaluated status. `recovering`: tests pass again, and the recovery notification
- * is still waiting.
- */
+/** `maintenance` overrides the evaluated status. No monitor is `recovering`, but the API accepts it. */
 export type DisplayStatus = MonitorStatus | 'recovering' | 'maintenance' | 'paused'
 
 /** Worst first. */

@@ -11,8 +11,6 @@ export type Member = {
   passed_ms: number | null
   incident: {
     kind: 'down' | 'unconfirmed'
-    /** Tests pass again, and the recovery notification is waiting. */
-    returns: boolean
     /** When its first failing test began. */
     since_ms: number
     /** When it was confirmed, or null if it is unconfirmed. */
@@ -70,7 +68,7 @@ type Status = keyof SystemFacts['others']
 /** Null if the monitor has never passed a test. */
 function statusOf(member: Member, outages: readonly Outage[]): Status | null {
   const { decision, incident } = member
-  if (incident?.kind === 'down') return incident.returns ? 'unclear' : 'down'
+  if (incident?.kind === 'down') return 'down'
   if (decision === 'pending') return null
   if (!outages.every((outage) => hasPassedDuring(member, outage))) return 'unclear'
   // `down` without an incident means that the monitor is recovering right now.

@@ -28,7 +28,7 @@ export function downText(facts: NotificationFacts, linkRoom = 0): string {
   )
 }
 
-/** UNSTABLE follows two notifications within the hour, so say that the next one will be delayed. */
+/** Says that the recovery notification of a flapping monitor will be delayed. */
 function nextUpHint({ flapping, up_from_ms, time_zone }: NotificationFacts): Piece {
   if (!flapping || up_from_ms === undefined) return fixed('')
   const time = shortTime(up_from_ms, time_zone).slice(0, 'hh:mm'.length)
@@ -62,7 +62,7 @@ export function stillOpenText(facts: NotificationFacts & { by: string }): string
   return compose(['STILL DOWN ', nameOf(facts), since(facts), ': ', causeOf(facts), who, codeOf(facts)])
 }
 
-/** The outage was over before it was detected. */
+/** The outage was over before the recipient could be alerted. */
 export function pastText(facts: NotificationFacts & { ended_ms: number }): string {
   const { since_ms, ended_ms, time_zone } = facts
   const when = ` ${shortTime(since_ms, time_zone)} for ${formatDuration(ended_ms - since_ms)}`

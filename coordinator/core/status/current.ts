@@ -9,8 +9,6 @@ export type Status = (typeof statuses)[number]
 
 export type Evaluated = {
   decision: MonitorStatus
-  /** It works again, and its incident is about to close. */
-  recovering: boolean
   paused: boolean
   period_s: number
   timeout_s: number
@@ -32,13 +30,13 @@ const byDecision: Record<MonitorStatus, Status> = {
 }
 
 export function statusOf(monitor: Evaluated, inMaintenance: boolean, nowMs: number): Status {
-  const { decision, recovering, paused, evaluate_ms, tested_ms } = monitor
+  const { decision, paused, evaluate_ms, tested_ms } = monitor
   if (paused) return 'unknown'
   if (inMaintenance) return 'maintenance'
   const isSilent = tested_ms === null || nowMs - tested_ms > staleAfterMs(monitor)
   const isLagging = evaluate_ms !== null && nowMs - evaluate_ms > delayedAfterMs
   if (isSilent || isLagging) return 'unknown'
-  return recovering ? 'degraded' : byDecision[decision]
+  return byDecision[decision]
 }
 
 export const worstOf = (monitors: readonly { status: Status }[]): Status =>

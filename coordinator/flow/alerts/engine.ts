@@ -10,7 +10,7 @@ import type { Message } from '../../core/alerting/outcome.ts'
 import { type Plan, planAlerts } from '../../core/alerting/plan.ts'
 import { systemFacts } from '../../core/monitors/mail-system.ts'
 import { clearAcknowledgements, saveEscalations } from '../../store/alerts/escalations.ts'
-import { cancelNotifications, insertNotifications } from '../../store/alerts/outbox.ts'
+import { cancelNotifications, carryNotifications, insertNotifications } from '../../store/alerts/outbox.ts'
 import { claimDueOwner, lockOwner, postponeReviews } from '../../store/alerts/reviews.ts'
 import { announceAll } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
@@ -142,6 +142,15 @@ async function save(tx: Transaction, ownerId: string, review: LoadedReview, plan
   ]
   await Promise.all([
     insertNotifications(sql, notifications, review.now_ms),
+    carryNotifications(
+      sql,
+      plan.carried.map(({ subject, message_id }) => ({
+        id: uuidv7(runtime),
+        about_id: subject.customer.id,
+        incident_id: subject.id,
+        merged_into: message_id,
+      })),
+    ),
     insertIncidentEvents(sql, logged),
     clearAcknowledgements(
       sql,

@@ -25,9 +25,7 @@ import { type DatabaseContext, inTransaction, type Transaction } from '../contex
 import { learnOverdue, testEarly } from '../monitors/follow-ups.ts'
 import {
   confirmOpenIncident,
-  endSeries,
   noteCorroboration,
-  noteReturn,
   openIncident,
   recordPastIncident,
   resolveOpenIncident,
@@ -64,7 +62,6 @@ export async function evaluateMonitor(tx: Transaction, monitor: ClaimedMonitor):
   })
   const evaluation = evaluate(monitor.state, monitor.rules, evidence, monitor.now_ms)
   const incidentId = await applyEffects(tx, monitor, evaluation)
-  await noteReturn(tx, monitor, incidentId, evaluation.state)
   if (monitor.returned_late && incidentId !== null) await noteLateReturns(tx, monitor, incidentId)
   await saveEvaluation(tx.sql, monitor, {
     state: evaluation.state,
@@ -145,9 +142,6 @@ async function applyEffects(
         break
       case 'corroborate_incident':
         if (incidentId !== null) await noteCorroboration(tx, monitor, incidentId, effect)
-        break
-      case 'flapping_over':
-        if (incidentId !== null) await endSeries(tx, monitor, incidentId)
         break
       case 'resolve_incident':
         if (incidentId !== null) await resolveOpenIncident(tx, monitor, incidentId, effect)

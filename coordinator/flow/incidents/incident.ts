@@ -6,6 +6,7 @@
 import { isoTime } from '../../../common/durations.ts'
 import { jobStartMsMax } from '../../../common/limits.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
+import { isFlapping } from '../../core/alerting/flapping.ts'
 import type { Ending } from '../../core/alerts/alert.ts'
 import { resolveByHand } from '../../core/evaluation/evaluate.ts'
 import type { Effect, MonitorState, VoteView } from '../../core/evaluation/evidence.ts'
@@ -13,13 +14,13 @@ import { countQueued } from '../../store/alerts/outbox.ts'
 import { openEscalations, reviewSubjects } from '../../store/alerts/reviews.ts'
 import { announce } from '../../store/db/announce.ts'
 import { recordOutageEnd } from '../../store/history/outages.ts'
+import { readEarlierOutages } from '../../store/incidents/earlier-outages.ts'
 import type { ClaimedMonitor } from '../../store/incidents/evaluation.ts'
 import { insertJob, lockMonitor, saveEvaluation } from '../../store/incidents/evaluation.ts'
 import {
   closeIncident,
   codeIsFree,
   confirmIncident,
-  endIncidentSeries,
   insertIncident,
   readIncident,
 } from '../../store/incidents/incident-log.ts'
@@ -47,7 +48,7 @@ export async function recordPastIncident(
 ): Promise<void> {
   const { customer_id, now_ms } = monitor
   const end = { resolved_at: now_ms, last_fail_at: effect.last_fail_ms, first_pass_at: effect.first_pass_ms }
-  const id = await writeIncident(tx, monitor, 'down', { ...effect, flapping: false, witnessed: false }, end)
+  const id = await writeIncident(tx, monitor, 'down', { ...effect, witnessed: false }, end)
   await logIncidentEvent(tx, { customer_id, id }, now_ms, 'resolved', {
     over_before_heard: true,
     ended_at: isoTime(effect.ended_ms),
@@ -58,13 +59,14 @@ async function writeIncident(
   tx: Transaction,
   monitor: ClaimedMonitor,
   kind: 'down' | 'unconfirmed',
-  { since_ms, last_good_ms, flapping, witnessed, votes }: Omit<Opening, 'kind' | 'incident_kind'>,
+  { since_ms, last_good_ms, witnessed, votes }: Omit<Opening, 'kind' | 'incident_kind'>,
   end?: IncidentEnd,
 ): Promise<string> {
   const { customer_id, monitor_id, now_ms } = monitor
   const id = uuidv7(tx.runtime)
   const cause = await findCause(tx, monitor, votes)
   const code = await freeCode(tx)
+  const flapping = (kind === 'down' || witnessed) && (await flaps(tx, monitor))
   const times = { since_at: since_ms, last_good_at: last_good_ms, opened_at: now_ms }
   const row = {
     id,
@@ -93,9 +95,10 @@ export async function confirmOpenIncident(
   effect: Confirmation,
 ): Promise<void> {
   const { customer_id } = monitor
-  const { since_ms, last_good_ms, flapping, votes } = effect
+  const { since_ms, last_good_ms, votes } = effect
   const cause = await findCause(tx, monitor, votes)
   const times = { since_at: since_ms, last_good_at: last_good_ms }
+  const flapping = await flaps(tx, monitor)
   await confirmIncident(tx.sql, { customer_id, id: incidentId, ...times, flapping, cause, vantages: votes })
   await logIncidentEvent(tx, { customer_id, id: incidentId }, monitor.now_ms, 'confirmed', {
     cause,
@@ -104,6 +107,9 @@ export async function confirmOpenIncident(
   await noteChange(tx, customer_id, incidentId)
   await endMonitoringOutage(tx, monitor.now_ms)
 }
+
+const flaps = async ({ sql }: Transaction, monitor: ClaimedMonitor): Promise<boolean> =>
+  isFlapping(await readEarlierOutages(sql, monitor), monitor.now_ms)
 
 async function noteChange(tx: Transaction, customer_id: string, id: string): Promise<void> {
   await reviewSubjects(tx.sql, [id])
@@ -120,38 +126,17 @@ export async function noteCorroboration(
   const { customer_id, now_ms } = monitor
   const since = since_ms === undefined ? {} : { since_ms }
   const seen = witnessed
-    ? { at_ms: now_ms, cause: await findCause(tx, monitor, votes), vantages: votes, ...since }
+    ? {
+        at_ms: now_ms,
+        cause: await findCause(tx, monitor, votes),
+        vantages: votes,
+        flapping: await flaps(tx, monitor),
+        ...since,
+      }
     : null
   await corroborateIncident(tx.sql, { customer_id, id }, seen)
   await logIncidentEvent(tx, { customer_id, id }, now_ms, witnessed ? 'witnessed' : 'passes_again', { votes })
   await noteChange(tx, customer_id, id)
-}
-
-/** Ends the flapping series. The incident is then alerted like any single outage. */
-export async function endSeries(tx: Transaction, { customer_id }: ClaimedMonitor, id: string): Promise<void> {
-  await endIncidentSeries(tx.sql, customer_id, id)
-  await announce(tx.sql, 'live', { kind: 'incident', customer_id, id })
-}
-
-/**
- * Logs that tests pass again while the recovery notification is delayed (core/evaluation/flapping.ts), or
- * that they fail again. The escalation is paused in between.
- */
-export async function noteReturn(
-  tx: Transaction,
-  { customer_id, monitor_id, state: before, now_ms }: ClaimedMonitor,
-  incidentId: string | null,
-  after: MonitorState,
-): Promise<void> {
-  if (incidentId === null || after.incident === null) return
-  const isBack = after.incident.well_since_ms !== null
-  const wasBack = before.incident !== null && before.incident.well_since_ms !== null
-  if (isBack === wasBack) return
-  const type = isBack ? 'all_clear_waits' : 'fails_again'
-  await logIncidentEvent(tx, { customer_id, id: incidentId }, now_ms, type, {})
-  await reviewSubjects(tx.sql, [incidentId])
-  if (isBack) await testJoined(tx, customer_id, incidentId)
-  await announce(tx.sql, 'live', { kind: 'monitor', customer_id, id: monitor_id })
 }
 
 export async function resolveOpenIncident(

@@ -58,6 +58,24 @@ export async function insertNotifications(
   ])
 }
 
+/** Logs messages that were sent earlier as the alerts of further incidents. Nothing is sent. */
+export async function carryNotifications(
+  sql: Sql,
+  rows: { id: string; about_id: string; incident_id: string; merged_into: string }[],
+): Promise<void> {
+  if (rows.length === 0) return
+  const copied = sql`customer_id, step, round, recipient, contact_method_id, channel, address, text, state,
+    created_at, due_at, accepted_at, gateway, delivery, doubts`
+  const added = await sql<Changed[]>`
+    insert into pages (id, about_id, incident_id, merged_into, kind, ${copied})
+    select r.*, 'down', ${copied}
+    from jsonb_to_recordset(${sql.json(rows)})
+      as r (id uuid, about_id uuid, incident_id uuid, merged_into uuid)
+    join pages on pages.id = r.merged_into
+    returning id, customer_id, incident_id`
+  await announceNotifications(sql, added)
+}
+
 export type ClaimedNotification = NewNotification & {
   attempts: number
   /** Attempts that may have been delivered: the provider did not respond, or the sending coordinator died. */

@@ -4,7 +4,6 @@ import type { Contact, Entry, Incident, Policy, Subject } from '../../core/alert
 import { closings } from '../../core/alerts/alert.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { notificationTimesOf } from '../incidents/customer-notified.ts'
 import { disabledReason } from './destinations.ts'
 
 const ms = (sql: Sql, time: Part) => sql`floor(extract(epoch from ${time}) * 1000)`
@@ -54,9 +53,8 @@ export function readSubjects(sql: Sql, ownerId: string, ids: readonly string[]):
       m.escalation_policy_id is not null as has_own_policy,
       ${acknowledgement(sql`e.acknowledged_at`, sql`e.acknowledged_by`)} as acknowledged,
       i.acknowledged_at is not null as shows_acknowledged, i.since_at as since_ms, i.opened_at as opened_ms,
-      (i.kind = 'down' or i.witnessed_at is not null) and not exists (
-        select from monitor_states s where s.customer_id = i.customer_id and s.monitor_id = i.monitor_id
-          and s.state #>> '{incident,well_since_ms}' is not null) as is_failing,
+      (i.kind = 'down' or i.witnessed_at is not null) and s.state #>> '{incident,well_since_ms}' is null
+        as is_failing,
       case when i.resolved_at is not null then (
         select jsonb_build_object('at_ms', ${ms(sql, sql`i.resolved_at`)}, 'by', coalesce(type, 'resolved'),
           'votes', coalesce(detail->'votes', '[]'), 'recovered_ms', ${ms(
@@ -71,9 +69,9 @@ export function readSubjects(sql: Sql, ownerId: string, ids: readonly string[]):
         'cause', i.cause->>'text', 'votes', i.vantages, 'monitor_kind', m.kind, 'flapping', i.flapping,
         'down_ms', ${ms(sql, sql`i.down_at`)}, 'corroborated_ms', ${ms(sql, sql`i.witnessed_at`)},
         'put_off', ${acknowledgement(sql`i.put_off_at`, sql`coalesce(i.acknowledged_by, 'the operator')`)},
-        'notified_ms', case when i.kind = 'unconfirmed' or i.flapping or i.resolved_at is not null
-          then ${notificationTimesOf(sql, sql`m.customer_id`, sql`m.id`)} else '[]' end) end as incident
+        'is_suspected', s.decision is not distinct from 'suspected') end as incident
     from ${joined(sql)} join customers c on c.id = e.customer_id
+    left join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
     where e.owner_id = ${ownerId} and e.subject_id = any(${ids}::uuid[])`
 }
 

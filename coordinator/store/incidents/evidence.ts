@@ -18,7 +18,6 @@ import { newestResults } from '../history/result-rows.ts'
 import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
 import { ofTarget } from '../monitors/monitor-columns.ts'
 import { backlogKeys } from './backlog-tests.ts'
-import { readNotified } from './customer-notified.ts'
 import type { ClaimedMonitor } from './evaluation.ts'
 import { readUnanswered } from './unanswered.ts'
 
@@ -99,7 +98,6 @@ export async function loadEvidence(
     pool: needsPool ? await loadPool(sql, monitor, probeIds) : [],
     observing_since_ms: await observingSince(sql),
     late_since_ms: monitor.late_since_ms,
-    ...(await readNotified(sql, monitor)),
   }
 }
 

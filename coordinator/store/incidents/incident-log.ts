@@ -82,13 +82,9 @@ export async function confirmIncident(
       since_at = ${incident.since_at},
       last_good_at = coalesce(${incident.last_good_at},
         case when last_good_at < ${incident.since_at} then last_good_at end),
-      flapping = ${incident.flapping},
+      flapping = flapping or ${incident.flapping},
       cause = ${sql.json(incident.cause)}, vantages = ${sql.json(incident.vantages)}
     where customer_id = ${incident.customer_id} and id = ${incident.id}`
-}
-
-export async function endIncidentSeries(sql: Sql, customerId: string, incidentId: string): Promise<void> {
-  await sql`update incidents set flapping = false where customer_id = ${customerId} and id = ${incidentId}`
 }
 
 /** Refines the cause. Decisions and notifications that were already made are unaffected. */

@@ -15,7 +15,6 @@ export async function readMembers(sql: Sql, customerId: string, systemId: string
         from probes p cross join lateral ${newestResults(sql, locationOf(sql, 'm', 'p'), 1, passed)} r)
         as passed_ms,
       case when i.id is not null then jsonb_build_object('kind', i.kind,
-        'returns', s.state #>> '{incident,well_since_ms}' is not null,
         'since_ms', ${ms(sql`i.since_at`)}, 'down_ms', ${ms(sql`i.down_at`)}) end as incident
     from monitors m
     join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id

@@ -12,10 +12,13 @@ export const unevaluatedIncidents = (sql: Sql) => sql`
 export async function corroborateIncident(
   sql: Sql,
   incident: { customer_id: string; id: string },
-  seen: { at_ms: number; cause: Cause; vantages: VoteView[]; since_ms?: number } | null,
+  seen: { at_ms: number; cause: Cause; vantages: VoteView[]; flapping: boolean; since_ms?: number } | null,
 ): Promise<void> {
   const evidence =
-    seen === null ? sql`` : sql`, cause = ${sql.json(seen.cause)}, vantages = ${sql.json(seen.vantages)}`
+    seen === null
+      ? sql``
+      : sql`, cause = ${sql.json(seen.cause)}, vantages = ${sql.json(seen.vantages)},
+        flapping = flapping or ${seen.flapping}`
   const since = seen?.since_ms === undefined ? sql`` : sql`, since_at = ${seen.since_ms}`
   await sql`
     update incidents set witnessed_at = ${seen?.at_ms ?? null} ${evidence} ${since}

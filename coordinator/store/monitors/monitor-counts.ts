@@ -28,7 +28,7 @@ export async function countMonitors(sql: Sql, whose: Whose): Promise<MonitorCoun
       with other as (
         select s.decision, ${statusOf(sql, asDecided(sql), maintained)} as standing,
           coalesce(i.flapping, false) as flapping,
-          coalesce((m.pause->>'since_ms')::float8, (s.state #>> '{incident,well_since_ms}')::float8,
+          coalesce((m.pause->>'since_ms')::float8,
             extract(epoch from coalesce(i.since_at, s.decision_since)) * 1000) as since_ms
         from monitor_states s
         join monitors m on m.customer_id = s.customer_id and m.id = s.monitor_id

@@ -1,7 +1,6 @@
 /** Reads monitors with their status, for display. Evaluation is in ../incidents/evaluation.ts. */
 
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
-import type { OpenIncident } from '../../core/evaluation/evidence.ts'
 import type { CheckedRoute } from '../../core/monitors/mail-routes.ts'
 import type { Maintenance } from '../../core/monitors/maintenance.ts'
 import type { RelayLoad } from '../../core/quotas/relay-cap.ts'
@@ -11,7 +10,6 @@ import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import { readProbeRecords } from '../fleet/health-evidence.ts'
 import { listRelayLoads } from '../fleet/relay-caps.ts'
-import { type Recovery, readRecovery } from '../incidents/customer-notified.ts'
 import { readUnanswered } from '../incidents/unanswered.ts'
 import { observedWarnings } from '../warnings/warnings.ts'
 import { hasResult, type LatestTest, latestTestOf, readLatestTests } from './latest-tests.ts'
@@ -48,7 +46,6 @@ export type MonitorRow = MonitorSettings & {
   maintenance: Maintenance | null
   pause: Pause | null
   resume_at: number | null
-  recovery: Recovery | null
   latest: LatestTest[]
   /** The customer's load at each probe that has a relay. */
   relay_loads: RelayLoad[]
@@ -111,17 +108,17 @@ export async function findMonitor(sql: Sql, whose: Whose, id: string): Promise<M
 
 export type BareMonitor = Omit<
   MonitorRow,
-  'latest' | 'maintenance' | 'recovery' | 'warnings' | 'routes' | 'steps' | 'relay_loads'
-> & {
-  open_incident: OpenIncident | null
-}
+  'latest' | 'maintenance' | 'warnings' | 'routes' | 'steps' | 'relay_loads'
+>
 
 const bareMonitors = (sql: Sql) => sql`
   select m.id, m.customer_id, (select name from customers where id = m.customer_id) as customer_name,
     ${systemName(sql)} as mail_system_name, ${groupName(sql)} as "group",
     ${settingColumns(sql)}, ${overdueColumn(sql)},
-    generation, m.created_at, s.decision, s.decision_reason, s.decision_since,
-    s.incident_id, s.state->'incident' as open_incident,
+    generation, m.created_at, s.decision, s.decision_since, s.incident_id,
+    case when s.decision = 'down'
+      and (select flapping from incidents where customer_id = s.customer_id and id = s.incident_id)
+      then 'flapping' else s.decision_reason end as decision_reason,
     m.team_policy_id, ${teamPolicyOf(sql)} as effective_team_policy_id,
     m.pause, m.resume_at, clock_timestamp() as now_ms
   from monitors m join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id`
@@ -156,14 +153,8 @@ export async function withLatestTests(sql: Sql, monitors: readonly BareMonitor[]
     rows.map(({ probe_id }) => probe_id),
   )
   const loads = await listRelayLoads(sql, [...new Set(monitors.map(({ customer_id }) => customer_id))])
-  const recoveries = await Promise.all(
-    monitors.map((monitor) =>
-      readRecovery(sql, { ...monitor, monitor_id: monitor.id }, monitor.open_incident),
-    ),
-  )
-  return monitors.map(({ open_incident: _, ...monitor }, index) => ({
+  return monitors.map((monitor) => ({
     ...monitor,
-    recovery: recoveries[index] ?? null,
     relay_loads: loads.filter(({ customer }) => customer.id === monitor.customer_id),
     maintenance: maintenanceOf(monitor),
     warnings: warnings.get(monitor.id) ?? [],

@@ -20,15 +20,13 @@ export type MonitorFilter = {
  * Conditions on `monitors m`, and on `monitor_states s` if that is joined. Nearly all monitors are up, and
  * for those the join is not needed.
  */
-type StatusColumns = { decision: Part; recovering: Part; paused: Part }
+type StatusColumns = { decision: Part; paused: Part }
 export const asDecided = (sql: Sql): StatusColumns => ({
   decision: sql`s.decision`,
   paused: sql`s.decision_reason = 'paused'`,
-  recovering: sql`s.decision = 'down' and s.state #>> '{incident,well_since_ms}' is not null`,
 })
 const up = (sql: Sql): StatusColumns => ({
   decision: sql`'up'::text`,
-  recovering: sql`false`,
   paused: sql`false`,
 })
 
@@ -39,14 +37,9 @@ export const isMaintained = (sql: Sql, { customer_ids, monitor_ids }: Maintained
   sql`(m.customer_id = any(${customer_ids}::uuid[]) or m.id = any(${monitor_ids}::uuid[]))`
 
 /** One of the statuses in core/monitors/display-status.ts. */
-export const statusOf = (
-  sql: Sql,
-  { decision, recovering, paused }: StatusColumns,
-  maintained: Maintained,
-): Part => sql`
+export const statusOf = (sql: Sql, { decision, paused }: StatusColumns, maintained: Maintained): Part => sql`
   case when ${paused} then 'paused'
   when ${isMaintained(sql, maintained)} then 'maintenance'
-  when ${recovering} then 'recovering'
   else ${decision} end`
 
 export function matches(

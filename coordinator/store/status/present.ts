@@ -4,7 +4,6 @@ import type { Sql } from '../db/connection.ts'
 import { eachMonitor, only } from '../db/listing.ts'
 import { isLost } from '../fleet/probes.ts'
 import { locationOf, newestResults } from '../history/result-rows.ts'
-import { asDecided } from '../monitors/monitor-search.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
 
 export const readTimeZone = async (sql: Sql, customerId: string): Promise<string> =>
@@ -13,7 +12,7 @@ export const readTimeZone = async (sql: Sql, customerId: string): Promise<string
 /** By monitor id. */
 export async function readEvaluated(sql: Sql, keys: readonly MonitorKey[]): Promise<Map<string, Evaluated>> {
   const rows = await sql<(Evaluated & { id: string })[]>`
-    select m.id, s.decision, ${asDecided(sql).recovering} as recovering, own.pause is not null as paused,
+    select m.id, s.decision, own.pause is not null as paused,
       own.period_s, own.timeout_s, s.judge_at as evaluate_ms, (
         select max(r.finished_at)
         from assignments a

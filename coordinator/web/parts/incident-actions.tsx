@@ -1,17 +1,14 @@
 /** The Acknowledge and Resolve buttons. */
 
 import type { Incident } from '../api/resources.ts'
-import { useAction, useNow } from '../state/hooks.ts'
+import { useAction } from '../state/hooks.ts'
 import { acknowledgementFor } from '../state/incident-groups.ts'
-import { recoveryOf } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
-import { resolvesItself } from '../text/incidents.ts'
 import { Confirm } from './dialog.tsx'
 import { ActionError } from './panel.tsx'
 
 export function IncidentActions({ incident }: { incident: Incident }) {
-  const { api, dispatch, mayAct, me, state } = useSession()
-  const now = useNow()
+  const { api, dispatch, mayAct, me } = useSession()
   const post = (verb: 'acknowledge' | 'resolve') => async () => {
     const answer = await api.post<Incident>(`/incidents/${encodeURIComponent(incident.id)}/${verb}`)
     dispatch({ type: 'incidents_loaded', incidents: [answer] })
@@ -38,8 +35,8 @@ export function IncidentActions({ incident }: { incident: Incident }) {
       >
         {' '}
         <p>
-          {resolvesItself(incident, recoveryOf(state, incident), now, incident.monitor_kind)} If you resolve
-          it now and tests keep failing, a new incident opens and alerts are sent again.
+          This incident resolves automatically as soon as tests pass again. If you resolve it now and tests
+          keep failing, a new incident opens and alerts are sent again.
         </p>
       </Confirm>{' '}
       <ActionError of={[acknowledging]} />

@@ -17,8 +17,7 @@ const states = [
 export type StepState = (typeof states)[number]
 export type Step = { name: StepName; state: StepState; monitor?: Monitor; failure?: Failure }
 
-export const isPassing = (monitor: Monitor): boolean =>
-  ['up', 'slow', 'recovering'].includes(statusOf(monitor))
+export const isPassing = (monitor: Monitor): boolean => ['up', 'slow'].includes(statusOf(monitor))
 
 /** `failureOf` is asked for each monitor that runs and does not pass. */
 export function mailPath(

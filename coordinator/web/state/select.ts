@@ -119,21 +119,17 @@ export function changesCounts({ monitors }: State, { kind, resource }: StreamEve
 /** At most this many monitors with problems are loaded automatically, which is more than anyone can scan. */
 export const troubledShownMax = 200
 
-/** Newest first, because the user was probably just alerted. Recovering and in-maintenance ones come last. */
+/** Newest first, because the user was probably just alerted. Those in maintenance come last. */
 export function openIncidents({ incidents, monitors }: State, nowMs: number): Incident[] {
   const rank = ({ monitor_id }: Incident): number => {
     const monitor = monitors.get(monitor_id)
     const status = monitor === undefined ? null : countedStatus(monitor, nowMs)
-    return status === 'maintenance' ? 2 : status === 'recovering' ? 1 : 0
+    return status === 'maintenance' ? 1 : 0
   }
   return [...incidents.values()]
     .filter((incident) => incident.resolved_at === null)
     .sort((a, b) => rank(a) - rank(b) || compareText(b.opened_at, a.opened_at))
 }
-
-/** Set if tests pass again and the incident is only waiting for its recovery notification. */
-export const recoveryOf = (state: State, { monitor_id, resolved_at }: Incident): Monitor['recovery'] =>
-  resolved_at === null ? (state.monitors.get(monitor_id)?.recovery ?? null) : null
 
 export const incidentsOf = (state: State, monitorId: string): Incident[] =>
   [...state.incidents.values()]

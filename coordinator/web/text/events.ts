@@ -34,7 +34,7 @@ const titles: Record<IncidentEventType, (detail: Detail) => KindText> = {
   team_acknowledged: () => 'Acknowledged by the operator’s team',
   joined: (detail) => `Grouped with incident ${nonEmptyText(detail.code) ?? ''}`,
   page_suppressed_by_maintenance: () => 'Alert suppressed during maintenance',
-  page_suppressed_by_flapping: () => 'Alert suppressed: two notifications were sent in the past hour',
+  page_suppressed_by_flapping: () => 'Alert not repeated: the monitor is flapping',
   page_suppressed_by_blind_spell: () =>
     'No separate alert to the operator: this is part of a monitoring outage',
   page_held_by_fleet_guard: (detail) =>
@@ -98,8 +98,7 @@ const texts: Partial<Record<IncidentEventType, (detail: Detail) => string | null
       ? 'The operator has no working destination. Add one under Settings > General.'
       : 'The contacts in this step have no working destination. Add one under Alerting > Contacts.',
   no_policy: () => 'The monitor has no escalation policy. Edit the monitor to choose one.',
-  all_clear_waits: () =>
-    'It is sent after at least 30 minutes without failures. Escalation stops unless tests fail again.',
+  all_clear_waits: () => 'The monitor is flapping, so people get it once tests have kept passing.',
   page_accepted: (detail) => toWhom(detail),
   page_failed: (detail) => [toWhom(detail), nonEmptyText(detail.error)].filter(Boolean).join(': ') || null,
   page_cancelled: (detail) => toWhom(detail),

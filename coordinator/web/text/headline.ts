@@ -22,7 +22,7 @@ export function statusSentence({ monitors, standings }: Counts, nowMs: number, o
   if (worst === undefined)
     return { tone: 'idle', status: null, text: quietSentence(monitors, nowMs, only), rest: null }
   const { standing: status, monitors: affected, flapping } = worst
-  const state = status === 'down' && flapping === affected ? flaps : states[status]
+  const state = status === 'down' && flapping === affected ? 'down again' : states[status]
   const since = sinceText(worst, nowMs)
   const verb = affected === 1 && since !== '' ? 'has been' : be(affected)
   const text = `${counted(affected, monitors, only)} ${verb} ${state}${since}`
@@ -56,16 +56,12 @@ const states: Record<DisplayStatus, string> = {
   partial: 'reachable from some locations only',
   down: 'down',
   unconfirmed: 'unconfirmed',
-  recovering: 'recovering',
   pending: 'waiting for the first successful test',
 }
 
-/** Mail may be getting through right now, so a plain "down" would look wrong. */
-const flaps = 'flapping'
-
-/** The headline gives a start time only for statuses that cause or follow an alert. */
+/** The headline gives a start time only for statuses that cause an alert. */
 function sinceText({ standing: status, monitors, since }: Alarming, nowMs: number): string {
-  if (status !== 'down' && status !== 'unconfirmed' && status !== 'recovering') return ''
+  if (status !== 'down' && status !== 'unconfirmed') return ''
   const firstMs = timeOf(since)
   if (Number.isNaN(firstMs)) return ''
   const unbroken = (text: string) => text.replaceAll(' ', '\u00a0')

@@ -1,15 +1,14 @@
-/** Text for incidents: their duration, what they are waiting for, and screen reader announcements. */
-import type { Kind } from '../../../common/monitor-types/kinds.ts'
+/** Text for incidents: their duration and screen reader announcements. */
 import { asSentence } from '../api/problem.ts'
-import type { Incident, Monitor } from '../api/resources.ts'
-import { textForKind } from './kinds.ts'
+import type { Incident } from '../api/resources.ts'
 import { howLong, moment, timeOf } from './time.ts'
 import { evaluatedStatusMark } from './verdicts.ts'
 
 /** `Down since 03:12 UTC (14 min)` or, once it is over, `Down from 03:12 UTC to 03:40 UTC (28 min)`. */
 export function incidentSpan(incident: Incident, nowMs: number): string {
   const sinceMs = timeOf(incident.since_at)
-  const kind = incident.flapping ? 'Flapping' : evaluatedStatusMark(incident.kind).word
+  const kind =
+    incident.flapping && incident.kind === 'down' ? 'Down again' : evaluatedStatusMark(incident.kind).word
   if (incident.resolved_at === null)
     return `${kind} since ${moment(sinceMs, nowMs)} (${howLong(nowMs - sinceMs)})`
   // The outage may have ended long before its results reached the coordinator.
@@ -26,29 +25,6 @@ export function failingSentence({ kind, every_test_failed, resolved_at }: Incide
   return resolved_at === null
     ? 'Every test is failing, but there are too few healthy probes to confirm an outage.'
     : 'Every test failed, but there were too few healthy probes to confirm an outage.'
-}
-
-/** Says when an incident will resolve, given that tests pass again. */
-export function recoverySentence(
-  { since, closes_at }: NonNullable<Monitor['recovery']>,
-  nowMs: number,
-  kind: Kind = 'roundtrip',
-): string {
-  const closes = `The incident resolves at ${moment(closes_at, nowMs)} if tests keep passing.`
-  const isBack = textForKind({ mail: 'Mail has been working', service: 'The service has been up' }, kind)
-  return `${isBack} since ${moment(since, nowMs)}. ${closes}`
-}
-
-/** What happens if nobody resolves the incident manually. */
-export function resolvesItself(
-  { flapping }: Pick<Incident, 'flapping'>,
-  recovery: Monitor['recovery'],
-  nowMs: number,
-  kind: Kind = 'roundtrip',
-): string {
-  if (recovery !== null) return recoverySentence(recovery, nowMs, kind)
-  const when = flapping ? 'after at least 30 minutes without failures' : 'as soon as tests pass again'
-  return `This incident resolves automatically ${when}.`
 }
 
 /**

@@ -5,7 +5,7 @@ import type { VerdictReason } from '../../core/evaluation/verdict.ts'
 import { type KindText, textForKind } from './kinds.ts'
 import { humanise } from './verdicts.ts'
 
-const decisionReasons: Record<EvaluationReason, KindText> = {
+const decisionReasons: Record<EvaluationReason | 'flapping', KindText> = {
   no_return_yet: { mail: 'No reply received yet', service: 'No test has passed yet' },
   first_return: { mail: 'First reply received', service: 'First test passed' },
   all_well: { mail: 'Replies arrive on time', service: 'The service responds on time' },
@@ -20,7 +20,7 @@ const decisionReasons: Record<EvaluationReason, KindText> = {
   no_fresh_results: 'No recent results',
   tests_say_nothing: 'Recent tests were inconclusive',
   too_few_witnesses: 'Too few independent locations to confirm an outage',
-  flapping: 'Flapping: the incident stays open until tests pass consistently',
+  flapping: 'Flapping: there have been several outages in a row',
   over_before_heard: 'Up; an outage ended before its results arrived',
   recovered: { mail: 'Mail is working again', service: 'The service is working again' },
   paused: 'No tests run and no alerts are sent',

@@ -58,24 +58,12 @@ const decisions: Record<Decision, MarkByKind> = {
   pending: byKind('idle', 'ring', 'Pending', 'Waiting for the first successful test. No alerts until then.'),
 }
 
-/** The displayed status. Once tests pass again it is `recovering`, while `decision` is still `down`. */
-export type DisplayStatus = Decision | 'recovering' | 'paused'
+export type DisplayStatus = Decision | 'paused'
 
-export const statusOf = ({
-  decision,
-  recovery,
-  pause,
-}: Pick<Monitor, 'decision' | 'recovery' | 'pause'>): DisplayStatus =>
-  pause ? 'paused' : recovery === null ? decision : 'recovering'
+export const statusOf = ({ decision, pause }: Pick<Monitor, 'decision' | 'pause'>): DisplayStatus =>
+  pause ? 'paused' : decision
 
 const paused = mark('idle', 'pause', 'Paused', 'No tests run and no alerts are sent.')
-
-const recovering = byKind(
-  'warn',
-  'clock',
-  'Recovering',
-  'Tests are passing again. The incident resolves if they keep passing.',
-)
 
 const verdicts: Record<VerdictWord, MarkByKind> = {
   pass: byKind('good', 'check', 'pass', {
@@ -197,11 +185,7 @@ const probeStates: Record<Probe['state'], Mark> = {
 export const evaluatedStatusMark = (decision: Decision, kind: Kind = 'roundtrip'): Mark =>
   markOf(decisions[decision] ?? unknownMark(decision), kind)
 export const statusMark = (status: DisplayStatus, kind: Kind = 'roundtrip'): Mark =>
-  status === 'paused'
-    ? paused
-    : status === 'recovering'
-      ? markOf(recovering, kind)
-      : evaluatedStatusMark(status, kind)
+  status === 'paused' ? paused : evaluatedStatusMark(status, kind)
 export const verdictMark = (verdict: VerdictWord, kind: Kind = 'roundtrip'): Mark =>
   markOf(verdicts[verdict] ?? unknownMark(verdict), kind)
 export const outcomeMark = (outcome: Outcome, kind: Kind = 'roundtrip'): Mark =>

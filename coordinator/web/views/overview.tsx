@@ -63,10 +63,10 @@ function OpenIncidents() {
   const [rowsShown, setRowsShown] = useState(rowsFirst)
   const now = useNow()
   const open = openIncidents(state, now)
-  // An incident that is in maintenance or recovering is not grouped, so that its own card can say so.
+  // An incident that is in maintenance is not grouped, so that its own card can say so.
   const isFailing = ({ monitor_id }: Incident) => {
     const monitor = state.monitors.get(monitor_id)
-    return monitor === undefined || (monitor.recovery === null && !inMaintenance(monitor, now))
+    return monitor === undefined || !inMaintenance(monitor, now)
   }
   const together = byServer(open, isFailing)
   const groups = together.filter(({ length }) => length > 1)

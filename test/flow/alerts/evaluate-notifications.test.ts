@@ -118,7 +118,7 @@ describe('steps', () => {
     expect(sound.sent.map((text) => text.split(' ')[1])).toEqual(['DOWN', 'DOWN', 'UP'])
   })
 
-  test('count as overdue once due, but not while tests pass again and only the recovery notification is pending', async () => {
+  test('count as overdue once due, but not if 0.4 left the incident open although tests pass', async () => {
     const { monitor } = await down({ steps: [{ after_s: 0 }, { after_s: 300 }] })
     const overdueS = async () => (await readBacklog(own.database.system)).oldest_s.escalation_step
     await monitor.passTime(360)
@@ -410,11 +410,11 @@ describe('sending', () => {
 })
 
 describe('the end of an incident', () => {
-  test('cancels unsent alerts, and sends no recovery notification to contacts who got no alert', async () => {
+  test('cancels unsent alerts, and reports the outage instead of a recovery', async () => {
     const { monitor, sending } = await down()
     await monitor.recover()
-    expect(await monitor.pages()).toMatchObject([{ kind: 'down', state: 'cancelled' }])
-    expect(await send(sending(gateway('sound', 'accepts')))).toBe(0)
+    expect(await monitor.pages()).toMatchObject([{ kind: 'down', state: 'cancelled' }, { kind: 'past' }])
+    expect(await send(sending(gateway('sound', 'accepts')))).toBe(1)
   })
 
   test('an alert that was in flight to a busy gateway at that moment is not retried', async () => {
@@ -429,13 +429,17 @@ describe('the end of an incident', () => {
     await underWay
     await monitor.passTime(10)
     await send(sending(sound))
-    expect(sound.sent.filter((text) => text.includes(' DOWN '))).toEqual([])
+    expect(sound.sent).toEqual([expect.stringMatching(/ WAS DOWN /)])
     expect((await monitor.pages()).find(({ kind }) => kind === 'down')).toMatchObject({ state: 'cancelled' })
   })
 
   test.each([
-    ['is unavailable: nobody is notified', 'GATEWAY_UNAVAILABLE', []],
-    ['rejects it: nobody is notified', 'GATEWAY_REFUSED', []],
+    [
+      'is unavailable: it is reported afterwards',
+      'GATEWAY_UNAVAILABLE',
+      [expect.stringMatching(/ WAS DOWN /)],
+    ],
+    ['rejects it: it is reported afterwards', 'GATEWAY_REFUSED', [expect.stringMatching(/ WAS DOWN /)]],
     [
       'does not answer: those who may have got the alert get the recovery',
       'GATEWAY_OUTCOME_UNKNOWN',

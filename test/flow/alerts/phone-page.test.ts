@@ -268,20 +268,13 @@ describe('"Alert the next person"', () => {
     expect(await read(bobsLink)).toContain('There is nobody else to alert.')
   })
 
-  test('is not offered during maintenance, or while tests pass again', async () => {
+  test('is not offered during maintenance', async () => {
     const { monitor, link } = await woken()
     const pressNext = await callNext(link)
     await monitor.sql`update escalations set held = true where monitor_id = ${monitor.id}`
     expect(await read(link)).toMatch(/No alerts are sent during maintenance\. Bob is next, at \d\d:\d\d UTC/)
     await pressNext()
     expect(await monitor.events()).not.toContain('next_called')
-    await monitor.sql`update escalations set held = false where monitor_id = ${monitor.id}`
-    await monitor.sql`
-      update monitor_states set state = jsonb_set(state, '{incident,well_since_ms}',
-        to_jsonb(${Date.now()}::int8)) where monitor_id = ${monitor.id}`
-    expect(await read(link)).toMatch(
-      /Working again since .* if it stays up\. .* Bob will be alerted only if it fails again\./,
-    )
   })
 })
 

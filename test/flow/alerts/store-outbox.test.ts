@@ -171,7 +171,7 @@ describe('links', () => {
     const { customer_id, monitor_id } = stage.key
     expect(found).toEqual({
       ...{ customer_id, monitor_id, incident_id, page_id, kind: 'down', address: '+61400000001' },
-      ...{ channel: 'sms', who: 'Alice', is_operator: false, is_team: false },
+      ...{ channel: 'sms', who: 'Alice', is_operator: false, is_team: false, is_due: false },
     })
     expect(await findPhoneLink(stage.sql, 'another')).toBeNull()
   })

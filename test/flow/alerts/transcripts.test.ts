@@ -36,21 +36,27 @@ const messagesIn = (lines: readonly string[]) =>
       : (/^\S+ [^:]+: [A-Z]{2,}( [A-Z]{2,})*/.exec(line)?.[0] ?? []),
   )
 
-describe.each(['escalation', 'changes', 'maintenance', 'on-call', 'groups', 'order'])(
-  'the team is alerted like a customer: %s',
-  (name) => {
-    const transcripts = parseTranscripts(
-      name,
-      readFileSync(join(import.meta.dirname, `testdata/${name}.txt`), 'utf8'),
-    )
-    // Only the customer gets NOT WATCHED, and what an operator acknowledges depends on it.
-    const shared = transcripts.filter(({ steps }) => !steps.some(({ words }) => words[0] === 'unconfirmed'))
-    test.each(shared.map((transcript) => [transcript.name, transcript] as const))(
-      '%s',
-      async (_, transcript) => {
-        for (const [{ at, expected }, told] of await playAlertTranscript(own, transcript, true))
-          expect(messagesIn(told), at).toEqual(messagesIn(expected ?? []))
-      },
-    )
-  },
-)
+describe.each([
+  'escalation',
+  'changes',
+  'maintenance',
+  'on-call',
+  'groups',
+  'order',
+  'flapping',
+  'undelivered',
+])('the team is alerted like a customer: %s', (name) => {
+  const transcripts = parseTranscripts(
+    name,
+    readFileSync(join(import.meta.dirname, `testdata/${name}.txt`), 'utf8'),
+  )
+  // Only the customer gets NOT WATCHED, and what an operator acknowledges depends on it.
+  const shared = transcripts.filter(({ steps }) => !steps.some(({ words }) => words[0] === 'unconfirmed'))
+  test.each(shared.map((transcript) => [transcript.name, transcript] as const))(
+    '%s',
+    async (_, transcript) => {
+      for (const [{ at, expected }, told] of await playAlertTranscript(own, transcript, true))
+        expect(messagesIn(told), at).toEqual(messagesIn(expected ?? []))
+    },
+  )
+})

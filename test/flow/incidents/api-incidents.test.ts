@@ -1,7 +1,6 @@
 /** Monitor status and incident actions in the API. */
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { hourMs, isoTime } from '../../../common/durations.ts'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
 import { insertSelfChecks, recordHealthEvidence } from '../../../coordinator/store/fleet/ingest.ts'
 import { type Ask, startTestApi, type TestApi } from '../../support/api.ts'
@@ -344,39 +343,36 @@ test('deleting a monitor ends its incident', async () => {
   expect((await ask('GET', `/v1/pages/${incident.pageId}`)).body.state).toBe('cancelled')
 })
 
-test('a recovering monitor shows since when tests pass and when the incident closes, matching the SMS', async () => {
+test('a new outage alerts after an acknowledged one, and the third within an hour shows as flapping', async () => {
   const monitor = await WatchedMonitor.create(api)
-  const recovery = async () => (await api.operator('GET', `/v1/monitors/${monitor.id}`)).body.recovery
-  const heard = () => api.admin`update pages set state = 'accepted' where customer_id = ${monitor.customerId}`
-  const told = { tookS: 0, cause: 'open' } as const
+  const read = async () => (await api.operator('GET', `/v1/monitors/${monitor.id}`)).body
+  const deliver = () =>
+    api.admin`update pages set state = 'accepted' where customer_id = ${monitor.customerId}`
+  const everywhere = async (outcome: 'ok' | 'timeout', inS: number) => {
+    const proved = { controls: [monitor.selfCheck(-inS - 5)] }
+    for (const [index, cause] of (['open', 'retest'] as const).entries())
+      for (const region of ['eu', 'us', 'ap'])
+        await monitor.report(
+          region,
+          [{ outcome, agoS: -inS - index, tookS: 0, cause, attempt: index + 1 }],
+          proved,
+        )
+    await monitor.judge()
+    await deliver()
+  }
   await monitor.goDown()
-  await heard()
-  expect(await recovery()).toBeNull()
+  await deliver()
   await monitor.recover()
-  expect(await recovery()).toBeNull()
-  // This is the third notification within an hour, so the incident stays open until tests keep passing and
-  // the flapping limit allows a fourth.
-  const proved = { controls: [monitor.selfCheck(-300)] }
-  await monitor.report('eu', [{ outcome: 'timeout', agoS: -200, ...told }], proved)
-  await monitor.judge()
-  await monitor.report(
-    'eu',
-    [{ outcome: 'timeout', agoS: -201, ...told, cause: 'retest', attempt: 2 }],
-    proved,
-  )
-  await monitor.report(
-    'us',
-    [{ outcome: 'timeout', agoS: -200, ...told, ...(await monitor.job('us')) }],
-    proved,
-  )
-  await monitor.judge()
-  await heard()
-  for (const region of ['eu', 'us', 'ap'])
-    await monitor.report(region, [{ outcome: 'ok', agoS: -260, ...told }])
-  await monitor.judge()
-  const [, allClear, unstable] = await monitor.pages()
-  const { incident } = (await monitor.state()).state
-  const closes_at = isoTime(Number(allClear?.created_at) + hourMs)
-  expect(await recovery()).toEqual({ since: isoTime(Number(incident?.well_since_ms)), closes_at })
-  expect(unstable?.text).toContain(`, down again, no UP before ${closes_at.slice(11, 16)}: `)
+  await deliver()
+  await monitor.goDownAgain()
+  await deliver()
+  await api.operator('POST', `/v1/incidents/${(await read()).incident_id}/acknowledge`)
+  await everywhere('ok', 220)
+  await everywhere('timeout', 280)
+  const keywords = (await monitor.pages()).map(({ text }) => String(text).split(' ')[0])
+  expect(keywords).toEqual(['DOWN', 'UP', 'DOWN', 'UP', 'UNSTABLE'])
+  const shown = await read()
+  expect(shown).toMatchObject({ decision: 'down', decision_reason: 'flapping', recovery: null })
+  const incident = await api.operator('GET', `/v1/incidents/${shown.incident_id}`)
+  expect(incident.body).toMatchObject({ flapping: true, acknowledged_at: null })
 })

@@ -125,7 +125,7 @@ describe('a past outage, reported one result at a time while another region stay
     ])
   })
 
-  test('that was many outages sends at most two notifications an hour, and logs the rest', async () => {
+  test('that was many outages reports two at once, and the rest together', async () => {
     const monitor = await WatchedMonitor.create(own, {
       regions: ['eu', 'us'],
       settings: { quorum: 1, mode: 'fast' },
@@ -141,7 +141,10 @@ describe('a past outage, reported one result at a time while another region stay
     expect(await kinds(monitor)).toEqual(['past', 'past'])
     const told = await count(monitor, 'opened')
     expect(told).toBeGreaterThan(3)
-    expect(await count(monitor, 'page_suppressed_by_flapping')).toBe(told - 2)
+    await monitor.passTime(15 * 60)
+    await sendDue(monitor)
+    expect(await kinds(monitor)).toEqual(Array(told).fill('past'))
+    expect((await monitor.pages()).filter(({ merged_into }) => merged_into === null)).toHaveLength(3)
     expect(await count(monitor, 'resolved')).toBe(told)
   })
 })
@@ -168,7 +171,7 @@ describe('several outages in one offline period', () => {
     expect((await monitor.state()).state).toMatchObject({ decision: 'up', late: null })
   })
 
-  test('are also reported alongside an ongoing outage, but only logged after two notifications', async () => {
+  test('are also reported alongside an ongoing outage, as updates', async () => {
     const monitor = await WatchedMonitor.create(own)
     const tell = async (region: string, fates: string, phaseMin: number) => {
       await monitor.report(region, spooled(monitor, fates, phaseMin), { controls: controlsOf(monitor) })
@@ -183,7 +186,9 @@ describe('several outages in one offline period', () => {
     expect(await kinds(monitor)).toEqual(['down', 'past'])
     await tell('ap', 'xxx...xxx.....xxxxxxx', 13)
     expect(await kinds(monitor)).toEqual(['down', 'past'])
-    expect(await count(monitor, 'page_suppressed_by_flapping')).toBe(1)
+    await monitor.passTime(300)
+    await sendDue(monitor)
+    expect(await kinds(monitor)).toEqual(['down', 'past', 'past'])
     const since = (await monitor.incidents()).map(({ since_at, resolved_at }) => [
       Math.round(minuteOf(monitor, since_at)),
       resolved_at === null,

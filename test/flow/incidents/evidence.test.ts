@@ -145,7 +145,7 @@ describe.each([
         opened_ms: 0,
         asked_ms: 0,
       }
-      const both = { ...confirmation(150), incident: { ...incident, flapping: false, well_since_ms: null } }
+      const both = { ...confirmation(150), incident }
       expect((await startsOf('eu', both)).at(-1)).toBe(225)
     })
 

@@ -166,7 +166,7 @@ describe('an outage of several monitors of one mail system', () => {
     await recover(imap)
     expect(sent).toHaveLength(1)
     await recover(smtp)
-    expect(told()).toEqual(['DOWN Acme mail: SMTP', 'UP Acme mail'])
+    expect(told()).toEqual(['DOWN Acme mail: SMTP', 'UP Acme mail: IMAP, SMTP'])
   })
 
   test('gives a webhook the events of each incident at once', async () => {
@@ -260,21 +260,6 @@ describe('a monitor that still fails after the incident that alerted', () => {
     expect(sent.slice(1)).toEqual([expect.stringMatching(/^DOWN Acme mail.*IMAP.*SMTP/)])
     await recover(imap)
     expect(told().slice(2)).toEqual(['UP Acme mail'])
-  })
-
-  test('is reported even though that incident stays open because it is flapping and its recovery is pending', async () => {
-    const [smtp, imap] = await two()
-    await fail(smtp)
-    await recover(smtp)
-    await failLater(smtp)
-    await fail(imap)
-    expect(told()).toEqual(['DOWN Acme mail: SMTP', 'UP Acme mail', 'UNSTABLE Acme mail'])
-    for (const region of ['eu', 'us', 'ap'])
-      await smtp.report(region, [{ outcome: 'ok', agoS: -250, tookS: 0, cause: 'open' }])
-    await smtp.judge()
-    expect(await smtp.events()).toContain('all_clear_waits')
-    await work(imap, 120)
-    expect(sent.at(-1)).toMatch(/^DOWN Acme mail since .*: IMAP: .*; SMTP unknown/)
   })
 
   test('is reported at once if that incident was closed manually', async () => {

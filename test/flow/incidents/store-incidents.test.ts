@@ -1,13 +1,11 @@
-/** Opening, confirming and changing incidents, and what counts towards the flapping limit. */
+/** Opening, confirming and changing incidents, and what counts towards flapping. */
 
 import { describe, expect, test } from 'vitest'
 import { saveProgress } from '../../../coordinator/store/alerts/escalations.ts'
-import { cancelNotifications } from '../../../coordinator/store/alerts/outbox.ts'
-import { readNotified } from '../../../coordinator/store/incidents/customer-notified.ts'
+import { readEarlierOutages } from '../../../coordinator/store/incidents/earlier-outages.ts'
 import {
   codeIsFree,
   confirmIncident,
-  endIncidentSeries,
   insertIncident,
   insertIncidentEvents,
   setIncidentCause,
@@ -47,8 +45,6 @@ describe('an incident', () => {
     const times = { since_at: nowMs - 5000, last_good_at: nowMs - 9000 }
     await confirmIncident(stage.sql, { ...named(id), ...times, flapping: true, cause, vantages: [] })
     expect(await read(id)).toMatchObject({ kind: 'down', flapping: true, ...times })
-    await endIncidentSeries(stage.sql, customerId(), id)
-    expect(await read(id)).toMatchObject({ kind: 'down', flapping: false })
   })
 
   test.each([
@@ -134,7 +130,12 @@ describe('an unconfirmed incident', () => {
   test('can be marked as corroborated with a cause, and unmarked again', async () => {
     const cause = { outcome: 'timeout', place: 'our_side', text: 'our probe unproven' } as const
     const id = await open('unconfirmed')
-    await corroborateIncident(stage.sql, named(id), { at_ms: 1_800_000_000_000, cause, vantages: [] })
+    await corroborateIncident(stage.sql, named(id), {
+      at_ms: 1_800_000_000_000,
+      cause,
+      vantages: [],
+      flapping: false,
+    })
     expect(await read(id)).toMatchObject({
       witnessed_at: 1_800_000_000_000,
       cause: { text: 'our probe unproven' },
@@ -185,34 +186,11 @@ describe('an unconfirmed incident', () => {
   })
 })
 
-describe('the flapping limit', () => {
-  const notices = async () => (await readNotified(stage.sql, { ...stage.key, incident_id: null })).notified_ms
-
-  test('counts one notification for all steps and recipients, unless nobody gets it', async () => {
-    const id = await open()
-    await addNotification(id, { kind: 'unconfirmed' })
-    await addNotification(id, { kind: 'fleet' })
-    expect(await notices()).toEqual([])
-    const alerts = [await addNotification(id), await addNotification(id, { recipient: 'b', step: 1 })]
-    const told = await notices()
-    expect(told).toHaveLength(1)
-    expect(Math.abs((told[0] ?? 0) - (await stage.nowMs()))).toBeLessThan(60_000)
-    await cancelNotifications(stage.sql, alerts)
-    expect(await notices()).toEqual([])
-    await addNotification(id, { kind: 'resolved' })
-    await addNotification(id, { kind: 'past' })
-    expect(await notices()).toHaveLength(2)
-  })
-
-  test.each([
-    [true, 0],
-    [false, 2],
-  ])('excludes an incident only if it was closed manually: %s', async (byHand, count) => {
-    const id = await open()
-    await addNotification(id)
-    expect(await notices()).toHaveLength(1)
-    await close(id, byHand)
-    await addNotification(id, { kind: 'resolved' })
-    expect(await notices()).toHaveLength(count)
-  })
+test.each([
+  ['a confirmed outage counts', 'down', false, 1],
+  ['one that was closed manually does not count', 'down', true, 0],
+  ['an unconfirmed incident that alerted nobody does not count', 'unconfirmed', false, 0],
+] as const)('%s towards flapping', async (_, kind, byHand, count) => {
+  await close(await open(kind), byHand)
+  expect(await readEarlierOutages(stage.sql, stage.key)).toHaveLength(count)
 })

@@ -7,8 +7,6 @@ import { reviewAlertsNext } from '../../../coordinator/flow/alerts/engine.ts'
 import { inTransaction } from '../../../coordinator/flow/context.ts'
 import { endIncidentByHand } from '../../../coordinator/flow/incidents/incident.ts'
 import { reviewAfterEdit } from '../../../coordinator/store/alerts/reviews.ts'
-import { lockMonitor } from '../../../coordinator/store/incidents/evaluation.ts'
-import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
 import {
   endMaintenanceWindow,
   insertMaintenanceWindow,
@@ -90,13 +88,6 @@ async function kinds(monitor: WatchedMonitor): Promise<string[]> {
   return (await monitor.pages()).map(({ kind, step }) => `${kind} ${step}`)
 }
 
-/** How many notifications of the last hour count towards the flapping limit. */
-async function notices(monitor: WatchedMonitor): Promise<number> {
-  const claimed = await lockMonitor(monitor.sql, monitor.customerId, monitor.id)
-  if (claimed === null) throw new Error('the monitor has no state')
-  return (await loadEvidence(monitor.sql, claimed)).notified_ms.length
-}
-
 /** Marks all of the monitor's notifications as sent. */
 const arrive = (monitor: WatchedMonitor) => own.admin`
   update pages set state = 'accepted'
@@ -161,60 +152,6 @@ describe('an incident that opens in maintenance', () => {
     await arrive(monitor)
     await monitor.recover()
     expect(await kinds(monitor)).toEqual(['down 0', 'resolved 0'])
-  })
-
-  test('and outlasts it counts towards flapping when its alert is sent', async () => {
-    const { monitor, end } = await inMaintenance()
-    await monitor.goDown()
-    expect(await notices(monitor)).toBe(0)
-    await end()
-    await reviewAlerts(monitor.context)
-    expect(await notices(monitor)).toBe(1)
-    await arrive(monitor)
-    await monitor.recover()
-    expect(await notices(monitor)).toBe(2)
-    await monitor.goDownAgain()
-    expect(await monitor.incidents()).toMatchObject([{ flapping: false }, { flapping: true }])
-  })
-
-  test('and ends in it closes at once, even after two notifications within the hour', async () => {
-    const { monitor, end } = await inMaintenance({}, { beginsInMs: hourMs })
-    await monitor.goDown()
-    await arrive(monitor)
-    await monitor.recover()
-    expect(await notices(monitor)).toBe(2)
-    await arrive(monitor)
-    await own.admin`
-      update maintenance_windows set schedule = jsonb_set(schedule, '{starts_ms}', '0')
-      where customer_id = ${monitor.customerId}`
-    await monitor.goDownAgain()
-    expect(await monitor.incidents()).toMatchObject([{}, { kind: 'down', flapping: true, resolved_at: null }])
-    expect(await monitor.escalations()).toMatchObject([{}, { held: true }])
-    const passed = { outcome: 'ok', agoS: -260, tookS: 0, cause: 'open' } as const
-    for (const region of ['eu', 'us', 'ap']) await monitor.report(region, [passed])
-    await monitor.judge()
-    expect(await monitor.incidents()).toMatchObject([{}, { flapping: true, resolved_at: expect.any(Number) }])
-    await end()
-    expect(await kinds(monitor)).toEqual(['down 0', 'resolved 0'])
-  })
-
-  test('and outlasts it stops counting as flapping once the earlier notifications are an hour old', async () => {
-    const { monitor, end } = await inMaintenance({}, { beginsInMs: hourMs })
-    await monitor.goDown()
-    await arrive(monitor)
-    await monitor.recover()
-    await own.admin`
-      update maintenance_windows set schedule = jsonb_set(schedule, '{starts_ms}', '0')
-      where customer_id = ${monitor.customerId}`
-    await monitor.goDownAgain()
-    await own.admin`update pages set created_at = created_at - interval '1 hour'
-      where customer_id = ${monitor.customerId}`
-    await own.admin`update monitor_states set judge_at = now() where monitor_id = ${monitor.id}`
-    await monitor.judge()
-    expect(await monitor.incidents()).toMatchObject([{}, { flapping: false, resolved_at: null }])
-    await end()
-    await reviewAlerts(monitor.context)
-    expect((await monitor.pages()).at(-1)?.text).not.toContain('UNSTABLE')
   })
 
   test('and is acknowledged in it: nobody is alerted afterwards', async () => {

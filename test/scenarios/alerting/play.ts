@@ -253,7 +253,7 @@ class Player {
           monitor_kind: 'smtp',
           flapping: false,
         },
-        ...{ down_ms: from, corroborated_ms: null, put_off: null, notified_ms: [] },
+        ...{ down_ms: from, corroborated_ms: null, put_off: null, is_suspected: false },
       },
     }
   }

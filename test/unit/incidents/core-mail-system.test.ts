@@ -23,7 +23,6 @@ const failing = (kind: Member['kind'], changes: Partial<NonNullable<Member['inci
     passed_ms: nowMs - 20 * minuteMs,
     incident: {
       kind: 'down',
-      returns: false,
       since_ms: nowMs - 10 * minuteMs,
       down_ms: nowMs - 6 * minuteMs,
       ...changes,

@@ -60,8 +60,6 @@ const evidence = (locations: LocationEvidence[], late_since_ms: number | null = 
     pool: [],
     observing_since_ms: at(-99_999),
     late_since_ms,
-    notified_ms: [],
-    incident_notified: true,
   },
 })
 const up: MonitorState = {

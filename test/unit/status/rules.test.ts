@@ -11,7 +11,7 @@ import type { Update, UpdateState } from '../../../coordinator/core/status/updat
 
 const nowMs = Date.parse('2026-11-23T12:00:00Z')
 const up: Evaluated = {
-  ...{ decision: 'up', recovering: false, paused: false, period_s: 60, timeout_s: 60 },
+  ...{ decision: 'up', paused: false, period_s: 60, timeout_s: 60 },
   ...{ evaluate_ms: nowMs, tested_ms: nowMs },
 }
 
@@ -20,7 +20,6 @@ test.each<[Partial<Evaluated>, Status]>([
   [{ decision: 'slow' }, 'degraded'],
   [{ decision: 'partial' }, 'degraded'],
   [{ decision: 'down' }, 'outage'],
-  [{ decision: 'down', recovering: true }, 'degraded'],
   [{ decision: 'suspected' }, 'unknown'],
   [{ decision: 'unconfirmed' }, 'unknown'],
   [{ decision: 'pending' }, 'unknown'],

@@ -4,12 +4,11 @@ import type { Monitor } from '../../../coordinator/web/api/resources.ts'
 import { monitorFacts } from '../../../coordinator/web/text/configuration.ts'
 import { eventText } from '../../../coordinator/web/text/events.ts'
 import { placeMeaning } from '../../../coordinator/web/text/failure-stages.ts'
-import { recoverySentence, resolvesItself } from '../../../coordinator/web/text/incidents.ts'
 import { targetName } from '../../../coordinator/web/text/kinds.ts'
 import { statusReason, verdictReason } from '../../../coordinator/web/text/reasons.ts'
 import { timeToAlertSentence } from '../../../coordinator/web/text/time-to-alert.ts'
 import { outcomeMark, statusMark, verdictMark } from '../../../coordinator/web/text/verdicts.ts'
-import { at, nightMs, sampleIncident, sampleMonitor } from '../../support/web-samples.ts'
+import { at, sampleMonitor } from '../../support/web-samples.ts'
 
 const decisions = ['up', 'slow', 'suspected', 'partial', 'down', 'unconfirmed', 'pending'] as const
 const verdicts = ['pass', 'slow', 'fail', 'abstain', 'no_data'] as const
@@ -29,9 +28,8 @@ const reasons = ['no_return_yet', 'first_return', 'all_well', 'mail_is_slow', 'f
 
 describe.each(['smtp', 'imap', 'pop3'] as const)('of %s', (kind) => {
   test('no text applies only to round trips', () => {
-    const recovery = { since: at(300), closes_at: at(-1500) }
     const said = [
-      ...[...decisions, 'recovering' as const].map((status) => statusMark(status, kind)),
+      ...decisions.map((status) => statusMark(status, kind)),
       ...verdicts.map((verdict) => verdictMark(verdict, kind)),
       ...outcomes.map((outcome) => outcomeMark(outcome, kind)),
     ].flatMap(({ word, meaning }) => [word, meaning])
@@ -42,8 +40,6 @@ describe.each(['smtp', 'imap', 'pop3'] as const)('of %s', (kind) => {
       ...['opened', 'witnessed', 'passes_again', 'all_clear_waits', 'fails_again', 'resolved'].map(
         (type) => eventText({ type, detail: { flapping: true } }, kind).title,
       ),
-      recoverySentence(recovery, nightMs, kind),
-      resolvesItself(sampleIncident({ flapping: true }), null, nightMs, kind),
       timeToAlertSentence(sampleMonitor({ kind, decision: 'pending' })),
     ]
     const mails = [...said, ...others].filter((text) =>

@@ -16,7 +16,6 @@ import {
   failingSentence,
   incidentAnnouncements,
   incidentSpan,
-  resolvesItself,
 } from '../../../coordinator/web/text/incidents.ts'
 import { routeMark, routeName, routeNote } from '../../../coordinator/web/text/mail-routes.ts'
 import { plainFacts } from '../../../coordinator/web/text/plain-facts.ts'
@@ -103,31 +102,14 @@ describe('the headline', () => {
     return plain([text, rest, tone].filter((part) => part !== null).join(' | '))
   }
 
-  it('does not say down for a flapping monitor, unless another is down', () => {
+  it('says that a flapping monitor is down again, unless another is down', () => {
     const onAndOff = sampleIncident({ monitor_id: 'm0', flapping: true })
     expect(say(['down', 'up'], [onAndOff])).toBe(
-      '1 monitor has been flapping since 03:12 UTC (14 min) | The other is up | bad',
+      '1 monitor has been down again since 03:12 UTC (14 min) | The other is up | bad',
     )
     expect(say(['down', 'down'], [onAndOff, sampleIncident({ monitor_id: 'm1' })])).toContain(
       'Both monitors are down, the first since',
     )
-  })
-
-  it('does not say down for a recovered monitor whose recovery notification is pending', () => {
-    const recovery = { since: at(300), closes_at: at(-1500) }
-    const monitors = [sampleMonitor({ decision: 'down', recovery }), sampleMonitor({ id: 'm2' })]
-    const incident = sampleIncident({ flapping: true })
-    const { text, rest, tone } = statusSentence(countsOf(monitors, [incident], nightMs), nightMs)
-    expect([plain(text), rest, tone]).toEqual([
-      '1 monitor has been recovering since 03:21 UTC (5 min)',
-      'The other is up',
-      'warn',
-    ])
-    expect(tabTitle(countsOf(monitors, [], nightMs), true)).toBe('Mailscout')
-    expect(plain(resolvesItself(incident, recovery, nightMs))).toBe(
-      'Mail has been working since 03:21 UTC. The incident resolves at 03:51 UTC if tests keep passing.',
-    )
-    expect(resolvesItself(incident, null, nightMs)).toContain('after at least 30 minutes without failures')
   })
 
   it.each<[Decision[], string]>([
@@ -223,9 +205,9 @@ describe('the text of an incident', () => {
     const over = sampleIncident({ resolved_at: at(14), outage: { ...bounds, latest_end_at: at(254) } })
     expect(plain(incidentSpan(over, nightMs))).toBe('Down from 03:12 UTC to 03:22 UTC (10 min)')
   })
-  it('describes an unstable monitor as flapping', () => {
+  it('describes a flapping monitor as down again', () => {
     expect(plain(incidentSpan(sampleIncident({ flapping: true }), nightMs))).toBe(
-      'Flapping since 03:12 UTC (14 min)',
+      'Down again since 03:12 UTC (14 min)',
     )
   })
   it('announces an opening, an acknowledgement and the end, and nothing that is long over', () => {

@@ -1,6 +1,6 @@
 /** An incident as a card: what failed, where, who knows, and the actions. */
 import { asSentence } from '../../api/problem.ts'
-import type { Incident, Monitor } from '../../api/resources.ts'
+import type { Incident } from '../../api/resources.ts'
 import { incidentHref, monitorHref } from '../../links.ts'
 import { IncidentActions } from '../../parts/incident-actions.tsx'
 import { Badge } from '../../parts/mark.tsx'
@@ -9,9 +9,9 @@ import { MonitorPath } from '../../path/picture.tsx'
 import { useNow } from '../../state/hooks.ts'
 import { acknowledgementFor } from '../../state/incident-groups.ts'
 import { useMonitor } from '../../state/monitors.ts'
-import { recoveryOf, showsCustomers } from '../../state/select.ts'
+import { showsCustomers } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
-import { failingSentence, incidentSpan, recoverySentence } from '../../text/incidents.ts'
+import { failingSentence, incidentSpan } from '../../text/incidents.ts'
 import { maintenanceMark } from '../../text/maintenance.ts'
 import { type Mark, statusMark } from '../../text/verdicts.ts'
 import { WhoKnows } from './who-knows.tsx'
@@ -20,24 +20,18 @@ import { WhoKnows } from './who-knows.tsx'
 export function useIncidentMarks(incident: Incident): {
   mark: Mark
   maintenance: Mark | null
-  recovery: Monitor['recovery']
-  kind: Monitor['kind']
 } {
   const now = useNow()
-  const { state } = useSession()
   const { monitor } = useMonitor(incident.monitor_id, incident.resolved_at === null)
-  const recovery = recoveryOf(state, incident)
   const maintenance =
     monitor === undefined || incident.resolved_at !== null ? null : maintenanceMark(monitor, now)
-  const kind = incident.monitor_kind
-  const mark = statusMark(recovery === null ? incident.kind : 'recovering', kind)
-  return { mark, maintenance, recovery, kind }
+  return { mark: statusMark(incident.kind, incident.monitor_kind), maintenance }
 }
 
 export function IncidentCard({ incident, hasPath = false }: { incident: Incident; hasPath?: boolean }) {
   const session = useSession()
   const now = useNow()
-  const { mark, maintenance, recovery, kind } = useIncidentMarks(incident)
+  const { mark, maintenance } = useIncidentMarks(incident)
   return (
     <article class={`incident tone-${(maintenance ?? mark).tone}`}>
       <header class="incident-head">
@@ -52,8 +46,8 @@ export function IncidentCard({ incident, hasPath = false }: { incident: Incident
           {incident.code}
         </a>
       </header>
-      {recovery === null ? <Trouble incident={incident} /> : <p>{recoverySentence(recovery, now, kind)}</p>}
-      {hasPath && recovery === null && <MonitorPath id={incident.monitor_id} />}
+      <Trouble incident={incident} />
+      {hasPath && <MonitorPath id={incident.monitor_id} />}
       <footer class="incident-foot">
         <div>
           <WhoKnows incidents={[incident]} />
@@ -65,7 +59,7 @@ export function IncidentCard({ incident, hasPath = false }: { incident: Incident
   )
 }
 
-/** Why the incident was opened. Hidden once tests pass again. */
+/** Why the incident was opened. */
 function Trouble({ incident }: { incident: Incident }) {
   const { cause, vantages } = incident
   const regions = vantages.filter(({ verdict }) => verdict === 'fail').map(({ region }) => region)

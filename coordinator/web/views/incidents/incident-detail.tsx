@@ -18,7 +18,7 @@ import { useSession } from '../../state/session.tsx'
 import { outageText } from '../../text/availability.ts'
 import { eventText } from '../../text/events.ts'
 import { placeMeaning } from '../../text/failure-stages.ts'
-import { failingSentence, incidentSpan, recoverySentence } from '../../text/incidents.ts'
+import { failingSentence, incidentSpan } from '../../text/incidents.ts'
 import { clockTime, dayOf, timeOf } from '../../text/time.ts'
 import { evaluatedStatusMark } from '../../text/verdicts.ts'
 import { IncidentChanges } from '../domains/changes.tsx'
@@ -45,7 +45,8 @@ function LoadedIncident({ incident }: { incident: Incident }) {
   const { api, state, dispatch } = session
   const now = useNow()
   const failing = failingSentence(incident)
-  const { mark, maintenance, recovery, kind } = useIncidentMarks(incident)
+  const { mark, maintenance } = useIncidentMarks(incident)
+  const kind = incident.monitor_kind
   const notifications = notificationsOf(state, incident.id)
   const [notificationsLoading] = useLoad(async () => {
     const { items } = await api.list<Notification>(
@@ -77,7 +78,6 @@ function LoadedIncident({ incident }: { incident: Incident }) {
           )}
           <p class="quiet num">{incidentSpan(incident, now)}</p>
           {failing !== null && <p>{failing}</p>}
-          {recovery !== null && <p>{recoverySentence(recovery, now, kind)}</p>}
         </div>
         <div class="head-action">
           <IncidentActions incident={incident} />

@@ -3,7 +3,7 @@ import type { Incident } from '../../api/resources.ts'
 import { incidentHref, monitorHref } from '../../links.ts'
 import { StateShape } from '../../parts/mark.tsx'
 import { useNow } from '../../state/hooks.ts'
-import { incidentSpan, recoverySentence } from '../../text/incidents.ts'
+import { incidentSpan } from '../../text/incidents.ts'
 import { Acknowledgement, useIncidentMarks } from './incident-card.tsx'
 
 /** With `named`, the row includes the monitor's name. */
@@ -17,7 +17,7 @@ export function IncidentRow({
   customer?: string | undefined
 }) {
   const now = useNow()
-  const { mark, maintenance, recovery, kind } = useIncidentMarks(incident)
+  const { mark, maintenance } = useIncidentMarks(incident)
   const shown =
     incident.resolved_at === null ? (maintenance ?? mark) : ({ tone: 'idle', shape: 'check' } as const)
   return (
@@ -37,11 +37,7 @@ export function IncidentRow({
           <span class="num">{incidentSpan(incident, now)}</span>
           {maintenance !== null && <> · {maintenance.word}</>}
         </p>
-        <p class="quiet incident-cause">
-          {recovery !== null
-            ? recoverySentence(recovery, now, kind)
-            : incident.cause !== null && asSentence(incident.cause.text)}
-        </p>
+        <p class="quiet incident-cause">{incident.cause !== null && asSentence(incident.cause.text)}</p>
         <Acknowledgement incident={incident} />
       </div>
     </li>

@@ -13,11 +13,11 @@ import { ago, howLong, seconds, timeOf } from '../../text/time.ts'
 import { statusMark, statusOf } from '../../text/verdicts.ts'
 
 export function MonitorFigures({ monitor }: { monitor: Monitor }) {
-  const { kind, pause, recovery } = monitor
+  const { kind, pause } = monitor
   const now = useNow()
   const summary = useSummaries([monitor]).get(monitor.id)
   const incident = useSession().state.incidents.get(monitor.incident_id ?? '')
-  const since = pause?.since ?? recovery?.since ?? incident?.since_at ?? monitor.decision_since
+  const since = pause?.since ?? incident?.since_at ?? monitor.decision_since
   const lastTest = summary?.recent_tests.at(-1)
   return (
     <section class="panel stack" aria-label="Key figures">
