@@ -35,6 +35,11 @@ export type Journal = {
   sequences(): { sequence: Sequence; bootId: string }[]
   saveSequence(sequence: Sequence): void
   dropSequence(monitorId: string): void
+  /**
+   * Frees the used slots of these monitors that lie in the future, because the clock was set back. Returns
+   * the monitors that had any.
+   */
+  freeFutureSlots(monitorIds: readonly string[], nowMs: number): Set<string>
   /** Deletes tests that ended more than a day ago. */
   prune(nowMs: number): void
 }
@@ -55,6 +60,9 @@ export function createJournal(options: { store: Store; bootId: string }): Journa
   const selectOpen = database.prepare('SELECT trip, boot_id FROM tests WHERE ended_at IS NULL ORDER BY id')
   const selectPast = database.prepare('SELECT * FROM tests WHERE id = ? AND ended_at IS NOT NULL')
   const setReturned = database.prepare('UPDATE tests SET returned = 1 WHERE id = ?')
+  const freeSlots = database.prepare(`
+    UPDATE tests SET slot = NULL, slot_at = NULL
+    WHERE monitor_id IN (SELECT value FROM json_each(?)) AND slot_at > ? RETURNING monitor_id`)
   const removeOld = database.prepare('DELETE FROM tests WHERE ended_at < ?')
 
   return {
@@ -96,6 +104,8 @@ export function createJournal(options: { store: Store; bootId: string }): Journa
       }
     },
     markReturned: (id) => void setReturned.run(id),
+    freeFutureSlots: (monitorIds, nowMs) =>
+      new Set(freeSlots.all(JSON.stringify(monitorIds), nowMs).map((row) => String(row.monitor_id))),
     ...sequenceJournal(database, bootId),
     // Keep tests an hour longer than late replies are accepted, so that the two limits cannot race.
     prune: (nowMs) => void removeOld.run(nowMs - lateMailMsMax - hourMs),

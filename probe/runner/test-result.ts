@@ -39,7 +39,8 @@ export function resultOf(
     job_id: order.jobId,
     attempt: order.attempt,
     first_test_id: order.firstTestId,
-    slot: order.slot?.number ?? null,
+    // The number is negative if the clock was set back to before the monitor was created.
+    slot: order.slot !== null && order.slot.number >= 0 ? order.slot.number : null,
     slot_at: order.slot?.atMs ?? null,
     started_at: state.startedAt.wallMs,
     sent_at: state.sent === null || state.course.kind === 'check' ? null : wallOf(state, state.sent.at),

@@ -22,7 +22,7 @@ import { Timetable } from './timetable.ts'
 export type SchedulerOptions = {
   runtime: Runtime
   assignments: AssignmentSet
-  journal: Pick<Journal, 'prune'>
+  journal: Pick<Journal, 'prune' | 'freeFutureSlots'>
   tests: RunningTests
   sequences: Sequences
   controls: SelfCheckRounds
@@ -131,12 +131,25 @@ export class Scheduler {
     this.#wakeAtMs = Number.NaN
     if (!this.#running) return
     const { wallMs, monotonicMs } = this.#now()
+    if (this.#timetable.mayHaveGoneBack(wallMs)) this.#repeatFutureSlots(wallMs)
     this.#startSlots({ wallMs, monotonicMs })
     this.#startRetests()
     this.#options.tests.wake(monotonicMs)
     this.#startSelfChecks()
     this.#prune()
     this.sleep()
+  }
+
+  /** Otherwise nothing would be tested until the clock has caught up. Ended assignments stay ended. */
+  #repeatFutureSlots(nowMs: number): void {
+    const { assignments, journal } = this.#options
+    const open = assignments.current().assignments.filter(({ last_slot }) => last_slot === null)
+    try {
+      const monitorIds = open.map(({ plan }) => plan.monitor_id)
+      this.#timetable.repeat(journal.freeFutureSlots(monitorIds, nowMs), nowMs)
+    } catch (error) {
+      this.#logUnwritten(error)
+    }
   }
 
   #startSlots({ wallMs, monotonicMs }: Instant): void {

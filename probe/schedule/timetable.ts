@@ -45,6 +45,8 @@ export class Timetable {
   #generations = new Map<string, Assignment[]>()
   /** When each monitor's latest slot was due, so a newer assignment arriving late does not rerun it. */
   #newestMs = new Map<string, number>()
+  /** The assignments that apply even before their first slot, because the clock was set back. */
+  #repeated = new Set<string>()
   #queue = new Heap<Entry>()
   #askedMs = Number.NEGATIVE_INFINITY
   #missed = 0
@@ -61,7 +63,11 @@ export class Timetable {
   }
 
   /** Replaces the assignments. One that was already known continues from its current slot. */
-  replace(assignments: readonly Assignment[], nowMs: number): void {
+  replace(given: readonly Assignment[], nowMs: number): void {
+    this.#repeated = new Set(given.map(({ id }) => id).filter((id) => this.#repeated.has(id)))
+    const assignments = given.map((one) =>
+      this.#repeated.has(one.id) ? { ...one, first_slot: Number.NEGATIVE_INFINITY } : one,
+    )
     const before = this.#entries
     this.#entries = new Map()
     this.#generations = Map.groupBy(assignments, (assignment) => assignment.plan.monitor_id)
@@ -77,6 +83,22 @@ export class Timetable {
     }
   }
 
+  /** Whether the clock was set back since the last call of `due`. Before the first, that is unknown. */
+  mayHaveGoneBack(nowMs: number): boolean {
+    return this.#askedMs === Number.NEGATIVE_INFINITY || nowMs < this.#askedMs - slotLateMsMax
+  }
+
+  /** Goes on testing these monitors from `nowMs`, although they were already tested at later times. */
+  repeat(monitorIds: ReadonlySet<string>, nowMs: number): void {
+    if (monitorIds.size === 0) return
+    for (const monitorId of monitorIds) {
+      this.#newestMs.delete(monitorId)
+      for (const { id, last_slot } of this.#generations.get(monitorId) ?? [])
+        if (last_slot === null) this.#repeated.add(id)
+    }
+    this.replace([...this.#generations.values()].flat(), nowMs)
+  }
+
   /** The assignment under which this probe tests the monitor at this time, if any. */
   assignmentOf(monitorId: string, atMs: number): Assignment | undefined {
     return (this.#generations.get(monitorId) ?? [])
@@ -89,8 +111,8 @@ export class Timetable {
 
   /** Dequeues a limited number of due slots, earliest first. Each comes once, unless the clock goes back. */
   due(nowMs: number): DueSlot[] {
-    // After the clock is set back, no slot would otherwise start until it has caught up. The journal prevents
-    // slots from running twice.
+    // After the clock is set back, no slot would otherwise start until it has caught up. The journal decides
+    // which may run again.
     if (nowMs < this.#askedMs - slotLateMsMax) this.#restartFrom(nowMs)
     this.#askedMs = nowMs
     const due: DueSlot[] = []

@@ -107,6 +107,8 @@ export class MemoryDisk implements Journal {
   dropSequence(monitorId: string): void {
     this.#write(() => this.#sequences.delete(monitorId))
   }
+  /** Like a released probe, which waits until its clock has caught up. */
+  freeFutureSlots = (): Set<string> => new Set()
   prune(): void {}
 
   put(record: SpoolRecord): void {
@@ -155,6 +157,7 @@ export function openDisk(
   const { underWay, past, sequences, prune } = disk
   return {
     journal: {
+      freeFutureSlots: disk.freeFutureSlots,
       ...{ underWay, past, sequences, prune },
       begin: passing('begin', disk.begin),
       save: passing('save', disk.save),

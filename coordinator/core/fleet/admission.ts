@@ -115,13 +115,14 @@ const admitted = ({
 
 /**
  * A scheduled test must match its slot exactly. Re-tests and tests during an incident have no slot, and may
- * come after the last one.
+ * come after the last one. A probe whose clock was set back goes on testing, so by that clock a test may also
+ * come before the first.
  */
 function covers(assignment: HeldAssignment, result: TestResult): boolean {
-  if (result.cause !== 'slot') return result.started_at >= slotStartMs(assignment, assignment.first_slot)
-  if (result.slot === null || result.slot_at !== slotStartMs(assignment, result.slot)) return false
-  return (
-    result.slot >= assignment.first_slot &&
-    (assignment.last_slot === null || result.slot <= assignment.last_slot)
-  )
+  const { cause, slot, slot_at, started_at, clock_offset_ms } = result
+  const firstMs = slotStartMs(assignment, assignment.first_slot)
+  if (started_at < firstMs && started_at + (clock_offset_ms ?? 0) >= firstMs) return true
+  if (cause !== 'slot') return started_at >= firstMs
+  if (slot === null || slot_at !== slotStartMs(assignment, slot)) return false
+  return slot >= assignment.first_slot && (assignment.last_slot === null || slot <= assignment.last_slot)
 }

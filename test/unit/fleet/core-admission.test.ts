@@ -70,6 +70,7 @@ const job = { cause: 'job', slot: null, slot_at: null, generation: null } as con
 describe('a result is accepted', () => {
   test.each<[string, TestResult]>([
     ['of the first slot held', ofSlot(10)],
+    ['from before the first slot, by a clock that was set back', ofSlot(9, { clock_offset_ms: 1_800_000 })],
     ['of the last slot held', ofSlot(70)],
     [
       'of a re-test after the last slot',
