@@ -100,6 +100,23 @@ export function classifyAddress(address: string, policy: AddressPolicy): Address
   return name === undefined ? { kind: 'public' } : { kind: 'private', name }
 }
 
+const loopback = networks(['127.0.0.0/8', '::1/128'])
+const onSite = networks([
+  '10.0.0.0/8',
+  '100.64.0.0/10',
+  '169.254.0.0/16',
+  '172.16.0.0/12',
+  '192.168.0.0/16',
+  'fc00::/7',
+  'fe80::/10',
+])
+
+/** How far away an address is. Only `internet` needs an uplink. */
+export function scopeOf(address: string): 'host' | 'site' | 'internet' {
+  if (contains(loopback, unmapped(address))) return 'host'
+  return contains(onSite, unmapped(address)) ? 'site' : 'internet'
+}
+
 /** ::ffff:10.0.0.1 is 10.0.0.1 itself. */
 export const unmapped = (address: string): string =>
   isIP(address) === 6 && contains(mapped, address) ? embeddedIpv4(address) : address

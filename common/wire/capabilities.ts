@@ -28,6 +28,8 @@ export const capabilities = [
   'blocklist_codes',
   // Route checks of services, with `key_type` in their detail.
   'service_routes',
+  // `network_ok` in a result's detail.
+  'control_lookup',
 ] as const
 export type Capability = (typeof capabilities)[number]
 export type Capabilities = readonly Capability[]

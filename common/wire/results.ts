@@ -67,6 +67,9 @@ export const Certificate = strict({
 })
 export type Certificate = Static<typeof Certificate>
 
+/** The `stage` of a test that counts as not run because the probe's control look-up failed. */
+export const ownNetworkStage = 'own_network'
+
 export const ResultDetail = strict({
   /** The mail server's response, verbatim. */
   server_words: Type.Optional(Text),
@@ -112,6 +115,8 @@ export const ResultDetail = strict({
   hops: Type.Optional(Hops),
   /** The test failed after this time, as its follow-up went unanswered too. Capability `follow_ups`. */
   short_timeout_s: Type.Optional(Type.Integer({ minimum: 1, maximum: 7 * 86_400 })),
+  /** The probe has ruled out its own network as the cause of this failure. Capability `control_lookup`. */
+  network_ok: Type.Optional(Type.Boolean()),
 })
 export type ResultDetail = Static<typeof ResultDetail>
 

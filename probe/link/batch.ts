@@ -72,6 +72,7 @@ const detailOfCapability: Partial<Record<Capability, readonly (keyof ResultDetai
   deliverability: ['hops'],
   follow_ups: ['short_timeout_s'],
   service_routes: ['key_type'],
+  control_lookup: ['network_ok'],
 }
 
 export function withDetailFor<T extends { detail: ResultDetail }>(shared: Capabilities, report: T): T {

@@ -15,11 +15,15 @@ export function failureOf(error: unknown): Failure {
   return {
     ...evaluationOf(error),
     ...(error.category === 'deadline' ? { cutOff: true } : {}),
+    ...(isUnanswered(error) ? { silent: true } : {}),
     stages: [...error.stages],
     detail: detailOf(error),
     reached: reachOf(error),
   }
 }
+
+const isUnanswered = ({ stage, cause }: DialogueFailure): boolean =>
+  stage === 'connect' && (cause as NodeJS.ErrnoException | undefined)?.code !== 'ECONNREFUSED'
 
 /** `lookup` counts as reached only if a server was found by name. */
 export function reachOf({
@@ -59,7 +63,8 @@ function evaluationOf(error: DialogueFailure): Pick<Failure, 'outcome' | 'perman
 
 function failureBeforeDialogue(error: unknown): Failure {
   const failure = { stages: [], detail: { reason: bounded(errorMessage(error)) } }
-  if (isMailscoutError(error, 'DNS_UNAVAILABLE')) return { ...failure, outcome: 'dns', permanent: false }
+  if (isMailscoutError(error, 'DNS_UNAVAILABLE'))
+    return { ...failure, outcome: 'dns', permanent: false, silent: true }
   if (isMailscoutError(error, 'MAIL_HOST_NOT_FOUND') || isMailscoutError(error, 'MAIL_NOT_ACCEPTED')) {
     return { ...failure, outcome: 'dns', permanent: true }
   }

@@ -7,6 +7,7 @@ import { createResolver, smtpPort } from '../../common/smtp/mx.ts'
 import type { CheckerOptions } from '../checks/checker.ts'
 import { checkService } from '../checks/service.ts'
 import type { ProbeConfig } from '../config.ts'
+import type { LookUp } from '../control-lookups.ts'
 import type { Identity } from '../link/identity.ts'
 import { Port25 } from '../port-25.ts'
 import { credentialsOf } from '../relay/credentials.ts'
@@ -25,7 +26,13 @@ export type MailAccessOptions = {
   sign?: Sign
 }
 
-export type MailAccess = { runner: Runner; findRoutes: RouteCheck; port25: Port25; relay: Relay | undefined }
+export type MailAccess = {
+  runner: Runner
+  findRoutes: RouteCheck
+  lookUp: LookUp
+  port25: Port25
+  relay: Relay | undefined
+}
 
 export function mailAccess(options: MailAccessOptions): MailAccess {
   const { runtime, identity, config, store, passwordOf, sign } = options
@@ -61,6 +68,7 @@ export function mailAccess(options: MailAccessOptions): MailAccess {
       notePort25: port25.note,
     }),
     findRoutes: createRouteCheck({ runtime, resolver }),
+    lookUp: resolver.resolve4,
     port25,
     relay,
   }

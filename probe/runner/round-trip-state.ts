@@ -21,6 +21,8 @@ export type RoundTripRules = {
   relayed?: true
   /** If the message is overdue, a second one is sent (probe/schedule/follow-up.ts). */
   followUp?: FollowUpTimes
+  /** There is no reference server, so a failure may need a control look-up (network-failure.ts). */
+  checksNetwork?: true
 }
 
 /** A session that ended in acceptance, or broke off after the final dot. The message must not be resent. */
@@ -41,6 +43,8 @@ export type Failure = {
   permanent: boolean
   /** The attempt ran out of time, so the response to an earlier attempt is more informative. */
   cutOff?: boolean
+  /** DNS gave no definite answer, or the connection was neither accepted nor refused. */
+  silent?: true
   stages: Stage[]
   detail: ResultDetail
   reached?: Reach[]
@@ -51,7 +55,13 @@ export type SendingOutcome = { kind: 'sent'; sent: Sent } | { kind: 'failed'; fa
 /** A message that came back. `at` is when it arrived, or when the IMAP server announced it. */
 export type ReceivedReply = { at: Instant; stampAtMs: number | null; detail: ResultDetail }
 
-export type Ending = { outcome: Outcome; finishedAt: Instant; hard: boolean; detail: ResultDetail }
+export type Ending = {
+  outcome: Outcome
+  finishedAt: Instant
+  hard: boolean
+  detail: ResultDetail
+  silent?: true
+}
 
 export type RoundTrip = {
   readonly course: RoundTripRules
@@ -76,8 +86,9 @@ export type RoundTrip = {
   readonly controls?: { readonly lost: boolean; readonly newestReturnedMs: number | null }
   /** `startedMs` is monotonic. `ended`: the follow-up has its own result, or could not be sent. */
   readonly followUp?: { readonly startedMs: number; readonly ended?: true }
-  /** A relayed failure that is waiting for a self-check. */
+  /** A failure that is waiting for a self-check through the relay, or else for a control look-up. */
   readonly held?: Ending
+  readonly awaitsLookup?: true
   readonly ending: Ending | null
 }
 
@@ -95,6 +106,8 @@ export type TestEvent =
   | { kind: 'delayed'; detail: ResultDetail }
   /** A self-check through the relay has ended. `startedMs` is monotonic. */
   | { kind: 'control_ended'; startedMs: number; returned: boolean }
+  /** `worked`: control look-ups show no fault of the probe's network since the test started. */
+  | { kind: 'network_checked'; worked: boolean }
   | { kind: 'follow_up_ended' }
   | { kind: 'timer' }
   /** The process has restarted. */
@@ -111,6 +124,8 @@ export type TestEffect =
   | { kind: 'follow_up' }
   /** Ensure that a self-check starts at or after `sinceMs` (monotonic). */
   | { kind: 'self_check'; sinceMs: number }
+  /** Make a control look-up. If it `isAwaited`, answer with `network_checked`. */
+  | { kind: 'check_network'; isAwaited: boolean }
   | { kind: 'report_result'; ending: Ending }
 
 export type TestReason =

@@ -7,17 +7,12 @@
  * clock. A server that defers the message therefore counts as slow, and the stages show where the time went.
  */
 
-import { isFailure } from '../../common/wire/results.ts'
 import { followUpMarkOf, shortDeadlineOf } from '../schedule/follow-up.ts'
-import { bothArrived, withDirection } from './directions.ts'
-import {
-  confirmedEnding,
-  holdEndOf,
-  selfCheckSinceMs,
-  unconfirmed,
-  withSelfCheck,
-} from './relayed-failure.ts'
+import { bothArrived } from './directions.ts'
+import { needsLookup } from './network-failure.ts'
+import { holdEndOf, withSelfCheck } from './relayed-failure.ts'
 import { retryOffsetsMs } from './retry.ts'
+import { end, whileHeld } from './round-trip-end.ts'
 import {
   budgetMs,
   deadlineOf,
@@ -27,7 +22,6 @@ import {
   withMarginMs,
 } from './round-trip-marks.ts'
 import type {
-  Ending,
   Failure,
   Instant,
   ReceivedReply,
@@ -114,6 +108,7 @@ export function step(state: RoundTrip, event: TestEvent, now: Instant): Step {
     case 'delayed':
       return proceed({ ...state, notice: event.detail }, 'delay_noted', now)
     case 'follow_up_ended':
+    case 'network_checked':
     case 'timer':
       return timer(state, now)
     case 'refuse':
@@ -173,23 +168,24 @@ function failed(state: RoundTrip, failure: Failure, now: Instant): Step {
   const elapsedMs = now.monotonicMs - state.startedAt.monotonicMs
   const offsetMs = retryOffsetsMs(state.course.timeoutMs).find((offset) => offset > elapsedMs)
   const retryAtMs = offsetMs === undefined ? null : state.startedAt.monotonicMs + offsetMs
-  return proceed(
+  const step = proceed(
     { ...next, phase: 'waiting', retryAtMs },
     retryAtMs === null ? 'no_retry_left' : 'retry_planned',
     now,
   )
+  if (!state.course.checksNetwork || !needsLookup(failure)) return step
+  // By the end of the test, a fault of our own may be over.
+  return { ...step, effects: [...step.effects, { kind: 'check_network', isAwaited: false }] }
 }
 
-const endFailed = (state: RoundTrip, { outcome, detail }: Failure, now: Instant): Step =>
-  end(state, { outcome, hard: !softOutcomes.has(outcome), detail }, now)
+const endFailed = (state: RoundTrip, { outcome, detail, silent }: Failure, now: Instant): Step =>
+  end(state, { outcome, hard: !softOutcomes.has(outcome), detail, ...(silent && { silent }) }, now)
 
 /** For a service check, the server's response counts as the reply. */
 function answered(state: RoundTrip, sent: Sent, now: Instant): Step {
   const back: ReceivedReply = { at: sent.at, stampAtMs: null, detail: {} }
   return endReturned({ ...state, sent, back }, back, now)
 }
-
-const asksForSelfCheck = ({ kind }: RoundTripRules): boolean => kind === 'test' || kind === 'check'
 
 function returned(state: RoundTrip, back: ReceivedReply, now: Instant): Step {
   const next: RoundTrip = { ...state, back: state.back ?? back }
@@ -300,50 +296,15 @@ function endAtDeadline(state: RoundTrip, now: Instant): Step {
   }
   const stillSending = { reason: 'The first delivery attempt was still in progress when the test timed out.' }
   const { outcome, detail } = state.failure ?? { outcome: 'unreachable', detail: stillSending }
-  return end(state, { outcome, hard: false, detail: { ...detail, ...state.notice } }, now)
+  const silent = state.failure?.silent
+  return end(
+    state,
+    { outcome, hard: false, detail: { ...detail, ...state.notice }, ...(silent && { silent }) },
+    now,
+  )
 }
 
 function endReturned(state: RoundTrip, back: ReceivedReply, now: Instant): Step {
   const outcome = rttMs(state, back) >= state.course.slowMs ? 'slow' : 'ok'
   return end(state, { outcome, hard: false, detail: { ...state.sent?.detail, ...back.detail } }, now)
-}
-
-function end(state: RoundTrip, how: Omit<Ending, 'finishedAt'>, now: Instant): Step {
-  const blamed = withDirection(state, {
-    ...how,
-    finishedAt: now,
-    detail: { ...how.detail, attempts: state.attempts },
-  })
-  const short_timeout_s = Math.round((now.monotonicMs - state.startedAt.monotonicMs) / 1000)
-  const isShort = isFailure(how.outcome) && now.monotonicMs >= shortDeadlineOf(state)
-  const ending = isShort ? { ...blamed, detail: { ...blamed.detail, short_timeout_s } } : blamed
-  const confirmed = confirmedEnding(state, ending)
-  if (confirmed !== undefined) return report(state, confirmed)
-  return {
-    state: { ...state, phase: 'held', retryAtMs: null, held: ending },
-    effects: [{ kind: 'self_check', sinceMs: selfCheckSinceMs(state, ending) }],
-    reason: 'failure_held',
-  }
-}
-
-function whileHeld(before: RoundTrip, held: Ending, event: TestEvent, now: Instant): Step {
-  const ending = { ...held, finishedAt: now }
-  if (event.kind === 'resume') {
-    const resumed = event.sameBoot ? 'same_boot' : 'new_boot'
-    return report({ ...before, resumed }, unconfirmed(before, ending))
-  }
-  // A reply that arrives together with the self-check was most likely stuck in the same place.
-  if (event.kind === (before.course.bothWays ? 'echo' : 'returned') || now.monotonicMs >= holdEndOf(held))
-    return report(before, unconfirmed(before, ending))
-  const state = event.kind === 'control_ended' ? withSelfCheck(before, event) : before
-  const confirmed = confirmedEnding(state, ending)
-  return confirmed === undefined ? { state, effects: [], reason: 'nothing_to_do' } : report(state, confirmed)
-}
-
-function report(state: RoundTrip, ending: Ending): Step {
-  const effects: TestEffect[] = [{ kind: 'report_result', ending }]
-  if (asksForSelfCheck(state.course) && isFailure(ending.outcome)) {
-    effects.push({ kind: 'self_check', sinceMs: state.startedAt.monotonicMs })
-  }
-  return { state: { ...state, phase: 'over', retryAtMs: null, ending }, effects, reason: 'ended' }
 }

@@ -16,7 +16,7 @@ import { Heap } from '../schedule/heap.ts'
 import { type AfterCommit, type Store, storeRetryMs } from '../store.ts'
 import type { Journal } from './journal.ts'
 import { begin, nextWakeAt, step } from './round-trip.ts'
-import type { Instant, Step, TestEffect, TestEvent } from './round-trip-state.ts'
+import type { Instant, RoundTripRules, Step, TestEffect, TestEvent } from './round-trip-state.ts'
 import type { Runner } from './runner.ts'
 import {
   isMailboxOrder,
@@ -40,6 +40,8 @@ export type RunningTestsOptions = {
   /** Called in the transaction that ends a test, to persist its consequences. */
   onEnd: (test: RunningTest, afterCommit: AfterCommit) => void
   onControlWanted: (sinceMs: number, testTimeoutMs: number, test: RunningTest) => void
+  /** `areWanted`: whether a test that starts now relies on them. */
+  controlLookups?: { areWanted(): boolean; workedSince(sinceMs: number): Promise<boolean> }
   /** Starts the follow-up of this test, if possible, and returns its id. */
   followUp: (first: MonitorOrder) => string
   /** A record was added to the spool. `isRoutine`: it is not urgent. */
@@ -131,7 +133,7 @@ export class RunningTests {
   beginAll<T extends Due>(due: readonly T[], refusalOf: (one: T) => string | undefined): number {
     if (due.length === 0) return 0
     const { store, journal, onChange } = this.#options
-    const firsts = due.map((one) => ({ one, first: begin(roundTripRulesOf(one.order), this.#now()) }))
+    const firsts = due.map((one) => ({ one, first: begin(this.#rulesOf(one.order), this.#now()) }))
     const began = store.transaction((afterCommit) =>
       firsts.filter(({ one, first }) => {
         const isFree = journal.begin({ order: one.order, state: first.state })
@@ -248,9 +250,21 @@ export class RunningTests {
       if (effect.kind === 'send') this.#send(test, effect.attempt, effect.budgetMs)
       if (effect.kind === 'look') this.#look(test, effect.budgetMs)
       if (effect.kind === 'follow_up') this.#followUp(test)
+      if (effect.kind === 'check_network') void this.#checkNetwork(test, effect.isAwaited)
       if (effect.kind === 'self_check')
         this.#options.onControlWanted(effect.sinceMs, test.state.course.timeoutMs, test)
     }
+  }
+
+  #rulesOf(order: TestOrder): RoundTripRules {
+    const rules = roundTripRulesOf(order)
+    const checksNetwork = order.kind === 'test' && this.#options.controlLookups?.areWanted()
+    return checksNetwork ? { ...rules, checksNetwork } : rules
+  }
+
+  async #checkNetwork({ order, state }: RunningTest, isAwaited: boolean): Promise<void> {
+    const worked = await this.#options.controlLookups?.workedSince(state.startedAt.monotonicMs)
+    if (isAwaited) this.dispatch(order.id, { kind: 'network_checked', worked: worked === true })
   }
 
   #followUp({ order }: RunningTest): void {

@@ -13,6 +13,7 @@ import type { Job } from '../../common/wire/assignment.ts'
 import { type Abilities, type Health, isFailure } from '../../common/wire/results.ts'
 import { type Clock, createClock } from '../clock.ts'
 import type { ProbeConfig } from '../config.ts'
+import { ControlLookups, type LookUp } from '../control-lookups.ts'
 import type { OnMail } from '../inbox/inbox.ts'
 import type { AssignmentSet } from '../link/assignments.ts'
 import type { Spool } from '../link/spool.ts'
@@ -43,6 +44,8 @@ export type TesterOptions = MailAccessOptions & {
   runner?: Runner
   /** Finds the routes of a target; by default from DNS and this machine's network. */
   findRoutes?: RouteCheck
+  /** Makes control look-ups; by default through the resolver of the tests. */
+  lookUp?: LookUp
   /** The limit on concurrent tests. Any beyond it are reported as not run. */
   testsMax?: number
 }
@@ -61,6 +64,7 @@ export class Tester {
   readonly #access: MailAccess
   readonly #sequences: Sequences
   readonly #controls = new SelfCheckRounds()
+  readonly #lookups: ControlLookups
   readonly #clock: Clock
   readonly #tests: RunningTests
   readonly #scheduler: Scheduler
@@ -75,7 +79,7 @@ export class Tester {
     const { runtime, config, identity, store, spool, assignments, logger } = options
     const { testsMax = testsMaxDefault, reportProgress: report } = options
     this.#access = mailAccess(options)
-    const { runner, findRoutes } = { ...this.#access, ...options }
+    const { runner, findRoutes, lookUp } = { ...this.#access, ...options }
     const routing = createRouting(identity.returnAddress, config.relay)
     const journal = createJournal({ store, bootId: runtime.bootId })
     const onRecord = (isRoutine = false) => {
@@ -85,6 +89,7 @@ export class Tester {
     this.#sequences = new Sequences(journal)
     const timeServers = config.ntpServers ?? machineTimeServers(logger)
     this.#clock = createClock({ runtime, servers: timeServers, logger })
+    this.#lookups = new ControlLookups({ runtime, lookUp, logger })
     this.#tests = new RunningTests({
       runtime,
       store,
@@ -96,6 +101,10 @@ export class Tester {
       onControlWanted: (sinceMs, testTimeoutMs, test) => {
         if (routing.grantsControl(test, assignments.current().references, runtime.monotonicMs()))
           this.#controls.request(sinceMs, testTimeoutMs)
+      },
+      controlLookups: {
+        areWanted: () => assignments.current().references.length === 0,
+        workedSince: (sinceMs) => this.#lookups.workedSince(sinceMs),
       },
       followUp: (first) => {
         const id = uuidv7(runtime)
@@ -158,6 +167,7 @@ export class Tester {
   async stop(): Promise<void> {
     this.#scheduler.stop()
     this.#clock.stop()
+    this.#lookups.stop()
     this.#progress?.stop()
     this.#access.port25.stop()
     await this.#tests.stop(stopMsMax)

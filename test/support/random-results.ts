@@ -80,6 +80,7 @@ function randomDetail(random: Random): ResultDetail {
     port: 993,
     attempts: random.pick([0, 1, 2 ** 53 - 1, 1e300]),
     key_type: 'RSA',
+    network_ok: true,
     short_timeout_s: 180,
     dsn_status: text(),
     dsn_words: text(),

@@ -1,7 +1,7 @@
 import { withLoginAdvice } from '../../../common/dialogue/login-advice.ts'
 import { formatDuration } from '../../../common/durations.ts'
 import { relayCapOf } from '../../../common/wire/relay-cap.ts'
-import type { Outcome } from '../../../common/wire/results.ts'
+import { type Outcome, ownNetworkStage } from '../../../common/wire/results.ts'
 import type { VoteView } from '../evaluation/evidence.ts'
 import { hasTimedOut, whyNotConnected } from './connection-failure.ts'
 import { type Diagnosis, diagnose, type FailureStage, type TestEvidence } from './diagnosis.ts'
@@ -110,6 +110,7 @@ function sentence(
   switch (evidence) {
     case 'not_run':
       if (detail.stage === 'oauth') return detail.reason ?? 'no OAuth access token'
+      if (detail.stage === ownNetworkStage) return 'our probe has no working DNS or uplink'
       if (relayCapOf(detail) !== null) return `${relayCapped} of ${relayCapOf(detail)} messages an hour`
       if (detail.stage?.startsWith('relay_')) return `our relay failed (${detail.relay})`
       return 'our probe could not run the test'

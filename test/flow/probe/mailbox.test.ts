@@ -258,7 +258,7 @@ describe.skipIf(obstacle !== undefined)('a message that must arrive in its mailb
     }
     const options = {
       config: {
-        dnsServers: [],
+        dnsServers: ['127.0.0.1:1'],
         ntpServers: [],
         allowTargets: ['127.0.0.0/8'],
       },

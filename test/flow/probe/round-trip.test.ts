@@ -40,7 +40,7 @@ async function world(order: (plan: TestPlan, nowMs: number) => Assignment[] = ()
   }
   const options = {
     config: {
-      dnsServers: [],
+      dnsServers: ['127.0.0.1:1'],
       ntpServers: [time.address],
       allowTargets: ['127.0.0.0/8'],
     },

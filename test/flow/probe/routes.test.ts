@@ -34,7 +34,7 @@ async function world() {
   const second = await probe.mailServer({ host: '127.0.0.3', port: first.port })
   const policy = createAddressPolicy(['127.0.0.0/8', '2001:db8::/32'])
   const options = {
-    config: { dnsServers: [], ntpServers: [], allowTargets: [] },
+    config: { dnsServers: ['127.0.0.1:1'], ntpServers: [], allowTargets: [] },
     assignments: {
       current: () => ({ assignments: [], references: [], validUntilMs: Number.MAX_SAFE_INTEGER }),
       onChange: () => () => {},

@@ -59,7 +59,7 @@ async function start({ kind = 'imap', pems = [ecdsa], tls, addresses = [], hasIp
   const probe = loopbackProbe()
   const policy = createAddressPolicy(['127.0.0.0/8', '::1'])
   const tester = await probe.start({
-    config: { dnsServers: [], ntpServers: [], allowTargets: [] },
+    config: { dnsServers: ['127.0.0.1:1'], ntpServers: [], allowTargets: [] },
     assignments: {
       current: () => ({ assignments: [], references: [], validUntilMs: Number.MAX_SAFE_INTEGER }),
       onChange: () => () => {},

@@ -93,7 +93,7 @@ function probe(assignments: Assignment[], options: { references?: Reference[]; t
   const create = () =>
     new Tester({
       runtime,
-      config: { dnsServers: [], ntpServers: [], allowTargets: [] },
+      config: { dnsServers: ['127.0.0.1:1'], ntpServers: [], allowTargets: [] },
       identity,
       passwordOf: noPassword,
       store: {
@@ -120,6 +120,7 @@ function probe(assignments: Assignment[], options: { references?: Reference[]; t
         },
       },
       runner,
+      lookUp: async () => [],
       onReply: ({ id }) => world.replies.push(id),
       logger: silentLogger,
       ...(options.testsMax === undefined ? {} : { testsMax: options.testsMax }),
@@ -179,6 +180,35 @@ const plan = { period_s: 1200, timeout_s: 600, slow_s: 120 }
 const ordered = (changes: Parameters<typeof assignmentOf>[1] = {}) =>
   assignmentOf({ id: uuidOf(61) }, { ...plan, ...changes })
 const reference = { address: 'rt@reference.example' }
+
+describe('a clock that is set back', () => {
+  const everyMinute = { period_s: 60, timeout_s: 30, slow_s: 10 }
+
+  it.each([
+    { backS: 150, restarts: false },
+    { backS: 3600, restarts: false },
+    { backS: 150, restarts: true },
+    { backS: 3600, restarts: true },
+  ])('by $backS s stops no tests; with a restart: $restarts', async ({ backS, restarts }) => {
+    const { runtime, told, restart, newAssignments } = probe([ordered(everyMinute)])
+    await runtime.advanceAsync(minutes(5) + 10_000)
+    const before = told().length
+    runtime.stepWall(-backS * 1000)
+    if (restarts) await restart(0)
+    await runtime.advanceAsync(minutes(1))
+    newAssignments([ordered(everyMinute)])
+    await runtime.advanceAsync(minutes(4))
+    expect(told().length - before).toBeOneOf([5, 6])
+  })
+
+  it('does not bring back the tests of a paused monitor', async () => {
+    const { runtime, told } = probe([assignmentOf({ last_slot: 3 }, everyMinute)])
+    await runtime.advanceAsync(minutes(5))
+    runtime.stepWall(-minutes(4))
+    await runtime.advanceAsync(minutes(5))
+    expect(told()).toHaveLength(4)
+  })
+})
 
 describe("a probe's tester", () => {
   it('runs every scheduled test and reports each round trip once', async () => {

@@ -99,6 +99,8 @@ function said(effect: Step['effects'][number]): string {
       return 'look'
     case 'report_overdue':
       return 'overdue'
+    case 'check_network':
+      return 'check network'
     case 'follow_up':
       return 'follow-up'
     case 'self_check':

@@ -1,0 +1,39 @@
+/**
+ * Decides whether a failure may be that of the probe's own resolver or uplink, where no reference server can
+ * show it. A control look-up then decides (probe/control-lookups.ts). Pure.
+ */
+import { scopeOf } from '../../common/smtp/address-policy.ts'
+import { ownNetworkStage } from '../../common/wire/results.ts'
+import { bounded } from './failed-attempt.ts'
+import type { Ending } from './round-trip-state.ts'
+
+type Seen = Pick<Ending, 'outcome' | 'detail' | 'silent'>
+
+/** A refused connection is no exception, because a router without an uplink may refuse it too. */
+function dependsOnUplink({ outcome, detail: { address }, silent }: Seen): boolean {
+  if (outcome === 'dns') return silent === true
+  // A test that was cut off in its first attempt does not know how far it got.
+  if (address === undefined) return outcome === 'unreachable'
+  return (outcome === 'unreachable' || outcome === 'timeout') && scopeOf(address) === 'internet'
+}
+
+/**
+ * Such a failure counts in any case, because the site may have no internet. A look-up can only support it.
+ */
+const isSilenceOnSite = ({ detail: { address }, silent }: Seen): boolean =>
+  silent === true && address !== undefined && scopeOf(address) === 'site'
+
+export const needsLookup = (seen: Seen): boolean => dependsOnUplink(seen) || isSilenceOnSite(seen)
+
+/** Marks a failure to get through as the server's. A lost reply is not marked: the inbox may be at fault. */
+export const withWorkingNetwork = (ending: Ending): Ending =>
+  ending.outcome === 'unreachable' || ending.silent
+    ? { ...ending, detail: { ...ending.detail, network_ok: true } }
+    : ending
+
+export function withoutWorkingNetwork(ending: Ending): Ending {
+  if (!dependsOnUplink(ending)) return ending
+  const { short_timeout_s: _, reason: seen = '', ...detail } = ending.detail
+  const reason = bounded(`The probe's own DNS or uplink is not known to have worked. ${seen}`)
+  return { ...ending, outcome: 'not_run', hard: false, detail: { ...detail, stage: ownNetworkStage, reason } }
+}

@@ -1,0 +1,85 @@
+/** The last steps of round-trip.ts. A failure that may be the probe's own is held before it is reported. */
+import { isFailure } from '../../common/wire/results.ts'
+import { shortDeadlineOf } from '../schedule/follow-up.ts'
+import { withDirection } from './directions.ts'
+import { needsLookup, withoutWorkingNetwork, withWorkingNetwork } from './network-failure.ts'
+import {
+  confirmedEnding,
+  holdEndOf,
+  selfCheckSinceMs,
+  unconfirmed,
+  withSelfCheck,
+} from './relayed-failure.ts'
+import type {
+  Ending,
+  Instant,
+  RoundTrip,
+  RoundTripRules,
+  Step,
+  TestEffect,
+  TestEvent,
+} from './round-trip-state.ts'
+
+export function end(state: RoundTrip, how: Omit<Ending, 'finishedAt'>, now: Instant): Step {
+  const blamed = withDirection(state, {
+    ...how,
+    finishedAt: now,
+    detail: { ...how.detail, attempts: state.attempts },
+  })
+  const short_timeout_s = Math.round((now.monotonicMs - state.startedAt.monotonicMs) / 1000)
+  const isShort = isFailure(how.outcome) && now.monotonicMs >= shortDeadlineOf(state)
+  const ending = isShort ? { ...blamed, detail: { ...blamed.detail, short_timeout_s } } : blamed
+  const confirmed = confirmedEnding(state, ending)
+  if (confirmed !== undefined) return reportOrLookUp(state, confirmed)
+  return {
+    state: { ...state, phase: 'held', retryAtMs: null, held: ending },
+    effects: [{ kind: 'self_check', sinceMs: selfCheckSinceMs(state, ending) }],
+    reason: 'failure_held',
+  }
+}
+
+function reportOrLookUp(state: RoundTrip, ending: Ending): Step {
+  if (!state.course.checksNetwork) return report(state, ending)
+  if (!needsLookup(ending)) return report(state, withWorkingNetwork(ending))
+  return {
+    state: { ...state, phase: 'held', retryAtMs: null, held: ending, awaitsLookup: true },
+    effects: [{ kind: 'check_network', isAwaited: true }],
+    reason: 'failure_held',
+  }
+}
+
+function whileLookingUp(state: RoundTrip, held: Ending, event: TestEvent, now: Instant): Step {
+  if (event.kind === 'resume') {
+    const resumed = event.sameBoot ? 'same_boot' : 'new_boot'
+    return report({ ...state, resumed }, withoutWorkingNetwork({ ...held, finishedAt: now }))
+  }
+  if (event.kind === 'network_checked' && event.worked) return report(state, withWorkingNetwork(held))
+  if (event.kind === 'network_checked' || now.monotonicMs >= holdEndOf(held))
+    return report(state, withoutWorkingNetwork(held))
+  return { state, effects: [], reason: 'nothing_to_do' }
+}
+
+export function whileHeld(before: RoundTrip, held: Ending, event: TestEvent, now: Instant): Step {
+  if (before.awaitsLookup) return whileLookingUp(before, held, event, now)
+  const ending = { ...held, finishedAt: now }
+  if (event.kind === 'resume') {
+    const resumed = event.sameBoot ? 'same_boot' : 'new_boot'
+    return report({ ...before, resumed }, unconfirmed(before, ending))
+  }
+  // A reply that arrives together with the self-check was most likely stuck in the same place.
+  if (event.kind === (before.course.bothWays ? 'echo' : 'returned') || now.monotonicMs >= holdEndOf(held))
+    return report(before, unconfirmed(before, ending))
+  const state = event.kind === 'control_ended' ? withSelfCheck(before, event) : before
+  const confirmed = confirmedEnding(state, ending)
+  return confirmed === undefined ? { state, effects: [], reason: 'nothing_to_do' } : report(state, confirmed)
+}
+
+const asksForSelfCheck = ({ kind }: RoundTripRules): boolean => kind === 'test' || kind === 'check'
+
+function report(state: RoundTrip, ending: Ending): Step {
+  const effects: TestEffect[] = [{ kind: 'report_result', ending }]
+  if (asksForSelfCheck(state.course) && isFailure(ending.outcome)) {
+    effects.push({ kind: 'self_check', sinceMs: state.startedAt.monotonicMs })
+  }
+  return { state: { ...state, phase: 'over', retryAtMs: null, ending }, effects, reason: 'ended' }
+}
