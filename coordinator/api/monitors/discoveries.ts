@@ -6,6 +6,7 @@ import { Discovery, NewDiscovery } from '../../contract/monitors/discoveries.ts'
 import { ById } from '../../contract/schemas.ts'
 import { admitDiscovery } from '../../core/discovery/admission.ts'
 import { type FleetProbe, propose } from '../../core/discovery/propose.ts'
+import { restartTolerance } from '../../core/monitors/restart-tolerance.ts'
 import { requireCustomer } from '../../manage/access/known-customer.ts'
 import { type Actor, audit, customerOf, type Tx } from '../../manage/actor.ts'
 import { fieldError, found } from '../../manage/errors.ts'
@@ -114,7 +115,11 @@ function showDiscovery(row: DiscoveryRow, fleet: readonly FleetProbe[]): Discove
     provider: report?.provider ?? null,
     proposals: proposals.map((proposal) => ({
       ...proposal,
-      monitor: { ...owner, ...proposal.monitor } as Discovery['proposals'][number]['monitor'],
+      monitor: {
+        ...owner,
+        ...proposal.monitor,
+        ...restartTolerance(proposal.monitor.kind),
+      } as Discovery['proposals'][number]['monitor'],
     })),
     advice,
     created_at: isoTime(row.created_at),

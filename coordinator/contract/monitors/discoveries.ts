@@ -38,7 +38,7 @@ export const NewDiscovery = query({
   probe_id: Type.Optional(field(ProbeId, 'The probe to look from. Default: the least busy one')),
 })
 
-const { name, kind, target } = monitorSettings
+const { name, kind, target, mode, retest_wait_s } = monitorSettings
 
 const Login = Type.Object({
   field: field(Text, 'Where in `monitor` to put `{"user": …, "password": …}`', 'target.auth'),
@@ -59,7 +59,14 @@ const Proposal = Type.Object({
     'imap',
   ),
   monitor: Type.Object(
-    { customer_id: Type.Optional(CustomerId), name, kind, target },
+    {
+      customer_id: Type.Optional(CustomerId),
+      name,
+      kind,
+      target,
+      mode: Type.Optional(mode),
+      retest_wait_s: Type.Optional(retest_wait_s),
+    },
     { description: 'The body for `POST /v1/monitors`. A mailbox check needs its `logins` filled in first' },
   ),
   recommended: field(Truth, 'Whether it works as it is, and no other recommended proposal covers it', true),

@@ -182,16 +182,18 @@ const quickFailures: ReadonlySet<TestFact['outcome']> = new Set(['unreachable', 
  * How long an immediate failure must last before it counts. Otherwise confirmations from the first seconds
  * would outvote a re-test that passes.
  */
-export function holdMs({ outcome }: TestFact, rules: MonitorRules): number {
-  if (isHardFailure(outcome)) return rules.hard_confirm_s * 1000
-  if (!quickFailures.has(outcome)) return 0
+export function holdMs(test: TestFact, rules: MonitorRules): number {
+  const isHard = isHardFailure(test.outcome)
+  if (!isHard && !quickFailures.has(test.outcome)) return 0
   const retestS = effectiveMode(rules) === 'seed' ? rules.retest_wait_s : 0
-  return Math.max(retestS, followUpTimes(rules)?.sendS ?? 0) * 1000
+  const holdS = isHard ? rules.hard_confirm_s : Math.max(retestS, followUpTimes(rules)?.sendS ?? 0)
+  // A service check's timeout is over long before a host has rebooted, so the re-test delay still applies.
+  return (ranUntilTimeout(test, rules) ? Math.min(holdS, retestS) : holdS) * 1000
 }
 
-/** The test was still failing `holdMs` after the first failing test started, or it ran until its timeout. */
+/** The test was still failing `holdMs` after the first failing test started. */
 export const hasLasted = (test: TestFact, sinceMs: number, rules: MonitorRules): boolean =>
-  test.followed_up || ranUntilTimeout(test, rules) || failedUntilMs(test) >= sinceMs + holdMs(test, rules)
+  test.followed_up || failedUntilMs(test) >= sinceMs + holdMs(test, rules)
 
 export const hardFailureLasted = (
   votes: readonly CastVote[],

@@ -1,4 +1,5 @@
 /** What a row adds to the stored configuration. An import never changes or deletes anything. Pure. */
+
 import type { MonitorTarget } from '../../../common/wire/assignment.ts'
 import { completeTarget } from '../../contract/monitors/complete-target.ts'
 import {
@@ -18,6 +19,7 @@ import {
   type RowMonitor,
   type RowRequest,
 } from '../../core/imports/rows.ts'
+import { restartTolerance } from '../../core/monitors/restart-tolerance.ts'
 import type { Country } from '../../core/sms/phone-numbers.ts'
 import { targetKey } from '../monitors/target-identity.ts'
 import { describeMethods, usableContact } from './row-contact.ts'
@@ -85,7 +87,7 @@ export function desiredOf(
     const same = taken.find((other) => other.kind === monitor.kind && monitorKey(other) === key)
     if (same !== undefined) existing.push(label('monitors', same.name))
     else {
-      const named = { ...monitor, name: freeName(monitor.name, taken) }
+      const named = { ...monitor, ...restartTolerance(monitor.kind), name: freeName(monitor.name, taken) }
       taken.push(named)
       added.push(entry(`monitors.${added.length}`, { ...named, escalation_policy_id: policy?.name ?? null }))
     }

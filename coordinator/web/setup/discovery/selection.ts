@@ -2,6 +2,7 @@
 
 import { isService } from '../../../../common/monitor-types/kinds.ts'
 import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
+import { type RestartTolerance, restartTolerance } from '../../../core/monitors/restart-tolerance.ts'
 import { inUnicode } from '../../../core/text/international-domains.ts'
 import type { Monitor, Proposal } from '../../api/resources.ts'
 import { valueAt, withValue } from '../../forms/values.ts'
@@ -17,10 +18,11 @@ export type Selection = {
   periodS?: number | undefined
 }
 
-export type NewMonitor = Pick<Proposal['monitor'], 'name' | 'kind' | 'target'> & {
-  period_s?: number
-  preset?: Preset
-}
+export type NewMonitor = Pick<Proposal['monitor'], 'name' | 'kind' | 'target'> &
+  RestartTolerance & {
+    period_s?: number
+    preset?: Preset
+  }
 
 export function monitorsOf({
   ticked,
@@ -36,7 +38,7 @@ export function monitorsOf({
     if (role === 'roundtrip') fields.push(['target.address', testAddress])
     const filled = fields.reduce<unknown>((all, [field, value]) => withValue(all, field, value), { target })
     const timing = !isService(kind) && { preset, ...(periodS !== undefined && { period_s: periodS }) }
-    return { name, kind, target: (filled as NewMonitor).target, ...timing }
+    return { name, kind, target: (filled as NewMonitor).target, ...restartTolerance(kind), ...timing }
   })
 }
 

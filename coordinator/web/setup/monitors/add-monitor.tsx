@@ -4,6 +4,7 @@
  */
 
 import { isService, type Kind, kinds, monitorTypes } from '../../../../common/monitor-types/kinds.ts'
+import { restartTolerance } from '../../../core/monitors/restart-tolerance.ts'
 import type { Monitor } from '../../api/resources.ts'
 import { Field } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
@@ -70,6 +71,7 @@ function Address({ kind, customerId }: { kind: Kind; customerId: string }) {
           initial={{
             customer_id: customerId,
             kind,
+            ...restartTolerance(kind),
             ...(!isService(kind) && { preset: 'quick' }),
             target: monitorTypes[kind].form.initial ?? {},
           }}

@@ -1,0 +1,31 @@
+/**
+ * Service checks as the dashboard makes them, against a restart or an outage at any moment of the interval.
+ */
+import { describe, expect, test } from 'vitest'
+import { completeTiming } from '../../coordinator/contract/monitors/monitor-timing.ts'
+import { restartTolerance } from '../../coordinator/core/monitors/restart-tolerance.ts'
+import type { Fate } from '../support/evaluation-setting.ts'
+import { Story } from '../support/evaluation-story.ts'
+
+const level = { vantages: 5, quorum: 2, mode: 'hedged', period_min_s: 5 } as const
+const startsS = Array.from({ length: 20 }, (_, index) => 120 + 3 * index).concat(121, 179)
+
+describe.each([[['eu']], [['eu', 'us', 'ap']]])('from %j', (regions) => {
+  const rules = completeTiming({ kind: 'imap', vantages: regions.length, ...restartTolerance('imap') }, level)
+  const incidents = (fate: Fate, fromS: number, forS: number) =>
+    new Story({ regions, rules, mail: (_, at) => (at >= fromS && at < fromS + forS ? fate : 'ok') }).until(
+      fromS + 300,
+    ).opened
+
+  test.each(['busy', 'unreachable', 'nameless'] as const)('a minute of being %s alerts nobody', (fate) => {
+    expect(startsS.filter((fromS) => incidents(fate, fromS, 63).length > 0)).toEqual([])
+  })
+
+  test.each(['busy', 'unreachable'] as const)('staying %s is down within 155 s', (fate) => {
+    for (const fromS of startsS) {
+      const [incident] = incidents(fate, fromS, 1000)
+      expect(incident?.kind).toBe('down')
+      expect(incident?.at).toBeLessThanOrEqual(fromS + 155)
+    }
+  })
+})
