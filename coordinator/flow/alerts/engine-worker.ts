@@ -1,14 +1,17 @@
 /** Runs the alerting engine. Large runs go to a worker process, so that other owners do not wait for them. */
+import { isMailscoutError } from '../../../common/errors.ts'
 import { reportFailure } from '../../process/background.ts'
 import { nextReviewDue } from '../../store/alerts/reviews.ts'
 import { shares, Turns } from '../../store/db/turns.ts'
 import type { DatabaseContext } from '../context.ts'
 import type { HeavyWork } from '../heavy-work.ts'
 import { startWorker, type Worker } from '../worker.ts'
-import { type LargeReviews, postponeAfter, reviewAlertsNext, reviewTask } from './engine.ts'
+import { type LargeReviews, postponeAfter, reviewAlertsNext, reviewOwner, reviewTask } from './engine.ts'
 
 /** Detecting a large run delays the other owners, so the result is cached for this long. */
 const rememberMs = 30_000
+/** If a worker dies, this process does a part of its run, so that alerts never depend on a worker. */
+const fallbackSizeMax = 10_000
 
 export function startEngine(context: DatabaseContext & { heavyWork: HeavyWork }): Worker {
   const { database, runtime, logger, heavyWork } = context
@@ -16,11 +19,17 @@ export function startEngine(context: DatabaseContext & { heavyWork: HeavyWork })
   const turns = new Turns(shares.looks, runtime)
   const running = new Map<string, Promise<void>>()
   const foundLargeMs = new Map<string, number>()
+  const review = async (owner: string): Promise<void> => {
+    try {
+      await heavyWork.run({ owner, name: 'alerting' }, reviewTask, () => owner)
+    } catch (error) {
+      if (!isMailscoutError(error, 'RESOURCE_LIMIT')) throw error
+      await reviewOwner(context, owner, fallbackSizeMax)
+    }
+  }
   const run = async (owner: string): Promise<void> => {
     try {
-      await heavyWork
-        .run({ owner, name: 'alerting' }, reviewTask, () => owner)
-        .catch((error: unknown) => postponeAfter(error, context, owner))
+      await review(owner).catch((error: unknown) => postponeAfter(error, context, owner))
       queueMicrotask(worker.wake)
     } catch (error) {
       reportFailure(logger, name, error, { owner })

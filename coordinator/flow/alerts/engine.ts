@@ -61,10 +61,10 @@ export async function reviewAlertsNext(
   }
 }
 
-export const reviewOwner = (context: DatabaseContext, ownerId: string): Promise<void> =>
+export const reviewOwner = (context: DatabaseContext, ownerId: string, size = workerSizeMax): Promise<void> =>
   inTransaction(context, async (tx) => {
     await lockOwner(tx.sql, ownerId)
-    const subjectsMax = await subjectsIn(tx.sql, ownerId, workerSizeMax)
+    const subjectsMax = await subjectsIn(tx.sql, ownerId, size)
     const review = await loadReview(tx, ownerId, await databaseNowMs(tx.sql), { subjectsMax })
     await save(tx, ownerId, review, planAlerts(review))
   })

@@ -1,5 +1,6 @@
 /** Alerting runs that are too large for the main process, or even for a worker. */
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
+import { MailscoutError } from '../../../common/errors.ts'
 import { reviewOwner } from '../../../coordinator/flow/alerts/engine.ts'
 import { startEngine } from '../../../coordinator/flow/alerts/engine-worker.ts'
 import type { HeavyWork } from '../../../coordinator/flow/heavy-work.ts'
@@ -82,6 +83,15 @@ test('a large alerting run goes to a worker, and other customers are alerted mea
   worker.resolve()
   await expect.poll(() => alertsOf(large), { timeout: 10_000 }).toEqual({ incidents: 20, messages: 1 })
   expect(owners).toEqual([large.customerId])
+})
+
+test('alerts go out although every worker dies', async () => {
+  const large = await outageOf(25, 9)
+  const heavyWork: HeavyWork = {
+    run: () => Promise.reject(new MailscoutError('RESOURCE_LIMIT', 'The worker process ended')),
+  }
+  onTestFinished(startEngine({ ...large.context, heavyWork }).stop)
+  await expect.poll(() => alertsOf(large), { timeout: 10_000 }).toEqual({ incidents: 25, messages: 1 })
 })
 
 test('a group that is too large for a worker is split, and an edit reaches every part', async () => {
