@@ -108,6 +108,7 @@ test('a preview creates nothing; then the valid rows are imported, and only once
     { name: 'Bolt', service_level: 'premium', monitors: 1 },
     { name: 'Acme', service_level: 'single', country: 'AU', monitors: 3 },
   ])
+  expect(await list('monitors')).toMatchObject(Array(4).fill({ mode: 'seed', retest_wait_s: 75 }))
   expect(await list('contacts')).toMatchObject([{ name: 'Ann', methods: [{ address: '+61412345678' }] }])
   const monitor = (await list('monitors')).find(({ name }) => name === 'IMAP imap.acme.example')
   expect(monitor.escalation_policy_id).toBe((await list('escalation-policies'))[0].id)

@@ -102,6 +102,7 @@ test('an address as typed becomes monitors that can be created, and nobody else 
     { code: 'private_address', text: expect.stringContaining('(127.0.0.2)') },
     { code: 'no_return_mail' },
   ])
+  expect(proposals[2].monitor).toMatchObject({ mode: 'seed', retest_wait_s: 75 })
   expect(proposals[2].logins).toEqual([
     { field: 'target.auth', host: `mail.${domain}`, port: imap.port, verified: false },
   ])
