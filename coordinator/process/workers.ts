@@ -17,6 +17,7 @@ import { alertOfRejectedProbes } from '../flow/fleet/rejected-probes.ts'
 import type { HeavyWork } from '../flow/heavy-work.ts'
 import { rollUpNext, rotateWeeks } from '../flow/history/history.ts'
 import { evaluateNext } from '../flow/incidents/evaluate.ts'
+import { reviewLossNext } from '../flow/loss/review.ts'
 import { resumeNext } from '../flow/monitors/pause.ts'
 import { orderRouteChecks } from '../flow/monitors/route-checks.ts'
 import { reviewWarningsNext } from '../flow/warnings/review.ts'
@@ -91,6 +92,7 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
     judge: new Turns(shares.judgements, runtime),
     resume: new Turns(shares.resumes, runtime),
     findings: new Turns(shares.findings, runtime),
+    losses: new Turns(shares.losses, runtime),
     domains: new Turns(shares.domains, runtime),
   }
   const workers = {
@@ -111,6 +113,12 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
       'findings',
       1,
       () => reviewWarningsNext(context, turns.findings),
+      async () => null,
+    ),
+    losses: start(
+      'losses',
+      1,
+      () => reviewLossNext(context, turns.losses),
       async () => null,
     ),
     domains: start(

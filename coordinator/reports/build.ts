@@ -17,6 +17,7 @@ import type { Sql } from '../store/db/connection.ts'
 import { readTested, rolledUpUntil, samplesOf } from '../store/history/histograms.ts'
 import { incidentsMax } from '../store/history/outages.ts'
 import { isCutOff } from '../store/history/past.ts'
+import { readLossRates } from '../store/loss/rates.ts'
 import { windowVersions } from '../store/monitors/maintenance.ts'
 import { monitorsDuring, type ReportCustomer, type ReportMonitor } from '../store/reports/customers.ts'
 import { listWarnings } from '../store/warnings/warnings.ts'
@@ -54,7 +55,9 @@ export async function buildReport(read: Read, customer: ReportCustomer, days: Da
   const measure = await measurer(read, monitors, period)
   const addBatch = async (batch: ReportMonitor[]) => {
     const measured = await measure(batch)
-    const tested = await read((sql) => readTested(sql, batch, sources))
+    const [tested, lossOf] = await read((sql) =>
+      Promise.all([readTested(sql, batch, sources), readLossRates(sql, batch, period)]),
+    )
     const byMonitor = Map.groupBy(tested, ({ monitor_id }) => monitor_id)
     const testsOf = (monitor: ReportMonitor) => byMonitor.get(monitor.id) ?? []
     delivery.add(batch.filter(({ kind }) => sendsMail(kind)).flatMap(testsOf), sources)
@@ -64,6 +67,7 @@ export async function buildReport(read: Read, customer: ReportCustomer, days: Da
       rows.set(monitor.id, {
         ...{ id: monitor.id, name: monitor.name, kind: monitor.kind, deleted: monitor.deleted_ms !== null },
         ...uptimeOfAll([uptime], target),
+        ...lossOf(monitor, uptime),
         ...timesOf(samplesOf(testsOf(monitor))),
       })
     }
@@ -86,6 +90,7 @@ export async function buildReport(read: Read, customer: ReportCustomer, days: Da
       all.map(({ uptime }) => uptime),
       target,
     ),
+    lost_messages: [...rows.values()].reduce((sum, row) => sum + row.lost_messages, 0),
     delivery: delivery.series(),
     response: response.series(),
     monitors: monitors.flatMap(({ id }) => rows.get(id) ?? []),

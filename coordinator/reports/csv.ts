@@ -10,7 +10,7 @@ const columns = {
   monitors: names(
     'customer_name first_day last_day name kind uptime_percent uptime_target_percent target_met outages ' +
       'down_s observed_s maintenance_s paused_s pending_s unobserved_s unconfirmed_s unconfirmed_failing_s ' +
-      'tests failed p50_ms p95_ms deleted id',
+      'tests failed p50_ms p95_ms deleted id lost_messages loss_rate',
   ),
   incidents: names(
     'customer_name monitor_name started_at ended_at duration_s down_s acknowledged_after_s ' +

@@ -2,7 +2,7 @@
 import { domainOf } from '../../common/mail/headers.ts'
 import { automaticHeaders, literal } from '../channels/email/render.ts'
 import type { Report } from '../contract/history/reports.ts'
-import { doubtText, lengthText, periodName, targetText, uptimeText } from '../core/reports/text.ts'
+import { doubtText, lengthText, lossText, periodName, targetText, uptimeText } from '../core/reports/text.ts'
 import { amount } from '../core/text/numbers.ts'
 import type { Branding } from '../store/access/branding.ts'
 import { csvType, reportCsv } from './csv.ts'
@@ -19,6 +19,7 @@ export function reportMail(report: Report, branding: Branding, from: string, rec
     `Outages: ${amount(report.outages)}`,
     `Downtime: ${report.down_s === 0 ? 'none' : lengthText(report.down_s)}`,
     `Open warnings: ${amount(report.findings.length)}`,
+    lossText(report),
     doubtText(report),
     '',
     `The full report is attached. Open ${name}.html in a browser to read it, print it or save it as a PDF.`,

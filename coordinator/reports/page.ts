@@ -2,9 +2,10 @@
 import { join } from 'node:path'
 import type { Report } from '../contract/history/reports.ts'
 import { kindName } from '../core/monitors/mail-system.ts'
-import { doubtText, lengthText, periodText, targetText, uptimeText } from '../core/reports/text.ts'
+import { doubtText, lengthText, lossText, periodText, targetText, uptimeText } from '../core/reports/text.ts'
 import { timeText } from '../core/text/dates.ts'
 import { amount, measured, several } from '../core/text/numbers.ts'
+import { lossPercent } from '../core/text/uptime.ts'
 import { type Html, html, inlineStyle } from '../html.ts'
 import type { Branding } from '../store/access/branding.ts'
 import { chart } from './chart.ts'
@@ -56,6 +57,7 @@ const figure = (term: string, value: string) => html`<div><dt>${term}</dt><dd>${
 function summary(report: Report): Html {
   const { uptime, target_met, outages, down_s, delivery, response, monitors } = report
   const [target, doubt] = [targetText(report), doubtText(report)]
+  const loss = lossText(report)
   const missed = monitors.filter((monitor) => monitor.target_met === false).length
   const ofAll = `${amount(missed)} of ${several(monitors.length, 'monitor')}`
   const tone = target_met === null ? '' : target_met ? 'good' : 'bad'
@@ -70,6 +72,7 @@ ${figure('Downtime', down_s === 0 ? 'None' : lengthText(down_s))}
 ${figure(`Median ${what} time`, measured(p50_ms))}
 </dl>
 ${missed > 0 && monitors.length > 1 ? html`<p class="note">${ofAll} missed the target.</p>` : null}
+${loss && html`<p class="note">${loss}</p>`}
 ${doubt && html`<p class="note">${doubt}</p>`}
 </section>`
 }
@@ -101,12 +104,21 @@ function monitors(report: Report): Html {
     target_met === false
       ? html`<span class="bad">${uptimeText(uptime)}<small>below target</small></span>`
       : uptimeText(uptime),
+    one.loss_rate === null ? '–' : lossPercent(one.loss_rate),
     amount(one.outages),
     lengthOrDash(one.down_s),
     measured(one.p50_ms),
     measured(one.p95_ms),
   ])
-  const headings = ['Monitor', '>Uptime', '>Outages', '>Downtime', '>Median', '>95th percentile']
+  const headings = [
+    'Monitor',
+    '>Uptime',
+    '>Lost mail',
+    '>Outages',
+    '>Downtime',
+    '>Median',
+    '>95th percentile',
+  ]
   return section('Monitors', rows.length === 0 ? remark('None in this period.') : table(headings, rows))
 }
 

@@ -6,6 +6,7 @@ import { fleetMutants, noticeMutants } from './fleet.ts'
 import { flowMutants } from './flows.ts'
 import { followUpMutants } from './follow-ups.ts'
 import { legsMutants } from './legs.ts'
+import { mailLossMutants } from './mail-loss.ts'
 import type { Mutant } from './mutant.ts'
 import { newLocationMutants } from './new-locations.ts'
 import { commitMutants, notificationMutants, unconfirmedMutants } from './notifications.ts'
@@ -31,6 +32,7 @@ export const mutants: Mutant[] = [
   ...probeMutants,
   ...routeMutants,
   ...legsMutants,
+  ...mailLossMutants,
   ...newLocationMutants,
   ...followUpMutants,
 ]

@@ -17,6 +17,7 @@ import { acknowledge } from '../../coordinator/flow/alerts/acknowledge.ts'
 import { type DatabaseContext, inTransaction } from '../../coordinator/flow/context.ts'
 import { ingestBatch, withClockKnown } from '../../coordinator/flow/fleet/ingest.ts'
 import { evaluateNext } from '../../coordinator/flow/incidents/evaluate.ts'
+import { reviewLossNext } from '../../coordinator/flow/loss/review.ts'
 import { reviewWarningsNext } from '../../coordinator/flow/warnings/review.ts'
 import type { SqlPool } from '../../coordinator/store/db/connection.ts'
 import { insertAssignments } from '../../coordinator/store/fleet/assignments.ts'
@@ -255,6 +256,7 @@ export class WatchedMonitor {
   /** Reviews the warnings of all due monitors. `forced` includes this one, as the hourly review does. */
   async reviewFindings(forced?: 'forced'): Promise<void> {
     if (forced) await requestReview(this.sql, { customer_id: this.customerId, monitor_id: this.id })
+    while (await reviewLossNext(this.context)) {}
     while (await reviewWarningsNext(this.context)) {}
     await reviewAlerts(this.context)
   }

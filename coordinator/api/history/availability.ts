@@ -1,10 +1,11 @@
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
-import { Availability } from '../../contract/history/history.ts'
+import { Availability, type MailLoss } from '../../contract/history/history.ts'
 import { ById } from '../../contract/schemas.ts'
 import type { Availability as Found, Period } from '../../core/history/availability.ts'
 import { uptimeIn } from '../../core/history/gaps.ts'
 import { found } from '../../manage/errors.ts'
+import { readLossRates } from '../../store/loss/rates.ts'
 import { findBareMonitor } from '../../store/monitors/monitor-rows.ts'
 import { type ApiContext, type ApiServer, readHistory } from '../context.ts'
 import { PeriodQuery, periodOf, readPast } from './past.ts'
@@ -30,13 +31,19 @@ export function registerAvailability(app: ApiServer, context: ApiContext): void 
       return readHistory(context, whose, async (sql) => {
         const monitor = found(await findBareMonitor(sql, whose, request.params.id), 'monitor')
         const period = periodOf(request.query, monitor.now_ms)
-        return showAvailability(period, uptimeIn(period, await readPast(sql, monitor, period)))
+        const uptime = uptimeIn(period, await readPast(sql, monitor, period))
+        const lossOf = await readLossRates(sql, [monitor], period)
+        return showAvailability(period, uptime, lossOf(monitor, uptime))
       })
     },
   )
 }
 
-export const showAvailability = (period: Period, found: Found): Static<typeof Availability> => ({
+export const showAvailability = (
+  period: Period,
+  found: Found,
+  loss: MailLoss,
+): Static<typeof Availability> => ({
   from: isoTime(period.start_ms),
   to: isoTime(period.end_ms),
   availability_min: found.min,
@@ -51,4 +58,5 @@ export const showAvailability = (period: Period, found: Found): Static<typeof Av
   unconfirmed_failing_s: found.unconfirmed_failing_ms / 1000,
   down_min_s: found.down_min_ms / 1000,
   down_max_s: found.down_max_ms / 1000,
+  ...loss,
 })

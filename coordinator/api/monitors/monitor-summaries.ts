@@ -5,6 +5,7 @@ import { uptimeIn } from '../../core/history/gaps.ts'
 import type { Whose } from '../../store/db/listing.ts'
 import { isCutOff, readPasts } from '../../store/history/past.ts'
 import { readRecentTests } from '../../store/history/recent-tests.ts'
+import { readLossRates } from '../../store/loss/rates.ts'
 import type { BareMonitor } from '../../store/monitors/monitor-rows.ts'
 import { type ApiContext, read } from '../context.ts'
 import { showAvailability } from '../history/availability.ts'
@@ -22,14 +23,19 @@ export async function loadSummaries(
   const [first] = monitors
   if (first === undefined) return summaries
   const period = periodOf({}, first.now_ms)
-  const [pasts, tests] = await Promise.all([
+  const [pasts, [tests, lossOf]] = await Promise.all([
     read(context, whose, (sql) => readPasts(sql, monitors, period)),
-    read(context, whose, (sql) => readRecentTests(sql, monitors)),
+    read(context, whose, (sql) =>
+      Promise.all([readRecentTests(sql, monitors), readLossRates(sql, monitors, period)]),
+    ),
   ])
-  for (const [id, past] of pasts) {
-    summaries.set(id, {
-      uptime: isCutOff(past) ? null : showAvailability(period, uptimeIn(period, past)),
-      recent_tests: tests.get(id) ?? [],
+  for (const monitor of monitors) {
+    const past = pasts.get(monitor.id)
+    if (past === undefined) continue
+    const uptime = isCutOff(past) ? null : uptimeIn(period, past)
+    summaries.set(monitor.id, {
+      uptime: uptime && showAvailability(period, uptime, lossOf(monitor, uptime)),
+      recent_tests: tests.get(monitor.id) ?? [],
     })
     // Each monitor may have thousands of incidents and maintenance periods.
     await setImmediate()

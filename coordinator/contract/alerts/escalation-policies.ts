@@ -70,7 +70,7 @@ const settings = {
   ),
   escalate_warnings: field(
     Truth,
-    'Whether severe deliverability warnings run through the steps on every channel, like an outage, until ' +
+    'Whether severe warnings run through the steps on every channel, like an outage, until ' +
       'someone acknowledges them. They never count against uptime. Default: false',
     false,
   ),

@@ -1,8 +1,30 @@
-import { Type } from 'typebox'
+import { type Static, Type } from 'typebox'
 import { gapReasons } from '../../core/history/gaps.ts'
-import { at, field, Int, Num, oneOf, orNull, Region, Time } from '../schemas.ts'
+import { at, field, Int, Num, oneOf, orNull, Region, Text, Time } from '../schemas.ts'
 
 const Share = orNull(Num)
+
+export const MailLoss = Type.Object({
+  lost_messages: field(
+    Int,
+    'Test messages that were accepted and never arrived, outside incidents and maintenance',
+    3,
+  ),
+  loss_rate: field(
+    Share,
+    'Their share (0 to 1) of the lost and the passed tests; null for service checks or without data',
+    0.000463,
+  ),
+  lost_by_mx: Type.Array(
+    Type.Object({
+      mx: field(orNull(Text), 'The host that accepted them; null behind a relay', 'mx2.acme.example'),
+      lost_messages: field(Int, 'How many it lost', 3),
+    }),
+    { description: 'The hosts that lost messages, worst first' },
+  ),
+})
+export type MailLoss = Static<typeof MailLoss>
+
 export const Availability = Type.Object({
   from: field(Time, 'The start of the period', '2026-11-01T00:00:00.000Z'),
   to: field(Time, 'The end of the period, never later than now', '2026-12-01T00:00:00.000Z'),
@@ -30,6 +52,7 @@ export const Availability = Type.Object({
     'The maximum downtime: from the last passed test before each outage to the first one after it',
     3332,
   ),
+  ...MailLoss.properties,
 })
 
 const percentile = (percent: number, example: number) =>

@@ -18,7 +18,7 @@ import {
   Time,
   Truth,
 } from '../schemas.ts'
-import { Availability } from './history.ts'
+import { Availability, MailLoss } from './history.ts'
 
 const Day = (description: string, example: string) =>
   Type.String({ format: 'date', expects: 'a date', description, examples: [example] })
@@ -102,6 +102,7 @@ const Monitor = Type.Object({
   kind: field(Text, 'Its type', 'roundtrip'),
   deleted: field(Truth, 'Whether it has been deleted since', false),
   ...uptime,
+  ...MailLoss.properties,
   ...times,
 })
 
@@ -146,6 +147,7 @@ export const Report = Type.Object({
   complete: field(Truth, 'False if the last day has not ended yet', true),
   created_at: field(Time, 'When this report was computed', '2026-12-01T06:00:00.000Z'),
   ...uptime,
+  lost_messages: MailLoss.properties.lost_messages,
   delivery: series('The durations of round trips and mailbox checks'),
   response: series('The durations of SMTP, IMAP and POP3 checks'),
   monitors: Type.Array(Monitor, { description: 'The monitors that existed in the period, by name' }),

@@ -15,13 +15,15 @@ export const Notice = Type.Object({
       'is shorter. `near_limit`: the mailbox has reached a `warn` threshold. `oauth_rejected`: the ' +
       'provider gives no access token for the login, so nothing is tested. `dnssec`, `mx`, `spf`, `dkim`, ' +
       '`dmarc`, `mta_sts`, `dane`, `blocklisted`, `reverse_dns`, `outgoing_tls`: a deliverability check of ' +
-      "the monitor's domain fails (see `/domains`)",
+      "the monitor's domain fails (see `/domains`). `mail_loss`: the server keeps losing some of the " +
+      'messages that it accepts',
     'route_failing',
   ),
   urgency: field(
     oneOf(...urgencies),
     'How urgent it is. An expiring certificate is `high` for its last 3 days and `highest` on its last ' +
-      'day. A deliverability problem is `high` if it is severe: large providers reject mail because of it',
+      'day. A deliverability problem is `high` if it is severe: large providers reject mail because of it. ' +
+      'Lost mail is always `high`',
     'normal',
   ),
   probe_id: ProbeId,

@@ -132,6 +132,12 @@ const possibleSpan = (bounds: OutageBounds): Span => ({
   end_ms: bounds.latest_end_ms ?? Number.POSITIVE_INFINITY,
 })
 
+/** All the time that the incident may have covered. */
+export const possibleSpansOf = (incident: Incident): Span[] => [
+  ...unconfirmedSpans(incident),
+  ...(incident.kind === 'down' ? [possibleSpan(outageBounds(incident))] : []),
+]
+
 /** A single failing test has no certain duration, but is an outage if it falls in the observed time. */
 const overlaps = (observed: readonly Span[], { start_ms, end_ms }: Span): boolean =>
   observed.some((span) => start_ms < span.end_ms && span.start_ms < Math.max(end_ms, start_ms + 1))

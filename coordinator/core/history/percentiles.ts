@@ -25,6 +25,11 @@ export function sumOf(samples: readonly Sample[]): Sample {
   return { histogram: Object.fromEntries(sum), slowest_ms }
 }
 
+export const passesOf = (samples: readonly Sample[]): number =>
+  Object.entries(sumOf(samples).histogram)
+    .filter(([bin]) => /^(ok|slow)\b/.test(bin))
+    .reduce((sum, [, count]) => sum + count, 0)
+
 /** The percentiles cover only passing tests. */
 export function figuresOf(samples: readonly Sample[]): Figures {
   const { histogram, slowest_ms } = sumOf(samples)

@@ -1,6 +1,7 @@
 /** Report text that the page, the e-mail and the dashboard share. */
 import { formatDuration } from '../../../common/durations.ts'
 import { dateText } from '../text/dates.ts'
+import { several } from '../text/numbers.ts'
 import { percent } from '../text/uptime.ts'
 import { type Days, monthOf } from './period.ts'
 
@@ -36,3 +37,9 @@ export const doubtText = ({ unconfirmed_failing_s }: { unconfirmed_failing_s: nu
     ? null
     : `Not counted: for ${lengthText(unconfirmed_failing_s)}, every test failed but too few locations ` +
       'were available to confirm an outage.'
+
+/** Uptime does not show it, because other messages arrived in between. */
+export const lossText = ({ lost_messages }: { lost_messages: number }): string | null =>
+  lost_messages === 0
+    ? null
+    : `Lost mail: ${several(lost_messages, 'accepted test message')} never arrived, outside outages.`

@@ -7,3 +7,7 @@ export function percent(min: number, max = min): string {
     .map((hundredths) => (hundredths === 10_000 ? '100' : (hundredths / 100).toFixed(2)))
   return low === high ? `${low}\u00a0%` : `${low}–${high}\u00a0%`
 }
+
+/** Rounded up, so that a lost message is never shown as `0 %`. */
+export const lossPercent = (rate: number): string =>
+  `${Math.max(0, Math.ceil(rate * 10_000 - 1e-9)) / 100}\u00a0%`

@@ -1,6 +1,7 @@
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { Location, Tally } from '../domains/tally.ts'
 import type { SeenBlock } from '../evaluation/blocked.ts'
+import type { Loss } from '../loss/review.ts'
 import type { SeenCertificate, Urgency } from '../monitors/certificates.ts'
 import type { CheckedRoute } from '../monitors/mail-routes.ts'
 
@@ -24,6 +25,8 @@ export type WarningEvidence = Situation & {
   routes: readonly CheckedRoute[]
   blocks: readonly BlockedLocation[]
   junk: readonly JunkLocation[]
+  /** Set while the server keeps losing mail. */
+  loss?: Loss | undefined
   /** The checks of its domain and of its own messages; null if it sends no mail. */
   domain: { name: string; tallies: readonly Tally[] } | null
 }
@@ -48,6 +51,9 @@ export type Kind<Facts> = {
   changesAt?(evidence: WarningEvidence): number[]
   /** The same key on two monitors of a customer is the same problem, and is sent for one of them only. */
   spansMonitors?: true
+  /** Warnings that share one of these servers are sent once per destination. Stored as `facts.servers`. */
+  serversOf?(facts: Facts): string[]
+  isSevere?: true
 }
 
 export const isMailArriving = (decision: string | null): boolean => decision === 'up' || decision === 'slow'

@@ -4,6 +4,7 @@ import type { Kind, TestOutcome } from './kind.ts'
 import { certificateExpires } from './kinds/certificate-expires.ts'
 import { deliverabilityKinds } from './kinds/deliverability.ts'
 import { filedAsJunk } from './kinds/filed-as-junk.ts'
+import { mailLoss } from './kinds/mail-loss.ts'
 import { nearLimit } from './kinds/near-limit.ts'
 import { oauthRejected } from './kinds/oauth-rejected.ts'
 import { routeFailing } from './kinds/route-failing.ts'
@@ -11,6 +12,7 @@ import { senderBlocked } from './kinds/sender-blocked.ts'
 
 /** In the order of a monitor's `notices`. */
 const kinds = {
+  mail_loss: mailLoss,
   sender_blocked: senderBlocked,
   filed_as_junk: filedAsJunk,
   route_failing: routeFailing,

@@ -4,6 +4,7 @@ import { type ChannelKind, isPaid } from '../alerts/channels.ts'
 import type { Maintenance } from '../monitors/maintenance.ts'
 import type { Situation } from './kind.ts'
 import { deliverabilityKinds } from './kinds/deliverability.ts'
+import { kindOf } from './kinds.ts'
 import { flappingMs } from './reconcile.ts'
 import { type CloseReason, textOf, type Warning } from './warning.ts'
 
@@ -16,7 +17,7 @@ export const sendsWarnings = (setting: WarningChannels, channel: ChannelKind): b
 
 /** A severe warning can escalate like an outage. It opens no incident, so it does not affect uptime. */
 export const isSevere = ({ kind, urgency, closed_ms }: Warning): boolean =>
-  kind in deliverabilityKinds && urgency !== 'normal' && closed_ms === null
+  (kindOf(kind).isSevere || (kind in deliverabilityKinds && urgency !== 'normal')) && closed_ms === null
 
 /** Recheck every five minutes, because a maintenance window can be ended early. */
 const afterMaintenanceMs = ({ ends_ms }: Maintenance, nowMs: number): number =>

@@ -32,6 +32,8 @@ import {
 } from '../../store/fleet/ingest.ts'
 import type { AdmittedResult } from '../../store/history/compact-form.ts'
 import { insertResults } from '../../store/history/insert-results.ts'
+import { deleteMissingMessages } from '../../store/loss/messages.ts'
+import { requestLossReviews } from '../../store/loss/states.ts'
 import { requestReviews } from '../../store/warnings/reviews.ts'
 import type { DatabaseContext } from '../context.ts'
 import { noteJunkReturns } from '../monitors/junk-returns.ts'
@@ -84,7 +86,7 @@ export async function ingestBatch(
   const { system } = context.database
   const refused: Rejection[] = []
   const admitted: Admitted[] = []
-  await system.begin(async (sql) => {
+  const lates = await system.begin(async (sql) => {
     admitted.push(...(await admitResults(sql, probe, batch.results, refused)))
     // Pipelined to save network round trips. The database still runs them in order.
     const [told, notes, proved] = await Promise.all([
@@ -113,6 +115,7 @@ export async function ingestBatch(
       proved,
     })
     if (marked > 0) await announce(sql, 'judge')
+    return notes.lates
   })
   // Outside the transaction, because commits with NOTIFY wait for each other. If this fails, the probe
   // resends the batch, and the dashboards are updated then.
@@ -120,6 +123,12 @@ export async function ingestBatch(
   const ofPresentTarget = admitted.filter(({ target_domain }) => target_domain !== null)
   await noteJunkReturns(context, probe, ofPresentTarget)
   await noteRelayCaps(context, probe.id, admitted)
+  await requestLossReviews(system, [
+    ...ofPresentTarget.filter(({ outcome }) => outcome === 'timeout'),
+    ...lates,
+  ])
+  // After the request, which waits for any review that has not seen these replies.
+  await deleteMissingMessages(system, lates)
   // Must follow `noteJunkReturns`, because the review reads what it stores.
   const suspected = ofPresentTarget.filter((result) =>
     suggestsWarning(result, result.finished_at + (result.clock_offset_ms ?? 0)),
@@ -158,7 +167,7 @@ async function admitResults(
 const isAboutPast = ({ outcome, finished_at, clock_offset_ms }: TestResult, nowMs: number): boolean =>
   isPossibleFailure(outcome) && isDelayedResult(finished_at + (clock_offset_ms ?? 0), nowMs)
 
-/** Stores late replies and overdue messages. Returns the overdue ones, and the late replies that are new. */
+/** Stores late replies and overdue messages. Returns them, and in `returned` the replies that are new. */
 async function writeNotes(sql: Sql, probe: ReportingProbe, batch: ResultBatch, refused: Rejection[]) {
   const monitorIds = unique([...batch.lates, ...batch.overdues].map((note) => note.monitor_id))
   const owners = await findMonitorOwners(sql, probe.id, monitorIds)
@@ -173,10 +182,11 @@ async function writeNotes(sql: Sql, probe: ReportingProbe, batch: ResultBatch, r
       })
       return []
     })
-  const returned = await insertLateReturns(sql, probe.id, owned(batch.lates))
+  const lates = owned(batch.lates)
+  const returned = await insertLateReturns(sql, probe.id, lates)
   const overdues = owned(batch.overdues)
   await insertOverdues(sql, probe.id, overdues)
-  return { overdues, returned }
+  return { overdues, lates, returned }
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Notifies that a warning has opened or cleared, or passes an escalating one to the alerting engine. */
 
+import { minuteMs } from '../../../common/durations.ts'
 import { Recipients } from '../../core/alerting/recipients.ts'
 import type { WarningAlert } from '../../core/alerts/alert.ts'
 import { kindOf } from '../../core/warnings/kinds.ts'
@@ -9,12 +10,20 @@ import { openWarningEscalation } from '../../store/alerts/reviews.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { ReviewedMonitor, ReviewedPolicy } from '../../store/warnings/evidence.ts'
 import { isSentForOtherMonitor, readWarned } from '../../store/warnings/notifications.ts'
+import {
+  isOpenForOtherMonitor,
+  isServerSentByPolicy,
+  readWarnedAddresses,
+  type ServerWarning,
+} from '../../store/warnings/same-server.ts'
 import { readPeople } from '../alerts/people.ts'
 import { writeNotices } from '../alerts/write-notifications.ts'
 import type { DatabaseContext } from '../context.ts'
 
 /** The changes to the warning, and when to review it again if a notification has to wait. */
 type Sent = Partial<Pick<Warning, 'notified' | 'escalates'>> & { wait_ms?: number | undefined }
+
+const serverRecheckMs = 5 * minuteMs
 
 export async function notifyOf(
   context: DatabaseContext,
@@ -26,6 +35,9 @@ export async function notifyOf(
   if (!policy?.escalate_warnings || !isSevere(warning))
     return { escalates: false, ...(await sendOnce(context, sql, monitor, warning)) }
   if (await isSentElsewhere(sql, monitor, policy, warning)) return { escalates: true }
+  const shared = asServerWarning(monitor, warning)
+  if (shared && !warning.notified && (await isServerSentByPolicy(sql, shared, policy.id)))
+    return { escalates: true }
   await openWarningEscalation(sql, { ...monitor, id: warning.id }, policy.customer_id)
   return { escalates: true, notified: warning.notified || warning.muted_ms === null }
 }
@@ -47,6 +59,10 @@ async function sendOnce(
   const step = nextStep(warning, monitor.maintenance, now_ms)
   if (step.action === 'nothing') return {}
   if (step.action === 'wait') return { wait_ms: step.until_ms }
+  // The notification stood for the whole server. Cleared now, it would be sent again for the next monitor.
+  const shared = asServerWarning(monitor, warning)
+  if (shared && warning.close_reason === 'cleared' && (await isOpenForOtherMonitor(sql, shared)))
+    return { wait_ms: now_ms + serverRecheckMs }
   if (step.action === 'skip_clearing') return { notified: false }
   const opens = step.action === 'send_opening'
   const recipients = opens
@@ -69,7 +85,16 @@ async function recipientsOf(sql: Sql, monitor: ReviewedMonitor, warning: Warning
     .first(policy)
     .filter(({ channel }) => sendsWarnings(policy.warnings, channel))
     .map((recipient) => ({ ...recipient, owner_id: policy.customer_id }))
-  return chosen.length > 0 && (await isSentElsewhere(sql, monitor, policy, warning)) ? [] : chosen
+  if (chosen.length === 0 || (await isSentElsewhere(sql, monitor, policy, warning))) return []
+  const shared = asServerWarning(monitor, warning)
+  if (shared === null) return chosen
+  const warned = await readWarnedAddresses(sql, shared)
+  return chosen.filter(({ address }) => !warned.has(address))
+}
+
+function asServerWarning({ policy }: ReviewedMonitor, { id, kind, facts }: Warning): ServerWarning | null {
+  const servers = kindOf(kind).serversOf?.(facts)
+  return servers && policy ? { id, kind, servers, owner_id: policy.customer_id } : null
 }
 
 const isSentElsewhere = async (

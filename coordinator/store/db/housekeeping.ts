@@ -3,6 +3,7 @@
  * are dropped by the week (result-weeks.ts).
  */
 
+import { keptMs } from '../../core/history/history.ts'
 import { purgeIdempotencyKeys } from '../access/idempotency.ts'
 import { isExpiredImport } from '../config/imports.ts'
 import { isExpiredDiscovery } from '../monitors/discoveries.ts'
@@ -26,6 +27,9 @@ const expiryConditions = (sql: Sql): Record<string, Part> => ({
   phone_links: sql`exists (
     select from pages p join incidents i on i.id = p.incident_id
     where p.customer_id = t.customer_id and p.id = t.page_id and i.resolved_at < now() - interval '7 days')`,
+  // Lost messages last as long as the roll-ups that their rate is based on.
+  missing_messages: sql`status in ('awaited', 'excluded') and sent_at < now() - interval '90 days'
+    or status = 'lost' and sent_at < now() - ${keptMs.day} * interval '1 millisecond'`,
   findings: sql`closed_at < now() - interval '90 days'`,
   escalations: sql`not exists (select from incidents where id = t.subject_id)
     and not exists (select from findings where customer_id = t.customer_id and id = t.subject_id)`,

@@ -23,6 +23,7 @@ export const shares = {
   pages: 8,
   resumes: 50,
   findings: 500,
+  losses: 20,
   domains: 100,
 }
 

@@ -59,7 +59,11 @@ export async function lockMonitor(
   return await readMonitor(sql, customerId, monitorId)
 }
 
-async function readMonitor(sql: Sql, customerId: string, monitorId: string): Promise<ClaimedMonitor | null> {
+export async function readMonitor(
+  sql: Sql,
+  customerId: string,
+  monitorId: string,
+): Promise<ClaimedMonitor | null> {
   const [row] = await sql<(MonitorSettings & Omit<ClaimedMonitor, 'rules'> & { overdue_s: number | null })[]>`
     select s.customer_id, s.monitor_id, ${targetDomain(sql)} as target_domain,
       ${servicePort(sql, sql`m.kind`, sql`m.target`)} as port, m.target_generation, s.state,

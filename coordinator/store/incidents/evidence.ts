@@ -44,13 +44,18 @@ type LocationRow = {
 export async function loadEvidence(
   sql: Sql,
   monitor: ClaimedMonitor,
-  { withoutReferences = false, returnDomains = [] as readonly string[] } = {},
+  {
+    withoutReferences = false,
+    returnDomains = [] as readonly string[],
+    testsSinceMs = Number.POSITIVE_INFINITY,
+  } = {},
 ): Promise<Evidence> {
   const { state } = monitor
   const substitutes = Object.values(state.suspicion?.substitutes ?? {})
   const rows = await loadLocations(sql, monitor, substitutes)
   const probeIds = rows.map((row) => row.probe_id)
   const sinceMs = Math.min(
+    testsSinceMs,
     state.suspicion?.since_ms ?? Number.POSITIVE_INFINITY,
     state.incident?.since_ms ?? Number.POSITIVE_INFINITY,
     monitor.late_since_ms ?? Number.POSITIVE_INFINITY,

@@ -33,6 +33,13 @@ async function readUses(sql: Sql, condition: Part): Promise<(Named & MailboxUse)
   }))
 }
 
+export const findMailboxUse = async (
+  sql: Sql,
+  customerId: string,
+  id: string,
+): Promise<MailboxUse | undefined> =>
+  (await readUses(sql, sql`m.customer_id = ${customerId} and m.id = ${id}`))[0]
+
 /** The customer's monitors that use the quota with this key. */
 export const listAccountUses = (sql: Sql, customerId: string, key: string): Promise<(Named & MailboxUse)[]> =>
   readUses(sql, sql`m.customer_id = ${customerId} and ${accountKey(sql)} = ${key}`)

@@ -12,6 +12,7 @@ import type { Sql } from '../db/connection.ts'
 import { domainsOfMonitors } from '../domains/links.ts'
 import { locationOf, newestResults } from '../history/result-rows.ts'
 import { isBackedOff } from '../history/results.ts'
+import { lossOfMonitors } from '../loss/states.ts'
 import { blocksOfMonitors } from '../monitors/blocks.ts'
 import { junkOfMonitors } from '../monitors/junk-returns.ts'
 import { routesOfMonitors } from '../monitors/mail-routes.ts'
@@ -64,13 +65,14 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
     from monitors m left join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
     where m.id = any(${monitorIds}::uuid[])
     order by m.id`
-  const [tests, routes, blocks, junk, maintenanceOf, domains] = await Promise.all([
+  const [tests, routes, blocks, junk, maintenanceOf, domains, losses] = await Promise.all([
     latestTests(sql, monitorIds),
     routesOfMonitors(sql, monitors),
     blocksOfMonitors(sql, monitors),
     junkOfMonitors(sql, monitors),
     readMaintenanceOf(sql, monitors),
     domainsOfMonitors(sql, monitorIds),
+    lossOfMonitors(sql, monitorIds),
   ])
   return monitors.map(
     ({ customer_id, monitor_id, name, customer_name, policy, kind, port, is_tested, decision, now_ms }) => {
@@ -81,6 +83,7 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
         certificates: certificatesSeen(latest, port),
         blocks: blocks.get(monitor_id) ?? [],
         junk: junk.get(monitor_id) ?? [],
+        loss: losses.get(monitor_id),
         domain: domains.get(monitor_id) ?? null,
         mail_arrives: isMailArriving(decision),
         now_ms,

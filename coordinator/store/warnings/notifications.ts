@@ -6,10 +6,11 @@ import type { StoredWarning } from './warnings.ts'
 
 type OfWarning = Pick<StoredWarning, 'customer_id' | 'id'>
 
-/** Notifications of the warning's opening that have arrived, may have arrived, or are still queued. */
-const openings = (sql: Sql, { id }: OfWarning) => sql`
-  pages where finding_id = ${id} and kind = 'warning'
-    and (state not in ('failed', 'cancelled') or doubts > 0)`
+/** For `pages`: it reports that a warning opened, and has arrived, may have arrived, or is still queued. */
+export const isOpening = (sql: Sql) =>
+  sql`kind = 'warning' and (state not in ('failed', 'cancelled') or doubts > 0)`
+
+const openings = (sql: Sql, { id }: OfWarning) => sql`pages where finding_id = ${id} and ${isOpening(sql)}`
 
 /** The contact methods that were notified of the warning, if they still exist and are enabled. */
 export const readWarned = (sql: Sql, warning: OfWarning) =>

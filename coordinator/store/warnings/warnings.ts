@@ -7,6 +7,7 @@ import { reviewSubjects } from '../alerts/reviews.ts'
 import { announceAll } from '../db/announce.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+import { settleLosses } from '../loss/states.ts'
 import { type OfMonitor, requestReview } from './reviews.ts'
 
 export type StoredWarning = Warning & OfMonitor
@@ -130,6 +131,7 @@ export async function acknowledgeWarnings(sql: Sql, warning: StoredWarning, by: 
 
 /** Closes all open warnings of a monitor. The review that follows notifies everybody who was warned. */
 export async function closeWarnings(sql: Sql, monitor: OfMonitor, reason: CloseReason): Promise<void> {
+  await settleLosses(sql, monitor)
   const closed = await sql<(OfMonitor & { id: string })[]>`
     update findings set closed_at = now(), close_reason = ${reason}
     where monitor_id = ${monitor.monitor_id} and closed_at is null

@@ -2,6 +2,7 @@
 import type { EscalationPolicy, Warning } from '../api/resources.ts'
 
 export const warningKinds: Record<Warning['kind'], string> = {
+  mail_loss: 'Mail is being lost',
   certificate_expires: 'Certificate expiry',
   near_limit: 'Mailbox near a limit',
   oauth_rejected: 'OAuth credentials rejected',

@@ -1,7 +1,14 @@
 /** The reports page: all customers in one table, or one customer's main figures and downloads. */
 
 import { addMonths, daysOfMonth, monthAt } from '../../core/reports/period.ts'
-import { doubtText, lengthText, periodText, targetText, uptimeText } from '../../core/reports/text.ts'
+import {
+  doubtText,
+  lengthText,
+  lossText,
+  periodText,
+  targetText,
+  uptimeText,
+} from '../../core/reports/text.ts'
 import { amount } from '../../core/text/numbers.ts'
 import type { CustomerUsage, Report } from '../api/resources.ts'
 import { type Params, withQuery } from '../links.ts'
@@ -89,6 +96,7 @@ function Figures({ report }: { report: Report }) {
   const { uptime, outages, down_s, monitors } = report
   if (monitors.length === 0) return <Empty title="There were no monitors in this period." />
   const doubt = doubtText(report)
+  const loss = lossText(report)
   return (
     <>
       <dl class="report-figures num">
@@ -98,6 +106,7 @@ function Figures({ report }: { report: Report }) {
         <Figure term="Monitors" value={amount(monitors.length)} />
       </dl>
       <Target of={report} />
+      {loss && <p class="tone-warn strong">{loss}</p>}
       {doubt && <p class="tone-unsure strong">{doubt}</p>}
     </>
   )

@@ -166,6 +166,7 @@ describe('availability', () => {
     paused_s: 0,
     down_min_s: 0,
     down_max_s: 0,
+lost_messages: 0, loss_rate: 0, lost_by_mx: [],
     unconfirmed_s: 0,
     unconfirmed_failing_s: 0,
     unobserved_s: 0,

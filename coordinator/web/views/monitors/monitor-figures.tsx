@@ -1,5 +1,6 @@
 /** A monitor's key figures, above the bar of its recent tests. */
 import { measured, several } from '../../../core/text/numbers.ts'
+import { lossPercent } from '../../../core/text/uptime.ts'
 import type { Availability, Monitor } from '../../api/resources.ts'
 import { TestBar } from '../../parts/test-bar.tsx'
 import { useNow } from '../../state/hooks.ts'
@@ -31,6 +32,7 @@ export function MonitorFigures({ monitor }: { monitor: Monitor }) {
           <dt>Uptime, 30 d</dt>
           <dd>{uptimeFigure(summary?.uptime)}</dd>
           {summary?.uptime && <UptimeDetail uptime={summary.uptime} />}
+          {summary?.uptime && <LostMail uptime={summary.uptime} />}
         </div>
         <div>
           <dt>{textForKind(labels.duration, kind)}</dt>
@@ -57,6 +59,23 @@ function UptimeDetail({ uptime }: { uptime: Availability }) {
         {text}
         {leftOut !== null && `, ${leftOut}`}. An outage starts and ends between two tests, so its longest
         possible duration counts.
+      </details>
+    </dd>
+  )
+}
+
+function LostMail({ uptime: { loss_rate, lost_by_mx } }: { uptime: Availability }) {
+  if (loss_rate === null) return null
+  if (loss_rate === 0) return <dd>No mail lost outside outages</dd>
+  const hosts = lost_by_mx.map(
+    ({ mx, lost_messages }) =>
+      `${several(lost_messages, 'message')} ${mx === null ? 'via a relay' : `at ${mx}`}`,
+  )
+  return (
+    <dd>
+      <details>
+        <summary class="tone-warn strong">{lossPercent(loss_rate)} of mail lost</summary>
+        Accepted and never seen again, outside outages: {hosts.join(', ')}.
       </details>
     </dd>
   )

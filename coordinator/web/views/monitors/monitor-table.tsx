@@ -1,6 +1,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import { inUnicode } from '../../../core/text/international-domains.ts'
 import { amount, measured } from '../../../core/text/numbers.ts'
+import { lossPercent } from '../../../core/text/uptime.ts'
 import type { Monitor, Summary } from '../../api/resources.ts'
 import { groupHref, monitorHref, withQuery } from '../../links.ts'
 import { Mark } from '../../parts/mark.tsx'
@@ -159,6 +160,9 @@ function Cells({ monitor, summary }: { monitor: Monitor; summary: Summary | unde
         ) : (
           uptimeFigure(uptime)
         )}
+        {uptime?.loss_rate ? (
+          <div class="tone-warn strong small">{lossPercent(uptime.loss_rate)} lost</div>
+        ) : null}
       </td>
       <td class="of-latency num">{latency === null ? '–' : measured(latency)}</td>
     </>

@@ -1,0 +1,89 @@
+/** Decides which of the messages that a server accepted are lost. */
+import { hourMs, minuteMs } from '../../../common/durations.ts'
+import type { ResultDetail } from '../../../common/wire/results.ts'
+import { diagnose } from '../alerts/diagnosis.ts'
+import type { MonitorRules } from '../evaluation/evidence.ts'
+import type { TestWithVerdict } from '../evaluation/verdict.ts'
+import { possibleSpansOf } from '../history/availability.ts'
+import type { Past } from '../history/gaps.ts'
+import type { Server } from '../monitors/servers.ts'
+import type { Span } from '../time/spans.ts'
+
+/**
+ * `unverified`: it timed out, and it is not known yet whether its probe was healthy. `awaited`: the probe
+ * was, but the message may still come. `excluded`: it says nothing about loss.
+ */
+export type MessageStatus = 'arrived' | 'unverified' | 'awaited' | 'lost' | 'excluded'
+
+export type SentMessage = Server & {
+  test_id: string
+  probe_id: string
+  region: string
+  sent_ms: number
+  status: MessageStatus
+  /** Null unless it has arrived, in time or late. */
+  rtt_ms: number | null
+  /** The host that accepted it. Null behind a relay. */
+  mx: string | null
+}
+
+/** A timeout counts under the same conditions as a failing vote. One that is too old has no verdict. */
+export function statusOfTimeout(
+  verdict: TestWithVerdict['verdict'] | undefined,
+  detail: ResultDetail,
+  { seesLateMail }: { seesLateMail: boolean },
+): MessageStatus {
+  const evidence = diagnose({ outcome: 'timeout', detail, late: null })?.evidence
+  if (evidence !== 'nothing' && evidence !== 'relayed') return 'excluded'
+  // The probe stopped looking early, so the message may well have arrived within the timeout.
+  if (detail.short_timeout_s !== undefined && !seesLateMail) return 'excluded'
+  if (verdict === 'waiting') return 'unverified'
+  return verdict === 'fail' ? 'awaited' : 'excluded'
+}
+
+/** The times in which missing mail is expected, or is reported as an incident. */
+export const excludedSpans = (past: Past): Span[] => [
+  { start_ms: 0, end_ms: past.watched_since_ms ?? Number.POSITIVE_INFINITY },
+  ...past.pending_again,
+  ...past.paused,
+  ...past.maintenance,
+  ...past.incidents.flatMap(possibleSpansOf),
+]
+
+export const isDuring = (spans: readonly Span[], atMs: number): boolean =>
+  spans.some(({ start_ms, end_ms }) => start_ms <= atMs && atMs <= end_ms)
+
+/** Postfix retries a deferred message within ten minutes. */
+export const waitMsMin = ({ timeout_s }: MonitorRules): number => Math.max(timeout_s * 1000, 10 * minuteMs)
+
+/** Short enough that one very late reply does not hide losses for days. */
+const delayMemoryMs = 2 * hourMs
+
+/** How long a message may take before it is lost. While a server delays mail, that grows with the delay. */
+export function waitMsOf(
+  messages: readonly SentMessage[],
+  excluded: readonly Span[],
+  rules: MonitorRules,
+  nowMs: number,
+): number {
+  const recentRttsMs = messages.flatMap(({ sent_ms, rtt_ms }) =>
+    rtt_ms !== null && sent_ms + rtt_ms > nowMs - delayMemoryMs && !isDuring(excluded, sent_ms) ? rtt_ms : [],
+  )
+  return Math.max(waitMsMin(rules), 2 * Math.max(...recentRttsMs))
+}
+
+/** Gives up on the awaited messages that were sent by `dueMs`. `messages`: oldest first. */
+export function withLosses(
+  messages: readonly SentMessage[],
+  excluded: readonly Span[],
+  dueMs: number,
+): SentMessage[] {
+  // Until a later message arrives, a missing one may be the start of an outage.
+  const lastArrival = messages.findLastIndex(({ status }) => status === 'arrived')
+  return messages.map((message, index) => {
+    if (message.status === 'arrived') return message
+    if (isDuring(excluded, message.sent_ms)) return { ...message, status: 'excluded' }
+    const isLost = message.status === 'awaited' && message.sent_ms <= dueMs && index < lastArrival
+    return isLost ? { ...message, status: 'lost' } : message
+  })
+}

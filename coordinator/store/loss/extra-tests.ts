@@ -1,0 +1,42 @@
+/** Which locations can run a monitor's extra tests, and the sending limits that they share with others. */
+import { accountKey, quotasOf } from '../../core/quotas/providers.ts'
+import { type SpareTests, spareTests } from '../../core/quotas/spare-tests.ts'
+import type { Sql } from '../db/connection.ts'
+import { isConnected, listLoadedProbes } from '../fleet/probes.ts'
+import { listRelayLoads } from '../fleet/relay-caps.ts'
+import type { ClaimedMonitor } from '../incidents/evaluation.ts'
+import { findMailboxUse, listAccountUses } from '../monitors/volumes.ts'
+import type { OfMonitor } from '../warnings/reviews.ts'
+
+/** The connected ones that the server does not reject. */
+export async function listUsableProbes(sql: Sql, monitor: ClaimedMonitor): Promise<string[]> {
+  const rows = await sql<{ id: string }[]>`
+    select id from probes where ${isConnected(sql)} and id in (
+      select probe_id from assignments
+      where customer_id = ${monitor.customer_id} and monitor_id = ${monitor.monitor_id}
+        and withdrawn_at is null and last_slot is null)
+    order by id`
+  return rows.map(({ id }) => id).filter((id) => monitor.state.blocked[id] === undefined)
+}
+
+/** `hosts`: the mail servers that recent tests have reached, which may reveal the provider. */
+export async function readSpareTests(
+  sql: Sql,
+  { customer_id, monitor_id }: OfMonitor,
+  probeIds: readonly string[],
+  hosts: readonly string[],
+): Promise<SpareTests> {
+  const stored = await findMailboxUse(sql, customer_id, monitor_id)
+  if (stored === undefined) return { per_day: 0, per_hour: 0 }
+  const use = { ...stored, hosts: [...stored.hosts, ...hosts] }
+  const [account_uses, probes, relayLoads] = await Promise.all([
+    quotasOf(use).length === 0 ? [] : listAccountUses(sql, customer_id, accountKey(use.address)),
+    listLoadedProbes(sql),
+    listRelayLoads(sql, [customer_id]),
+  ])
+  return spareTests(use, {
+    account_uses,
+    probes: probes.filter(({ id }) => probeIds.includes(id)),
+    relay_loads: relayLoads.filter(({ probe }) => probeIds.includes(probe.id)),
+  })
+}

@@ -1,0 +1,76 @@
+/** What is known about each monitor's losses, and when they must be reviewed. */
+import type { ExtraTests } from '../../core/loss/extra-tests.ts'
+import type { Loss, LossState } from '../../core/loss/review.ts'
+import type { Sql } from '../db/connection.ts'
+import { claimInTurn, type Turns } from '../db/turns.ts'
+import type { OfMonitor } from '../warnings/reviews.ts'
+
+export type StoredLossState = OfMonitor & LossState & { extra_tests: ExtraTests }
+export type DueLossState = StoredLossState & {
+  due_at: number
+  /** Probes report late replies, but neither late copies nor late arrivals in a mailbox. */
+  sees_late_mail: boolean
+  /** A backlog of results may still turn out to be a past outage. */
+  has_backlog: boolean
+}
+
+/** Skips monitors with an incident, so that a mass outage causes no work here. */
+export async function requestLossReviews(sql: Sql, monitors: readonly OfMonitor[]): Promise<void> {
+  if (monitors.length === 0) return
+  await sql`
+    insert into loss_states as l (customer_id, monitor_id, due_at)
+    select m.customer_id, m.id, now()
+    from monitors m join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
+    where m.id = any(${monitors.map(({ monitor_id }) => monitor_id)}::uuid[])
+      and m.kind in ('roundtrip', 'mailbox') and s.incident_id is null
+    order by m.id
+    on conflict (monitor_id) do update set due_at = least(l.due_at, now())`
+}
+
+/** Also locks the monitor's key, because inserting a job later could deadlock with an edit. */
+export async function claimDueLossState(sql: Sql, turns?: Turns): Promise<DueLossState | undefined> {
+  const [claimed] = await claimInTurn<DueLossState>(
+    sql,
+    turns,
+    { table: 'l', column: 'due_at', dueMsOf: (row) => row.due_at },
+    (inTurn) => sql<DueLossState[]>`
+      select l.customer_id, l.monitor_id, l.due_at, l.loss, l.settled_at as settled_ms, l.extra_tests,
+        m.kind = 'roundtrip' and not m.accept_echo as sees_late_mail, exists (
+          select from monitor_states s
+          where s.customer_id = m.customer_id and s.monitor_id = m.id and s.late_since is not null
+            and s.judge_at <= now()) as has_backlog
+      from loss_states l join monitors m on m.customer_id = l.customer_id and m.id = l.monitor_id
+      where l.due_at <= now() and ${inTurn}
+      order by l.due_at limit 1 for update of l skip locked for key share of m skip locked`,
+  )
+  return claimed
+}
+
+export async function saveLossState(sql: Sql, state: StoredLossState, dueMs: number | null): Promise<void> {
+  await sql`
+    update loss_states set due_at = ${dueMs}, loss = ${state.loss && sql.json(state.loss)},
+      settled_at = ${state.settled_ms}, extra_tests = ${sql.json(state.extra_tests)}
+    where monitor_id = ${state.monitor_id}`
+}
+
+export async function postponeLossReview(
+  sql: Sql,
+  { monitor_id }: OfMonitor,
+  delayMs: number,
+): Promise<void> {
+  await sql`
+    update loss_states set due_at = now() + ${delayMs} * interval '1 millisecond'
+    where monitor_id = ${monitor_id}`
+}
+
+/** Earlier losses stay in the rate, but open no warning. */
+export async function settleLosses(sql: Sql, { monitor_id }: OfMonitor): Promise<void> {
+  await sql`update loss_states set loss = null, settled_at = now() where monitor_id = ${monitor_id}`
+}
+
+export async function lossOfMonitors(sql: Sql, monitorIds: string[]): Promise<Map<string, Loss>> {
+  const rows = await sql<{ monitor_id: string; loss: Loss }[]>`
+    select monitor_id, loss from loss_states
+    where monitor_id = any(${monitorIds}::uuid[]) and loss is not null`
+  return new Map(rows.map(({ monitor_id, loss }) => [monitor_id, loss]))
+}
