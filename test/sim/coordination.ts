@@ -24,6 +24,7 @@ export type Surroundings = {
   customerId: string
   epochMs: number
   busy: boolean
+  withoutReferences?: boolean
   /** When the coordinator last had contact with the probe. */
   lastSeenMs: (probeId: string) => number
   connectedMs: (probeId: string) => number

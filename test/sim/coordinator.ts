@@ -7,6 +7,7 @@ import { evaluate, initialMonitorState, isSteadilyUp } from '../../coordinator/c
 import type { MonitorState } from '../../coordinator/core/evaluation/evidence.ts'
 import type { SimBatch, SimJob, Surroundings } from './coordination.ts'
 import { Jobs } from './jobs.ts'
+import { Losses } from './losses.ts'
 import type { SimProbe } from './probe.ts'
 import { Results } from './results.ts'
 import { Seats } from './seats.ts'
@@ -27,6 +28,7 @@ const wellState = (nowMs: number): MonitorState => ({
 export class SimCoordinator {
   readonly seats: Seats
   isUp = true
+  losses: Losses
   readonly #around: Surroundings
   readonly #results: Results
   readonly #jobs: Jobs
@@ -43,6 +45,7 @@ export class SimCoordinator {
     this.#results = new Results(around)
     this.#jobs = new Jobs(around)
     this.seats = new Seats(around, holders)
+    this.losses = this.#newLosses()
   }
 
   get decision(): string {
@@ -74,6 +77,8 @@ export class SimCoordinator {
   /** Skips healthy tests: each location's newest test has passed, and earlier faults leave no state. */
   fold(): void {
     this.#jobs.clear()
+    this.losses.stop()
+    this.losses = this.#newLosses()
     this.#results.fold(this.seats)
     this.#startedMs = Math.min(this.#startedMs, this.#around.events.nowMs - alwaysMs)
     this.#evaluate()
@@ -81,6 +86,7 @@ export class SimCoordinator {
 
   ingest(probe: SimProbe, batch: SimBatch): void {
     const { told, troubled, proved } = this.#results.ingest(probe, batch, this.seats, this.#jobs.given)
+    this.losses.ingest(probe, batch, this.testsOf(probe.id))
     if (troubled || (told && !this.isQuiet) || (proved && this.#awaitingSelfCheck.has(probe.id)))
       this.#planEvaluation(this.#around.events.nowMs)
   }
@@ -95,6 +101,19 @@ export class SimCoordinator {
     this.#around.events.after(reviewMs, () => this.isUp && this.seats.review())
   }
 
+  #newLosses(): Losses {
+    return new Losses(this.#around, {
+      isUp: () => this.isUp,
+      state: () => this.#state,
+      evidenceSince: (sinceMs) => this.#results.evidence(this.#state, this.seats, this.#startedMs, sinceMs),
+      ask: (probeId) => this.#ask(probeId, 'open'),
+    })
+  }
+
+  #ask(probeId: string, cause: SimJob['cause']): void {
+    this.#jobs.give(`job-${this.#jobs.count + 1}-${this.#around.events.nowMs}`, probeId, cause)
+  }
+
   #evaluate(): void {
     if (!this.isUp) return
     const { events, rules, onEffect, note } = this.#around
@@ -106,8 +125,8 @@ export class SimCoordinator {
     this.#awaitingSelfCheck = new Set(awaiting_proof)
     if (state.decision !== before.decision) note(() => `decision ${state.decision} ${state.reason}`)
     for (const effect of effects) {
-      if (effect.kind === 'ask')
-        this.#jobs.give(`job-${this.#jobs.count + 1}-${events.nowMs}`, effect.probe_id, effect.cause)
+      this.losses.noteEffect(effect)
+      if (effect.kind === 'ask') this.#ask(effect.probe_id, effect.cause)
       else onEffect(effect, votes)
     }
     this.#evaluateAtMs = null

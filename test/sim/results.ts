@@ -162,13 +162,18 @@ export class Results {
 
   testsOf = (probeId: string): readonly { fact: TestFact }[] => this.#knownOf(probeId).tests.all
 
-  evidence(state: MonitorState, seats: Seats, observing_since_ms: number): Evidence {
+  evidence(state: MonitorState, seats: Seats, observing_since_ms: number, testsSinceMs?: number): Evidence {
     const { events, probes, lastSeenMs } = this.#around
     const substitutes = Object.values(state.suspicion?.substitutes ?? {})
     const voting = probes.filter(
       (probe) => substitutes.includes(probe.id) || seats.of(probe.id) !== undefined,
     )
-    const asked = [state.suspicion?.since_ms, state.incident?.since_ms, this.#lateSinceMs ?? undefined]
+    const asked = [
+      testsSinceMs,
+      state.suspicion?.since_ms,
+      state.incident?.since_ms,
+      this.#lateSinceMs ?? undefined,
+    ]
     const sinceMs = Math.min(...asked.filter((ms) => ms !== undefined))
     return {
       locations: voting.map((probe) => this.#location(probe, seats, sinceMs)),
@@ -176,6 +181,7 @@ export class Results {
         .filter((probe) => !voting.includes(probe) && events.nowMs - lastSeenMs(probe.id) <= poolFreshMs)
         .map((probe) => ({ probe_id: probe.id, domain: probe.domain })),
       observing_since_ms,
+      ...(this.#around.withoutReferences && { without_references: true }),
       late_since_ms: this.#lateSinceMs,
     }
   }

@@ -39,7 +39,7 @@ export type Violation =
   | StampViolation
   | StartViolation
   | PastViolation
-  | { kind: 'stuck'; atMs: number; what: string }
+  | { kind: 'stuck' | 'false_loss_warning'; atMs: number; what: string }
 
 export type RunReport = {
   seed: bigint
@@ -49,6 +49,7 @@ export type RunReport = {
   events: number
   outages: Account['outages']
   pages: { down: number; past: number; unconfirmed: number }
+  lossWarnings: number
   /** The remote clock estimator, in separate simulations from the same seed. */
   clock: ClockReport
   /** The outage starts that incidents stated. */
@@ -84,6 +85,7 @@ function beginReport(
     events: 0,
     outages: [],
     pages: { down: 0, past: 0, unconfirmed: 0 },
+    lossWarnings: 0,
     clock,
     starts: emptyStartCounts(),
     past: emptyPastCounts(),
@@ -141,6 +143,14 @@ function accountForPast(
   report.violations.push(...violations)
 }
 
+/** A warning needs a fault that loses mail, and three messages that failed on the customer's side. */
+function falseLossWarnings({ coordinator, failedMails }: World, troubles: readonly Trouble[]): Violation[] {
+  const losesMail = troubles.some(({ kind }) => kind === 'brownout' || kind === 'mail' || kind === 'glitch')
+  return coordinator.losses.warnings
+    .filter(({ testIds }) => !losesMail || testIds.filter((id) => failedMails.has(id)).length < 3)
+    .map(({ atMs, testIds }) => ({ kind: 'false_loss_warning', atMs, what: testIds.join(', ') }))
+}
+
 /** The guarantees that the probes violated. */
 function brokenPromises({ promises }: World, rested: boolean): ProbeViolation[] {
   if (rested) promises.rested()
@@ -173,6 +183,8 @@ export function simulate({ seed, years, weather, log }: RunOptions): RunReport {
     accountForStarts(report, world, troubles, world.pages)
     accountForPast(report, world, troubles, account.outages)
     report.violations.push(...stampFaultsIn(world, troubles))
+    report.violations.push(...falseLossWarnings(world, troubles))
+    report.lossWarnings += world.coordinator.losses.warnings.length
     report.stretches += 1
     report.outages.push(...account.outages)
     report.violations.push(...account.violations, ...brokenPromises(world, rested))

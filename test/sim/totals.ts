@@ -28,6 +28,8 @@ export type Totals = {
   coincidences: number
   /** The same during a brownout. */
   brownout_pages: number
+  /** Warnings about lost mail. A false one is among `other_violations`. */
+  loss_warnings: number
   pages: { down: number; past: number; unconfirmed: number }
   /** Remote clock estimates, and the wrong ones: a true offset outside the bound, or an undetected step. */
   clock_bounds_checked: number
@@ -75,6 +77,7 @@ export const emptyTotals = (first: bigint, commit: string): Totals => ({
   outages: { start: 0, start_fewer_vantages: 0, later: 0, optional: 0 },
   coincidences: 0,
   brownout_pages: 0,
+  loss_warnings: 0,
   pages: { down: 0, past: 0, unconfirmed: 0 },
   clock_bounds_checked: 0,
   clock_bounds_wrong: 0,
@@ -97,6 +100,7 @@ export function addRun(totals: Totals, report: RunReport): void {
   totals.monitor_years += report.years
   totals.seeds.count += 1
   totals.stretches += report.stretches
+  totals.loss_warnings += report.lossWarnings
   totals.events += report.events
   totals.pages.down += report.pages.down
   totals.pages.past += report.pages.past

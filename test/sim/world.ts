@@ -112,6 +112,7 @@ export class World {
         customerId,
         epochMs: setting.startMs + firstSlotMs - setting.rules.period_s * 1000 * 1000,
         busy: setting.busy,
+        withoutReferences: setting.references === 0,
         lastSeenMs: (id) => this.#links.lastSeenMs(id),
         connectedMs: this.#links.connectedMs,
         sideWorks: (id, atMs) => !this.#has('uplink', id, { atMs }) && !this.#has('inbox', id, { atMs }),
