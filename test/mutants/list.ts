@@ -12,6 +12,7 @@ import { newLocationMutants } from './new-locations.ts'
 import { commitMutants, notificationMutants, unconfirmedMutants } from './notifications.ts'
 import { phoneMutants } from './phones.ts'
 import { probeMutants } from './probe.ts'
+import { rotaMutants } from './rotas.ts'
 import { routeMutants } from './routes.ts'
 import { quorumMutants, verdictMutants } from './votes.ts'
 
@@ -33,6 +34,7 @@ export const mutants: Mutant[] = [
   ...routeMutants,
   ...legsMutants,
   ...mailLossMutants,
+  ...rotaMutants,
   ...newLocationMutants,
   ...followUpMutants,
 ]

@@ -39,7 +39,7 @@ const showShift = (row: ScheduleRow, { contact_id, start_ms, end_ms, is_override
 })
 
 function showSchedule(row: ScheduleRow): Static<typeof Schedule> {
-  const { names: _, now_ms, ...schedule } = row
+  const { names: _, history: __, now_ms, ...schedule } = row
   const { now, next } = nowAndNext(row, now_ms)
   return {
     ...schedule,
@@ -62,7 +62,13 @@ export function registerSchedules(app: ApiServer, context: RouteContext): void {
   const description = 'It alerts nobody until a step of an escalation policy has it in `schedule_ids`.'
   routes.create({ summary: 'Create an on-call schedule', description, body: NewSchedule }, createSchedule)
   routes.change(
-    { summary: 'Change a schedule', description: '`overrides` replaces all of them.', body: ScheduleChange },
+    {
+      summary: 'Change a schedule',
+      description:
+        'The rotation changes at the next handover, unless `at_once` is set or the person on call is ' +
+        'removed. `overrides` replaces all of them.',
+      body: ScheduleChange,
+    },
     changeSchedule,
   )
   routes.change({ verb: 'overrides', summary: 'Add an override to a schedule', body: Override }, addOverride)
@@ -73,7 +79,7 @@ export function registerSchedules(app: ApiServer, context: RouteContext): void {
 
   const shifts = {
     summary: 'List the shifts of a schedule',
-    description: 'They are computed from the schedule as it is now, and cut to the range.',
+    description: 'They are cut to the range. Edits do not change past shifts.',
     querystring: ShiftsQuery,
     response: { 200: Type.Object({ data: Type.Array(Shift, { description: 'Oldest first' }) }) },
   }

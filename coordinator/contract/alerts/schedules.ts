@@ -64,12 +64,42 @@ const optional = {
   }),
 }
 
+const KeptTurn = query({
+  ...Override.properties,
+  contact_id: field(ContactId, 'Whose turn it is. Ignored unless that is one of `contact_ids`'),
+  time_zone: required.time_zone,
+  hours: optional.hours,
+})
+
+/** Edits maintain these. They are accepted for a new schedule, so that a copy has the same people on call. */
+const position = {
+  first_turn: Type.Integer({
+    minimum: 0,
+    maximum: 49,
+    description: 'The index in `contact_ids` at which the turns are counted from `start_date`. Default: 0',
+    examples: [0],
+  }),
+  kept_turns: Type.Array(KeptTurn, {
+    maxItems: 2,
+    description: 'The turn that was running at the last edit, and any that leads over to the new times',
+  }),
+}
+
 export const NewSchedule = query({
   customer_id: NewOwnerOrTeam,
   ...required,
-  ...partial(optional).properties,
+  ...partial({ ...optional, ...position }).properties,
 })
-export const ScheduleChange = partial({ ...required, ...optional })
+export const ScheduleChange = partial({
+  ...required,
+  ...optional,
+  at_once: field(
+    Truth,
+    'Applies the change now, not at the next handover. The first of `contact_ids` takes over, unless only ' +
+      'times change',
+    false,
+  ),
+})
 
 const person = { contact_id: ContactId, contact_name: field(Text, "The contact's name", 'Ann Lee') }
 
@@ -90,6 +120,7 @@ export const Schedule = Type.Object({
   customer_id: CustomerId,
   ...required,
   ...optional,
+  ...position,
   on_call: Type.Union([OnCall, Type.Null()], { description: 'Who is on call now; null if nobody is' }),
   next: Type.Union([Shift, Type.Null()], { description: 'The shift after that; null if none is near' }),
   has_feed: field(Truth, 'Whether it has an iCalendar feed', false),

@@ -2,7 +2,7 @@
  * Who is on call when. Every handover is counted in days from the start, on the zone's own clock, so it keeps
  * its local time when the clocks change, and a shift always ends where the next begins.
  */
-import { dayMs } from '../../../common/durations.ts'
+import { dayMs, isoTime } from '../../../common/durations.ts'
 import { type Weekday, weekdays } from '../monitors/maintenance.ts'
 import { instantOf, localDayMs } from '../time/local-time.ts'
 import { merged, type Span, topmost, without } from '../time/spans.ts'
@@ -11,7 +11,12 @@ import { merged, type Span, topmost, without } from '../time/spans.ts'
 export type Hours = { days: Weekday[]; from: string; to: string }
 export type Override = { contact_id: string; starts_at: string; ends_at: string }
 
-export type OnCallSchedule = {
+type Duty = { contact_id: string; time_zone: string; hours: Hours | null }
+/** One person's time from handover to handover, before its hours and any overrides apply. */
+export type Turn = Duty & Span
+export type KeptTurn = Duty & { starts_at: string; ends_at: string }
+
+export type Rotation = {
   time_zone: string
   /** In rotation order. */
   contact_ids: string[]
@@ -20,6 +25,18 @@ export type OnCallSchedule = {
   start_date: string
   handover_time: string
   hours: Hours | null
+  /** The place in `contact_ids` that the turn on `start_date` counts as. */
+  first_turn?: number
+  /** They replace the regular turns around the last edit (edit.ts). */
+  kept_turns?: KeptTurn[]
+}
+
+/** What edits have replaced, oldest first. All of it is over. */
+export type History = { rotations: (Rotation & Span)[]; overrides: Override[] }
+
+export type OnCallSchedule = Rotation & {
+  /** Needed only for shifts in the past. */
+  history?: History
   /** Of two that overlap, the later one in the list applies. */
   overrides: Override[]
 }
@@ -35,22 +52,54 @@ function daysAround(timeZone: string, { start_ms, end_ms }: Span, daysBefore: nu
   return Array.from({ length }, (_, index) => first + index * dayMs)
 }
 
-function turnsOf(schedule: OnCallSchedule, span: Span): Shift[] {
-  const { time_zone, contact_ids, rotation, start_date, handover_time } = schedule
-  const days = rotation === 'daily' ? 1 : 7
+export const turnDays = ({ rotation }: Pick<Rotation, 'rotation'>): number => (rotation === 'daily' ? 1 : 7)
+
+/** In order, with some from just outside the span. `number` counts from the start date. */
+export function regularTurnsOf(rotation: Rotation, span: Span): (Turn & { number: number })[] {
+  const { time_zone, contact_ids, start_date, handover_time, hours, first_turn = 0 } = rotation
+  const days = turnDays(rotation)
   const handoverOn = (day: number) => instantOf(time_zone, day, minutesOf(handover_time))
   return daysAround(time_zone, span, days + 1).flatMap((day) => {
-    const turn = (day - Date.parse(start_date)) / (days * dayMs)
+    const number = (day - Date.parse(start_date)) / (days * dayMs)
     const contact_id =
-      Number.isInteger(turn) && turn >= 0 ? contact_ids[turn % contact_ids.length] : undefined
+      Number.isInteger(number) && number >= 0
+        ? contact_ids[(number + first_turn) % contact_ids.length]
+        : undefined
     if (contact_id === undefined) return []
     return {
       contact_id,
-      is_override: false,
+      number,
+      time_zone,
+      hours,
       start_ms: handoverOn(day),
       end_ms: handoverOn(day + days * dayMs),
     }
   })
+}
+
+const spanOf = ({ starts_at, ends_at }: Override): Span => ({
+  start_ms: Date.parse(starts_at),
+  end_ms: Date.parse(ends_at),
+})
+
+export function turnsOf(rotation: Rotation, span: Span): Turn[] {
+  const regular = regularTurnsOf(rotation, span)
+  const kept = (rotation.kept_turns ?? []).map((turn) => ({ ...turn, ...spanOf(turn) }))
+  return kept.length === 0 ? regular : topmost<Turn>([...regular, ...kept])
+}
+
+export const rotationSinceMs = ({ history }: OnCallSchedule): number => history?.rotations.at(-1)?.end_ms ?? 0
+
+/** The start date with which the first contact is on call now. Weekly turns begin on Monday. */
+export function currentStartDate(
+  times: Pick<Rotation, 'time_zone' | 'rotation' | 'handover_time'>,
+  nowMs: number,
+): string {
+  const today = localDayMs(times.time_zone, nowMs)
+  const isHandedOver = instantOf(times.time_zone, today, minutesOf(times.handover_time)) <= nowMs
+  const day = isHandedOver ? today : today - dayMs
+  const daysBack = (new Date(day).getUTCDay() + 6) % turnDays(times)
+  return isoTime(day - daysBack * dayMs).slice(0, 10)
 }
 
 function hoursOf(timeZone: string, { days, from, to }: Hours, span: Span): Span[] {
@@ -69,13 +118,19 @@ const within = <T extends Span>(one: T, other: Span): T[] => {
 
 /** The shifts in order, clipped to the span. There may be gaps between them. */
 export function shiftsIn(schedule: OnCallSchedule, span: Span): Shift[] {
-  const { time_zone, hours } = schedule
-  const turns = turnsOf(schedule, span).flatMap((turn) =>
-    hours === null ? turn : hoursOf(time_zone, hours, turn).flatMap((open) => within(turn, open)),
-  )
-  const overrides = schedule.overrides.map(({ contact_id, starts_at, ends_at }) => ({
-    ...{ contact_id, is_override: true },
-    ...{ start_ms: Date.parse(starts_at), end_ms: Date.parse(ends_at) },
+  const { history = { rotations: [], overrides: [] } } = schedule
+  const present = { ...schedule, start_ms: rotationSinceMs(schedule), end_ms: span.end_ms }
+  const turns = [...history.rotations, present]
+    .flatMap((rotation) => within(rotation, span))
+    .flatMap((rotation) => turnsOf(rotation, rotation).flatMap((turn) => within(turn, rotation)))
+    .flatMap(({ contact_id, time_zone, hours, start_ms, end_ms }) => {
+      const whole = { contact_id, is_override: false, start_ms, end_ms }
+      return hours === null ? whole : hoursOf(time_zone, hours, whole).flatMap((open) => within(whole, open))
+    })
+  const overrides = [...history.overrides, ...schedule.overrides].map((override) => ({
+    contact_id: override.contact_id,
+    is_override: true,
+    ...spanOf(override),
   }))
   return topmost([...turns, ...overrides].flatMap((shift) => within(shift, span)))
 }

@@ -8,6 +8,8 @@ import {
   overridesMax,
   type ScheduleChange,
 } from '../../contract/alerts/schedules.ts'
+import { afterEdit } from '../../core/on-call/edit.ts'
+import type { KeptTurn } from '../../core/on-call/shifts.ts'
 import { isTimeZone } from '../../core/time/local-time.ts'
 import { hashToken } from '../../flow/alerts/phone-link.ts'
 import { lockContacts } from '../../store/alerts/contacts.ts'
@@ -29,7 +31,7 @@ import { type Actor, audit, type ById, customerOf, readLocked, type Tx } from '.
 import { type FieldError, fieldError, found, RequestError } from '../errors.ts'
 import { readTime } from '../read-time.ts'
 
-/** How long an ended override is kept, so that the calendar shows recent weeks correctly. */
+/** How long an ended override stays in the list, before it moves to the history. */
 const endedOverrideMs = 62 * dayMs
 
 export async function createSchedule(
@@ -39,10 +41,32 @@ export async function createSchedule(
 ): Promise<ScheduleRow> {
   const customer_id = customerOf(actor, input.customer_id)
   await requireOwner(tx.sql, customer_id)
-  const schedule = { hours: null, overrides: [], ...input, id: uuidv7(tx.runtime), customer_id }
-  const row = await withinLimits(tx, schedule, ['schedules'], () => save(tx, schedule))
+  const schedule = {
+    hours: null,
+    overrides: [],
+    first_turn: 0,
+    ...input,
+    id: uuidv7(tx.runtime),
+    customer_id,
+    kept_turns: readKeptTurns(input),
+    history: { rotations: [], overrides: [] },
+  }
+  const row = await withinLimits(tx, schedule, ['schedules'], async () =>
+    save(tx, await validated(tx, schedule)),
+  )
   await audit(tx, actor, 'schedule.create', row, input)
   return row
+}
+
+/** Somebody may have been taken out of an exported file, and is then not on call either. */
+function readKeptTurns({ kept_turns = [], contact_ids }: Static<typeof NewSchedule>): KeptTurn[] {
+  for (const [index, { time_zone, starts_at, ends_at }] of kept_turns.entries()) {
+    const path = `kept_turns.${index}`
+    if (!isTimeZone(time_zone)) throw fieldError(`${path}.time_zone`, noZone)
+    if (readTime(`${path}.ends_at`, ends_at) <= readTime(`${path}.starts_at`, starts_at))
+      throw fieldError(`${path}.ends_at`, 'must be after starts_at')
+  }
+  return kept_turns.filter(({ contact_id }) => contact_ids.includes(contact_id))
 }
 
 export async function changeSchedule(
@@ -50,7 +74,7 @@ export async function changeSchedule(
   actor: Actor,
   { id, ...change }: ById & Static<typeof ScheduleChange>,
 ): Promise<ScheduleRow> {
-  const row = await replace(tx, { ...(await lockedSchedule(tx, actor, id)), ...change })
+  const row = await replace(tx, await lockedSchedule(tx, actor, id), change)
   await audit(tx, actor, 'schedule.change', row, change)
   return row
 }
@@ -67,7 +91,7 @@ export async function addOverride(
   const usable = await lockContacts(tx.sql, before.customer_id, [override.contact_id])
   const errors = errorsOfOverride(override, usable, Number.NEGATIVE_INFINITY)
   if (errors.length > 0) throw new RequestError(errors)
-  const row = await replace(tx, { ...before, overrides: [...kept, override] })
+  const row = await replace(tx, before, { overrides: [...kept, override] })
   await audit(tx, actor, 'schedule.change', row, { name: row.name, override })
   return row
 }
@@ -101,14 +125,28 @@ const lockedSchedule = ({ sql }: Tx, actor: Actor, id: string): Promise<Schedule
   )
 
 /** Requests an alerting run, so a person who takes over during an unacknowledged incident is alerted now. */
-async function replace(tx: Tx, schedule: StoredSchedule): Promise<ScheduleRow> {
-  await reviewAfterEdit(tx.sql, schedule.customer_id)
-  return await save(tx, schedule)
+async function replace(
+  tx: Tx,
+  before: ScheduleRow,
+  { at_once = false, ...change }: Static<typeof ScheduleChange>,
+): Promise<ScheduleRow> {
+  await reviewAfterEdit(tx.sql, before.customer_id)
+  const wanted = await validated(tx, { ...before, ...change })
+  return await save(tx, {
+    ...wanted,
+    ...afterEdit(before, wanted, { atOnce: at_once, nowMs: before.now_ms }),
+  })
 }
 
-async function save({ sql }: Tx, schedule: StoredSchedule): Promise<ScheduleRow> {
-  const { customer_id, id, time_zone, start_date, contact_ids, overrides } = schedule
-  if (!isTimeZone(time_zone)) throw fieldError('time_zone', 'must be an IANA time zone like Europe/Berlin')
+async function save({ sql }: Tx, schedule: Required<StoredSchedule>): Promise<ScheduleRow> {
+  await saveSchedule(sql, schedule)
+  return found(await findSchedule(sql, schedule.customer_id, schedule.id), 'schedule')
+}
+
+/** Also locks its contacts against deletion, and converts its overrides to UTC. */
+async function validated({ sql }: Tx, schedule: Required<StoredSchedule>): Promise<Required<StoredSchedule>> {
+  const { customer_id, time_zone, start_date, contact_ids, overrides } = schedule
+  if (!isTimeZone(time_zone)) throw fieldError('time_zone', noZone)
   const startMs = Date.parse(start_date)
   if (Number.isNaN(startMs) || !isoTime(startMs).startsWith(start_date))
     throw fieldError('start_date', 'is not a day of the calendar')
@@ -134,10 +172,10 @@ async function save({ sql }: Tx, schedule: StoredSchedule): Promise<ScheduleRow>
     starts_at: isoTime(Date.parse(starts_at)),
     ends_at: isoTime(Date.parse(ends_at)),
   }))
-  await saveSchedule(sql, { ...schedule, overrides: inUtc })
-  return found(await findSchedule(sql, customer_id, id), 'schedule')
+  return { ...schedule, overrides: inUtc }
 }
 
+const noZone = 'must be an IANA time zone like Europe/Berlin'
 const noContact = 'is not a contact of the same customer or team'
 
 /** An override that ended before `sinceMs` may refer to a deleted contact. */

@@ -32,7 +32,7 @@ export type Comparison = { fields: Fields; differences: Difference[] }
 
 export const defaults: Partial<Record<List, Fields>> = {
   service_levels: { monitors_max: null, uptime_target_percent: null, team_policy_id: null },
-  schedules: { hours: null, overrides: [] },
+  schedules: { hours: null, overrides: [], first_turn: 0, kept_turns: [] },
   escalation_policies: {
     repeat: 0,
     repeat_until_acknowledged: false,
@@ -72,13 +72,16 @@ function compareSchedule(
   { overrides, ...given }: Fields,
   { overrides: held, ...before }: Fields,
 ): Comparison {
-  const fields = { hours: null, ...given }
+  const fields = { hours: null, ...withoutPosition(given) }
   const swapped = overrides === undefined ? [] : differences(held, overrides, 'overrides')
   return {
     fields: swapped.length === 0 ? fields : { ...fields, overrides },
-    differences: [...differences(before, fields), ...swapped],
+    differences: [...differences(withoutPosition(before), fields), ...swapped],
   }
 }
+
+/** A stored rotation goes on from where it is, however old the file. */
+const withoutPosition = ({ first_turn: _, kept_turns: __, ...fields }: Fields): Fields => fields
 
 const newSecret = (field: string): Difference => ({ field, from: '(secret)', to: '(new secret)' })
 

@@ -64,9 +64,12 @@ export function planSteps(matching: Matching, stored: readonly Stored[], plannin
       if (customer === null && owner !== null && owner !== teamId) continue
       if (planning.actor.customer_id !== null && 'team_policy_id' in entry.fields)
         throw fieldError('team_policy_id', 'can only be set by the operator')
-      const { overrides } = entry.fields
+      const { overrides, kept_turns } = entry.fields
       const current = overrides !== undefined && { overrides: currentOverrides(overrides, planning.nowMs) }
-      let given = withIds({ ...entry.fields, ...current }, owner, future)
+      const kept = kept_turns !== undefined && {
+        kept_turns: currentOverrides(before === undefined ? kept_turns : [], planning.nowMs),
+      }
+      let given = withIds({ ...entry.fields, ...current, ...kept }, owner, future)
       if (list === 'customers') given = completeCustomer(given, before, levels)
       if (planning.actor.customer_id !== null) given = withinRights(list, given, before)
       const { fields, differences } = compare(list, given, before, { ...planning, customer })

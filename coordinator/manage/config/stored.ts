@@ -39,6 +39,7 @@ export async function loadOwned(sql: Sql, owners: string[], nowMs: number): Prom
   const schedules = lists.schedules.map((one) => ({
     ...one,
     overrides: currentOverrides(one.overrides, nowMs),
+    kept_turns: currentOverrides(one.kept_turns, nowMs),
   }))
   const status_pages = lists.status_pages.map((page) => ({
     ...page,

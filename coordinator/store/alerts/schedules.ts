@@ -4,7 +4,7 @@ import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 
 export type StoredSchedule = OnCallSchedule & { id: string; customer_id: string; name: string }
-export type ScheduleRow = StoredSchedule & {
+export type ScheduleRow = Required<StoredSchedule> & {
   /** Contact names by id. */
   names: Record<string, string>
   has_feed: boolean
@@ -14,14 +14,16 @@ type Key = Pick<StoredSchedule, 'customer_id' | 'id'>
 
 const stored = (sql: Sql): Part => sql`
   s.id, s.customer_id, s.name, s.time_zone, to_jsonb(s.contact_ids) as contact_ids, s.rotation, s.start_date,
-  s.handover_time, s.hours, s.overrides`
+  s.handover_time, s.hours, s.overrides, s.first_turn, s.kept_turns`
 
-/** The contacts of `schedules s`, from its rotation and its overrides. */
+/** The contacts of `schedules s`, from its rotation, its overrides and its history. */
 const membersOf = (sql: Sql): Part => sql`(s.contact_ids || array(
-  select jsonb_array_elements_text(jsonb_path_query_array(s.overrides, '$[*].contact_id'))::uuid))`
+  select distinct jsonb_array_elements_text(jsonb_path_query_array(s.overrides, '$[*].contact_id')
+    || jsonb_path_query_array(s.history, '$.overrides[*].contact_id')
+    || jsonb_path_query_array(s.history, '$.rotations[*].contact_ids[*]'))::uuid))`
 
 const rows = (sql: Sql): Part => sql`
-  select ${stored(sql)}, s.feed_hash is not null as has_feed, clock_timestamp() as now_ms, (
+  select ${stored(sql)}, s.history, s.feed_hash is not null as has_feed, clock_timestamp() as now_ms, (
     select coalesce(jsonb_object_agg(c.id, c.name), '{}') from contacts c
     where c.customer_id = s.customer_id and c.id = any(${membersOf(sql)})) as names
   from schedules s`
@@ -42,16 +44,18 @@ export const readSchedules = (sql: Sql, ownerId: Whose, ids: string[]): Promise<
   sql<StoredSchedule[]>`
     select ${stored(sql)} from schedules s where id = any(${ids}::uuid[]) and ${ofCustomer(sql, ownerId)}`
 
-export async function saveSchedule(sql: Sql, schedule: StoredSchedule): Promise<void> {
+export async function saveSchedule(sql: Sql, schedule: Required<StoredSchedule>): Promise<void> {
   const { id, customer_id, name, time_zone, contact_ids, rotation, start_date, handover_time } = schedule
   await sql`
     insert into schedules (customer_id, id, name, time_zone, contact_ids, rotation, start_date, handover_time,
-      hours, overrides)
+      hours, overrides, first_turn, kept_turns, history)
     values (${customer_id}, ${id}, ${name}, ${time_zone}, ${contact_ids}::uuid[], ${rotation}, ${start_date},
-      ${handover_time}, ${schedule.hours && sql.json(schedule.hours)}, ${sql.json(schedule.overrides)})
+      ${handover_time}, ${schedule.hours && sql.json(schedule.hours)}, ${sql.json(schedule.overrides)},
+      ${schedule.first_turn}, ${sql.json(schedule.kept_turns)}, ${sql.json(schedule.history)})
     on conflict (customer_id, id) do update set name = excluded.name, time_zone = excluded.time_zone,
       contact_ids = excluded.contact_ids, rotation = excluded.rotation, start_date = excluded.start_date,
-      handover_time = excluded.handover_time, hours = excluded.hours, overrides = excluded.overrides`
+      handover_time = excluded.handover_time, hours = excluded.hours, overrides = excluded.overrides,
+      first_turn = excluded.first_turn, kept_turns = excluded.kept_turns, history = excluded.history`
 }
 
 export async function setFeed(sql: Sql, { customer_id, id }: Key, hash: string | null): Promise<void> {

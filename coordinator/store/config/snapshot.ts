@@ -51,7 +51,7 @@ export async function readOwned(sql: Sql, owners: string[]) {
       from contacts c where ${isOwned()} order by name, id`,
     schedules: await sql<StoredSchedule[]>`
       select id, customer_id, name, time_zone, contact_ids, rotation, start_date, handover_time, hours,
-        overrides
+        overrides, first_turn, kept_turns
       from schedules where ${isOwned()} order by name, id`,
     escalation_policies: await sql<EscalationPolicyRow[]>`
       select id, customer_id, name, steps, repeat, repeat_until_acknowledged, remind_after_s, warnings,

@@ -217,7 +217,7 @@ test('an override gets the alert, and a gap in the rota escalates at once and sh
   await a.goDown()
   expect(await team.sentAfter(0)).toMatchObject([{ to: bensPhone }])
 
-  await team.must('PATCH', path, { overrides: [], start_date: '2099-01-01' })
+  await team.must('PATCH', path, { at_once: true, overrides: [], start_date: '2099-01-01' })
   const readiness = (await team.must('GET', 'readiness')).items.find(({ id }: Json) => id === 'on_call_gaps')
   expect(readiness.finding).toBe('Nobody is on call in a step of “Staff” now.')
   await b.goDown()

@@ -147,7 +147,10 @@ test('losses from before a pause open no second warning', async () => {
 test('each destination hears of a server once, and of its end when the last monitor has recovered', async () => {
   const first = await watch()
   const { customerId: customer_id, contactId } = first.monitor
-  const second = await watch({ beside: first.monitor, settings: { target: { address: 'scout@other-name.example' } } })
+  const second = await watch({
+    beside: first.monitor,
+    settings: { target: { address: 'scout@other-name.example' } },
+  })
   const methods = [{ kind: 'ntfy', address: 'https://ntfy.example.com/mail' }]
   const bob = await call('POST', 'contacts', { customer_id, name: 'Bob', methods })
   const steps = [{ after_s: 0, contact_ids: [contactId, bob.id] }]

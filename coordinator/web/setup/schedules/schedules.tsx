@@ -1,4 +1,6 @@
-import { isoTime } from '../../../../common/durations.ts'
+import { useLayoutEffect, useRef } from 'preact/hooks'
+import { currentStartDate } from '../../../core/on-call/shifts.ts'
+import { isTimeZone } from '../../../core/time/local-time.ts'
 import type { Contact, Schedule } from '../../api/resources.ts'
 import { Choices, Field } from '../../forms/fields.tsx'
 import { useForm } from '../../forms/form.tsx'
@@ -6,6 +8,7 @@ import { withQuery } from '../../links.ts'
 import { Empty, Loaded } from '../../parts/panel.tsx'
 import { optionsFrom, Select } from '../../parts/select.tsx'
 import { Moment } from '../../parts/time.tsx'
+import { useNow } from '../../state/hooks.ts'
 import { useAll } from '../../state/lists.ts'
 import { dayNames } from '../../text/maintenance.ts'
 import type { Collection, FieldsProps } from '../collection.tsx'
@@ -19,11 +22,9 @@ export const schedules: Collection<Schedule> = {
   one: 'schedule',
   about: 'Who is on call when. A step of an escalation policy can alert whoever that is.',
   owned: 'always',
-  blank: (_params, nowMs) => ({
+  blank: () => ({
     time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
     rotation: 'weekly',
-    // A past Monday, so that someone is on call right away.
-    start_date: lastMonday(nowMs),
     handover_time: '09:00',
   }),
   Fields,
@@ -51,16 +52,27 @@ export const schedules: Collection<Schedule> = {
   DeleteWarning: () => <p>Its contacts are kept. Remove it from all escalation policies first.</p>,
 }
 
-function lastMonday(nowMs: number): string {
-  const day = new Date(nowMs)
-  day.setUTCDate(day.getUTCDate() - 2)
-  day.setUTCDate(day.getUTCDate() - ((day.getUTCDay() + 6) % 7))
-  return isoTime(day.getTime()).slice(0, 10)
+/** Until the user types a first day, it follows the other fields, so that the first person is on call now. */
+function useSuggestedStart(isNew: boolean): void {
+  const { values, set } = useForm()
+  const nowMs = useNow()
+  const { time_zone = '', rotation = 'weekly', handover_time = '' } = values as Partial<Schedule>
+  const isComplete = isNew && isTimeZone(time_zone) && /^\d\d?:\d\d$/.test(handover_time)
+  const date = isComplete
+    ? currentStartDate({ time_zone, rotation, handover_time: handover_time.padStart(5, '0') }, nowMs)
+    : undefined
+  const suggested = useRef<string | undefined>(undefined)
+  useLayoutEffect(() => {
+    if (date === undefined || values.start_date !== suggested.current) return
+    suggested.current = date
+    set('start_date', date)
+  }, [date])
 }
 
 const officeHours = { days: ['mon', 'tue', 'wed', 'thu', 'fri'], from: '08:00', to: '18:00' }
 
-function Fields({ customerId }: FieldsProps) {
+function Fields({ customerId, isNew }: FieldsProps) {
+  useSuggestedStart(isNew)
   const { values, set } = useForm()
   return (
     <>
@@ -93,6 +105,19 @@ function Fields({ customerId }: FieldsProps) {
           )
         }
       </Loaded>
+      {!isNew && (
+        <Field
+          name="at_once"
+          label="Changes take effect"
+          none="At the next handover"
+          options={optionsFrom({ true: 'At once' })}
+          hint={
+            values.at_once
+              ? 'The first person takes over now, unless you change only times'
+              : 'If you remove the person on call, the next one takes over now'
+          }
+        />
+      )}
     </>
   )
 }
