@@ -24,6 +24,7 @@ export type MailAccessOptions = {
   store: Store
   passwordOf: CheckerOptions['passwordOf']
   sign?: Sign
+  onFoundLate?: (testId: string) => void
 }
 
 export type MailAccess = {
@@ -65,6 +66,7 @@ export function mailAccess(options: MailAccessOptions): MailAccess {
       passwordOf,
       relay,
       sign,
+      onFoundLate: options.onFoundLate,
       notePort25: port25.note,
     }),
     findRoutes: createRouteCheck({ runtime, resolver }),

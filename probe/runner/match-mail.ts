@@ -6,13 +6,14 @@
 import { lateMailMsMax, responseCharsMax, timeMsMax } from '../../common/limits.ts'
 import type { Logger } from '../../common/log.ts'
 import { type InboundMail, readReturnedMail } from '../../common/mail/inbound-mail.ts'
-import type { Runtime } from '../../common/runtime.ts'
+import { instantNow, type Runtime } from '../../common/runtime.ts'
 import type { ResultDetail } from '../../common/wire/results.ts'
 import { hopsOf } from '../deliverability/hops.ts'
 import type { OnMail, ReturnedMail } from '../inbox/inbox.ts'
 import type { Spool } from '../link/spool.ts'
 import type { Store } from '../store.ts'
 import type { Journal, PastTest } from './journal.ts'
+import type { LateCopies } from './late-copies.ts'
 import { isAboutUs } from './refusal.ts'
 import { rttMs } from './round-trip.ts'
 import type { ReceivedReply, RoundTrip, TestEvent } from './round-trip-state.ts'
@@ -73,6 +74,7 @@ export type MatcherOptions = {
   journal: Journal
   spool: Pick<Spool, 'put'>
   tests: Pick<RunningTests, 'underWay' | 'take'>
+  lateCopies: LateCopies
   trusted: { rootX: string; probeX: string }
   onOutcome: (fate: MailOutcome) => void
   onRecord: () => void
@@ -107,7 +109,9 @@ export function createMatcher(options: MatcherOptions): OnMail {
       onOutcome('unknown_test')
       return 'recorded'
     }
-    onOutcome(noteLate(options, past, event))
+    const isAwaited =
+      event.kind === 'returned' || (event.kind === 'echo' && options.lateCopies.arrived(tid, 'inbox'))
+    onOutcome(isAwaited ? noteLate(options, past, event.back) : 'duplicate')
     return 'recorded'
   }
 }
@@ -131,11 +135,17 @@ function withHops(
   return hops.length === 0 ? event : { ...event, back: { ...back, detail: { ...back.detail, hops } } }
 }
 
+/** For the message of an earlier test, found in a customer's mailbox. It arrived by now at the latest. */
+export function noteFoundLate(options: MatcherOptions, testId: string): void {
+  const past = options.journal.past(testId)
+  if (past === undefined || !options.lateCopies.arrived(testId, 'mailbox')) return
+  noteLate(options, past, { at: instantNow(options.runtime), stampAtMs: null, detail: {} })
+}
+
 /** Reports a test's first late reply separately from its result. Anything else is a duplicate. */
-function noteLate(options: MatcherOptions, past: PastTest, event: TestEvent): MailOutcome {
+function noteLate(options: MatcherOptions, past: PastTest, { at, stampAtMs }: ReceivedReply): MailOutcome {
   const { runtime, store, journal, spool, onRecord } = options
-  if (event.kind !== 'returned' || past.returned) return 'duplicate'
-  const { at, stampAtMs } = event.back
+  if (past.returned) return 'duplicate'
   const sameBoot = past.bootId === runtime.bootId
   const rttMs = sameBoot ? at.monotonicMs - past.startedAt.monotonicMs : at.wallMs - past.startedAt.wallMs
   const { id, monitorId } = past

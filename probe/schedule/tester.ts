@@ -21,8 +21,9 @@ import { machineTimeServers } from '../machine-time-servers.ts'
 import type { RouteCheck } from '../runner/find-routes.ts'
 import { followJobs, type ReportProgress } from '../runner/job-progress.ts'
 import { createJournal } from '../runner/journal.ts'
+import { LateCopies } from '../runner/late-copies.ts'
 import { type MailAccess, type MailAccessOptions, mailAccess } from '../runner/mail-access.ts'
-import { createMatcher, type MailOutcome, type MatcherOptions } from '../runner/match-mail.ts'
+import { createMatcher, type MailOutcome, type MatcherOptions, noteFoundLate } from '../runner/match-mail.ts'
 import { createRouting } from '../runner/routing.ts'
 import type { Runner } from '../runner/runner.ts'
 import { RunningTests } from '../runner/running-tests.ts'
@@ -65,6 +66,7 @@ export class Tester {
   readonly #sequences: Sequences
   readonly #controls = new SelfCheckRounds()
   readonly #lookups: ControlLookups
+  readonly #lateCopies = new LateCopies()
   readonly #clock: Clock
   readonly #tests: RunningTests
   readonly #scheduler: Scheduler
@@ -78,7 +80,7 @@ export class Tester {
   constructor(options: TesterOptions) {
     const { runtime, config, identity, store, spool, assignments, logger } = options
     const { testsMax = testsMaxDefault, reportProgress: report } = options
-    this.#access = mailAccess(options)
+    this.#access = mailAccess({ ...options, onFoundLate: (testId) => noteFoundLate(matching, testId) })
     const { runner, findRoutes, lookUp } = { ...this.#access, ...options }
     const routing = createRouting(identity.returnAddress, config.relay)
     const journal = createJournal({ store, bootId: runtime.bootId })
@@ -137,7 +139,8 @@ export class Tester {
     }
     this.#testRoutes = (job) => void testRoutes(routes, job)
     this.#progress = report && followJobs({ runtime, stateOf: (id) => tests.stateOf(id), report })
-    this.#matcher = createMatcher({
+    const matching: MatcherOptions = {
+      lateCopies: this.#lateCopies,
       runtime,
       store,
       journal,
@@ -150,7 +153,8 @@ export class Tester {
       onRecord,
       onReply: options.onReply,
       logger,
-    })
+    }
+    this.#matcher = createMatcher(matching)
   }
 
   /** Resumes the journal's tests and starts scheduling. The inbox should already be open. */
@@ -243,6 +247,7 @@ export class Tester {
       const { cause, attempt } = order
       this.#options.logger[level]({ ...about, cause }, 'test ended')
       const test = { id, monitorId: plan.monitor_id, cause, attempt, startedAt, ending }
+      this.#lateCopies.ended(id, state)
       this.#sequences.testEnded(test, plan, afterCommit)
     }
   }

@@ -8,7 +8,7 @@ import type { OfMonitor } from '../warnings/reviews.ts'
 export type StoredLossState = OfMonitor & LossState & { extra_tests: ExtraTests }
 export type DueLossState = StoredLossState & {
   due_at: number
-  /** Probes report late replies, but neither late copies nor late arrivals in a mailbox. */
+  /** Every probe reports a responder's late replies, but only those from 0.5 on report other late mail. */
   sees_late_mail: boolean
   /** A backlog of results may still turn out to be a past outage. */
   has_backlog: boolean

@@ -19,11 +19,15 @@ import type { MailboxOrder } from '../../runner/test-order.ts'
 import type { Contents } from '../check.ts'
 import { type Checker, type CheckerOptions, loginDelayCode, passwordMsMax, turnMsMax } from '../checker.ts'
 import { ImapReader } from './imap-reader.ts'
-import { claimOf } from './own-mail.ts'
+import { claimOf, incomingTestOf } from './own-mail.ts'
 import { Pop3Reader } from './pop3-reader.ts'
 import type { Reader, ReaderOptions } from './reader.ts'
 
-export type MailboxesOptions = CheckerOptions & { identity: Pick<Identity, 'rootX' | 'keyPair'> }
+export type MailboxesOptions = CheckerOptions & {
+  identity: Pick<Identity, 'rootX' | 'keyPair'>
+  /** Called when a test comes across the message of another. */
+  onFoundLate?: ((testId: string) => void) | undefined
+}
 
 type Parts = MailboxesOptions & { checker: Checker; mailer: Mailer }
 type How = { budgetMs: number; signal: AbortSignal }
@@ -133,7 +137,7 @@ const inMailbox = ({ port }: Mailbox, failure: Failure): Failure => ({
 })
 
 async function openReader(
-  { runtime, resolver, policy, identity, passwordOf }: Omit<Parts, 'mailer' | 'checker'>,
+  { runtime, resolver, policy, identity, passwordOf, onFoundLate }: Omit<Parts, 'mailer' | 'checker'>,
   { id, plan }: MailboxOrder,
   before: Contents | undefined,
   signal: AbortSignal,
@@ -149,7 +153,12 @@ async function openReader(
     admit: (address, port) => checkTarget(address, port, policy),
     login: credentialsOf(auth, await passwordOf(auth.secret, passwordMsMax)),
     before,
-    claim: (raw) => claimOf(raw, id, trusted, runtime.wallMs()),
+    claim(raw) {
+      const claim = claimOf(raw, id, trusted, runtime.wallMs())
+      const otherId = claim === 'wanted' ? undefined : incomingTestOf(raw, trusted)
+      if (otherId !== undefined) onFoundLate?.(otherId)
+      return claim
+    },
   }
   const reader =
     mailbox.protocol === 'imap' ? new ImapReader(mailbox, options) : new Pop3Reader(mailbox, options)

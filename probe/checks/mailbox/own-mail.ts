@@ -43,3 +43,14 @@ export function claimOf(
   const deadlineMs = mail.token.exp * 1000 - lateMailMsMax
   return nowMs > deadlineMs ? 'left_over' : 'not_ours'
 }
+
+/** The id of the test that sent this message to the mailbox, if it is one of ours. */
+export function incomingTestOf(
+  raw: Uint8Array | string,
+  trusted: { rootX: string; probeX: string },
+): string | undefined {
+  const mail = readReturnedMail(raw, { rootKeysX: [trusted.rootX], probeX: trusted.probeX })
+  return mail.kind === 'echo' && mail.token.rcpt !== recipientHash(mail.token.ret)
+    ? mail.token.tid
+    : undefined
+}

@@ -356,6 +356,19 @@ describe.skipIf(obstacle !== undefined)('a message that must arrive in its mailb
   describe.each(['imap', 'pop3'] as const)('read by %s', (protocol) => {
     const may = test.skipIf(protocol === 'pop3' && !hasPop3())
 
+    may('is reported as late if the next test finds it', async () => {
+      const { probe, put, result, run, server } = await world(protocol)
+      server.mode = 'swallow'
+      run({ timeout_s: 60, slow_s: 30 })
+      const missed = await result()
+      await put(String(server.taken[0]?.raw))
+      server.mode = 'deliver'
+      run()
+      const spooled = (kind: string) => probe.spooled().filter((record) => record.kind === kind)
+      while (spooled('result').length < 2) await probe.nextRecord()
+      expect(spooled('late').map(({ json }) => JSON.parse(json).test_id)).toEqual([missed.id])
+    })
+
     may('is found and deleted, with what a broken test has left, and nothing else is touched', async () => {
       const { mails, probe, put, result, run, server, target } = await world(protocol)
       await put('Subject: Lunch?\r\n\r\nAt noon\r\n')
