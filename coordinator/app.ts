@@ -20,6 +20,7 @@ import { createGateways, defaultGateways } from './channels/sms/gateways/config.
 import type { CoordinatorConfig } from './config.ts'
 import { type Problem, stalledWorker } from './core/operations/self-monitoring.ts'
 import type { DatabaseContext } from './flow/context.ts'
+import { followClock } from './flow/fleet/clock-step.ts'
 import { logUnreadableSecrets } from './flow/monitors/secrets.ts'
 import { secretKeysFrom } from './keys/secret-keys.ts'
 import { loadCoordinatorKeys } from './keys/signing-keys.ts'
@@ -27,7 +28,7 @@ import { setUpFirstStart } from './manage/access/first-start.ts'
 import { createSignInLink } from './manage/access/sign-in-links.ts'
 import type { ManageContext } from './manage/actor.ts'
 import { startImportWorker } from './manage/imports/worker.ts'
-import type { Stop } from './process/background.ts'
+import { repeat, type Stop } from './process/background.ts'
 import { serve, setupOf } from './process/serving.ts'
 import { startHeartbeat, startWorkers } from './process/workers.ts'
 import { startReportWorker } from './reports/worker.ts'
@@ -64,6 +65,7 @@ export type CoordinatorOptions = {
 }
 
 const startPauseMs = 500
+const clockCheckMs = 2000
 /** Short, so that the watchdog can soon report why startup is slow. */
 const databaseWaitMs = 10_000
 
@@ -177,6 +179,7 @@ async function startOnce(options: CoordinatorOptions, settings: InstallationSett
     const context = { ...createContext(options, database, settings), callbackUrls }
     stops.push(await followSettings(settings, context))
     stops.push(await startHeartbeat(context))
+    stops.push(repeat(context, 'following the clock', clockCheckMs, () => followClock(context)))
     const managing = { ...context, keys, secretKeys, settings }
     const signInToken = await setUpOneHost(managing, options)
     await ensureBasics(context, options)

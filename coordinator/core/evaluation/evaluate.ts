@@ -28,6 +28,7 @@ import {
   reportPastOutages,
   withDelayedResults,
 } from './past-outage.ts'
+import { rewound } from './rewind.ts'
 import { evaluateSteadyState } from './steady-state.ts'
 import { isPass } from './verdict.ts'
 
@@ -76,11 +77,12 @@ const stepsMax = 5
 
 /** Repeats evaluation steps until the state is stable, and returns the effects of all steps in order. */
 export function evaluate(
-  state: MonitorState,
+  stored: MonitorState,
   rules: MonitorRules,
   evidence: Evidence,
   nowMs: number,
 ): Evaluation & { awaiting_proof: string[] } {
+  const state = rewound(stored, nowMs)
   if (isPaused(state)) return { state, effects: [], wake_ms: null, votes: [], awaiting_proof: [] }
   const real = withoutSkippedLogins(rules, evidence)
   const { blocked, effects } = findBlocked(state.blocked, real)

@@ -1,0 +1,76 @@
+/**
+ * Detects that the database's clock was set back, and brings forward whatever would wait for the old time.
+ */
+import type { Progress } from '../../core/alerting/inputs.ts'
+import { clockStepMsMin, withoutFutureTimes } from '../../core/time/clock-step.ts'
+import type { Part, Sql } from '../db/connection.ts'
+
+const isAhead = (sql: Sql): Part => sql`seen_at > now() + ${clockStepMsMin} * interval '1 millisecond'`
+
+/** Returns false if the clock was set back. Small steps add up, because the mark does not follow them. */
+export async function advanceClockMark(sql: Sql): Promise<boolean> {
+  const { count } =
+    await sql`update clock_mark set seen_at = greatest(seen_at, now()) where not ${isAhead(sql)}`
+  return count > 0
+}
+
+/** Returns how far the clock was set back, or null if another coordinator has dealt with it. */
+export async function claimClockStep(sql: Sql): Promise<number | null> {
+  const [mark] = await sql<{ seen_ms: number; now_ms: number }[]>`
+    select seen_at as seen_ms, now() as now_ms from clock_mark where ${isAhead(sql)} for update`
+  if (mark === undefined) return null
+  await sql`update clock_mark set seen_at = now()`
+  return Math.round(mark.seen_ms - mark.now_ms)
+}
+
+/**
+ * Moves each schedule along with the clock. Earlier results would pass for the newest, so they stop counting,
+ * like those of an earlier target.
+ */
+export async function restartSchedules(sql: Sql, stepMs: number): Promise<void> {
+  await sql`
+    update monitors set generation = generation + 1, target_generation = generation + 1, assign_at = now(),
+      epoch_at = epoch_at - ${stepMs} * interval '1 millisecond'
+    where deleted_at is null`
+  await sql`update monitor_states set judge_at = now() where judge_at > now()`
+  await sql`delete from overdues where ingested_at > now()`
+}
+
+/** The times that alerts depend on. Finished incidents and the other logs keep theirs. */
+function timesInUse(sql: Sql): { table: string; columns: string[]; where?: Part }[] {
+  const live = sql`(select subject_id from escalations where is_live)`
+  return [
+    { table: 'coordinators', columns: ['started_at', 'seen_at'] },
+    { table: 'probes', columns: ['connected_at', 'last_seen_at', 'return_address_since'] },
+    { table: 'fleet', columns: ['since_at', 'seen_at'] },
+    { table: 'incidents', columns: ['since_at'], where: sql`resolved_at is null` },
+    {
+      table: 'incidents',
+      columns: ['opened_at', 'down_at', 'witnessed_at', 'put_off_at', 'acknowledged_at', 'resolved_at'],
+      where: sql`id in ${live}`,
+    },
+    { table: 'findings', columns: ['opened_at'], where: sql`id in ${live}` },
+    { table: 'escalations', columns: ['acknowledged_at'], where: sql`is_live` },
+    { table: 'alert_reviews', columns: ['due_at'] },
+    { table: 'pages', columns: ['due_at'], where: sql`state in ('pending', 'sending')` },
+    {
+      table: 'pages',
+      columns: ['created_at', 'accepted_at'],
+      where: sql`coalesce(incident_id, finding_id) in ${live}`,
+    },
+    { table: 'destination_states', columns: ['held_until'] },
+  ]
+}
+
+export async function capFutureTimes(sql: Sql, nowMs: number): Promise<void> {
+  for (const { table, columns, where = sql`true` } of timesInUse(sql))
+    for (const column of columns)
+      await sql`
+        update ${sql(table)} set ${sql(column)} = ${nowMs} where ${sql(column)} > ${nowMs} and ${where}`
+  const escalations = await sql<{ subject_id: string; owner_id: string; progress: Progress }[]>`
+    select subject_id, owner_id, progress from escalations where is_live for update`
+  for (const { subject_id, owner_id, progress } of escalations)
+    await sql`
+      update escalations set progress = ${sql.json(withoutFutureTimes(progress, nowMs))}
+      where subject_id = ${subject_id} and owner_id = ${owner_id}`
+}

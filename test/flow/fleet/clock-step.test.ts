@@ -1,0 +1,62 @@
+/** The database's clock cannot be set here, so these tests move what is stored an hour ahead instead. */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { hourMs } from '../../../common/durations.ts'
+import { slotStartMs } from '../../../common/timetable.ts'
+import { assignNext } from '../../../coordinator/flow/fleet/assign.ts'
+import { followClock } from '../../../coordinator/flow/fleet/clock-step.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { WatchedMonitor } from '../../support/watched-monitor.ts'
+
+let own: TestDatabase
+beforeAll(async () => {
+  own = await freshDatabase()
+})
+afterAll(() => own?.drop())
+
+async function setClockBack(monitor: WatchedMonitor): Promise<void> {
+  const { admin } = own
+  const { state } = await monitor.state()
+  const later = JSON.parse(JSON.stringify(state), (_, value) =>
+    typeof value === 'number' && value > 0 ? value + hourMs : value,
+  )
+  await admin`update monitor_states set state = ${admin.json(later)} where monitor_id = ${monitor.id}`
+  await admin`update monitors set epoch_at = epoch_at + interval '1 hour'`
+  await admin`update assignments set epoch_ms = ${monitor.startMs + 3 * hourMs}`
+  await admin`update clock_mark set seen_at = now() + interval '1 hour'`
+  await monitor.passTime(-3600)
+  await Promise.all([followClock(monitor.context), followClock(monitor.context)])
+  await assignNext(monitor.context)
+  await monitor.judge()
+}
+
+test('the schedule goes on, the escalation does not wait an hour, and the incident can end', async () => {
+  const steps = [{ after_s: 0 }, { after_s: 600 }]
+  const monitor = await WatchedMonitor.create(own, { steps, settings: { period_s: 300 } })
+  await monitor.goDown()
+  await setClockBack(monitor)
+  const nowMs = await own.database.nowMs()
+
+  const assignments = await own.admin<{ epoch_ms: number; phase_ms: number; first_slot: number }[]>`
+    select * from assignments where generation = 2 and last_slot is null`
+  expect(assignments).toHaveLength(3)
+  for (const one of assignments)
+    expect(slotStartMs({ ...one, period_s: 300 }, one.first_slot)).toBeLessThan(nowMs + 310_000)
+  // A probe would reject all its assignments for a lower one.
+  expect(await own.admin`select from assignments where last_slot = -1`).toHaveLength(3)
+  expect(await own.admin`select from pages where due_at > now()`).toHaveLength(0)
+  expect(
+    await own.admin`select from alert_reviews where due_at > now() + interval '10 minutes'`,
+  ).toHaveLength(0)
+
+  for (const region of ['eu', 'us'])
+    await monitor.report(region, [{ outcome: 'ok', agoS: -60, tookS: 0, ...(await monitor.job(region)) }])
+  await monitor.judge()
+  expect((await monitor.state()).decision).toBe('up')
+})
+
+test('a small correction changes nothing', async () => {
+  const monitor = await WatchedMonitor.create(own)
+  await own.admin`update clock_mark set seen_at = now() + interval '20 seconds'`
+  await followClock(monitor.context)
+  expect(await own.admin`select from monitors where assign_at is not null`).toHaveLength(0)
+})
