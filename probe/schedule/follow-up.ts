@@ -4,16 +4,11 @@
  * timeout.
  */
 import type { FollowUpTimes } from '../../common/follow-up.ts'
+import { fitsGreylisting } from '../../common/greylisting.ts'
 import type { Failure, RoundTrip } from '../runner/round-trip-state.ts'
 
-/** RFC 3463: the server's own storage, configuration or network. postscreen uses 4.3.2 to greylist. */
-const serverError = /^452\b|\b4\.(3\.[015]|4\.\d|2\.2)\b/
-
-/** Greylisting has no code of its own, so any deferral may be greylisting unless it names another cause. */
-function mayBeGreylisting({ outcome, detail: { server_words = '' } }: Failure): boolean {
-  if (outcome !== 'deferred') return outcome === 'blocked'
-  return !serverError.test(server_words) || /gr[ae]y.?list/i.test(server_words)
-}
+const mayBeGreylisting = ({ outcome, detail: { server_words = '' } }: Failure): boolean =>
+  outcome === 'deferred' ? fitsGreylisting(server_words) : outcome === 'blocked'
 
 /** A follow-up time on the monotonic clock. After greylisting, these count from the message's acceptance. */
 function markOf({ course, startedAt, failure, sent, resumed }: RoundTrip, name: keyof FollowUpTimes): number {

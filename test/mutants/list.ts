@@ -5,6 +5,7 @@ import { boundMutants, confirmationMutants, incidentMutants } from './evaluation
 import { fleetMutants, noticeMutants } from './fleet.ts'
 import { flowMutants } from './flows.ts'
 import { followUpMutants } from './follow-ups.ts'
+import { healthyServerMutants } from './healthy-servers.ts'
 import { legsMutants } from './legs.ts'
 import { mailLossMutants } from './mail-loss.ts'
 import type { Mutant } from './mutant.ts'
@@ -37,4 +38,5 @@ export const mutants: Mutant[] = [
   ...rotaMutants,
   ...newLocationMutants,
   ...followUpMutants,
+  ...healthyServerMutants,
 ]

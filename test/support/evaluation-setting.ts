@@ -3,6 +3,7 @@
 import type { Outcome } from '../../common/wire/results.ts'
 import type { MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
 import type { FailureDomain } from '../../coordinator/core/evaluation/failure-domain.ts'
+import type { TestFact } from '../../coordinator/core/evaluation/verdict.ts'
 import { sampleRules } from './sample-settings.ts'
 
 export const defaultRules: MonitorRules = sampleRules
@@ -10,7 +11,9 @@ export const defaultRules: MonitorRules = sampleRules
 /**
  * How one test ends, and how long that takes in seconds. `lost`: the probe waits until the timeout. `late`:
  * the reply arrives after the timeout. `nameless`: DNS does not answer. `busy`: a service defers at once.
- * `auth`: the login fails.
+ * `auth`: the login fails. `greylisted`: the recipient is deferred at once. `put_off`: the same, in words
+ * that seem aimed at the probe. `closed`: the connection is refused, as at the probe's other servers, while
+ * its control look-up works.
  */
 export type Fate =
   | 'ok'
@@ -23,6 +26,9 @@ export type Fate =
   | 'nameless'
   | 'blocked'
   | 'busy'
+  | 'greylisted'
+  | 'put_off'
+  | 'closed'
   | 'auth'
   | 'not_run'
 
@@ -72,6 +78,9 @@ export function fateMs(fate: Fate, { slow_s, timeout_s }: MonitorRules): number 
     refused: 1,
     blocked: 1,
     busy: 1,
+    greylisted: 1,
+    put_off: 1,
+    closed: 1,
     auth: 1,
     not_run: 0,
   }
@@ -89,6 +98,18 @@ export const outcomeOf: Record<Fate, Outcome> = {
   nameless: 'dns',
   blocked: 'blocked',
   busy: 'deferred',
+  greylisted: 'deferred',
+  put_off: 'blocked',
+  closed: 'unreachable',
   auth: 'auth',
   not_run: 'not_run',
+}
+
+export const factsOf: Partial<
+  Record<Fate, Pick<TestFact, 'maybe_greylisted' | 'port_suspect' | 'network_ok'>>
+> = {
+  deferred: { maybe_greylisted: true },
+  greylisted: { maybe_greylisted: true },
+  put_off: { maybe_greylisted: true },
+  closed: { port_suspect: true, network_ok: true },
 }

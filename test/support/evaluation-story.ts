@@ -29,7 +29,15 @@ import type {
 import { isDelayedResult } from '../../coordinator/core/evaluation/past-outage.ts'
 import { isPossibleFailure, type TestFact } from '../../coordinator/core/evaluation/verdict.ts'
 import { type Ended, evidenceOf, goOn, makeProbe, noteLogin, type Probe } from './evaluation-probe.ts'
-import { defaultRules, type Fate, fateMs, lateMs, outcomeOf, type Setting } from './evaluation-setting.ts'
+import {
+  defaultRules,
+  type Fate,
+  factsOf,
+  fateMs,
+  lateMs,
+  outcomeOf,
+  type Setting,
+} from './evaluation-setting.ts'
 import { ballots, clock, startMs } from './evaluation-words.ts'
 
 const heartbeatMs = 5000
@@ -296,6 +304,7 @@ export class Story {
         started_ms: startedMs,
         finished_ms: this.#nowMs,
         outcome: outcomeOf[fate],
+        ...factsOf[fate],
         ...(skips ? { login_skipped: 'backoff' as const } : {}),
       }
       noteLogin(probe, test, this.rules)

@@ -48,7 +48,11 @@ export function showMonitor(
     port_confirmed: decision === 'down',
   }
   const locations = latest.map(({ test, ...location }) => {
-    const withVerdict = test && { ...test, ...verdictOf(test, location, now_ms, { ...known, ...test }) }
+    const network_confirmed = known.self_check_waived && location.detail?.network_ok === true
+    const withVerdict = test && {
+      ...test,
+      ...verdictOf(test, location, now_ms, { ...known, network_confirmed, ...test }),
+    }
     return { ...location, test, ...latestVerdict(withVerdict, row, now_ms) }
   })
   // Nobody is alerted before the first reply has arrived.

@@ -11,6 +11,7 @@ import type {
   MonitorState,
   OpenIncident,
 } from './evidence.ts'
+import { greylistingHoldMs } from './greylisting.ts'
 import { hedge } from './hedge.ts'
 import { openEffect, outageAsKnown, withCorroboration } from './incident-opening.ts'
 import { decide, type Quorum } from './quorum.ts'
@@ -99,11 +100,12 @@ export type RoundResult = {
 export function evaluateRound(round: Confirmation, moment: Moment): RoundResult {
   const { rules, evidence, nowMs } = moment
   const votes = confirmationVotes(round, moment)
+  const greylistingMs = Math.max(0, ...votes.map(({ test }) => (test === null ? 0 : greylistingHoldMs(test))))
   // No results arrive while no coordinator is running, so the wait restarts after downtime. The deadline also
   // follows a timeout that was raised in the meantime.
   const deadlineMs = Math.max(
     round.deadline_ms,
-    round.since_ms + roundMs(rules),
+    round.since_ms + roundMs(rules) + greylistingMs,
     evidence.observing_since_ms + resultWaitMs(rules),
   )
   const inTime = decide(tallyVotes(votes), rules.quorum)

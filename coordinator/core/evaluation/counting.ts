@@ -36,7 +36,15 @@ export function applyVerdicts(state: Known, rules: MonitorRules, evidence: Evide
       )
       const self_check_waived =
         Boolean(waivesSelfCheck) && !isProven(test) && !wasCutOff(location, test, evidence)
-      const circumstances = { rejects_all, self_check_waived, port_confirmed, ...more(test) }
+      // Otherwise servers that fail together would each cast doubt on the other's failure.
+      const network_confirmed = Boolean(waivesSelfCheck && test.network_ok)
+      const circumstances = {
+        rejects_all,
+        self_check_waived,
+        port_confirmed,
+        network_confirmed,
+        ...more(test),
+      }
       return { ...test, self_check_waived, ...verdictOf(test, location, nowMs, circumstances) }
     }),
   })

@@ -4,11 +4,13 @@ import { findBlocked } from './blocked.ts'
 import { roundMs } from './confirmation-round.ts'
 import { applyVerdicts } from './counting.ts'
 import type { Evidence, Moment, MonitorRules, MonitorState } from './evidence.ts'
+import { greylistingMsMax } from './greylisting.ts'
 import type { TestFact } from './verdict.ts'
 
 /** The longest time from a change in a location's outcome until the resulting status is decided. */
 export const decisionWindowMs = (rules: MonitorRules): number =>
-  roundMs(rules) + (rules.hard_confirm_s + rules.open_period_s + 2 * rules.period_s) * 1000
+  Math.max(roundMs(rules) + rules.hard_confirm_s * 1000, greylistingMsMax) +
+  (rules.open_period_s + 2 * rules.period_s) * 1000
 
 /** Older tests are left out of a step, so that its cost does not grow with the backlog. */
 export const lookbackMs = (rules: MonitorRules): number => 2 * decisionWindowMs(rules)

@@ -15,6 +15,7 @@ import type {
   MonitorState,
 } from './evidence.ts'
 import { independentLocations } from './failure-domain.ts'
+import { greylistingHoldMs } from './greylisting.ts'
 import { hedge } from './hedge.ts'
 import { lastGoodMs, withCorroboration } from './incident-opening.ts'
 import { evaluateDelayedResults } from './past-outage.ts'
@@ -91,7 +92,8 @@ function currentIndependentLocations(
 ): IndependentLocation[] {
   const reportedMs = (location: Location): number => {
     const resultMs = agesFromMs(location, rules)
-    return graceFromMs === null ? resultMs : Math.max(resultMs, startsByMs(location, evidence), graceFromMs)
+    if (graceFromMs === null) return resultMs
+    return Math.max(resultMs, startsByMs(location, evidence), admittedByMs(location), graceFromMs)
   }
   return byIndependentLocation(plannedOf(evidence)).map((locations) => ({
     verdicts: new Set(
@@ -99,6 +101,12 @@ function currentIndependentLocations(
     ),
     freshUntilMs: Math.max(...locations.map(reportedMs)) + staleAfterMs(rules),
   }))
+}
+
+/** When a server that greylists this location as a new sender should let it pass. */
+function admittedByMs({ assigned_ms, address_since_ms, tests: [newest] }: Location): number {
+  if (newest?.reason !== 'never_passed_greylisting') return 0
+  return Math.max(assigned_ms, address_since_ms ?? 0) + greylistingHoldMs(newest)
 }
 
 /** A probe's clock can be this far behind without its results being rejected. */

@@ -39,6 +39,10 @@ export type TestFact = {
   followed_up?: true
   /** The same port fails for this probe at another server too, so its own firewall may be blocking it. */
   port_suspect?: true
+  /** The probe has ruled out its own resolver and uplink (probe/runner/network-failure.ts). */
+  network_ok?: true
+  /** The server's response fits greylisting (greylisting.ts). */
+  maybe_greylisted?: true
   /** When a coordinator received the result. Only known, and needed, if there is no reference server. */
   reported_ms?: number
   /** These three are explained in logins.ts. */
@@ -49,7 +53,15 @@ export type TestFact = {
 
 /** Context for a failure from the monitor's other locations. counting.ts explains each flag. */
 export type Circumstances = Partial<
-  Record<'rejects_all' | 'maybe_ignored' | 'unsupported' | 'port_confirmed' | 'self_check_waived', boolean>
+  Record<
+    | 'rejects_all'
+    | 'maybe_ignored'
+    | 'unsupported'
+    | 'port_confirmed'
+    | 'network_confirmed'
+    | 'self_check_waived',
+    boolean
+  >
 >
 
 type TestVerdict = { verdict: Exclude<Verdict, 'no_data'> | 'waiting'; reason: VerdictReason }
@@ -87,7 +99,14 @@ export function verdictOf(
   test: TestFact,
   context: LocationContext,
   nowMs: number,
-  { rejects_all, maybe_ignored, unsupported, port_confirmed, self_check_waived }: Circumstances = {},
+  {
+    rejects_all,
+    maybe_ignored,
+    unsupported,
+    port_confirmed,
+    network_confirmed,
+    self_check_waived,
+  }: Circumstances = {},
 ): TestVerdict {
   if (test.outcome === 'ok') return { verdict: 'pass', reason: 'returned' }
   if (test.outcome === 'slow') return { verdict: 'slow', reason: 'returned_slow' }
@@ -98,7 +117,8 @@ export function verdictOf(
     return { verdict: 'abstain', reason: 'never_passed_greylisting' }
   if (maybe_ignored) return { verdict: 'abstain', reason: 'responder_not_updated' }
   if (failsWidely(context)) return { verdict: 'abstain', reason: 'fails_widely' }
-  const isDoubted = test.doubted || unsupported || (test.port_suspect && !port_confirmed)
+  const isSuspect = test.doubted || (test.port_suspect && !port_confirmed)
+  const isDoubted = unsupported || (isSuspect && !network_confirmed)
   if (!isDoubted && (isProven(test) || self_check_waived)) return { verdict: 'fail', reason: 'failed' }
   if (nowMs < test.finished_ms + selfCheckWaitMs) return { verdict: 'waiting', reason: 'awaiting_proof' }
   return { verdict: 'abstain', reason: 'probe_unproven' }

@@ -13,6 +13,7 @@ import type {
   VoteView,
 } from './evidence.ts'
 import { independentCount } from './failure-domain.ts'
+import { greylistingHoldMs } from './greylisting.ts'
 import { type Ballot, decide, type Quorum, quorumFails, type Tally, tally } from './quorum.ts'
 import {
   currentUntilMs,
@@ -188,7 +189,8 @@ export function holdMs(test: TestFact, rules: MonitorRules): number {
   const retestS = effectiveMode(rules) === 'seed' ? rules.retest_wait_s : 0
   const holdS = isHard ? rules.hard_confirm_s : Math.max(retestS, followUpTimes(rules)?.sendS ?? 0)
   // A service check's timeout is over long before a host has rebooted, so the re-test delay still applies.
-  return (ranUntilTimeout(test, rules) ? Math.min(holdS, retestS) : holdS) * 1000
+  const neededS = ranUntilTimeout(test, rules) ? Math.min(holdS, retestS) : holdS
+  return Math.max(neededS * 1000, greylistingHoldMs(test))
 }
 
 /** The test was still failing `holdMs` after the first failing test started. */

@@ -6,6 +6,7 @@ import { knowsPlan } from '../../../common/wire/knows.ts'
 import { mailSystemOf } from '../../core/evaluation/contradiction.ts'
 import type { Evidence, LocationEvidence } from '../../core/evaluation/evidence.ts'
 import type { FailureDomain } from '../../core/evaluation/failure-domain.ts'
+import { mayBeGreylisted } from '../../core/evaluation/greylisting.ts'
 import { type TestFact, verdictOf } from '../../core/evaluation/verdict.ts'
 import { type OwnTest, seemsOwnFault, withoutOlderIncidents } from '../../core/fleet/probe-health.ts'
 import { healthOf } from '../../core/fleet/service-health.ts'
@@ -158,7 +159,14 @@ const clockMarginS = 10
 
 type TestRow = Omit<TestFact, 'doubted' | 'proved' | 'proved_since'> &
   Required<Pick<TestFact, 'login_skipped' | 'login_delay_s' | 'reported_ms'>> &
-  OwnTest & { probe_id: string; port: number | null; address: string | null; is_short: boolean }
+  OwnTest & {
+    probe_id: string
+    port: number | null
+    address: string | null
+    is_short: boolean
+    is_network_ok: boolean
+    response: string
+  }
 
 /**
  * Loads each location's five newest tests, and up to 60 since one interval before the confirmation began. If
@@ -192,7 +200,9 @@ async function loadTests(
     ${failedStage(sql)} as stage, detail->>'mx' as mx, coalesce((detail->>'port')::int, ${port}::int) as port,
     ingested_at as reported_ms, detail->>'login_skipped' as login_skipped,
     (detail->>'login_delay_s')::int as login_delay_s, detail->>'address' as address,
-    detail ? 'short_timeout_s' as is_short`
+    detail ? 'short_timeout_s' as is_short, detail @> '{"network_ok": true}' as is_network_ok,
+    case when outcome in ('deferred', 'blocked') then coalesce(detail->>'server_words', '') else '' end
+      as response`
   const current = ofTarget(sql, sql`r`, sql`${target_generation}`)
   const location = { customer_id, monitor_id, probe_id: sql`v.probe_id` }
   const ran = sql`not ${isBackedOff(sql, 'r')}`
@@ -225,8 +235,9 @@ async function loadTests(
   const recordOf = await readProbeRecords(sql, rows)
   const troubleSinceMs = Math.min(sinceMs, monitor.now_ms - rules.timeout_s * 1000) - rules.period_s * 1000
   return rows.map((row) => {
-    const { boot_id: _, started_uptime_ms: __, finished_uptime_ms: ___, mx, ...reported } = row
-    const { port, address, is_short, login_skipped, login_delay_s, reported_ms, ...test } = reported
+    const { boot_id: _, started_uptime_ms: __, finished_uptime_ms: ___, mx, response, ...reported } = row
+    const { port, address, is_short, is_network_ok, login_skipped, login_delay_s, reported_ms, ...test } =
+      reported
     const target = { domain: target_domain, system: mailSystemOf(target_domain, mx ?? undefined), port }
     const record = withoutOlderIncidents(recordOf(row.probe_id), troubleSinceMs)
     const health = healthOf(row, record, { ...target, address })
@@ -240,6 +251,8 @@ async function loadTests(
       doubted,
       ...login,
       ...(is_short && { followed_up: true as const }),
+      ...(is_network_ok && { network_ok: true as const }),
+      ...(mayBeGreylisted(test, response) && { maybe_greylisted: true as const }),
       ...(withoutReferences ? { reported_ms } : {}),
     }
   })

@@ -4,6 +4,7 @@ import type { ResultBatch } from '../../../common/wire/documents.ts'
 import type { Reach } from '../../../common/wire/results.ts'
 import type { MonitorSettings } from '../../../coordinator/contract/monitors/monitor-settings.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
+import { testSettings } from '../../support/settings.ts'
 import { type ResultSpec, WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let api: TestApi
@@ -99,4 +100,40 @@ test("locations that never reached a port are no evidence of each other's health
     await second.report(region, outage(refusedAt('bolt', '192.0.2.2')))
   }
   expect(await statusOf(first)).toBe('suspected')
+})
+
+test.each([
+  ['has ruled out its own network', 'down', { network_ok: true }],
+  ['is too old for control look-ups', 'suspected', {}],
+])('two servers that fail for a sole probe that %s are both %s', async (_, status, checked) => {
+  const first = await WatchedMonitor.create(api, { regions: ['eu'], settings: imapAt('acme') })
+  const second = await WatchedMonitor.create(api, {
+    regions: ['eu'],
+    beside: first,
+    settings: imapAt('bolt'),
+  })
+  // Results that waited for a reconnect would not count.
+  await api.admin`update probes set connected_at = now() - interval '1 hour'`
+  for (const [monitor, how] of [
+    [first, stopped],
+    [second, refusedAt('bolt', '192.0.2.2')],
+  ] as const) {
+    monitor.context.settings = testSettings({ references: [] })
+    await monitor.report('eu', outage({ ...how, detail: { ...how.detail, ...checked } }), { controls: [] })
+  }
+  expect([await statusOf(first), await statusOf(second)]).toEqual([status, status])
+})
+
+test('greylisting is waited out, but other deferrals are not', async () => {
+  for (const [stage, server_words, status] of [
+    ['rcpt', '450 4.2.0 Recipient address rejected: Greylisted', 'suspected'],
+    ['rcpt', '451 Temporary local problem', 'suspected'],
+    ['rcpt', '452 4.3.1 Insufficient system storage', 'down'],
+    ['banner', '421 Service not available', 'down'],
+  ] as const) {
+    const target = { address: 'anna@acme.example', port: 25, tls: 'none' } as const
+    const monitor = await WatchedMonitor.create(api, { regions: ['eu'], settings: { kind: 'smtp', target } })
+    await monitor.report('eu', outage({ outcome: 'deferred', detail: { stage, server_words } }))
+    expect(await statusOf(monitor), server_words).toBe(status)
+  }
 })
