@@ -7,8 +7,9 @@ import { createInterface } from 'node:readline'
 
 /** About half of the time. The last two both pack the checkout, so they must share a lab. */
 const ofFirstLab = ['outages.ts', 'survival.ts', 'one-host.ts', 'package.ts']
-/** `quick.ts` uses real timings, and runs as a separate part of `test:all`. */
-const cases = readdirSync(join(import.meta.dirname, 'cases')).filter((name) => name !== 'quick.ts')
+/** These use real timings, and run as separate parts of `test:all`. */
+const separate = ['quick.ts', 'defaults.ts']
+const cases = readdirSync(join(import.meta.dirname, 'cases')).filter((name) => !separate.includes(name))
 
 type Labs = readonly (readonly string[])[]
 export const allLabs: Labs = [ofFirstLab, cases.filter((name) => !ofFirstLab.includes(name))]

@@ -2,6 +2,7 @@
  * The Debian packages that single cases need. They are installed before the lab starts: a package that adds a
  * user replaces /etc/passwd, which detaches the copy that each running mail host has mounted over it.
  */
+import { faketimePackage } from './fake-clock.ts'
 import type { Wanted } from './install.ts'
 import { winePackages } from './wine.ts'
 
@@ -14,6 +15,7 @@ const dnssec: Wanted[] = [
 
 /** Keyed by the case's file name. */
 export const casePackages: Readonly<Record<string, readonly Wanted[]>> = {
+  'defaults.ts': [['postgrey', '/usr/sbin/postgrey'], faketimePackage],
   'deliverability.ts': [...dnssec, ['rbldnsd', '/usr/sbin/rbldnsd'], ['opendkim', '/usr/sbin/opendkim']],
   'event-sink.ts': winePackages,
   'imail.ts': winePackages,

@@ -16,7 +16,7 @@ export class Database {
   readonly #sockets: string
   readonly #program: Program
 
-  constructor(programs: Programs, host: Host, directory: string) {
+  constructor(programs: Programs, host: Host, directory: string, environment: Record<string, string> = {}) {
     this.#bin = postgresPrograms()
     this.#host = host
     this.#sockets = join(directory, 'sockets')
@@ -41,12 +41,14 @@ export class Database {
       join(data, 'postgresql.conf'),
       `listen_addresses = '*'\nunix_socket_directories = '${this.#sockets}'\n`,
     )
+    // Set after the change of user, which a preloaded library may not survive.
+    const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`)
     this.#program = programs.prepare({
       name: 'postgres',
       at: host,
       user: 'postgres',
       cwd: directory,
-      command: [join(this.#bin, 'postgres'), '-D', data],
+      command: ['env', ...variables, join(this.#bin, 'postgres'), '-D', data],
     })
   }
 

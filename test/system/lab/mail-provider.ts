@@ -7,12 +7,14 @@ import type { Lab } from './lab.ts'
 import type { MailHost } from './mail-host.ts'
 import { awaitPort, mustRunInside } from './processes.ts'
 
+export type MailProvider = MailHost & { dovecot: Dovecot }
+
 /** Adds NAME.test with these users and their passwords. */
 export async function addMailProvider(
   lab: Lab,
   name: string,
   users: Record<string, string>,
-): Promise<MailHost> {
+): Promise<MailProvider> {
   const mailHost = await lab.addCustomer(name)
   const directory = join(lab.directory, `${name}-dovecot`)
   const dovecot = new Dovecot(lab.programs, mailHost, directory)
@@ -40,5 +42,5 @@ service auth {
   await mustRunInside(mailHost.host, ['postconf', '-M', `587/inet=${service}`])
   await mustRunInside(mailHost.host, ['postfix', 'reload'])
   await awaitPort(mailHost.host, 587)
-  return mailHost
+  return Object.assign(mailHost, { dovecot })
 }

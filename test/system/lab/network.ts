@@ -4,8 +4,8 @@
  *   near host:     eth0 ── veth ── router
  *   distant host:  eth0 ── veth ── router ── delay (TUN and delay.py) ── router
  *
- * Addresses 10.77.N.2/24 and 10.77.N.3/24 exist only inside the namespaces. The machine's own network is neither changed nor
- * reachable.
+ * Addresses 10.77.N.2/24 and 10.77.N.3/24 exist only inside the namespaces. The machine's own network is
+ * neither changed nor reachable.
  */
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
@@ -108,6 +108,16 @@ export class Network {
     }
     this.#hosts.set(name, host)
     return host
+  }
+
+  /**
+   * Adds an address outside the private networks. It is for documentation (RFC 5737), and leads nowhere else.
+   */
+  addPublicAddress(host: Host): string {
+    const address = `198.51.100.${host.address.split('.')[2]}`
+    ip(host.namespace, [`address add ${address}/32 dev eth0`])
+    ip(this.routerNamespace, [`route add ${address}/32 via ${host.address}`])
+    return address
   }
 
   /** Adds an address to a host, and returns it. `last` is its last octet, 4 or higher. */
