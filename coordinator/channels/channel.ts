@@ -49,6 +49,7 @@ export type OutgoingMessage = {
     doubts: number
     queued_by?: readonly string[]
     receipts?: Receipts
+    undelivered_by?: readonly string[]
     noteQueued(gateway: string): Promise<void>
   }
 }

@@ -25,8 +25,8 @@ export const sms: Channel = {
   fields: { address: phoneNumber },
   async send({ address }, outgoing, way): Promise<Sent> {
     const { earlier } = outgoing
-    const { doubts = 0, queued_by = [], receipts = {} } = earlier ?? {}
-    const gateways = usableGateways(way.outlets.gateways, receipts)
+    const { doubts = 0, queued_by = [], receipts = {}, undelivered_by } = earlier ?? {}
+    const gateways = usableGateways(way.outlets.gateways, receipts, undelivered_by)
     const attempts: Attempt[] = []
     const isRepeat = () =>
       doubts > 0 || attempts.some(({ outcome }) => outcome === 'queued' || outcome === 'unknown')

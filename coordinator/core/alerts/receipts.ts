@@ -21,7 +21,7 @@ export type AcceptedNotification = {
   delivery: DeliveryState | null
   /** The time since the gateway accepted the notification. */
   waited_ms: number
-  /** The notification is an alert whose incident is acknowledged or over. */
+  /** The notification is an alert whose incidents are all acknowledged or over. */
   is_handled: boolean
 }
 
@@ -58,13 +58,21 @@ export function evaluateReceipts(
   }
 }
 
-/** The gateways for the next attempt: those without a failed delivery, or all if none is left. */
+/**
+ * The gateways for the next attempt: those that have not failed to deliver this message, or all if none is
+ * left. Those in `undeliveredBy`, which is oldest first, come after the others.
+ */
 export function usableGateways<G extends GatewayName>(
   gateways: readonly G[],
   receipts: Receipts,
+  undeliveredBy: readonly string[] = [],
 ): readonly G[] {
   const left = untried(gateways, receipts)
-  return left.every(isConsole) ? gateways : left
+  const usable = left.every(isConsole) ? gateways : left
+  if (undeliveredBy.length === 0) return usable
+  // The console accepts everything, so it must not move ahead of a real gateway.
+  const rank = (one: G) => (isConsole(one) ? undeliveredBy.length : undeliveredBy.lastIndexOf(one.name))
+  return usable.toSorted((a, b) => rank(a) - rank(b))
 }
 
 const untried = <G extends GatewayName>(gateways: readonly G[], receipts: Receipts): G[] =>

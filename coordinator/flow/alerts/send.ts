@@ -47,6 +47,7 @@ export async function sendNotification(
     notification.channel === 'voice' ? context.callbackUrls?.receipt(voiceSource, notification.id) : undefined
   const earlier = {
     ...notification,
+    undelivered_by: facts.undelivered_by,
     noteQueued: (gateway: string) =>
       noteQueued(context.database.system, notification, context.coordinatorId, gateway),
   }

@@ -74,6 +74,8 @@ export type SendingFacts = {
   disabled_reason: string | null
   /** Counted for this channel, and only if it has a daily limit. */
   accepted_today: number
+  /** The SMS gateways that have failed to deliver to this destination within a day, oldest failure first. */
+  undelivered_by: string[]
 }
 
 export async function readSendingFacts(
@@ -102,6 +104,15 @@ export async function readSendingFacts(
             and customer_id = ${key.customer_id} and recipient <> 'operator'))
         from (select distinct about_id from pages where id = ${id} or merged_into = ${id}) affected)`
       : sql`0`
+  const undeliveredBy =
+    channel === 'sms'
+      ? sql`array(
+        select receipt.key from pages, jsonb_each(receipts) receipt
+        where address = ${address} and receipts @? '$.* ? (@.delivery == "failed")'
+          and created_at > now() - interval '24 hours' and receipt.value->>'delivery' = 'failed'
+          and (recipient = 'operator' or customer_id = ${customer_id})
+        order by created_at, receipt.key = gateway)`
+      : sql`'{}'::text[]`
   const alert = notification.facts
   const aboutId = (alert && 'customer' in alert ? alert.customer?.id : undefined) ?? customer_id
   const [facts] = await sql<SendingFacts[]>`
@@ -111,7 +122,7 @@ export async function readSendingFacts(
         as has_one_customer,
       (select monitor_id from incidents where id = ${incident_id}) as monitor_id,
       (select disabled_reason from destination_states where ${isState(sql, key)}) as disabled_reason,
-      ${escalated} as escalated, ${acceptedToday} as accepted_today`
+      ${escalated} as escalated, ${acceptedToday} as accepted_today, ${undeliveredBy} as undelivered_by`
   return facts as SendingFacts
 }
 

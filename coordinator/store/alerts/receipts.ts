@@ -32,11 +32,13 @@ export async function claimDueReceipt(sql: Sql, id?: string): Promise<DueNotific
   const [notification] = await sql<DueNotification[]>`
     select p.id, p.customer_id, p.incident_id, p.kind, channel, address, gateway, receipts, queued_by,
       recipient, delivery, (extract(epoch from now() - accepted_at) * 1000)::float8 as waited_ms,
-      p.kind in ('down', 'unconfirmed') and (e.acknowledged_at is not null or i.resolved_at is not null)
-        as is_handled
+      p.kind in ('down', 'unconfirmed') and not exists (
+        select from pages line
+        join incidents i on i.id = line.incident_id
+        left join escalations e on e.subject_id = i.id and e.owner_id = p.customer_id
+        where (line.id = p.id or line.merged_into = p.id)
+          and e.acknowledged_at is null and i.resolved_at is null) as is_handled
     from pages p
-    left join incidents i on i.id = p.incident_id
-    left join escalations e on e.subject_id = p.incident_id and e.owner_id = p.customer_id
     where receipt_due_at <= now() and ${id === undefined ? sql`true` : sql`p.id = ${id}`}
     order by receipt_due_at limit 1 for no key update of p skip locked`
   return notification

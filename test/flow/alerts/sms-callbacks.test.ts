@@ -14,6 +14,8 @@ import { sendNextNotification } from '../../support/sending.ts'
 import { sendingThrough, testSettings } from '../../support/settings.ts'
 import { type Provider, type ProviderServer, providers, serveProvider } from '../../support/sms-providers.ts'
 
+import { WatchedMonitor } from '../../support/watched-monitor.ts'
+
 type Kind = keyof typeof callingProviders
 const kinds = Object.keys(callingProviders) as Kind[]
 
@@ -121,6 +123,37 @@ describe('a failed receipt', () => {
     const { send, page } = await outage()
     await send()
     expect(await page()).toMatchObject({ state: 'accepted', gateway: '46elks', delivery: 'awaited' })
+  })
+
+  test('puts that gateway last for the next message to the number', async () => {
+    use('twilio', '46elks')
+    const { monitor, id, send } = await outage()
+    await send()
+    await report('failed')
+    await send()
+    await api.operator('POST', `/v1/incidents/${id}/resolve`, {})
+    await send()
+    expect(asked.map(({ kind }) => kind)).toEqual(['twilio', '46elks', '46elks'])
+    await monitor.passTime(25 * 3600)
+    await monitor.goDownAgain()
+    await send()
+    expect(asked.at(3)?.kind).toBe('twilio')
+  })
+
+  test('for a summary goes to the next gateway at once, although one of its monitors was paused', async () => {
+    use('twilio', '46elks')
+    const { monitor, send } = await outage()
+    const other = await WatchedMonitor.create(api, { regions: ['eu', 'us'], beside: monitor })
+    await other.goDown()
+    await api.admin`update incidents set server = '192.0.2.25' where customer_id = ${monitor.customerId}`
+    await api.admin`delete from pages where customer_id = ${monitor.customerId}`
+    await monitor.passTime(300)
+    await send()
+    expect(await other.pages()).toContainEqual(expect.objectContaining({ merged_into: expect.any(String) }))
+    expect((await api.operator('POST', `/v1/monitors/${monitor.id}/pause`, {})).status).toBe(200)
+    await report('failed')
+    await send()
+    expect(asked.map(({ kind }) => kind)).toEqual(['twilio', '46elks'])
   })
 
   test.for(['acknowledge', 'resolve'])('sends nothing more after somebody has pressed %s', async (action) => {
