@@ -43,7 +43,7 @@ export class DailyBackup {
   readonly #stopping = new AbortController()
 
   constructor({ folder, keep }: BackupSettings, options: Options) {
-    this.status = { folder, newest: null, problem: null }
+    this.status = { folder, newest: null, problem: null, was_tried: false }
     this.#keep = keep
     this.#options = options
   }
@@ -66,6 +66,8 @@ export class DailyBackup {
     } catch (error) {
       this.status.problem = errorMessage(error).replace(/\.$/, '')
       throw error
+    } finally {
+      this.status.was_tried = true
     }
   }
 

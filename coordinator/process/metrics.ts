@@ -50,6 +50,7 @@ export function createMetrics(
       // Concurrent scrapes share one read. If it is slow or fails, they get the previous values.
       reading ??= readReadiness()
         .then(({ items }) => {
+          this.reset()
           for (const { id, status } of items) this.set({ item: id }, unreadiness[status])
         })
         .catch(() => {})

@@ -12,12 +12,14 @@ import type { DatabaseContext } from '../flow/context.ts'
 import { reviewListedProbes } from '../flow/domains/listed-probes.ts'
 import { orderDomainChecks } from '../flow/domains/order-checks.ts'
 import { assignNext, reviewAssignments } from '../flow/fleet/assign.ts'
+import { reportFaults } from '../flow/fleet/faults.ts'
 import { reviewFleet } from '../flow/fleet/fleet.ts'
 import { alertOfRejectedProbes } from '../flow/fleet/rejected-probes.ts'
 import type { HeavyWork } from '../flow/heavy-work.ts'
 import { rollUpNext, rotateWeeks } from '../flow/history/history.ts'
 import { evaluateNext } from '../flow/incidents/evaluate.ts'
 import { reviewLossNext } from '../flow/loss/review.ts'
+import type { SetupFacts } from '../flow/monitors/installation.ts'
 import { resumeNext } from '../flow/monitors/pause.ts'
 import { orderRouteChecks } from '../flow/monitors/route-checks.ts'
 import { reviewWarningsNext } from '../flow/warnings/review.ts'
@@ -63,7 +65,7 @@ export async function startHeartbeat(context: DatabaseContext): Promise<Stop> {
   }
 }
 
-type WorkContext = ChannelContext & { retentionDays: number | null; heavyWork: HeavyWork }
+type WorkContext = ChannelContext & { retentionDays: number | null; heavyWork: HeavyWork; setup: SetupFacts }
 
 export type Workers = {
   /** When each worker that an alert depends on last made progress, by the monotonic clock. */
@@ -169,6 +171,7 @@ function startReviews(context: WorkContext): Stop {
     ),
     repeat(context, 'involving the team', reviewMs, () => openEscalations(database.system)),
     repeat(context, 'reporting alerts that reach nobody', reviewMs, () => reportUnreached(context)),
+    repeat(context, 'reporting faults of the installation', reviewMs, () => reportFaults(context)),
     repeat(context, 'queuing monthly tests', monthlyTestsMs, async () =>
       queueMonthlyTests(context, await database.nowMs()),
     ),

@@ -15,12 +15,14 @@ const endings: readonly Alert['type'][] = [
   'blind_over',
   'warning_cleared',
   'self_up',
+  'fault_over',
   'unreached_over',
 ]
 
 /** PagerDuty merges events with the same key, so a repeat or a later step opens no second alert. */
 function dedupKeyOf({ id, alert, incident }: OutgoingMessage): string {
   if ('finding_id' in alert) return alert.finding_id
+  if ('fault_id' in alert) return alert.fault_id
   if ('host' in alert) return `mailscout-${alert.host}`
   if ('newest_ms' in alert) return 'mailscout-not-reached'
   if (incident === null) return id

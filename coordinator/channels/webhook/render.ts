@@ -22,6 +22,8 @@ export const eventTypes = {
   probe_rejected: 'installation.probe_rejected',
   relay_capped: 'installation.relay_cap',
   probe_listed: 'installation.probe_listed',
+  fault: 'installation.fault',
+  fault_over: 'installation.fault_over',
   unreached: 'installation.not_reached',
   unreached_over: 'installation.not_reached_over',
   fleet: 'installation.mass_outage',
@@ -60,6 +62,10 @@ function subjectOf({ alert, incident }: OutgoingMessage) {
       monitor: { id: alert.monitor_id, name: alert.monitor_name },
       warning: { id, kind, urgency, text, since: isoTime(alert.since_ms) },
     }
+  }
+  if ('fault_id' in alert) {
+    const { fault_id: id, fault_kind: kind, name, text } = alert
+    return { fault: { id, kind, name, text, since: isoTime(alert.since_ms) } }
   }
   if (incident === null || !('cause' in alert)) return {}
   return {

@@ -1,6 +1,7 @@
 /** The contents of notifications as typed facts. The outbox stores them, and each channel renders them. */
 import type { Urgency } from '../monitors/certificates.ts'
 import type { SystemFacts } from '../monitors/mail-system.ts'
+import type { FaultKind } from '../operations/fault-kinds.ts'
 import type { Problem } from '../operations/self-monitoring.ts'
 import type { ChannelKind } from './channels.ts'
 
@@ -107,11 +108,22 @@ export type DestinationAlert = {
   reason: string
 }
 
+/** For the operator: a part of the installation has stopped working, or works again. */
+export type FaultAlert = {
+  type: 'fault' | 'fault_over'
+  fault_id: string
+  fault_kind: FaultKind
+  name: string
+  text: string
+  since_ms: number
+}
+
 /** Notifications that belong to no incident. */
 export type Notice =
   | WarningAlert
   | UnreachedAlert
   | DestinationAlert
+  | FaultAlert
   | { type: 'probe_rejected'; name: string; rejected_by: number }
   | { type: 'probe_listed'; name: string; listings: string }
   | { type: 'relay_capped'; name: string; customer_name: string; per_hour: number }

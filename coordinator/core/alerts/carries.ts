@@ -14,6 +14,8 @@ export const notWorthACall: readonly Alert['type'][] = [
   'probe_rejected',
   'probe_listed',
   'relay_capped',
+  'fault',
+  'fault_over',
   'warning_cleared',
   'self_up',
   'unreached_over',

@@ -1,5 +1,6 @@
 /** Renders an alert as plain text, for the channels that have more room than an SMS. */
 import { formatDuration } from '../../../common/durations.ts'
+import { faultAdvice } from '../operations/fault-kinds.ts'
 import { cutEnd, tidy } from '../sms/room.ts'
 import { causeOfProblem } from '../sms/self-alert-text.ts'
 import {
@@ -92,6 +93,14 @@ function draftOf(alert: Alert): Draft {
       ]
     case 'unreached_over':
       return ['info', 'NOT REACHED OVER', { Status: 'No alert is waiting for somebody any more.' }]
+    case 'fault':
+      return [
+        'warning',
+        `MAILSCOUT FAULT: ${alert.name}`,
+        { Cause: alert.text, ...since(alert), 'What to do': faultAdvice[alert.fault_kind] },
+      ]
+    case 'fault_over':
+      return ['recovery', `MAILSCOUT FAULT OVER: ${alert.name}`, { 'No longer applies': alert.text }]
     case 'probe_rejected':
       return [
         'warning',

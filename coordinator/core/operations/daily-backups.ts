@@ -2,8 +2,13 @@
 import { isoTime } from '../../../common/durations.ts'
 
 export type BackupFile = { name: string; bytes: number }
-/** `problem`: why the latest attempt failed. */
-export type DailyBackups = { folder: string; newest: string | null; problem: string | null }
+/** `problem`: why the latest attempt failed. `was_tried`: an attempt has ended since the start. */
+export type DailyBackups = {
+  folder: string
+  newest: string | null
+  problem: string | null
+  was_tried: boolean
+}
 
 const ours = /^mailscout-\d{4}-\d\d-\d\d\.backup$/
 const unfinished = /^mailscout-\d{4}-\d\d-\d\d\.backup\.\d+\.unfinished$/

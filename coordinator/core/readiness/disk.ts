@@ -7,8 +7,10 @@ import { item, plural, type ReadinessItem, step } from './item.ts'
 const horizonMs = 14 * dayMs
 /** Empty tables take some space too, which would look like fast growth in the first hours. */
 const observedMsMin = 6 * hourMs
+/** Something else may fill the disk, and PostgreSQL needs room for its log even if no table grows. */
+const freeBytesMin = 200e6
 
-export function diskSpace({ disk, now_ms }: ReadinessFacts): ReadinessItem | null {
+export function diskSpace({ disk, now_ms }: Pick<ReadinessFacts, 'disk' | 'now_ms'>): ReadinessItem | null {
   if (disk === null) return null
   const [id, title] = ['disk_space', 'Disk space']
   const free = `The disk of the database has ${formatBytes(disk.free_bytes)} free`
@@ -31,6 +33,7 @@ export function diskSpace({ disk, now_ms }: ReadinessFacts): ReadinessItem | nul
 
 /** Null if beyond the horizon. Space is freed a week at a time, so usage peaks just before each drop. */
 function timeUntilFull(disk: DiskUse, nowMs: number): number | null {
+  if (disk.free_bytes < freeBytesMin) return 0
   const perMs = growthPerMs(disk, nowMs)
   let room = disk.free_bytes
   for (const { until_ms, bytes } of disk.weeks) {

@@ -12,6 +12,7 @@ import type { ReadinessFacts } from './facts.ts'
 import { heartbeat } from './heartbeat.ts'
 import type { ReadinessItem, Status } from './item.ts'
 import { listedProbes } from './listed-probes.ts'
+import { offlineProbes } from './offline-probes.ts'
 import { onCallGaps } from './on-call.ts'
 import { outgoingMail } from './outgoing-mail.ts'
 import { pendingMonitors } from './pending-monitors.ts'
@@ -33,6 +34,7 @@ const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
   publicAddress,
   builtInProbe,
   independentProbes,
+  offlineProbes,
   outgoingMail,
   relayCaps,
   references,

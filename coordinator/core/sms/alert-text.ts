@@ -77,6 +77,10 @@ export function smsText(given: Alert, linkRoom = 0): string {
         ': ',
         causeOf({ cause: alert.reason }),
       ])
+    case 'fault':
+      return compose(['MAILSCOUT FAULT ', named(alert.name), ': ', causeOf({ cause: alert.text })])
+    case 'fault_over':
+      return compose(['MAILSCOUT FAULT OVER ', named(alert.name)])
     case 'probe_rejected': {
       const advice = `: ${alert.rejected_by} domains reject its mail. Check blocklists, reverse DNS and SPF`
       return compose(['PROBE REJECTED ', named(alert.name), advice])

@@ -10,6 +10,7 @@ import { reviewPhones } from '../../core/readiness/alerted-phones.ts'
 import { unusableLists } from '../../core/readiness/blocklists.ts'
 import { reviewMethods } from '../../core/readiness/destinations.ts'
 import type { ReadinessFacts } from '../../core/readiness/facts.ts'
+import type { FaultFacts } from '../../core/readiness/faults.ts'
 import { findGaps } from '../../core/readiness/on-call.ts'
 import { evaluateReadiness, type Readiness } from '../../core/readiness/readiness.ts'
 import { probesOutside } from '../../core/readiness/return-domains.ts'
@@ -72,7 +73,13 @@ export const readinessFrom = (heavyWork: HeavyWork): Promise<Readiness> =>
 
 /** Probes reconnect within this time after a coordinator restart. */
 const reconnectMs = 60_000
-const ofProbes: readonly string[] = ['independent_probes', 'references', 'inboxes', 'clocks']
+const ofProbes: readonly string[] = [
+  'independent_probes',
+  'offline_probes',
+  'references',
+  'inboxes',
+  'clocks',
+]
 
 /**
  * Logs what is not ready, one line per item. Items about probes wait until known probes have had time to
@@ -109,6 +116,23 @@ export function logReadiness(
   return runtime.setTimer(reconnectMs, () => check(false))
 }
 
+/** The facts that take little time to read, whatever the number of monitors. */
+export async function readFaultFacts({
+  database,
+  settings,
+  setup,
+}: Pick<ReadinessContext, 'database' | 'settings' | 'setup'>): Promise<FaultFacts> {
+  return {
+    now_ms: await database.nowMs(),
+    probes: await readProbeFacts(database.system),
+    built_in: setup.builtIn?.status ?? null,
+    replica: setup.replica ?? null,
+    backups: setup.backups ?? null,
+    disk: setup.embedded === undefined ? null : await readDiskUse(database.system, setup.embedded),
+    references: settings.references.map(({ address }) => ({ address, domain: domainOf(address) })),
+  }
+}
+
 async function readFacts({
   database,
   settings,
@@ -119,10 +143,9 @@ async function readFacts({
   const { system: sql } = database
   const operatorPhone = operatorPhoneOf(settings)
   const passwordError = await errorOfSecrets(database, secretKeys)
-  const [now_ms, probes, monitors, newest, phones, overdrafts, operator_tests, stuck, watched_domains] =
+  const [parts, monitors, newest, phones, overdrafts, operator_tests, stuck, watched_domains] =
     await Promise.all([
-      database.nowMs(),
-      readProbeFacts(sql),
+      readFaultFacts({ database, settings, setup }),
       readMonitorFacts(sql),
       readNewest(sql),
       readPhoneFacts(sql, settings),
@@ -132,10 +155,11 @@ async function readFacts({
       countedDomains(sql),
     ])
   const [busy_mailboxes, loaded_probes] = await Promise.all([listBusyMailboxes(sql), listLoadedProbes(sql)])
-  const outside = probesOutside(probes, setup.returnDomains).map(({ id }) => id)
+  const outside = probesOutside(parts.probes, setup.returnDomains).map(({ id }) => id)
   const zones = settings.blocklists.map(({ zone }) => zone)
   return {
-    ...{ now_ms, probes, monitors, newest, overdrafts, operator_tests, stuck, watched_domains, ...phones },
+    ...parts,
+    ...{ monitors, newest, overdrafts, operator_tests, stuck, watched_domains, ...phones },
     ...(await readDestinationFacts(sql, settings)),
     unreached: await listUnreached(sql),
     password_error: passwordError?.message ?? null,
@@ -143,13 +167,8 @@ async function readFacts({
     isDemo: setup.isDemo,
     has_one_customer: await hasOneCustomer(sql),
     has_heartbeat: settings.heartbeat !== null,
-    built_in: setup.builtIn?.status ?? null,
-    replica: setup.replica ?? null,
-    backups: setup.backups ?? null,
-    disk: setup.embedded === undefined ? null : await readDiskUse(sql, setup.embedded),
     unread: setup.unread,
     gateways: settings.gateways,
-    references: settings.references.map(({ address }) => ({ address, domain: domainOf(address) })),
     root_key: rootKey,
     return_domains: setup.returnDomains,
     busy_mailboxes,

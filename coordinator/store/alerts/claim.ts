@@ -58,6 +58,7 @@ const laterKinds: NotificationKind[] = [
   'unconfirmed_resolved',
   'blind_resolved',
   'warning_cleared',
+  'fault_over',
 ]
 const sendOrderOf = (sql: Sql, table: string) =>
   sql`(coalesce(array_position(${laterKinds}::text[], ${sql(table)}.kind), 0), ${sql(table)}.id)`
@@ -86,6 +87,8 @@ function isFree(sql: Sql, { channels, customers, destinations, allCustomers }: S
     and not ${waitsFor(
       sql`coalesce(earlier.incident_id, earlier.finding_id) = coalesce(pages.incident_id, pages.finding_id)`,
     )}
+    and not (kind = 'fault_over'
+      and ${waitsFor(sql`earlier.kind = 'fault' and earlier.facts->>'fault_id' = pages.facts->>'fault_id'`)})
     and not (kind in ('unreached', 'unreached_over')
       and ${waitsFor(sql`earlier.kind in ('unreached', 'unreached_over')`)})`
 }

@@ -58,6 +58,7 @@ function timesInUse(sql: Sql): { table: string; columns: string[]; where?: Part 
       columns: ['created_at', 'accepted_at'],
       where: sql`coalesce(incident_id, finding_id) in ${live}`,
     },
+    { table: 'installation_faults', columns: ['since_at', 'seen_at', 'gone_at'] },
     { table: 'destination_states', columns: ['held_until'] },
   ]
 }

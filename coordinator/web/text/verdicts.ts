@@ -161,6 +161,8 @@ const notificationKinds: Record<NotificationKind, string> = {
   test: 'Monthly test',
   unreached: 'Alert not delivered',
   unreached_over: 'No undelivered alerts',
+  fault: 'Fault in Mailscout',
+  fault_over: 'Fault in Mailscout is over',
   probe_rejected: 'Probe rejected',
   relay_capped: 'Relay cap reached',
   probe_listed: 'Probe on a blocklist',

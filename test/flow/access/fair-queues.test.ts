@@ -12,6 +12,7 @@ import { startWorkers } from '../../../coordinator/process/workers.ts'
 import { saveCustomerAction } from '../../../coordinator/store/access/customer-actions.ts'
 import { shares, Turns } from '../../../coordinator/store/db/turns.ts'
 import { dropEarlierAlerts } from '../../support/alert-time.ts'
+import { testSetup } from '../../support/api.ts'
 import { copyMonitor } from '../../support/copy-monitor.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
 import { withHeavyWork } from '../../support/heavy-work.ts'
@@ -158,6 +159,7 @@ test("running workers alert the operator while customers' SMS occupy all eight s
       ...sendingThrough(context, gateways),
       secretKeys: testKeys,
       retentionDays: null,
+      setup: testSetup(),
     }),
   )
   onTestFinished(async () => {

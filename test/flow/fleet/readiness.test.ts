@@ -5,6 +5,7 @@
 import { Registry } from 'prom-client'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
+import { item } from '../../../coordinator/core/readiness/item.ts'
 import { readReadiness } from '../../../coordinator/flow/fleet/readiness.ts'
 import { createMetrics } from '../../../coordinator/process/metrics.ts'
 import { insertSelfChecks } from '../../../coordinator/store/fleet/ingest.ts'
@@ -104,6 +105,30 @@ test('readiness is only for the operator, and is also in the metrics', async () 
   const text = await registry.metrics()
   expect(text).toContain('mailscout_unready{item="operator_phone"} 2')
   expect(text).toContain('mailscout_unready{item="settings"} 0')
+})
+
+test('the gauge of an item that leaves the list is removed', async () => {
+  const items = [item('relay_cap', 'Relay cap', 'failing', 'Tests are skipped.')]
+  const { registry } = createMetrics({ database: api.database, runtime: systemRuntime }, async () => ({
+    status: 'ok',
+    items: items.splice(0),
+  }))
+  expect(await registry.metrics()).toContain('mailscout_unready{item="relay_cap"} 2')
+  expect(await registry.metrics()).not.toContain('item="relay_cap"')
+})
+
+test('a probe that goes offline has an item, however many others are connected', async () => {
+  const { id } = await addProbe(api.admin, 'af')
+  await api.admin`update probes set last_seen_at = now() - interval '2 minutes' where id = ${id}`
+  const { items } = (await api.operator('GET', '/v1/readiness')).body
+  await api.admin`update probes set retired_at = now() where id = ${id}`
+  expect(items).toContainEqual(
+    expect.objectContaining({
+      id: 'offline_probes',
+      status: 'warning',
+      finding: expect.stringContaining('probe-af'),
+    }),
+  )
 })
 
 test('a probe outside the configured return domains is reported with the monitors it tests', async () => {

@@ -31,6 +31,7 @@ test.each([
   ['the first hour of a week', evaluate(10.5, 30, {}, hourMs), 'in about 10 days'],
   ['the first hour of an installation', evaluate(1, 1 / 24), null],
   ['no probe yet', evaluate(1, 30, { began_ms: null }), null],
+  ['something else has nearly filled it', evaluate(0.05, 30, { began_ms: null }), 'within a day'],
   ['no room and no growth', evaluate(0, 30, { began_ms: null }), 'within a day'],
   ['old weeks are dropped as fast as new ones grow', evaluate(8, 200), null],
   ['the same, but results are kept forever', evaluate(8.5, 200, forever), 'in about 8 days'],

@@ -1,0 +1,21 @@
+/** Whether every enrolled probe is connected, even if the others are enough for a quorum. */
+import type { ReadinessFacts } from './facts.ts'
+import { item, type ReadinessItem, step } from './item.ts'
+import { isLone } from './lone.ts'
+import { concerning, names } from './probes.ts'
+
+export function offlineProbes(facts: ReadinessFacts): ReadinessItem | null {
+  // In these cases `independent_probes` says all there is to say.
+  if (isLone(facts) || facts.probes.every(({ state }) => state === 'pending')) return null
+  const title = 'Probe connections'
+  const offline = facts.probes.filter(({ state }) => state === 'lost')
+  if (offline.length === 0) return item('offline_probes', title, 'ok', 'No probe is offline.')
+  return item('offline_probes', title, 'warning', `Offline: ${names(offline)}.`, {
+    consequence: 'With fewer locations, an outage is detected later, or cannot be confirmed.',
+    steps: [
+      step("Check the probe's host, its process and its log."),
+      step('If it is no longer needed, retire it under Probes.'),
+    ],
+    concerns: concerning(offline),
+  })
+}

@@ -1,0 +1,133 @@
+/** The operator hears once of each lasting fault of the installation, and of its end. */
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { minuteMs } from '../../../common/durations.ts'
+import { findFaults } from '../../../coordinator/core/readiness/faults.ts'
+import { reportFaults } from '../../../coordinator/flow/fleet/faults.ts'
+import type { SetupFacts } from '../../../coordinator/flow/monitors/installation.ts'
+import { testSetup } from '../../support/api.ts'
+import { type ClockedDatabase, clockedDatabase } from '../../support/database-clock.ts'
+import { bareFacts, readyFacts } from '../../support/readiness-samples.ts'
+import { addProbe } from '../../support/records.ts'
+import { testSettings } from '../../support/settings.ts'
+import { WatchedMonitor } from '../../support/watched-monitor.ts'
+
+let own: ClockedDatabase
+let nowMs = Date.UTC(2026, 10, 23)
+let offline: string[]
+let setup: SetupFacts
+let operatorPhone: string | null
+
+beforeAll(async () => {
+  own = await clockedDatabase()
+  for (const region of ['eu', 'us', 'ap']) await addProbe(own.admin, region, `${region}-1`)
+})
+afterAll(() => own?.drop())
+beforeEach(async () => {
+  await own.admin.unsafe(
+    'delete from installation_faults; update probes set health = null, retired_at = null',
+  )
+  offline = []
+  setup = testSetup()
+  operatorPhone = '+61491570000'
+})
+
+/** Two coordinators look every minute, and only the first has `setup`. Returns the new messages. */
+async function after(minutes: number): Promise<string[]> {
+  const context = { ...new WatchedMonitor(own).context, settings: testSettings({ operatorPhone }) }
+  const fromMs = nowMs
+  for (let minute = 0; minute < minutes; minute++) {
+    nowMs += minuteMs
+    await own.setClock(nowMs)
+    await own.admin`update probes set last_seen_at = now() - (region = any(${offline}::text[]))::int * interval '1 min'`
+    await reportFaults({ ...context, setup })
+    await reportFaults({ ...context, setup: testSetup() })
+  }
+  const rows = await own.admin`select text from pages where created_at > ${fromMs} order by created_at, text`
+  return rows.map(({ text }) => text)
+}
+
+test('each lost probe is reported after five minutes, once, and so is its return', async () => {
+  offline = ['eu']
+  expect(await after(5)).toEqual([])
+  offline = ['eu', 'us']
+  expect(await after(1)).toEqual(['MAILSCOUT FAULT Probe eu-1: It is offline.'])
+  expect(await after(10)).toEqual(['MAILSCOUT FAULT Probe us-1: It is offline.'])
+  offline = ['us']
+  expect(await after(3)).toEqual(['MAILSCOUT FAULT OVER Probe eu-1'])
+  await own.admin`update probes set retired_at = now() where region = 'us'`
+  offline = ['eu']
+  expect(await after(6)).toEqual([
+    'MAILSCOUT FAULT OVER Probe us-1',
+    'MAILSCOUT FAULT Probe eu-1: It is offline.',
+  ])
+})
+
+test('a shorter fault sends nothing, even around an hour without a coordinator', async () => {
+  offline = ['eu']
+  await after(4)
+  nowMs += 60 * minuteMs
+  expect(await after(4)).toEqual([])
+  offline = []
+  expect(await after(3)).toEqual([])
+})
+
+test('a failing backup is over only when one succeeds, not after a restart', async () => {
+  const backups = { folder: '/backups', newest: null, problem: null, was_tried: true }
+  setup.backups = { ...backups, problem: 'the disk is full' }
+  expect(await after(6)).toEqual(['MAILSCOUT FAULT Daily backup: It failed: the disk is full.'])
+  setup.backups = { ...backups, was_tried: false }
+  expect(await after(6)).toEqual([])
+  setup.backups = backups
+  expect(await after(2)).toEqual(['MAILSCOUT FAULT OVER Daily backup'])
+})
+
+test('a broken inbox is not over because its probe goes offline', async () => {
+  await own.admin`update probes set health = '{"inbox_ok": false, "inbox_detail": "login failed"}' where region = 'eu'`
+  expect(await after(6)).toEqual(['MAILSCOUT FAULT Inbox of eu-1: It cannot receive mail: login failed'])
+  offline = ['eu']
+  expect(await after(6)).toEqual(['MAILSCOUT FAULT Probe eu-1: It is offline.'])
+})
+
+test('a destination that is added later gets the fault, and an undelivered report is repeated', async () => {
+  operatorPhone = null
+  offline = ['eu']
+  expect(await after(7)).toEqual([])
+  operatorPhone = '+61491570000'
+  expect(await after(1)).toHaveLength(1)
+  await own.admin`update pages set state = 'failed'`
+  nowMs += 58 * minuteMs
+  expect(await after(1)).toEqual([])
+  expect(await after(1)).toHaveLength(1)
+})
+
+test.each([
+  [100, [{ text: expect.stringContaining('100 MB free') }]],
+  [220, [{ text: null }]],
+  [300, []],
+])('a disk with %i MB free is a fault, keeps one open, or ends it', (freeMb, found) => {
+  const disk = {
+    folder: '/data',
+    free_bytes: freeMb * 1e6,
+    weeks: [],
+    rollup_bytes: 0,
+    began_ms: null,
+    retention_days: 90,
+  }
+  expect(findFaults({ ...bareFacts, disk })).toMatchObject(found)
+})
+
+test('a silent reference server is a fault, unless the relays explain it', () => {
+  const kindsWith = (relay_problem: string | null) => {
+    const probes = readyFacts.probes.map((probe) => ({
+      ...probe,
+      abilities: { relay: 'smtp.relay.example', relay_problem, port_25: 'blocked' },
+      selfChecks: probe.selfChecks.map((selfCheck) => ({ ...selfCheck, returned: false })),
+    }))
+    return new Set(
+      findFaults({ ...readyFacts, probes }).flatMap(({ kind, text }) => (text === null ? [] : kind)),
+    )
+  }
+  expect(findFaults(readyFacts)).toEqual([])
+  expect(kindsWith(null)).toEqual(new Set(['reference']))
+  expect(kindsWith('login failed')).toEqual(new Set(['relay']))
+})
