@@ -9,11 +9,11 @@ import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import { openDatabase } from '../../../coordinator/store/db/database.ts'
 import { migrationsFolder } from '../../../coordinator/store/db/migrate.ts'
 import { findIncidents } from '../../../coordinator/store/incidents/incidents.ts'
-import { emptyDatabase } from '../../support/database.ts'
+import { emptyDatabase, freshDatabase } from '../../support/database.ts'
 import { clockedDatabase } from '../../support/database-clock.ts'
 import { sendNextNotification } from '../../support/sending.ts'
 import { sendingThrough, testSettings } from '../../support/settings.ts'
-import { newId } from '../../support/watched-monitor.ts'
+import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
 
 async function databaseOfRelease(lastMigration: number) {
   const migrations = mkdtempSync(join(tmpdir(), 'mailscout-released-'))
@@ -123,4 +123,40 @@ test('an SMS that 0.2 had queued or was sending, as a bare text, goes out with i
     expect.stringMatching(/^\+61400000002 \(repeat\) DOWN Mail. Code K7QX/),
   ])
   expect(await admin`select from phone_links`).toHaveLength(3)
+})
+
+test.each([
+  ['whose tests pass again is resolved, and sends UP', 'all_clear_waits', ['down', 'resolved']],
+  ['that has failed again since alerts', 'fails_again', ['down', 'down']],
+])('an acknowledged flapping incident of 0.4 %s', async (_, lastEvent, kinds) => {
+  const own = await freshDatabase()
+  onTestFinished(own.drop)
+  const monitor = await WatchedMonitor.create(own)
+  const id = await monitor.goDown()
+  await own.admin`update pages set state = 'accepted', accepted_at = now()`
+  await monitor.acknowledge(id, 'Alice')
+  await monitor.passTime(600)
+  const stored = {
+    flapping: true,
+    well_since_ms: lastEvent === 'fails_again' ? null : await own.database.nowMs(),
+  }
+  await own.admin`update incidents set flapping = true`
+  await own.admin`
+    update monitor_states set state = jsonb_set(state, '{incident}', state->'incident' || ${own.admin.json(stored)})`
+  await own.admin`
+    insert into incident_events (customer_id, incident_id, id, at, type, detail)
+    values (${monitor.customerId}, ${id}, ${newId()}, now(), ${lastEvent}, '{}')`
+
+  // This migration changes only rows, so it can run again.
+  const migration = readdirSync(migrationsFolder).find((name) => name.endsWith('-flapping.sql')) ?? ''
+  await own.admin.unsafe(readFileSync(join(migrationsFolder, migration), 'utf8'))
+  await monitor.judge()
+  await monitor.passTime(900)
+  await monitor.judge()
+  expect((await monitor.pages()).map(({ kind }) => kind)).toEqual(kinds)
+  expect(await monitor.incidents()).toMatchObject([
+    lastEvent === 'fails_again'
+      ? { resolved_at: null, acknowledged_at: null }
+      : { resolved_at: expect.any(Number) },
+  ])
 })
