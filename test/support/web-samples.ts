@@ -46,6 +46,7 @@ export const sampleMonitor = (given: Partial<Monitor> = {}): Monitor => ({
       at: at(60),
       reason: 'returned',
       rtt_ms: 900,
+      relay: null,
     },
     {
       probe_id: 'p2',
@@ -55,6 +56,7 @@ export const sampleMonitor = (given: Partial<Monitor> = {}): Monitor => ({
       at: at(90),
       reason: 'returned',
       rtt_ms: 1300,
+      relay: null,
     },
   ],
   notices: [],

@@ -110,6 +110,7 @@ function showVerdict({
   rtt_ms,
   verdict,
   reason,
+  detail,
 }: EvaluatedLocation): Static<typeof Verdict> {
   return {
     probe_id,
@@ -119,6 +120,7 @@ function showVerdict({
     at: isoOrNull(test?.finished_ms ?? null),
     reason,
     rtt_ms,
+    relay: detail?.relay ?? null,
   }
 }
 

@@ -44,6 +44,7 @@ export const Verdict = Type.Object({
   at: field(orNull(Time), 'When its last test ended; null if it has run none', at('15:13:52.865')),
   reason: field(Text, 'The reason: `returned`, `failed`, `probe_unproven`, … More may be added', 'returned'),
   rtt_ms: field(orNull(Num), 'Its round-trip or response time in ms; null if it did not complete', 4210.7),
+  relay: field(orNull(Text), 'The relay that its last test was sent through, which hides greylisting', null),
 })
 
 const InMaintenance = Type.Object({

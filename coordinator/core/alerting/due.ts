@@ -3,6 +3,7 @@ import { secondMs } from '../../../common/durations.ts'
 import type { NotificationKind } from '../alerts/alert.ts'
 import { supportsAlert } from '../alerts/carries.ts'
 import { isSystem } from '../alerts/channels.ts'
+import { awaitsEndOfDelay } from './delay.ts'
 import { maintenanceHold } from './holds.ts'
 import type { Destination, Entry } from './inputs.ts'
 import { alertKindOf, believesDown, countsAsSent, has, mayHaveArrived, retryMs } from './notified.ts'
@@ -51,6 +52,7 @@ export function dueNotifications(
   const remindMs = reminderMs(context, escalated, to, entries)
   if (remindMs !== null) addIfDue('reminder', 'reminder', remindMs)
   if (end !== null && believesDown(entries)) addIfDue('resolved', 'resolved')
+  if (!isSystem(to.channel) && awaitsEndOfDelay(subject, entries)) addIfDue('resolved', 'resolved')
   return lines
 }
 

@@ -27,5 +27,5 @@ export function steadyMs(subject: Subject, ofMonitor: readonly Subject[]): numbe
   const endedMs = Math.max(...flaps.map(({ end }) => end?.at_ms ?? Number.POSITIVE_INFINITY))
   const wasClosed = flaps.some(({ end }) => end?.at_ms === endedMs && end.by !== 'resolved')
   if (wasClosed) return 0
-  return subject.incident.is_suspected ? Number.POSITIVE_INFINITY : endedMs + steadyAfterMs
+  return subject.incident.monitor_status === 'suspected' ? Number.POSITIVE_INFINITY : endedMs + steadyAfterMs
 }

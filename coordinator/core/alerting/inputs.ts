@@ -1,7 +1,8 @@
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { Ending, NotificationKind, WarningAlert } from '../alerts/alert.ts'
 import type { ChannelKind } from '../alerts/channels.ts'
-import type { VoteView } from '../evaluation/evidence.ts'
+import type { Delay } from '../alerts/delay.ts'
+import type { MonitorStatus, VoteView } from '../evaluation/evidence.ts'
 import type { Maintenance, MaintenanceWindow } from '../monitors/maintenance.ts'
 import type { OnCallSchedule } from '../on-call/shifts.ts'
 import type { EscalationPolicy, StepCursor, TakenStep } from './escalation.ts'
@@ -65,6 +66,8 @@ export type Progress = {
   series?: Series
   /** The log says that the recovery notification waits because of flapping. */
   recovery_waits?: true
+  /** If mail was still delayed at the recovery: when that was found to be over. */
+  delay_over_ms?: number
   lacks_policy?: boolean | undefined
   /** The time of the last edit. Deliveries that failed before it are retried at once. */
   edited_ms?: number
@@ -88,8 +91,8 @@ export type Incident = {
   corroborated_ms: number | null
   /** While unconfirmed: the operator's acknowledgement. */
   put_off: Acknowledgement | null
-  /** A new failure of the monitor is being confirmed. */
-  is_suspected: boolean
+  /** The monitor's status now. Null if it is paused or deleted. */
+  monitor_status: MonitorStatus | null
 }
 
 /** An incident or escalating warning, with the escalation state of one owner (the customer or the team). */
@@ -102,7 +105,7 @@ export type Subject = Groupable & {
   /** False if the subject is still open but the tests do not currently show the problem. */
   is_failing: boolean
   /** `recovered_ms`: when it recovered. `votes`: the votes that ended it. */
-  end: { at_ms: number; recovered_ms: number; by: Ending; votes: VoteView[] } | null
+  end: { at_ms: number; recovered_ms: number; by: Ending; votes: VoteView[]; delay?: Delay | null } | null
   acknowledged: Acknowledgement | null
   policy: Policy | null
   /** A policy of the operator's team applies too. */

@@ -8,6 +8,7 @@
  */
 import { minuteMs } from '../../../common/durations.ts'
 import { isSystem } from '../alerts/channels.ts'
+import { followDelay } from './delay.ts'
 import { type Addressee, dueNotifications } from './due.ts'
 import { steadyAfterMs, steadyMs } from './flapping.ts'
 import { byAge, groupsOf } from './groups.ts'
@@ -69,11 +70,13 @@ function planGroup(context: Context, group: readonly Subject[], names: ReadonlyM
   continueSeries(out, [...byMonitor.values()])
   const leaders = new Map<string, Subject>()
   const members = group.map((subject) => {
+    const ofMonitor = byMonitor.get(subject.monitor_id) ?? []
+    followDelay(out, subject, ofMonitor)
     const escalated =
       isIncident(subject) && isPast(subject)
         ? reportPast(context, subject)
         : reportUndelivered(context, escalate(context, subject, leaders))
-    return { ...escalated, steady_ms: steadyMs(subject, byMonitor.get(subject.monitor_id) ?? []) }
+    return { ...escalated, steady_ms: steadyMs(subject, ofMonitor) }
   })
   notifyGroup(context, members, names)
   const open = new Map(group.flatMap((one) => (one.end === null ? [[one.id, one] as const] : [])))

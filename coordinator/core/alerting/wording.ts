@@ -5,6 +5,7 @@ import { listOf } from '../alerts/summary.ts'
 import type { VoteView } from '../evaluation/evidence.ts'
 import { sawFailure } from '../evaluation/votes.ts'
 import { nameWithin } from '../monitors/mail-system.ts'
+import { currentDelay } from './delay.ts'
 import { steadyAfterMs } from './flapping.ts'
 import type { IncidentSubject, RunInput, Subject } from './inputs.ts'
 import type { Line } from './outcome.ts'
@@ -27,7 +28,9 @@ export function factsOf(
 
 function endOf(subject: IncidentSubject, type: 'resolved' | 'confirmed_ok'): IncidentAlert {
   const { by = 'resolved', recovered_ms = 0, votes = [] } = subject.end ?? {}
-  const facts = { ...factsOf(subject, votes), resolved_ms: recovered_ms }
+  const delay = currentDelay(subject)
+  const resolved_ms = subject.progress.delay_over_ms ?? recovered_ms
+  const facts = { ...factsOf(subject, votes), resolved_ms, ...(delay && { delay }) }
   return by === 'resolved' ? { type, ...facts } : { type: 'closed', ...facts, by }
 }
 export const unconfirmedEnd = (subject: IncidentSubject): IncidentAlert => endOf(subject, 'confirmed_ok')
@@ -89,6 +92,8 @@ export function alertAbout(input: RunInput, { subject, kind }: Line, contents?: 
       })),
       place,
     )
+  const delays = over.flatMap((one) => currentDelay(one) ?? [])
+  const delay = delays.find(({ state }) => state === 'ongoing') ?? delays[0]
   const isUnconfirmed = named.every(({ incident }) => incident?.status === 'unconfirmed')
   return {
     ...{
@@ -105,6 +110,7 @@ export function alertAbout(input: RunInput, { subject, kind }: Line, contents?: 
       : { reason: alone.cause, code: alone.code }),
     since_ms: all.reduce((ms, { since_ms }) => Math.min(ms, since_ms), subject.since_ms),
     ...(named.every(({ incident }) => incident?.flapping) && { flapping: true }),
+    ...(delay && { delay }),
     ...('acknowledged_ms' in alone && { by: alone.by }),
   }
 }

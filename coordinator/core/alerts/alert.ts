@@ -4,6 +4,7 @@ import type { SystemFacts } from '../monitors/mail-system.ts'
 import type { FaultKind } from '../operations/fault-kinds.ts'
 import type { Problem } from '../operations/self-monitoring.ts'
 import type { ChannelKind } from './channels.ts'
+import type { Delay } from './delay.ts'
 
 /** `alert` is urgent enough to wake somebody up. */
 export type Level = 'alert' | 'warning' | 'recovery' | 'info'
@@ -31,6 +32,8 @@ export type NotificationFacts = OfCustomer &
     flapping: boolean
     /** While flapping: the earliest time of the recovery notification, even if tests pass from now on. */
     up_from_ms?: number
+    /** In a recovery, if mail was late rather than lost. */
+    delay?: Delay
   }
 
 /** Reasons for closing an incident without knowing whether mail works again. */
@@ -88,6 +91,8 @@ export type SummaryAlert = OfCustomer & {
   by?: string
   /** All of `named` are flapping. */
   flapping?: true
+  /** The delay of one of `up`, preferably one that goes on. */
+  delay?: Delay
 }
 
 /** For the operator: the number of open incidents whose alerts missed a recipient, and the newest few. */

@@ -150,7 +150,7 @@ function sentence(
     case 'unanswered':
       return `no response to DATA, mail ${notBack}${by}`
     case 'relayed':
-      return `mail ${notBack} (sent via ${detail.relay})`
+      return `mail delayed or lost, ${notBack} (sent via ${detail.relay})`
     case 'nothing':
       return `mail accepted, ${notBack}${response}${by}`
   }

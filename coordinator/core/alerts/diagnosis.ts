@@ -28,6 +28,8 @@ export type TestEvidence = {
   service?: string | null
   outcome: Outcome
   detail: ResultDetail
+  /** Set if it passed. */
+  rtt_ms?: number | null
   /** Set if the reply arrived after the timeout. `legs`: its delivery and return times, if known. */
   late: { rtt_ms: number; legs: Legs | null } | null
 }

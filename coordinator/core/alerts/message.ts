@@ -11,6 +11,7 @@ import {
   type SummaryAlert,
   type Zoned,
 } from './alert.ts'
+import { delayText } from './delay.ts'
 import { shortTime } from './short-time.ts'
 import { headlineOf, unreachedSubject } from './summary.ts'
 
@@ -209,6 +210,7 @@ function summaryDraft(alert: SummaryAlert): Draft {
     Monitors: named.text,
     'Still down': still_down.text,
     Recovered: up.text,
+    Delay: alert.delay && delayText(alert.delay),
     Closed: closed.text,
   }
   const trouble = named.count + still_down.count === 0 ? {} : { Cause: reason, ...since(alert), Code: code }
@@ -261,6 +263,16 @@ function incidentDraft(alert: IncidentAlert): Draft {
         },
       ]
     case 'resolved':
+      if (alert.delay?.state === 'ongoing')
+        return [
+          'warning',
+          'SLOW',
+          {
+            Status: `${delayText(alert.delay)}. While that lasts, lost mail takes longer to detect.`,
+            ...since(alert),
+            'Passing from': passing,
+          },
+        ]
       return [
         'recovery',
         'UP',
@@ -268,6 +280,7 @@ function incidentDraft(alert: IncidentAlert): Draft {
           Since: shortTime(alert.resolved_ms, alert.time_zone),
           ...lasted(alert.resolved_ms),
           'Cause was': alert.cause,
+          Delay: alert.delay && delayText(alert.delay),
           'Passing from': passing,
         },
       ]

@@ -41,15 +41,18 @@ const headlines: Record<SummaryAlert['of'], [Level, string]> = {
 export function headlineOf(alert: SummaryAlert): { level: Level; word: string; subject: string } {
   const { of, place, is_server, named, still_down, up, closed, customer } = alert
   const isOver = of === 'resolved' && still_down.count === 0
-  const over: [Level, string] =
-    closed.count === 0 ? ['recovery', 'UP'] : ['info', up.count === 0 ? 'CLOSED' : 'UP OR CLOSED']
-  const [level, usualWord] = isOver ? over : headlines[of]
+  const [level, usualWord] = isOver ? headlineOfEnd(alert) : headlines[of]
   const word = of === 'down' && alert.flapping ? 'UNSTABLE' : usualWord
   if (!is_server)
     return { level, word, subject: fullNameOf({ monitor_name: place, ...(customer && { customer }) }) }
   const count = named.count || still_down.count || up.count + closed.count
   const more = level === 'alert' && still_down.count > 0 ? ' more' : ''
   return { level, word, subject: `${count}${more} monitor${count === 1 ? '' : 's'} at ${place}` }
+}
+
+function headlineOfEnd({ up, closed, delay }: SummaryAlert): [Level, string] {
+  if (delay?.state === 'ongoing') return ['warning', 'SLOW']
+  return closed.count === 0 ? ['recovery', 'UP'] : ['info', up.count === 0 ? 'CLOSED' : 'UP OR CLOSED']
 }
 
 export const unreachedSubject = ({ count, incidents }: UnreachedAlert): string =>

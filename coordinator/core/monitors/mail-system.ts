@@ -34,6 +34,8 @@ export type SystemFacts = {
   /** The monitor that the alert is about, such as `SMTP`. */
   part: string
   others: { down: string[]; unclear: string[]; well: string[] }
+  /** Another monitor is slow, so a recovery must not read as that of the whole system. */
+  has_slow?: true
 }
 
 /** Shortens `Acme mail SMTP` to `SMTP`, for use next to the name of the mail system. */
@@ -57,6 +59,7 @@ export function systemFacts(
     name,
     part: partOf(own),
     others: { down: status('down'), unclear: status('unclear'), well: status('well') },
+    ...(others.some(({ decision }) => decision === 'slow') && { has_slow: true }),
   }
 }
 

@@ -1,4 +1,5 @@
 import type { Alert, Monitors, SummaryAlert } from '../alerts/alert.ts'
+import { delayText } from '../alerts/delay.ts'
 import { fullNameOf, headlineOf, unreachedSubject } from '../alerts/summary.ts'
 import { smsExceededText } from './allowance.ts'
 import { causeOf, codeOf, compose, nameOf, type Piece } from './fit-text.ts'
@@ -104,15 +105,20 @@ export function smsText(given: Alert, linkRoom = 0): string {
 
 function summaryText(alert: SummaryAlert, linkRoom: number): string {
   const { word, subject } = headlineOf(alert)
-  const { of, place, named: own, still_down, up, closed, reason } = alert
+  const { of, place, named: own, still_down, up, closed, reason, delay } = alert
   const [main, ...rest] = [own, still_down, up, closed].filter(({ count }) => count > 0)
   const beside = (list: Monitors, how: string): Piece[] =>
     rest.includes(list) ? [listed(`; ${list.text} ${how}`, `; ${list.count} more ${how}`)] : []
   const text = [
     ...[`${word} `, named(subject), ': ', causeOf({ cause: main?.text ?? '' })],
-    ...[...beside(still_down, 'still down'), ...beside(up, 'up'), ...beside(closed, 'closed')],
+    ...[
+      ...beside(still_down, 'still down'),
+      ...beside(up, delay?.state === 'ongoing' ? 'up but slow' : 'up'),
+      ...beside(closed, 'closed'),
+    ],
   ]
-  if (own.count + still_down.count === 0) return compose(text)
+  if (own.count + still_down.count === 0)
+    return compose([...text, allOrNothing(delay ? `. ${delayText(delay)}` : '')])
   const withoutPlace = reason.replace(` to ${place}`, '').replace(` by ${place}`, '')
   const cause = of === 'resolved' ? [] : [allOrNothing(`. Cause: ${withoutPlace}`)]
   return compose([...text, ...cause, codeOf(alert)], linkRoom)

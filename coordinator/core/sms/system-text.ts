@@ -30,8 +30,8 @@ export const stillOthers = ({ others: { down, unclear } }: SystemFacts): Piece[]
   allOrNothing(statusList(unclear, 'unknown')),
 ]
 
-export const areOthersUp = ({ others: { down, unclear } }: SystemFacts): boolean =>
-  down.length + unclear.length === 0
+export const areOthersUp = ({ others: { down, unclear }, has_slow }: SystemFacts): boolean =>
+  down.length + unclear.length === 0 && !has_slow
 
 const statusList = (parts: readonly string[], how: string): string =>
   parts.length === 0 ? '' : `; ${tidy(parts.join(', '))} ${how}`

@@ -7,10 +7,11 @@
 
 import { formatDuration } from '../../../common/durations.ts'
 import { closings, type NotificationFacts, type Zoned } from '../alerts/alert.ts'
+import { delayText } from '../alerts/delay.ts'
 import { shortTime } from '../alerts/short-time.ts'
 import { causeOf, codeOf, compose, fixed, labeledList, nameOf, type Piece } from './fit-text.ts'
 import { alphabetFor, cutEnd } from './room.ts'
-import { areOthersUp, othersNow, partOf, stillOthers, systemName } from './system-text.ts'
+import { allOrNothing, areOthersUp, othersNow, partOf, stillOthers, systemName } from './system-text.ts'
 
 /** ` since 03:12 UTC 24 Nov` */
 const since = ({ since_ms, time_zone }: { since_ms: number } & Zoned): Piece =>
@@ -44,17 +45,19 @@ function agreeingRegions(facts: NotificationFacts): Piece {
 }
 
 export function resolvedText(facts: NotificationFacts & { resolved_ms: number }): string {
+  const { system, passing_regions, delay } = facts
+  const late = delay === undefined ? '' : `. ${delayText(delay)}`
+  if (delay?.state === 'ongoing') return compose(['SLOW ', nameOf(facts), since(facts), late, codeOf(facts)])
   const when = ` since ${shortTime(facts.resolved_ms, facts.time_zone)}, after ${lasted(facts)}`
-  const { system, passing_regions } = facts
   const back = locations(
     facts,
     facts.is_service ? '. OK from: ' : '. Mail OK from: ',
     regions(passing_regions),
   )
-  if (!system) return compose(['UP ', nameOf(facts), when, back, codeOf(facts)])
+  if (!system) return compose(['UP ', nameOf(facts), when, allOrNothing(late), back, codeOf(facts)])
   const name = areOthersUp(system) ? systemName(system) : nameOf(facts)
   const who = passing_regions.length === 0 ? [] : [back]
-  return compose(['UP ', name, when, ...stillOthers(system), ...who, codeOf(facts)])
+  return compose(['UP ', name, when, ...stillOthers(system), allOrNothing(late), ...who, codeOf(facts)])
 }
 
 export function stillOpenText(facts: NotificationFacts & { by: string }): string {

@@ -1,4 +1,5 @@
 import { type Cause, describeCause, leadingFailures } from '../../core/alerts/cause.ts'
+import { type Delay, delayOf } from '../../core/alerts/delay.ts'
 import type { TestEvidence } from '../../core/alerts/diagnosis.ts'
 import type { VoteView } from '../../core/evaluation/evidence.ts'
 import { legRunOf, readLegs, windowMs } from '../../core/history/legs.ts'
@@ -38,4 +39,20 @@ export async function readEvidence(
     { ...test, late: late === null ? null : { ...late, legs: legs.get(id) ?? null } },
   ])
   return new Map(withLegs)
+}
+
+/** `opening` and `ending`: the votes that opened and that end an incident. */
+export async function findDelay(
+  { sql }: Transaction,
+  customerId: string,
+  opening: readonly VoteView[],
+  ending: readonly VoteView[],
+): Promise<Delay | null> {
+  const overdue = opening.filter(({ outcome }) => outcome === 'timeout')
+  if (overdue.length === 0) return null
+  const testsOf = async (votes: readonly VoteView[]) => {
+    const testIds = votes.flatMap(({ test_id }) => test_id ?? [])
+    return [...(await readTestEvidence(sql, customerId, testIds)).values()]
+  }
+  return delayOf(await testsOf(overdue), await testsOf(ending.filter(({ vote }) => vote === 'pass')))
 }

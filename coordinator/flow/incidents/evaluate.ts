@@ -62,7 +62,9 @@ export async function evaluateMonitor(tx: Transaction, monitor: ClaimedMonitor):
   })
   const evaluation = evaluate(monitor.state, monitor.rules, evidence, monitor.now_ms)
   const incidentId = await applyEffects(tx, monitor, evaluation)
-  if (monitor.returned_late && incidentId !== null) await noteLateReturns(tx, monitor, incidentId)
+  // A late reply often arrives together with the passes that end its incident.
+  const lastIncidentId = incidentId ?? monitor.incident_id
+  if (monitor.returned_late && lastIncidentId !== null) await noteLateReturns(tx, monitor, lastIncidentId)
   await saveEvaluation(tx.sql, monitor, {
     state: evaluation.state,
     incidentId,

@@ -29,7 +29,7 @@ import { corroborateIncident } from '../../store/incidents/unconfirmed.ts'
 import { assignedProbes } from '../../store/monitors/monitors.ts'
 import { logIncidentEvent } from '../alerts/write-notifications.ts'
 import type { Transaction } from '../context.ts'
-import { findCause } from './cause.ts'
+import { findCause, findDelay } from './cause.ts'
 import { endMonitoringOutage } from './monitoring-outage.ts'
 
 type Opening = Extract<Effect, { kind: 'open_incident' }>
@@ -151,14 +151,16 @@ export async function resolveOpenIncident(
   if (!(await closeIncident(tx.sql, customer_id, incidentId, now_ms, by !== 'resolved'))) return
   const passing = votes.filter(({ vote }) => vote === 'pass').map(({ probe_id }) => probe_id)
   await recordOutageEnd(tx.sql, customer_id, incidentId, passing)
+  const incident = await readIncident(tx.sql, customer_id, incidentId)
+  const delay = by === 'resolved' ? await findDelay(tx, customer_id, incident?.vantages ?? [], votes) : null
   await logIncidentEvent(tx, { customer_id, id: incidentId }, now_ms, by, {
     votes,
     pages_cancelled: await countQueued(tx.sql, { customer_id, id: incidentId }),
+    ...(delay !== null && { delay }),
     ...(person !== undefined && { by: person }),
   })
   if (by === 'resolved') await testJoined(tx, customer_id, incidentId)
-  if ((await readIncident(tx.sql, customer_id, incidentId))?.kind === 'unconfirmed')
-    await endMonitoringOutage(tx, now_ms)
+  if (incident?.kind === 'unconfirmed') await endMonitoringOutage(tx, now_ms)
   await noteChange(tx, customer_id, incidentId)
 }
 

@@ -57,7 +57,7 @@ export function readSubjects(sql: Sql, ownerId: string, ids: readonly string[]):
         as is_failing,
       case when i.resolved_at is not null then (
         select jsonb_build_object('at_ms', ${ms(sql, sql`i.resolved_at`)}, 'by', coalesce(type, 'resolved'),
-          'votes', coalesce(detail->'votes', '[]'), 'recovered_ms', ${ms(
+          'delay', detail->'delay', 'votes', coalesce(detail->'votes', '[]'), 'recovered_ms', ${ms(
             sql,
             sql`coalesce((detail->>'ended_at')::timestamptz, case when not i.closed then i.first_pass_at end,
               i.resolved_at)`,
@@ -69,7 +69,7 @@ export function readSubjects(sql: Sql, ownerId: string, ids: readonly string[]):
         'cause', i.cause->>'text', 'votes', i.vantages, 'monitor_kind', m.kind, 'flapping', i.flapping,
         'down_ms', ${ms(sql, sql`i.down_at`)}, 'corroborated_ms', ${ms(sql, sql`i.witnessed_at`)},
         'put_off', ${acknowledgement(sql`i.put_off_at`, sql`coalesce(i.acknowledged_by, 'the operator')`)},
-        'is_suspected', s.decision is not distinct from 'suspected') end as incident
+        'monitor_status', case when m.pause is null then s.decision end) end as incident
     from ${joined(sql)} join customers c on c.id = e.customer_id
     left join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
     where e.owner_id = ${ownerId} and e.subject_id = any(${ids}::uuid[])`

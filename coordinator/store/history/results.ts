@@ -100,7 +100,7 @@ export async function readTestEvidence(
   testIds: string[],
 ): Promise<Map<string, TestEvidence>> {
   const rows = await sql<(Omit<TestEvidence, 'late'> & { id: string; late_rtt_ms: number | null })[]>`
-    select r.id, r.outcome, r.detail, late.rtt_ms as late_rtt_ms,
+    select r.id, r.outcome, r.detail, r.rtt_ms, late.rtt_ms as late_rtt_ms,
       case when m.kind = 'mailbox' then m.kind when m.kind <> 'roundtrip' then upper(m.kind) end as service
     from unnest(${testIds}::uuid[]) as wanted (id)
     cross join lateral ${resultById(sql, customerId, sql`wanted.id`)} r

@@ -77,12 +77,20 @@ function followUpFact(monitor: Monitor): Fact {
       value: 'on (Quick), but not sent',
       note: 'the timeout leaves no room for them at the usual reply time',
     }
+  const fails = `without a reply to either, it fails after ${seconds(times.timeoutS)}`
+  const caution = relayCaution(monitor)
   return {
     term,
     value: `after ${seconds(times.sendS)} without a reply (Quick)`,
-    note: `without a reply to either, it fails after ${seconds(times.timeoutS)}, unless greylisted`,
+    note: caution === null ? `${fails}, unless greylisted` : `${fails}. ${caution}`,
   }
 }
+
+/** Null unless the monitor has a short timeout and sends through a relay. */
+export const relayCaution = (monitor: Monitor): string | null =>
+  followUpTimes(monitor) !== null && monitor.verdicts.some(({ relay }) => relay)
+    ? 'The relay hides greylisting, so greylisted mail alerts too. Exempt the test address, or use Classic.'
+    : null
 
 const unstampedFact = ({ accept_echo }: Monitor): Fact => ({
   term: 'Plain forwards',

@@ -32,7 +32,7 @@ const cases: [string, EvidenceKind, FailureStage | null, Partial<TestEvidence>, 
     'relayed',
     null,
     { detail: { relay: 'smtp.relay.example', server_words: '250 Ok: queued' } },
-    'mail not back in 10 min (sent via smtp.relay.example)',
+    'mail delayed or lost, not back in 10 min (sent via smtp.relay.example)',
   ],
   [
     'a relay that is down',

@@ -103,3 +103,12 @@ it('names the mailbox in which a message must arrive, and mentions no responder'
   expect(said).toContain('Login | scout | ')
   expect(said.join()).not.toMatch(/responder/)
 })
+
+test.each([
+  [null, 'unless greylisted'],
+  ['smtp.relay.example', 'greylisted mail alerts too'],
+])('a Quick monitor with the relay %s says: %s', (relay, text) => {
+  const verdicts = sampleMonitor().verdicts.map((verdict) => ({ ...verdict, relay }))
+  const facts = monitorFacts(sampleMonitor({ follow_up: true, overdue_s: 30, verdicts }), 0)
+  expect(facts.find(({ term }) => term === 'Follow-up tests')?.note).toContain(text)
+})

@@ -11,7 +11,7 @@ import { useLoad, useNow } from '../../state/hooks.ts'
 import { useFetchMonitor } from '../../state/monitors.ts'
 import { incidentsOf, showsCustomers } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
-import { monitorFacts } from '../../text/configuration.ts'
+import { monitorFacts, relayCaution } from '../../text/configuration.ts'
 import { targetName } from '../../text/kinds.ts'
 import { moment } from '../../text/time.ts'
 import { noAlertsMark, timeToAlertExceptions, timeToAlertSentence } from '../../text/time-to-alert.ts'
@@ -95,12 +95,14 @@ function TestsTab({ monitor }: { monitor: Monitor }) {
 }
 
 function AlertsTab({ monitor }: { monitor: Monitor }) {
+  const caution = relayCaution(monitor)
   return (
     <>
       <Panel title="Time to alert" tools={<SwitchToQuick monitor={monitor} />}>
         <p>
           {timeToAlertSentence(monitor)}
           {monitor.detection_bound_now_s !== null && <span class="fact-note">{timeToAlertExceptions}</span>}
+          {caution !== null && <span class="fact-note">{caution}</span>}
         </p>
       </Panel>
       <div class="halves">

@@ -1,0 +1,33 @@
+/** A recovery while mail is still delayed reads SLOW. People get UP when the delay is over too. */
+import type { Delay } from '../alerts/delay.ts'
+import type { Entry, Subject } from './inputs.ts'
+import { countsAsSent, followUpMsMax, has } from './notified.ts'
+import type { Outcome } from './outcome.ts'
+
+/** Keeps the subject active until its delay is over. A later outage of the monitor has its own recovery. */
+export function followDelay(out: Outcome, subject: Subject, ofMonitor: readonly Subject[]): void {
+  const { end, incident, progress, log } = subject
+  if (end === null || currentDelay(subject)?.state !== 'ongoing') return
+  const isSuperseded = ofMonitor.some((one) => one.opened_ms >= end.at_ms && one.incident?.status === 'down')
+  if (isSuperseded || out.nowMs >= end.at_ms + followUpMsMax) return
+  // Just after the recovery, a monitor is `up` until enough locations have reported that they are slow.
+  if (incident?.monitor_status === 'up' && out.isDue(subject, end.at_ms + subject.grace_ms))
+    progress.delay_over_ms = out.nowMs
+  else if (log.length > 0) out.keep(subject)
+}
+
+export function currentDelay({ end, progress }: Subject): Delay | null {
+  const delay = end?.delay ?? null
+  return delay?.state === 'ongoing' && progress.delay_over_ms !== undefined
+    ? { ...delay, state: 'over' }
+    : delay
+}
+
+/** The destination's last message is SLOW, and the delay is over. */
+export const awaitsEndOfDelay = (
+  { progress: { delay_over_ms } }: Subject,
+  entries: readonly Entry[],
+): boolean =>
+  delay_over_ms !== undefined &&
+  has(entries, 'resolved') &&
+  !has(entries, 'resolved', (entry) => countsAsSent(entry) && entry.written_ms >= delay_over_ms)

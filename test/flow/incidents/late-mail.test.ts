@@ -1,0 +1,75 @@
+/** What people read when Quick alerts on mail that turns out to be late, not lost. */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { startTestApi, type TestApi } from '../../support/api.ts'
+import { reviewAlerts } from '../../support/sending.ts'
+import { WatchedMonitor } from '../../support/watched-monitor.ts'
+
+let api: TestApi
+beforeAll(async () => {
+  api = await startTestApi()
+})
+afterAll(() => api?.stop())
+
+async function delayed() {
+  const monitor = await WatchedMonitor.create(api, { regions: ['eu'], settings: { follow_up: true } })
+  const detail = { short_timeout_s: 180, relay: 'smtp.relay.example' }
+  const overdue = monitor.result({ outcome: 'timeout', cause: 'open', agoS: 181, tookS: 180, detail })
+  /** Evaluates the monitor, and delivers the messages that are due. */
+  const news = async () => {
+    await monitor.judge()
+    await reviewAlerts(monitor.context)
+    const sent = await api.admin`
+      update pages set state = 'accepted', accepted_at = now()
+      where customer_id = ${monitor.customerId} and state = 'pending' returning text`
+    return sent.map(({ text }) => text).join('\n')
+  }
+  await monitor.report('eu', [overdue])
+  return { monitor, overdue, news, alert: await news() }
+}
+
+async function passTwice(monitor: WatchedMonitor, outcome: 'ok' | 'slow', rtt_ms: number, inS = 30) {
+  for (const startS of [inS, inS + 1])
+    await monitor.report('eu', [{ outcome, cause: 'open', agoS: -startS, tookS: 0, rtt_ms }])
+}
+
+test('behind a relay the alert says delayed or lost, and the monitor names the relay', async () => {
+  const { monitor, alert } = await delayed()
+  expect(alert).toMatch(/^DOWN .*: mail delayed or lost/)
+  const { body } = await api.operator('GET', `/v1/monitors/${monitor.id}`)
+  expect(body.verdicts).toMatchObject([{ relay: 'smtp.relay.example' }])
+})
+
+test('the recovery says that the mail came late', async () => {
+  const { monitor, overdue, news } = await delayed()
+  const late = {
+    test_id: overdue.id,
+    monitor_id: monitor.id,
+    returned_at: overdue.started_at + 360_000,
+    rtt_ms: 360_000,
+    stamp_at: null,
+  }
+  await monitor.report('eu', [], { lates: [late] })
+  await passTwice(monitor, 'ok', 1000)
+  expect(await news()).toMatch(/^UP .*Mail came late, after 6 min/)
+  expect(await monitor.incidents()).toMatchObject([{ cause: { place: 'returned_late' } }])
+})
+
+test('or that it may still come, if the relay has not retried it yet', async () => {
+  const { monitor, news } = await delayed()
+  await passTwice(monitor, 'ok', 1000)
+  expect(await news()).toMatch(/^UP .*Earlier mail may still come late/)
+})
+
+test('while all mail is four minutes late, the recovery says SLOW, and UP follows when that ends', async () => {
+  const { monitor, news } = await delayed()
+  await passTwice(monitor, 'slow', 240_000)
+  expect(await news()).toMatch(/^SLOW .*Mail arrives, but takes 4 min/)
+  await monitor.passTime(3600)
+  expect(await news()).toBe('')
+  await passTwice(monitor, 'ok', 1000, 60)
+  await monitor.judge()
+  await monitor.passTime(300)
+  expect(await news()).toMatch(/^UP /)
+  await monitor.passTime(300)
+  expect(await news()).toBe('')
+})
