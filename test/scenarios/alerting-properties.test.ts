@@ -11,8 +11,14 @@ const [firstSeed, seeds] = [
   Number(process.env.ALERTING_FIRST_SEED ?? 1),
   Number(process.env.ALERTING_SEEDS ?? 120),
 ]
-const rules = ['untold', 'untrue', 'excess'] as const
-const faults = { untold: [] as string[], untrue: [] as string[], excess: [] as string[] }
+const rules = ['untold', 'unreported', 'untrue', 'hasty', 'excess'] as const
+const faults: Record<(typeof rules)[number], string[]> = {
+  untold: [],
+  unreported: [],
+  untrue: [],
+  hasty: [],
+  excess: [],
+}
 const seen = new Set<string>()
 
 beforeAll(() => {
@@ -38,6 +44,14 @@ test('every due recipient is notified of each outage in time, or the operator le
 
 test('the last written message to each person matches the real state in time', () => {
   expect(faults.untrue).toEqual([])
+})
+
+test('an outage that ends undelivered is reported afterwards', () => {
+  expect(faults.unreported).toEqual([])
+})
+
+test("a flapping monitor's recovery waits until it is steady", () => {
+  expect(faults.hasty).toEqual([])
 })
 
 test('the number of messages per person is bounded', () => {

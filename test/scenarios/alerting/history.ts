@@ -117,7 +117,25 @@ export function drawHistory(seed: number) {
   )
   // Half of the outages come in bursts, so that groups form.
   const storms = some(1, 3, time)
+  /** Short outages in quick succession, of which some are acknowledged. The last may be for good. */
+  const flaps = (monitor: Monitor): Outage[] => {
+    const count = random.whole(3, 7)
+    let freeMs = Math.min(random.pick(storms), startMs + troubleMs - 2 * hourMs)
+    return Array.from({ length: count }, (_, index) => {
+      const { from, to } = span(span(freeMs, random.pick([2, 2, 20])).to, 6)
+      freeMs = to
+      const acknowledging = [monitor.customer, team].filter(() => random.chance(0.25))
+      return {
+        id: `${monitor.id}#${index}`,
+        monitor,
+        from,
+        to: index === count - 1 && random.chance(0.4) ? Number.POSITIVE_INFINITY : to,
+        acknowledged: Object.fromEntries(acknowledging.map((owner) => [owner, to - 1000])),
+      }
+    })
+  }
   const outages = monitors.flatMap((monitor) => {
+    if (random.chance(0.2)) return flaps(monitor)
     const begins = some(0, 4, () =>
       random.chance(0.5) ? random.pick(storms) + random.whole(0, 900) * 1000 : time(),
     )
@@ -158,6 +176,15 @@ export function drawHistory(seed: number) {
   const addresses = people.flatMap(({ places }) =>
     places.flatMap(({ value }) => value.map(({ address }) => address)),
   )
+  // Some outages take an owner's channels with them.
+  const sharedFaults = outages
+    .filter(({ to }) => to < startMs + troubleMs && random.chance(0.04))
+    .flatMap(({ monitor, from, to }) => {
+      const how = random.pick(['unavailable', 'refused'] as const)
+      return addresses
+        .filter((address) => address.startsWith(monitor.customer))
+        .map((address): Fault => ({ from, to: to + minuteMs, address, how }))
+    })
   return {
     ...{ people, policies, monitors, outages, shifts, isOneServer },
     maintenance: some(0, 2, () => ({ ...span(time(), 60), monitor: random.pick(monitors).id })),
@@ -174,7 +201,7 @@ export function drawHistory(seed: number) {
           how: random.pick(['unavailable', 'refused', 'unknown'] as const),
         },
       }),
-    ),
+    ).concat(sharedFaults),
     /** By owner and affected customer. */
     callsMax: random.pick([2, 5, 100]),
     random,

@@ -23,6 +23,8 @@ const updateMs = 5 * minuteMs + atOnceMs
 const operatorMs = updateMs + 2 * minuteMs + 5 * minuteMs + atOnceMs
 /** The longest pause before a failed message is tried again. */
 const healedMs = hourMs + updateMs
+/** How long a flapping monitor must pass before people get its recovery. */
+const steadyMs = 15 * minuteMs
 
 type Said = Arrival & { down: string[]; up: string[]; news: string[]; level: string }
 
@@ -75,7 +77,7 @@ export class Model {
           const what = `${outage.id} at ${clock(at)}`
           for (const { id, places } of this.#history.people.filter((one) => one.owner === owner)) {
             const { at: editedMs, value } = versionAt(places, at)
-            if (value.some(({ address }) => this.#believesDown(address, outage.monitor.id, at))) continue
+            if (value.some(({ address }) => this.#knowsOf(address, outage, owner, at))) continue
             const sinceMs = Math.max(this.#dueSince(outage, owner, id, at), editedMs)
             const healthy = value.filter(({ address }) => this.#isHealthy(address, at))
             const isBusy = healthy.every(({ address }) => this.#lastMessage(address, at) > sinceMs - updateMs)
@@ -90,12 +92,50 @@ export class Model {
               (said) =>
                 said.owner === owner &&
                 said.at <= at &&
-                said.at >= outage.from &&
+                said.at >= this.#seriesStart(outage, owner) &&
                 said.down.includes(outage.monitor.id),
             )
           if (!isKnown && !isReported && at > this.#dueSince(outage, owner, null, at) + operatorMs)
             yield `nobody of ${owner} nor the operator was told of ${what}`
         }
+  }
+
+  /** Whoever was due for an outage that nobody acknowledged reads of it, at the latest when it is over. */
+  *unreported(): Generator<string> {
+    const settledMs = endMs - healedMs
+    for (const outage of this.#history.outages.filter(({ to }) => to < settledMs - hourMs))
+      for (const { id, owner, places } of this.#history.people) {
+        const { at: editedMs, value } = versionAt(places, endMs)
+        const written = value.filter(({ channel }) => channel !== 'voice')
+        // Somebody who goes off duty before their channel works again is not owed the report.
+        const staysDue = this.#minutes
+          .filter((at) => at > outage.to - minuteMs && at < outage.to + 2 * healedMs)
+          .every((at) => this.#dueSince(outage, owner, id, at) < outage.to)
+        const mayBeLost = this.#history.faults.some(
+          ({ address, how }) => how === 'unknown' && address.startsWith(id),
+        )
+        if (written.length === 0 || editedMs > outage.from || !staysDue || mayBeLost) continue
+        const hasRead = written.some(({ address }) =>
+          this.#said
+            .get(address)
+            ?.some(({ at, alert, news, down, up }) =>
+              address.includes('webhook')
+                ? 'code' in alert && alert.code === outage.id
+                : at >= this.#seriesStart(outage, owner) &&
+                  [...news, ...down, ...up].includes(outage.monitor.id),
+            ),
+        )
+        if (!hasRead) yield `${id} never read of ${outage.id}`
+      }
+  }
+
+  /** No person reads that a flapping monitor is up before it has passed for 15 minutes. */
+  *hasty(): Generator<string> {
+    for (const { alert, to, written_ms } of this.#played.arrivals) {
+      const outage = this.#history.outages.find(({ id }) => alert.type === 'resolved' && id === alert.code)
+      if (outage && to.channel !== 'webhook' && this.#isFlap(outage) && written_ms < outage.to + steadyMs)
+        yield `${to.address} got the recovery of ${outage.id} at ${clock(written_ms)}`
+    }
   }
 
   /** Written messages are corrected in time, and none reads as a recovery while its group is still down. */
@@ -111,7 +151,7 @@ export class Model {
       for (const { id } of monitors)
         for (const at of this.#minutes) {
           const wasDown = outages.some(
-            ({ monitor, from, to }) => monitor.id === id && from < to && from <= at && to > at - 2 * updateMs,
+            (one) => one.monitor.id === id && one.from <= at && at < this.#correctedBy(one, address),
           )
           if (
             !wasDown &&
@@ -190,6 +230,43 @@ export class Model {
     return 4 + 3 * Math.min(rounds, 4 + rounds / 4)
   }
 
+  #before({ monitor, from }: Outage): Outage[] {
+    return this.#history.outages.filter((one) => one.monitor === monitor && one.from < from)
+  }
+
+  /** The third outage within an hour, or one that begins before such an outage's monitor is steady. */
+  #isFlap(outage: Outage): boolean {
+    const isThird = (this.#before(outage).at(-2)?.from ?? 0) > outage.from - hourMs
+    return isThird || this.#flapBefore(outage) !== undefined
+  }
+
+  #flapBefore(outage: Outage): Outage | undefined {
+    const last = this.#before(outage).at(-1)
+    return last && outage.from < last.to + steadyMs && this.#isFlap(last) ? last : undefined
+  }
+
+  /** From when an alert stands for this outage. An acknowledgement ends with its own outage. */
+  #seriesStart(outage: Outage, owner: string): number {
+    const before = this.#flapBefore(outage)
+    return before === undefined || owner in before.acknowledged
+      ? outage.from
+      : this.#seriesStart(before, owner)
+  }
+
+  #correctedBy(outage: Outage, address: string): number {
+    if (this.#isFlap(outage) && !address.includes('webhook')) return outage.to + steadyMs + 2 * updateMs
+    return outage.from < outage.to ? outage.to + 2 * updateMs : 0
+  }
+
+  /** A webhook must get each incident's own event. */
+  #knowsOf(address: string, outage: Outage, owner: string, at: number): boolean {
+    const fromMs = address.includes('webhook') ? outage.from : this.#seriesStart(outage, owner)
+    const wasAlerted = (this.#said.get(address) ?? []).some(
+      (said) => said.at >= fromMs && said.at <= at && said.down.includes(outage.monitor.id),
+    )
+    return wasAlerted && this.#believesDown(address, outage.monitor.id, at)
+  }
+
   #holds({ monitor }: Outage): Span[] {
     return this.#history.maintenance.filter((window) => window.monitor === monitor.id)
   }
@@ -259,7 +336,6 @@ export class Model {
     return this.#said.get(address)?.findLast((said) => said.at <= at)?.at ?? 0
   }
 
-  /** Nobody is called for a recovery, so a call counts only for the outage that it was about. */
   #believesDown(address: string, monitor: string, at: number): boolean {
     if (address.includes('webhook')) {
       // A webhook receiver tracks each incident separately.
@@ -270,9 +346,6 @@ export class Model {
     const last = this.#said
       .get(address)
       ?.findLast((said) => said.at <= at && [...said.down, ...said.up].includes(monitor))
-    const isOld = this.#history.outages.some(
-      (one) => one.monitor.id === monitor && one.from > (last?.at ?? 0) && covers(one, at),
-    )
-    return last?.down.includes(monitor) === true && !(isOld && address.includes('voice'))
+    return last?.down.includes(monitor) === true
   }
 }

@@ -3,6 +3,7 @@
  * passes their groups to the engine, and sends the resulting messages. model.ts checks what was delivered.
  */
 import { isoTime } from '../../../common/durations.ts'
+import { isFlapping } from '../../../coordinator/core/alerting/flapping.ts'
 import { withTheirGroups } from '../../../coordinator/core/alerting/groups.ts'
 import { maintenanceStatus } from '../../../coordinator/core/alerting/holds.ts'
 import type { Entry, Progress, RunInput, Subject } from '../../../coordinator/core/alerting/inputs.ts'
@@ -61,11 +62,18 @@ class Player {
   readonly #outbox: Queued[] = []
   readonly #played: Played = { arrivals: [], failures: [], notices: [] }
   readonly #calls = new Map<string, number>()
+  readonly #flapping = new Set<string>()
   #told: Parameters<typeof unreachedNotification>[1] = null
   #now = startMs
 
   constructor(history: History) {
     this.#history = history
+    for (const { id, monitor, from } of history.outages) {
+      const earlier = history.outages
+        .filter((one) => one.monitor === monitor && one.from < from)
+        .map((one) => ({ detected_ms: one.from, ended_ms: one.to, flapping: this.#flapping.has(one.id) }))
+      if (isFlapping(earlier, from)) this.#flapping.add(id)
+    }
   }
 
   run(): Played {
@@ -123,6 +131,8 @@ class Player {
       if (queued?.state !== 'pending') throw new Error('the engine has cancelled what is not queued')
       queued.state = 'cancelled'
     }
+    for (const { subject, message_id } of plan.carried)
+      this.#outbox[Number(message_id)]?.message.lines.push({ subject, kind: 'down' })
     for (const message of plan.messages)
       this.#outbox.push({
         message,
@@ -251,9 +261,9 @@ class Player {
           cause: 'no connection',
           votes: [],
           monitor_kind: 'smtp',
-          flapping: false,
+          flapping: this.#flapping.has(id),
         },
-        ...{ down_ms: from, corroborated_ms: null, put_off: null, is_suspected: false },
+        ...{ down_ms: from, corroborated_ms: null, put_off: null, monitor_status: to <= now ? 'up' : 'down' },
       },
     }
   }
