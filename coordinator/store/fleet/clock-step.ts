@@ -42,8 +42,9 @@ function timesInUse(sql: Sql): { table: string; columns: string[]; where?: Part 
   return [
     { table: 'coordinators', columns: ['started_at', 'seen_at'] },
     { table: 'probes', columns: ['connected_at', 'last_seen_at', 'return_address_since'] },
+    { table: 'installation_faults', columns: ['since_at', 'seen_at', 'gone_at'] },
     { table: 'fleet', columns: ['since_at', 'seen_at'] },
-    { table: 'incidents', columns: ['since_at'], where: sql`resolved_at is null` },
+    { table: 'incidents', columns: ['last_good_at', 'since_at'], where: sql`resolved_at is null` },
     {
       table: 'incidents',
       columns: ['opened_at', 'down_at', 'witnessed_at', 'put_off_at', 'acknowledged_at', 'resolved_at'],

@@ -33,10 +33,12 @@ export async function recordOutageEnd(
   // The index has the uncorrected start time. This margin covers the clock error, and the corrected time is
   // then compared exactly.
   const margin = sql`interval '5 minutes'`
+  // After the clock was set back, earlier results lie in the future.
+  const isPast = sql`r.ingested_at <= clock_timestamp()`
   const failed = sql`r.started_at >= o.since_at - ${margin} and ${correctedStart} >= o.since_at
-    and r.outcome not in ('ok', 'slow', 'blocked', 'not_run')`
+    and r.outcome not in ('ok', 'slow', 'blocked', 'not_run') and ${isPast}`
   const passed = sql`r.started_at >= last_fail.at - ${margin} and ${correctedStart} > last_fail.at
-    and ${isPassed(sql, 'r')}`
+    and ${isPassed(sql, 'r')} and ${isPast}`
   await sql`
     with outage as (
       select monitor_id, since_at,

@@ -22,6 +22,9 @@ async function setClockBack(monitor: WatchedMonitor): Promise<void> {
   await admin`update monitor_states set state = ${admin.json(later)} where monitor_id = ${monitor.id}`
   await admin`update monitors set epoch_at = epoch_at + interval '1 hour'`
   await admin`update assignments set epoch_ms = ${monitor.startMs + 3 * hourMs}`
+  await admin`
+    update full_results set started_at = started_at + interval '1 hour',
+      finished_at = finished_at + interval '1 hour', ingested_at = ingested_at + interval '1 hour'`
   await admin`update clock_mark set seen_at = now() + interval '1 hour'`
   await monitor.passTime(-3600)
   await Promise.all([followClock(monitor.context), followClock(monitor.context)])
@@ -52,6 +55,8 @@ test('the schedule goes on, the escalation does not wait an hour, and the incide
     await monitor.report(region, [{ outcome: 'ok', agoS: -60, tookS: 0, ...(await monitor.job(region)) }])
   await monitor.judge()
   expect((await monitor.state()).decision).toBe('up')
+  const [incident] = await monitor.incidents()
+  expect(incident?.last_fail_at).toBeLessThan(nowMs)
 })
 
 test('a small correction changes nothing', async () => {

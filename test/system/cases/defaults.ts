@@ -209,7 +209,7 @@ describe("one host with the wizard's defaults", { concurrency: true, timeout: 18
     await served.awaitText(/^DOWN/, 1, alertMsMax)
     clock.setBack(3600)
     await server.start()
-    await served.awaitText(/^UP/, 1, alertMsMax)
+    assert.doesNotMatch(await served.awaitText(/^UP/, 1, alertMsMax), /after 1 h/)
     await served.awaitAllUp()
 
     await served.program.stop(30_000)

@@ -139,7 +139,7 @@ test('a test during which the uplink returns does not count, but the next one do
   const world = { answer: 'ETIMEOUT', failure: failures['a silent public address'] }
   const { begin, wait, outcomes, asked } = probe(world)
   begin(service)
-  await wait(60)
+  await wait(55)
   begin(service)
   await wait(1)
   world.answer = 'ENOTFOUND'
