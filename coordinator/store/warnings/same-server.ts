@@ -18,13 +18,17 @@ async function lockServerWarnings(sql: Sql): Promise<void> {
   await sql`select pg_advisory_xact_lock(hashtext('server warnings'))`
 }
 
-/** The addresses that were warned about the server, and have had no clearing yet. */
+/**
+ * The addresses that were warned about the server, and have had no clearing yet. A failed attempt counts for
+ * an hour, or a broken destination would get one for each monitor.
+ */
 export async function readWarnedAddresses(sql: Sql, warning: ServerWarning): Promise<Set<string>> {
   await lockServerWarnings(sql)
   const rows = await sql<{ address: string }[]>`
     select distinct address from pages
     where finding_id = any(array(select f.id from ${others(sql, warning)} and f.notified))
-      and customer_id = ${warning.owner_id} and ${isOpening(sql)}`
+      and customer_id = ${warning.owner_id}
+      and (${isOpening(sql)} or state = 'failed' and created_at > now() - interval '1 hour')`
   return new Set(rows.map(({ address }) => address))
 }
 

@@ -217,3 +217,19 @@ test.each([
   }
   expect(await monitor.askedRegions()).toHaveLength(count)
 })
+
+test('a destination that rejected the warning is tried again after an hour, not for every monitor', async () => {
+  const first = await watch()
+  const { customerId } = first.monitor
+  const second = await watch({
+    beside: first.monitor,
+    settings: { target: { address: 'scout@other-name.example' } },
+  })
+  await first.send(everySecond)
+  await api.admin`update pages set state = 'failed' where customer_id = ${customerId}`
+  await second.send(everySecond)
+  expect(await sentBy(customerId)).toHaveLength(1)
+  await api.admin`update pages set created_at = now() - interval '1 hour' where customer_id = ${customerId}`
+  await second.settle()
+  expect(await sentBy(customerId)).toHaveLength(2)
+})
