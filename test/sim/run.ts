@@ -143,11 +143,14 @@ function accountForPast(
   report.violations.push(...violations)
 }
 
-/** A warning needs a fault that loses mail, and three messages that failed on the customer's side. */
+/**
+ * A warning needs a fault that loses mail. One of its messages may be the probe's own loss, because nothing
+ * shows an inbox fault that ends between the reply and the self-checks that were sent with it.
+ */
 function falseLossWarnings({ coordinator, failedMails }: World, troubles: readonly Trouble[]): Violation[] {
   const losesMail = troubles.some(({ kind }) => kind === 'brownout' || kind === 'mail' || kind === 'glitch')
   return coordinator.losses.warnings
-    .filter(({ testIds }) => !losesMail || testIds.filter((id) => failedMails.has(id)).length < 3)
+    .filter(({ testIds }) => !losesMail || testIds.filter((id) => !failedMails.has(id)).length > 1)
     .map(({ atMs, testIds }) => ({ kind: 'false_loss_warning', atMs, what: testIds.join(', ') }))
 }
 
