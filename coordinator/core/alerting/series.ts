@@ -29,7 +29,8 @@ const isOutage = ({ incident, progress, opened_ms, end }: Subject): boolean =>
   end?.at_ms !== opened_ms &&
   (incident.status === 'down' || incident.flapping || progress.last !== undefined)
 
-const detectedMs = ({ incident, opened_ms }: Subject): number => incident?.down_ms ?? opened_ms
+const detectedMs = ({ incident, opened_ms }: Subject): number =>
+  incident?.down_ms ?? incident?.corroborated_ms ?? opened_ms
 
 const follows = (subject: Subject, { end }: Subject): boolean =>
   subject.incident?.flapping === true &&

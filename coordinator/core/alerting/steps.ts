@@ -30,11 +30,9 @@ const joinableMs = hourMs
 export function escalate(context: Context, subject: Subject, leaders: Map<string, Subject>): Escalated {
   const { out, recipients } = context
   const { policy, progress } = subject
-  // Drop an acknowledgement from before the outage was confirmed, unless the escalation had already started.
-  if (
-    progress.last === undefined &&
-    (subject.acknowledged?.at_ms ?? out.nowMs) < (subject.incident?.down_ms ?? 0)
-  )
+  // Drop an acknowledgement from before the outage was detected, unless the escalation had already started.
+  const detectedMs = subject.incident?.down_ms ?? subject.incident?.corroborated_ms ?? 0
+  if (progress.last === undefined && (subject.acknowledged?.at_ms ?? out.nowMs) < detectedMs)
     subject.acknowledged = null
   const isOpen = subject.end === null && subject.acknowledged === null
   const hadStarted = progress.last !== undefined

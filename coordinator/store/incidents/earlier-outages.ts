@@ -10,7 +10,8 @@ export const readEarlierOutages = (
   { customer_id, monitor_id }: { customer_id: string; monitor_id: string },
 ): Promise<EarlierOutage[]> =>
   sql<EarlierOutage[]>`
-    select coalesce(down_at, opened_at) as detected_ms, resolved_at as ended_ms, flapping from incidents i
+    select coalesce(down_at, witnessed_at, opened_at) as detected_ms, resolved_at as ended_ms, flapping
+    from incidents i
     where customer_id = ${customer_id} and monitor_id = ${monitor_id} and resolved_at is not null
       and not closed and exists (
         select from escalations e
