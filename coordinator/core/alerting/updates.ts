@@ -129,8 +129,8 @@ function missedDuring(recoveries: readonly Line[], past: readonly Line[]): Line[
   )
   const untilMs = recoveries.reduce((ms, { subject }) => Math.max(ms, subject.end?.at_ms ?? 0), 0)
   return past.filter(
-    ({ subject: { opened_ms, progress } }) =>
-      progress.past === undefined && opened_ms >= fromMs && opened_ms <= untilMs,
+    ({ subject: { opened_ms, end, progress } }) =>
+      progress.past === undefined && opened_ms <= untilMs && (end?.at_ms ?? 0) >= fromMs,
   )
 }
 

@@ -169,6 +169,18 @@ describe('an outage of several monitors of one mail system', () => {
     expect(told()).toEqual(['DOWN Acme mail: SMTP', 'UP Acme mail: IMAP, SMTP'])
   })
 
+  test('also if the other opened a moment earlier, but was committed later', async () => {
+    const [smtp, imap] = await two()
+    await fail(smtp)
+    const id = await fail(imap)
+    await imap.admin`
+      update incidents set opened_at = opened_at - interval '30 s', down_at = down_at - interval '30 s'
+      where id = ${id}`
+    await recover(imap)
+    await recover(smtp)
+    expect(told()).toEqual(['DOWN Acme mail: SMTP', 'UP Acme mail: IMAP, SMTP'])
+  })
+
   test('gives a webhook the events of each incident at once', async () => {
     const [smtp, imap] = await two()
     await own.admin`update contact_methods set kind = 'webhook' where id = ${smtp.methodId}`
