@@ -15,5 +15,5 @@ export const readEarlierOutages = (
     where customer_id = ${customer_id} and monitor_id = ${monitor_id} and resolved_at is not null
       and not closed and exists (
         select from escalations e
-        where e.subject_id = i.id and (e.progress ? 'last' or i.kind = 'down' and e.held is not true))
+        where e.subject_id = i.id and (e.progress ? 'last' or i.kind = 'down' and not e.held))
     order by opened_at desc limit ${ordinaryOutagesMax}`

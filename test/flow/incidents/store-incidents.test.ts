@@ -192,5 +192,6 @@ test.each([
   ['an unconfirmed incident that alerted nobody does not count', 'unconfirmed', false, 0],
 ] as const)('%s towards flapping', async (_, kind, byHand, count) => {
   await close(await open(kind), byHand)
+  await stage.sql`update escalations set held = false where customer_id = ${customerId()}`
   expect(await readEarlierOutages(stage.sql, stage.key)).toHaveLength(count)
 })
