@@ -15,7 +15,7 @@ export function launchChromium(executablePath: string): Promise<Browser> {
     '--disable-quic',
     '--no-first-run',
     '--no-proxy-server',
-    '--host-resolver-rules=MAP mailscout.test 127.0.0.1',
+    '--host-resolver-rules=MAP mailscout.test 127.0.0.1, MAP *.googleapis.com ~NOTFOUND, MAP *.gvt1.com ~NOTFOUND',
     '--disable-background-networking',
   ]
   return chromium.launch({ executablePath, args: [...args, '--disable-component-update', '--disable-sync'] })
