@@ -71,6 +71,7 @@ test('a monitor shows the newest verdict from each of its locations', async () =
       at: expect.any(String),
       reason: 'returned',
       rtt_ms: 850.5,
+      relay: null,
     },
     {
       probe_id: eu.id,
@@ -80,6 +81,7 @@ test('a monitor shows the newest verdict from each of its locations', async () =
       at: expect.any(String),
       reason: 'failed',
       rtt_ms: null,
+      relay: null,
     },
     {
       probe_id: us.id,
@@ -89,6 +91,7 @@ test('a monitor shows the newest verdict from each of its locations', async () =
       at: null,
       reason: 'no_test_yet',
       rtt_ms: null,
+      relay: null,
     },
   ])
 })

@@ -76,7 +76,7 @@ test("a test's server response, and whether its reply came late, are read by its
   const told = await stage.tell('timeout', 30)
   const read = () => readTestEvidence(stage.sql, customerId(), [told.id, newId()])
   expect(await read()).toEqual(
-    new Map([[told.id, { outcome: 'timeout', detail: {}, late: null, service: null }]]),
+    new Map([[told.id, { outcome: 'timeout', detail: {}, rtt_ms: null, late: null, service: null }]]),
   )
   await stage.returnLate(told.id, told.probe_id)
   expect((await read()).get(told.id)?.late).toEqual({ rtt_ms: 900_000, legs: null })

@@ -224,6 +224,9 @@ describe('availability', () => {
       unconfirmed_failing_s: 0,
       down_min_s: 3 * 3600,
       down_max_s: 8 * 3600,
+      loss_rate: 0,
+      lost_by_mx: [],
+      lost_messages: 0,
     })
   })
 
