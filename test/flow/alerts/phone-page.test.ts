@@ -278,7 +278,37 @@ describe('"Alert the next person"', () => {
   })
 })
 
+test("the link does not stop somebody else's escalation that its message only mentioned", async () => {
+  const { monitor, bobsId, link, shown } = await woken()
+  const { body: policy } = await api.operator('POST', '/v1/escalation-policies', {
+    customer_id: monitor.customerId,
+    name: 'Only Bob',
+    steps: [{ after_s: 0, contact_ids: [bobsId] }],
+  })
+  const bobs = await WatchedMonitor.create(api, { beside: monitor })
+  await api.admin`update monitors set escalation_policy_id = ${policy.id} where id = ${bobs.id}`
+  const id = await bobs.goDown()
+  await api.admin`update pages set listed = listed || ${id}::uuid where customer_id = ${monitor.customerId}`
+  const [{ code } = {}] = await bobs.incidents()
+  await press(link, `answer=have&codes=${(await shown()).code}+${code}`)
+  expect((await shown()).acknowledged_by).toBe('Alice')
+  expect(await bobs.incidents()).toMatchObject([{ acknowledged_by: null }])
+  expect(await read(link)).not.toContain(code)
+})
+
 describe('after the incident', () => {
+  test('the link of a flapping monitor says so, and then leads to the next flap', async () => {
+    const { monitor, incident, link } = await woken()
+    await api.admin`update incidents set flapping = true where id = ${incident.id}`
+    await monitor.recover()
+    expect(await read(link)).toContain('the monitor is flapping')
+    await monitor.goDownAgain()
+    expect(await sendDue(monitor)).toEqual([])
+    expect(await read(link)).toContain('UNSTABLE')
+    await press(link, 'answer=have')
+    expect(await monitor.incidents()).toMatchObject([{ acknowledged_by: null }, { acknowledged_by: 'Alice' }])
+  })
+
   test('the link shows how it ended, and changes nothing', async () => {
     const { monitor, link } = await woken()
     await monitor.recover()
