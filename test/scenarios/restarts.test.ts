@@ -21,6 +21,20 @@ describe.each([[['eu']], [['eu', 'us', 'ap']]])('from %j', (regions) => {
     expect(startsS.filter((fromS) => incidents(fate, fromS, 63).length > 0)).toEqual([])
   })
 
+  test.each(['busy', 'unreachable', 'refused'] as const)(
+    '%s, and found by Test now, is down, never unconfirmed',
+    (fate) => {
+      for (const fromS of startsS) {
+        const story = new Story({ regions, rules, mail: (_, at) => (at >= fromS ? fate : 'ok') })
+        for (const afterS of [0, 40]) {
+          story.until(fromS + afterS)
+          for (const region of regions) story.testNow(region)
+        }
+        expect(story.until(fromS + 400).opened, `from ${fromS} s`).toMatchObject([{ kind: 'down' }])
+      }
+    },
+  )
+
   test.each(['busy', 'unreachable'] as const)('staying %s is down within 155 s', (fate) => {
     for (const fromS of startsS) {
       const [incident] = incidents(fate, fromS, 1000)

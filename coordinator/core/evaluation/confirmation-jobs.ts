@@ -2,7 +2,7 @@
 
 import { undetectedSkewMs } from '../fleet/probe-clock.ts'
 import type { Confirmation, Effect, Location, MonitorRules } from './evidence.ts'
-import { selfCheckWaitMs } from './verdict.ts'
+import { isExtra, selfCheckWaitMs, type TestFact } from './verdict.ts'
 import { beganToFail, type CastVote, retestsOnItsOwn, testsSince } from './votes.ts'
 
 /** The time allowed for a result to arrive after the test's timeout. */
@@ -65,6 +65,10 @@ function askAtMs(cast: CastVote, askedMs: number | undefined, round: RoundContex
   const { confirmation, holdEndsMs, rules } = round
   const { location, test, vote } = cast
   if (location.lost) return neverMs
+  // Failures in between must not postpone the re-test, because the deadline for votes counts from the first.
+  const requested = requestedFirstFailure(cast, confirmation)
+  if (requested !== null && (askedMs ?? 0) < requested.finished_ms)
+    return requested.finished_ms + rules.retest_wait_s * 1000
   if (
     cast.reason === 'retest_awaited' &&
     test !== null &&
@@ -82,6 +86,13 @@ function askAtMs(cast: CastVote, askedMs: number | undefined, round: RoundContex
   // When the hold for hard failures ends, the failing locations are asked once more.
   const lastedMs = Math.max(holdEndsMs, loginRetryMs(cast, round) ?? 0)
   return (askedMs ?? 0) < lastedMs ? Math.min(missingMs, lastedMs) : neverMs
+}
+
+/** The requested test that began the confirmation, if it is this location's and awaits its re-test. */
+function requestedFirstFailure(cast: CastVote, { first_test_id }: Confirmation): TestFact | null {
+  if (cast.reason !== 'retest_awaited' || cast.outcome === 'auth') return null
+  const first = cast.location.tests.find(({ id }) => id === first_test_id)
+  return first?.verdict === 'fail' && isExtra(first) ? first : null
 }
 
 /** Lets the probe's own retry go first, so that the password is not tried twice. */
