@@ -1,7 +1,8 @@
 /** Mutations of the rules that span several outages: flapping, past outages, and fleet-wide failures. */
 import type { Mutant } from './mutant.ts'
 
-const transcripts = 'test/flow/alerts/transcripts.test.ts'
+const alerts = 'test/flow/alerts/transcripts.test.ts'
+const transcripts = 'test/scenarios/evaluation-transcripts.test.ts'
 const guard = 'test/unit/fleet/core-mass-outage-hold.test.ts'
 const verdict = 'test/unit/incidents/core-verdict.test.ts'
 const fleet = 'test/flow/fleet/evaluate-fleet.test.ts'
@@ -14,7 +15,7 @@ export const noticeMutants: Mutant[] = [
     replace: '.length > 1000',
     why: 'The third outage within an hour is UNSTABLE.',
     caughtBy: {
-      file: transcripts,
+      file: alerts,
       test: 'flapping > the second outage is ordinary, and the UP of the third waits for 15 minutes of passes',
     },
   },
@@ -25,7 +26,7 @@ export const noticeMutants: Mutant[] = [
     replace: 'endedMs',
     why: 'The UP of a flapping monitor waits for 15 minutes of passes.',
     caughtBy: {
-      file: transcripts,
+      file: alerts,
       test: 'flapping > the second outage is ordinary, and the UP of the third waits for 15 minutes of passes',
     },
   },
@@ -36,7 +37,7 @@ export const noticeMutants: Mutant[] = [
     replace: 'if (previous.acknowledged === undefined) return',
     why: 'An acknowledged escalation is not handed on.',
     caughtBy: {
-      file: transcripts,
+      file: alerts,
       test: 'flapping > whoever acknowledged in a later step is alerted at once too',
     },
   },
@@ -47,7 +48,7 @@ export const noticeMutants: Mutant[] = [
     replace: 'return {}',
     why: 'Steps go on across unacknowledged flaps.',
     caughtBy: {
-      file: transcripts,
+      file: alerts,
       test: 'flapping > steps go on across unacknowledged flaps, and wait while tests pass',
     },
   },
@@ -57,7 +58,7 @@ export const noticeMutants: Mutant[] = [
     find: 'if (!wasDue ||',
     replace: 'if (wasDue ||',
     why: 'An outage that nobody was told about is reported afterwards.',
-    caughtBy: { file: transcripts, test: 'undelivered > the channel is down together with the server' },
+    caughtBy: { file: alerts, test: 'undelivered > the channel is down together with the server' },
   },
   {
     name: 'minority-ends-outage',
@@ -65,7 +66,7 @@ export const noticeMutants: Mutant[] = [
     find: 'votes.map(withEarlierFailure)',
     replace: 'votes',
     why: 'A location fails until it has a new result.',
-    caughtBy: { file: 'test/scenarios/evaluation-transcripts.test.ts', test: 'quorum > more fail than pass' },
+    caughtBy: { file: transcripts, test: 'quorum > more fail than pass' },
   },
   {
     name: 'past-outage-told-in-pieces',

@@ -60,7 +60,7 @@ export const notificationMutants: Mutant[] = [
     why: 'The recovery notification goes only to those who were alerted.',
     caughtBy: {
       file: pages,
-      test: 'the end of an incident > cancels unsent alerts, and sends no recovery notification to contacts who got no alert',
+      test: 'the end of an incident > cancels unsent alerts, and reports the outage instead of a recovery',
     },
   },
   {
@@ -71,7 +71,7 @@ export const notificationMutants: Mutant[] = [
     why: 'After an alert about a new outage, the earlier recovery is not sent.',
     caughtBy: {
       file: 'test/flow/alerts/transcripts.test.ts',
-      test: 'flapping > an acknowledgement ends with its incident',
+      test: 'flapping > the UP is that of the last flap',
     },
   },
   {
