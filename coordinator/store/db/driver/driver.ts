@@ -30,7 +30,7 @@ export class Driver {
     this.#session = session
     this.deadlines = new Deadlines(session.statementMsMax)
     this.statements = open(this.#ended.signal)
-    // postgres.js 3.4.9 does not reserve the connection for a `begin` that fills its pipeline. That
+    // postgres.js 3.4 does not reserve the connection for a `begin` that fills its pipeline. That
     // transaction would stay open and capture other callers' statements. In a separate pool, nothing is
     // pipelined before a `begin`.
     this.#transactions = session.connectionsMax === 1 ? this.statements : open(this.#ended.signal)

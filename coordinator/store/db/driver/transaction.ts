@@ -1,7 +1,7 @@
 /**
  * Transactions that fail cleanly when they lose their connection.
  *
- * postgres.js 3.4.9 keeps writing to a closed connection (index.js `begin`, connection.js `nextWrite`). It
+ * postgres.js 3.4 keeps writing to a closed connection (index.js `begin`, connection.js `nextWrite`). It
  * does so from a timer, where the error cannot be caught, so the process crashes. Any further statement
  * triggers this, including `commit` and `rollback`. So once the connection is known to be lost, no statement
  * is forwarded: the work never resumes, and `begin` fails by itself.

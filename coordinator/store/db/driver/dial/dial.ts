@@ -1,5 +1,5 @@
 /**
- * Opens connections for postgres.js through its `socket` option. Version 3.4.9 does not support
+ * Opens connections for postgres.js through its `socket` option. Version 3.4 does not support
  * `sslrootcert`, client certificates, channel binding or IPv6 addresses, and it sends settings in a way that
  * poolers reject. So it is handed a ready session: on the right server, logged in, with our settings.
  */
