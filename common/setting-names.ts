@@ -39,6 +39,7 @@ export const prefixedSettings: readonly string[] = [
   'MAILSCOUT_SMTP',
   'MAILSCOUT_SMTP_FROM',
   'MAILSCOUT_TRIAL',
+  'MAILSCOUT_TRUSTED_PROXIES',
   'MAILSCOUT_WORKER_HEAP_MB',
   'MAILSCOUT_WORKER_TIMEOUT_S',
 ]

@@ -22,6 +22,7 @@ import { readPhone } from './core/sms/phone-numbers.ts'
 import { parsePublicUrl } from './settings/public-url.ts'
 import { readSingleSignOn, type SingleSignOn } from './settings/single-sign-on.ts'
 import { readSmtpVariables } from './settings/smtp-variables.ts'
+import { defaultProxies, parseTrustedProxies, type TrustedProxies } from './settings/trusted-proxies.ts'
 import { readDatabaseUrl, withDefaults } from './store/db/connection.ts'
 
 export type CoordinatorConfig = {
@@ -39,6 +40,7 @@ export type CoordinatorConfig = {
   publicUrl: string
   /** False: `publicUrl` is the default, and a stored one replaces it. */
   hasPublicUrl: boolean
+  trustedProxies: TrustedProxies
   operatorKey: string | null
   singleSignOn: SingleSignOn | null
   /** Keys that encrypt the passwords of monitors (keys/secret-keys.ts). Null: they are read from a file. */
@@ -88,6 +90,7 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
     programPath: environment.PATH ?? '',
     publicUrl: settings.parsed('PUBLIC_URL', `http://localhost:${port}`, parsePublicUrl),
     hasPublicUrl: settings.text('PUBLIC_URL') !== undefined,
+    trustedProxies: settings.parsed('MAILSCOUT_TRUSTED_PROXIES', defaultProxies, parseTrustedProxies),
     operatorKey: settings.parsed(
       'MAILSCOUT_OPERATOR_KEY',
       null,

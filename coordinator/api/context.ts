@@ -11,6 +11,7 @@ import type { Sql } from '../store/db/connection.ts'
 import type { Paging, Whose } from '../store/db/listing.ts'
 import type { Authenticator, Identity, Needs } from './access/auth.ts'
 import type { PasswordChecker } from './access/passwords/checker.ts'
+import type { Client } from './client-address.ts'
 import { type PageQuery, pageOf, pagingOf } from './cursor.ts'
 import type { LiveHub } from './incidents/live.ts'
 import type { TokenBuckets } from './rate-limit.ts'
@@ -43,6 +44,8 @@ declare module 'fastify' {
   interface FastifyRequest {
     /** Set first on every route under /v1. */
     identity: Identity
+    /** Not set in a worker process. */
+    client: Client
   }
   interface FastifyContextConfig {
     /** The access that the caller's key must have. Every route under /v1 declares it. */

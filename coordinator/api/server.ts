@@ -15,6 +15,7 @@ import type { ReadSecretKeys } from '../keys/secret-keys.ts'
 import type { CoordinatorKeys } from '../keys/signing-keys.ts'
 import type { InstallationSettings } from '../settings/installation-settings.ts'
 import type { SingleSignOn } from '../settings/single-sign-on.ts'
+import { defaultProxies, type TrustedProxies } from '../settings/trusted-proxies.ts'
 import type { Replica } from '../store/db/replica.ts'
 import { registerAccount } from './access/account.ts'
 import { registerApiKeys } from './access/api-keys.ts'
@@ -42,6 +43,7 @@ import { registerSmsGateways } from './alerts/sms-gateways.ts'
 import { registerSmsTests } from './alerts/sms-tests.ts'
 import { registerTestMessages } from './alerts/test-messages.ts'
 import { registerCallbacks } from './callbacks/routes.ts'
+import { identifyClients } from './client-address.ts'
 import { registerConfig } from './config/config.ts'
 import { registerImports } from './config/imports.ts'
 import { withConnectionShares } from './connection-share.ts'
@@ -100,6 +102,7 @@ export type ServerOptions = DatabaseContext & {
   setup: Setup
   settings: InstallationSettings
   singleSignOn?: SingleSignOn | null
+  trustedProxies?: TrustedProxies
   replica?: Replica | undefined
   /** Per key. The default is enough for an onboarding script and a dozen dashboards. */
   requestRate?: { burst: number; perSecond: number }
@@ -135,6 +138,7 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
   // Set per request, not per connection, to avoid a timer for every probe. Node's own timeout closes
   // connections that send no request.
   app.server.on('request', ({ socket }) => socket.setTimeout(socketIdleMsMax))
+  identifyClients(app, options.trustedProxies ?? defaultProxies)
   await serveStatusPages(app, context)
   refuseUnknownRoutes(app)
   forwardHeavyRoutes(app, options.heavyWork)

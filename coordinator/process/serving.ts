@@ -54,6 +54,7 @@ export async function serve(context: Serving, config: CoordinatorConfig, stops: 
     version,
     registry: metrics.registry,
     singleSignOn: config.singleSignOn,
+    trustedProxies: config.trustedProxies,
     webRoot: join(built, 'web'),
     responderPath: join(built, 'mailscout-responder.cjs'),
   })

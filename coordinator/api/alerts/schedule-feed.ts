@@ -11,7 +11,7 @@ import { TokenBuckets } from '../rate-limit.ts'
 
 export const feedPath = '/calendar'
 
-/** Per IP address, so all calendars behind a proxy share this limit. */
+/** Per client. A calendar service fetches the feeds of many people from one address. */
 const rate = { burst: 100, perSecond: 2 }
 
 export const nameIn = ({ names }: ScheduleRow, contactId: string): string =>
@@ -28,7 +28,7 @@ export function registerScheduleFeeds(app: ApiServer, { database, runtime }: Rou
       schema: { hide: true },
       // Check the token first, so that a guessed URL does not start a worker process.
       async onRequest(request) {
-        const allowed = callers.take(request.ip, runtime.monotonicMs())
+        const allowed = callers.take(request.client.network, runtime.monotonicMs())
         if (!allowed.taken) throw new RateLimited('Too many requests', allowed.retryAfterS)
         await find(request.params.file)
       },

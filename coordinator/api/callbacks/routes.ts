@@ -42,7 +42,7 @@ export function registerCallbacks(root: ApiServer, context: ApiContext): void {
       // Runs before the body is read.
       async onRequest(request, reply) {
         if (senderOf(request) !== undefined) return admit(buckets, request.params.token ?? '')
-        admit(strangers, request.ip)
+        admit(strangers, request.client.network)
         return reply.code(404).send()
       },
       async handler(request, reply) {

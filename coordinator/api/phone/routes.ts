@@ -22,13 +22,11 @@ import { screenOf } from './text.ts'
 /** Large enough for the codes of all incidents in a group. */
 const formBytesMax = 4096
 const callerRate = { burst: 30, perSecond: 0.5 }
-/** A higher limit per peer. A proxy serves many callers, but a client can forge X-Forwarded-For. */
-const connectionRate = { burst: 300, perSecond: 20 }
 
 type Addressed = { Params: { token: string } }
 
 export function registerPhonePages(root: ApiServer, context: ApiContext): void {
-  const rates = { caller: new TokenBuckets(callerRate), connection: new TokenBuckets(connectionRate) }
+  const callers = new TokenBuckets(callerRate)
   const { database, runtime } = context
   root.register(
     async (app) => {
@@ -40,12 +38,8 @@ export function registerPhonePages(root: ApiServer, context: ApiContext): void {
       app.setErrorHandler(showError)
       app.addHook('onRequest', async (request, reply) => {
         reply.headers(phoneHeaders)
-        const nowMs = runtime.monotonicMs()
-        for (const allowed of [
-          rates.connection.take(request.ip, nowMs),
-          rates.caller.take(callerOf(request), nowMs),
-        ])
-          if (!allowed.taken) throw new RateLimited('Too many requests', allowed.retryAfterS)
+        const allowed = callers.take(request.client.network, runtime.monotonicMs())
+        if (!allowed.taken) throw new RateLimited('Too many requests', allowed.retryAfterS)
       })
 
       app.get<Addressed>('/:token', { schema: { hide: true } }, async (request, reply) => {
@@ -95,12 +89,6 @@ async function asRecipient<T>(
 /** Whether the form came from this page. Old browsers do not send the header, and are accepted. */
 const isSameOrigin = ({ headers }: FastifyRequest): boolean =>
   ['same-origin', undefined].includes(headers['sec-fetch-site'] as string)
-
-/** The last proxy appends the address of its caller. */
-function callerOf({ headers, ip }: FastifyRequest): string {
-  const forwarded = [headers['x-forwarded-for']].flat().join(',').split(',').at(-1)?.trim() ?? ''
-  return forwarded === '' ? ip : forwarded.slice(0, 64)
-}
 
 const unknownLink = renderNotice(
   'This link is not valid',

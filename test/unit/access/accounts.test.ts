@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest'
-import { clientOf } from '../../../coordinator/api/access/passwords/client.ts'
 import { PasswordQueue } from '../../../coordinator/api/access/passwords/queue.ts'
 import { passwordError } from '../../../coordinator/core/access/passwords.ts'
 import { scheduleAfter, stepsAfter } from '../../../coordinator/core/access/removal.ts'
@@ -15,17 +14,6 @@ test.each([
 ])('the password %s is refused', (password) =>
   expect(passwordError(password, 'ann@example.com')).toBeDefined(),
 )
-
-test.each([
-  ['203.0.113.9', '198.51.100.1', '203.0.113.9'],
-  ['::ffff:172.18.0.2', '192.0.2.1, 198.51.100.1', '198.51.100.1'],
-  ['127.0.0.1', 'unknown', '127.0.0.1'],
-  ['::1', '2001:db8::1:2:3:4', '2001:db8:0:0'],
-  ['2001:db8:1:2:3:4:5:6', undefined, '2001:db8:1:2'],
-  ['::1', 'fe80::1%a:b:c:d:e:f:g:h', 'fe80:0:0:0'],
-])('a request from %s, forwarded for %s, counts for %s', (ip, forwarded, client) => {
-  expect(clientOf({ ip, headers: { 'x-forwarded-for': forwarded } })).toBe(client)
-})
 
 test('a flood of sign-ins runs one at a time, is cut off, and hardly delays a known browser', async () => {
   const queue = new PasswordQueue()

@@ -8,7 +8,6 @@ import type { ApiContext, ApiServer } from '../../context.ts'
 import type { Identity } from '../auth.ts'
 import { openAccountSession } from '../open-session.ts'
 import { readBrowserCookie } from '../session-cookie.ts'
-import { clientOf } from './client.ts'
 
 export async function signInWithPassword(
   context: ApiContext,
@@ -24,13 +23,13 @@ export async function signInWithPassword(
   if (email === undefined) throw fieldError('email', 'is required with a password')
   const proof = readBrowserCookie(keys.rootKid, email, reply.request.headers)
   return await passwords.signIn(
-    { email, password, code, proof, client: clientOf(reply.request) },
+    { email, password, code, proof, client: reply.request.client.network },
     (account) => openAccountSession(context, reply, keep, (tx) => admitAccount(tx, account, code)),
   )
 }
 
 function readInvitation({ passwords, database }: ApiContext, { request }: FastifyReply, token: string) {
-  passwords.limitRate(`invitation ${clientOf(request)}`)
+  passwords.limitRate(`invitation ${request.client.network}`)
   return invitedAccount(database.system, token)
 }
 

@@ -19,7 +19,7 @@ import { readAttemptCookie, writeAttemptCookie } from '../session-cookie.ts'
 import { createProvider } from './provider.ts'
 
 const attemptS = 600
-/** Per IP address, so all users behind a proxy share this limit. */
+/** Per client, which may be a whole office. */
 const rate = { burst: 200, perSecond: 5 }
 /** Anybody can get an account at a public provider, and the audit log is never pruned. */
 const auditedRefusals = { burst: 30, perSecond: 1 / 3600 }
@@ -34,7 +34,7 @@ export function registerSingleSignOn(app: ApiServer, context: ApiContext, settin
   const keep = (reply: FastifyReply, value: string, lastsS: number) =>
     reply.header('set-cookie', writeAttemptCookie(keys.rootKid, setup.publicUrl, value, lastsS))
   const refuse = (reply: FastifyReply, error: SignInError, detail: object) => {
-    logger.warn({ fault: error, ...detail }, 'single sign-on failed')
+    logger.warn({ fault: error, client: reply.request.client.address, ...detail }, 'single sign-on failed')
     return reply.redirect(`${setup.publicUrl}/#sso=${error}`, 303)
   }
   const refusals = new TokenBuckets(auditedRefusals)
@@ -53,9 +53,9 @@ export function registerSingleSignOn(app: ApiServer, context: ApiContext, settin
   const options = {
     schema: { hide: true },
     exposeHeadRoute: false,
-    async onRequest({ ip }: FastifyRequest, reply: FastifyReply) {
+    async onRequest({ client }: FastifyRequest, reply: FastifyReply) {
       reply.header('cache-control', 'no-store')
-      const allowed = callers.take(ip, runtime.monotonicMs())
+      const allowed = callers.take(client.network, runtime.monotonicMs())
       if (!allowed.taken) throw new RateLimited('Too many sign-ins', allowed.retryAfterS)
     },
   }
