@@ -88,7 +88,7 @@ const parse = (text: string, country: Country | null): PhoneNumber | undefined =
 
 const isMobile = (number: PhoneNumber): boolean => /MOBILE/.test(number.getType() ?? '')
 
-function mobileNumber(text: string, country: Country | null = null): string | undefined {
+export function mobileNumber(text: string, country: Country | null = null): string | undefined {
   const number = parse(text, country)
   return number !== undefined && isMobile(number) ? number.number : undefined
 }

@@ -1,6 +1,7 @@
 /** Checks a row's contact against its customer's country and service level. Pure. */
 import { errorMessage } from '../../../common/errors.ts'
 import { channels } from '../../channels/kinds.ts'
+import { readPhoneCell } from '../../core/imports/phone-cell.ts'
 import type { RowContact, RowRequest } from '../../core/imports/rows.ts'
 import type { Country } from '../../core/sms/phone-numbers.ts'
 
@@ -15,16 +16,23 @@ export function usableContact(
   { country, hasSms }: { country: Country | null; hasSms: boolean },
 ): { contact?: RowContact; warnings: string[] } {
   const warnings: string[] = []
-  const methods = (contact?.methods ?? []).flatMap(({ kind, address }) => {
-    try {
-      if (kind === 'sms' && !hasSms) throw new Error('needs a service level with SMS')
-      return { kind, address: channels[kind].fields.address.read(address, country) }
-    } catch (error) {
-      if (!optional_methods.includes(kind)) return { kind, address }
-      warnings.push(`"${address}" gets no alerts, because it ${errorMessage(error)}`.replace(/[^?]$/, '$&.'))
-      return []
-    }
-  })
+  const methods = (contact?.methods ?? []).flatMap(
+    ({ kind, address }): RowContact['methods'][number] | [] => {
+      try {
+        if (kind === 'email') return { kind, address: channels.email.fields.address.read(address, country) }
+        if (!hasSms) throw new Error('needs a service level with SMS')
+        const phone = readPhoneCell(address, country)
+        if (phone.warning !== null) warnings.push(phone.warning)
+        return { kind, address: phone.address }
+      } catch (error) {
+        if (!optional_methods.includes(kind)) return { kind, address }
+        warnings.push(
+          `"${address}" gets no alerts, because it ${errorMessage(error)}`.replace(/[^?]$/, '$&.'),
+        )
+        return []
+      }
+    },
+  )
   const [first] = methods
   if (contact === undefined || first === undefined) return { warnings }
   // A contact without a name is named after its first address, which may just have been left out.
