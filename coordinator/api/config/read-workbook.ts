@@ -3,6 +3,7 @@ import type { Cell, CellValue, Sheet as Worksheet } from 'hucre'
 import { errorMessage, isMailscoutError, MailscoutError } from '../../../common/errors.ts'
 import { oneLine } from '../../../common/typed.ts'
 import { columnsMax, notCalculated, refusal, type Sheet, sheetRowsMax } from '../../core/imports/sheet.ts'
+import { repairXml } from './repair-workbook.ts'
 
 export const unpackedBytesMax = 16 * 2 ** 20
 
@@ -40,7 +41,7 @@ export async function readWorkbook(bytes: Buffer): Promise<Sheet[]> {
 }
 
 /**
- * Returns the same archive without compression, because the reader would unpack up to 2 GiB for each file.
+ * Returns the archive repaired, and uncompressed because the reader would unpack up to 2 GiB for each file.
  * fflate keeps no more than a file's declared size, so a false declaration does not get past the limit.
  */
 async function unpack(bytes: Buffer): Promise<Uint8Array> {
@@ -58,11 +59,8 @@ async function unpack(bytes: Buffer): Promise<Uint8Array> {
   })
   for (const [path, format] of Object.entries(otherArchives)) if (path in files) throw otherFormat(format)
   if (!('[Content_Types].xml' in files)) throw otherFormat('a ZIP archive, not a workbook')
-  // The reader fails on a sheet that is only a chart. As a worksheet, it is empty.
-  const index = 'xl/_rels/workbook.xml.rels'
-  files[index] = Buffer.from(
-    new TextDecoder().decode(files[index]).replace(/\/(chart|dialog)sheet"/g, '/worksheet"'),
-  )
+  for (const [path, file] of Object.entries(files))
+    if (/\.(xml|rels)$/i.test(path)) files[path] = repairXml(file)
   return zipSync(files, { level: 0 })
 }
 

@@ -3,12 +3,11 @@ import { zipSync } from 'fflate'
 import { expect, test } from 'vitest'
 import { readWorkbook, unpackedBytesMax } from '../../../coordinator/api/config/read-workbook.ts'
 import { type Choice, findLayout } from '../../../coordinator/core/imports/layout.ts'
+import { notCalculated } from '../../../coordinator/core/imports/sheet.ts'
 import { readTable } from '../../../coordinator/core/imports/table.ts'
 
-const zip = (files: Record<string, string>) =>
-  Buffer.from(
-    zipSync(Object.fromEntries(Object.entries(files).map(([path, xml]) => [path, Buffer.from(xml)]))),
-  )
+const zip = (files: Record<string, string>, encode = (xml: string): Buffer => Buffer.from(xml)) =>
+  Buffer.from(zipSync(Object.fromEntries(Object.entries(files).map(([path, xml]) => [path, encode(xml)]))))
 const office = 'http://schemas.openxmlformats.org/officeDocument/2006/relationships'
 const link = (type: string, target: string) =>
   `<Relationship Id="${target}" Type="${office}/${type}" Target="${target}"/>`
@@ -18,25 +17,29 @@ const row = (...cells: string[]) => `<row>${cells.map(cell).join('')}</row>`
 const sheet = (rows: string, after = '') =>
   `<worksheet xmlns:r="${office}"><sheetData>${rows}</sheetData>${after}</worksheet>`
 
-function workbook(sheets: Record<string, string>): Buffer {
+const workbook = (sheets: Record<string, string>) => zip(filesOf(sheets))
+
+function filesOf(sheets: Record<string, string>, sharedString = '<t>Shared</t>'): Record<string, string> {
   const names = Object.keys(sheets)
   const listed = names.map((name, index) => {
     const state = name === 'Hidden' ? 'hidden' : 'visible'
     return `<sheet name="${name}" sheetId="${index + 1}" state="${state}" r:id="${name}.xml"/>`
   })
-  return zip({
+  return {
     '[Content_Types].xml': '<Types/>',
     '_rels/.rels': links(link('officeDocument', 'xl/workbook.xml')),
     'xl/workbook.xml': `<workbook xmlns:r="${office}"><sheets>${listed.join('')}</sheets></workbook>`,
     'xl/_rels/workbook.xml.rels': links(
       link('styles', 'styles.xml'),
+      link('sharedStrings', 'strings.xml'),
       ...names.map((name) => link(name === 'Chart' ? 'chartsheet' : 'worksheet', `${name}.xml`)),
     ),
     'xl/_rels/List.xml.rels': links(link('hyperlink', 'https://link.example')),
+    'xl/strings.xml': `<sst><si>${sharedString}</si></sst>`,
     'xl/styles.xml': `<styleSheet><numFmts><numFmt numFmtId="164" formatCode="\\+0"/></numFmts>
       <cellXfs><xf numFmtId="0"/><xf numFmtId="164"/></cellXfs></styleSheet>`,
     ...Object.fromEntries(names.map((name) => [`xl/${name}.xml`, sheets[name]])),
-  })
+  }
 }
 
 const header = row('Customer', 'Domain', 'Phone')
@@ -66,6 +69,53 @@ test.each([
 ])('%s', async (_, file, expected) => {
   const last = (await rowsOf(file)).at(-1)
   expect(last?.error ?? Object.values(last?.cells ?? {}).join(' ')).toContain(expected)
+})
+
+/** Some programs give every element a namespace prefix. */
+const prefixed = (xml: string) =>
+  Buffer.from(/^<(worksheet|sst)/.test(xml) ? xml.replace(/<(\/?)(?=\w)/g, '<$1x:') : xml)
+
+async function expectFirstRow(files: Record<string, string>, expected: string[]): Promise<void> {
+  for (const file of [zip(files), zip(files, prefixed)])
+    expect((await readWorkbook(file))[0]?.rows[0]).toEqual(expected)
+}
+
+test.each([
+  '<c t="s"/>',
+  "<c t='s' s='1'></c>",
+  '<c t="s"><v/></c>',
+  '<c t="s">\n  <v></v>\n</c>',
+  '<c t="s"><v> </v></c>',
+  '<c t="b"/>',
+  '<c t="e"><v/></c>',
+  '<c t="n"><v> </v></c>',
+  '<c><v> </v></c>',
+  '<c t="inlineStr"/>',
+])('the cell %j is empty', (empty) =>
+  expectFirstRow(filesOf({ List: sheet(row('A', empty, '<c t="s"><v>0</v></c>')) }), ['A', '', 'Shared']),
+)
+
+test.each(['s', 'b', 'e'])('a formula of type %s without a result is not given one', (type) =>
+  expectFirstRow(filesOf({ List: sheet(row(`<c t="${type}"><f>D2</f><v/></c>`)) }), [notCalculated]),
+)
+
+test.each([
+  '<t>Acme </t><r><rPr><b/></rPr><t>Ltd</t></r>',
+  '\n  <t xml:space="preserve">Acme </t>\n  <r><t>L</t></r>\n  <r><t>td</t></r>',
+  '<t><![CDATA[Acme ]]></t><r><t>Ltd</t></r>',
+  '<t/><r><t>Acme Ltd</t></r>',
+  '<t>Acme Ltd</t><rPh sb="0" eb="4"><t>akume</t></rPh>',
+  '<r><t>Acme_x000D_</t></r><r><t>Ltd</t></r><rPh sb="0" eb="4"><t>akume</t></rPh>',
+])('the text %j is read whole, in a cell and as a shared string', (text) => {
+  const cells = row(`<c t="inlineStr"><is>${text}</is></c>`, '<c t="s"><v>0</v></c>')
+  return expectFirstRow(filesOf({ List: sheet(cells) }, text), ['Acme Ltd', 'Acme Ltd'])
+})
+
+test('a workbook may be in UTF-16', async () => {
+  const files = filesOf({ List: sheet(header + row('Müller', 'a.example')) })
+  const littleEndian = (xml: string) => Buffer.from(`\ufeff${xml}`, 'utf16le')
+  for (const encode of [littleEndian, (xml: string) => littleEndian(xml).swap16()])
+    expect(await rowsOf(zip(files, encode))).toMatchObject([{ cells: { customer: 'Müller' } }])
 })
 
 test('the table is found behind a hidden sheet, a chart, a cover and a title, or is chosen', async () => {
