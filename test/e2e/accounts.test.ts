@@ -104,6 +104,9 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
     await press(phone, 'End session')
     await see(page, 'Your session has ended')
     await press(phone, 'Change password')
+    await submit(phone, { 'Current password': password, 'New password': 'Password@123' }, 'Change password')
+    await see(phone, 'New password is too close to a common password')
+    expect(await field(phone, 'New password').getAttribute('aria-invalid')).toBe('true')
     await submit(
       phone,
       { 'Current password': password, 'New password': 'quite another one' },

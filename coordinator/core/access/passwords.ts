@@ -1,4 +1,5 @@
 /** What a password must be like, and how often one may be tried. */
+import { isCommonPassword } from './common-passwords.ts'
 
 export const passwordLengthMin = 12
 
@@ -7,8 +8,8 @@ export const normalizePassword = (typed: string): string => typed.normalize('NFK
 
 const sequences = ['01234567890123456789', 'abcdefghijklmnopqrstuvwxyz', 'qwertyuiopasdfghjklzxcvbnm']
 
-/** Completes the sentence "password …". Undefined if it is acceptable. */
-export function passwordError(typed: string, email: string): string | undefined {
+/** Completes the sentence "password …". Undefined if it is acceptable. `common` is in lowercase. */
+export function passwordError(typed: string, email: string, common: ReadonlySet<string>): string | undefined {
   const password = normalizePassword(typed)
   if ([...password].length < passwordLengthMin) return `must have at least ${passwordLengthMin} characters`
   const folded = password.toLowerCase()
@@ -17,7 +18,9 @@ export function passwordError(typed: string, email: string): string | undefined 
     folded.trim() === email ||
     /^(password|mailscout|administrator)+[\d!]*$/.test(folded) ||
     sequences.some((sequence) => sequence.includes(folded))
-  return isObvious ? 'is too easy to guess: use a few unrelated words' : undefined
+  if (isObvious) return 'is too easy to guess: use a few unrelated words'
+  if (isCommonPassword(folded, common)) return 'is too close to a common password: use a few unrelated words'
+  return undefined
 }
 
 export type AttemptLimit = { burst: number; everyS: number }

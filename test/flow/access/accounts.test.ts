@@ -49,6 +49,8 @@ describe('a link', () => {
     await enrol(ann.ask, nowMs)
     const link = await newLink(ann.id)
     expect((await accept(link, 'short')).body.detail).toBe('password must have at least 12 characters')
+    for (const common of ['qwerty123456', 'Password@123'])
+      expect((await accept(link, common)).body.errors).toMatchObject([{ field: 'password' }])
     expect(await statusOf(ann.ask)).toBe(200)
     const both = await Promise.all([accept(link, wrong.password), accept(link, wrong.password)])
     expect(both.map(({ status }) => status).sort()).toEqual([200, 401])

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { commonPasswords } from '../../../coordinator/api/access/passwords/common-list.ts'
 import { PasswordQueue } from '../../../coordinator/api/access/passwords/queue.ts'
 import { passwordError } from '../../../coordinator/core/access/passwords.ts'
 import { scheduleAfter, stepsAfter } from '../../../coordinator/core/access/removal.ts'
@@ -11,8 +12,26 @@ test.each([
   'Password1234!',
   '123456789012',
   'Ann@example.com',
-])('the password %s is refused', (password) =>
-  expect(passwordError(password, 'ann@example.com')).toBeDefined(),
+  'qwerty123456',
+  '1QAZ2WSX3EDC',
+  'Password@123',
+  'P@ssw0rd2026!',
+  '2026!Sunshine',
+  'Welcome_123456789',
+  'monkeymonkey1',
+  'ｑｗｅｒｔｙ１２３４５６',
+])('the password %s is refused', async (password) =>
+  expect(passwordError(password, 'ann@example.com', await commonPasswords())).toBeDefined(),
+)
+
+test.each([
+  'purple monkey dishwasher',
+  'dragon-7291-0384-5512',
+  'dragon729103845512',
+  'kT9#vq2Lx!mZ',
+  'привет из далёкой гавани',
+])('the password %s is accepted', async (password) =>
+  expect(passwordError(password, 'ann@example.com', await commonPasswords())).toBeUndefined(),
 )
 
 test('a flood of sign-ins runs one at a time, is cut off, and hardly delays a known browser', async () => {

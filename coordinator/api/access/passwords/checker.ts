@@ -12,6 +12,7 @@ import type { Database } from '../../../store/db/database.ts'
 import { RateLimited } from '../../problem.ts'
 import { TokenBuckets } from '../../rate-limit.ts'
 import { sameHash } from '../auth.ts'
+import { commonPasswords } from './common-list.ts'
 import { PasswordQueue, tooManySignIns } from './queue.ts'
 
 /** `memory` is in KiB. Stored hashes record these, but only hashes with the same values are accepted. */
@@ -44,7 +45,7 @@ export class PasswordChecker {
     password: string,
     field = 'password',
   ): Promise<string> {
-    const error = passwordError(password, owner.email)
+    const error = passwordError(password, owner.email, await commonPasswords())
     if (error !== undefined) throw fieldError(field, error)
     return await this.#queue.run(laneOf(owner), () => this.#hash(owner.email, password))
   }
