@@ -10,6 +10,7 @@ import type { InstallationSettings } from '../settings/installation-settings.ts'
 import type { Sql } from '../store/db/connection.ts'
 import type { Paging, Whose } from '../store/db/listing.ts'
 import type { Authenticator, Identity, Needs } from './access/auth.ts'
+import type { FailedSignIns } from './access/failed-sign-ins.ts'
 import type { PasswordChecker } from './access/passwords/checker.ts'
 import type { Client } from './client-address.ts'
 import { type PageQuery, pageOf, pagingOf } from './cursor.ts'
@@ -24,6 +25,7 @@ export type ApiContext = RouteContext & {
   version: string
   authenticator: Authenticator
   passwords: PasswordChecker
+  failedSignIns: FailedSignIns
   live: LiveHub
   setup: Setup
   settings: InstallationSettings

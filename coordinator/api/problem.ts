@@ -3,6 +3,7 @@
 import { STATUS_CODES } from 'node:http'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { type ErrorCode, isMailscoutError, MailscoutError } from '../../common/errors.ts'
+import { dashboardHeader } from '../core/access/dashboard-header.ts'
 import { type FieldError, RequestError } from '../manage/errors.ts'
 import { isConnectionError } from '../store/db/errors.ts'
 
@@ -100,6 +101,9 @@ export function sendProblem(reply: FastifyReply, problem: Problem): FastifyReply
 export function handleError(error: unknown, request: FastifyRequest, reply: FastifyReply): FastifyReply {
   const problem = problemOf(error, request.id)
   if (problem.status >= 500) request.log.error({ err: error, code: problem.code }, 'a request failed')
+  // After a 401, a browser forgets the password of a proxy's Basic authentication, and asks for it again.
+  if (problem.status === 401 && request.headers[dashboardHeader] !== undefined)
+    return sendProblem(reply, { ...problem, status: 403, title: titleOf(403) })
   if (problem.status === 401) reply.header('www-authenticate', 'Bearer')
   if (problem.status === 503 && problem.code !== 'RESOURCE_LIMIT') reply.header('retry-after', '2')
   if (problem.status === 429)

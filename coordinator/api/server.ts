@@ -20,9 +20,10 @@ import type { Replica } from '../store/db/replica.ts'
 import { registerAccount } from './access/account.ts'
 import { registerApiKeys } from './access/api-keys.ts'
 import { registerAuditLog } from './access/audit-log.ts'
-import { createAuthenticator, requireEnrolled, requireRights } from './access/auth.ts'
+import { createAuthenticator, hasBearer, requireEnrolled, requireRights } from './access/auth.ts'
 import { registerBranding } from './access/branding.ts'
 import { registerCustomers } from './access/customers.ts'
+import { FailedSignIns } from './access/failed-sign-ins.ts'
 import { registerMe } from './access/me.ts'
 import { PasswordChecker } from './access/passwords/checker.ts'
 import { registerInvitation } from './access/passwords/sign-in.ts'
@@ -132,6 +133,7 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
     backing,
     authenticator: createAuthenticator(database, runtime, options.keys.rootKid),
     passwords: new PasswordChecker(database, runtime),
+    failedSignIns: new FailedSignIns(options.logger, runtime),
     testNow: new TokenBuckets(testNowRate),
   }
   const app = createFramework(options)
@@ -231,7 +233,10 @@ function guard(app: ApiServer, context: ApiContext, rate: typeof requestRateDefa
     if (route.config?.needs === undefined) throw new Error(`${route.url} does not say what key it needs`)
   })
   app.addHook('onRequest', async (request) => {
-    request.identity = await context.authenticator.authenticate(request.headers)
+    const attempt = context.authenticator.authenticate(request.headers)
+    request.identity = await (hasBearer(request.headers)
+      ? context.failedSignIns.watch(request, 'api', attempt)
+      : attempt)
     requireEnrolled(request.identity)
     const onlyReads = request.method === 'GET' || request.method === 'HEAD'
     if (request.identity.bySession && !onlyReads) requireOwnOrigin(request.headers, context.setup.publicUrl)

@@ -51,6 +51,8 @@ export type Authenticator = {
   identify(headers: IncomingHttpHeaders): Promise<Identity | null>
   /** Like `authenticate`, for a session whose cookie the browser does not have yet. */
   ofToken(token: string): Promise<Identity>
+  /** Like `authenticate`, for a key that is not in a header. */
+  ofKey(key: string): Promise<Identity>
   /** Evicts a key or a customer from the cache, so that a change or deletion takes effect immediately. */
   forget(id: string): void
   forgetSession(token: string): void
@@ -71,21 +73,22 @@ export function createAuthenticator(database: Database, runtime: Runtime, rootKi
     return identity
   }
 
+  const withKey = (key: string) => cached(hashKey(key), () => ofKey(database, key))
+
   const authenticate = async (headers: IncomingHttpHeaders): Promise<Identity> => {
-    // A proxy may use the same header for its own password.
-    const token = /^Bearer/i.test(headers.authorization ?? '') ? undefined : readCookie(rootKid, headers)
-    if (token !== undefined) return cached(`session ${hashKey(token)}`, () => ofSession(database, token))
-    const key = readBearer(headers.authorization)
-    return cached(hashKey(key), () => ofKey(database, key))
+    const token = readCookie(rootKid, headers)
+    const byBearer = async () => withKey(readBearer(headers.authorization))
+    if (token === undefined || /^Bearer +msk_/i.test(headers.authorization ?? '')) return byBearer()
+    // A proxy may pass on its own password or token. Only a look-up tells that from the configured key.
+    const configured = hasBearer(headers) ? await byBearer().catch(nullIfUnauthenticated) : null
+    return configured ?? cached(`session ${hashKey(token)}`, () => ofSession(database, token))
   }
 
   return {
     authenticate,
     ofToken: (token) => ofSession(database, token),
-    identify: (headers) =>
-      authenticate(headers).catch((error: unknown) =>
-        isMailscoutError(error, 'UNAUTHENTICATED') ? null : Promise.reject(error),
-      ),
+    ofKey: withKey,
+    identify: (headers) => authenticate(headers).catch(nullIfUnauthenticated),
     forget(id) {
       for (const [name, { identity }] of cache)
         if ([identity.key_id, identity.customer_id].includes(id)) cache.delete(name)
@@ -118,6 +121,12 @@ async function findKeyAndRecordUse({ system }: Database, ids: string[], hash: st
     stored && { key_id: stored.id, scope: stored.scope, customer_id: stored.customer_id, name: stored.name }
   )
 }
+
+export const hasBearer = ({ authorization = '' }: IncomingHttpHeaders): boolean =>
+  /^Bearer /i.test(authorization)
+
+const nullIfUnauthenticated = (error: unknown): Promise<null> =>
+  isMailscoutError(error, 'UNAUTHENTICATED') ? Promise.resolve(null) : Promise.reject(error)
 
 function readBearer(authorization: string | undefined): string {
   const key = /^Bearer +(\S+)$/i.exec(authorization ?? '')?.[1]

@@ -1,5 +1,7 @@
 /** Browser sign-in and sign-out. These routes are outside /v1, where every request needs a key. */
 
+import type { FastifyRequest } from 'fastify'
+import type { Static } from 'typebox'
 import { MailscoutError } from '../../../common/errors.ts'
 import { channelsWithoutAccount } from '../../channels/live-settings.ts'
 import { NewSession } from '../../contract/access/account.ts'
@@ -54,17 +56,6 @@ export function registerSession(app: ApiServer, context: ApiContext, single_sign
     }
   }
 
-  const ofLink = async (token: string): Promise<Identity> => {
-    const isTaken = await takeSignInLink(database.system, hashKey(token))
-    const [key] = isTaken ? await findKeysInForce(database.system, [signInKeyId]) : []
-    if (key === undefined)
-      throw new MailscoutError(
-        'UNAUTHENTICATED',
-        'This sign-in link has been used or has expired. Run "mailscout sign-in" on the server for a new one',
-      )
-    return { key_id: key.id, scope: key.scope, customer_id: null, name: key.name ?? '', bySession: true }
-  }
-
   app.get(
     '/session',
     { schema: { ...schema, summary: 'Show whether a browser is signed in' } },
@@ -78,18 +69,16 @@ export function registerSession(app: ApiServer, context: ApiContext, single_sign
         ...schema,
         summary: 'Sign a browser in',
         description:
-          'Send `email` and `password`, or an API key in `Authorization`. The response sets a cookie. ' +
-          'After `SECOND_FACTOR_REQUIRED`, repeat the request with `code`.',
+          'Send `email` and `password`, or an API key as `key` or in `Authorization`. The response sets a ' +
+          'cookie. After `SECOND_FACTOR_REQUIRED`, repeat the request with `code`.',
         body: NewSession,
       },
     },
     async (request, reply) => {
-      const { link, keep = false, email, invitation, password } = request.body
+      const { keep = false, email, invitation, password } = request.body
       if ((email ?? invitation ?? password) !== undefined)
         return show(await signInWithPassword(context, reply, request.body))
-      // Ignore the cookie, so that a session cannot extend itself.
-      const { authorization } = request.headers
-      const me = await (link === undefined ? authenticator.authenticate({ authorization }) : ofLink(link))
+      const me = await identifyByKeyOrLink(context, request, request.body)
       const allowed = signIns.take(me.customer_id ?? me.key_id, runtime.monotonicMs())
       if (!allowed.taken) throw new RateLimited('Too many sign-ins', allowed.retryAfterS)
       await openSession(context, reply, keep, async () => ({ id: me.key_id }))
@@ -102,4 +91,28 @@ export function registerSession(app: ApiServer, context: ApiContext, single_sign
     await replaceSession(context, reply, '', 0)
     return show(null)
   })
+}
+
+function identifyByKeyOrLink(
+  context: ApiContext,
+  request: FastifyRequest,
+  { key, link }: Static<typeof NewSession>,
+): Promise<Identity> {
+  const { authenticator, failedSignIns } = context
+  if (link !== undefined) return failedSignIns.watch(request, 'link', ofLink(context, link))
+  // Ignore the cookie, so that a session cannot extend itself.
+  const { authorization } = request.headers
+  const attempt = key === undefined ? authenticator.authenticate({ authorization }) : authenticator.ofKey(key)
+  return failedSignIns.watch(request, 'key', attempt)
+}
+
+async function ofLink({ database }: ApiContext, token: string): Promise<Identity> {
+  const isTaken = await takeSignInLink(database.system, hashKey(token))
+  const [key] = isTaken ? await findKeysInForce(database.system, [signInKeyId]) : []
+  if (key === undefined)
+    throw new MailscoutError(
+      'UNAUTHENTICATED',
+      'This sign-in link has been used or has expired. Run "mailscout sign-in" on the server for a new one',
+    )
+  return { key_id: key.id, scope: key.scope, customer_id: null, name: key.name ?? '', bySession: true }
 }

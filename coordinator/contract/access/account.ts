@@ -38,6 +38,15 @@ const Token = (description: string) =>
 
 export const NewSession = query({
   keep: Type.Optional(field(Truth, 'Stay signed in for 30 days instead of 12 hours', false)),
+  key: Type.Optional(
+    Type.String({
+      maxLength: 512,
+      verbatim: true,
+      expects: 'an API key',
+      description: 'An API key. Use this instead of `Authorization` if a proxy needs that header',
+      examples: ['msk_…'],
+    }),
+  ),
   link: Type.Optional(Token('Instead of a key: the token of a link from `mailscout sign-in`')),
   invitation: Type.Optional(Token('Instead of a key: the token of an invitation, with the new `password`')),
   email: Type.Optional(Email),

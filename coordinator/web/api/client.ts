@@ -2,6 +2,7 @@
 
 import type { Static } from 'typebox'
 import type { Invitee, NewSession } from '../../contract/access/account.ts'
+import { dashboardHeader } from '../../core/access/dashboard-header.ts'
 import { ApiError, readProblem } from './problem.ts'
 import type { Forms, List, SessionInfo } from './resources.ts'
 
@@ -50,7 +51,14 @@ const answerMsMax = 20_000
 const slowAnswerMsMax = 180_000
 const jsonHeaders = { 'content-type': 'application/json' }
 const unanswered = 'Mailscout did not respond. Check your connection and try again'
-const unauthorized = (detail: string) => new ApiError(readProblem(401, { detail }))
+const cookieBlocked = {
+  code: 'UNAUTHENTICATED',
+  detail: 'Your browser blocked the session cookie. Allow cookies for this site',
+}
+
+/** The API neither redirects nor answers with a page, so a proxy has sent its login instead. */
+const isLoginPage = ({ type, ok, headers }: Response): boolean =>
+  type === 'opaqueredirect' || (ok && headers.get('content-type')?.startsWith('text/html') === true)
 
 /** The dashboard retries reads automatically but not writes. */
 function askToRetry(error: ApiError): never {
@@ -60,12 +68,13 @@ function askToRetry(error: ApiError): never {
 export function createApi(options: ApiOptions): Api {
   const call = async (path: string, init: RequestInit): Promise<Response> => {
     const sentMs = options.clock.wallMs()
-    const headers = { accept: 'application/json', ...init.headers }
+    const headers = { accept: 'application/json', [dashboardHeader]: '1', ...init.headers }
     const response = await options
-      .fetch(`${options.base}${path}`, { ...init, headers, cache: 'no-store' })
+      .fetch(`${options.base}${path}`, { ...init, headers, cache: 'no-store', redirect: 'manual' })
       .catch(() => {
         throw new ApiError(readProblem(0, null))
       })
+    if (isLoginPage(response)) throw new ApiError(readProblem(401, null))
     const offsetMs = serverClockOffsetMs(response.headers.get('date'), sentMs, options.clock.wallMs())
     if (offsetMs !== undefined) options.onServerClock(offsetMs)
     if (!response.ok)
@@ -97,15 +106,12 @@ export function createApi(options: ApiOptions): Api {
       },
       waitMs,
     ).catch(askToRetry)
-  const sendOutsideV1 = <T>(method: string, path: string, body: unknown, headers = {}) =>
-    json<T>(path, { method, headers: { ...jsonHeaders, ...headers }, body: JSON.stringify(body) }).catch(
-      askToRetry,
-    )
-  const openSession = async (headers: Record<string, string>, body: object): Promise<SessionInfo> => {
-    await sendOutsideV1('POST', '/session', body, headers)
+  const sendOutsideV1 = <T>(method: string, path: string, body: unknown) =>
+    json<T>(path, { method, headers: jsonHeaders, body: JSON.stringify(body) }).catch(askToRetry)
+  const openSession = async (body: Credentials): Promise<SessionInfo> => {
+    await sendOutsideV1('POST', '/session', body)
     const entrance = await json<SessionInfo>('/session', {})
-    if (entrance.me === null)
-      throw unauthorized('Your browser blocked the session cookie. Allow cookies for this site')
+    if (entrance.me === null) throw new ApiError(readProblem(401, cookieBlocked))
     return entrance
   }
   let forms: Forms | undefined
@@ -116,14 +122,11 @@ export function createApi(options: ApiOptions): Api {
     send,
     sendSlow: (method, path, body) => send(method, path, body, undefined, slowAnswerMsMax),
     entrance: () => json('/session', {}),
-    async signIn(key, keep) {
-      // With such characters in a header, fetch would throw as if the network were down.
-      if (/[^ -\xff]/.test(key)) throw unauthorized('This is not a valid API key')
-      return await openSession({ authorization: `Bearer ${key}` }, { keep })
-    },
+    // Not in Authorization, which a proxy with its own login needs for itself.
+    signIn: (key, keep) => openSession({ key, keep }),
     // Keep the session, because this user has no API key to sign in with again.
-    signInByLink: (link) => openSession({}, { link, keep: true }),
-    signInWithPassword: (credentials) => openSession({}, credentials),
+    signInByLink: (link) => openSession({ link, keep: true }),
+    signInWithPassword: openSession,
     invitee: (token) => sendOutsideV1('POST', '/session/invitation', { token }),
     account: (method, path, body) => sendOutsideV1(method, `/account${path}`, body),
     signOut: () => json('/session', { method: 'DELETE' }),

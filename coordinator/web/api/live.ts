@@ -5,7 +5,7 @@
 import type { StreamEvent } from '../state/state.ts'
 import type { Api } from './client.ts'
 import { createStreamParser } from './event-stream.ts'
-import { ApiError } from './problem.ts'
+import { type ApiError, needsSignIn } from './problem.ts'
 
 export type LiveHandlers = {
   onConnecting(): void
@@ -52,7 +52,7 @@ export function runLive(api: Api, runtime: LiveRuntime, handlers: LiveHandlers):
         failures = 0
       })
       if (ended.signal.aborted) return
-      if (error instanceof ApiError && error.status === 401) return handlers.onRefused(error)
+      if (needsSignIn(error)) return handlers.onRefused(error)
       failures += 1
       const delayMs = retryDelayMs(failures, runtime.random())
       handlers.onLost(error, runtime.wallMs() + delayMs)

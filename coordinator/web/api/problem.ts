@@ -23,6 +23,10 @@ export class ApiError extends Error {
   }
 }
 
+/** Mailscout itself has rejected the session, key or link. A proxy's rejection has no such code. */
+export const needsSignIn = (error: unknown): error is ApiError =>
+  error instanceof ApiError && (error.code === 'UNAUTHENTICATED' || error.code === 'SECOND_FACTOR_REQUIRED')
+
 const text = (value: unknown): string | null =>
   typeof value === 'string' && value.trim() !== '' ? value.trim() : null
 
@@ -44,10 +48,14 @@ export function readProblem(status: number, body: unknown): Problem {
   }
 }
 
+const proxyLogin =
+  'The proxy in front of Mailscout did not pass on the request. Reload the page to sign in there again.'
+
+/** For responses without a `detail`, which Mailscout's own always have. */
 const byStatus: Record<number, string> = {
   0: 'Cannot reach Mailscout. Check your connection; this page retries automatically.',
-  401: 'This API key was rejected. Sign in again with a valid key.',
-  403: 'This API key does not have permission to do that. Use a key with a different role.',
+  401: proxyLogin,
+  403: proxyLogin,
   404: 'Not found. It may have been deleted.',
   409: 'Someone else changed this at the same time. Reload and try again.',
   429: 'Too many requests. Wait a moment and try again.',

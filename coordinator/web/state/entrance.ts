@@ -1,13 +1,15 @@
 /** Signing in and out. A password or key is sent once and exchanged for a cookie that scripts cannot read. */
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { Credentials } from '../api/client.ts'
-import { ApiError, errorSentence } from '../api/problem.ts'
+import { ApiError, errorSentence, needsSignIn } from '../api/problem.ts'
 import type { SessionInfo } from '../api/resources.ts'
 import { browser } from '../browser.ts'
 import { invitationFromHash, keyFromHash, linkFromHash, overviewHref } from '../links.ts'
 import { createBrowserApi } from './session.tsx'
 
 const retryMs = 3000
+
+const isInvalid = (error: unknown): boolean => error instanceof ApiError && error.code === 'REQUEST_INVALID'
 
 export function useEntrance() {
   const [entrance, setEntrance] = useState<SessionInfo | null>(null)
@@ -35,7 +37,7 @@ export function useEntrance() {
         singleUse.current = undefined
       } catch (error) {
         const hasLink = (singleUse.current ?? keyFromUrl.current) !== undefined
-        const isRefused = error instanceof ApiError && error.status === 401 && hasLink
+        const isRefused = hasLink && (needsSignIn(error) || isInvalid(error))
         if (isRefused) keyFromUrl.current = singleUse.current = undefined
         setSentence(errorSentence(error))
         browser.setTimer(isRefused ? 0 : retryMs, () => void begin(isRefused ? errorSentence(error) : why))

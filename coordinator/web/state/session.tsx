@@ -72,7 +72,8 @@ const recountMs = 2000
 
 export const createBrowserApi = (onServerClock: ApiOptions['onServerClock'] = () => {}): Api =>
   createApi({
-    base: '.',
+    // Not relative: fetch refuses a URL that inherits a proxy's user and password from that of the page.
+    base: location.origin + location.pathname.replace(/\/[^/]*$/, ''),
     fetch: browser.fetch,
     clock: browser,
     randomId: browser.randomId,

@@ -47,6 +47,17 @@ test.each([
   expect((await ask('POST', '/v1/customers', customer, headers)).status).toBe(status)
 })
 
+test("a key in the header wins over the cookie, and a proxy's token does not", async () => {
+  const configured = 'configured-'.repeat(4)
+  await ensureOperatorKey({ database: api.database, runtime }, configured)
+  const { ask } = await signIn((await api.customer('Proxied')).key)
+  const me = (bearer: string) => ask('GET', '/v1/me', undefined, { authorization: `Bearer ${bearer}` })
+  expect((await me(configured)).body.scope).toBe('operator')
+  expect((await me(api.operatorKey)).body.scope).toBe('operator')
+  expect((await me(`${api.operatorKey}x`)).status).toBe(401)
+  expect((await me('token-of-a-proxy-'.repeat(3))).body.scope).toBe('customer')
+})
+
 test('a session ends by signing out, by time, and when the configured key is replaced', async () => {
   const out = await signIn(api.operatorKey)
   expect((await out.ask('DELETE', '/session', undefined, {})).status).toBe(403)

@@ -20,7 +20,6 @@ export const casePackages: Readonly<Record<string, readonly Wanted[]>> = {
   'event-sink.ts': winePackages,
   'imail.ts': winePackages,
   'package.ts': [systemd, ['caddy', '/usr/bin/caddy'], ['jq', '/usr/bin/jq']],
-  'polite-client.ts': [['fail2ban', '/usr/bin/fail2ban-regex']],
   'responder-units.ts': [systemd],
   'sender-tls.ts': dnssec,
 }

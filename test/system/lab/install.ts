@@ -17,6 +17,8 @@ const ofTheLab: readonly Wanted[] = [
   ['dovecot-imapd', '/usr/lib/dovecot/imap'],
   ['dovecot-pop3d', '/usr/lib/dovecot/pop3'],
   ['pgbouncer', '/usr/sbin/pgbouncer'],
+  ['nginx', '/usr/sbin/nginx'],
+  ['fail2ban', '/usr/bin/fail2ban-regex'],
   ['postgresql', '/usr/lib/postgresql/*/bin/initdb'],
 ]
 

@@ -469,7 +469,7 @@ describe('problems', () => {
     ],
     [
       { status: 403, body: null },
-      'This API key does not have permission to do that. Use a key with a different role.',
+      'The proxy in front of Mailscout did not pass on the request. Reload the page to sign in there again.',
     ],
     [
       { status: 0, body: null },

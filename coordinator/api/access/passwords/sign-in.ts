@@ -14,23 +14,33 @@ export async function signInWithPassword(
   reply: FastifyReply,
   { email, password, invitation, code = '', keep = false }: Static<typeof NewSession>,
 ): Promise<Identity> {
-  const { passwords, keys } = context
+  const { failedSignIns, passwords, keys } = context
   if (password === undefined) throw fieldError('password', 'is required')
   if (invitation !== undefined) {
     const hash = await passwords.hashNew(await readInvitation(context, reply, invitation), password)
     return await openAccountSession(context, reply, keep, (tx) => acceptInvitation(tx, invitation, hash))
   }
   if (email === undefined) throw fieldError('email', 'is required with a password')
-  const proof = readBrowserCookie(keys.rootKid, email, reply.request.headers)
-  return await passwords.signIn(
-    { email, password, code, proof, client: reply.request.client.network },
-    (account) => openAccountSession(context, reply, keep, (tx) => admitAccount(tx, account, code)),
+  const { request } = reply
+  const proof = readBrowserCookie(keys.rootKid, email, request.headers)
+  const attempt = passwords.signIn(
+    { email, password, code, proof, client: request.client.network },
+    (account) => {
+      const opening = openAccountSession(context, reply, keep, (tx) => admitAccount(tx, account, code))
+      // Being asked for the code is no failure.
+      return code === '' ? opening : failedSignIns.watch(request, 'code', opening)
+    },
   )
+  return await failedSignIns.watch(request, 'password', attempt)
 }
 
-function readInvitation({ passwords, database }: ApiContext, { request }: FastifyReply, token: string) {
+function readInvitation(
+  { failedSignIns, passwords, database }: ApiContext,
+  { request }: FastifyReply,
+  token: string,
+) {
   passwords.limitRate(`invitation ${request.client.network}`)
-  return invitedAccount(database.system, token)
+  return failedSignIns.watch(request, 'invitation', invitedAccount(database.system, token))
 }
 
 export function registerInvitation(app: ApiServer, context: ApiContext): void {
