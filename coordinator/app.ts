@@ -25,7 +25,7 @@ import { logUnreadableSecrets } from './flow/monitors/secrets.ts'
 import { secretKeysFrom } from './keys/secret-keys.ts'
 import { loadCoordinatorKeys } from './keys/signing-keys.ts'
 import { setUpFirstStart } from './manage/access/first-start.ts'
-import { createSignInLink } from './manage/access/sign-in-links.ts'
+import { createStartupLink } from './manage/access/sign-in-links.ts'
 import type { ManageContext } from './manage/actor.ts'
 import { startImportWorker } from './manage/imports/worker.ts'
 import { repeat, type Stop } from './process/background.ts'
@@ -269,6 +269,6 @@ async function setUpOneHost(context: ManageContext, { oneHost }: CoordinatorOpti
   return await context.database.system.begin(async (sql) => {
     await setUpFirstStart({ ...context, sql })
     const isWanted = oneHost.isInteractive || !(await hasOperatorSignedIn(sql))
-    return isWanted ? await createSignInLink(sql, context.runtime) : null
+    return isWanted ? await createStartupLink(sql, context.runtime) : null
   })
 }

@@ -2,6 +2,7 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { AcceptInvitation } from './account/accept-invitation.tsx'
+import { ConfirmLink } from './account/confirm-link.tsx'
 import { RequiredEnrolment } from './account/enrol.tsx'
 import { browser, storedZone } from './browser.ts'
 import badIcon from './icons/bad.svg'
@@ -28,7 +29,7 @@ import type { Tone } from './text/verdicts.ts'
 import { SignIn } from './views/sign-in.tsx'
 
 export function App() {
-  const { entrance, sentence, round, begin, onRead, signIn, signInWithPassword, signOut, api, invitation } =
+  const { entrance, sentence, round, begin, onRead, signIn, signInWith, signOut, api, invitation, link } =
     useEntrance()
   const { theme, shown, choose } = useTheme()
   const [zone, setZone] = useState(storedZone.read)
@@ -39,7 +40,9 @@ export function App() {
   }
   if (entrance === null) return <FirstLoad sentence={sentence} />
   if (invitation !== undefined)
-    return <AcceptInvitation key={invitation} api={api} token={invitation} signIn={signInWithPassword} />
+    return <AcceptInvitation key={invitation} api={api} token={invitation} signIn={signInWith} />
+  // Keep the session, because this user has no API key to sign in with again.
+  if (link !== undefined) return <ConfirmLink key={link} signIn={() => signInWith({ link, keep: true })} />
   const { me, public_url, phones_ring, has_sms_gateway, first_run, has_one_customer } = entrance
   const notice = !phones_ring && <NoChannelNotice me={me} />
   if (me === null)
@@ -50,7 +53,7 @@ export function App() {
           key={round}
           sentence={sentence}
           signIn={signIn}
-          signInWithPassword={signInWithPassword}
+          signInWithPassword={signInWith}
           ssoUrl={entrance.single_sign_on ? `${public_url}/sso` : null}
         />
       </>

@@ -82,6 +82,8 @@ export const firstEvening: Steps<Awaited<ReturnType<typeof startHost>>> = {
   async 'a domain gives three monitors, and a private ntfy server is allowed in place'({ ann, site }) {
     assert.deepEqual(providerWords(site.served.output()), [])
     await ann.page.goto(`/${/#link=\S+/.exec(site.served.output())?.[0]}`)
+    await look(ann, 'sign-in-link')
+    await ann.press('Sign in')
     await ann.page.locator('[name=monitored_networks]').fill('127.0.0.1')
     await look(ann, 'welcome')
     await ann.press('Continue')

@@ -82,8 +82,23 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
     rmSync(webRoot, { recursive: true })
   })
 
+  test('can use a link that a scanner has opened, but only once', async () => {
+    const link = `#link=${await createSignInLink(api.database.system, systemRuntime)}`
+    const scanner = await open(link)
+    await see(scanner, 'The link works once')
+    const page = await open(link)
+    await press(page, 'Sign in')
+    await signedIn(page)
+    expect(page.url()).not.toContain('link=')
+    await press(scanner, 'Sign in')
+    await see(scanner, 'has been used or has expired')
+    await follow(scanner, 'Sign in another way')
+    await field(scanner, 'Password').waitFor()
+  })
+
   test('sets a password and a second factor, and signs in on a phone', async () => {
     const page = await open(`#link=${await createSignInLink(api.database.system, systemRuntime)}`)
+    await press(page, 'Sign in')
     await signedIn(page)
     await page.goto(`${base}/#/account`)
     await submit(page, { 'E-mail address': 'Ann@example.com', Password: 'short' }, 'Set password')
@@ -117,6 +132,7 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
 
   test('resets a forgotten password with a link from the host, which the audit log shows', async () => {
     const page = await open(`#link=${await createSignInLink(api.database.system, systemRuntime)}`)
+    await press(page, 'Sign in')
     await signedIn(page)
     await page.goto(`${base}/#/account`)
     await submit(page, { 'E-mail address': 'ann@example.com', Password: password }, 'Set password')

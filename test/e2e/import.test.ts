@@ -38,6 +38,7 @@ test.skipIf(chromiumPath === undefined)(
     const look = async (name: string) =>
       expect(await checkPage(page, SCREENSHOTS && `${SCREENSHOTS}/${name}`)).toEqual([])
     await page.goto(`${served.url}/${/#link=\S+/.exec(await served.command('sign-in'))}`)
+    await page.getByRole('button', { name: 'Sign in' }).click()
     await page.getByRole('navigation').first().waitFor()
     await page.goto(`${served.url}/#/import`)
 

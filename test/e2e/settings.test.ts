@@ -51,6 +51,7 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
     page = await browser.newPage({ timezoneId: 'Australia/Sydney' })
     await page.addInitScript(axe.source)
     await page.goto(`${served.url}/${/#link=\S+/.exec(await served.command('sign-in'))}`)
+    await page.getByRole('button', { name: 'Sign in' }).click()
   })
   afterAll(async () => {
     await Promise.all([browser?.close(), served?.stop(), dns?.close()])

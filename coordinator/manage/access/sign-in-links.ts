@@ -1,6 +1,11 @@
 /** Sign-in links let anyone who can run commands on the coordinator's host sign in without a key. */
 import type { Runtime } from '../../../common/runtime.ts'
-import { deleteSignInLinks, insertSignInLink, putSignInKey } from '../../store/access/sign-in-links.ts'
+import {
+  deleteSignInLinks,
+  insertPrintedLink,
+  insertSignInLink,
+  putSignInKey,
+} from '../../store/access/sign-in-links.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { hashKey, makeApiKey } from './api-keys.ts'
 
@@ -13,12 +18,21 @@ export const makeLinkToken = (runtime: Runtime): string =>
 
 /** Returns the link's token. Earlier links stop working. */
 export async function createSignInLink(sql: Sql, runtime: Runtime): Promise<string> {
-  await putSignInKey(sql, 'Administrator', makeApiKey(runtime).secret_hash)
   await deleteSignInLinks(sql)
-  return await addSignInLink(sql, runtime)
+  return await createStartupLink(sql, runtime)
 }
 
-/** The link works only if `createSignInLink` has run before and its key is not revoked. */
+/** Earlier links keep working, because a restart must not cancel one that somebody is about to open. */
+export async function createStartupLink(sql: Sql, runtime: Runtime): Promise<string> {
+  const isNewKey = await putSignInKey(sql, 'Administrator', makeApiKey(runtime).secret_hash)
+  // Revoking the key has canceled them, and they must not come back with it.
+  if (isNewKey) await deleteSignInLinks(sql)
+  const token = makeLinkToken(runtime)
+  await insertPrintedLink(sql, hashKey(token), lastsS)
+  return token
+}
+
+/** For a command's own use. It works only if a link was printed before, and its key is not revoked. */
 export async function addSignInLink(sql: Sql, runtime: Runtime): Promise<string> {
   const token = makeLinkToken(runtime)
   await insertSignInLink(sql, hashKey(token), lastsS)

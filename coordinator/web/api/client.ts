@@ -29,9 +29,7 @@ export type Api = {
   sendSlow<T>(method: string, path: string, body: unknown): Promise<T>
   entrance(): Promise<SessionInfo>
   signIn(key: string, keep: boolean): Promise<SessionInfo>
-  /** `link` is the token of a single-use sign-in link. */
-  signInByLink(link: string): Promise<SessionInfo>
-  signInWithPassword(credentials: Credentials): Promise<SessionInfo>
+  signInWith(credentials: Credentials): Promise<SessionInfo>
   invitee(token: string): Promise<Static<typeof Invitee>>
   /** `path` is below /account. */
   account<T>(method: string, path: string, body?: unknown): Promise<T>
@@ -124,9 +122,7 @@ export function createApi(options: ApiOptions): Api {
     entrance: () => json('/session', {}),
     // Not in Authorization, which a proxy with its own login needs for itself.
     signIn: (key, keep) => openSession({ key, keep }),
-    // Keep the session, because this user has no API key to sign in with again.
-    signInByLink: (link) => openSession({ link, keep: true }),
-    signInWithPassword: openSession,
+    signInWith: openSession,
     invitee: (token) => sendOutsideV1('POST', '/session/invitation', { token }),
     account: (method, path, body) => sendOutsideV1(method, `/account${path}`, body),
     signOut: () => json('/session', { method: 'DELETE' }),

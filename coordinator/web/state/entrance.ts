@@ -16,9 +16,9 @@ export function useEntrance() {
   const [sentence, setSentence] = useState<string | null>(null)
   /** A key from the URL stays in memory, so that a wall display can sign in again when its session ends. */
   const keyFromUrl = useRef<string | undefined>(undefined)
-  const singleUse = useRef<string | undefined>(undefined)
-  /** It stays in the URL until it is used, so that the page can be reloaded. */
+  /** Both stay in the URL until they are used, so that the page can be reloaded. */
   const [invitation, setInvitation] = useState(() => invitationFromHash(location.hash))
+  const [link, setLink] = useState(() => linkFromHash(location.hash))
   const [round, setRound] = useState(0)
   const actions = useMemo(() => {
     const api = createBrowserApi()
@@ -27,18 +27,14 @@ export function useEntrance() {
       setSentence(why)
       setRound((count) => count + 1)
     }
-    const open = (): Promise<SessionInfo> => {
-      if (singleUse.current !== undefined) return api.signInByLink(singleUse.current)
-      return keyFromUrl.current === undefined ? api.entrance() : api.signIn(keyFromUrl.current, false)
-    }
+    const open = (): Promise<SessionInfo> =>
+      keyFromUrl.current === undefined ? api.entrance() : api.signIn(keyFromUrl.current, false)
     const begin = async (why: string | null = null): Promise<void> => {
       try {
         enter(await open(), why)
-        singleUse.current = undefined
       } catch (error) {
-        const hasLink = (singleUse.current ?? keyFromUrl.current) !== undefined
-        const isRefused = hasLink && (needsSignIn(error) || isInvalid(error))
-        if (isRefused) keyFromUrl.current = singleUse.current = undefined
+        const isRefused = keyFromUrl.current !== undefined && (needsSignIn(error) || isInvalid(error))
+        if (isRefused) keyFromUrl.current = undefined
         setSentence(errorSentence(error))
         browser.setTimer(isRefused ? 0 : retryMs, () => void begin(isRefused ? errorSentence(error) : why))
       }
@@ -48,9 +44,9 @@ export function useEntrance() {
       begin,
       onRead: setEntrance,
       signIn: async (key: string, keep: boolean) => enter(await api.signIn(key, keep)),
-      async signInWithPassword(credentials: Credentials) {
-        const entered = await api.signInWithPassword(credentials)
-        if (credentials.invitation !== undefined) location.replace(overviewHref)
+      async signInWith(credentials: Credentials) {
+        const entered = await api.signInWith(credentials)
+        if ((credentials.invitation ?? credentials.link) !== undefined) location.replace(overviewHref)
         keyFromUrl.current = undefined
         enter(entered)
       },
@@ -63,15 +59,15 @@ export function useEntrance() {
   useLayoutEffect(() => {
     /** Removes a key from the URL, so that it is not bookmarked or read off the screen. */
     const takeKey = () => {
-      const [key, link] = [keyFromHash(location.hash), linkFromHash(location.hash)]
-      if (key === undefined && link === undefined) return false
-      singleUse.current = link
+      const key = keyFromHash(location.hash)
+      if (key === undefined) return false
       keyFromUrl.current = key
       location.replace(overviewHref)
       return true
     }
     const listener = () => {
       setInvitation(invitationFromHash(location.hash))
+      setLink(linkFromHash(location.hash))
       if (takeKey()) void actions.begin()
     }
     takeKey()
@@ -79,5 +75,5 @@ export function useEntrance() {
     addEventListener('hashchange', listener)
     return () => removeEventListener('hashchange', listener)
   }, [actions])
-  return { entrance, sentence, round, invitation, ...actions }
+  return { entrance, sentence, round, invitation, link, ...actions }
 }

@@ -44,15 +44,21 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true })
 })
 
-test('prints a link that signs in once, and neither a key nor JSON', async () => {
+test('prints a link that outlasts a restart and signs in once, and neither a key nor JSON', async () => {
+  const first = served.output()
+  await served.stop()
+  served = await startServe(settings)
   expect(served.output()).not.toMatch(/msk_|\{"/)
   expect(served.output()).not.toMatch(providerWords)
-  expect((await served.signIn()).body).toMatchObject({
+  // The doctor signs in with a link of its own.
+  await served.command('doctor').catch(() => '')
+  expect((await served.signIn(first)).body).toMatchObject({
     me: { scope: 'operator' },
     first_run: true,
     has_one_customer: true,
   })
-  expect((await served.signIn()).body.detail).toContain('mailscout sign-in')
+  for (const output of [first, served.output()])
+    expect((await served.signIn(output)).body.detail).toContain('mailscout sign-in')
 })
 
 test('its probe enrolls by itself, and readiness is not failing', async () => {
