@@ -192,6 +192,9 @@ const clickatell: Provider = {
   answers: [
     ['no credit, inside a 202', 202, fault(20, 'Insufficient balance'), 'refused', '20 Insufficient balance'],
     ['too fast, inside a 202', 202, fault(43, 'Rate limiting exceeded'), 'unavailable', '43 Rate'],
+    ['too fast, inside a 400', 400, fault(43, 'Rate limiting exceeded'), 'unavailable', '43 Rate'],
+    ['an internal error, inside a 400', 400, fault(19, 'Internal error'), 'unknown', '19 Internal error'],
+    ['a bad number, inside a 400', 400, fault(25, 'Invalid destination'), 'refused', '25 Invalid'],
     ['an internal error, inside a 202', 202, fault(18, 'Internal error'), 'unknown', '18 Internal error'],
     [
       'all of the request',

@@ -33,9 +33,12 @@ export const clickatell = httpKind({
     const [message] = said?.messages ?? []
     const error = message?.error ?? said?.error
     const response = error ? `${error.code} ${error.description ?? ''}` : undefined
+    // These codes also come with status 400, which alone would mean a rejection.
+    const byCode = outcomes[error?.code ?? '']
+    if (byCode !== undefined && answer.status < 500) return { outcome: byCode, response }
     if (outcome !== 'accepted') return { outcome, response }
     const isRefused = Boolean(error) || message?.accepted === false
-    if (isRefused) return { outcome: outcomes[error?.code ?? ''] ?? 'refused', response }
+    if (isRefused) return { outcome: 'refused', response }
     if (message?.accepted !== true) return unreadable
     return { outcome, providerId: message.apiMessageId ?? undefined, response: 'accepted' }
   },
