@@ -9,6 +9,7 @@ export type Thresholds = { timeoutMs: number; slowMs: number }
 export type Arguments = Thresholds & {
   target: string
   from: string | undefined
+  oneCertificate: boolean
   domain: DomainOptions | undefined
 }
 
@@ -17,6 +18,7 @@ const options = {
   timeout: { type: 'string' },
   slow: { type: 'string' },
   from: { type: 'string' },
+  'one-certificate': { type: 'boolean' },
   ...domainOptions,
 } as const
 
@@ -37,6 +39,7 @@ export function parseArguments(args: readonly string[]): Arguments {
     timeoutMs: milliseconds('timeout', values.timeout ?? '10'),
     slowMs: milliseconds('slow', values.slow ?? '2'),
     from: values.from === undefined ? undefined : sender(String(values.from)),
+    oneCertificate: values['one-certificate'] !== undefined,
     domain: parseDomainOptions(values),
   }
 }

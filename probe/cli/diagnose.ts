@@ -6,6 +6,7 @@ import { calendarDay } from '../../common/durations.ts'
 import type { LimitExcess, Outcome } from '../../common/wire/results.ts'
 import { exceededLimits, type Limits } from '../checks/limits.ts'
 import type { Service, ServiceResult } from '../checks/service.ts'
+import type { BothResults } from './both-certificates.ts'
 
 export type Status = 'OK' | 'WARNING' | 'CRITICAL' | 'UNKNOWN'
 export type Diagnosis = { status: Status; diagnosis: string }
@@ -18,13 +19,14 @@ export const worstOf = (statuses: readonly Status[]): Status =>
 export const formatMs = (ms: number): string =>
   ms >= 1000 ? `${(ms / 1000).toFixed(1)} s` : `${ms.toFixed(ms < 10 ? 1 : 0)} ms`
 
-export function diagnose(service: Service, result: ServiceResult, context: DiagnosisContext): Diagnosis {
+export function diagnose(service: Service, result: BothResults, context: DiagnosisContext): Diagnosis {
   if (result.outcome !== 'ok') {
     // These two outcomes are caused by this machine and say nothing about the service.
     const status = ['blocked', 'not_run'].includes(result.outcome) ? 'UNKNOWN' : 'CRITICAL'
     return { status, diagnosis: [describeFailure(service, result), ...advice(service, result)].join(' ') }
   }
   const problems = [
+    ...(result.second === undefined ? [] : secondCertificateProblems(result.second, context)),
     ...exceededLimits(result.measures ?? {}, service.target as Limits).map(overLimit),
     ...warnings(result, context).map((diagnosis): Diagnosis => ({ status: 'WARNING', diagnosis })),
   ]
@@ -79,15 +81,22 @@ function overLimit({ what, value, limit, level }: LimitExcess): Diagnosis {
   return { status: level === 'fail' ? 'CRITICAL' : 'WARNING', diagnosis }
 }
 
+/** Only the handshake counts. What follows it was checked in the first session. */
+function secondCertificateProblems({ detail, tls }: ServiceResult, { nowMs }: DiagnosisContext): Diagnosis[] {
+  const name = `${detail.key_type} certificate`
+  if (detail.stage === 'tls')
+    return [{ status: 'CRITICAL', diagnosis: `Clients that get the ${name} fail: ${detail.reason}` }]
+  return expiryWarnings(name, tls, nowMs).map((diagnosis) => ({ status: 'WARNING', diagnosis }))
+}
+
+function expiryWarnings(name: string, tls: ServiceResult['tls'], nowMs: number): string[] {
+  if (tls?.certificate === undefined || warnFromMs(tls.certificate) > nowMs) return []
+  const { valid_until } = tls.certificate
+  return [`The ${name} ${valid_until > nowMs ? 'expires' : 'expired'} on ${calendarDay(valid_until)}.`]
+}
+
 function warnings({ ms, tls, attempts }: ServiceResult, { slowMs, nowMs }: DiagnosisContext): string[] {
-  const found: string[] = []
-  if (tls?.certificate !== undefined) {
-    const { valid_until } = tls.certificate
-    if (warnFromMs(tls.certificate) <= nowMs)
-      found.push(
-        `The certificate ${valid_until > nowMs ? 'expires' : 'expired'} on ${calendarDay(valid_until)}.`,
-      )
-  }
+  const found = expiryWarnings('certificate', tls, nowMs)
   // Ignore failed connections, because this machine may simply lack IPv4 or IPv6.
   const earlier = attempts.slice(0, -1).find((attempt) => !neverConnected(attempt))
   if (earlier !== undefined) {

@@ -5,15 +5,17 @@ import { uuidv7 } from '../../common/runtime.ts'
 import type { DomainCheckReport } from '../../common/wire/deliverability.ts'
 import { type Discovery, discover } from '../discovery/discover.ts'
 import { createNetwork, type NetworkOptions } from '../discovery/network.ts'
+import type { ServiceCheck } from './both-certificates.ts'
 import type { DomainOptions } from './domain-options.ts'
 
 type Options = NetworkOptions & { dnsServers: readonly string[] }
 
-/** `subject`: a domain or a mail address. */
+/** `subject`: a domain or a mail address. `extend` adds to the check of each service. */
 export async function examineDomain(
   subject: string,
   given: DomainOptions | undefined,
   options: Options,
+  extend: (check: ServiceCheck) => ServiceCheck,
 ): Promise<[Discovery, DomainCheckReport | undefined]> {
   // Load this before timing any service, because loading mailauth briefly blocks the process.
   const checks = given?.servicesOnly ? undefined : await import('../deliverability/domain/check-domain.ts')
@@ -26,8 +28,9 @@ export async function examineDomain(
   const request = { domain_id: id, customer_id: id, domain, selectors: keys, addresses, blocklists }
   const timeout = new AbortController()
   const cancel = runtime.setTimer(deadlineMs, () => timeout.abort())
+  const network = createNetwork(options)
   return await Promise.all([
-    discover(subject, createNetwork(options)),
+    discover(subject, { ...network, check: extend(network.check) }),
     checks?.checkDomain(request, { ...options, port25Blocked: false, signal: timeout.signal }),
   ]).finally(cancel)
 }

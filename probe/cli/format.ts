@@ -72,6 +72,7 @@ const sourceNames: Record<Source, string> = {
 
 function serviceLines(service: ServiceReport): string[] {
   const { url, status, sources, stages, tls, certificate, measures = {} } = service
+  const second = service.second_certificate
   const failedAt = service.failed_stage === undefined ? -1 : stages.length - 1
   const rows = {
     // The diagnosis of a single service is in the first line already.
@@ -86,6 +87,7 @@ function serviceLines(service: ServiceReport): string[] {
     certificate: certificate && `${certificate.subject}, issued by ${certificate.issuer}`,
     'valid until': certificate?.valid_until.slice(0, 10),
     trusted: certificate && (certificate.problem === undefined ? 'yes' : `no, it ${certificate.problem}`),
+    'also has': second && `an ${second.key_type} certificate, valid until ${second.valid_until.slice(0, 10)}`,
     mailbox: Object.entries(measures)
       .map(([name, value]) => `${name} ${value}`)
       .join(', '),

@@ -4,6 +4,7 @@ import type { DomainCheckReport } from '../../common/wire/deliverability.ts'
 import type { Service, ServiceResult } from '../checks/service.ts'
 import type { Discovery } from '../discovery/discover.ts'
 import { isPort25Silent, type Proposal } from '../discovery/proposals.ts'
+import type { BothResults } from './both-certificates.ts'
 import {
   type DeliverabilityReport,
   deliverabilityGaps,
@@ -24,7 +25,7 @@ export type Report = {
   notes: string[]
 }
 
-export function reportService(service: Service, result: ServiceResult, context: DiagnosisContext): Report {
+export function reportService(service: Service, result: BothResults, context: DiagnosisContext): Report {
   const described = describe(service, result, context)
   const hint = isPort25Silent([result])
     ? " If other servers time out too, this machine's hosting provider probably blocks outgoing port 25."
@@ -69,13 +70,15 @@ export function withDeliverability(report: Report, checked: DomainCheckReport): 
 
 const summaryOf = ({ url, diagnosis }: ServiceReport): string => `${url}: ${diagnosis}`
 
-function describe(service: Service, result: ServiceResult, context: DiagnosisContext) {
-  const { outcome, detail, tls, measures, attempts } = result
-  const certificate = tls?.certificate && {
-    ...tls.certificate,
-    valid_from: isoTime(tls.certificate.valid_from),
-    valid_until: isoTime(tls.certificate.valid_until),
-  }
+function certificateOf({ tls }: ServiceResult) {
+  if (tls?.certificate === undefined) return undefined
+  const { valid_from, valid_until } = tls.certificate
+  return { ...tls.certificate, valid_from: isoTime(valid_from), valid_until: isoTime(valid_until) }
+}
+
+function describe(service: Service, result: BothResults, context: DiagnosisContext) {
+  const { outcome, detail, tls, measures, attempts, second } = result
+  const secondCertificate = second && certificateOf(second)
   return {
     url: urlOf(service),
     kind: service.kind,
@@ -88,7 +91,8 @@ function describe(service: Service, result: ServiceResult, context: DiagnosisCon
     address: detail.address,
     response: detail.server_words,
     tls: tls && { protocol: tls.protocol, cipher: tls.cipher, trusted: tls.authorized },
-    certificate,
+    certificate: certificateOf(result),
+    second_certificate: secondCertificate && { key_type: second.detail.key_type, ...secondCertificate },
     measures,
     attempts,
   }

@@ -11,6 +11,7 @@ import { oneLine } from '../../common/typed.ts'
 import { checkService } from '../checks/service.ts'
 import { readCheckConfig } from '../config.ts'
 import { type Arguments, parseArguments } from './arguments.ts'
+import { type ServiceCheck, withSecondCertificate } from './both-certificates.ts'
 import { withCa } from './ca-file.ts'
 import type { Status } from './diagnose.ts'
 import { formatJson, formatText } from './format.ts'
@@ -61,20 +62,22 @@ async function check(args: Arguments, machine: Machine): Promise<Report> {
     deadlineMs: args.timeoutMs,
     signal: new AbortController().signal,
   }
+  const admit = (address: string, port: number) => checkTarget(address, port, policy)
+  const extend = (first: ServiceCheck) =>
+    args.oneCertificate ? first : withSecondCertificate(first, { ...options, admit })
   const context = { slowMs: args.slowMs, nowMs: runtime.wallMs() }
   if ('service' in target) {
     if (args.domain?.servicesOnly === false)
       throw new UsageError('--dkim, --ip and --blocklist need a domain as the target, not a service.')
     const service = withCa(target.service)
     const login = await loginFor(target, password, machine)
-    const admit = (address: string, port: number) => checkTarget(address, port, policy)
-    const result = await checkService(service, { ...options, admit, login })
+    const result = await extend((one) => checkService(one, { ...options, admit, login }))(service)
     return reportService(target.service, result, context)
   }
   // Loaded here, so that the check of one service starts sooner.
   const { examineDomain } = await import('./domain.ts')
   const network = { ...options, policy, proxies, dnsServers }
-  const [found, checked] = await examineDomain(target.subject, args.domain, network)
+  const [found, checked] = await examineDomain(target.subject, args.domain, network, extend)
   const notes = [...found.notes, ...proxies.warnings]
   const report = reportDomain(oneLine(args.target), { ...found, notes }, context)
   return checked === undefined ? report : withDeliverability(report, checked)

@@ -31,6 +31,7 @@ Options:
   --timeout SECONDS              CRITICAL if a service takes longer (default: 10)
   --slow SECONDS                 WARNING if a service takes longer (default: 2)
   --from ADDRESS                 the envelope sender, whose domain is also the EHLO name
+  --one-certificate              does not connect again to look for a second certificate (RSA or ECDSA)
 
 Options for a domain. The first three may be repeated:
 

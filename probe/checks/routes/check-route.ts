@@ -9,7 +9,7 @@ import type { RouteOrder } from '../../runner/test-order.ts'
 import type { CheckOptions } from '../check.ts'
 import type { CheckerOptions, CheckOutcome } from '../checker.ts'
 import type { Service, ServiceResult } from '../service.ts'
-import { verifiesSmtp } from '../smtp/check.ts'
+import { connectionOnly } from './connection-only.ts'
 import { AddressInspector } from './inspect-address.ts'
 
 /** The function that it returns never rejects. */
@@ -54,21 +54,7 @@ export function createRouteChecker({ runtime, identity, resolver, policy }: Chec
   }
 }
 
-/** Only how to connect: no login, recipient or mailbox. */
-function serviceOf({ plan, route }: RouteOrder): Service {
-  const service = plan as Service
-  const { port, tls, ca, legacy_tls } = service.target
-  const verify_tls = service.kind === 'smtp' ? verifiesSmtp(service.target) : service.target.verify_tls
-  const target = {
-    host: route.mx,
-    port,
-    tls,
-    ca,
-    legacy_tls,
-    ...(verify_tls !== undefined && { verify_tls }),
-  }
-  return { kind: service.kind, target } as Service
-}
+const serviceOf = ({ plan, route }: RouteOrder): Service => connectionOnly(plan as Service, route.mx)
 
 /** A failure, else an inconclusive result, else the one whose certificate needs renewing first. */
 function worstOf(results: readonly ServiceResult[]): ServiceResult | undefined {
