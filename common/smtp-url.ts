@@ -12,6 +12,7 @@ import {
 } from './account-url.ts'
 import type { TlsChoices } from './dialogue/tls-options.ts'
 import { isHostName } from './smtp/mx.ts'
+import { brokenLoginError, hasBrokenLogin } from './url-login.ts'
 
 export type SmtpUrl = TlsChoices & {
   host: string
@@ -30,6 +31,7 @@ const userScope = 'https://outlook.office.com/SMTP.Send offline_access'
 
 /** The text contains a password, so error messages never quote it. */
 export function parseSmtpUrl(text: string): SmtpUrl {
+  if (hasBrokenLogin(text, { pathMayHaveAt: false })) throw new Error(brokenLoginError)
   const url = URL.parse(text)
   if (url === null || !/^smtps?:$/.test(url.protocol)) throw new Error(forms)
   // A path or fragment is usually the rest of a password that was not percent-encoded.

@@ -1,4 +1,5 @@
 /** The coordinator's settings. They are read once, and all errors are reported together. */
+
 import { resolve } from 'node:path'
 import {
   type Environment,
@@ -13,6 +14,7 @@ import { isMailAddress, isPinnableDomain } from '../common/mail/headers.ts'
 import { type UnreadSetting, unreadSettings } from '../common/setting-names.ts'
 import { createAddressPolicy, parseAllowedTargets } from '../common/smtp/address-policy.ts'
 import { mailboxError, readMailbox, readServer } from '../common/typed.ts'
+import { brokenLoginError, hasBrokenLogin } from '../common/url-login.ts'
 import type { Reference } from '../common/wire/assignment.ts'
 import { type BackupSettings, readBackupSettings } from './backup/settings.ts'
 import type { SmtpAccount } from './channels/email/account.ts'
@@ -166,6 +168,7 @@ function parseRetention(text: string): number {
 }
 
 function parseHeartbeatUrl(text: string): URL {
+  if (hasBrokenLogin(text, { pathMayHaveAt: true })) throw new Error(brokenLoginError)
   if (URL.canParse(text) && /^https?:$/.test(new URL(text).protocol)) return new URL(text)
   throw new Error('must be an http:// or https:// address')
 }

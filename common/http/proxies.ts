@@ -1,8 +1,10 @@
 /** HTTPS_PROXY, HTTP_PROXY and NO_PROXY: which proxy, if any, a request goes through. */
+
 import { BlockList, isIP } from 'node:net'
 import type { Environment } from '../config.ts'
 import { parseNetwork } from '../smtp/address-policy.ts'
 import { unquoted } from '../typed.ts'
+import { brokenLoginError, hasBrokenLogin } from '../url-login.ts'
 
 /** `origin` has no credentials, so error messages may include it. */
 export type ProxyServer = { readonly origin: string; readonly headers: Readonly<Record<string, string>> }
@@ -35,8 +37,11 @@ export function readProxies(environment: Environment): Proxies {
     unquoted(environment[name.toLowerCase()]?.trim() || environment[name]?.trim() || '')
   const server = (name: string) => {
     if (read(name) === '') return undefined
-    const proxy = parseProxy(read(name))
-    if (proxy === undefined) warnings.push(`${name} is ignored: it is not an http:// or https:// URL`)
+    const url = read(name).includes('://') ? read(name) : `http://${read(name)}`
+    const isBroken = hasBrokenLogin(url, { pathMayHaveAt: false })
+    const proxy = isBroken ? undefined : parseProxy(url)
+    const why = isBroken ? brokenLoginError : 'is not an http:// or https:// URL'
+    if (proxy === undefined) warnings.push(`${name} is ignored: it ${why}`)
     return proxy
   }
   const exceptions = (read('NO_PROXY').match(/[^\s,]+/g) ?? []).map(parseException)
@@ -62,7 +67,7 @@ export const portOf = (url: URL): number => Number(url.port || (usesTls(url) ? 4
 export const hostOf = (url: URL): string => url.hostname.replace(/^\[|[\].]$/g, '')
 
 function parseProxy(text: string): ProxyServer | undefined {
-  const url = URL.parse(text.includes('://') ? text : `http://${text}`)
+  const url = URL.parse(text)
   if (url === null || !/^https?:$/.test(url.protocol)) return undefined
   if (url.username === '' && url.password === '') return { origin: url.origin, headers: {} }
   // Byte by byte, because a bare % in a password would make decodeURIComponent throw.

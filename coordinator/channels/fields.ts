@@ -1,9 +1,11 @@
 import { unquoted } from '../../common/typed.ts'
+import { brokenLoginError, hasBrokenLogin } from '../../common/url-login.ts'
 import type { Field } from './channel.ts'
 
 /** Strips the angle brackets that mail and chat clients put around a copied URL. */
-export function readUrl(typed: string): URL {
+export function readUrl(typed: string, where = { pathMayHaveAt: true }): URL {
   const text = unquoted(typed).replace(/^<(.*)>$/, '$1')
+  if (hasBrokenLogin(text, where)) throw new Error(brokenLoginError)
   if (!/^https?:\/\/[^\s/]\S*$/i.test(text) || !URL.canParse(text))
     throw new Error('must be a URL that starts with https:// or http://')
   const url = new URL(text)

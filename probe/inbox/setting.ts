@@ -10,6 +10,7 @@ import {
 } from '../../common/account-url.ts'
 import type { TlsChoices } from '../../common/dialogue/tls-options.ts'
 import type { TokenSource } from '../../common/oauth.ts'
+import { brokenLoginError, hasBrokenLogin } from '../../common/url-login.ts'
 
 export type InboxConfig =
   /** The probe's own listener for returned mail. `certificate` and `key` are files. */
@@ -32,6 +33,7 @@ const forms =
 
 /** The text may contain secrets, so error messages never quote it. */
 export function parseInbox(text: string): InboxConfig {
+  if (hasBrokenLogin(text, { pathMayHaveAt: true })) throw new Error(brokenLoginError)
   if (!URL.canParse(text)) throw new Error(forms)
   const url = new URL(text)
   const host = url.hostname.replace(/^\[(.*)\]$|\.$/, '$1')

@@ -21,7 +21,8 @@ export const ntfy: Channel = {
       secret: true,
       read(typed) {
         // The ntfy apps show a topic without its scheme.
-        const url = readUrl(/^[\w.-]+(:\d+)?\//.test(typed) ? `https://${typed}` : typed)
+        const text = /^[\w.-]+(:\d+)?\//.test(typed) ? `https://${typed}` : typed
+        const url = readUrl(text, { pathMayHaveAt: false })
         url.pathname = url.pathname.replace(/\/+$/, '')
         if (/\/[\w-]{1,64}$/.test(url.pathname)) return url.href
         throw new Error('must end with the topic (letters, digits, - and _), like https://ntfy.sh/mytopic')

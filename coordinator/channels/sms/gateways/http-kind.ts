@@ -1,6 +1,7 @@
 /** Base for gateways that send with one HTTP request. Each builds the request and parses the response. */
 import type { TProperties } from 'typebox'
 import { isMailscoutError } from '../../../../common/errors.ts'
+import { brokenLoginError, hasBrokenLogin } from '../../../../common/url-login.ts'
 import { type Answer, exchange } from '../../http/exchange.ts'
 import { directNetwork } from '../../http/network.ts'
 import type { HttpRequest } from '../../http/request.ts'
@@ -54,6 +55,7 @@ export const httpKind = <P extends TProperties>({
 
 function urlErrors(settings: object): string[] {
   const url = 'url' in settings ? String(settings.url) : 'http://default'
+  if (hasBrokenLogin(url, { pathMayHaveAt: true })) return [`.url ${brokenLoginError}`]
   if (URL.canParse(url) && /^https?:\/\/[^/?#]+[^?#]*$/.test(url)) return []
   return ['.url must be an http:// or https:// address without a query']
 }

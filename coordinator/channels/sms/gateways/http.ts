@@ -1,5 +1,7 @@
 /** A generic gateway that sends one HTTP request, which the operator describes with templates. */
+
 import { Type } from 'typebox'
+import { brokenLoginError, hasBrokenLogin } from '../../../../common/url-login.ts'
 import { hasErrorInBody } from '../../http/error-in-body.ts'
 import type { Answer } from '../../http/exchange.ts'
 import type { HttpRequest } from '../../http/request.ts'
@@ -90,7 +92,8 @@ function read(answer: Answer, { success, provider_id }: Settings): Verdict {
 function templateErrors({ url, headers = {}, body, method, success, provider_id }: Settings): string[] {
   const bodyText = typeof body === 'string' ? body : JSON.stringify(body ?? '')
   const errors: string[] = []
-  if (!(URL.canParse(url) && /^https?:\/\/[^/{}]+(\/|\?|$)/.test(url))) {
+  if (hasBrokenLogin(url, { pathMayHaveAt: true })) errors.push(`.url ${brokenLoginError}`)
+  else if (!(URL.canParse(url) && /^https?:\/\/[^/{}]+(\/|\?|$)/.test(url))) {
     errors.push('.url must be an http:// or https:// address, with placeholders only after the host')
   }
   const inHeaders = Object.entries(headers).map(([name, text]): [string, string] => [`headers.${name}`, text])
