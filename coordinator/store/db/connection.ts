@@ -1,5 +1,5 @@
 /**
- * The only interface to postgres.js. The folder `driver` works around these gaps in version 3.4.9:
+ * The only interface to postgres.js. The folder `driver` works around these gaps in version 3.4:
  *
  * - dial: it has no CA files, client certificates or channel binding, and may keep using a former primary.
  * - deadlines.ts: it waits forever on a connection that has gone silent.
