@@ -28,6 +28,7 @@ const slowFlows = [
   'test/flow/api/worker-pool.test.ts',
   'test/flow/common/slow-dns.test.ts',
   'test/flow/db/{backup,change-version,coordinator-start,dial-hosts,dial-tls,embedded,pgbouncer,replica}.test.ts',
+  'test/flow/db/connection-limit.test.ts',
   'test/flow/fleet/{evaluate-fleet,serve}.test.ts',
   'test/flow/monitors/{logins,oauth,pauses,presets}.test.ts',
   'test/flow/probe/{inbox-imap,mailbox,process,round-trip}.test.ts',

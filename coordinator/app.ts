@@ -217,8 +217,8 @@ export async function openCoordinatorDatabase(
   stops: Stop[],
   timeouts: { waitMs?: number } = {},
 ): Promise<Database> {
-  const open = async (address: DatabaseAddress, limits: { systemConnectionsMax?: number } = {}) => {
-    const database = await openDatabase({ address, logger, runtime, ...timeouts, ...limits })
+  const open = async (address: DatabaseAddress, poolSizes = config.poolSizes) => {
+    const database = await openDatabase({ address, logger, runtime, poolSizes, ...timeouts })
     stops.push(() => database.close())
     return database
   }
@@ -235,7 +235,7 @@ export async function openCoordinatorDatabase(
   })
   stops.push(() => embedded.stop())
   // Each connection is a process with about 13 MB of its own caches.
-  return open(embedded.connection, oneHost && { systemConnectionsMax: 3 })
+  return open(embedded.connection, oneHost && { ...config.poolSizes, system: 3 })
 }
 
 const createContext = (

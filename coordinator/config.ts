@@ -20,6 +20,7 @@ import { type BackupSettings, readBackupSettings } from './backup/settings.ts'
 import type { SmtpAccount } from './channels/email/account.ts'
 import type { Network } from './channels/http/network.ts'
 import { defaultGateways, type GatewaySettings, parseGateways } from './channels/sms/gateways/config.ts'
+import { connectionsMin, type PoolSizes, poolSizesWithin } from './core/operations/connection-budget.ts'
 import { readPhone } from './core/sms/phone-numbers.ts'
 import { parsePublicUrl } from './settings/public-url.ts'
 import { readSingleSignOn, type SingleSignOn } from './settings/single-sign-on.ts'
@@ -36,6 +37,7 @@ export type CoordinatorConfig = {
   databaseUrl: string | null
   /** A standby for charts and reports. */
   databaseReadUrl: string | null
+  poolSizes: PoolSizes
   /** The value of PATH, used to find an installed PostgreSQL. */
   programPath: string
   /** Without a trailing slash. */
@@ -89,6 +91,7 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
     databaseReadUrl: settings.parsed('DATABASE_READ_URL', null, (url) =>
       parseDatabaseUrl(withDefaults(url, { target_session_attrs: 'prefer-standby' }), environment),
     ),
+    poolSizes: readPoolSizes(settings),
     programPath: environment.PATH ?? '',
     publicUrl: settings.parsed('PUBLIC_URL', `http://localhost:${port}`, parsePublicUrl),
     hasPublicUrl: settings.text('PUBLIC_URL') !== undefined,
@@ -138,6 +141,12 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
     settings.addError('DATABASE_READ_URL', 'needs DATABASE_URL: the embedded database has no standby')
   settings.finish()
   return config
+}
+
+function readPoolSizes(settings: SettingsReader): PoolSizes {
+  const hasReplica = settings.text('DATABASE_READ_URL') !== undefined
+  const range = { min: connectionsMin(hasReplica), max: 100_000 }
+  return poolSizesWithin(settings.integer('MAILSCOUT_DATABASE_CONNECTIONS', range.max, range), hasReplica)
 }
 
 /** libpq's variables fill in what the URL leaves out. */

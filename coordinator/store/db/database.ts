@@ -9,6 +9,7 @@
 import { errorMessage, MailscoutError } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/log.ts'
 import { type Runtime, sleep } from '../../../common/runtime.ts'
+import { defaultPoolSizes, type PoolSizes } from '../../core/operations/connection-budget.ts'
 import type { DatabaseProblem } from '../../core/operations/self-monitoring.ts'
 import { connect, type DatabaseAddress, describeAddress, type Sql, type SqlPool } from './connection.ts'
 import { isConnectionLost, isPoolerRefusal, WrongSessionError } from './errors.ts'
@@ -19,7 +20,7 @@ import { prepareServerRole } from './server-role.ts'
 import { Supervisor } from './supervisor.ts'
 
 /** What a worker process needs to connect to an already migrated database. */
-export type DatabaseAccess = { address: DatabaseAddress; systemRole: string }
+export type DatabaseAccess = { address: DatabaseAddress; systemRole: string; poolSizes: PoolSizes }
 
 export type Database = {
   readonly access: DatabaseAccess
@@ -56,7 +57,7 @@ export type DatabaseOptions = {
   migrations?: string
   /** How long to wait for a server that is not up yet, for example if both are started together. */
   waitMs?: number
-  systemConnectionsMax?: number
+  poolSizes?: PoolSizes
 }
 
 const waitMsDefault = 60_000
@@ -122,20 +123,17 @@ export const sessionsOf = (systemRole: string) =>
     customer: { role: appRole, statementMsMax: customerStatementMsMax, lockMsMax },
   }) as const
 
-function assemble({ address, runtime, logger, ...limits }: DatabaseOptions, systemRole: string): Database {
+function assemble(options: DatabaseOptions, systemRole: string): Database {
+  const { address, runtime, logger, poolSizes = defaultPoolSizes } = options
   const { system: session, customer } = sessionsOf(systemRole)
-  const system = connect(address, {
-    ...session,
-    name: 'system',
-    connectionsMax: limits.systemConnectionsMax ?? 7,
-  })
-  const customers = connect(address, { ...customer, name: 'customer', connectionsMax: 5 })
+  const system = connect(address, { ...session, name: 'system', connectionsMax: poolSizes.system })
+  const customers = connect(address, { ...customer, name: 'customer', connectionsMax: poolSizes.customers })
   const checkPool = connect(address, { ...session, name: 'write check', connectionsMax: 1 })
   const listener = new Listener(address, { ...session, name: 'listener' })
   const workPools = [system, customers]
   const supervisor = new Supervisor({ workPools, checkPool, listener }, runtime, logger)
   return {
-    access: { address, systemRole },
+    access: { address, systemRole, poolSizes },
     system,
     asCustomer: (customerId, work) => asCustomer(customers, customerId, work),
     listen: (channel, onPayload, onListening) => listener.listen({ channel, onPayload, onListening }),

@@ -29,7 +29,8 @@ export const replicaSession = { role: appRole, statementMsMax: 25_000, lockMsMax
 /** Never waits for the standby: a coordinator starts and alerts without it. */
 export function openReplica(address: DatabaseAddress, options: Options): Replica {
   const { runtime, logger } = options
-  const reads = connect(address, { ...replicaSession, name: 'replica', connectionsMax: 5 })
+  const connectionsMax = options.database.access.poolSizes.replica
+  const reads = connect(address, { ...replicaSession, name: 'replica', connectionsMax })
   // Its own connection, so that it does not queue behind a report.
   const checks = connect(address, { ...replicaSession, name: 'replica check', connectionsMax: 1 })
   let problem: string | null = 'it has not been checked yet'

@@ -13,10 +13,9 @@ import {
 } from './database.ts'
 import { replicaSession } from './replica.ts'
 
-const small = { connectionsMax: 2, idleSeconds: 5 }
-
 /** `beforeCommit` throws to roll a transaction back. `recover` is called between tasks. */
 export function openForTasks(access: DatabaseAccess, replicaUrl: string | null, beforeCommit: () => void) {
+  const small = { connectionsMax: access.poolSizes.worker, separatesTransactions: true, idleSeconds: 5 }
   const sessions = sessionsOf(access.systemRole)
   const system = connect(access.address, { ...sessions.system, ...small, name: 'worker', beforeCommit })
   const customers = connect(access.address, {

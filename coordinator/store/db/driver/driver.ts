@@ -24,7 +24,7 @@ export class Driver {
   #error: unknown = null
 
   constructor(
-    session: SessionSettings & { connectionsMax: number },
+    session: SessionSettings & { connectionsMax: number; separatesTransactions?: boolean },
     open: (ended: AbortSignal) => postgres.Sql,
   ) {
     this.#session = session
@@ -33,7 +33,8 @@ export class Driver {
     // postgres.js 3.4 does not reserve the connection for a `begin` that fills its pipeline. That
     // transaction would stay open and capture other callers' statements. In a separate pool, nothing is
     // pipelined before a `begin`.
-    this.#transactions = session.connectionsMax === 1 ? this.statements : open(this.#ended.signal)
+    const isShared = session.connectionsMax === 1 && !session.separatesTransactions
+    this.#transactions = isShared ? this.statements : open(this.#ended.signal)
     this.#begin = guardTransaction(this.#transactions.begin, this.deadlines)
     // postgres.js sends `begin` through `unsafe`, so this is the only way to see that statement.
     for (const sql of this.#instances()) {

@@ -32,6 +32,8 @@ export type DatabaseAddress =
 export type Session = SessionSettings & {
   /** Applies separately to single statements and to transactions. If it is 1, they share one connection. */
   connectionsMax: number
+  /** They never share one, so that a transaction can wait for a single statement. */
+  separatesTransactions?: boolean
   idleSeconds?: number
   /** Throws to roll a transaction back. */
   beforeCommit?: () => void

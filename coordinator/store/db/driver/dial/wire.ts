@@ -104,11 +104,15 @@ export class Wire {
   }
 }
 
+const lowerLimit = 'set MAILSCOUT_DATABASE_CONNECTIONS to the number that each coordinator may open'
+
 function serverError(body: Buffer): Error {
   const fields = body.toString().split('\0')
   const field = (tag: string) => fields.find((text) => text.startsWith(tag))?.slice(1) ?? ''
   // Supabase's pooler reports "too many connections" as an internal error, which would not be retried.
   if (field('M').includes('max clients reached'))
-    return codedError('53300', `${field('M')}. Raise the pool size, or use the direct address`)
+    return codedError('53300', `${field('M')}. Raise the pool size, use the direct address, or ${lowerLimit}`)
+  if (field('C') === '53300')
+    return codedError('53300', `${field('M')}. Raise the server's limit, or ${lowerLimit}`)
   return codedError(field('C'), field('M'))
 }
