@@ -2,8 +2,9 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client'
+import { Counter, Gauge, type Registry } from '@prometheus-io/client'
 import { errorMessage, MailscoutError } from '../common/errors.ts'
+import { registryWithProcessMetrics } from '../common/process-metrics.ts'
 
 /** Metrics by name, without the prefix. `value` is undefined if there is currently none. */
 export type Figures = Readonly<Record<string, { value: number | undefined; help: string }>>
@@ -76,8 +77,7 @@ export async function startStatusServer(
 
 /** Values are read at scrape time, so that nothing has to be counted in two places. */
 function createMetrics(readFigures: () => Figures): Registry {
-  const registry = new Registry()
-  collectDefaultMetrics({ register: registry })
+  const registry = registryWithProcessMetrics()
   for (const [name, { help }] of Object.entries(readFigures())) {
     const common = { name: `mailscout_probe_${name}`, help, registers: [registry] }
     if (name.endsWith('_total')) {

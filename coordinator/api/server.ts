@@ -7,7 +7,7 @@
  * The probe link attaches to `app.server` and handles the WebSocket upgrades at /probe.
  */
 
-import { Histogram, type Registry } from 'prom-client'
+import { Histogram, type Registry } from '@prometheus-io/client'
 import type { DatabaseContext } from '../flow/context.ts'
 import type { HeavyWork } from '../flow/heavy-work.ts'
 import { createInstallation, type Setup } from '../flow/monitors/installation.ts'

@@ -2,7 +2,7 @@
  * Supervises background jobs. A failure is logged and counted, and the job runs again. It never ends the
  * process. Jobs run on a timer (`repeat`) or whenever work is due (flow/worker.ts).
  */
-import { Counter } from 'prom-client'
+import { Counter } from '@prometheus-io/client'
 import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'

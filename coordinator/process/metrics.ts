@@ -1,5 +1,6 @@
 /** What Prometheus reads at /metrics. The gauges about due work query the database on each scrape. */
-import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client'
+import { Counter, Gauge, type Registry } from '@prometheus-io/client'
+import { registryWithProcessMetrics } from '../../common/process-metrics.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { Readiness } from '../core/readiness/readiness.ts'
 import type { Hub } from '../hub/server.ts'
@@ -19,9 +20,10 @@ export function createMetrics(
   { database, runtime }: { database: Database; runtime: Runtime },
   readReadiness: () => Promise<Readiness>,
 ): Metrics {
-  const registry = new Registry()
-  collectDefaultMetrics({ register: registry })
-  for (const counter of [backgroundFailures, heavyTasks]) registry.registerMetric(counter)
+  const registry = registryWithProcessMetrics()
+  registry.registerMetric(backgroundFailures)
+  // @ts-expect-error This counter is still made with prom-client, whose types differ slightly.
+  registry.registerMetric(heavyTasks)
   let hub: WatchedHub | null = null
   new Gauge({
     name: 'mailscout_probe_sessions',

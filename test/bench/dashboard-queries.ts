@@ -7,7 +7,7 @@
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { Registry } from 'prom-client'
+import { Registry } from '@prometheus-io/client'
 import { buildWeb } from '../../bin/build-web.ts'
 import { dayMs, hourMs, isoTime } from '../../common/durations.ts'
 import { silentLogger } from '../../common/log.ts'

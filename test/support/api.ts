@@ -1,6 +1,6 @@
 /** A coordinator's API on its own database, called without a port. For tests under test/flow. */
 
-import { Registry } from 'prom-client'
+import { Registry } from '@prometheus-io/client'
 import { silentLogger } from '../../common/log.ts'
 import { type Runtime, systemRuntime, uuidv7 } from '../../common/runtime.ts'
 import { ensureOperatorKey } from '../../coordinator/api/access/auth.ts'

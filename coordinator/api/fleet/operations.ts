@@ -1,5 +1,5 @@
 /** The coordinator's liveness, readiness and metrics endpoints. */
-import type { Registry } from 'prom-client'
+import type { Registry } from '@prometheus-io/client'
 import { Type } from 'typebox'
 import { field, Text } from '../../contract/schemas.ts'
 import type { ApiServer } from '../context.ts'

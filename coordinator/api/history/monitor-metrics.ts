@@ -1,5 +1,5 @@
 /** Exports monitors in the Prometheus text format, for a customer's own monitoring. */
-import { Registry } from 'prom-client'
+import { Registry } from '@prometheus-io/client'
 import { dayMs } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import { smtpPort } from '../../../common/smtp/mx.ts'

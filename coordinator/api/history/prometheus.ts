@@ -1,5 +1,5 @@
 /**
- * Writes the Prometheus text format directly, because prom-client's registry would block the process for a
+ * Writes the Prometheus text format directly, because the client's registry would block the process for a
  * second with thousands of monitors.
  */
 export type Labels = Record<string, string | number>

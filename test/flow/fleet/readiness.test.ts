@@ -2,7 +2,7 @@
  * The readiness list from a real database. It depends on what is stored, and stays fast with many monitors.
  */
 
-import { Registry } from 'prom-client'
+import { Registry } from '@prometheus-io/client'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
 import { item } from '../../../coordinator/core/readiness/item.ts'
