@@ -15,12 +15,16 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 
-const root = join(import.meta.dirname ?? new URL('.', import.meta.url).pathname, '..')
+// Node 18 has no import.meta.dirname.
+const root = fileURLToPath(new URL('..', import.meta.url))
 const packages = join(root, 'node_modules')
 const stamp = join(packages, '.mailscout-lock-hash')
 const lock = join(root, '.ensure.lock')
 const lockStaleMs = 15 * 60_000
+const pinnedNode = join(packages, '.bin', 'node')
+const majorMin = 24
 
 const wanted = createHash('sha256')
   .update(readFileSync(join(root, 'package-lock.json')))
@@ -41,6 +45,15 @@ if (!installed() && lstatSync(packages, { throwIfNoEntry: false })?.isSymbolicLi
   }
 }
 
+if (!existsSync(pinnedNode) && Number.parseInt(process.versions.node, 10) < majorMin) {
+  console.error(
+    `mailscout: this needs Node.js ${majorMin}, but found ${process.versions.node}, and the bundled one is missing ` +
+      `or does not run here. It needs Linux with glibc on x86-64 or arm64: there, run "npm ci --include=optional". ` +
+      `On other systems, install Node.js ${majorMin} and put it first in the PATH.`,
+  )
+  process.exit(1)
+}
+
 function install() {
   console.log('mailscout: installing the locked packages (once; about 20 s)')
   const done = spawnSync('npm', ['ci', '--include=dev', '--loglevel=error'], {
@@ -55,17 +68,22 @@ function install() {
     process.exit(1)
   }
   mkdirSync(packages, { recursive: true })
+  // With another C library it installs but does not run, and would hide the machine's own Node.
+  const tried = spawnSync(pinnedNode, ['--version'])
+  if (tried.error?.code === 'ENOENT' || tried.status > 0) rmSync(pinnedNode, { force: true })
   writeFileSync(stamp, wanted)
 }
 
 /** Two npm commands must not rewrite node_modules at the same time: the second waits for the first. */
 function takeLock() {
-  for (;;) {
+  for (let tries = 0; ; tries++) {
     try {
       closeSync(openSync(lock, 'wx'))
       return
     } catch (error) {
       if (error.code !== 'EEXIST') throw error
+      if (tries === 0)
+        console.log(`mailscout: waiting for another install. If there is none, run: rm "${lock}"`)
       if (Date.now() - (statSync(lock, { throwIfNoEntry: false })?.mtimeMs ?? Date.now()) > lockStaleMs)
         rmSync(lock, { force: true })
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200)

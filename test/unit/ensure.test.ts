@@ -1,9 +1,18 @@
 /** Tests the script that runs before every npm script. */
 import { spawnSync } from 'node:child_process'
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 
 test('packages in a linked folder are kept, because others may use them too', () => {
   const folder = mkdtempSync(join(tmpdir(), 'mailscout-ensure-'))
@@ -27,4 +36,41 @@ test('packages in a linked folder are kept, because others may use them too', ()
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }
+})
+
+/** Runs a copy of the script in a checkout whose path has a space, with an `npm` that installs `pinned`. */
+function ensureOn(version: string, pinned: string | null) {
+  const root = mkdtempSync(join(tmpdir(), 'mailscout ensure-'))
+  onTestFinished(() => rmSync(root, { recursive: true }))
+  mkdirSync(join(root, 'bin'))
+  // Node 18 lacks import.meta.dirname.
+  const script = readFileSync('bin/ensure.mjs', 'utf8').replaceAll('import.meta.dirname', 'undefined')
+  writeFileSync(join(root, 'bin/ensure.mjs'), script)
+  writeFileSync(join(root, 'package-lock.json'), '{}')
+  if (pinned !== null) writeFileSync(join(root, 'pinned'), pinned, { mode: 0o755 })
+  const npm = '#!/bin/sh\nmkdir -p node_modules/.bin\n[ ! -f pinned ] || cp pinned node_modules/.bin/node\n'
+  writeFileSync(join(root, 'bin/npm'), npm, { mode: 0o755 })
+  const pretend = `data:text/javascript,Object.defineProperty(process.versions,'node',{value:'${version}'})`
+  const { status, stderr } = spawnSync(
+    process.execPath,
+    ['--import', pretend, join(root, 'bin/ensure.mjs')],
+    {
+      encoding: 'utf8',
+      env: { PATH: `${join(root, 'bin')}:/usr/bin:/bin` },
+    },
+  )
+  return { status, stderr, usesPinned: existsSync(join(root, 'node_modules/.bin/node')) }
+}
+
+const runs = '#!/bin/sh\necho v24.0.0\n'
+const needsOtherLibrary = '#!/nonexistent/ld.so\n'
+const advice = expect.stringContaining('install Node.js 24')
+
+test.each([
+  ['18.20.0', 'runs', runs, { status: 0, stderr: '', usesPinned: true }],
+  ['22.1.0', 'is missing', null, { status: 1, stderr: advice, usesPinned: false }],
+  ['22.1.0', 'does not run', needsOtherLibrary, { status: 1, stderr: advice, usesPinned: false }],
+  ['24.1.0', 'does not run', needsOtherLibrary, { status: 0, stderr: '', usesPinned: false }],
+])('on Node %s, if the pinned one %s', (version, _, pinned, outcome) => {
+  expect(ensureOn(version, pinned)).toEqual(outcome)
 })
