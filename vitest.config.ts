@@ -32,6 +32,7 @@ const slowFlows = [
   'test/flow/fleet/{evaluate-fleet,serve}.test.ts',
   'test/flow/monitors/{logins,oauth,pauses,presets}.test.ts',
   'test/flow/probe/{inbox-imap,mailbox,process,round-trip}.test.ts',
+  'test/flow/recovery/*.test.ts',
   'test/flow/responder/{agent-imap,install,sh}.test.ts',
 ]
 

@@ -25,10 +25,14 @@ async function findOrCreate<T extends Named>(
   return data.find((item) => item.name === name) ?? (await api.post<T>(path, { name, ...body }))
 }
 
-/** Creates the probe if needed. `token` is for enrollment, and null if the probe is enrolled or retired. */
+/**
+ * Creates the probe if needed. `token` is for enrollment, and null if the probe is enrolled or retired.
+ * Without its identity, an enrolled probe gets a token too.
+ */
 export async function setUpProbe(
   api: Api,
   region: DemoRegion,
+  hasIdentity = true,
 ): Promise<{ retired: boolean; token: string | null }> {
   const created = await findOrCreate<Probe & { enrolment_token?: string }>(
     api,
@@ -37,20 +41,27 @@ export async function setUpProbe(
     { region },
   )
   if (created.enrolment_token !== undefined) return { retired: false, token: created.enrolment_token }
-  if (created.state !== 'pending') return { retired: created.state === 'retired', token: null }
+  if (created.state === 'retired') return { retired: true, token: null }
+  const isEnrolled = created.state !== 'pending'
+  if (isEnrolled && hasIdentity) return { retired: false, token: null }
   const { enrolment_token } = await api.post<{ enrolment_token: string }>(
     `/v1/probes/${created.id}/enrolment-token`,
-    {},
+    isEnrolled ? { reset: true } : {},
   )
   return { retired: false, token: enrolment_token }
 }
 
+type Monitor = Named & { target: { port?: number | null } }
+
+/** Searches by address, because the user may have renamed the monitor. */
+export async function findMonitor(api: Api): Promise<Monitor | undefined> {
+  const { data } = await api.get<{ data: Monitor[] }>(`/v1/monitors?search=scout@${demoDomains.customer}`)
+  return data[0]
+}
+
 /** Creates the demo customer and monitor, and returns its id. `server` is the customer's mail server. */
 export async function setUpMonitor(api: Api, server: { host: string; port: number }): Promise<string> {
-  // Search by address, because the user may have renamed the monitor.
-  const {
-    data: [known],
-  } = await api.get<{ data: Named[] }>(`/v1/monitors?search=scout@${demoDomains.customer}`)
+  const known = await findMonitor(api)
   if (known !== undefined) return known.id
   await findOrCreate(api, '/v1/service-levels', 'demo', {
     vantages: 3,

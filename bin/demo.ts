@@ -3,12 +3,14 @@
  * database, three probes, two responders that act as mail servers, and a monitor with short intervals. Data
  * and keys are kept in DATA_DIR (./data), and the next start continues from there.
  */
-import { randomBytes } from 'node:crypto'
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { constants, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { readDnsServers, SettingsReader } from '../common/config.ts'
+import { requireAccess } from '../common/data-files.ts'
 import { errorMessage } from '../common/errors.ts'
-import { type Api, createApi } from './api.ts'
+import { systemRuntime } from '../common/runtime.ts'
+import { setAsideDamagedIdentity, usableIdentity } from '../probe/link/damaged-identity.ts'
+import { type Api, createApi, patiently } from './api.ts'
 import { type Child, startChild } from './demo-child.ts'
 import { startDemoDns } from './demo-dns.ts'
 import { commands, runningDemo } from './demo-process.ts'
@@ -16,15 +18,15 @@ import {
   type DemoRegion,
   demoDomains,
   demoRegions,
+  findMonitor,
   responderConfig,
   returnAddress,
   setUpMonitor,
   setUpProbe,
   setUpStatusPage,
 } from './demo-setup.ts'
-import { freePort, tryPort } from './free-port.ts'
-
-type DemoState = { operatorKey: string; ports: Record<string, number> }
+import { type DemoState, newState, readState, saveState } from './demo-state.ts'
+import { tryPort } from './free-port.ts'
 
 const root = join(import.meta.dirname, '..')
 const dataDir = resolve(process.env.DATA_DIR ?? join(root, 'data'))
@@ -50,6 +52,7 @@ try {
 }
 
 async function start(): Promise<void> {
+  requireAccess(dataDir, ['.', 'logs', 'trial.json', 'trial.pid'], constants.R_OK | constants.W_OK)
   mkdirSync(dataDir, { recursive: true, mode: 0o755 })
   mkdirSync(join(dataDir, 'logs'), { recursive: true, mode: 0o700 })
   await claim()
@@ -59,7 +62,8 @@ async function start(): Promise<void> {
         `another: PORT=${port === 8081 ? 8082 : 8081} ${commands.start}`,
     )
   })
-  const kept = await loadState()
+  const saved = readState(dataDir, tell)
+  const kept = saved ?? (await newState())
   const state = { ...kept, operatorKey: process.env.MAILSCOUT_OPERATOR_KEY || kept.operatorKey }
   console.log('  starting the coordinator and its database …')
   await run('coordinator', ['coordinator/main.ts'], {
@@ -73,21 +77,41 @@ async function start(): Promise<void> {
     MAILSCOUT_TRIAL: 'on',
     MAILSCOUT_ALLOW_TARGETS: `127.0.0.0/8,::1,${process.env.MAILSCOUT_ALLOW_TARGETS ?? ''}`,
   }).ready('coordinator ready')
-  const api = createApi(`http://127.0.0.1:${port}`, state.operatorKey)
+  const api = createApi(`http://127.0.0.1:${port}`, state.operatorKey, null)
+  if (saved === undefined) {
+    // If the file was lost, the monitor still tests the old port.
+    const monitoredPort = (await whenReady(() => findMonitor(api)))?.target.port
+    if (monitoredPort) kept.ports.customer = monitoredPort
+    saveState(dataDir, kept)
+  }
   const customer = await startMailSystems(api, state)
   const dns = await startDemoDns(readDnsServers(new SettingsReader(process.env)))
   const started = await Promise.all(demoRegions.map((region) => startProbe(api, region, state, dns)))
-  const monitorId = await setUpMonitor(api, { host: '127.0.0.1', port: state.ports.customer ?? 0 })
+  const monitorId = await whenReady(() =>
+    setUpMonitor(api, { host: '127.0.0.1', port: state.ports.customer ?? 0 }),
+  )
   controlCustomer(customer)
   greet(
     state,
     demoRegions.filter((_, at) => started[at]),
-    await setUpStatusPage(api, monitorId),
+    await whenReady(() => setUpStatusPage(api, monitorId)),
   )
 }
 
+function tell(sentence: string): void {
+  console.log(`  ${sentence}`)
+}
+
+function whenReady<T>(step: () => Promise<T>): Promise<T> {
+  return patiently(step, systemRuntime, (reason) => {
+    if (!stopping) tell(`waiting for the coordinator: ${reason}`)
+  })
+}
+
 async function startMailSystems(api: Api, state: DemoState): Promise<Child> {
-  const responder = await responderConfig(api, (region) => `127.0.0.1:${state.ports[region]}`)
+  const responder = await whenReady(() =>
+    responderConfig(api, (region) => `127.0.0.1:${state.ports[region]}`),
+  )
   const [customer, reference] = await Promise.all(
     (['customer', 'reference'] as const).map(async (system) => {
       const config = { ...responder, state_dir: join(dataDir, system) }
@@ -108,7 +132,10 @@ async function startMailSystems(api: Api, state: DemoState): Promise<Child> {
 
 /** Returns false if the probe was retired, because the coordinator would always reject it. */
 async function startProbe(api: Api, region: DemoRegion, state: DemoState, dns: string): Promise<boolean> {
-  const { retired, token } = await setUpProbe(api, region)
+  const folder = join(dataDir, `probe-${region}`)
+  for (const sentence of setAsideDamagedIdentity(folder)) tell(sentence)
+  const hasIdentity = usableIdentity(folder) !== undefined
+  const { retired, token } = await whenReady(() => setUpProbe(api, region, hasIdentity))
   if (retired) {
     console.log(
       `  The probe demo-${region} was retired, so it is not started. To start over, delete ${dataDir}.`,
@@ -116,7 +143,7 @@ async function startProbe(api: Api, region: DemoRegion, state: DemoState, dns: s
     return false
   }
   await run(`probe-${region}`, ['probe/main.ts'], {
-    DATA_DIR: join(dataDir, `probe-${region}`),
+    DATA_DIR: folder,
     // PORT is meant for the coordinator, so the probes must not inherit it.
     PORT: '',
     MAILSCOUT_COORDINATORS: `ws://127.0.0.1:${port}/probe`,
@@ -211,15 +238,4 @@ async function claim(): Promise<void> {
     throw new Error(`it is already running with the data in ${dataDir}, as process ${pid}`)
   writeFileSync(pidFile, String(process.pid))
   claimed = true
-}
-
-/** The key and ports are chosen at the first start and kept, because monitors and mail servers use them. */
-async function loadState(): Promise<DemoState> {
-  const path = join(dataDir, 'trial.json')
-  if (existsSync(path)) return JSON.parse(readFileSync(path, 'utf8')) as DemoState
-  const ports: Record<string, number> = {}
-  for (const name of ['customer', 'reference', ...demoRegions]) ports[name] = await freePort()
-  const state = { operatorKey: randomBytes(32).toString('base64url'), ports }
-  writeFileSync(path, JSON.stringify(state, null, 2), { mode: 0o600 })
-  return state
 }

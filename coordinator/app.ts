@@ -5,6 +5,7 @@
  *   ─► API ─► probe link ─► built-in probe
  */
 
+import { existsSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { errorMessage, isMailscoutError } from '../common/errors.ts'
@@ -23,12 +24,13 @@ import type { DatabaseContext } from './flow/context.ts'
 import { followClock } from './flow/fleet/clock-step.ts'
 import { logUnreadableSecrets } from './flow/monitors/secrets.ts'
 import { secretKeysFrom } from './keys/secret-keys.ts'
-import { loadCoordinatorKeys } from './keys/signing-keys.ts'
+import { type CoordinatorKeys, loadCoordinatorKeys } from './keys/signing-keys.ts'
 import { setUpFirstStart } from './manage/access/first-start.ts'
 import { createStartupLink } from './manage/access/sign-in-links.ts'
 import type { ManageContext } from './manage/actor.ts'
 import { startImportWorker } from './manage/imports/worker.ts'
 import { repeat, type Stop } from './process/background.ts'
+import { type DatabaseSource, startDatabaseSource } from './process/database-source.ts'
 import { serve, setupOf } from './process/serving.ts'
 import { startHeartbeat, startWorkers } from './process/workers.ts'
 import { startReportWorker } from './reports/worker.ts'
@@ -37,11 +39,9 @@ import { startWatchdog } from './self-monitoring/watchdog.ts'
 import { followSettings } from './settings/follow.ts'
 import { InstallationSettings } from './settings/installation-settings.ts'
 import { hasOperatorSignedIn } from './store/access/sign-in-links.ts'
-import type { DatabaseAddress } from './store/db/connection.ts'
-import { type Database, openDatabase } from './store/db/database.ts'
-import { isDatabaseUnavailable, problemOf } from './store/db/errors.ts'
+import type { Database } from './store/db/database.ts'
+import { problemOf } from './store/db/errors.ts'
 import { openReplica } from './store/db/replica.ts'
-import { startEmbeddedPostgres } from './store/embedded/embedded.ts'
 import { startWorkerPools } from './worker-pool/start.ts'
 
 export type RunningCoordinator = {
@@ -138,8 +138,8 @@ function createSettings(
 type Started = RunningCoordinator & { findProblem: () => Problem | null }
 
 /**
- * Waits indefinitely for an external database, because a process that has exited cannot report the recovery.
- * An interrupted startup is retried, and nothing done so far is lost.
+ * Waits indefinitely for the database, because a process that has exited cannot report the recovery, and a
+ * slow machine would only begin again. An interrupted startup is retried, and nothing done so far is lost.
  */
 async function startWhenDatabaseWorks(
   options: CoordinatorOptions,
@@ -147,11 +147,20 @@ async function startWhenDatabaseWorks(
   onDatabaseError: (error: unknown) => void,
 ): Promise<Started> {
   const { config, runtime, logger } = options
+  const hasRunBefore = existsSync(join(config.dataDir, 'keys'))
+  const keys = loadCoordinatorKeys(config.dataDir, runtime)
+  const source = await startDatabaseSource(options)
+  if (source.isNew && hasRunBefore) logger.warn(emptyDatabaseWarning(config.dataDir))
   for (;;) {
     try {
-      return await startOnce(options, settings)
+      const started = await startOnce(options, settings, keys, source)
+      return { ...started, stop: () => started.stop().finally(source.stop) }
     } catch (error) {
-      if (config.databaseUrl === null || !isDatabaseUnavailable(error)) throw error
+      const fatal = source.fatalErrorOf(error)
+      if (fatal !== undefined) {
+        await source.stop()
+        throw fatal
+      }
       onDatabaseError(error)
       logger.warn({ err: error }, 'database error during startup; trying again')
       await sleep(runtime, startPauseMs)
@@ -159,7 +168,16 @@ async function startWhenDatabaseWorks(
   }
 }
 
-async function startOnce(options: CoordinatorOptions, settings: InstallationSettings): Promise<Started> {
+const emptyDatabaseWarning = (dataDir: string): string =>
+  `${dataDir} has keys but had no database, so an empty one was created. If you expected data, stop ` +
+  'Mailscout, and set DATABASE_URL, copy the folder again, or move it away and run "mailscout restore FILE"'
+
+async function startOnce(
+  options: CoordinatorOptions,
+  settings: InstallationSettings,
+  keys: CoordinatorKeys,
+  source: DatabaseSource,
+): Promise<Started> {
   const { config, runtime, logger } = options
   /** Each step below adds the stop function of the part that it starts. */
   const stops: Stop[] = []
@@ -171,9 +189,9 @@ async function startOnce(options: CoordinatorOptions, settings: InstallationSett
     }
   }
   try {
-    const keys = loadCoordinatorKeys(config.dataDir, runtime)
     const secretKeys = secretKeysFrom(config, runtime)
-    const database = await openCoordinatorDatabase(options, stops, { waitMs: databaseWaitMs })
+    const database = await source.open({ waitMs: databaseWaitMs })
+    stops.push(() => database.close())
     const publicUrl = () => settings.publicUrl ?? config.publicUrl
     const callbackUrls = new CallbackUrls(publicUrl, keys.callbackKey)
     const context = { ...createContext(options, database, settings), callbackUrls }
@@ -212,30 +230,12 @@ async function startOnce(options: CoordinatorOptions, settings: InstallationSett
   }
 }
 
-export async function openCoordinatorDatabase(
-  { config, runtime, logger, onFatal, oneHost }: CoordinatorOptions,
-  stops: Stop[],
-  timeouts: { waitMs?: number } = {},
-): Promise<Database> {
-  const open = async (address: DatabaseAddress, poolSizes = config.poolSizes) => {
-    const database = await openDatabase({ address, logger, runtime, poolSizes, ...timeouts })
-    stops.push(() => database.close())
-    return database
-  }
-  if (config.databaseUrl !== null) return open(config.databaseUrl)
-  const embedded = await startEmbeddedPostgres({
-    dataDir: config.dataDir,
-    programPath: config.programPath,
-    logger,
-    runtime,
-    // The default of 128 MB fills up with time, and is too much for a host with 1 GB.
-    ...(oneHost && { settings: { shared_buffers: '32MB' } }),
-    onUnexpectedExit: () =>
-      onFatal(new Error('The embedded PostgreSQL has stopped. Its data is safe: restart the coordinator.')),
-  })
-  stops.push(() => embedded.stop())
-  // Each connection is a process with about 13 MB of its own caches.
-  return open(embedded.connection, oneHost && { ...config.poolSizes, system: 3 })
+export async function openCoordinatorDatabase(options: CoordinatorOptions, stops: Stop[]): Promise<Database> {
+  const source = await startDatabaseSource(options)
+  stops.push(source.stop)
+  const database = await source.open()
+  stops.push(() => database.close())
+  return database
 }
 
 const createContext = (

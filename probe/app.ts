@@ -6,8 +6,9 @@
  * To lose nothing on shutdown, it stops the inbox, then the tests, and then sends the last results.
  */
 import { createHash } from 'node:crypto'
-import { mkdirSync } from 'node:fs'
+import { constants, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { requireAccess } from '../common/data-files.ts'
 import { errorMessage, isMailscoutError, MailscoutError } from '../common/errors.ts'
 import { tryLock } from '../common/folder-lock.ts'
 import type { Logger } from '../common/log.ts'
@@ -21,13 +22,13 @@ import { createInbox } from './inbox/create-inbox.ts'
 import type { Inbox } from './inbox/inbox.ts'
 import { type Coordination, createCoordination } from './link/coordination.ts'
 import { enrol } from './link/enrol.ts'
-import { type Identity, loadIdentity, loadProbeKey } from './link/identity.ts'
+import { type Identity, loadIdentity, loadProbeKey, newTokenAdvice } from './link/identity.ts'
 import { serveLocalStatus } from './local-status.ts'
 import { createTester, type Tester } from './schedule/tester.ts'
 import { OwnSending } from './sending/sending.ts'
 import { readStatus } from './status.ts'
 import { startStatusServer } from './status-server.ts'
-import { openStore } from './store.ts'
+import { openStore, setAsideDamagedStore } from './store.ts'
 import { version } from './version.ts'
 
 /** How long shutdown waits for the last results to be sent, once the tests have ended. */
@@ -61,6 +62,8 @@ export async function startProbe(options: ProbeOptions): Promise<RunningProbe> {
 }
 
 function lockFolder(dataDir: string): () => void {
+  requireAccess(dataDir, ['.', 'probe.lock', 'probe.sqlite', 'probe.sqlite-wal'], constants.W_OK)
+  requireAccess(dataDir, ['identity.json', 'keys/probe.pem'], constants.R_OK)
   try {
     mkdirSync(dataDir, { recursive: true, mode: 0o700 })
     const unlock = tryLock(join(dataDir, 'probe.lock'))
@@ -75,7 +78,9 @@ function lockFolder(dataDir: string): () => void {
 
 async function startParts(options: ProbeOptions): Promise<RunningProbe> {
   const { config, runtime, logger } = options
-  const store = openStore(join(config.dataDir, 'probe.sqlite'))
+  const storePath = join(config.dataDir, 'probe.sqlite')
+  setAsideDamagedStore(storePath, logger)
+  const store = openStore(storePath)
   const identity = await identify(options)
   const { coordinators, proxies } = config
   const coordination = await createCoordination({
@@ -176,7 +181,8 @@ async function identify({ config, runtime, logger, signal }: ProbeOptions): Prom
     throw new MailscoutError(
       'CONFIG_INVALID',
       `MAILSCOUT_ENROLMENT_TOKEN is missing: this probe is not enrolled yet (there is no identity.json in ` +
-        `${dataDir}). Create the probe (in the dashboard, or by POST /v1/probes) and set its token`,
+        `${dataDir}). Create the probe (in the dashboard, or by POST /v1/probes) and set its token. ` +
+        `If it has lost that file, ${newTokenAdvice}`,
     )
   }
   logger.info({ key: keyPair.kid, coordinators }, 'enrolling')

@@ -2,10 +2,13 @@
  * The probe's database, for everything that must survive a restart. Each module creates its own tables. This
  * file opens, versions and closes the database, and runs all transactions.
  */
-import { closeSync, mkdirSync, openSync } from 'node:fs'
+import { closeSync, existsSync, mkdirSync, openSync, renameSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
+import { setAside } from '../common/data-files.ts'
 import { errorMessage, MailscoutError } from '../common/errors.ts'
+import { isDamagedSqlite } from '../common/folder-lock.ts'
+import type { Logger } from '../common/log.ts'
 
 /** Increment when a table changes in a way that an older probe would misread. */
 const storeVersion = 1
@@ -45,6 +48,26 @@ export function openStore(path: string): Store {
         'If it is damaged, move it away: only unsent results are lost',
       { cause: error },
     )
+  }
+}
+
+/** Call before `openStore`, which then starts empty. The coordinator sends the assignments again. */
+export function setAsideDamagedStore(path: string, logger: Logger): void {
+  if (!existsSync(path) || !isDamaged(path)) return
+  const kept = setAside(path)
+  for (const suffix of ['-wal', '-shm'])
+    if (existsSync(path + suffix)) renameSync(path + suffix, kept + suffix)
+  logger.warn(`repaired ${path}, which was damaged, and is kept as ${kept}: its unsent results are lost`)
+}
+
+/** Reads every page, because damage in one table would otherwise end the probe at each start. */
+function isDamaged(path: string): boolean {
+  try {
+    // Read-only, so that closing it does not write the log into a damaged file.
+    using database = new DatabaseSync(path, { readOnly: true, timeout: 5000 })
+    return database.prepare('PRAGMA quick_check(1)').get()?.quick_check !== 'ok'
+  } catch (error) {
+    return isDamagedSqlite(error)
   }
 }
 

@@ -7,6 +7,7 @@ import { errorMessage } from '../../common/errors.ts'
 import { domainOf } from '../../common/mail/headers.ts'
 import type { AccessTokens } from '../../common/oauth.ts'
 import { createResolver } from '../../common/smtp/mx.ts'
+import { terminalLogger } from '../../common/terminal-log.ts'
 import { isReturnAddress } from '../../common/wire/abilities.ts'
 import type {
   AccountTest,
@@ -18,7 +19,8 @@ import type {
 import type { CoordinatorConfig } from '../../coordinator/config.ts'
 import { readProbeConfig } from '../../probe/config.ts'
 import { providerOf } from '../../probe/discovery/providers.ts'
-import { type Identity, loadIdentity, loadProbeKey } from '../../probe/link/identity.ts'
+import { setAsideDamagedIdentity, usableIdentity } from '../../probe/link/damaged-identity.ts'
+import { identityPath } from '../../probe/link/identity.ts'
 import { mailVariableOf, probeEnvironment, probeFolder } from './probe-environment.ts'
 import type { Task } from './probe-thread.ts'
 import { offerTokens } from './token-port.ts'
@@ -34,17 +36,13 @@ export function createProbeHost(config: CoordinatorConfig, given: Environment): 
   return {
     mailVariable: mailVariableOf(given),
     isEnrolled(plan, { rootX, probeX }) {
-      const identity = identityIn(folder)
+      const identity = usableIdentity(folder)
       const { returnAddress } = readProbeConfig(environmentOf(plan))
       if (identity?.rootX !== rootX || identity.keyPair.x !== probeX) return false
       return returnAddress === (isReturnAddress(identity.returnAddress) ? identity.returnAddress : undefined)
     },
     start(plan, enrollment, tokens) {
-      if (enrollment !== null) {
-        // Keep queued results, unless they belong to another installation.
-        const isOurs = identityIn(folder)?.rootX === enrollment.rootX
-        rmSync(isOurs ? join(folder, 'identity.json') : folder, { recursive: true, force: true })
-      }
+      if (enrollment !== null) dropIdentity(folder, enrollment.rootX, config.logLevel)
       const environment = { ...environmentOf(plan), MAILSCOUT_ENROLMENT_TOKEN: enrollment?.token }
       // The stored account's tokens must not go to the servers that the variables name.
       return runProbe(environment, mailVariableOf(given) === null ? tokens : undefined)
@@ -54,12 +52,15 @@ export function createProbeHost(config: CoordinatorConfig, given: Environment): 
   }
 }
 
-/** A damaged identity is treated as missing, so the probe enrolls again. */
-function identityIn(folder: string): Identity | undefined {
+function dropIdentity(folder: string, rootX: string, logLevel: string): void {
   try {
-    return loadIdentity(folder, loadProbeKey(folder))
-  } catch {
-    return undefined
+    for (const sentence of setAsideDamagedIdentity(folder)) terminalLogger('probe', logLevel).warn(sentence)
+    // Keep the keys and the queued results, unless they belong to another installation.
+    const isForeign = (usableIdentity(folder)?.rootX ?? rootX) !== rootX
+    rmSync(isForeign ? folder : identityPath(folder), { recursive: true, force: true })
+  } catch (error) {
+    // The probe then fails too, with the command that helps, and readiness shows that.
+    if ((error as NodeJS.ErrnoException).code !== 'EACCES') throw error
   }
 }
 

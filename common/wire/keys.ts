@@ -6,19 +6,9 @@ import {
   generateKeyPairSync,
   type KeyObject,
 } from 'node:crypto'
-import {
-  chmodSync,
-  closeSync,
-  existsSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  statSync,
-  writeSync,
-} from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { inShell, syncFolder, writeDurably } from '../data-files.ts'
 import { MailscoutError } from '../errors.ts'
 import { thumbprint } from '../mail/jws.ts'
 
@@ -41,24 +31,30 @@ export function keyPairFrom(privateKey: KeyObject): KeyPair {
 
 export const createKeyPair = (): KeyPair => keyPairFrom(generateKeyPairSync('ed25519').privateKey)
 
-/** Reads the key at `path`, or generates it. A key file that other users can read is rejected. */
-export function loadOrCreateKeyPair(path: string): KeyPair {
+/**
+ * Reads the key at `path`, or generates it. A file that other users can read is rejected. So is a damaged
+ * one, with `advice`.
+ */
+export function loadOrCreateKeyPair(path: string, advice = 'Restore it from your backup'): KeyPair {
   if (!existsSync(path)) {
     const pair = createKeyPair()
     writePrivateFile(path, pair.privateKey.export({ format: 'pem', type: 'pkcs8' }).toString())
     return pair
   }
   refuseOpenFile(path)
+  const pair = parseKeyPair(readFileSync(path, 'utf8'))
+  if (pair !== undefined) return pair
+  throw new MailscoutError('KEY_UNREADABLE', `${path} is not an Ed25519 private key in PEM format. ${advice}`)
+}
+
+export const isDamagedKey = (path: string): boolean =>
+  existsSync(path) && parseKeyPair(readFileSync(path, 'utf8')) === undefined
+
+function parseKeyPair(pem: string): KeyPair | undefined {
   try {
-    return keyPairFrom(createPrivateKey(readFileSync(path, 'utf8')))
-  } catch (cause) {
-    throw new MailscoutError(
-      'KEY_UNREADABLE',
-      `${path} is not an Ed25519 private key in PEM format; restore it from your backup`,
-      {
-        cause,
-      },
-    )
+    return keyPairFrom(createPrivateKey(pem))
+  } catch {
+    return undefined
   }
 }
 
@@ -67,23 +63,16 @@ export function refuseOpenFile(path: string): void {
   if (process.platform === 'win32' || (statSync(path).mode & 0o077) === 0) return
   throw new MailscoutError(
     'KEY_UNREADABLE',
-    `${path} is readable by other users: run chmod 600 ${path}, and replace the key if it may have leaked`,
+    `${path} is readable by other users. Replace the key if it may have leaked, and run: ` +
+      `chmod 600 ${inShell(dirname(path))}/*`,
   )
 }
 
 /** Writes a secret atomically. The file is never readable by other users. */
 export function writePrivateFile(path: string, content: string): void {
-  mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
-  const draft = `${path}.new`
-  const file = openSync(draft, 'w', 0o600)
-  try {
-    writeSync(file, content)
-    fsyncSync(file)
-  } finally {
-    closeSync(file)
-  }
-  chmodSync(draft, 0o600)
-  renameSync(draft, path)
+  const created = mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
+  writeDurably(path, content)
+  if (created !== undefined) syncFolder(dirname(created))
 }
 
 /** Identifies a signed document in a manifest, and a secret in the database. */

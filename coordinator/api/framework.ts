@@ -38,6 +38,8 @@ function frameworkOptions({ logger, runtime }: DatabaseContext): FastifyServerOp
     bodyLimit: bodyBytesMax,
     routerOptions: { maxParamLength: parameterLengthMax },
     requestTimeout: requestMsMax,
+    // By default, startup fails if a busy machine takes 10 s to load a plugin.
+    pluginTimeout: 0,
     keepAliveTimeout: keepAliveMs,
     forceCloseConnections: true,
     genReqId: (request) => safeRequestId(request.headers['x-request-id']) ?? uuidv7(runtime),

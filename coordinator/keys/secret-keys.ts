@@ -3,14 +3,16 @@
  * decrypt, so a new key can be introduced while some secrets still use the old one.
  */
 import { createHmac, hkdfSync } from 'node:crypto'
-import { existsSync, readFileSync } from 'node:fs'
+import { constants, existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { requireAccess } from '../../common/data-files.ts'
 import { errorMessage, MailscoutError } from '../../common/errors.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { refuseOpenFile, writePrivateFile } from '../../common/wire/keys.ts'
 import { decrypt, encrypt } from '../../common/wire/secret-box.ts'
 import { type CoordinatorConfig, parseSecretKeys } from '../config.ts'
 import type { EncryptedSecret, SecretName } from '../store/monitors/secrets.ts'
+import { restoreKeyAdvice } from './advice.ts'
 
 export type SecretKeys = {
   /** The id of the key that encrypts. */
@@ -80,13 +82,25 @@ function keysInFile(
   try {
     // The permissions of a configured file are not checked, because Docker makes secrets readable by all
     // users of a container.
-    if (secretKeyFile !== null) return parseSecretKeys(readFileSync(secretKeyFile, 'utf8'))
+    if (secretKeyFile !== null) return parseKeyFile(secretKeyFile, 'Put your copy of the key there')
+    requireAccess(dataDir, ['keys/secrets.key'], constants.R_OK)
     if (!existsSync(own))
       writePrivateFile(own, `${Buffer.from(runtime.randomBytes(32)).toString('base64')}\n`)
     refuseOpenFile(own)
-    return parseSecretKeys(readFileSync(own, 'utf8'))
+    return parseKeyFile(own, restoreKeyAdvice(own))
   } catch (cause) {
     const problem = `The password encryption key, ${secretKeyFile ?? own}: ${errorMessage(cause)}`
     throw new MailscoutError('KEY_UNREADABLE', problem, { cause })
+  }
+}
+
+function parseKeyFile(path: string, advice: string): [string, ...string[]] {
+  const text = readFileSync(path, 'utf8')
+  // Any long text is a key, so a file that a crash has filled with zeros would pass for a new one.
+  const isZeroed = text.includes('\0'.repeat(8))
+  try {
+    return parseSecretKeys(isZeroed ? '' : text)
+  } catch (cause) {
+    throw new Error(`it is damaged, or has a key of fewer than 32 characters. ${advice}`, { cause })
   }
 }

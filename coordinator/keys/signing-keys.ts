@@ -4,8 +4,9 @@
  * from `coordinator.crt`, and probes need certificates that were issued in advance.
  */
 import { hkdfSync } from 'node:crypto'
-import { existsSync, readFileSync } from 'node:fs'
+import { constants, existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { requireAccess } from '../../common/data-files.ts'
 import { MailscoutError } from '../../common/errors.ts'
 import { certificateValidMs } from '../../common/limits.ts'
 import { isPublicKeyX, thumbprint } from '../../common/mail/jws.ts'
@@ -13,6 +14,7 @@ import { mintCertificate } from '../../common/mail/token.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { installationName, type KeyPair, loadOrCreateKeyPair } from '../../common/wire/keys.ts'
 import { seal } from '../../common/wire/seal.ts'
+import { restoreKeyAdvice } from './advice.ts'
 
 export type CoordinatorKeys = {
   rootX: string
@@ -33,15 +35,20 @@ export type ProbeCertificate = { certificate: string; notBeforeMs: number; notAf
 const coordinatorCertificateMs = 90 * 24 * 3_600_000
 /** So that a probe whose clock is behind ours finds its certificate valid. */
 const backdateMs = 3_600_000
+const keyFiles = ['keys/coordinator.pem', 'keys/root.pem', 'keys/root.pub', 'keys/coordinator.crt']
+/** A compact JWS with a whole Ed25519 signature. */
+const certificatePattern = /^[\w-]+\.[\w-]+\.[\w-]{86}$/
 
 export function loadCoordinatorKeys(dataDir: string, runtime: Runtime): CoordinatorKeys {
   const folder = join(dataDir, 'keys')
-  const signing = loadOrCreateKeyPair(join(folder, 'coordinator.pem'))
+  // Without access, a key would look missing.
+  requireAccess(dataDir, keyFiles, constants.R_OK)
+  const load = (name: string) => loadOrCreateKeyPair(join(folder, name), restoreKeyAdvice(join(folder, name)))
+  const signing = load('coordinator.pem')
   const offline = join(folder, 'root.pub')
-  if (existsSync(offline))
-    return offlineKeys(readFileSync(offline, 'utf8').trim(), join(folder, 'coordinator.crt'), signing)
+  if (existsSync(offline)) return offlineKeys(offline, join(folder, 'coordinator.crt'), signing)
 
-  const root = loadOrCreateKeyPair(join(folder, 'root.pem'))
+  const root = load('root.pem')
   const installation = installationName(root.kid)
   return {
     rootX: root.x,
@@ -81,11 +88,12 @@ function callbackKeyOf({ privateKey }: KeyPair): Uint8Array {
   return new Uint8Array(hkdfSync('sha256', secret, '', 'mailscout callback URLs', 32))
 }
 
-function offlineKeys(rootX: string, certificatePath: string, signing: KeyPair): CoordinatorKeys {
+function offlineKeys(rootPath: string, certificatePath: string, signing: KeyPair): CoordinatorKeys {
+  const rootX = readFileSync(rootPath, 'utf8').trim()
   if (!isPublicKeyX(rootX))
     throw new MailscoutError(
       'KEY_UNREADABLE',
-      'keys/root.pub must contain the public root key (32 bytes in base64url)',
+      `${rootPath} must contain the public root key (32 bytes in base64url). ${restoreKeyAdvice(rootPath)}`,
     )
   if (!existsSync(certificatePath)) {
     throw new MailscoutError(
@@ -95,6 +103,11 @@ function offlineKeys(rootX: string, certificatePath: string, signing: KeyPair): 
     )
   }
   const certificate = readFileSync(certificatePath, 'utf8').trim()
+  if (!certificatePattern.test(certificate))
+    throw new MailscoutError(
+      'KEY_UNREADABLE',
+      `${certificatePath} is not a certificate. ${restoreKeyAdvice(certificatePath)}`,
+    )
   const rootKid = thumbprint(rootX)
   return {
     rootX,

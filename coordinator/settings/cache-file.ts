@@ -3,6 +3,7 @@
  * still alert the operator.
  */
 import { readFileSync } from 'node:fs'
+import { setAside } from '../../common/data-files.ts'
 import { writePrivateFile } from '../../common/wire/keys.ts'
 import type { SettingRow } from '../store/access/settings.ts'
 
@@ -17,7 +18,16 @@ export function readCache(path: string): SettingRow[] {
   try {
     const rows: (Omit<SettingRow, 'box'> & { box: string })[] = JSON.parse(readFileSync(path, 'utf8'))
     return rows.map((row) => ({ ...row, box: Buffer.from(row.box, 'base64') }))
-  } catch {
+  } catch (error) {
+    if (error instanceof SyntaxError) keepDamaged(path)
     return []
+  }
+}
+
+function keepDamaged(path: string): void {
+  try {
+    setAside(path)
+  } catch {
+    // The folder is read-only, or another coordinator was faster.
   }
 }

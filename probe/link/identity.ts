@@ -5,7 +5,8 @@
 import type { KeyObject } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { errorMessage, MailscoutError } from '../../common/errors.ts'
+import { inShell } from '../../common/data-files.ts'
+import { MailscoutError } from '../../common/errors.ts'
 import { publicKeyFromX, thumbprint } from '../../common/mail/jws.ts'
 import { type CertificateClaims, verifyCertificate } from '../../common/mail/token.ts'
 import {
@@ -53,10 +54,27 @@ const checkIdentityFile = checker(IdentityFile, 'IDENTITY_UNREADABLE')
 
 export type Enrolled = { probeId: string; rootX: string; returnAddress: string; certificate: string }
 
-const identityPath = (dataDir: string): string => join(dataDir, 'identity.json')
+export const identityPath = (dataDir: string): string => join(dataDir, 'identity.json')
+export const probeKeyPath = (dataDir: string): string => join(dataDir, 'keys', 'probe.pem')
 
-export const loadProbeKey = (dataDir: string): KeyPair =>
-  loadOrCreateKeyPair(join(dataDir, 'keys', 'probe.pem'))
+export const newTokenAdvice =
+  'get a new token (POST /v1/probes/ID/enrolment-token with {"reset":true}) for MAILSCOUT_ENROLMENT_TOKEN'
+
+function enrollAgainAdvice(paths: readonly string[]): string {
+  const moves = paths
+    .filter((path) => existsSync(path))
+    .map((path) => `mv ${inShell(path)} ${inShell(`${path}.damaged`)}`)
+  return `To enroll the probe again, ${newTokenAdvice}, and run:\n  ${moves.join(' && ')}`
+}
+
+/** Creates the key, unless the probe has enrolled with one. Throws KEY_UNREADABLE. */
+export function loadProbeKey(dataDir: string): KeyPair {
+  const path = probeKeyPath(dataDir)
+  const advice = enrollAgainAdvice([path, identityPath(dataDir)])
+  if (existsSync(identityPath(dataDir)) && !existsSync(path))
+    throw new MailscoutError('KEY_UNREADABLE', `${path} is missing. ${advice}`)
+  return loadOrCreateKeyPair(path, advice)
+}
 
 export const rootFromX = (x: string): Root => ({ x, kid: thumbprint(x), publicKey: publicKeyFromX(x) })
 
@@ -84,12 +102,9 @@ function readIdentityFile(path: string): Enrolled {
       certificate: file.certificate,
     }
   } catch (cause) {
-    throw new MailscoutError(
-      'IDENTITY_UNREADABLE',
-      `${path} is damaged (${errorMessage(cause)}): restore it from your backup, or delete it and ` +
-        'enroll the probe again',
-      { cause },
-    )
+    throw new MailscoutError('IDENTITY_UNREADABLE', `${path} is damaged. ${enrollAgainAdvice([path])}`, {
+      cause,
+    })
   }
 }
 

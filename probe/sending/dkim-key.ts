@@ -3,6 +3,7 @@ import { createPrivateKey, createPublicKey, generateKeyPair, hash, type KeyObjec
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { inShell } from '../../common/data-files.ts'
 import { writePrivateFile } from '../../common/wire/keys.ts'
 
 export type DkimKey = {
@@ -20,7 +21,7 @@ export async function loadDkimKey(dataDir: string, domain: string): Promise<Dkim
     const { privateKey } = await promisify(generateKeyPair)('rsa', { modulusLength: 2048 })
     writePrivateFile(path, privateKey.export({ type: 'pkcs8', format: 'pem' }).toString())
   }
-  const privateKey = createPrivateKey(readFileSync(path))
+  const privateKey = parseKey(readFileSync(path), path)
   // With more than 4096 bits the record would not fit into a health report.
   const bits = privateKey.asymmetricKeyDetails?.modulusLength ?? 0
   if (privateKey.asymmetricKeyType !== 'rsa' || bits < 1024 || bits > 4096)
@@ -32,6 +33,15 @@ export async function loadDkimKey(dataDir: string, domain: string): Promise<Dkim
   if (name.length > 253) throw new Error('the return domain is too long for the name of a DKIM record')
   const value = `v=DKIM1; k=rsa; p=${publicKey.toString('base64')}`
   return { privateKey, domain, selector, record: { name, value } }
+}
+
+function parseKey(pem: Buffer, path: string): KeyObject {
+  try {
+    return createPrivateKey(pem)
+  } catch (cause) {
+    const move = `mv ${inShell(path)} ${inShell(`${path}.damaged`)}`
+    throw new Error(`${path} is damaged. Run "${move}", restart, and publish the new DKIM record`, { cause })
+  }
 }
 
 /** `texts`: the TXT records at the key's name. With several, verifiers may use any (RFC 6376 §3.6.2.2). */

@@ -7,23 +7,21 @@ import { existsSync } from 'node:fs'
 import { chown, mkdir, readFile, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { syncFolder } from '../../../common/data-files.ts'
 import { errorMessage, MailscoutError } from '../../../common/errors.ts'
+import { restoreAdvice } from './advice.ts'
 import { type Binaries, toolEnvironment } from './binaries.ts'
 import type { Place } from './place.ts'
-
-const initdbMsMax = 120_000
+import { isVersion } from './rebuild.ts'
 
 export const unfinishedIn = (place: Place): Place => ({ ...place, data: `${place.data}.unfinished` })
 
 /** The version that made the data, and alone can read it. Undefined if there is no data. */
-export async function majorOfData({ data }: Place): Promise<number | undefined> {
-  if (!existsSync(data)) return undefined
-  const major = Number(await readFile(join(data, 'PG_VERSION'), 'utf8').catch(() => ''))
-  if (major > 0) return major
-  throw new MailscoutError(
-    'CONFIG_INVALID',
-    `${data} has no valid PG_VERSION: move it away, and restore a backup.`,
-  )
+export async function majorOfData(place: Place): Promise<number | undefined> {
+  if (!existsSync(place.data)) return undefined
+  const text = await readFile(join(place.data, 'PG_VERSION'), 'utf8').catch(() => '')
+  if (isVersion(text)) return Number(text)
+  throw new MailscoutError('CONFIG_INVALID', `${place.data} has no valid PG_VERSION. ${restoreAdvice(place)}`)
 }
 
 /** Both sort by bytes. The order of other locales changes with the C library, which breaks indexes. */
@@ -60,6 +58,7 @@ export async function switchToNext(place: Place): Promise<string | undefined> {
   for (let copy = 2; existsSync(kept); copy++) kept = `${data}.${major}-${copy}`
   if (major !== undefined) await rename(data, kept)
   await rename(`${data}.next`, data)
+  syncFolder(place.folder)
   return major === undefined ? undefined : kept
 }
 
@@ -67,7 +66,7 @@ async function initdb({ data, folder, runAs }: Place, binaries: Binaries): Promi
   await mkdir(data, { mode: 0o700 })
   if (runAs !== undefined) await chown(data, runAs.uid, runAs.gid)
   const args = ['-D', data, '-U', 'postgres', '-A', 'trust', '-E', 'UTF8', '--no-instructions']
-  const how = { cwd: '/', env: toolEnvironment, timeout: initdbMsMax, ...runAs }
+  const how = { cwd: '/', env: toolEnvironment, ...runAs }
   await promisify(execFile)(binaries.initdb, [...args, ...localeOf(binaries)], how).catch(
     (cause: unknown) => {
       const text = `The embedded database could not be created in ${folder}: ${errorMessage(cause)}`

@@ -1,7 +1,8 @@
 /**
  * The embedded database: a real PostgreSQL in DATA_DIR/postgres, started and stopped by the coordinator.
  *
- * Startup: choose a folder → lock → stop an orphaned server → find binaries → initdb (first start) → start.
+ * Startup: choose a folder → lock → stop an orphaned server → repair → find binaries → initdb (first start)
+ * → start.
  *
  * For the alternatives, see docs/decisions/0002-embedded-postgresql.md.
  */
@@ -13,9 +14,12 @@ import type { Logger } from '../../../common/log.ts'
 import type { Runtime } from '../../../common/runtime.ts'
 import { type Available, type Binaries, chooseBinaries, findBinaries } from './binaries.ts'
 import { createCluster, majorOfData, switchToNext, unfinishedIn } from './cluster.ts'
-import { stopOrphan } from './leftovers.ts'
+import { fatalErrorOf } from './failures.ts'
+import { refuseUnseenServer, releaseLockFiles, stopOrphan } from './leftovers.ts'
+import { restoreOwners } from './owners.ts'
 import { takeOwnership } from './ownership.ts'
 import { choosePlace, type Place } from './place.ts'
+import { rebuildFiles } from './rebuild.ts'
 import { type ServerExit, type ServerSettings, startServer } from './server.ts'
 
 export type EmbeddedPostgres = {
@@ -29,6 +33,10 @@ export type EmbeddedPostgres = {
   /** The data folder, which is not always under DATA_DIR (see place.ts). */
   readonly folder: string
   readonly pid: number
+  /** True if this start has created it. */
+  readonly isNew: boolean
+  /** Returns the error with which a start should end after `error`, or undefined if it is worth repeating. */
+  fatalErrorOf(error: unknown): unknown
   /** Shuts the server down, within 15 s. Safe to call twice. */
   stop(): Promise<void>
 }
@@ -76,6 +84,8 @@ export async function startEmbeddedPostgres(options: EmbeddedOptions): Promise<E
       connection: connectionAt(place.sockets),
       folder: place.folder,
       pid: server.pid,
+      isNew: major === undefined,
+      fatalErrorOf: (error) => fatalErrorOf(error, server.crashLoop(), place),
       stop: () => {
         stopping ??= stop()
         return stopping
@@ -90,6 +100,7 @@ export async function startEmbeddedPostgres(options: EmbeddedOptions): Promise<E
 /** The connection details of the server that a running coordinator has started. */
 export async function runningConnection(options: EmbeddedOptions): Promise<EmbeddedPostgres['connection']> {
   const place = await choosePlace(options)
+  if (!place.socketsAreTemporary) return connectionAt(place.sockets)
   await removeSockets(place)
   // The fifth line names the folder of the socket.
   const lines = (await readFile(join(place.data, 'postmaster.pid'), 'utf8').catch(() => '')).split('\n')
@@ -102,13 +113,17 @@ async function removeSockets(place: Place): Promise<void> {
   if (place.socketsAreTemporary) await rm(place.sockets, { recursive: true, force: true })
 }
 
-/** Takes the folder, and clears up after a process that was killed. `major` is that of the data, if any. */
+/** Takes the folder, and clears up after a kill, a power cut or a copy. `major` is that of any data. */
 export async function lockPlace(options: EmbeddedOptions) {
   const place = await choosePlace(options)
   const releaseOwnership = await takeOwnership(place)
   const release = () => removeSockets(place).then(releaseOwnership)
   try {
     for (const one of [place, unfinishedIn(place)]) await stopOrphan(one, options.runtime, options.logger)
+    await refuseUnseenServer(place)
+    await restoreOwners(place, options.logger)
+    await releaseLockFiles(place, options.logger)
+    rebuildFiles(place, options.logger)
     await switchToNext(place)
     return { place, release, available: await findBinaries(place, options), major: await majorOfData(place) }
   } catch (error) {

@@ -6,9 +6,11 @@
  * are stored under /var/lib/mailscout instead, and a file in DATA_DIR says where.
  */
 import { execFile } from 'node:child_process'
-import { chown, mkdir, mkdtemp, readFile, realpath, stat, writeFile } from 'node:fs/promises'
-import { join, resolve } from 'node:path'
+import { constants, existsSync } from 'node:fs'
+import { chown, mkdir, mkdtemp, readFile, realpath, stat } from 'node:fs/promises'
+import { dirname, isAbsolute, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
+import { inShell, requireAccess, writeDurably } from '../../../common/data-files.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/log.ts'
 import type { Runtime } from '../../../common/runtime.ts'
@@ -19,7 +21,9 @@ const run = promisify(execFile)
 export type RunAs = { readonly uid: number; readonly gid: number } | undefined
 
 export type Place = {
-  /** The root folder of this database, mode 0700. */
+  /** DATA_DIR/postgres. */
+  readonly home: string
+  /** The root folder of this database, mode 0700. It is `home`, unless a file there points elsewhere. */
   readonly folder: string
   readonly data: string
   readonly sockets: string
@@ -44,12 +48,15 @@ export async function choosePlace(options: {
 }): Promise<Place> {
   await mkdir(options.dataDir, { recursive: true })
   const home = join(await realpath(resolve(options.dataDir)), 'postgres')
+  const access = constants.R_OK | constants.W_OK
+  requireAccess(dirname(home), existsSync(home) ? ['postgres', `postgres/${pointerName}`] : ['.'], access)
   await mkdir(home, { recursive: true, mode: 0o700 })
-  const folder = isRoot() ? await folderForRoot(home, options) : home
+  const folder = (await followPointer(home)) ?? (isRoot() ? await folderForRoot(home, options) : home)
+  if (folder !== home) requireAccess(folder, ['.'], access)
+  requireAccess(dirname(home), ['postgres/lock', 'postgres/sockets', 'postgres/data'], access)
   const data = join(folder, 'data')
   const runAs = await userFor(data)
-  if (runAs === undefined) await refuseForeignData(data)
-  return { folder, data, runAs, ...(await socketFolder(folder, runAs)) }
+  return { home, folder, data, runAs, ...(await socketFolder(folder, runAs)) }
 }
 
 /** The folder that `choosePlace` has chosen, without changing anything. */
@@ -81,24 +88,10 @@ async function serviceUser(): Promise<RunAs> {
   return { uid: Number(entry[2]), gid: Number(entry[3]) }
 }
 
-async function refuseForeignData(data: string): Promise<void> {
-  const existing = await stat(data).catch(() => undefined)
-  if (existing === undefined || existing.uid === process.getuid?.()) return
-  throw new MailscoutError(
-    'CONFIG_INVALID',
-    `${data} belongs to the user with id ${existing.uid}: ` +
-      'run Mailscout as that user, or set DATA_DIR to another folder.',
-  )
-}
-
 async function folderForRoot(
   home: string,
   { logger, runtime }: { logger: Logger; runtime: Runtime },
 ): Promise<string> {
-  const pointer = join(home, pointerName)
-  const elsewhere = await readFile(pointer, 'utf8').catch(() => undefined)
-  if (elsewhere !== undefined) return existingElsewhere(elsewhere.trim(), pointer)
-
   const user = await userFor(join(home, 'data'))
   if (user !== undefined) await chown(home, user.uid, user.gid)
   if (await canEnter(home, user)) return home
@@ -107,7 +100,8 @@ async function folderForRoot(
   if (await stat(join(home, 'data')).catch(() => undefined)) {
     throw new MailscoutError(
       'CONFIG_INVALID',
-      `There is a database in ${home}, but ${reason}: fix the permissions, or move DATA_DIR.`,
+      `There is a database in ${home}, but ${reason}. Move DATA_DIR, or run: ` +
+        `chmod o+x ${(await closedAbove(home, user)).map(inShell).join(' ')}`,
     )
   }
   const folder = join(sharedFolder, `postgres-${Buffer.from(runtime.randomBytes(6)).toString('hex')}`)
@@ -120,7 +114,8 @@ async function folderForRoot(
       `Neither ${home} nor ${folder} can be used: ${reason}. Set DATA_DIR to a directory it can access.`,
     )
   }
-  await writeFile(pointer, `${folder}\n`)
+  const pointer = join(home, pointerName)
+  writeDurably(pointer, `${folder}\n`, user)
   logger.warn(
     { folder, pointer },
     `the embedded database is in ${folder}, because ${reason}; the path is recorded in ${pointer}`,
@@ -128,13 +123,33 @@ async function folderForRoot(
   return folder
 }
 
-async function existingElsewhere(folder: string, pointer: string): Promise<string> {
-  if (await stat(folder).catch(() => undefined)) return folder
+/** Undefined if there is no pointer. Starting with an empty database would be worse than not starting. */
+async function followPointer(home: string): Promise<string | undefined> {
+  const pointer = join(home, pointerName)
+  if (!existsSync(pointer)) return undefined
+  const folder = (await readFile(pointer, 'utf8')).trim()
+  // A truncated path may name a folder above the right one.
+  const isOurs = /\/postgres-[0-9a-f]{12}$/.test(folder) || existsSync(join(folder, 'data/global'))
+  if (!isAbsolute(folder) || !isOurs)
+    throw new MailscoutError(
+      'CONFIG_INVALID',
+      `${pointer} is damaged. It must name the database's folder, which is one of ` +
+        `${sharedFolder}/postgres-*. Run: echo FOLDER > ${inShell(pointer)}`,
+    )
+  if (existsSync(folder)) return folder
   throw new MailscoutError(
     'CONFIG_INVALID',
-    `${pointer} points to a database in ${folder}, which no longer exists: restore it, or remove the ` +
-      'file to start empty.',
+    `${pointer} points to a database in ${folder}, which no longer exists. After a move, copy that folder ` +
+      `too. To start empty or to restore a backup, first run: rm ${inShell(pointer)}`,
   )
+}
+
+/** The folders above `path` that other users may not enter. */
+async function closedAbove(path: string, runAs: RunAs): Promise<string[]> {
+  const parent = dirname(path)
+  if (parent === path || (await canEnter(parent, runAs))) return []
+  const isClosed = ((await stat(parent)).mode & 0o001) === 0
+  return [...(await closedAbove(parent, runAs)), ...(isClosed ? [parent] : [])]
 }
 
 /** Tests by trying, because the mode alone is not enough (ACLs, mounts). */

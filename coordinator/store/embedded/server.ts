@@ -6,9 +6,11 @@ import { createInterface } from 'node:readline'
 import { MailscoutError } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/log.ts'
 import { type Runtime, sleep } from '../../../common/runtime.ts'
+import { adviceFor } from './advice.ts'
 import { type Binaries, toolEnvironment } from './binaries.ts'
-import { fastStopMs, immediateStopMs } from './leftovers.ts'
+import { fastStopMs } from './leftovers.ts'
 import type { Place } from './place.ts'
+import { waitingFor } from './waiting.ts'
 
 export type ServerSettings = Readonly<Record<string, string>>
 
@@ -18,37 +20,37 @@ export type Server = {
   readonly pid: number
   /** Resolves when the process has ended, for whatever reason. */
   readonly exited: Promise<ServerExit>
+  /** If it has crashed and restarted itself several times: its log before the latest restart. */
+  crashLoop(): string | undefined
   stop(): Promise<void>
 }
 
 type Start = { binaries: Binaries; place: Place; settings: ServerSettings; logger: Logger; runtime: Runtime }
 
-/** Crash recovery replays the WAL since the last checkpoint, which takes a few minutes at most. */
-const startMsMax = 5 * 60_000
-/** If the postmaster was killed, its processes end within a second or two. A new one must wait for that. */
-const leftoverMsMax = 15_000
+const immediateStopMs = 5_000
 const lastOutputLinesMax = 20
+const restartLine = 'LOG:  all server processes terminated; reinitializing'
+const crashesInLoop = 3
 
 /** Resolves when the server accepts connections. Throws DATABASE_UNAVAILABLE with its last log lines. */
 export async function startServer(start: Start): Promise<Server> {
-  const { runtime } = start
-  const startedMs = runtime.monotonicMs()
+  const { place, runtime, logger } = start
+  const pause = waitingFor('the processes of a killed database server to end', runtime, logger)
   for (;;) {
     const server = launch(start)
-    const exit = await readyOrExit(server, start, startedMs + startMsMax)
+    const exit = await readyOrExit(server, start)
     if (exit === undefined) return server
-    if (!isLeftover(exit.lastOutput) || runtime.monotonicMs() - startedMs > leftoverMsMax) {
-      throw new MailscoutError(
-        'DATABASE_UNAVAILABLE',
-        `The embedded PostgreSQL in ${start.place.folder} did not start:\n${exit.lastOutput}`,
-      )
+    if (!isLeftover(exit.lastOutput)) {
+      const failure = `The embedded PostgreSQL in ${place.folder} did not start:\n${exit.lastOutput}`
+      const advice = adviceFor(exit.lastOutput, place)
+      throw new MailscoutError('DATABASE_UNAVAILABLE', `${failure}\n${advice}`.trimEnd())
     }
-    await sleep(runtime, 250)
+    await Promise.all([pause(), sleep(runtime, 1000)])
   }
 }
 
-const isLeftover = (output: string) =>
-  /lock file .* already exists|shared memory block .* still in use/.test(output)
+/** If the postmaster was killed, its processes usually end within a second or two. */
+const isLeftover = (output: string) => /shared memory block .* still in use/.test(output)
 
 function launch({ binaries, place, settings, logger, runtime }: Start): Server {
   const child = spawn(binaries.postgres, ['-D', place.data, ...settingArguments(place, settings)], {
@@ -63,9 +65,14 @@ function launch({ binaries, place, settings, logger, runtime }: Start): Server {
   const exited = new Promise<ServerExit>((resolve) => {
     // Use `close` rather than `exit`, because by then the last output has been read.
     child.once('error', (error) => resolve({ code: null, signal: null, lastOutput: error.message }))
-    child.once('close', (code, signal) => resolve({ code, signal, lastOutput: output.join('\n') }))
+    child.once('close', (code, signal) => resolve({ code, signal, lastOutput: output.last.join('\n') }))
   })
-  return { pid: child.pid ?? 0, exited, stop: () => stop(child, exited, runtime, logger) }
+  return {
+    pid: child.pid ?? 0,
+    exited,
+    crashLoop: () => output.crashLoop,
+    stop: () => stop(child, exited, runtime, logger),
+  }
 }
 
 function settingArguments(place: Place, settings: ServerSettings): string[] {
@@ -84,12 +91,16 @@ function settingArguments(place: Place, settings: ServerSettings): string[] {
   return Object.entries(all).flatMap(([name, value]) => ['-c', `${name}=${value}`])
 }
 
-function collectOutput(child: ChildProcess, logger: Logger): string[] {
-  const output: string[] = []
+type Output = { last: string[]; crashLoop?: string }
+
+function collectOutput(child: ChildProcess, logger: Logger): Output {
+  const output: Output = { last: [] }
   if (child.stderr === null) return output
+  let crashes = 0
   createInterface({ input: child.stderr }).on('line', (line) => {
-    output.push(line)
-    if (output.length > lastOutputLinesMax) output.shift()
+    output.last.push(line)
+    if (output.last.length > lastOutputLinesMax) output.last.shift()
+    if (line === restartLine && ++crashes >= crashesInLoop) output.crashLoop = output.last.join('\n')
     logger[logLevel(line)]({ source: 'postgres' }, line)
   })
   return output
@@ -104,23 +115,16 @@ function logLevel(line: string): 'error' | 'warn' | 'debug' {
 /** Returns undefined once the server is ready, or its exit if it ends first. */
 async function readyOrExit(
   server: Server,
-  { place, runtime }: Start,
-  deadlineMs: number,
+  { place, runtime, logger }: Start,
 ): Promise<ServerExit | undefined> {
+  const pause = waitingFor('the database to start, which takes longer after a crash', runtime, logger)
   let exit: ServerExit | undefined
-  const watched = server.exited.then((seen) => {
+  void server.exited.then((seen) => {
     exit = seen
   })
   while (exit === undefined) {
     if (await isReady(place, server.pid)) return undefined
-    if (runtime.monotonicMs() > deadlineMs) {
-      await server.stop()
-      return {
-        ...(await server.exited),
-        lastOutput: `it was not ready within ${startMsMax / 60_000} minutes`,
-      }
-    }
-    await Promise.race([sleep(runtime, 10), watched])
+    await pause()
   }
   return exit
 }

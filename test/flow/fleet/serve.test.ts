@@ -46,6 +46,7 @@ afterAll(async () => {
 
 test('prints a link that outlasts a restart and signs in once, and neither a key nor JSON', async () => {
   const first = served.output()
+  expect(first).not.toContain(' warn ')
   await served.stop()
   served = await startServe(settings)
   expect(served.output()).not.toMatch(/msk_|\{"/)

@@ -89,7 +89,7 @@ describe('DKIM for test messages', () => {
     writePrivateFile(join(other.path, 'keys/dkim.pem'), 'damaged')
     const { sending, lines } = await start({ DATA_DIR: other.path })
     expect([sending.report().dkim, await sending.sign(message)]).toEqual([null, message])
-    expect(lines[0]?.msg).toContain('cannot be signed')
+    expect(lines[0]?.msg).toMatch(/cannot be signed.*dkim\.pem is damaged\. Run "mv /)
     expect(readFileSync(join(other.path, 'keys/dkim.pem'), 'utf8')).toBe('damaged')
   })
 

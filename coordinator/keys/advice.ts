@@ -1,0 +1,10 @@
+import { basename } from 'node:path'
+import { inShell } from '../../common/data-files.ts'
+
+const scratch = '/var/tmp/mailscout-keys'
+
+/** The backup goes into a folder of its own, so that the database keeps all that has happened since. */
+export const restoreKeyAdvice = (path: string): string =>
+  'Copy it from another coordinator, or take it from a backup:\n' +
+  `  DATABASE_URL= DATA_DIR=${scratch} mailscout restore FILE && ` +
+  `cp ${scratch}/keys/${basename(path)} ${inShell(path)} && rm -r ${scratch}`

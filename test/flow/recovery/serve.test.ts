@@ -1,0 +1,122 @@
+/** `mailscout serve` as a whole, after a power cut or a move. Each test gets a copy of one installation. */
+import { execFileSync, spawnSync } from 'node:child_process'
+import { existsSync, globSync, readFileSync, rmSync } from 'node:fs'
+import { delimiter, dirname, join } from 'node:path'
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
+import { builtInProbeId } from '../../../coordinator/core/operations/built-in.ts'
+import { commandIn, damages, openFolder } from '../../support/damage.ts'
+import { type Served, startServe } from '../../support/served.ts'
+
+const checkout = join(import.meta.dirname, '../../..')
+const folder = openFolder()
+const original = join(folder, 'original')
+const backup = join(folder, 'backup')
+let copies = 0
+
+function copy(how = '-a'): string {
+  const dataDir = join(folder, `copy-${++copies}`)
+  execFileSync('cp', [how, original, dataDir])
+  return dataDir
+}
+
+async function start(DATA_DIR: string): Promise<Served> {
+  const served = await startServe({ DATA_DIR, MAILSCOUT_BACKUP_KEEP: '0' })
+  onTestFinished(async () => void (await served.stop()))
+  return served
+}
+
+async function expectWorking(served: Served): Promise<void> {
+  await served.signIn(await served.command('sign-in'))
+  const get = async (path: string) => (await served.ask('GET', `/v1${path}`)).body
+  await vi.waitFor(
+    async () => {
+      expect((await get('/settings')).built_in_probe.state).toBe('running')
+      expect((await get(`/probes/${builtInProbeId}`)).state).toBe('connected')
+    },
+    { timeout: 30_000, interval: 100 },
+  )
+}
+
+async function failureOf(dataDir: string): Promise<string> {
+  const message = await start(dataDir).then(String, (error: Error) => error.message)
+  expect(message).not.toMatch(/^\s+at /m)
+  return message
+}
+
+/** Runs the command that a message suggests. */
+function follow(message: string, DATA_DIR: string): void {
+  const command = commandIn(message)
+    .replace('FILE', `'${backup}'`)
+    .replace('mailscout restore', `node '${checkout}/bin/cli.ts' restore`)
+    .replaceAll(/\/var\/tmp\/mailscout-keys/g, `'${folder}/keys'`)
+  const PATH = dirname(process.execPath) + delimiter + process.env.PATH
+  execFileSync('sh', ['-c', command], { env: { PATH, DATA_DIR } })
+}
+
+beforeAll(async () => {
+  const served = await startServe({ DATA_DIR: original, MAILSCOUT_BACKUP_KEEP: '0' })
+  try {
+    await expectWorking(served)
+    // A stored setting makes it write its cache file.
+    await served.ask('PATCH', '/v1/settings', { destination_networks: ['127.0.0.1'] })
+    await served.command('backup', backup)
+  } finally {
+    await served.stop()
+  }
+}, 120_000)
+afterAll(() => rmSync(folder, { recursive: true }))
+
+test('comes back from `cp -r` with every file zeroed that can be rebuilt, and keeps those files', async () => {
+  const dataDir = copy('-r')
+  const kept = ['settings-cache.json', 'probe/probe.sqlite', 'probe/identity.json', 'probe/keys/probe.pem']
+  for (const name of [...kept, 'probe/probe.lock', ...globSync('outage-*', { cwd: dataDir })])
+    damages.zeroed(join(dataDir, name))
+  const served = await start(dataDir)
+  await expectWorking(served)
+  for (const name of kept) expect(existsSync(join(dataDir, `${name}.damaged`)), name).toBe(true)
+  expect(served.output()).toContain('probe.pem.damaged')
+})
+
+test('the command for a damaged key takes it from a backup', async () => {
+  const dataDir = copy()
+  damages.truncated(join(dataDir, 'keys/root.pem'))
+  follow(await failureOf(dataDir), dataDir)
+  expect(readFileSync(join(dataDir, 'keys/root.pem'))).toEqual(readFileSync(join(original, 'keys/root.pem')))
+})
+
+test('the command for a database that starts but is damaged restores a backup', async () => {
+  const dataDir = copy()
+  damages.zeroed(join(dataDir, 'postgres/data/base/5/pg_filenode.map'))
+  follow(await failureOf(dataDir), dataDir)
+  await expectWorking(await start(dataDir))
+})
+
+test('a database that crashes on each connection is not waited for', async () => {
+  const dataDir = copy()
+  damages.empty(join(dataDir, 'postgres/data/global/pg_filenode.map'))
+  expect(await failureOf(dataDir)).toContain('mailscout restore FILE')
+})
+
+test('a missing database is not replaced silently', async () => {
+  const dataDir = copy()
+  rmSync(join(dataDir, 'postgres/data'), { recursive: true })
+  expect((await start(dataDir)).output()).toContain('an empty one was created')
+})
+
+const nobody = { uid: 65_534, gid: 65_534 }
+const canBeNobody =
+  process.getuid?.() === 0 &&
+  spawnSync(process.execPath, [join(checkout, 'bin/cli.ts'), '--version'], nobody).status === 0
+
+test.runIf(canBeNobody).each(['.', 'postgres', 'postgres/data/global/pg_control'])(
+  "the service's user is told how to take over %s from root",
+  (name) => {
+    const DATA_DIR = copy()
+    execFileSync('chown', ['-R', '65534:65534', DATA_DIR])
+    execFileSync('chown', ['-R', '0:0', join(DATA_DIR, name)])
+    const env = { DATA_DIR, HOST: '127.0.0.1', MAILSCOUT_NTP: 'off', MAILSCOUT_DNS: '127.0.0.1:1' }
+    const how = { ...nobody, env, encoding: 'utf8', timeout: 50_000 } as const
+    const { stderr } = spawnSync(process.execPath, [join(checkout, 'bin/serve.ts')], how)
+    expect(commandIn(stderr)).toBe(`sudo chown -R nobody '${DATA_DIR}'`)
+  },
+)
