@@ -78,9 +78,11 @@ describe.skipIf(chromiumPath === undefined || !hasNginx)('behind a proxy with it
     await signedIn(page)
   })
 
-  test('a wall display has both logins in its URL', async () => {
+  test('a wall display has both logins in its URL, also below a path', async () => {
+    const below = `location /scout/ { proxy_pass ${upstream}/; } location = /session { return 404; }`
+    const url = await startNginx(upstream, basicLogin + below)
     const page = await newPage()
-    await page.goto(`${withLogin(await startNginx(upstream, basicLogin))}/#key=${api.operatorKey}`)
+    await page.goto(`${withLogin(url)}/scout/#key=${api.operatorKey}`)
     await signedIn(page)
   })
 
