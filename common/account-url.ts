@@ -5,6 +5,7 @@
 
 import { readFileSync } from 'node:fs'
 import type { TlsChoices } from './dialogue/tls-options.ts'
+import { isSystemError, plainMessage } from './host/failure.ts'
 import type { OAuthClient } from './oauth.ts'
 import { google, oauthPreset } from './oauth-presets.ts'
 import { readCertificates } from './pem.ts'
@@ -47,8 +48,9 @@ export function tlsChoicesOf({ ca_file, legacy_tls = 'false' }: AccountOptions):
 function readCaFile(path: string): string {
   try {
     return readCertificates(readFileSync(path))
-  } catch {
-    throw new Error(`has ca_file=${path}, which is not a certificate file that this user can read`)
+  } catch (error) {
+    const why = isSystemError(error) ? `. ${plainMessage(error)}` : ''
+    throw new Error(`has ca_file=${path}, which is not a certificate file that this user can read${why}`)
   }
 }
 

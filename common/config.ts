@@ -3,7 +3,8 @@
  * reported together. Secrets have no default.
  */
 import { isIP } from 'node:net'
-import { errorMessage, MailscoutError } from './errors.ts'
+import { MailscoutError } from './errors.ts'
+import { isSystemError, plainMessage } from './host/failure.ts'
 import { readServer, unquoted } from './typed.ts'
 
 export type Environment = Readonly<Record<string, string | undefined>>
@@ -60,7 +61,7 @@ export class SettingsReader {
     try {
       return parse(value)
     } catch (error) {
-      this.addError(name, errorMessage(error))
+      this.addError(name, `${isSystemError(error) ? 'is unusable. ' : ''}${plainMessage(error)}`)
       return fallback
     }
   }

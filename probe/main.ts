@@ -1,5 +1,7 @@
 /** `npm run probe`: reads the settings and starts; stops on SIGTERM, SIGINT or an unexpected error. */
 import { errorMessage, isMailscoutError } from '../common/errors.ts'
+import { describeFailure, isBug } from '../common/host/failure.ts'
+import { requireWritable } from '../common/host/folders.ts'
 import { createLogger, type Logger } from '../common/log.ts'
 import { systemRuntime } from '../common/runtime.ts'
 import { unreadSettings, unreadText } from '../common/setting-names.ts'
@@ -26,10 +28,10 @@ function fail(error: unknown): void {
   if (stopping.signal.aborted && error === stopping.signal.reason) process.exit(0)
   const coded = isMailscoutError(error)
   logger?.fatal(
-    { code: coded ? error.code : undefined, err: coded ? undefined : error },
+    { code: coded ? error.code : undefined, err: isBug(error) ? error : undefined },
     `the probe is exiting: ${errorMessage(error)}`,
   )
-  console.error(coded ? `${error.code}: ${error.message}` : error)
+  console.error(describeFailure(error))
   process.exit(1)
 }
 
@@ -43,6 +45,7 @@ try {
   logger = createLogger('probe', config.logLevel)
   for (const setting of unreadSettings(process.env)) logger.warn(unreadText(setting))
   for (const warning of config.proxies.warnings) logger.warn(warning)
+  requireWritable(config.dataDir, 'data')
   running = await startProbe({ config, runtime: systemRuntime, logger, signal: stopping.signal })
 } catch (error) {
   fail(error)

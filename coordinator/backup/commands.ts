@@ -1,6 +1,6 @@
 /** The commands that transfer the database and keys in one file. */
 
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs'
+import { existsSync, lchownSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { isoTime } from '../../common/durations.ts'
@@ -163,4 +163,8 @@ function putKeys({ config, runtime, write }: BackupOptions, keys: Backup['keys']
     write(`The existing keys were moved to ${aside}.\n`)
   }
   for (const [name, text] of Object.entries(keys)) writePrivateFile(join(folder, basename(name)), text)
+  // Root restores for the service's user, who must be able to read them.
+  if (process.getuid?.() !== 0) return
+  const { uid, gid } = statSync(config.dataDir)
+  for (const name of [...readdirSync(folder), '.']) lchownSync(join(folder, name), uid, gid)
 }

@@ -3,12 +3,14 @@
  * and memory use do not affect alerting.
  */
 import { execFile } from 'node:child_process'
-import { mkdirSync, readdirSync, rmSync, statfsSync, statSync } from 'node:fs'
+import { readdirSync, rmSync, statfsSync, statSync } from 'node:fs'
 import { constants, getPriority, setPriority } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { hourMs } from '../../common/durations.ts'
 import { errorMessage } from '../../common/errors.ts'
+import { markExpendable } from '../../common/host/expendable.ts'
+import { FolderError, requireWritable } from '../../common/host/folders.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import {
@@ -29,6 +31,7 @@ const program = join(import.meta.dirname, '../main.ts')
 const backupMsMax = 6 * hourMs
 
 function lowerPriority(pid: number): void {
+  markExpendable(pid)
   try {
     setPriority(pid, Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL))
   } catch {
@@ -49,6 +52,13 @@ export class DailyBackup {
   }
 
   start(): Stop {
+    // Whoever has just changed the folder should not wait for the first backup to learn that it is unusable.
+    try {
+      requireWritable(this.status.folder, 'backups')
+      this.#list()
+    } catch (error) {
+      this.#noteProblem(error)
+    }
     const stop = repeat(this.#options, 'daily backup', hourMs, () => this.makeIfDue())
     return () => {
       this.#stopping.abort()
@@ -58,17 +68,23 @@ export class DailyBackup {
 
   async makeIfDue(): Promise<void> {
     try {
-      mkdirSync(this.status.folder, { recursive: true, mode: 0o700 })
+      requireWritable(this.status.folder, 'backups')
       this.#remove(leftovers(this.#list()))
       const name = dueBackup(this.#list(), this.#options.runtime.wallMs())
       if (name !== null) await this.#make(name)
       this.status.problem = null
     } catch (error) {
-      this.status.problem = errorMessage(error).replace(/\.$/, '')
+      this.#noteProblem(error)
       throw error
     } finally {
       this.status.was_tried = true
     }
+  }
+
+  #noteProblem(error: unknown): void {
+    const isFolder = error instanceof FolderError
+    this.status.problem = isFolder ? error.reason : errorMessage(error).replace(/\.$/, '')
+    this.status.commands = isFolder ? error.commands : []
   }
 
   async #make(name: string): Promise<void> {

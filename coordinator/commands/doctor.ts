@@ -112,8 +112,9 @@ async function readiness(url: string, config: CoordinatorConfig, runtime: Runtim
       ),
     ]
   const { items } = (await answer.json()) as Readiness
-  return items.map(({ status, suggestion, title, finding, steps }) => ({
-    kind: suggestion ? 'note' : kinds[status],
+  return items.map(({ id, status, suggestion, title, finding, steps }) => ({
+    // Failing backups do not affect alerting, but are a fault of this host.
+    kind: suggestion ? 'note' : kinds[id === 'backups' && status !== 'ok' ? 'failing' : status],
     found: `${title}: ${finding}`,
     ...((status !== 'ok' || suggestion) &&
       steps.length > 0 && {

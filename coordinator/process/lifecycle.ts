@@ -1,7 +1,8 @@
 /** The lifecycle of a coordinator process: signals, unexpected errors and the exit status. */
-import { mkdirSync } from 'node:fs'
 import { setFlagsFromString } from 'node:v8'
-import { errorMessage, isMailscoutError } from '../../common/errors.ts'
+import { errorMessage } from '../../common/errors.ts'
+import { describeFailure } from '../../common/host/failure.ts'
+import { requireWritable } from '../../common/host/folders.ts'
 import type { Logger } from '../../common/log.ts'
 import { systemRuntime } from '../../common/runtime.ts'
 import { unreadText } from '../../common/setting-names.ts'
@@ -35,7 +36,7 @@ export async function runProcess(
   }
 
   function fail(error: unknown): void {
-    console.error(isMailscoutError(error) ? `${error.code}: ${error.message}` : error)
+    console.error(describeFailure(error))
     void end(1)
   }
 
@@ -44,7 +45,7 @@ export async function runProcess(
     for (const setting of config.unread) logger.warn(unreadText(setting))
     for (const warning of config.network.proxies.warnings) logger.warn(warning)
     // World-readable, because the embedded PostgreSQL runs as another user. The keys have their own folder.
-    mkdirSync(config.dataDir, { recursive: true, mode: 0o755 })
+    if (!isCommand) requireWritable(config.dataDir, 'data', 0o755)
     return {
       config,
       logger,

@@ -1,5 +1,6 @@
 /** The entry point of a worker process. It runs one task at a time, on its own database connections. */
 import { errorMessage } from '../../common/errors.ts'
+import { markExpendable } from '../../common/host/expendable.ts'
 import { readProxies } from '../../common/http/proxies.ts'
 import { createLogger } from '../../common/log.ts'
 import { systemRuntime as runtime } from '../../common/runtime.ts'
@@ -12,6 +13,7 @@ import { isUnhandledDriverError } from '../store/db/errors.ts'
 import { openForTasks } from '../store/db/task-database.ts'
 import type { ResultMessage, TaskMessage } from './messages.ts'
 
+markExpendable(process.pid)
 // Exit if the coordinator is gone, because the result could not be delivered.
 process.on('disconnect', () => process.exit(0))
 // Ctrl-C reaches all processes of the terminal. Ignore it, because the coordinator stops this one.

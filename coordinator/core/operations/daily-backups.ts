@@ -7,6 +7,8 @@ export type DailyBackups = {
   folder: string
   newest: string | null
   problem: string | null
+  /** The shell commands that remove that problem, if they are known. */
+  commands?: readonly string[]
   was_tried: boolean
 }
 

@@ -7,6 +7,7 @@ import { chmod, readdir, readFile, rename, stat, unlink, writeFile } from 'node:
 import { dirname, join } from 'node:path'
 import { Type } from 'typebox'
 import { errorMessage, MailscoutError } from '../../../../common/errors.ts'
+import { requireWritable } from '../../../../common/host/folders.ts'
 import { type Runtime, sleep } from '../../../../common/runtime.ts'
 import { gatewayMsMax } from '../../http/exchange.ts'
 import type { Acceptance } from '../../http/verdict.ts'
@@ -63,6 +64,7 @@ export function messageFile({ to, text }: Pick<Sms, 'to' | 'text'>): Buffer {
 async function handOver(file: string, message: Buffer): Promise<void> {
   const unfinished = `${file}.LOCK`
   try {
+    requireWritable(dirname(file), 'spool')
     await writeFile(unfinished, message, { flag: 'wx' })
     // smsd writes into the file, and may run as another user of the folder's group.
     await chmod(unfinished, 0o660)

@@ -1,0 +1,93 @@
+/** Why Mailscout cannot write to a folder that it was given, and the commands that allow it. */
+import { accessSync, constants, mkdirSync, statSync } from 'node:fs'
+import { MailscoutError } from '../errors.ts'
+import { isSystemError, plainMessage } from './failure.ts'
+import { type Restriction, readSandbox, restrictionOn } from './sandbox.ts'
+import { shellWord } from './shell.ts'
+import { userName } from './user.ts'
+
+/** Mailscout owns `data` with its contents, and `backups` itself. A `spool` is another program's. */
+export type FolderUse = 'data' | 'backups' | 'spool'
+
+export class FolderError extends MailscoutError {
+  readonly reason: string
+  readonly commands: readonly string[]
+
+  constructor(reason: string, commands: readonly string[]) {
+    // With `&&`, they also work from a log that puts them on one line.
+    const repair = commands.length === 0 ? '' : ` To allow it, run:\n\n  ${commands.join(' &&\n  ')}\n`
+    super('CONFIG_INVALID', `${reason}.${repair}`)
+    this.reason = reason
+    this.commands = commands
+  }
+}
+
+/** Creates the folder with `mode`, unless it is a spool. Throws a FolderError if it cannot be written to. */
+export function requireWritable(folder: string, use: FolderUse, mode = 0o700): void {
+  const sandbox = readSandbox()
+  const restriction = restrictionOn(sandbox, folder)
+  try {
+    if (restriction === null) {
+      if (use !== 'spool') mkdirSync(folder, { recursive: true, mode })
+      accessSync(folder, constants.W_OK | constants.X_OK)
+      return
+    }
+  } catch (error) {
+    if (!isSystemError(error, 'EACCES')) throw new FolderError(plainMessage(error).replace(/\.$/, ''), [])
+  }
+  const user = userName()
+  throw explain({ folder, use, user, unit: sandbox.unit, restriction, isOurs: isOurs(folder) })
+}
+
+export type Refusal = {
+  folder: string
+  use: FolderUse
+  user: string
+  unit: string | null
+  /** Null: the folder's permissions are the only obstacle. */
+  restriction: Restriction | null
+  isOurs: boolean
+}
+
+export function explain(refusal: Refusal): FolderError {
+  const { folder, user, unit, restriction } = refusal
+  const reasons = {
+    'read-only': `${folder} is read-only in the sandbox of ${unit}`,
+    hidden: `${folder} is hidden by the sandbox of ${unit}`,
+    temporary: `${folder} is temporary in the sandbox of ${unit}, and deleted when that stops`,
+  }
+  const reason = restriction === null ? `The user ${user} may not write to ${folder}` : reasons[restriction]
+  const restart = unit === null ? [] : ['sudo systemctl daemon-reload', `sudo systemctl restart ${unit}`]
+  return new FolderError(reason, [...permissionCommands(refusal), ...dropInCommands(refusal), ...restart])
+}
+
+function permissionCommands({ folder, use, user, isOurs }: Refusal): string[] {
+  const path = shellWord(folder)
+  if (use === 'spool') return [`sudo usermod -aG "$(stat -c %G ${path})" ${user}`]
+  if (isOurs) return []
+  return [`sudo mkdir -p ${path}`, `sudo chown ${use === 'data' ? '-R ' : ''}${user} ${path}`]
+}
+
+function dropInCommands({ folder, unit, restriction }: Refusal): string[] {
+  if (restriction === null) return []
+  // With the dash, the service still starts while that disk is missing.
+  const optional = `-${folder.replaceAll('%', '%%')}`
+  const path = /[\s"'\\:]/.test(optional) ? JSON.stringify(optional) : optional
+  const lines = {
+    'read-only': [`ReadWritePaths=${path}`],
+    // This shows the one folder, and keeps the other homes hidden.
+    hidden: ['ProtectHome=tmpfs', `BindPaths=${path}`],
+    temporary: [`BindPaths=${path}`],
+  }[restriction]
+  const dropIns = shellWord(`/etc/systemd/system/${unit}.d`)
+  const text = ['[Service]', ...lines].map(shellWord).join(' ')
+  return [`sudo mkdir -p ${dropIns}`, `printf '%s\\n' ${text} | sudo tee -a ${dropIns}/paths.conf`]
+}
+
+function isOurs(folder: string): boolean {
+  try {
+    return statSync(folder).uid === process.getuid?.()
+  } catch {
+    return false
+  }
+}
