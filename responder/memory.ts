@@ -17,9 +17,9 @@ import {
   rmSync,
   statSync,
 } from 'node:fs'
-import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { dayMs, hourMs } from '../common/durations.ts'
+import { homeFolder } from '../common/host/user.ts'
 import { type Memory, probeAnswersPerHourMax } from './decide.ts'
 
 /** A mail server gives up on a message after some days. By then the test has long been evaluated. */
@@ -32,9 +32,9 @@ const bucketBytesMax = 100_000
 const stateDirDefault = '/var/lib/mailscout-responder'
 
 /** The given directory or the default, then one in the home of the user that runs the delivery. */
-export const stateDirs = (configured: string | undefined, home = homedir()): string[] => [
+export const stateDirs = (configured: string | undefined, home = homeFolder()): string[] => [
   configured ?? stateDirDefault,
-  join(home, '.mailscout-responder'),
+  ...(home === undefined ? [] : [join(home, '.mailscout-responder')]),
 ]
 
 /** Returns the first writable directory, creating it if needed, or undefined if there is none. */

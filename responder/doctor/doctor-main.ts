@@ -1,9 +1,9 @@
 /** Connects the doctor to the real files and processes, and formats its output for a terminal. */
 import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, statSync } from 'node:fs'
-import { homedir } from 'node:os'
 import type { Environment } from '../../common/config.ts'
 import { findingLines, printable, remark } from '../../common/doctor/finding.ts'
+import { homeFolder } from '../../common/host/user.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { readResponderConfig } from '../config.ts'
 import { journalPath } from '../journal.ts'
@@ -55,7 +55,7 @@ async function tripSection(environment: Environment, runtime: Runtime): Promise<
   const config = tried(() => readResponderConfig(environment))
   if (config === undefined) return { title, findings: [remark('Not sent: the configuration has an error.')] }
   // The pipe keeps its state in one of these, whichever user runs it.
-  const homes = new Set([homedir(), ...readUsers(files).map(({ home }) => home)])
+  const homes = new Set([homeFolder(), ...readUsers(files).map(({ home }) => home)])
   const folders = new Set([...homes].flatMap((home) => stateDirs(config.stateDir, home)))
   const journals = [...folders].map(journalPath)
   const submit = createSubmit(config, runtime)

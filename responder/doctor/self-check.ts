@@ -3,11 +3,11 @@
  * mail. It changes nothing.
  */
 import { accessSync, constants, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { userInfo } from 'node:os'
 import { dirname, join } from 'node:path'
 import type { Environment } from '../../common/config.ts'
 import { type Finding, failed, passed, remark } from '../../common/doctor/finding.ts'
 import { errorMessage } from '../../common/errors.ts'
+import { userName } from '../../common/host/user.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { type ResponderConfig, readResponderConfig, responderConfigPath } from '../config.ts'
 import { journalPath } from '../journal.ts'
@@ -39,14 +39,6 @@ function nodeFinding(version: string, { PATH = 'not set' }: Environment): Findin
   return Number.parseInt(version, 10) >= nodeMajorMin
     ? passed(found)
     : failed(found, `Install Node ${nodeMajorMin} or later.`)
-}
-
-function userName(): string {
-  try {
-    return userInfo().username
-  } catch {
-    return `user ${process.getuid?.()}`
-  }
 }
 
 function configAdvice(message: string, path: string): string {
