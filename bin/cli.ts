@@ -1,7 +1,11 @@
-/** `mailscout COMMAND`: chooses the data folder, then replaces this process with the command's program. */
-import { homedir } from 'node:os'
+/** `mailscout COMMAND`: chooses the settings, then replaces this process with the command's program. */
 import { join } from 'node:path'
+import type { Environment } from '../common/config.ts'
+import { findingLines } from '../common/doctor/finding.ts'
+import { isMailscoutError } from '../common/errors.ts'
 import { version } from '../coordinator/version.ts'
+import type { Unit } from './services/find.ts'
+import { defaultDataDir, examineSettingsFile, type Settings, settingsFor } from './services/settings.ts'
 
 type Command = {
   usage?: string
@@ -10,20 +14,20 @@ type Command = {
   program: string
   /** The program takes the command's name as its first argument. */
   named?: true
-  data?: string
+  /** The names of the default data folders that it can work on. */
+  data?: readonly string[]
+  /** The services whose settings it gets when it works on their data. */
+  units?: readonly Unit[]
   /** A smaller value saves memory but costs speed. Node's default on a large machine uses 150 MB more. */
   semiSpaceMb?: number
 }
 
 const [name = '--help', ...args] = process.argv.slice(2)
-/** The component that `mailscout doctor` checks. */
-const doctorTarget =
-  ['probe', 'coordinator'].find((part) => part === args[0]) ??
-  (process.env.MAILSCOUT_COORDINATORS ? 'probe' : 'coordinator')
 
 const root = join(import.meta.dirname, '..')
-const ofDemo = { program: 'bin/demo-signal.ts', named: true, data: 'trial' } as const
-const ofCoordinator = { program: 'coordinator/main.ts', named: true, data: 'coordinator' } as const
+const ofDemo = { program: 'bin/demo-signal.ts', named: true, data: ['trial'] } as const
+const coordinatorData = { data: ['coordinator'], units: ['mailscout-coordinator', 'mailscout'] } as const
+const ofCoordinator = { program: 'coordinator/main.ts', named: true, ...coordinatorData } as const
 const ofConfig = { program: 'bin/config.ts', named: true } as const
 const databaseUrl =
   '  DATABASE_URL               postgres://user:password@host/database (default: embedded database)'
@@ -39,7 +43,7 @@ const commands: Record<string, Command> = {
 ${databaseUrl}`,
     program: 'bin/serve.ts',
     semiSpaceMb: 2,
-    data: 'coordinator',
+    data: ['coordinator'],
   },
   'sign-in': {
     summary: 'prints a single-use link that signs you in to the dashboard',
@@ -51,7 +55,7 @@ ${databaseUrl}`,
     help: `  PORT                       dashboard port (default: 8080)
   MAILSCOUT_OPERATOR_KEY     at least 32 characters (default: generated)`,
     program: 'bin/demo.ts',
-    data: 'trial',
+    data: ['trial'],
   },
   break: { summary: "stops the demo customer's mail server", ...ofDemo },
   mend: { summary: "restarts the demo customer's mail server", ...ofDemo },
@@ -70,7 +74,7 @@ ${databaseUrl}
   MAILSCOUT_REFERENCES       test addresses of the reference servers, for probe self-checks`,
     program: 'coordinator/main.ts',
     semiSpaceMb: 16,
-    data: 'coordinator',
+    data: ['coordinator'],
   },
   probe: {
     summary: 'runs tests from this location',
@@ -79,7 +83,7 @@ ${databaseUrl}
   MAILSCOUT_RETURN_ADDRESS   address that replies are sent to: rt@eu.probe.example
   MAILSCOUT_INBOX            smtp://0.0.0.0:25, or imaps://user:password@host/INBOX`,
     program: 'probe/main.ts',
-    data: 'probe',
+    data: ['probe'],
   },
   responder: { usage: '…', summary: 'replies to test messages', program: 'dist/mailscout-responder.cjs' },
   doctor: {
@@ -89,7 +93,7 @@ ${databaseUrl}
 
 mailscout doctor probe ADDRESS …  also tests other probes' inboxes from here`,
     program: 'bin/doctor.ts',
-    data: doctorTarget,
+    ...dataForDoctor(args[0]),
   },
   export: { usage: '…', summary: 'prints customers, monitors and alerting as YAML', ...ofConfig },
   apply: { usage: 'FILE', summary: 'makes the configuration match a YAML file', ...ofConfig },
@@ -130,26 +134,58 @@ ${Object.entries(commands)
 
 mailscout COMMAND --help lists a command's settings. Documentation: ${manual('README.md')}`
 
-if (name === 'doctor' && args.length === 0) args.push(doctorTarget)
 const command = Object.hasOwn(commands, name) ? commands[name] : undefined
 const isHelp = (word: string) => ['--help', '-h', 'help'].includes(word)
+const isOneFile = (words: string[]) => words.length === 1 && /^[^-]/.test(words[0] ?? '')
 if (name === '--version') console.log(version)
 else if (isHelp(name)) console.log(overview)
 else if (command === undefined) usageError(`unknown command ${name}\n\n${overview}`)
 // Imported, because starting Node a second time would take longer than the check of a nearby server.
-else if (name === 'check') await (await import(join(root, command.program))).check(args)
-// The responder, export and apply print their own help.
+else if (name === 'check' && process.env.NODE_USE_SYSTEM_CA !== undefined)
+  await (await import(join(root, command.program))).check(args)
+// The responder, check, export and apply print their own help.
 else if (command.data !== undefined && args.some(isHelp)) console.log(helpOf(command))
 else if (command.usage === undefined && args.length > 0)
   usageError(`${name} takes no options\n\n${helpOf(command)}`)
-else execCommand(command)
+else if (command.data !== undefined && command.usage === 'FILE' && !isOneFile(args))
+  usageError(`${name} needs the name of one file\n\n${helpOf(command)}`)
+else run(command)
 
-function execCommand(command: Command): void {
+function dataForDoctor(part: string | undefined): Pick<Command, 'data' | 'units'> {
+  if (part === 'coordinator') return coordinatorData
+  if (process.env.MAILSCOUT_COORDINATORS) return { data: ['probe'], units: ['mailscout-probe'] }
+  // On one host, the probe is built into the coordinator.
+  if (part === 'probe') return { data: ['probe', 'coordinator'], units: ['mailscout-probe', 'mailscout'] }
+  return { data: coordinatorData.data, units: [...coordinatorData.units, 'mailscout-probe'] }
+}
+
+function run(command: Command): void {
+  let settings: Settings
+  try {
+    settings = settingsFor({
+      words: [name, ...args],
+      folders: command.data ?? [],
+      units: command.units ?? [],
+    })
+  } catch (error) {
+    if (!isMailscoutError(error)) throw error
+    console.error(`mailscout: ${error.message}`)
+    process.exit(1)
+  }
+  if (settings.warning !== undefined) console.error(`mailscout: ${settings.warning}`)
+  if (name === 'doctor')
+    for (const finding of settings.service?.files.flatMap(examineSettingsFile) ?? [])
+      process.stdout.write(findingLines(finding))
+  execCommand(command, settings.environment)
+}
+
+function execCommand(command: Command, settings: Environment): void {
   const environment = {
     // Otherwise glibc keeps a separate pool of freed memory for each thread.
     ...(command.semiSpaceMb && { MALLOC_ARENA_MAX: '2' }),
-    ...process.env,
-    DATA_DIR: process.env.DATA_DIR || dataDirOf(command),
+    // Node reads this as it starts, and its threads and child processes inherit it.
+    NODE_USE_SYSTEM_CA: '1',
+    ...settings,
   }
   const node = [
     process.execPath,
@@ -161,17 +197,12 @@ function execCommand(command: Command): void {
   else process.execve(process.execPath, line, environment)
 }
 
-function dataDirOf({ data = '' }: Command): string {
-  const own = process.env.XDG_DATA_HOME || join(homedir(), '.local/share')
-  return join(process.getuid?.() === 0 ? '/var/lib' : own, 'mailscout', data)
-}
-
 function helpOf(command: Command): string {
   return `${`mailscout ${name} ${command.usage ?? ''}`.trim()}: ${command.summary}
 
-Settings (environment variables):
+Settings (environment variables${command.units ? '; run by root, it adds those of the service' : ''}):
 
-  DATA_DIR                   ${dataDirOf(command)}
+  DATA_DIR                   ${defaultDataDir(command.data?.[0] ?? '') ?? 'required'}
 ${command.help ?? ''}
 
 All settings: ${manual('docs/reference/settings.md')}`

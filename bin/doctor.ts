@@ -1,23 +1,43 @@
 /** `doctor probe [ADDRESS …]` and `doctor coordinator`, with its settings. Exits with 1 if a check fails. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { printFindings } from '../common/doctor/examine.ts'
 import { type Finding, failed } from '../common/doctor/finding.ts'
-import { errorMessage } from '../common/errors.ts'
+import { plainMessage } from '../common/host/failure.ts'
 import { systemRuntime } from '../common/runtime.ts'
 import { examineCoordinator } from '../coordinator/commands/doctor.ts'
+import { readProbePlan } from '../coordinator/commands/probe-plan.ts'
 import { readCoordinatorConfig } from '../coordinator/config.ts'
 import { readProbeConfig } from '../probe/config.ts'
 import { examineProbe } from '../probe/doctor/doctor.ts'
+import { mailVariableOf, probeEnvironment } from './serve/probe-environment.ts'
 
-async function examinePart([part, ...addresses]: string[]): Promise<Finding[]> {
+const { MAILSCOUT_COORDINATORS, DATA_DIR = './data' } = process.env
+const defaultPart = MAILSCOUT_COORDINATORS ? 'probe' : 'coordinator'
+const isOneHost = !MAILSCOUT_COORDINATORS && existsSync(join(DATA_DIR, 'keys/coordinator.pem'))
+
+async function examinePart([part = defaultPart, ...addresses]: string[]): Promise<Finding[]> {
+  if (part === 'probe' && isOneHost) return await examineBuiltInProbe(addresses)
   if (part === 'probe') return await examineProbe(readProbeConfig(process.env), systemRuntime, addresses)
   if (part === 'coordinator')
     return await examineCoordinator(readCoordinatorConfig(process.env), systemRuntime)
   return [
-    failed('no component to check was given', 'Use: doctor probe, doctor coordinator or responder doctor.'),
+    failed(`there is no part called ${part}`, 'Use: doctor probe, doctor coordinator or responder doctor.'),
   ]
 }
 
+async function examineBuiltInProbe(addresses: string[]): Promise<Finding[]> {
+  const coordinator = readCoordinatorConfig(process.env)
+  const plan = await readProbePlan(coordinator, systemRuntime).catch(plainMessage)
+  if (typeof plan === 'string')
+    return [failed(`the built-in probe's settings: ${plan}`, 'Start Mailscout, or run "mailscout doctor".')]
+  const config = readProbeConfig(probeEnvironment(coordinator, process.env, plan))
+  // Only the running coordinator may ask for OAuth tokens, because it must save each new refresh token.
+  if (plan.account?.oauth !== undefined && mailVariableOf(process.env) === null) delete config.relay?.login
+  return await examineProbe(config, systemRuntime, addresses)
+}
+
 const findings = await examinePart(process.argv.slice(2)).catch((error: unknown) => [
-  failed(errorMessage(error), "Run this with the service's environment variables."),
+  failed(plainMessage(error), "Correct the service's settings, and run this as root or with those settings."),
 ])
 process.exit(printFindings(findings, (text) => process.stdout.write(text)))

@@ -70,6 +70,10 @@ test('its probe enrolls by itself, and readiness is not failing', async () => {
   expect(ids(({ suggestion }) => suggestion)).toEqual(['outgoing_mail', 'heartbeat'])
 })
 
+test('the doctor checks the built-in probe without any settings', async () => {
+  expect(await served.command('doctor', 'probe')).toMatch(/^ok +probe: is running/m)
+})
+
 test('a burst of requests starts only a few database processes, because each keeps its own caches', async () => {
   const burst = Array.from({ length: 40 }, () => ['/readiness', '/monitors']).flat()
   const answers = await Promise.all(burst.map((path) => served.ask('GET', `/v1${path}`)))
