@@ -1,7 +1,18 @@
 /** `npm run deb`: packs dist/lib and the responder as Debian packages in dist, for this machine's CPU. */
 import { execFileSync } from 'node:child_process'
-import { chmodSync, cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  chmodSync,
+  cpSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { dirname, join } from 'node:path'
+import { gzipSync } from 'node:zlib'
 import { version } from '../coordinator/version.ts'
 import { requireLocked, root } from './build-dependencies.ts'
 
@@ -10,18 +21,88 @@ type Package = {
   architecture: string
   /** Each installed path with its source in the checkout. */
   files: Record<string, string>
+  /** The only files that are executable. */
   programs?: string[]
   links?: Record<string, string>
 }
 
-const run = (program: string, ...args: string[]): string =>
-  execFileSync(program, args, { encoding: 'utf8' }).trim()
+const debian = join(root, 'deploy/debian')
+const debianVersion = version.replace('-', '~')
+const maintainer = `Mailscout maintainers <${process.env.DEBEMAIL || 'maintainers@mailscout.example'}>`
+const maintainerScripts = ['config', 'postinst', 'prerm', 'postrm']
+
+const sh = (script: string, cwd = root): string =>
+  execFileSync('sh', ['-ec', script], { cwd, encoding: 'utf8' }).trim()
+
+function pack(one: Package): void {
+  const { name, architecture, files, programs = [], links = {} } = one
+  const tree = join(root, 'dist/deb', name)
+  rmSync(tree, { recursive: true, force: true })
+  const all = { ...files, [`usr/share/doc/${name}/copyright`]: 'deploy/debian/copyright' }
+  for (const [to, from] of Object.entries(all)) cpSync(join(root, from), join(tree, to), { recursive: true })
+  for (const [link, target] of Object.entries(links)) {
+    mkdirSync(dirname(join(tree, link)), { recursive: true })
+    symlinkSync(target, join(tree, link))
+  }
+  writeFileSync(join(tree, `usr/share/doc/${name}/changelog.gz`), gzipSync(changelog(name), { level: 9 }))
+  const scripts = writeControlFiles(tree, one)
+  // Whatever the builder's umask, and the modes in npm's packages.
+  sh('find . -type d -exec chmod 00755 {} + -o -type f -exec chmod 644 {} +', tree)
+  for (const program of [...programs, ...scripts]) chmodSync(join(tree, program), 0o755)
+  // Not named by the Debian version, because release pages replace a "~" in file names.
+  const file = `${name}_${version}_${architecture}.deb`
+  console.log(sh(`dpkg-deb --root-owner-group -Zxz -z2 --build deb/${name} ${file}`, join(root, 'dist')))
+  rmSync(dirname(tree), { recursive: true })
+}
+
+/** Fills the folder DEBIAN, and returns the paths of its scripts. */
+function writeControlFiles(tree: string, { name, architecture, files }: Package): string[] {
+  const checksums = sh("find * -type f ! -path 'etc/*' -exec md5sum {} + | sort -k 2", tree)
+  const sizeKb = Number.parseInt(sh('du -sk .', tree), 10)
+  const folder = join(tree, 'DEBIAN')
+  mkdirSync(folder)
+  writeFileSync(join(folder, 'md5sums'), `${checksums}\n`)
+  for (const path of Object.keys(files))
+    if (path.startsWith('etc/')) appendFileSync(join(folder, 'conffiles'), `/${path}\n`)
+  writeFileSync(
+    join(folder, 'control'),
+    `Package: ${name}\nVersion: ${debianVersion}\nArchitecture: ${architecture}\n` +
+      `Maintainer: ${maintainer}\nInstalled-Size: ${sizeKb}\n`,
+  )
+  const sources = readdirSync(join(debian, name))
+  for (const file of sources) appendFileSync(join(folder, file), withIncludes(join(debian, name, file)))
+  return sources.filter((file) => maintainerScripts.includes(file)).map((file) => `DEBIAN/${file}`)
+}
+
+/** A script cannot read shared code while it purges, because the package's files are gone by then. */
+const withIncludes = (path: string): string =>
+  readFileSync(path, 'utf8').replace(/^#INCLUDE (.+)\n/gm, (_, file) =>
+    readFileSync(join(debian, file), 'utf8'),
+  )
+
+function changelog(name: string): string {
+  const seconds = Number(process.env.SOURCE_DATE_EPOCH) || Date.now() / 1000
+  const date = new Date(seconds * 1000).toUTCString().replace('GMT', '+0000')
+  return `${name} (${debianVersion}) stable; urgency=medium
+
+  * See /usr/lib/mailscout/CHANGELOG.md in the package "mailscout".
+
+ -- ${maintainer}  ${date}
+`
+}
 
 const node = `node_modules/node-linux-${process.arch}`
 /** The layout of the npm package, so that its command finds everything. */
 const ofServer = [
-  ...['bin/mailscout', 'dist/lib', 'docs', 'deploy', `${node}/bin/node`, `${node}/LICENSE`],
-  ...['README.md', 'CHANGELOG.md', 'SECURITY.md'],
+  'bin/mailscout',
+  'dist/lib',
+  'docs',
+  'deploy',
+  `${node}/bin/node`,
+  `${node}/LICENSE`,
+  'README.md',
+  'CHANGELOG.md',
+  'SECURITY.md',
 ]
 const ofResponder = {
   'usr/share/mailscout-responder/mailscout-responder.sh': 'responder/responder.sh',
@@ -29,39 +110,22 @@ const ofResponder = {
   'usr/sbin/mailscout-responder-setup': 'deploy/debian/mailscout-responder-setup',
 }
 
-function pack({ name, architecture, files, programs = [], links = {} }: Package): void {
-  const tree = join(root, 'dist/deb', name)
-  rmSync(tree, { recursive: true, force: true })
-  const all = { ...files, DEBIAN: `deploy/debian/${name}`, [`usr/share/doc/${name}/copyright`]: 'LICENSE' }
-  for (const [to, from] of Object.entries(all)) cpSync(join(root, from), join(tree, to), { recursive: true })
-  for (const [link, target] of Object.entries(links)) {
-    mkdirSync(dirname(join(tree, link)), { recursive: true })
-    symlinkSync(target, join(tree, link))
-  }
-  for (const program of programs) chmodSync(join(tree, program), 0o755)
-  const control = join(tree, 'DEBIAN/control')
-  const size = Number.parseInt(run('du', '-sk', tree), 10)
-  const fields = `Version: ${version.replace('-', '~')}\nArchitecture: ${architecture}\nInstalled-Size: ${size}`
-  writeFileSync(control, `Package: ${name}\n${fields}\n${readFileSync(control, 'utf8')}`)
-  // Whatever the builder's umask.
-  run('chmod', '-R', 'u=rwX,go=rX,a-s', tree)
-  console.log(run('dpkg-deb', '--root-owner-group', '-Zzstd', '-z9', '--build', tree, join(root, 'dist')))
-  rmSync(dirname(tree), { recursive: true })
-}
-
 requireLocked(node)
 pack({
   name: 'mailscout',
-  architecture: run('dpkg', '--print-architecture'),
+  architecture: sh('dpkg --print-architecture'),
   files: {
     ...Object.fromEntries(ofServer.map((path) => [`usr/lib/mailscout/${path}`, path])),
-    'lib/systemd/system': 'deploy/systemd',
+    'usr/lib/systemd/system': 'deploy/systemd',
+    'usr/share/lintian/overrides/mailscout': 'deploy/debian/lintian-overrides',
   },
+  programs: ['usr/lib/mailscout/bin/mailscout', `usr/lib/mailscout/${node}/bin/node`],
   links: {
     'usr/bin/mailscout': '../lib/mailscout/bin/mailscout',
     'usr/share/doc/mailscout/docs': '../../../lib/mailscout/docs',
   },
 })
+pack({ name: 'mailscout-probe', architecture: 'all', files: {} })
 pack({
   name: 'mailscout-responder',
   architecture: 'all',
