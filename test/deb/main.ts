@@ -1,61 +1,57 @@
-/** `npm run test:deb`: the packages in dist, on a fresh Debian 12 with systemd and without a network. */
-import assert from 'node:assert/strict'
-import { execFileSync, spawnSync } from 'node:child_process'
-import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { before, test } from 'node:test'
+/**
+ * `npm run test:deb [-- --debian 13] [CASE…]`: the packages in dist, on a minimal Debian that boots with
+ * systemd. A CASE is the name of a file in `cases`. `debian-upgrade` takes long, and runs only when named.
+ */
+import { execFileSync } from 'node:child_process'
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { parseArgs } from 'node:util'
 import { version } from '../../coordinator/version.ts'
 import { root as rootKey } from '../support/mails.ts'
 import { checkOutRelease } from '../support/released.ts'
 import { genuineMail } from '../system/lab/box.ts'
 import { install } from '../system/lab/install.ts'
+import { cache, type Release, shared, suites } from './machine.ts'
 
 const checkout = join(import.meta.dirname, '../..')
-/** Kept between runs, because debootstrap and the old version take minutes. */
-const cache = '/var/tmp/mailscout-deb'
-const [debian, shared] = [join(cache, 'debian'), join(cache, 'shared')]
-
-const sh = (line: string, cwd = shared): string =>
-  execFileSync('sh', ['-ec', line], { cwd, encoding: 'utf8', stdio: 'pipe', maxBuffer: 2 ** 26 }).trim()
-
-before(() => {
-  install([
-    ['debootstrap', '/usr/sbin/debootstrap'],
-    ['dpkg-dev', '/usr/bin/dpkg-scanpackages'],
-  ])
-  mkdirSync(join(shared, 'archive/partial'), { recursive: true })
-  const mirror = sh("apt-get indextargets --format '$(REPO_URI)' 'Codename: bookworm' | head -n 1")
-  if (!existsSync(debian))
-    sh(`rm -rf ${debian}.new; debootstrap --variant=minbase --include=systemd,curl,jq bookworm ${debian}.new ${mirror}
-      mv ${debian}.new ${debian}`)
-  // What apt would download on that system becomes its only source.
-  sh(`rm -f *.deb; cp ${checkout}/dist/mailscout*_${version}_*.deb .
-    apt-get install -y --download-only --no-install-recommends -o Dir::Cache::archives=${shared}/archive \
-      -o Dir::State::status=${debian}/var/lib/dpkg/status ./*.deb postfix
-    cd archive; dpkg-scanpackages . >Packages`)
-  if (!existsSync(join(shared, 'old')))
-    sh(
-      `npm install -g --prefix=prefix "./$(npm pack --silent)"; mv prefix ${shared}/old`,
-      checkOutRelease('0.3', join(cache, 'source')),
-    )
-  cpSync(join(import.meta.dirname, 'scenarios'), shared, { recursive: true })
-  writeFileSync(join(shared, 'message'), genuineMail('scout@acme.test'))
-  writeFileSync(join(shared, 'root-key'), rootKey.x)
+const { values, positionals } = parseArgs({
+  options: { debian: { type: 'string', default: '12' } },
+  allowPositionals: true,
 })
+const all = readdirSync(join(import.meta.dirname, 'cases')).map((file) => basename(file, '.ts'))
+const chosen = positionals.length > 0 ? positionals : all.filter((name) => name !== 'debian-upgrade')
+if (!(values.debian in suites) || chosen.some((name) => !all.includes(name))) {
+  console.error(`The releases are ${Object.keys(suites).join(', ')}, and the cases ${all.join(', ')}.`)
+  process.exit(2)
+}
 
-for (const [script, title] of Object.entries({
-  'fresh.sh': 'installed, a monitor alerts; upgrading and removing keep the data, and purging deletes it',
-  'from-npm.sh': 'an npm installation of 0.3 moves to the package with its history and an open incident',
-  'responder.sh': 'the responder replies without Node, and removing it leaves no broken pipe',
-}))
-  test(title, () => {
-    const log = join(shared, `${script}.log`)
-    writeFileSync(log, '')
-    spawnSync('sh', [join(checkout, 'test/system/lab/inside/box.sh'), shared, join(shared, script)], {
-      env: { ...process.env, BOX_SYSTEMD: 'yes', BOX_ROOT: debian },
-      timeout: 600_000,
-      killSignal: 'SIGKILL',
-    })
-    const output = readFileSync(log, 'utf8')
-    assert.ok(output.endsWith('\npassed\n'), `${output.slice(-3000)}\nThe whole log is in ${log}`)
-  })
+const sh = (script: string, cwd: string) =>
+  execFileSync('sh', ['-ec', script], { cwd, stdio: 'pipe', maxBuffer: 2 ** 26 })
+
+install([
+  ['apt-utils', '/usr/bin/apt-ftparchive'],
+  ['debootstrap', '/usr/sbin/debootstrap'],
+  ['gnupg', '/usr/bin/gpg-agent'],
+  ['lintian', '/usr/bin/lintian'],
+  ['procps', '/{usr/,}bin/pgrep'],
+  ['systemd-container', '/usr/bin/systemd-nspawn'],
+])
+mkdirSync(shared, { recursive: true })
+sh(`rm -rf new; mkdir new; cp "${checkout}"/dist/mailscout*_${version}_*.deb new`, shared)
+if (!existsSync(join(shared, '0.3')))
+  sh(
+    `npm install -g --prefix=prefix "./$(npm pack --silent)"; mv prefix ${shared}/0.3`,
+    checkOutRelease('0.3', join(cache, 'source-0.3')),
+  )
+if (!existsSync(join(shared, '0.4')))
+  sh(
+    `npm run deb; mkdir packages; mv dist/*.deb packages; mv packages ${shared}/0.4`,
+    checkOutRelease('0.4', join(cache, 'source-0.4')),
+  )
+writeFileSync(join(shared, 'message'), genuineMail('scout@acme.test'))
+writeFileSync(join(shared, 'root-key'), rootKey.x)
+
+const cases: { default: (release: Release) => void }[] = await Promise.all(
+  chosen.map((name) => import(`./cases/${name}.ts`)),
+)
+for (const { default: register } of cases) register(Number(values.debian) as Release)

@@ -1,0 +1,58 @@
+/** docs/getting-started/three-regions.md on one machine, with each of its units. */
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { addSettings, operatorKey, packages, request, whenReady } from '../installation.ts'
+import { Machine, type Release } from '../machine.ts'
+
+const units = 'mailscout-coordinator mailscout-probe mailscout-reference'
+
+export default (release: Release) =>
+  test('the units of a larger installation', async (t) => {
+    const machine = await Machine.start(t, release, 'regions')
+
+    await t.test("a probe's host needs no PostgreSQL, and gets no dashboard", () => {
+      machine.apt(`install ${packages.server} ${packages.probe}`)
+      machine.fail('test -e /usr/lib/postgresql')
+      assert.equal(machine.fail('systemctl is-active mailscout'), 'inactive')
+    })
+
+    machine.apt('install --no-install-recommends postgresql smstools')
+    machine.run(`cd /; runuser -u postgres -- psql -c "CREATE USER mailscout CREATEROLE PASSWORD 'secret'"
+      runuser -u postgres -- createdb --owner mailscout mailscout
+      systemctl disable --now smstools
+      usermod -aG smsd mailscout`)
+    addSettings(machine, 'coordinator.env', [
+      'DATABASE_URL=postgres://mailscout:secret@127.0.0.1/mailscout',
+      `MAILSCOUT_OPERATOR_KEY=${operatorKey}`,
+      'MAILSCOUT_SMS_GATEWAYS=[{"kind":"smstools"}]',
+    ])
+    machine.run('systemctl enable --now mailscout-coordinator')
+    const rootKey = await machine.until(request('me', '.root_key'))
+    const token = machine.run(request('probes', '.enrolment_token', { name: 'eu-1', region: 'eu' }))
+    addSettings(machine, 'probe.env', [
+      'MAILSCOUT_COORDINATORS=ws://127.0.0.1:8080/probe',
+      `MAILSCOUT_ENROLMENT_TOKEN=${token}`,
+      'MAILSCOUT_NTP=off',
+    ])
+    const reference = { root_keys: [rootKey], return_domains: ['probe.example'], submit: 'mx' }
+    machine.run(`echo '${JSON.stringify(reference)}' >/etc/mailscout/responder.json
+      systemctl enable --now mailscout-probe mailscout-reference`)
+
+    await t.test('all three run after a reboot, without a restart', async () => {
+      await machine.reboot()
+      await whenReady(machine)
+      await machine.until('curl -sS --max-time 5 -X NOOP smtp://127.0.0.1:25', /^250/)
+      assert.equal(machine.run(`systemctl show -P NRestarts ${units} | sort -u`), '0')
+    })
+
+    await t.test('each command finds the settings of its service', async () => {
+      assert.match(await machine.until('sudo mailscout doctor probe'), /^note +settings: .*probe\.env/m)
+      machine.run('sudo mailscout sign-in; sudo mailscout backup /root/backup; zgrep -q eu-1 </root/backup')
+      machine.fail('test -e /var/lib/mailscout/coordinator/postgres')
+    })
+
+    await t.test('an SMS reaches the spool of SMS Server Tools, where smsd can read it', async () => {
+      machine.run(`(${request('sms-tests', '.', { address: '+61491570156' })}) >/dev/null 2>&1 &`)
+      await machine.until('runuser -u smsd -- sh -c "cat /var/spool/sms/outgoing/*"', /^To: 61491570156/)
+    })
+  })
