@@ -116,6 +116,7 @@ pack({
   architecture: sh('dpkg --print-architecture'),
   files: {
     ...Object.fromEntries(ofServer.map((path) => [`usr/lib/mailscout/${path}`, path])),
+    'etc/fail2ban/filter.d/mailscout.conf': 'deploy/fail2ban/mailscout.conf',
     'usr/lib/systemd/system': 'deploy/systemd',
     'usr/share/lintian/overrides/mailscout': 'deploy/debian/lintian-overrides',
   },

@@ -28,7 +28,7 @@ export const serverFiles = globSync(['package.json', '{bin,common,coordinator,pr
 })
 
 const legal = /^(licen[cs]e|copying|notice)/i
-const unusedFile = /\.(map|md|markdown|[cm]?ts|tsbuildinfo)$/i
+const unusedFile = /\.(map|md|markdown|[cm]?ts|tsbuildinfo|sh)$|\/\.eslintrc[^/]*$/i
 const unusedFolder = /^(\.|(node_modules|tests?|docs?|examples?|bench(marks?)?|coverage|man)$)/
 
 /** The paths of the packages that these files import, and of all that those need. */
