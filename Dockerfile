@@ -9,7 +9,7 @@ RUN node bin/build-package.ts
 
 FROM node:24-bookworm-slim AS parts
 WORKDIR /app
-ENV NODE_ENV=production DATA_DIR=/data
+ENV NODE_ENV=production NODE_USE_SYSTEM_CA=1 DATA_DIR=/data
 # A new named volume takes the owner of the folder that it covers.
 RUN install -d -o node -g node -m 0700 /data /handover && ln -s /app/bin/mailscout /usr/local/bin/mailscout
 COPY --from=build /app/dist/lib/node_modules node_modules

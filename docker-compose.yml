@@ -4,13 +4,12 @@
 #
 #   (umask 077; printf 'MAILSCOUT_OPERATOR_KEY=%s\nPOSTGRES_PASSWORD=%s\n' \
 #     "$(openssl rand -hex 32)" "$(openssl rand -hex 16)" > .env)
-#   docker-compose up -d --build
+#   docker compose up -d --build
 #
 # PUBLIC_URL, MAILSCOUT_OPERATOR_PHONE and MAILSCOUT_SMS_GATEWAYS (without line breaks) can go into .env too.
 # Without a gateway, SMS are printed in the coordinator's log: set MAILSCOUT_TRIAL=on while you watch it.
 # In production, each probe runs on its own host, in a different region and network
 # (docs/guides/probes.md).
-version: "3.9"
 
 x-mailscout: &mailscout
   image: mailscout

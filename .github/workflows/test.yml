@@ -1,4 +1,4 @@
-# The README's test command and the slow tests. nightly.yml runs the rest.
+# The README's test command, the slow tests, and a start of the image. nightly.yml runs the rest.
 name: test
 
 on:
@@ -14,13 +14,22 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       # Any Node will do: `npm test` installs the pinned one.
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
           node-version: 24
           cache: npm
       - run: npm test
       - run: npm run test:slow
+
+  image:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - run: .ci/image

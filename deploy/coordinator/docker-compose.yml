@@ -1,6 +1,5 @@
 # Two coordinators behind a proxy that gets its own certificate, and their database. Settings are in .env:
 # docs/getting-started/docker.md.
-version: "3.9"
 
 x-coordinator: &coordinator
   image: mailscout

@@ -1,5 +1,4 @@
 # One probe, on a host of its own. Settings are in .env: docs/getting-started/docker.md.
-version: "3.9"
 
 services:
   probe:
