@@ -20,7 +20,7 @@ export async function printSignInLink(options: CoordinatorOptions): Promise<void
   if (!existsSync(join(config.dataDir, 'keys/coordinator.pem')))
     throw new MailscoutError(
       'NOT_FOUND',
-      `There is no installation in ${config.dataDir}: run this as the service's user, with its DATA_DIR.`,
+      `There is no installation in ${config.dataDir}: start Mailscout first, or set its DATA_DIR.`,
     )
   await atInstalledDatabase({ ...options, logger }, async (address) => {
     const database = await openDatabase({ address, logger, runtime, waitMs })
