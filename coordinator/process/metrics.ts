@@ -22,7 +22,6 @@ export function createMetrics(
 ): Metrics {
   const registry = registryWithProcessMetrics()
   registry.registerMetric(backgroundFailures)
-  // @ts-expect-error This counter is still made with prom-client, whose types differ slightly.
   registry.registerMetric(heavyTasks)
   let hub: WatchedHub | null = null
   new Gauge({

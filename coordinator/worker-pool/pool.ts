@@ -1,6 +1,6 @@
 /** Runs heavy tasks in worker processes that start on demand: docs/decisions/0006-worker-processes.md. */
 import { join } from 'node:path'
-import { Counter } from 'prom-client'
+import { Counter } from '@prometheus-io/client'
 import { Tinypool } from 'tinypool'
 import { type ErrorCode, errorCodes, MailscoutError } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'

@@ -1,12 +1,13 @@
 import { proxyVariablesOf } from '../../common/http/proxies.ts'
 import type { CoordinatorConfig } from '../config.ts'
+import { workerProcesses } from '../core/operations/connection-budget.ts'
 import type { HeavyWork, TaskContext } from '../flow/heavy-work.ts'
 import type { Stop } from '../process/background.ts'
 import type { InstallationSettings } from '../settings/installation-settings.ts'
 import { WorkerPool } from './pool.ts'
 
 /** In each pool: two for one customer, and one that stays free for the others. */
-const workers = 3
+const workers = workerProcesses / 2
 
 /** `forAlerts` has workers of its own, so that no request can keep an alert waiting. */
 export function startWorkerPools(
