@@ -4,6 +4,7 @@ import { test } from 'node:test'
 import { addSettings, operatorKey, packages, request, whenReady } from '../installation.ts'
 import { Machine, type Release } from '../machine.ts'
 
+const phone = '+61491570156'
 const units = 'mailscout-coordinator mailscout-probe mailscout-reference'
 
 export default (release: Release) =>
@@ -19,11 +20,12 @@ export default (release: Release) =>
     machine.apt('install --no-install-recommends postgresql smstools')
     machine.run(`cd /; runuser -u postgres -- psql -c "CREATE USER mailscout CREATEROLE PASSWORD 'secret'"
       runuser -u postgres -- createdb --owner mailscout mailscout
-      systemctl disable --now smstools
+      sed -i '1i delaytime_mainprocess = 1' /etc/smsd.conf
       usermod -aG smsd mailscout`)
     addSettings(machine, 'coordinator.env', [
       'DATABASE_URL=postgres://mailscout:secret@127.0.0.1/mailscout',
       `MAILSCOUT_OPERATOR_KEY=${operatorKey}`,
+      `MAILSCOUT_OPERATOR_PHONE=${phone}`,
       'MAILSCOUT_SMS_GATEWAYS=[{"kind":"smstools"}]',
     ])
     machine.run('systemctl enable --now mailscout-coordinator')
@@ -51,8 +53,8 @@ export default (release: Release) =>
       machine.fail('test -e /var/lib/mailscout/coordinator/postgres')
     })
 
-    await t.test('an SMS reaches the spool of SMS Server Tools, where smsd can read it', async () => {
-      machine.run(`(${request('sms-tests', '.', { address: '+61491570156' })}) >/dev/null 2>&1 &`)
-      await machine.until('runuser -u smsd -- sh -c "cat /var/spool/sms/outgoing/*"', /^To: 61491570156/)
+    await t.test('SMS Server Tools picks up an SMS from its spool', () => {
+      const attempts = machine.run(request('sms-tests', '.attempts', { address: phone }))
+      assert.match(attempts, /smsd has picked up the message/)
     })
   })
