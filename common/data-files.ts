@@ -11,9 +11,10 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs'
-import { userInfo } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { MailscoutError } from './errors.ts'
+import { shellWord } from './host/shell.ts'
+import { userName } from './host/user.ts'
 
 export type Owner = { readonly uid: number; readonly gid: number }
 
@@ -69,25 +70,12 @@ export function requireAccess(folder: string, names: readonly string[], mode: nu
 
 /** For a file in `folder` that another user owns, as after root has copied the folder. */
 export function foreignFile(path: string, folder: string): MailscoutError {
-  const user = ownUser()
+  const user = userName()
   return new MailscoutError(
     'CONFIG_INVALID',
     `${resolve(path)} is not accessible to the user ${user}. Run Mailscout as its owner or, if the folder ` +
-      `was copied, run: sudo chown -R ${user} ${inShell(resolve(folder))}`,
+      `was copied, run: sudo chown -R ${user} ${shellWord(resolve(folder))}`,
   )
-}
-
-/** A path as one word of a command that a message suggests. */
-export const inShell = (path: string): string =>
-  /^[\w./@:+-]+$/.test(path) ? path : `'${path.replaceAll("'", `'\\''`)}'`
-
-function ownUser(): string {
-  try {
-    return userInfo().username
-  } catch {
-    // In a container, the user may have no name.
-    return String(process.getuid?.())
-  }
 }
 
 const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? ''

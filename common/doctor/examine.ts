@@ -28,7 +28,7 @@ export function printFindings(findings: readonly Finding[], write: (text: string
 }
 
 export const examineDisk = (dataDir: string): Promise<Finding> =>
-  examine('disk', "Run this with sudo, check DATA_DIR, and keep 1 GB free.", async () => {
+  examine('disk', 'Run this with sudo, check DATA_DIR, and keep 1 GB free.', async () => {
     accessSync(dataDir, constants.W_OK)
     const { bavail, bsize } = statfsSync(dataDir)
     const text = `${((bavail * bsize) / 1e9).toFixed(1)} GB free in ${dataDir}`

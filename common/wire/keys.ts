@@ -8,8 +8,9 @@ import {
 } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { inShell, syncFolder, writeDurably } from '../data-files.ts'
+import { syncFolder, writeDurably } from '../data-files.ts'
 import { MailscoutError } from '../errors.ts'
+import { shellWord } from '../host/shell.ts'
 import { thumbprint } from '../mail/jws.ts'
 
 export type KeyPair = {
@@ -64,7 +65,7 @@ export function refuseOpenFile(path: string): void {
   throw new MailscoutError(
     'KEY_UNREADABLE',
     `${path} is readable by other users. Replace the key if it may have leaked, and run: ` +
-      `chmod 600 ${inShell(dirname(path))}/*`,
+      `chmod 600 ${shellWord(dirname(path))}/*`,
   )
 }
 

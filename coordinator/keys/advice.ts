@@ -1,5 +1,5 @@
 import { basename } from 'node:path'
-import { inShell } from '../../common/data-files.ts'
+import { shellWord } from '../../common/host/shell.ts'
 
 const scratch = '/var/tmp/mailscout-keys'
 
@@ -7,4 +7,4 @@ const scratch = '/var/tmp/mailscout-keys'
 export const restoreKeyAdvice = (path: string): string =>
   'Copy it from another coordinator, or take it from a backup:\n' +
   `  DATABASE_URL= DATA_DIR=${scratch} mailscout restore FILE && ` +
-  `cp ${scratch}/keys/${basename(path)} ${inShell(path)} && rm -r ${scratch}`
+  `cp ${scratch}/keys/${basename(path)} ${shellWord(path)} && rm -r ${scratch}`

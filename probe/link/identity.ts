@@ -5,8 +5,8 @@
 import type { KeyObject } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { inShell } from '../../common/data-files.ts'
 import { MailscoutError } from '../../common/errors.ts'
+import { shellWord } from '../../common/host/shell.ts'
 import { publicKeyFromX, thumbprint } from '../../common/mail/jws.ts'
 import { type CertificateClaims, verifyCertificate } from '../../common/mail/token.ts'
 import {
@@ -63,7 +63,7 @@ export const newTokenAdvice =
 function enrollAgainAdvice(paths: readonly string[]): string {
   const moves = paths
     .filter((path) => existsSync(path))
-    .map((path) => `mv ${inShell(path)} ${inShell(`${path}.damaged`)}`)
+    .map((path) => `mv ${shellWord(path)} ${shellWord(`${path}.damaged`)}`)
   return `To enroll the probe again, ${newTokenAdvice}, and run:\n  ${moves.join(' && ')}`
 }
 

@@ -3,7 +3,7 @@ import { createPrivateKey, createPublicKey, generateKeyPair, hash, type KeyObjec
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { inShell } from '../../common/data-files.ts'
+import { shellWord } from '../../common/host/shell.ts'
 import { writePrivateFile } from '../../common/wire/keys.ts'
 
 export type DkimKey = {
@@ -39,7 +39,7 @@ function parseKey(pem: Buffer, path: string): KeyObject {
   try {
     return createPrivateKey(pem)
   } catch (cause) {
-    const move = `mv ${inShell(path)} ${inShell(`${path}.damaged`)}`
+    const move = `mv ${shellWord(path)} ${shellWord(`${path}.damaged`)}`
     throw new Error(`${path} is damaged. Run "${move}", restart, and publish the new DKIM record`, { cause })
   }
 }

@@ -1,5 +1,5 @@
 /** What to do about an embedded database that does not work. */
-import { inShell } from '../../../common/data-files.ts'
+import { shellWord } from '../../../common/host/shell.ts'
 import type { Place } from './place.ts'
 
 type Where = Pick<Place, 'home' | 'data'>
@@ -7,7 +7,7 @@ type Where = Pick<Place, 'home' | 'data'>
 export const restoreAdvice = ({ home }: Where): string =>
   'If the folder is an incomplete copy, copy it again while Mailscout is stopped. Otherwise restore your ' +
   'latest backup, which "mailscout serve" keeps in DATA_DIR/backups by default:\n' +
-  `  mv ${inShell(home)} ${inShell(`${home}.damaged`)} && mailscout restore FILE`
+  `  mv ${shellWord(home)} ${shellWord(`${home}.damaged`)} && mailscout restore FILE`
 
 /** `output` is PostgreSQL's, in the C locale: a server that does not start gives no error code. */
 export function adviceFor(output: string, place: Where): string {
@@ -16,10 +16,10 @@ export function adviceFor(output: string, place: Where): string {
   const file = /\b(postgresql(\.auto)?|pg_hba|pg_ident)\.conf\b/.exec(output)?.[0]
   if (file !== undefined) {
     const path = `${place.data}/${file}`
-    return `Correct ${file}, or have it rebuilt:\n  mv ${inShell(path)} ${inShell(`${path}.damaged`)}`
+    return `Correct ${file}, or have it rebuilt:\n  mv ${shellWord(path)} ${shellWord(`${path}.damaged`)}`
   }
   if (/Permission denied/.test(output))
-    return `Give the files' owner access to them:\n  chmod -R u+rwX ${inShell(place.data)}`
+    return `Give the files' owner access to them:\n  chmod -R u+rwX ${shellWord(place.data)}`
   const isDamaged = /PANIC:|pg_control|control file|startup process .* exit code|No such file or dir/i.test(
     output,
   )

@@ -10,8 +10,9 @@ import { constants, existsSync } from 'node:fs'
 import { chown, mkdir, mkdtemp, readFile, realpath, stat } from 'node:fs/promises'
 import { dirname, isAbsolute, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
-import { inShell, requireAccess, writeDurably } from '../../../common/data-files.ts'
+import { requireAccess, writeDurably } from '../../../common/data-files.ts'
 import { MailscoutError } from '../../../common/errors.ts'
+import { shellWord } from '../../../common/host/shell.ts'
 import type { Logger } from '../../../common/log.ts'
 import type { Runtime } from '../../../common/runtime.ts'
 
@@ -101,7 +102,7 @@ async function folderForRoot(
     throw new MailscoutError(
       'CONFIG_INVALID',
       `There is a database in ${home}, but ${reason}. Move DATA_DIR, or run: ` +
-        `chmod o+x ${(await closedAbove(home, user)).map(inShell).join(' ')}`,
+        `chmod o+x ${(await closedAbove(home, user)).map(shellWord).join(' ')}`,
     )
   }
   const folder = join(sharedFolder, `postgres-${Buffer.from(runtime.randomBytes(6)).toString('hex')}`)
@@ -134,13 +135,13 @@ async function followPointer(home: string): Promise<string | undefined> {
     throw new MailscoutError(
       'CONFIG_INVALID',
       `${pointer} is damaged. It must name the database's folder, which is one of ` +
-        `${sharedFolder}/postgres-*. Run: echo FOLDER > ${inShell(pointer)}`,
+        `${sharedFolder}/postgres-*. Run: echo FOLDER > ${shellWord(pointer)}`,
     )
   if (existsSync(folder)) return folder
   throw new MailscoutError(
     'CONFIG_INVALID',
     `${pointer} points to a database in ${folder}, which no longer exists. After a move, copy that folder ` +
-      `too. To start empty or to restore a backup, first run: rm ${inShell(pointer)}`,
+      `too. To start empty or to restore a backup, first run: rm ${shellWord(pointer)}`,
   )
 }
 
