@@ -4,9 +4,18 @@ import type { Place } from './place.ts'
 
 type Where = Pick<Place, 'home' | 'data'>
 
+const latestBackup =
+  'stop Mailscout, and restore your latest backup, which "mailscout serve" keeps in DATA_DIR/backups by ' +
+  'default:'
+
+export const missingVersionAdvice = (major: number): string =>
+  `Install that version, for example with "apt install postgresql-${major}". If your distribution has ` +
+  `dropped it, apt.postgresql.org has it. Or install a newer one, ${latestBackup}\n` +
+  '  mailscout restore FILE'
+
 export const restoreAdvice = ({ home }: Where): string =>
-  'If the folder is an incomplete copy, copy it again while Mailscout is stopped. Otherwise restore your ' +
-  'latest backup, which "mailscout serve" keeps in DATA_DIR/backups by default:\n' +
+  'If the folder is an incomplete copy, copy it again while Mailscout is stopped. Otherwise ' +
+  `${latestBackup}\n` +
   `  mv ${shellWord(home)} ${shellWord(`${home}.damaged`)} && mailscout restore FILE`
 
 /** `output` is PostgreSQL's, in the C locale: a server that does not start gives no error code. */

@@ -109,6 +109,8 @@ async function usableFolder(
   await mkdir(home, { recursive: true })
   await cp(native, unfinished, { recursive: true, verbatimSymlinks: true })
   await makeLibraryLinks(unfinished)
+  // After a power cut, the folder could otherwise have its final name but empty files.
+  await run('sync', [], { env: { PATH: toolEnvironment.PATH } })
   await rename(unfinished, copy).catch(async (error: unknown) => {
     await rm(unfinished, { recursive: true, force: true })
     // Another coordinator was faster.
@@ -128,7 +130,6 @@ async function binariesIn(folder: string, runAs: RunAs): Promise<Binaries> {
     const { stdout } = await run(postgres, ['--version'], {
       cwd: '/',
       env: toolEnvironment,
-      timeout: 30_000,
       ...runAs,
     })
     return { postgres, initdb: join(folder, 'initdb'), major: Number(/\d+/.exec(stdout)?.[0]) }

@@ -12,6 +12,7 @@ import { join } from 'node:path'
 import { MailscoutError } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/log.ts'
 import type { Runtime } from '../../../common/runtime.ts'
+import { missingVersionAdvice } from './advice.ts'
 import { type Available, type Binaries, chooseBinaries, findBinaries } from './binaries.ts'
 import { createCluster, majorOfData, switchToNext, unfinishedIn } from './cluster.ts'
 import { fatalErrorOf } from './failures.ts'
@@ -141,6 +142,6 @@ export async function binariesForData(
   throw new MailscoutError(
     'CONFIG_INVALID',
     `${place.data} was created by PostgreSQL ${major}, which is not installed. The data is untouched. ` +
-      'Install that version, or run "mailscout restore FILE" with your latest backup.',
+      missingVersionAdvice(major),
   )
 }

@@ -1,9 +1,9 @@
 /**
  * Where the embedded database is stored, and as which user it runs.
  *
- * PostgreSQL refuses to run as root, so root starts it as the user `postgres`, else `nobody`. That user
- * must be able to enter every folder above the data. If it cannot, as under /root with mode 0700, the data
- * are stored under /var/lib/mailscout instead, and a file in DATA_DIR says where.
+ * PostgreSQL refuses to run as root, so root starts it as the owner of DATA_DIR, or else as `postgres` or
+ * `nobody`. That user must be able to enter every folder above the data. If it cannot, as under /root with
+ * mode 0700, the data are stored under /var/lib/mailscout instead, and a file in DATA_DIR says where.
  */
 import { execFile } from 'node:child_process'
 import { constants, existsSync } from 'node:fs'
@@ -73,12 +73,16 @@ async function userFor(data: string): Promise<RunAs> {
   if (!isRoot()) return undefined
   const existing = await stat(data).catch(() => undefined)
   if (existing !== undefined && existing.uid !== 0) return { uid: existing.uid, gid: existing.gid }
-  return serviceUser()
+  return await newOwner(await stat(dirname(dirname(data))))
 }
 
-async function serviceUser(): Promise<RunAs> {
+/** Prefers the owner of DATA_DIR, for whom root may be restoring a backup. PostgreSQL needs a user's name. */
+async function newOwner(dataDir: { uid: number }): Promise<RunAs> {
   const entries = (await readFile('/etc/passwd', 'utf8')).split('\n').map((line) => line.split(':'))
-  const entry = entries.find(([name]) => name === 'postgres') ?? entries.find(([name]) => name === 'nobody')
+  const entry =
+    entries.find(([, , uid]) => dataDir.uid !== 0 && uid === String(dataDir.uid)) ??
+    entries.find(([name]) => name === 'postgres') ??
+    entries.find(([name]) => name === 'nobody')
   if (entry === undefined) {
     throw new MailscoutError(
       'CONFIG_INVALID',

@@ -44,6 +44,10 @@ export default (release: Release) =>
       await whenReady(machine)
       await machine.crash()
       await whenReady(machine)
+      machine.run(
+        `systemctl stop mailscout; : >${dataDir}/postgres/data/postmaster.pid; systemctl start mailscout`,
+      )
+      await whenReady(machine)
       await hasHistory(machine, history)
       await switchPostfix(machine, history, 'UP')
     })
@@ -145,5 +149,17 @@ export default (release: Release) =>
       machine.run(commandsIn(log))
       await hasHistory(machine, history)
       assert.match(machine.run('sudo mailscout doctor'), /free in \/srv\/data/)
+    })
+
+    await t.test('a damaged database is restored with the command in the log', async () => {
+      machine.run(
+        'systemctl stop mailscout; : >/srv/data/postgres/data/global/pg_control; systemctl start mailscout',
+      )
+      const advice = /mv .* && mailscout restore FILE/
+      const log = await machine.until('journalctl -u mailscout -o cat -n 30', advice)
+      const command = advice.exec(log)?.[0].replace('FILE', '/root/encrypted')
+      machine.run(`systemctl stop mailscout; ${command}; systemctl start mailscout`)
+      await hasHistory(machine, history)
+      await whenReady(machine)
     })
   })
