@@ -23,7 +23,7 @@ jobs:
 
   all:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 150
     # Root on Debian. The labs make network namespaces, and need an init that reaps their daemons.
     container:
       image: node:24-bookworm
