@@ -141,9 +141,8 @@ if (name === '--version') console.log(version)
 else if (isHelp(name)) console.log(overview)
 else if (command === undefined) usageError(`unknown command ${name}\n\n${overview}`)
 // Imported, because starting Node a second time would take longer than the check of a nearby server.
-else if (name === 'check' && process.env.NODE_USE_SYSTEM_CA !== undefined)
-  await (await import(join(root, command.program))).check(args)
-// The responder, check, export and apply print their own help.
+else if (name === 'check') await (await import(join(root, command.program))).check(args)
+// The responder, export and apply print their own help.
 else if (command.data !== undefined && args.some(isHelp)) console.log(helpOf(command))
 else if (command.usage === undefined && args.length > 0)
   usageError(`${name} takes no options\n\n${helpOf(command)}`)
