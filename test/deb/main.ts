@@ -3,7 +3,7 @@
  * systemd. A CASE is the name of a file in `cases`. `debian-upgrade` takes long, and runs only when named.
  */
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { version } from '../../coordinator/version.ts'
@@ -48,6 +48,7 @@ if (!existsSync(join(shared, '0.4')))
     `npm run deb; mkdir packages; mv dist/*.deb packages; mv packages ${shared}/0.4`,
     checkOutRelease('0.4', join(cache, 'source-0.4')),
   )
+cpSync(join(checkout, 'test/system/lab/inside/gsm-modem.ts'), join(shared, 'gsm-modem.ts'))
 writeFileSync(join(shared, 'message'), genuineMail('scout@acme.test'))
 writeFileSync(join(shared, 'root-key'), rootKey.x)
 

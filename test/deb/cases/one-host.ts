@@ -108,10 +108,12 @@ export default (release: Release) =>
       machine.run(`cd /etc/postfix
         openssl req -x509 -newkey rsa:2048 -nodes -days 90 -subj /CN=mail.acme.test \\
           -addext subjectAltName=DNS:mail.acme.test -keyout key.pem -out cert.pem
-        postconf -e smtpd_tls_cert_file=$PWD/cert.pem smtpd_tls_key_file=$PWD/key.pem
+        postconf -e smtpd_tls_security_level=may smtpd_tls_cert_file=$PWD/cert.pem smtpd_tls_key_file=$PWD/key.pem
         systemctl restart postfix`)
       const check = 'mailscout check submission://mail.acme.test:25?verify_tls=true'
-      assert.doesNotMatch(machine.fail(check), /use-system-ca/)
+      const refused = machine.fail(check)
+      assert.match(refused, /self-signed/)
+      assert.doesNotMatch(refused, /use-system-ca/)
       machine.run(
         'cp /etc/postfix/cert.pem /usr/local/share/ca-certificates/acme.crt; update-ca-certificates',
       )

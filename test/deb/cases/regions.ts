@@ -1,10 +1,22 @@
 /** docs/getting-started/three-regions.md on one machine, with each of its units. */
 import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { test } from 'node:test'
 import { addSettings, operatorKey, packages, request, whenReady } from '../installation.ts'
 import { Machine, type Release } from '../machine.ts'
 
 const phone = '+61491570156'
+/** Those of docs/guides/sms-gateways.md, and a simulated modem. */
+const smsdSettings = [
+  'devices = GSM1',
+  'delaytime_mainprocess = 1',
+  'failed = /var/spool/sms/failed',
+  'checked = /var/spool/sms/checked',
+  '[GSM1]',
+  'device = @127.0.0.1:10001',
+  'incoming = no',
+]
 const units = 'mailscout-coordinator mailscout-probe mailscout-reference'
 
 export default (release: Release) =>
@@ -20,7 +32,6 @@ export default (release: Release) =>
     machine.apt('install --no-install-recommends postgresql smstools')
     machine.run(`cd /; runuser -u postgres -- psql -c "CREATE USER mailscout CREATEROLE PASSWORD 'secret'"
       runuser -u postgres -- createdb --owner mailscout mailscout
-      sed -i '1i delaytime_mainprocess = 1' /etc/smsd.conf
       usermod -aG smsd mailscout`)
     addSettings(machine, 'coordinator.env', [
       'DATABASE_URL=postgres://mailscout:secret@127.0.0.1/mailscout',
@@ -53,8 +64,28 @@ export default (release: Release) =>
       machine.fail('test -e /var/lib/mailscout/coordinator/postgres')
     })
 
-    await t.test('SMS Server Tools picks up an SMS from its spool', () => {
+    await t.test('fail2ban bans a client with the shipped filter and the jail of the guide', async () => {
+      const guide = readFileSync(join(import.meta.dirname, '../../../docs/guides/reverse-proxy.md'), 'utf8')
+      machine.apt('install --no-install-recommends fail2ban python3-systemd nftables')
+      machine.run(`echo '${/```ini\n([^`]*)```/.exec(guide)?.[1]}' >/etc/fail2ban/jail.d/mailscout.conf
+        systemctl restart fail2ban`)
+      await machine.until('fail2ban-client status mailscout')
+      machine.run(`for _ in $(seq 10); do
+          curl -sS -H 'origin: http://127.0.0.1:8080' -H 'x-forwarded-for: 203.0.113.9' \\
+            --json '{"key": "wrong"}' http://127.0.0.1:8080/session
+        done`)
+      await machine.until('fail2ban-client get mailscout banip', /^203\.0\.113\.9$/)
+    })
+
+    await t.test('SMS Server Tools sends an SMS from its spool', async () => {
+      machine.run(
+        'systemd-run --unit=modem /usr/lib/mailscout/node_modules/node-linux-*/bin/node /shared/gsm-modem.ts 10001',
+      )
+      await machine.until('journalctl --unit=modem', /modem on port/)
+      const settings = smsdSettings.join('\n')
+      machine.run(`echo '${settings}' >/etc/smsd.conf; systemctl restart smstools`)
       const attempts = machine.run(request('sms-tests', '.attempts', { address: phone }))
       assert.match(attempts, /smsd has picked up the message/)
+      await machine.until('journalctl --unit=modem', /sent [0-9A-F]+/)
     })
   })

@@ -133,7 +133,7 @@ describe('a message for smsd', () => {
   test('needs an existing folder', async () => {
     await expect(send(() => {}, 'DOWN', join(spool, 'nowhere'))).rejects.toMatchObject({
       code: 'GATEWAY_UNAVAILABLE',
-      message: expect.stringContaining('ENOENT'),
+      message: expect.stringContaining('nowhere: no such file or directory'),
     })
   })
 })

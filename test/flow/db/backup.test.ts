@@ -142,7 +142,9 @@ test('a failed backup reports why, and leaves the previous one intact', async ()
   const before = readFileSync(file)
   await expect(backUp(site('nowhere', source), file)).rejects.toThrow("use the coordinator's DATA_DIR")
   await expect(backUp(site('source', await made(emptyDatabase)), file)).rejects.toThrow('no installation')
-  await expect(backUp(site('source', source), at('no/folder'))).rejects.toThrow('was not written: there is no folder')
+  await expect(backUp(site('source', source), at('no/folder'))).rejects.toThrow(
+    'was not written: there is no folder',
+  )
   expect(readFileSync(file).equals(before)).toBe(true)
 })
 
@@ -179,5 +181,7 @@ test('a restore shows progress and warnings, and ignores a passphrase for an une
 })
 
 test('a missing file is named in the error', async () => {
-  await expect(restore(site('none', source), at('absent'))).rejects.toThrow(/absent.*ENOENT/)
+  await expect(restore(site('none', source), at('absent'))).rejects.toThrow(
+    /absent cannot be read: no such file/,
+  )
 })
