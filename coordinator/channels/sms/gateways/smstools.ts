@@ -66,8 +66,9 @@ async function handOver(file: string, message: Buffer): Promise<void> {
   try {
     requireWritable(dirname(file), 'spool')
     await writeFile(unfinished, message, { flag: 'wx' })
-    // smsd writes into the file, and may run as another user of the folder's group.
-    await chmod(unfinished, 0o660)
+    // smsd may run as another user, on Debian even without the folder's group. If it cannot write into the
+    // file, it makes a copy, so it must at least be able to read it.
+    await chmod(unfinished, 0o664)
     await rename(unfinished, file)
   } catch (error) {
     await unlink(unfinished).catch(() => {})
