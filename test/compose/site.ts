@@ -25,7 +25,7 @@ function project(name: string, kind: string, settings: Record<string, string>, o
       .map((pair) => `${pair.join('=')}\n`)
       .join(''),
   )
-  writeFileSync(join(place, 'docker-compose.override.yml'), JSON.stringify({ services: {}, ...override }))
+  writeFileSync(join(place, 'docker-compose.override.yml'), JSON.stringify({ version: '3.9', ...override }))
   const compose = (text: string) => sh(`${composeCommand} ${text}`, place)
   removals.push(() => compose('down -v -t 1'))
   return compose

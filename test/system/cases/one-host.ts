@@ -91,6 +91,7 @@ describe('one host without port 25', { skip }, () => {
     const serve = world.run(world.rented, 'mailscout serve')
     const [link] = await serve.awaitLog(/http:\/\/localhost:8080\S+/, 90_000)
     await anna.page.goto(link.replace('localhost', monitorHost))
+    await anna.press('Sign in')
     // The lab has only private addresses.
     await anna.fill({ 'Private networks to monitor (optional)': '10.77.0.0/16' })
     await anna.look('first-run')
