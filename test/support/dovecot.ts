@@ -129,6 +129,12 @@ service pop3-login {
 `
     : ''
 
+/** Only root may give Dovecot's sockets and processes to its own user and group. */
+const asOrdinaryUser = (name: string): string => `default_internal_user = ${name}
+default_login_user = ${name}
+default_internal_group = ${execFileSync('id', ['-gn'], { encoding: 'utf8' }).trim()}
+`
+
 function prepare(
   directory: string,
   imapPort: number,
@@ -139,7 +145,7 @@ function prepare(
   const { uid: me, username } = userInfo()
   // Dovecot serves no mail to root, so as root the mail belongs to the user nobody.
   const [uid, gid] = me === 0 ? [65_534, 65_534] : [me, userInfo().gid]
-  const internal = me === 0 ? '' : `default_internal_user = ${username}\ndefault_login_user = ${username}\n`
+  const internal = me === 0 ? '' : asOrdinaryUser(username)
   chmodSync(directory, 0o755)
   const mail = join(directory, 'mail')
   mkdirSync(mail)
