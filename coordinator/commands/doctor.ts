@@ -12,14 +12,12 @@ import {
 } from '../../common/doctor/examine.ts'
 import { type Finding, remark } from '../../common/doctor/finding.ts'
 import { noProxies } from '../../common/http/proxies.ts'
-import { silentLogger as logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { CoordinatorConfig } from '../config.ts'
 import type { Readiness } from '../core/readiness/readiness.ts'
 import { addSignInLink } from '../manage/access/sign-in-links.ts'
-import { asAdministrator } from '../store/db/database.ts'
 import { actAsOwner, examineDatabase } from '../store/db/examine.ts'
-import { runningConnection } from '../store/embedded/embedded.ts'
+import { inRunningDatabase } from './running-database.ts'
 
 export async function examineCoordinator(config: CoordinatorConfig, runtime: Runtime): Promise<Finding[]> {
   const { dataDir, host, port } = config
@@ -48,17 +46,15 @@ export async function examineCoordinator(config: CoordinatorConfig, runtime: Run
   return findings.flat()
 }
 
-async function databaseAndClock({ databaseUrl, dataDir }: CoordinatorConfig, runtime: Runtime) {
+async function databaseAndClock(config: CoordinatorConfig, runtime: Runtime) {
+  const { databaseUrl } = config
   const clock: Finding[] = []
   const advice =
     databaseUrl === null
       ? 'The embedded database runs with the coordinator: start the coordinator.'
       : 'Check DATABASE_URL and that PostgreSQL is running.'
   const database = await examine('database', advice, async () => {
-    const address = databaseUrl ?? (await runningConnection({ dataDir, logger, runtime }))
-    const facts = await asAdministrator({ address, logger, runtime, waitMs: 0 }, (pool) =>
-      pool.begin(examineDatabase),
-    )
+    const facts = await inRunningDatabase(config, runtime, examineDatabase)
     if (databaseUrl !== null) clock.push(evaluateClock(facts.now_ms - runtime.wallMs(), 'the database'))
     const due = facts.migrationsDue === 0 ? '' : '; the next start migrates it'
     return `PostgreSQL ${facts.version}, ${facts.size}${due}`
@@ -76,14 +72,10 @@ async function storedUrl(url: string): Promise<string | undefined> {
 
 /** The operator of `mailscout serve` has no key, so this signs in with a link, asks and signs out. */
 async function askSignedIn(url: string, path: string, config: CoordinatorConfig, runtime: Runtime) {
-  const address =
-    config.databaseUrl ?? (await runningConnection({ dataDir: config.dataDir, logger, runtime }))
-  const link = await asAdministrator({ address, logger, runtime, waitMs: 0 }, (pool) =>
-    pool.begin(async (sql) => {
-      await actAsOwner(sql)
-      return await addSignInLink(sql, runtime)
-    }),
-  )
+  const link = await inRunningDatabase(config, runtime, async (sql) => {
+    await actAsOwner(sql)
+    return await addSignInLink(sql, runtime)
+  })
   const json = { 'content-type': 'application/json' }
   const session = await ask(`${url}/session`, {
     method: 'POST',
