@@ -64,7 +64,6 @@ export function messageFile({ to, text }: Pick<Sms, 'to' | 'text'>): Buffer {
 async function handOver(file: string, message: Buffer): Promise<void> {
   const unfinished = `${file}.LOCK`
   try {
-    requireWritable(dirname(file), 'spool')
     await writeFile(unfinished, message, { flag: 'wx' })
     // smsd may run as another user, on Debian even without the folder's group. If it cannot write into the
     // file, it makes a copy, so it must at least be able to read it.
@@ -72,7 +71,17 @@ async function handOver(file: string, message: Buffer): Promise<void> {
     await rename(unfinished, file)
   } catch (error) {
     await unlink(unfinished).catch(() => {})
-    throw unavailable(errorMessage(error))
+    throw unavailable(errorMessage(obstacleIn(dirname(file)) ?? error))
+  }
+}
+
+/** The error with the commands that allow the folder, if that is why a message could not be written. */
+function obstacleIn(folder: string): unknown {
+  try {
+    requireWritable(folder, 'spool')
+    return undefined
+  } catch (error) {
+    return error
   }
 }
 
