@@ -13,6 +13,7 @@ import {
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { MailscoutError } from './errors.ts'
+import { isSystemError } from './host/failure.ts'
 import { shellWord } from './host/shell.ts'
 import { userName } from './host/user.ts'
 
@@ -43,7 +44,7 @@ export function syncFolder(folder: string): void {
     fsyncSync(handle)
   } catch (error) {
     // Some network and container file systems cannot sync a folder.
-    if (!['EINVAL', 'ENOTSUP', 'EPERM'].includes(codeOf(error))) throw error
+    if (!['EINVAL', 'ENOTSUP', 'EPERM'].some((code) => isSystemError(error, code))) throw error
   } finally {
     closeSync(handle)
   }
@@ -63,7 +64,7 @@ export function requireAccess(folder: string, names: readonly string[], mode: nu
     try {
       accessSync(join(folder, name), mode)
     } catch (error) {
-      if (codeOf(error) === 'EACCES') throw foreignFile(join(folder, name), folder)
+      if (isSystemError(error, 'EACCES')) throw foreignFile(join(folder, name), folder)
     }
   }
 }
@@ -77,5 +78,3 @@ export function foreignFile(path: string, folder: string): MailscoutError {
       `was copied, run: sudo chown -R ${user} ${shellWord(resolve(folder))}`,
   )
 }
-
-const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? ''

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import type { Environment } from '../../common/config.ts'
 import { errorMessage } from '../../common/errors.ts'
+import { isSystemError } from '../../common/host/failure.ts'
 import { domainOf } from '../../common/mail/headers.ts'
 import type { AccessTokens } from '../../common/oauth.ts'
 import { createResolver } from '../../common/smtp/mx.ts'
@@ -60,7 +61,7 @@ function dropIdentity(folder: string, rootX: string, logLevel: string): void {
     rmSync(isForeign ? folder : identityPath(folder), { recursive: true, force: true })
   } catch (error) {
     // The probe then fails too, with the command that helps, and readiness shows that.
-    if ((error as NodeJS.ErrnoException).code !== 'EACCES') throw error
+    if (!isSystemError(error, 'EACCES')) throw error
   }
 }
 

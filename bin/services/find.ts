@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { accessSync, constants, existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { isSystemError } from '../../common/host/failure.ts'
 import { type EnvironmentFile, parseEnvironmentFile } from './environment-file.ts'
 
 /** As in deploy/systemd, for a host where systemd does not run. */
@@ -86,7 +87,7 @@ function readSettingsFile(path: string): SettingsFile[] {
     const isPublic = (mode & constants.S_IROTH) !== 0
     return [{ ...parseEnvironmentFile(readFileSync(path, 'utf8')), path, isReadable: true, isPublic }]
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'EACCES') return []
+    if (!isSystemError(error, 'EACCES')) return []
     return [{ settings: {}, ignored: [], path, isReadable: false, isPublic: false }]
   }
 }
