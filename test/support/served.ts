@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { freePort } from '../../bin/free-port.ts'
 import type { Answer } from './api.ts'
+import { untilRunning } from './running.ts'
 
 const checkout = join(import.meta.dirname, '../../bin/cli.ts')
 
@@ -19,15 +20,7 @@ export async function startServe(settings: Record<string, string>, program = che
   }
   const child = spawn(process.execPath, [program, 'serve'], { env })
   const exited = once(child, 'exit')
-  let output = ''
-  await new Promise<void>((resolve, reject) => {
-    for (const stream of [child.stdout, child.stderr])
-      stream.on('data', (chunk) => {
-        output += chunk
-        if (output.includes('Mailscout is running')) resolve()
-      })
-    void exited.then(() => reject(new Error(`serve has ended:\n${output}`)))
-  })
+  const output = await untilRunning(child)
   const url = `http://127.0.0.1:${port}`
   let cookie = ''
   const ask = async (method: string, path: string, body?: unknown): Promise<Answer> => {
@@ -43,11 +36,11 @@ export async function startServe(settings: Record<string, string>, program = che
   return {
     url,
     pid: child.pid ?? 0,
-    output: () => output,
+    output,
     /** Makes requests as the browser that signed in last. */
     ask,
     /** Signs in with the link in `text`. */
-    signIn: (text = output) => ask('POST', '/session', { link: /#link=(\S+)/.exec(text)?.[1] ?? 'none' }),
+    signIn: (text = output()) => ask('POST', '/session', { link: /#link=(\S+)/.exec(text)?.[1] ?? 'none' }),
     /** What another `mailscout` command prints for this installation. */
     command: async (...text: string[]) =>
       (await promisify(execFile)(process.execPath, [program, ...text], { env })).stdout,

@@ -7,6 +7,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { createApi } from '../../../bin/api.ts'
 import { freePort } from '../../../bin/free-port.ts'
 import { damages, openFolder } from '../../support/damage.ts'
+import { untilRunning } from '../../support/running.ts'
 
 async function startDemo(DATA_DIR: string) {
   const PORT = String(await freePort())
@@ -19,15 +20,7 @@ async function startDemo(DATA_DIR: string) {
     await exited
   }
   onTestFinished(stop)
-  let output = ''
-  await new Promise<void>((resolve, reject) => {
-    for (const stream of [child.stdout, child.stderr])
-      stream.on('data', (chunk) => {
-        output += chunk
-        if (output.includes('Mailscout is running')) resolve()
-      })
-    void exited.then(() => reject(new Error(`the demo has ended:\n${output}`)))
-  })
+  await untilRunning(child)
   const { operatorKey, ports } = JSON.parse(readFileSync(join(DATA_DIR, 'trial.json'), 'utf8'))
   return { stop, ports, api: createApi(`http://127.0.0.1:${PORT}`, operatorKey) }
 }
