@@ -24,7 +24,8 @@ const last = { sequence: { groupOrder: 1 } }
 
 /** These take longest, mostly waiting for real processes and timers. */
 const slowFlows = [
-  'test/flow/alerts/{evaluate-notifications,self-monitoring,team,transcripts}.test.ts',
+  'test/flow/alerting/{evaluate-notifications,team,transcripts}.test.ts',
+  'test/flow/notifications/self-monitoring.test.ts',
   'test/flow/api/worker-pool.test.ts',
   'test/flow/common/slow-dns.test.ts',
   'test/flow/db/{backup,change-version,coordinator-start,dial-hosts,dial-tls,embedded,pgbouncer,replica}.test.ts',

@@ -1,10 +1,10 @@
 /** The channel interface. Each channel has its own folder and a line in `kinds.ts`. */
 
 import type { Runtime } from '../../common/runtime.ts'
-import type { Alert } from '../core/alerts/alert.ts'
-import type { ChannelKind } from '../core/alerts/channels.ts'
-import type { Message } from '../core/alerts/message.ts'
-import type { Receipts } from '../core/alerts/receipts.ts'
+import type { Alert } from '../core/notifications/alert.ts'
+import type { ChannelKind } from '../core/notifications/channels.ts'
+import type { Message } from '../core/notifications/message.ts'
+import type { Receipts } from '../core/notifications/receipts.ts'
 import type { Country } from '../core/sms/phone-numbers.ts'
 import type { CallbackUrls } from './callback-urls.ts'
 import type { SmtpAccount } from './email/account.ts'

@@ -2,7 +2,7 @@
 
 import type { BlocklistSetting } from '../../common/deliverability/blocklists.ts'
 import type { Reference } from '../../common/wire/assignment.ts'
-import type { ChannelKind } from '../core/alerts/channels.ts'
+import type { ChannelKind } from '../core/notifications/channels.ts'
 import type { Destination, Outlets } from './channel.ts'
 
 /** `address` is safe to display. */

@@ -2,7 +2,7 @@
  * A destination as it is stored and shown. Its `address` identifies the recipient in the API, the outbox and
  * the logs, so a secret address is replaced by a mask that is stable for the same secret.
  */
-import type { ChannelKind } from '../core/alerts/channels.ts'
+import type { ChannelKind } from '../core/notifications/channels.ts'
 import type { Destination, FieldName } from './channel.ts'
 import { channels } from './kinds.ts'
 

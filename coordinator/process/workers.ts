@@ -1,13 +1,8 @@
 /** A coordinator's background work: the heartbeat, the workers for due work, and periodic reviews. */
 
 import { continueCustomerAction } from '../flow/access/customer-actions.ts'
-import { startDispatcher } from '../flow/alerts/dispatcher.ts'
-import { startEngine } from '../flow/alerts/engine-worker.ts'
-import { queueMonthlyTests } from '../flow/alerts/monthly-tests.ts'
-import { evaluateNextReceipt } from '../flow/alerts/receipts.ts'
-import type { ChannelContext } from '../flow/alerts/send.ts'
-import { reviewSmsAllowances } from '../flow/alerts/sms-allowance.ts'
-import { reportUnreached } from '../flow/alerts/unreached.ts'
+import { startEngine } from '../flow/alerting/engine-worker.ts'
+import { reportUnreached } from '../flow/alerting/unreached.ts'
 import type { DatabaseContext } from '../flow/context.ts'
 import { reviewListedProbes } from '../flow/domains/listed-probes.ts'
 import { orderDomainChecks } from '../flow/domains/order-checks.ts'
@@ -22,9 +17,14 @@ import { reviewLossNext } from '../flow/loss/review.ts'
 import type { SetupFacts } from '../flow/monitors/installation.ts'
 import { resumeNext } from '../flow/monitors/pause.ts'
 import { orderRouteChecks } from '../flow/monitors/route-checks.ts'
+import { startDispatcher } from '../flow/notifications/dispatcher.ts'
+import { queueMonthlyTests } from '../flow/notifications/monthly-tests.ts'
+import { evaluateNextReceipt } from '../flow/notifications/receipts.ts'
+import type { ChannelContext } from '../flow/notifications/send.ts'
+import { reviewSmsAllowances } from '../flow/notifications/sms-allowance.ts'
 import { reviewWarningsNext } from '../flow/warnings/review.ts'
 import { startWorker, type Worker } from '../flow/worker.ts'
-import { openEscalations } from '../store/alerts/reviews.ts'
+import { openEscalations } from '../store/alerting/reviews.ts'
 import type { Due } from '../store/db/clock.ts'
 import type { Database } from '../store/db/database.ts'
 import { tidyUp } from '../store/db/housekeeping.ts'
@@ -36,7 +36,7 @@ import { nextEvaluationDue } from '../store/incidents/evaluation.ts'
 import { repeat, type Stop } from './background.ts'
 
 /**
- * A coordinator without a heartbeat counts as dead after 5 s (store/alerts/claim.ts) and 10 s
+ * A coordinator without a heartbeat counts as dead after 5 s (store/notifications/claim.ts) and 10 s
  * (store/incidents/evidence.ts).
  */
 const beatMs = 1_000

@@ -4,8 +4,8 @@ import { type Runtime, uuidv7 } from '../../common/runtime.ts'
 import type { Destination } from '../channels/channel.ts'
 import { sendTo, standaloneMessage } from '../channels/kinds.ts'
 import type { LiveSettings } from '../channels/live-settings.ts'
-import type { SelfAlert } from '../core/alerts/alert.ts'
-import { supportsAlert } from '../core/alerts/carries.ts'
+import type { SelfAlert } from '../core/notifications/alert.ts'
+import { supportsAlert } from '../core/notifications/carries.ts'
 
 type Context = { runtime: Runtime; logger: Logger; settings: LiveSettings }
 type Outcome = 'taken' | 'unknown' | 'failed'

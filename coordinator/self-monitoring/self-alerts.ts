@@ -4,7 +4,7 @@ import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { LiveSettings } from '../channels/live-settings.ts'
-import type { SelfAlert } from '../core/alerts/alert.ts'
+import type { SelfAlert } from '../core/notifications/alert.ts'
 import {
   afterSending,
   decideSelfAlert,

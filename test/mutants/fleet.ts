@@ -1,7 +1,7 @@
 /** Mutations of the rules that span several outages: flapping, past outages, and fleet-wide failures. */
 import type { Mutant } from './mutant.ts'
 
-const alerts = 'test/flow/alerts/transcripts.test.ts'
+const alerts = 'test/flow/alerting/transcripts.test.ts'
 const transcripts = 'test/scenarios/evaluation-transcripts.test.ts'
 const guard = 'test/unit/fleet/core-mass-outage-hold.test.ts'
 const verdict = 'test/unit/incidents/core-verdict.test.ts'
@@ -251,7 +251,7 @@ export const fleetMutants: Mutant[] = [
     replace: 'if (nowMs < outage.told_ms + 1000 * notifyAgainMs) return',
     why: 'Incidents that join a monitoring outage are reported at most once an hour.',
     caughtBy: {
-      file: 'test/flow/alerts/transcripts.test.ts',
+      file: 'test/flow/alerting/transcripts.test.ts',
       test: 'blind-spell > what joins a spell that lasts is told of again, once an hour at most',
     },
   },

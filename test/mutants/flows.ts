@@ -1,7 +1,7 @@
 /** Mutations of late returns, and of sending. */
 import type { Mutant } from './mutant.ts'
 
-const pages = 'test/flow/alerts/evaluate-notifications.test.ts'
+const pages = 'test/flow/alerting/evaluate-notifications.test.ts'
 const lateReturns = 'test/flow/incidents/evaluate-late-returns.test.ts'
 
 export const flowMutants: Mutant[] = [
@@ -34,7 +34,7 @@ export const flowMutants: Mutant[] = [
     replace: 'attempts.some(',
     why: 'What a sender that died may have sent is marked as a repeat.',
     caughtBy: {
-      file: 'test/flow/alerts/transcripts.test.ts',
+      file: 'test/flow/alerting/transcripts.test.ts',
       test: 'repeat > both are silent, and mail is back meanwhile',
     },
   },
@@ -45,13 +45,13 @@ export const flowMutants: Mutant[] = [
     replace: 'markRepeat(written)',
     why: 'The mark of a repeat has its cause: it excuses a duplicate.',
     caughtBy: {
-      file: 'test/flow/alerts/transcripts.test.ts',
+      file: 'test/flow/alerting/transcripts.test.ts',
       test: 'repeat > the first refuses, the second takes it',
     },
   },
   {
     name: 'page-taken-from-itself',
-    file: 'coordinator/flow/alerts/dispatcher.ts',
+    file: 'coordinator/flow/notifications/dispatcher.ts',
     find: 'inHand.map(({ id }) => id)',
     replace: '[]',
     why: 'A coordinator does not claim again what it is sending.',
@@ -62,7 +62,7 @@ export const flowMutants: Mutant[] = [
   },
   {
     name: 'page-taken-from-who-is-sending-it',
-    file: 'coordinator/store/alerts/claim.ts',
+    file: 'coordinator/store/notifications/claim.ts',
     find: "and not exists (select 1 from coordinators c where c.id = claimed_by and c.seen_at > now() - interval '5 seconds'))",
     replace: 'and claimed_by is not null)',
     why: 'A notification stays claimed for as long as its coordinator is alive.',

@@ -1,7 +1,7 @@
 /** Mutations of the notification flows: commit order, recipients, deduplication and cancellation. */
 import type { Mutant } from './mutant.ts'
 
-const pages = 'test/flow/alerts/evaluate-notifications.test.ts'
+const pages = 'test/flow/alerting/evaluate-notifications.test.ts'
 const votes = 'test/flow/incidents/evaluate-votes.test.ts'
 
 export const commitMutants: Mutant[] = [
@@ -48,7 +48,7 @@ export const notificationMutants: Mutant[] = [
     replace: "kind === 'escalation' ? at_ms : input.now_ms",
     why: 'Too few healthy locations are reported to the operator only.',
     caughtBy: {
-      file: 'test/flow/alerts/transcripts.test.ts',
+      file: 'test/flow/alerting/transcripts.test.ts',
       test: 'unconfirmed > five mail systems at once are our trouble: the customers hear after an hour that they are not watched',
     },
   },
@@ -70,18 +70,18 @@ export const notificationMutants: Mutant[] = [
     replace: 'members)',
     why: 'After an alert about a new outage, the earlier recovery is not sent.',
     caughtBy: {
-      file: 'test/flow/alerts/transcripts.test.ts',
+      file: 'test/flow/alerting/transcripts.test.ts',
       test: 'flapping > the UP is that of the last flap',
     },
   },
   {
     name: 'given-up-while-awaited',
-    file: 'coordinator/core/alerts/retries.ts',
+    file: 'coordinator/core/notifications/retries.ts',
     find: '!awaited && (inDoubt',
     replace: '(inDoubt',
     why: 'An alert about an open incident is retried until somebody acknowledges.',
     caughtBy: {
-      file: 'test/flow/alerts/evaluate-notifications.test.ts',
+      file: 'test/flow/alerting/evaluate-notifications.test.ts',
       test: 'sending > unresponsive gateways are retried with backoff, then hourly until somebody acknowledges',
     },
   },
@@ -92,18 +92,18 @@ export const notificationMutants: Mutant[] = [
     replace: "isUnknown ? 'unknown' : 'refused'",
     why: 'An account without credit is topped up within the outage.',
     caughtBy: {
-      file: 'test/flow/alerts/transcripts.test.ts',
+      file: 'test/flow/alerting/transcripts.test.ts',
       test: 'repeat > both refuse: they are asked again, and the next step comes all the same',
     },
   },
   {
     name: 'given-up-at-the-first-doubt',
-    file: 'coordinator/core/alerts/retries.ts',
+    file: 'coordinator/core/notifications/retries.ts',
     find: 'hasTooManyDoubts(notification) : attempts',
     replace: 'attempts >= doubtsMax : attempts',
     why: 'Attempts in which no gateway was there do not count as doubts.',
     caughtBy: {
-      file: 'test/flow/alerts/evaluate-notifications.test.ts',
+      file: 'test/flow/alerting/evaluate-notifications.test.ts',
       test: 'sending > a recovery notification that long had no gateway is not abandoned at the first unknown outcome',
     },
   },
@@ -120,7 +120,7 @@ export const notificationMutants: Mutant[] = [
   },
   {
     name: 'repeat-after-a-crash-not-marked',
-    file: 'coordinator/store/alerts/claim.ts',
+    file: 'coordinator/store/notifications/claim.ts',
     find: "doubts = doubts + (state = 'sending')::int",
     replace: 'doubts = doubts',
     why: 'What a vanished coordinator was sending may have been sent.',
@@ -131,7 +131,7 @@ export const notificationMutants: Mutant[] = [
   },
 ]
 
-const silence = 'test/flow/alerts/transcripts.test.ts'
+const silence = 'test/flow/alerting/transcripts.test.ts'
 const told = (story: string) => ({ file: silence, test: `unconfirmed > ${story}` })
 
 export const unconfirmedMutants: Mutant[] = [

@@ -1,7 +1,7 @@
 /** Mutations of the handling of responses from a phone. */
 import type { Mutant } from './mutant.ts'
 
-const phones = 'test/flow/alerts/phone-page.test.ts'
+const phones = 'test/flow/notifications/phone-page.test.ts'
 
 export const phoneMutants: Mutant[] = [
   {
@@ -14,7 +14,7 @@ export const phoneMutants: Mutant[] = [
   },
   {
     name: 'two-presses-call-two',
-    file: 'coordinator/flow/alerts/next-call.ts',
+    file: 'coordinator/flow/alerting/next-call.ts',
     find: 'if (step !== shown.step || round !== shown.round) return false',
     replace: '',
     why: 'A button that is pressed twice calls the person that it named, and nobody after that one.',

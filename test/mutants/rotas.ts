@@ -1,7 +1,7 @@
 /** Mutations of the rules for editing a rota. */
 import type { Mutant } from './mutant.ts'
 
-const by = (test: string) => ({ file: 'test/unit/alerts/rota-edit.test.ts', test })
+const by = (test: string) => ({ file: 'test/unit/alerting/rota-edit.test.ts', test })
 
 export const rotaMutants: Mutant[] = [
   {

@@ -5,7 +5,6 @@
 
 import { domainOf } from '../../common/mail/headers.ts'
 import type { Outcome, TestResult } from '../../common/wire/results.ts'
-import type { TestEvidence } from '../../coordinator/core/alerts/diagnosis.ts'
 import { domainOfTarget } from '../../coordinator/core/evaluation/contradiction.ts'
 import type { Evidence, LocationEvidence, MonitorState } from '../../coordinator/core/evaluation/evidence.ts'
 import { isDelayedResult } from '../../coordinator/core/evaluation/past-outage.ts'
@@ -21,6 +20,7 @@ import {
   type SelfCheck,
   sameMomentMs,
 } from '../../coordinator/core/fleet/probe-health.ts'
+import type { TestEvidence } from '../../coordinator/core/incidents/diagnosis.ts'
 import type { LateReturnRow } from '../../coordinator/store/incidents/late-returns.ts'
 import type { SimBatch, SimJob, Surroundings } from './coordination.ts'
 import type { SpoolRecord } from './journal.ts'

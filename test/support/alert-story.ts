@@ -14,8 +14,8 @@ import { applyAnswer } from '../../coordinator/api/phone/answer.ts'
 import type { Gateway, Sms } from '../../coordinator/channels/sms/gateways/gateway.ts'
 import { newIncident } from '../../coordinator/core/evaluation/confirmation.ts'
 import type { Effect, VoteView } from '../../coordinator/core/evaluation/evidence.ts'
-import { acknowledge } from '../../coordinator/flow/alerts/acknowledge.ts'
-import { reportUnreached } from '../../coordinator/flow/alerts/unreached.ts'
+import { acknowledge } from '../../coordinator/flow/alerting/acknowledge.ts'
+import { reportUnreached } from '../../coordinator/flow/alerting/unreached.ts'
 import { inTransaction, type Transaction } from '../../coordinator/flow/context.ts'
 import {
   confirmOpenIncident,
@@ -24,14 +24,14 @@ import {
   recordPastIncident,
   resolveOpenIncident,
 } from '../../coordinator/flow/incidents/incident.ts'
-import { findAlertedByCode } from '../../coordinator/store/alerts/phone-links.ts'
-import { openEscalations } from '../../coordinator/store/alerts/reviews.ts'
+import { openEscalations } from '../../coordinator/store/alerting/reviews.ts'
 import {
   type ClaimedMonitor,
   lockMonitor,
   saveEvaluation,
 } from '../../coordinator/store/incidents/evaluation.ts'
 import { readIncident } from '../../coordinator/store/incidents/incident-log.ts'
+import { findAlertedByCode } from '../../coordinator/store/notifications/phone-links.ts'
 import { AlertScene, operatorPhone, type Span } from './alert-scene.ts'
 import type { ClockedDatabase } from './database-clock.ts'
 import { clock, startMs } from './evaluation-words.ts'

@@ -1,10 +1,10 @@
 /** The dispatcher's work, one notification at a time. */
-import { channelKinds } from '../../coordinator/core/alerts/channels.ts'
-import { takeNotifications } from '../../coordinator/flow/alerts/dispatcher.ts'
-import { reviewAlertsNext } from '../../coordinator/flow/alerts/engine.ts'
-import { type ChannelContext, sendNotification } from '../../coordinator/flow/alerts/send.ts'
+import { channelKinds } from '../../coordinator/core/notifications/channels.ts'
+import { reviewAlertsNext } from '../../coordinator/flow/alerting/engine.ts'
 import type { DatabaseContext } from '../../coordinator/flow/context.ts'
-import type { ClaimedNotification } from '../../coordinator/store/alerts/outbox.ts'
+import { takeNotifications } from '../../coordinator/flow/notifications/dispatcher.ts'
+import { type ChannelContext, sendNotification } from '../../coordinator/flow/notifications/send.ts'
+import type { ClaimedNotification } from '../../coordinator/store/notifications/outbox.ts'
 
 /** `inHand`: what this coordinator is sending. */
 export type SendContext = ChannelContext & { inHand: Set<ClaimedNotification> }

@@ -12,7 +12,7 @@ import type { Gateway } from '../../coordinator/channels/sms/gateways/gateway.ts
 import type { DatabaseContext } from '../../coordinator/flow/context.ts'
 import { type ReadSecretKeys, secretKeysFrom } from '../../coordinator/keys/secret-keys.ts'
 import { InstallationSettings } from '../../coordinator/settings/installation-settings.ts'
-import type { ClaimedNotification } from '../../coordinator/store/alerts/outbox.ts'
+import type { ClaimedNotification } from '../../coordinator/store/notifications/outbox.ts'
 
 type Given = {
   gateways?: readonly Gateway[]

@@ -3,10 +3,10 @@
  */
 import { afterAll, beforeAll, beforeEach } from 'vitest'
 import type { Outcome } from '../../common/wire/results.ts'
-import { insertNotifications, type NewNotification } from '../../coordinator/store/alerts/outbox.ts'
 import type { Sql } from '../../coordinator/store/db/connection.ts'
 import { insertLateReturns } from '../../coordinator/store/fleet/ingest.ts'
 import { closeIncident, insertIncident } from '../../coordinator/store/incidents/incident-log.ts'
+import { insertNotifications, type NewNotification } from '../../coordinator/store/notifications/outbox.ts'
 import { dropEarlierAlerts } from './alert-time.ts'
 import { freshDatabase, type TestDatabase } from './database.ts'
 import { newId, WatchedMonitor } from './watched-monitor.ts'

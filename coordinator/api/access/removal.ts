@@ -2,7 +2,7 @@
 import { Removal, RemovalPreview, Removed } from '../../contract/access/people.ts'
 import { ById } from '../../contract/schemas.ts'
 import { previewRemoval, removePerson } from '../../manage/access/removal.ts'
-import { feedPath } from '../alerts/schedule-feed.ts'
+import { feedPath } from '../alerting/schedule-feed.ts'
 import { change } from '../change.ts'
 import { type ApiServer, type RouteContext, read } from '../context.ts'
 import type { Authenticator } from './auth.ts'

@@ -5,13 +5,13 @@ import { builtInProbeId } from '../../core/operations/built-in.ts'
 import { showAccount } from '../../manage/access/account-login.ts'
 import { changeSettings, readStored, type SavedSettings, variables } from '../../manage/access/settings.ts'
 import type { Tx } from '../../manage/actor.ts'
-import { checkHostNames } from '../../manage/alerts/refused-urls.ts'
+import { checkHostNames } from '../../manage/notifications/refused-urls.ts'
 import { maskedUrl, withMasks } from '../../settings/masks.ts'
 import { alertAccountOf } from '../../settings/stored.ts'
-import { problemsOfOperator } from '../../store/alerts/destinations.ts'
-import { showDestination } from '../alerts/destination-view.ts'
+import { problemsOfOperator } from '../../store/notifications/destinations.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
+import { showDestination } from '../notifications/destination-view.ts'
 
 export function registerSettings(app: ApiServer, context: ApiContext): void {
   const { database, settings } = context

@@ -3,7 +3,7 @@
 import { Type } from 'typebox'
 import { serviceKinds, serviceOnPort } from '../../../common/monitor-types/kinds.ts'
 import { NewCustomer } from '../../contract/access/customers.ts'
-import { NewContact } from '../../contract/alerts/contacts.ts'
+import { NewContact } from '../../contract/alerting/contacts.ts'
 import { NewDiscovery } from '../../contract/monitors/discoveries.ts'
 import { NewMonitor } from '../../contract/monitors/monitors.ts'
 import { Target } from '../../contract/monitors/target.ts'

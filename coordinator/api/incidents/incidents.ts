@@ -15,7 +15,7 @@ import {
   Time,
   Truth,
 } from '../../contract/schemas.ts'
-import { acknowledge } from '../../flow/alerts/acknowledge.ts'
+import { acknowledge } from '../../flow/alerting/acknowledge.ts'
 import { endIncidentByHand } from '../../flow/incidents/incident.ts'
 import { audit, type Tx } from '../../manage/actor.ts'
 import { found } from '../../manage/errors.ts'

@@ -1,11 +1,11 @@
 /** Loads the resources for the event stream, in the same format as their own routes. */
 
 import type { ReadInstallation } from '../../flow/monitors/installation.ts'
-import { findNotifications } from '../../store/alerts/notifications.ts'
 import { findProbes } from '../../store/fleet/probes.ts'
 import { findResults } from '../../store/history/results.ts'
 import { findIncidents } from '../../store/incidents/incidents.ts'
 import { findMonitors } from '../../store/monitors/monitor-rows.ts'
+import { findNotifications } from '../../store/notifications/notifications.ts'
 import { findWarnings } from '../../store/warnings/warnings.ts'
 import { showMonitor } from '../monitors/monitor-view.ts'
 import { showNotification, showProbe, showResult } from '../views.ts'

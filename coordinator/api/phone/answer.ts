@@ -2,16 +2,16 @@
 
 import { uuidv7 } from '../../../common/runtime.ts'
 import { teamId } from '../../core/access/team.ts'
-import { channelNames } from '../../core/alerts/channels.ts'
-import { acknowledge } from '../../flow/alerts/acknowledge.ts'
-import { callNext } from '../../flow/alerts/next-call.ts'
-import { logIncidentEvent } from '../../flow/alerts/write-notifications.ts'
+import { channelNames } from '../../core/notifications/channels.ts'
+import { acknowledge } from '../../flow/alerting/acknowledge.ts'
+import { callNext } from '../../flow/alerting/next-call.ts'
+import { logIncidentEvent } from '../../flow/notifications/write-notifications.ts'
 import { insertAudit } from '../../store/access/audit-log.ts'
-import { listShownEvents, type PhoneLink, readListed } from '../../store/alerts/phone-links.ts'
 import { announce } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { readIncident } from '../../store/incidents/incident-log.ts'
+import { listShownEvents, type PhoneLink, readListed } from '../../store/notifications/phone-links.ts'
 import type { ApiContext } from '../context.ts'
 
 /**

@@ -1,5 +1,5 @@
 /** Adapts the alert page if its recipient was alerted to several incidents of one group. */
-import { fullNameOf } from '../../core/alerts/summary.ts'
+import { fullNameOf } from '../../core/notifications/summary.ts'
 import type { Story } from './story.ts'
 import type { Screen } from './text.ts'
 

@@ -5,10 +5,10 @@
  */
 
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { hashToken, phonePath } from '../../flow/alerts/phone-link.ts'
-import { findPhoneLink, type PhoneLink } from '../../store/alerts/phone-links.ts'
+import { hashToken, phonePath } from '../../flow/notifications/phone-link.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { withRetry } from '../../store/db/retry.ts'
+import { findPhoneLink, type PhoneLink } from '../../store/notifications/phone-links.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { problemOf, RateLimited } from '../problem.ts'
 import { TokenBuckets } from '../rate-limit.ts'

@@ -1,19 +1,19 @@
 /** A snapshot of all the data that the alert page shows. */
 
-import { fullNameOf } from '../../core/alerts/summary.ts'
-import { findNextCall, type NextCall } from '../../flow/alerts/next-call.ts'
+import { fullNameOf } from '../../core/notifications/summary.ts'
+import { findNextCall, type NextCall } from '../../flow/alerting/next-call.ts'
 import { timeZoneOf } from '../../store/access/customers.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import { readIncident } from '../../store/incidents/incident-log.ts'
+import { findIncident, type ReadIncident } from '../../store/incidents/incidents.ts'
 import {
   type GroupMember,
   listShownEvents,
   type PhoneLink,
   readListed,
   type ShownEvent,
-} from '../../store/alerts/phone-links.ts'
-import { databaseNowMs } from '../../store/db/clock.ts'
-import type { Sql } from '../../store/db/connection.ts'
-import { readIncident } from '../../store/incidents/incident-log.ts'
-import { findIncident, type ReadIncident } from '../../store/incidents/incidents.ts'
+} from '../../store/notifications/phone-links.ts'
 
 export type Story = {
   link: PhoneLink

@@ -1,8 +1,8 @@
 /** The page behind the link in a test SMS, where its recipient can confirm that it arrived. */
 import { uuidv7 } from '../../../common/runtime.ts'
-import { hashToken } from '../../flow/alerts/phone-link.ts'
+import { hashToken } from '../../flow/notifications/phone-link.ts'
 import { insertAudit } from '../../store/access/audit-log.ts'
-import { answerSmsTest, findTestByLink } from '../../store/alerts/tests.ts'
+import { answerSmsTest, findTestByLink } from '../../store/notifications/tests.ts'
 import type { ApiContext } from '../context.ts'
 import { renderTest } from './html.ts'
 

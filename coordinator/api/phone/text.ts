@@ -3,9 +3,9 @@
  * and what they can do.
  */
 import { formatDuration, hourMs, minuteMs } from '../../../common/durations.ts'
-import { clockTime, shortTime } from '../../core/alerts/short-time.ts'
+import { clockTime, shortTime } from '../../core/notifications/short-time.ts'
 import { cutEnd } from '../../core/sms/room.ts'
-import type { NextCall } from '../../flow/alerts/next-call.ts'
+import type { NextCall } from '../../flow/alerting/next-call.ts'
 import type { Story } from './story.ts'
 
 export type Screen = {

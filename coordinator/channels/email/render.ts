@@ -1,5 +1,5 @@
 import { domainOf } from '../../../common/mail/headers.ts'
-import { detailLines } from '../../core/alerts/message.ts'
+import { detailLines } from '../../core/notifications/message.ts'
 import type { OutgoingMessage } from '../channel.ts'
 
 /** Suppresses out-of-office replies. */

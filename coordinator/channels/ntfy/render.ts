@@ -1,4 +1,4 @@
-import type { Level } from '../../core/alerts/alert.ts'
+import type { Level } from '../../core/notifications/alert.ts'
 import type { OutgoingMessage } from '../channel.ts'
 import { detailsOf, withLink } from '../plain-text.ts'
 

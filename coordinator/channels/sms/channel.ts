@@ -1,6 +1,6 @@
 /** SMS, through the gateways in their order. The text is in core/sms, the providers are in `gateways`. */
-import { usableGateways } from '../../core/alerts/receipts.ts'
-import { hasTooManyDoubts } from '../../core/alerts/retries.ts'
+import { usableGateways } from '../../core/notifications/receipts.ts'
+import { hasTooManyDoubts } from '../../core/notifications/retries.ts'
 import { smsText } from '../../core/sms/alert-text.ts'
 import { readPhone } from '../../core/sms/phone-numbers.ts'
 import { linkedTestSmsText } from '../../core/sms/test-sms.ts'

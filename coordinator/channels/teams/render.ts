@@ -1,5 +1,5 @@
 /** Renders an Adaptive Card. It uses TextRun, because TextBlock and FactSet interpret Markdown. */
-import type { Level } from '../../core/alerts/alert.ts'
+import type { Level } from '../../core/notifications/alert.ts'
 import type { OutgoingMessage } from '../channel.ts'
 
 const colors: Record<Level, string> = {

@@ -1,4 +1,4 @@
-import type { Receipt } from '../../core/alerts/receipts.ts'
+import type { Receipt } from '../../core/notifications/receipts.ts'
 import type { Callback } from '../http/callback.ts'
 
 /** Appended to the call's status callback URL. */

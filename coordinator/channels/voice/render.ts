@@ -1,5 +1,5 @@
 /** Renders the speech of a call as TwiML. */
-import { cutTo, type Detail } from '../../core/alerts/message.ts'
+import { cutTo, type Detail } from '../../core/notifications/message.ts'
 import type { OutgoingMessage } from '../channel.ts'
 
 export const acknowledgeKey = '1'

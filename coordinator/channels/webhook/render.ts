@@ -1,7 +1,7 @@
 /** The webhook body. It is a public interface, described in docs/reference/webhooks.md. */
 import { isoTime } from '../../../common/durations.ts'
-import type { Alert, IncidentAlert } from '../../core/alerts/alert.ts'
-import { detailLines } from '../../core/alerts/message.ts'
+import type { Alert, IncidentAlert } from '../../core/notifications/alert.ts'
+import { detailLines } from '../../core/notifications/message.ts'
 import type { OutgoingMessage } from '../channel.ts'
 
 export const eventTypes = {

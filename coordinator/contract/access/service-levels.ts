@@ -1,5 +1,5 @@
 import { Type } from 'typebox'
-import { paidChannels } from '../../core/alerts/channels.ts'
+import { paidChannels } from '../../core/notifications/channels.ts'
 import { field, Id, LevelName, Mode, oneOf, partial, query, Seconds, TeamPolicyId, Time } from '../schemas.ts'
 import { readPercent } from '../typed-numbers.ts'
 

@@ -1,9 +1,9 @@
 import { Type } from 'typebox'
 import { domainCheckLimits } from '../../../common/deliverability/limits.ts'
 import { countries } from '../../core/sms/phone-numbers.ts'
-import { NewDestination, ShownDestination } from '../alerts/destinations.ts'
 import { MailAccount } from '../fleet/mail-account.ts'
 import { oauthLogins } from '../monitors/login.ts'
+import { NewDestination, ShownDestination } from '../notifications/destinations.ts'
 import { Detail, field, oneOf, orNull, query, Truth } from '../schemas.ts'
 import { host, line, mailbox, port, secret } from './setting-fields.ts'
 

@@ -1,5 +1,5 @@
 /** A recovery while mail is still delayed reads SLOW. People get UP when the delay is over too. */
-import type { Delay } from '../alerts/delay.ts'
+import type { Delay } from '../incidents/delay.ts'
 import type { Entry, Subject } from './inputs.ts'
 import { countsAsSent, followUpMsMax, has } from './notified.ts'
 import type { Outcome } from './outcome.ts'

@@ -1,8 +1,8 @@
 /** Finds the notifications about one subject that are due to one destination, whether person or program. */
 import { secondMs } from '../../../common/durations.ts'
-import type { NotificationKind } from '../alerts/alert.ts'
-import { supportsAlert } from '../alerts/carries.ts'
-import { isSystem } from '../alerts/channels.ts'
+import type { NotificationKind } from '../notifications/alert.ts'
+import { supportsAlert } from '../notifications/carries.ts'
+import { isSystem } from '../notifications/channels.ts'
 import { awaitsEndOfDelay } from './delay.ts'
 import { maintenanceHold } from './holds.ts'
 import type { Destination, Entry } from './inputs.ts'

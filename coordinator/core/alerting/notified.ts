@@ -1,6 +1,6 @@
 /** Queries on the notification log entries of one destination and subject. */
 import { dayMs, hourMs, minuteMs } from '../../../common/durations.ts'
-import type { NotificationKind } from '../alerts/alert.ts'
+import type { NotificationKind } from '../notifications/alert.ts'
 import type { Entry, Subject } from './inputs.ts'
 
 const retryMsMin = 2 * minuteMs

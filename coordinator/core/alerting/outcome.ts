@@ -1,5 +1,5 @@
 /** Collects the results of one run of the alerting engine. */
-import type { Alert, NotificationKind } from '../alerts/alert.ts'
+import type { Alert, NotificationKind } from '../notifications/alert.ts'
 import type { Destination, Subject } from './inputs.ts'
 
 /** What a message says about one subject. It becomes an entry of the notification log. */

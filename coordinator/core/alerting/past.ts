@@ -1,6 +1,7 @@
 /** An outage that is over is reported once to those who should have been alerted, and were not. */
-import { isSystem } from '../alerts/channels.ts'
+
 import { maintenanceOver } from '../monitors/maintenance.ts'
+import { isSystem } from '../notifications/channels.ts'
 import { isInMaintenance, isInMassOutage } from './holds.ts'
 import type { Entry, IncidentSubject, Method, Subject } from './inputs.ts'
 import { followUpMsMax, has } from './notified.ts'

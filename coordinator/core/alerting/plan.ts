@@ -7,7 +7,7 @@
  * docs/internals/alerting.md explains the rules.
  */
 import { minuteMs } from '../../../common/durations.ts'
-import { isSystem } from '../alerts/channels.ts'
+import { isSystem } from '../notifications/channels.ts'
 import { followDelay } from './delay.ts'
 import { type Addressee, dueNotifications } from './due.ts'
 import { steadyAfterMs, steadyMs } from './flapping.ts'

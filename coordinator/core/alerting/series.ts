@@ -2,7 +2,7 @@
  * Each outage of a flapping monitor has its own incident, but to people they are one series. Unless somebody
  * has acknowledged it, an outage hands its escalation and its delivered alerts on to the next.
  */
-import { isSystem } from '../alerts/channels.ts'
+import { isSystem } from '../notifications/channels.ts'
 import { steadyAfterMs } from './flapping.ts'
 import type { Entry, Series, Subject } from './inputs.ts'
 import { believesDown, has, mayHaveArrived } from './notified.ts'

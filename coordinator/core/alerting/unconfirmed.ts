@@ -2,8 +2,8 @@
  * Notifications about unconfirmed incidents: NOT WATCHED to the customer, and the follow-ups to it and to the
  * operator's UNCONFIRMED. MAYBE DOWN is sent as an ordinary alert.
  */
-import { supportsAlert } from '../alerts/carries.ts'
-import { isSystem } from '../alerts/channels.ts'
+import { supportsAlert } from '../notifications/carries.ts'
+import { isSystem } from '../notifications/channels.ts'
 import { maintenanceHold, unconfirmedNotification } from './holds.ts'
 import type { Entry, IncidentSubject } from './inputs.ts'
 import { has, mayHaveArrived } from './notified.ts'

@@ -1,7 +1,7 @@
 /** Detects alerts that do not reach their recipients, and builds the operator's notification about them. */
 import { hourMs, minuteMs } from '../../../common/durations.ts'
-import type { UnreachedAlert } from '../alerts/alert.ts'
-import { channelNames } from '../alerts/channels.ts'
+import type { UnreachedAlert } from '../notifications/alert.ts'
+import { channelNames } from '../notifications/channels.ts'
 import type { Contact, Method, Unreached } from './inputs.ts'
 import type { Outcome } from './outcome.ts'
 import type { Escalated } from './steps.ts'

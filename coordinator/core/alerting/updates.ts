@@ -3,7 +3,7 @@
  * outages changes. At most one message is queued at a time, so they arrive in order.
  */
 import { minuteMs } from '../../../common/durations.ts'
-import type { NotificationKind } from '../alerts/alert.ts'
+import type { NotificationKind } from '../notifications/alert.ts'
 import { type Addressee, dueNotifications } from './due.ts'
 import type { Entry, Subject } from './inputs.ts'
 import { alertKindOf, believesDown, has, mayHaveArrived } from './notified.ts'

@@ -1,10 +1,11 @@
 /** Builds the facts of a message, for one subject or as a summary of several. */
-import type { Alert, IncidentAlert, NotificationFacts, SummaryAlert } from '../alerts/alert.ts'
-import { withoutDoubt } from '../alerts/cause.ts'
-import { listOf } from '../alerts/summary.ts'
+
 import type { VoteView } from '../evaluation/evidence.ts'
 import { sawFailure } from '../evaluation/votes.ts'
+import { withoutDoubt } from '../incidents/cause.ts'
 import { nameWithin } from '../monitors/mail-system.ts'
+import type { Alert, IncidentAlert, NotificationFacts, SummaryAlert } from '../notifications/alert.ts'
+import { listOf } from '../notifications/summary.ts'
 import { currentDelay } from './delay.ts'
 import { steadyAfterMs } from './flapping.ts'
 import type { IncidentSubject, RunInput, Subject } from './inputs.ts'

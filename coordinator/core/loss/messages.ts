@@ -1,11 +1,11 @@
 /** Decides which of the messages that a server accepted are lost. */
 import { hourMs, minuteMs } from '../../../common/durations.ts'
 import type { ResultDetail } from '../../../common/wire/results.ts'
-import { diagnose } from '../alerts/diagnosis.ts'
 import type { MonitorRules } from '../evaluation/evidence.ts'
 import type { TestWithVerdict } from '../evaluation/verdict.ts'
 import { possibleSpansOf } from '../history/availability.ts'
 import type { Past } from '../history/gaps.ts'
+import { diagnose } from '../incidents/diagnosis.ts'
 import type { Server } from '../monitors/servers.ts'
 import type { Span } from '../time/spans.ts'
 

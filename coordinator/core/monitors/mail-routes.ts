@@ -6,9 +6,9 @@
 import { dayMs, hourMs } from '../../../common/durations.ts'
 import type { MailRoute, Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import { isFailure } from '../../../common/wire/results.ts'
-import { shortTime } from '../alerts/short-time.ts'
 import { responseSuffix } from '../evaluation/blocked.ts'
 import { greylistMemoryMs, isPass } from '../evaluation/verdict.ts'
+import { shortTime } from '../notifications/short-time.ts'
 
 export type RouteFact = {
   id: string

@@ -1,5 +1,5 @@
 /** Which contacts the channels other than SMS reach, and which destinations do not work. */
-import type { ChannelKind } from '../alerts/channels.ts'
+import type { ChannelKind } from '../notifications/channels.ts'
 import type { ContactPhone } from './alerted-phones.ts'
 import type { ReadinessFacts } from './facts.ts'
 import { item, type ReadinessItem, some, step } from './item.ts'

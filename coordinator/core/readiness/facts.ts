@@ -1,6 +1,6 @@
 import type { Reach } from '../../../common/wire/results.ts'
 import type { UnreachedIncident } from '../alerting/unreached.ts'
-import type { ChannelKind } from '../alerts/channels.ts'
+import type { ChannelKind } from '../notifications/channels.ts'
 import type { BuiltInStatus } from '../operations/built-in.ts'
 import type { DailyBackups } from '../operations/daily-backups.ts'
 import type { MailboxUse } from '../quotas/monitor-quota.ts'

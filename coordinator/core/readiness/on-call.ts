@@ -1,6 +1,6 @@
 /** Times in the coming days when a step that names only schedules has nobody on call. */
 import { dayMs } from '../../../common/durations.ts'
-import { shortTime } from '../alerts/short-time.ts'
+import { shortTime } from '../notifications/short-time.ts'
 import { gapsIn, type OnCallSchedule, shiftsIn } from '../on-call/shifts.ts'
 import { merged } from '../time/spans.ts'
 import { item, type ReadinessItem, some, step } from './item.ts'

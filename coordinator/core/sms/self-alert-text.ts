@@ -1,6 +1,6 @@
 /** The SMS that a coordinator sends the operator about itself. Times are wall-clock times. */
 import { formatDuration } from '../../../common/durations.ts'
-import { shortTime } from '../alerts/short-time.ts'
+import { shortTime } from '../notifications/short-time.ts'
 import type { Problem } from '../operations/self-monitoring.ts'
 import { compose, nameOf } from './fit-text.ts'
 

@@ -1,14 +1,14 @@
 /**
  * The text of SMS alerts: what failed, since when, the cause, which locations agree, and the incident
  * code. Names, causes and lists may be shortened, but never the facts. A cause always keeps enough room for
- * the start of the server's response (core/alerts/cause.ts puts the event and the response first). Causes and
+ * the start of the server's response (core/incidents/cause.ts puts the event and the response first). Causes and
  * lists come last, because the repeat marker takes its room from the end.
  */
 
 import { formatDuration } from '../../../common/durations.ts'
-import { closings, type NotificationFacts, type Zoned } from '../alerts/alert.ts'
-import { delayText } from '../alerts/delay.ts'
-import { shortTime } from '../alerts/short-time.ts'
+import { delayText } from '../incidents/delay.ts'
+import { closings, type NotificationFacts, type Zoned } from '../notifications/alert.ts'
+import { shortTime } from '../notifications/short-time.ts'
 import { causeOf, codeOf, compose, fixed, labeledList, nameOf, type Piece } from './fit-text.ts'
 import { alphabetFor, cutEnd } from './room.ts'
 import { allOrNothing, areOthersUp, othersNow, partOf, stillOthers, systemName } from './system-text.ts'

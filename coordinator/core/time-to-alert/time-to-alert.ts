@@ -3,8 +3,8 @@
  * that can prove their health, a working channel and a contact.
  */
 
-import type { ChannelKind } from '../alerts/channels.ts'
 import { failsWidely } from '../evaluation/verdict.ts'
+import type { ChannelKind } from '../notifications/channels.ts'
 import type { SmsDelivery } from '../sms/delivery.ts'
 import {
   activeLocations,

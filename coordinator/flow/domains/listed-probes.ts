@@ -1,7 +1,7 @@
 /** Schedules blocklist lookups for the probes, and notifies the operator of a listing once a day. */
 import { addProbeChecks, claimListedProbes } from '../../store/domains/listed-probes.ts'
-import { writeNotices } from '../alerts/write-notifications.ts'
 import type { DatabaseContext } from '../context.ts'
+import { writeNotices } from '../notifications/write-notifications.ts'
 
 export async function reviewListedProbes(context: DatabaseContext): Promise<void> {
   const { settings, database } = context

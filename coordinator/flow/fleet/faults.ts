@@ -1,13 +1,13 @@
 /** Notifies the operator of lasting faults of the installation, and of their end. */
 import { uuidv7 } from '../../../common/runtime.ts'
-import type { FaultAlert } from '../../core/alerts/alert.ts'
+import type { FaultAlert } from '../../core/notifications/alert.ts'
 import { type Fault, followFaults, isReportDue } from '../../core/operations/faults.ts'
 import { findFaults } from '../../core/readiness/faults.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import { lockFaults, readFaultReports, replaceFaults } from '../../store/fleet/faults.ts'
-import { operatorsOf, writeNotices } from '../alerts/write-notifications.ts'
 import { type DatabaseContext, inTransaction } from '../context.ts'
 import type { SetupFacts } from '../monitors/installation.ts'
+import { operatorsOf, writeNotices } from '../notifications/write-notifications.ts'
 import { readFaultFacts } from './readiness.ts'
 
 export async function reportFaults(context: DatabaseContext & { setup: SetupFacts }): Promise<void> {

@@ -15,8 +15,8 @@ import {
   saveMassOutageHold,
   saveProbeCounts,
 } from '../../store/fleet/fleet.ts'
-import { notifyOperator } from '../alerts/write-notifications.ts'
 import type { DatabaseContext, Transaction } from '../context.ts'
+import { notifyOperator } from '../notifications/write-notifications.ts'
 
 /** Runs every few seconds, to find a probe that fails for many monitors before its votes cause an alert. */
 export async function reviewFleet({ database, logger }: DatabaseContext): Promise<void> {

@@ -2,8 +2,8 @@
 import { dayMs } from '../../../common/durations.ts'
 import { isRejectedWidely } from '../../core/evaluation/verdict.ts'
 import { claimRejectionAlert, listRejectedProbes } from '../../store/fleet/rejected-probes.ts'
-import { writeNotices } from '../alerts/write-notifications.ts'
 import type { DatabaseContext } from '../context.ts'
+import { writeNotices } from '../notifications/write-notifications.ts'
 
 export async function alertOfRejectedProbes(context: DatabaseContext): Promise<void> {
   const { settings, database } = context

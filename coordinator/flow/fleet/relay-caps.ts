@@ -3,8 +3,8 @@ import { dayMs } from '../../../common/durations.ts'
 import { relayCapOf } from '../../../common/wire/relay-cap.ts'
 import { noteCapped } from '../../store/fleet/relay-caps.ts'
 import type { AdmittedResult } from '../../store/history/compact-form.ts'
-import { writeNotices } from '../alerts/write-notifications.ts'
 import { type DatabaseContext, inTransaction } from '../context.ts'
+import { writeNotices } from '../notifications/write-notifications.ts'
 
 /** After this long without a skipped test, the next one is reported again. */
 const quietMs = dayMs

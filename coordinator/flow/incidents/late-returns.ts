@@ -4,15 +4,15 @@
  */
 
 import { isoTime } from '../../../common/durations.ts'
-import { describeCause, leadingFailures } from '../../core/alerts/cause.ts'
-import { diagnose, type TestEvidence } from '../../core/alerts/diagnosis.ts'
+import { describeCause, leadingFailures } from '../../core/incidents/cause.ts'
+import { diagnose, type TestEvidence } from '../../core/incidents/diagnosis.ts'
 import { announce } from '../../store/db/announce.ts'
 import type { ClaimedMonitor } from '../../store/incidents/evaluation.ts'
 import { readIncident, setIncidentCause } from '../../store/incidents/incident-log.ts'
 import type { LateReturnRow } from '../../store/incidents/late-returns.ts'
 import { listUnloggedReturns } from '../../store/incidents/late-returns.ts'
-import { logIncidentEvent } from '../alerts/write-notifications.ts'
 import type { Transaction } from '../context.ts'
+import { logIncidentEvent } from '../notifications/write-notifications.ts'
 import { readEvidence } from './cause.ts'
 
 /** Needs the lock on the monitor's state, so that each late reply is logged once. */

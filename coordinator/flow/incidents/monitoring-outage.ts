@@ -2,10 +2,10 @@
 import type { IncidentSubject } from '../../core/alerting/inputs.ts'
 import { factsOf } from '../../core/alerting/wording.ts'
 import { isMonitoringOutageOver, reportUnevaluated } from '../../core/fleet/monitoring-outage.ts'
-import { withdrawMonitoringOutage } from '../../store/alerts/outbox.ts'
 import { lockMonitoringOutage, saveMonitoringOutage } from '../../store/fleet/fleet.ts'
-import { logIncidentEvent, notifyOperator, writeNotifications } from '../alerts/write-notifications.ts'
+import { withdrawMonitoringOutage } from '../../store/notifications/outbox.ts'
 import type { Transaction } from '../context.ts'
+import { logIncidentEvent, notifyOperator, writeNotifications } from '../notifications/write-notifications.ts'
 
 /** `subjects`: unconfirmed incidents not on hold, oldest first. The stored count already includes them. */
 export async function notifyUnevaluated(

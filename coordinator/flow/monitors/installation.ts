@@ -11,13 +11,13 @@ import type { BuiltInStatus } from '../../core/operations/built-in.ts'
 import type { DailyBackups } from '../../core/operations/daily-backups.ts'
 import { smsDelivery } from '../../core/sms/delivery.ts'
 import type { Installation } from '../../core/time-to-alert/time-to-alert.ts'
+import type { Database } from '../../store/db/database.ts'
 import {
   countedDomains,
   hasOtherChannels,
   listOperatorTests,
   readStuckNotifications,
-} from '../../store/alerts/sms-way.ts'
-import type { Database } from '../../store/db/database.ts'
+} from '../../store/notifications/sms-way.ts'
 
 /** The settings from the environment that determine whether an outage is reported to anyone. */
 export type SetupFacts = {

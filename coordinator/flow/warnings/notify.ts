@@ -2,11 +2,11 @@
 
 import { minuteMs } from '../../../common/durations.ts'
 import { Recipients } from '../../core/alerting/recipients.ts'
-import type { WarningAlert } from '../../core/alerts/alert.ts'
+import type { WarningAlert } from '../../core/notifications/alert.ts'
 import { kindOf } from '../../core/warnings/kinds.ts'
 import { alertOf, isSevere, nextStep, sendsWarnings } from '../../core/warnings/notify.ts'
 import type { Warning } from '../../core/warnings/warning.ts'
-import { openWarningEscalation } from '../../store/alerts/reviews.ts'
+import { openWarningEscalation } from '../../store/alerting/reviews.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { ReviewedMonitor, ReviewedPolicy } from '../../store/warnings/evidence.ts'
 import { isSentForOtherMonitor, readWarned } from '../../store/warnings/notifications.ts'
@@ -16,9 +16,9 @@ import {
   readWarnedAddresses,
   type ServerWarning,
 } from '../../store/warnings/same-server.ts'
-import { readPeople } from '../alerts/people.ts'
-import { writeNotices } from '../alerts/write-notifications.ts'
+import { readPeople } from '../alerting/people.ts'
 import type { DatabaseContext } from '../context.ts'
+import { writeNotices } from '../notifications/write-notifications.ts'
 
 /** The changes to the warning, and when to review it again if a notification has to wait. */
 type Sent = Partial<Pick<Warning, 'notified' | 'escalates'>> & { wait_ms?: number | undefined }

@@ -25,7 +25,7 @@ import {
 } from '../../store/access/people.ts'
 import { deleteSessionsOfKey, type WhichSessions } from '../../store/access/sessions.ts'
 import { readSignInRules, saveSignInRules } from '../../store/access/sign-in-rules.ts'
-import { findContact } from '../../store/alerts/contacts.ts'
+import { findContact } from '../../store/alerting/contacts.ts'
 import { type Actor, audit, type ById, readLocked, type Tx } from '../actor.ts'
 import { fieldError, found } from '../errors.ts'
 import { makeApiKey } from './api-keys.ts'

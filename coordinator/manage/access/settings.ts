@@ -30,13 +30,13 @@ import {
   sealSetting,
 } from '../../settings/stored.ts'
 import { lockSettings, readSettingRows, saveSetting } from '../../store/access/settings.ts'
-import { clearFailures } from '../../store/alerts/destination-failures.ts'
 import { announce } from '../../store/db/announce.ts'
+import { clearFailures } from '../../store/notifications/destination-failures.ts'
 import { type Actor, audit, type Tx } from '../actor.ts'
-import { enableChanged, type ReadDestination, readDestinations } from '../alerts/destinations.ts'
-import { refusalError } from '../alerts/refused-urls.ts'
 import { fieldError, RequestError } from '../errors.ts'
 import { isOwnMachine } from '../monitors/oauth-login.ts'
+import { enableChanged, type ReadDestination, readDestinations } from '../notifications/destinations.ts'
+import { refusalError } from '../notifications/refused-urls.ts'
 import { readAccountSecret, showAccount } from './account-login.ts'
 
 type Change = Static<typeof SettingsChange>

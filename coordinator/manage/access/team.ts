@@ -2,7 +2,7 @@
 import { MailscoutError } from '../../../common/errors.ts'
 import { teamId } from '../../core/access/team.ts'
 import { asTeam, ensureTeamRow, setTeamPolicy } from '../../store/access/team.ts'
-import { lockEscalationPolicy } from '../../store/alerts/escalation-policies.ts'
+import { lockEscalationPolicy } from '../../store/alerting/escalation-policies.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Actor } from '../actor.ts'
 import { fieldError } from '../errors.ts'

@@ -13,11 +13,15 @@ import type { Fields, List } from '../../core/config/entries.ts'
 import type { Country } from '../../core/sms/phone-numbers.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
 import type { ManageContext } from '../actor.ts'
-import { type KnownDestination, readDestinations, type TypedDestination } from '../alerts/destinations.ts'
 import { fieldError, RequestError } from '../errors.ts'
 import { showTarget, takeTarget } from '../monitors/login.ts'
 import { beyondLevel, completeMonitor, contradictions } from '../monitors/monitor-rules.ts'
 import type { NewMonitorRequest } from '../monitors/monitors.ts'
+import {
+  type KnownDestination,
+  readDestinations,
+  type TypedDestination,
+} from '../notifications/destinations.ts'
 import type { OpenSecret } from './stored.ts'
 
 /** `customer`: the entry's owner after the change, or null for the team. */

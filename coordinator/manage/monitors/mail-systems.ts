@@ -1,7 +1,7 @@
 import { uuidv7 } from '../../../common/runtime.ts'
 import type { NewSystem } from '../../contract/monitors/mail-systems.ts'
 import { kindName } from '../../core/monitors/mail-system.ts'
-import { reviewAfterEdit } from '../../store/alerts/reviews.ts'
+import { reviewAfterEdit } from '../../store/alerting/reviews.ts'
 import { announce } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'

@@ -1,7 +1,7 @@
 /** Finds what a person leaves behind. The audit log records who created a key or a feed, and so saw it. */
 import type { KeyScope } from '../../core/access/roles.ts'
 import type { PolicyStep } from '../../core/alerting/escalation.ts'
-import { hasPlaceFor } from '../alerts/schedules.ts'
+import { hasPlaceFor } from '../alerting/schedules.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
 

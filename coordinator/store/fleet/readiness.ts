@@ -14,10 +14,10 @@ import type { ProbeFact, ReadinessFacts, UntestedPhone } from '../../core/readin
 import type { Named, Some } from '../../core/readiness/item.ts'
 import type { UsedPolicy } from '../../core/readiness/targets.ts'
 import { teamPolicyOf } from '../access/team.ts'
-import { disabledReason } from '../alerts/destinations.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import { monitorsOf } from '../monitors/monitor-counts.ts'
+import { disabledReason } from '../notifications/destinations.ts'
 import { isConnected } from './probes.ts'
 
 const namedMax = 5

@@ -1,7 +1,7 @@
 /** Reads results for display, each with its late return if there was one. */
 import type { Outcome, ResultDetail, Stage } from '../../../common/wire/results.ts'
-import type { TestEvidence } from '../../core/alerts/diagnosis.ts'
 import { expiredCertificate } from '../../core/fleet/probe-health.ts'
+import type { TestEvidence } from '../../core/incidents/diagnosis.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
 import { latestOfMonitor, resultById } from './result-rows.ts'

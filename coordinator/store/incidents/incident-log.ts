@@ -2,8 +2,8 @@
 
 import { storable } from '../../../common/storable.ts'
 import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
-import type { Cause } from '../../core/alerts/cause.ts'
 import type { VoteView } from '../../core/evaluation/evidence.ts'
+import type { Cause } from '../../core/incidents/cause.ts'
 import type { Sql } from '../db/connection.ts'
 import { readServer } from './servers.ts'
 

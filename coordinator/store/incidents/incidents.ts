@@ -1,8 +1,8 @@
 /** Reads incidents for display. Opening and ending them is in incident-log.ts. */
 
 import { teamId } from '../../core/access/team.ts'
-import type { Cause } from '../../core/alerts/cause.ts'
 import type { VoteView } from '../../core/evaluation/evidence.ts'
+import type { Cause } from '../../core/incidents/cause.ts'
 import { searchWords } from '../../core/monitors/search-words.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'

@@ -1,5 +1,5 @@
-import type { Cause } from '../../core/alerts/cause.ts'
 import type { VoteView } from '../../core/evaluation/evidence.ts'
+import type { Cause } from '../../core/incidents/cause.ts'
 import type { Sql } from '../db/connection.ts'
 import { targetDomain } from '../monitors/monitor-columns.ts'
 

@@ -8,14 +8,14 @@ import { domainOf } from '../../../common/mail/headers.ts'
 import type { Outcome } from '../../../common/wire/results.ts'
 import { teamId } from '../../core/access/team.ts'
 import { targetIdsOf } from '../../core/alerting/escalation.ts'
-import type { ChannelKind } from '../../core/alerts/channels.ts'
 import { cameBack } from '../../core/fleet/probe-health.ts'
+import type { ChannelKind } from '../../core/notifications/channels.ts'
 import { phoneError } from '../../core/sms/phone-numbers.ts'
 import type { ReferenceSelfCheck } from '../../core/time-to-alert/time-to-alert.ts'
 import { asTeam } from '../access/team.ts'
-import { disabledReason } from '../alerts/destinations.ts'
-import type { EscalationPolicyRow } from '../alerts/escalation-policies.ts'
+import type { EscalationPolicyRow } from '../alerting/escalation-policies.ts'
 import type { Sql } from '../db/connection.ts'
+import { disabledReason } from '../notifications/destinations.ts'
 
 type Reachability = { has_phone: boolean; channels: ChannelKind[] }
 export type StoredStep = Reachability & { after_s: number }

@@ -1,7 +1,7 @@
 import type { Destination } from '../../core/alerting/inputs.ts'
 import { teamPolicyOf } from '../access/team.ts'
-import { disabledReason } from '../alerts/destinations.ts'
 import type { Sql } from '../db/connection.ts'
+import { disabledReason } from '../notifications/destinations.ts'
 import type { StoredWarning } from './warnings.ts'
 
 type OfWarning = Pick<StoredWarning, 'customer_id' | 'id'>

@@ -3,7 +3,7 @@
 import { type WarningKind, warningKinds } from '../../core/warnings/kinds.ts'
 import { flappingMs } from '../../core/warnings/reconcile.ts'
 import type { CloseReason, Warning } from '../../core/warnings/warning.ts'
-import { reviewSubjects } from '../alerts/reviews.ts'
+import { reviewSubjects } from '../alerting/reviews.ts'
 import { announceAll } from '../db/announce.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'

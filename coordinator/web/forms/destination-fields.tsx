@@ -1,5 +1,5 @@
 /** The fields of a contact method or an operator's destination. /forms.json lists them per channel. */
-import type { ChannelKind } from '../../core/alerts/channels.ts'
+import type { ChannelKind } from '../../core/notifications/channels.ts'
 import type { Destination, FieldOfChannel } from '../api/resources.ts'
 import { useSession } from '../state/session.tsx'
 import { AllowAddress } from './allow-address.tsx'

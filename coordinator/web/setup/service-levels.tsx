@@ -1,4 +1,4 @@
-import { paidChannels } from '../../core/alerts/channels.ts'
+import { paidChannels } from '../../core/notifications/channels.ts'
 import { several } from '../../core/text/numbers.ts'
 import type { ServiceLevel } from '../api/resources.ts'
 import { Choices, Field } from '../forms/fields.tsx'

@@ -1,4 +1,4 @@
-import { type ChannelKind, channelNames } from '../../core/alerts/channels.ts'
+import { type ChannelKind, channelNames } from '../../core/notifications/channels.ts'
 import type { TestMessage } from '../api/resources.ts'
 import type { Mark } from './verdicts.ts'
 

@@ -2,8 +2,8 @@
 
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
-import { receiptMsMax } from '../../core/alerts/receipts.ts'
 import type { VoteView } from '../../core/evaluation/evidence.ts'
+import { receiptMsMax } from '../../core/notifications/receipts.ts'
 import { asSentence } from '../api/problem.ts'
 import type { IncidentEvent, IncidentLocation, Interval } from '../api/resources.ts'
 import { channelName } from './destinations.ts'

@@ -1,6 +1,6 @@
 /** The label, icon and tone of every status. A status is never shown by colour alone. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
-import type { NotificationKind } from '../../core/alerts/alert.ts'
+import type { NotificationKind } from '../../core/notifications/alert.ts'
 import type { Decision, Monitor, Notification, Outcome, Probe, VerdictWord } from '../api/resources.ts'
 import { type KindText, textForKind } from './kinds.ts'
 

@@ -1,7 +1,7 @@
 /** Severe warnings that run through the steps of a policy. */
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { describeAlert } from '../../../coordinator/core/alerts/message.ts'
+import { describeAlert } from '../../../coordinator/core/notifications/message.ts'
 import { dropEarlierAlerts } from '../../support/alert-time.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
 import { checkedDomain, result } from '../../support/checked-domain.ts'

@@ -1,7 +1,7 @@
 /** What the mass-outage hold and the monitoring outage count, and their shared state. */
 
 import { expect, test } from 'vitest'
-import { saveHeld } from '../../../coordinator/store/alerts/escalations.ts'
+import { saveHeld } from '../../../coordinator/store/alerting/escalations.ts'
 import {
   lockFleet,
   lockMonitoringOutage,

@@ -1,7 +1,7 @@
 /** Every failure stage, from the probes' reports to the incident, the API and the SMS. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Outcome, ResultDetail, TestResult } from '../../../common/wire/results.ts'
-import { failureStages } from '../../../coordinator/core/alerts/diagnosis.ts'
+import { failureStages } from '../../../coordinator/core/incidents/diagnosis.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
 import { type ResultSpec, WatchedMonitor } from '../../support/watched-monitor.ts'
 

@@ -2,10 +2,10 @@
 
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { hourMs } from '../../../common/durations.ts'
-import { reviewAlertsNext } from '../../../coordinator/flow/alerts/engine.ts'
+import { reviewAlertsNext } from '../../../coordinator/flow/alerting/engine.ts'
 import { inTransaction } from '../../../coordinator/flow/context.ts'
 import { endIncidentByHand } from '../../../coordinator/flow/incidents/incident.ts'
-import { reviewAfterEdit } from '../../../coordinator/store/alerts/reviews.ts'
+import { reviewAfterEdit } from '../../../coordinator/store/alerting/reviews.ts'
 import { insertMailSystem } from '../../../coordinator/store/monitors/mail-systems.ts'
 import { insertMaintenanceWindow } from '../../../coordinator/store/monitors/maintenance.ts'
 import { dropEarlierAlerts } from '../../support/alert-time.ts'

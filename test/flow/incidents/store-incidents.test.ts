@@ -1,7 +1,7 @@
 /** Opening, confirming and changing incidents, and what counts towards flapping. */
 
 import { describe, expect, test } from 'vitest'
-import { saveProgress } from '../../../coordinator/store/alerts/escalations.ts'
+import { saveProgress } from '../../../coordinator/store/alerting/escalations.ts'
 import { readEarlierOutages } from '../../../coordinator/store/incidents/earlier-outages.ts'
 import {
   codeIsFree,

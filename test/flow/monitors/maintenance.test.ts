@@ -3,10 +3,10 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { hourMs, isoTime } from '../../../common/durations.ts'
 import { type Schedule, weekdays } from '../../../coordinator/core/monitors/maintenance.ts'
-import { reviewAlertsNext } from '../../../coordinator/flow/alerts/engine.ts'
+import { reviewAlertsNext } from '../../../coordinator/flow/alerting/engine.ts'
 import { inTransaction } from '../../../coordinator/flow/context.ts'
 import { endIncidentByHand } from '../../../coordinator/flow/incidents/incident.ts'
-import { reviewAfterEdit } from '../../../coordinator/store/alerts/reviews.ts'
+import { reviewAfterEdit } from '../../../coordinator/store/alerting/reviews.ts'
 import {
   endMaintenanceWindow,
   insertMaintenanceWindow,

@@ -1,7 +1,7 @@
 /** A random history for the alerting engine, generated from one seed: the participants and their events. */
 import { hourMs, minuteMs } from '../../../common/durations.ts'
 import type { Policy } from '../../../coordinator/core/alerting/inputs.ts'
-import type { ChannelKind } from '../../../coordinator/core/alerts/channels.ts'
+import type { ChannelKind } from '../../../coordinator/core/notifications/channels.ts'
 import { Random } from '../../sim/random.ts'
 
 export const startMs = Date.UTC(2026, 10, 23)

@@ -3,7 +3,7 @@
  * the engine's rules. It reads a message as a recipient would: by its level and the monitors it names.
  */
 import { hourMs, minuteMs } from '../../../common/durations.ts'
-import { describeAlert } from '../../../coordinator/core/alerts/message.ts'
+import { describeAlert } from '../../../coordinator/core/notifications/message.ts'
 import {
   covers,
   endMs,

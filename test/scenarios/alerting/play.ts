@@ -10,7 +10,7 @@ import type { Entry, Progress, RunInput, Subject } from '../../../coordinator/co
 import type { Message } from '../../../coordinator/core/alerting/outcome.ts'
 import { planAlerts } from '../../../coordinator/core/alerting/plan.ts'
 import { unreachedNotification } from '../../../coordinator/core/alerting/unreached.ts'
-import { retryInMs } from '../../../coordinator/core/alerts/retries.ts'
+import { retryInMs } from '../../../coordinator/core/notifications/retries.ts'
 import {
   covers,
   endMs,

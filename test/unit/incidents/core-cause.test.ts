@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { Outcome } from '../../../common/wire/results.ts'
-import { leadingFailures, withoutDoubt } from '../../../coordinator/core/alerts/cause.ts'
 import type { VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
+import { leadingFailures, withoutDoubt } from '../../../coordinator/core/incidents/cause.ts'
 
 describe('the reported cause', () => {
   const vote = (of: VoteView['vote'], outcome: Outcome | null): VoteView => ({

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { outcomes, type ResultDetail } from '../../../common/wire/results.ts'
-import type { NotificationFacts } from '../../../coordinator/core/alerts/alert.ts'
-import { describeCause } from '../../../coordinator/core/alerts/cause.ts'
+import type { VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
+import { describeCause } from '../../../coordinator/core/incidents/cause.ts'
 import {
   diagnose,
   type EvidenceKind,
@@ -12,8 +12,8 @@ import {
   failureStages,
   rules,
   type TestEvidence,
-} from '../../../coordinator/core/alerts/diagnosis.ts'
-import type { VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
+} from '../../../coordinator/core/incidents/diagnosis.ts'
+import type { NotificationFacts } from '../../../coordinator/core/notifications/alert.ts'
 import { septets } from '../../../coordinator/core/sms/gsm7.ts'
 import { downText, pastText, unconfirmedText } from '../../../coordinator/core/sms/text.ts'
 

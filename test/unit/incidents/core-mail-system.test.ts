@@ -1,8 +1,8 @@
 /** What an alert about one monitor of a mail system says of the others. */
 import { describe, expect, test } from 'vitest'
 import { minuteMs } from '../../../common/durations.ts'
-import type { NotificationFacts } from '../../../coordinator/core/alerts/alert.ts'
 import { type Member, systemFacts } from '../../../coordinator/core/monitors/mail-system.ts'
+import type { NotificationFacts } from '../../../coordinator/core/notifications/alert.ts'
 import { septets } from '../../../coordinator/core/sms/gsm7.ts'
 import { downText, resolvedText } from '../../../coordinator/core/sms/text.ts'
 

@@ -1,5 +1,5 @@
 /** The interface of an SMS gateway, and the kinds of failure that it reports. */
-import type { Receipt } from '../../../core/alerts/receipts.ts'
+import type { Receipt } from '../../../core/notifications/receipts.ts'
 import type { Callback, CallbackAnswer } from '../../http/callback.ts'
 import type { Acceptance } from '../../http/verdict.ts'
 

@@ -3,7 +3,7 @@
  * being sent. With `3:` it is queued indefinitely, because every link to an SMS centre is down.
  */
 
-import type { Receipt } from '../../../core/alerts/receipts.ts'
+import type { Receipt } from '../../../core/notifications/receipts.ts'
 import { fieldsOf } from '../../http/callback.ts'
 import { canCallBack } from '../../http/reach.ts'
 import { outcomeOf, unreadable, type Verdict } from '../../http/verdict.ts'

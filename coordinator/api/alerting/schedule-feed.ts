@@ -1,0 +1,49 @@
+/** The iCalendar feed of a schedule. Calendar apps cannot send a key, so the feed's URL is the secret. */
+import { dayMs } from '../../../common/durations.ts'
+import { calendarOf } from '../../core/on-call/icalendar.ts'
+import { shiftsIn } from '../../core/on-call/shifts.ts'
+import { hashToken } from '../../flow/notifications/phone-link.ts'
+import { found } from '../../manage/errors.ts'
+import { findScheduleByFeed, type ScheduleRow } from '../../store/alerting/schedules.ts'
+import type { ApiServer, RouteContext } from '../context.ts'
+import { RateLimited } from '../problem.ts'
+import { TokenBuckets } from '../rate-limit.ts'
+
+export const feedPath = '/calendar'
+
+/** Per client. A calendar service fetches the feeds of many people from one address. */
+const rate = { burst: 100, perSecond: 2 }
+
+export const nameIn = ({ names }: ScheduleRow, contactId: string): string =>
+  names[contactId] ?? 'A deleted contact'
+
+export function registerScheduleFeeds(app: ApiServer, { database, runtime }: RouteContext): void {
+  const callers = new TokenBuckets(rate)
+  const find = async (file: string) =>
+    found(await findScheduleByFeed(database.system, hashToken(file.replace(/\.ics$/, ''))), 'calendar')
+  app.get<{ Params: { file: string } }>(
+    `${feedPath}/:file`,
+    {
+      config: { heavy: true },
+      schema: { hide: true },
+      // Check the token first, so that a guessed URL does not start a worker process.
+      async onRequest(request) {
+        const allowed = callers.take(request.client.network, runtime.monotonicMs())
+        if (!allowed.taken) throw new RateLimited('Too many requests', allowed.retryAfterS)
+        await find(request.params.file)
+      },
+    },
+    async (request, reply) => {
+      const row = await find(request.params.file)
+      const span = { start_ms: row.now_ms - 35 * dayMs, end_ms: row.now_ms + 365 * dayMs }
+      // Omit a past shift that the range truncates, because it would be a different event on each request.
+      const shifts = shiftsIn(row, span)
+        .filter(({ start_ms, end_ms }) => start_ms > span.start_ms || end_ms > row.now_ms)
+        .map((shift) => ({ ...shift, contact_name: nameIn(row, shift.contact_id) }))
+      return reply
+        .type('text/calendar; charset=utf-8')
+        .header('cache-control', 'no-store')
+        .send(calendarOf(row, shifts, row.now_ms))
+    },
+  )
+}

@@ -1,0 +1,19 @@
+import { Type } from 'typebox'
+import { NewDestination, ShownDestination } from '../notifications/destinations.ts'
+import { ContactId, CustomerId, field, Name, NewOwnerOrTeam, partial, query } from '../schemas.ts'
+
+const name = field(Name, "The person's name, as shown to other contacts", 'Ann Lee')
+const methods = Type.Array(NewDestination, {
+  minItems: 1,
+  maxItems: 10,
+  description: 'How the contact is alerted. Every alert goes to all of them',
+})
+const settings = { name, methods }
+export const NewContact = query({ customer_id: NewOwnerOrTeam, ...settings })
+export const ContactChange = partial(settings)
+export const Contact = Type.Object({
+  id: ContactId,
+  customer_id: CustomerId,
+  name,
+  methods: Type.Array(ShownDestination, { description: 'How the contact is alerted' }),
+})

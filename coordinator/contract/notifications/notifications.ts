@@ -1,0 +1,74 @@
+import { Type } from 'typebox'
+import { channelKinds } from '../../core/notifications/channels.ts'
+import { deliveryStates } from '../../core/notifications/receipts.ts'
+import {
+  at,
+  CustomerId,
+  field,
+  Id,
+  IncidentId,
+  Int,
+  MethodId,
+  oneOf,
+  orNull,
+  Text,
+  Time,
+} from '../schemas.ts'
+
+export const Notification = Type.Object({
+  id: field(Id, 'The id of the notification', '01a2091d-8c3a-730a-965e-da32dae44550'),
+  customer_id: CustomerId,
+  incident_id: field(orNull(IncidentId), 'The incident; null for a notification about a warning'),
+  finding_id: field(orNull(Id), 'The warning that it is about; null if none', null),
+  kind: field(
+    Text,
+    'The notification type. `down`, `unconfirmed`: an alert about an incident. `resolved`, ' +
+      '`unconfirmed_resolved`: the end of that incident. `acknowledged`, `reminder`: somebody has ' +
+      'acknowledged it, and it is still open later. `warning`, `warning_cleared`: a warning. ' +
+      '`past`: an outage that was already over when it ' +
+      'was detected. For the operator only: `fleet` (mass outage), `blind` and `blind_resolved` ' +
+      '(monitoring outage and its end), `sms_exceeded` (a customer exceeded their SMS allowance)',
+    'down',
+  ),
+  step: field(Int, 'The step of the escalation policy, counted from 0', 0),
+  round: field(Int, 'How many times the policy had been repeated, counted from 0', 0),
+  contact_method_id: field(orNull(MethodId), 'The contact method; null for a destination of the operator'),
+  contact_name: field(
+    orNull(Text),
+    'Whose method that is; null if there is none or it was removed',
+    'Ann Lee',
+  ),
+  channel: field(oneOf(...channelKinds), 'The channel', 'sms'),
+  address: field(Text, 'The phone number or other address, masked if it is a secret', '+61412345678'),
+  text: field(
+    Text,
+    'The text of the notification',
+    'DOWN Acme since 15:33 UTC 23 Nov: no connection to mx.acme.example. Seen by: ap, eu, us. Code K7QX',
+  ),
+  state: field(
+    oneOf('pending', 'sending', 'accepted', 'failed', 'cancelled'),
+    'The sending status. `accepted`: a gateway accepted it, which does not prove delivery. `failed`: no ' +
+      'more attempts will be made',
+    'accepted',
+  ),
+  delivery: field(
+    Type.Union([oneOf(...deliveryStates), Type.Null()]),
+    "What the provider's delivery receipt says. `unanswered`: nobody took the call. `missing`: no receipt " +
+      'came within 5 minutes. Null if none was requested',
+    'delivered',
+  ),
+  due_at: field(Time, 'When it is due to be sent', at('15:54:21.114')),
+  accepted_at: field(orNull(Time), 'When a gateway accepted it; null if none has', at('15:54:22.020')),
+  gateway: field(
+    orNull(Text),
+    'The configured name of the gateway that accepted it; null if none has',
+    'twilio',
+  ),
+  provider_id: field(
+    orNull(Text),
+    "The SMS provider's message id, for support requests; null if it returned none",
+    'SM6f1c0b6e3d2a4f5e8b7a9c0d1e2f3a4b',
+  ),
+  attempts: field(Int, 'The number of attempts to send it', 1),
+  last_error: field(orNull(Text), 'The error of the last failed attempt; null if none failed', null),
+})

@@ -1,0 +1,177 @@
+/** The contents of notifications as typed facts. The outbox stores them, and each channel renders them. */
+
+import type { Delay } from '../incidents/delay.ts'
+import type { Urgency } from '../monitors/certificates.ts'
+import type { SystemFacts } from '../monitors/mail-system.ts'
+import type { FaultKind } from '../operations/fault-kinds.ts'
+import type { Problem } from '../operations/self-monitoring.ts'
+import type { ChannelKind } from './channels.ts'
+
+/** `alert` is urgent enough to wake somebody up. */
+export type Level = 'alert' | 'warning' | 'recovery' | 'info'
+
+/** Set only in notifications to the operator's team. In all others the customer is implied. */
+type OfCustomer = { customer?: { id: string; name: string } }
+
+/** The zone in which to write times, by default UTC. It is added on sending, and not stored. */
+export type Zoned = { time_zone?: string }
+
+export type NotificationFacts = OfCustomer &
+  Zoned & {
+    monitor_name: string
+    /** Null or absent: the monitor belongs to no mail system. */
+    system?: SystemFacts | null
+    /** Absent for a round-trip monitor. */
+    is_service?: boolean
+    code: string
+    cause: string
+    since_ms: number
+    failing_regions: string[]
+    passing_regions: string[]
+    /** The monitor has only one location, so texts do not name it. */
+    has_one_location?: true
+    flapping: boolean
+    /** While flapping: the earliest time of the recovery notification, even if tests pass from now on. */
+    up_from_ms?: number
+    /** In a recovery, if mail was late rather than lost. */
+    delay?: Delay
+  }
+
+/** Reasons for closing an incident without knowing whether mail works again. */
+export const closings = {
+  resolved_by_hand: 'resolved manually',
+  monitor_deleted: 'no longer monitored',
+  monitor_paused: 'monitoring is paused',
+  target_changed: 'the target was changed',
+}
+
+export type Ending = 'resolved' | keyof typeof closings
+
+export type IncidentAlert = NotificationFacts &
+  (
+    | { type: 'down' | 'maybe_down' | 'unconfirmed' }
+    | { type: 'not_watched'; others: number }
+    | { type: 'acknowledged' | 'reminder'; by: string; acknowledged_ms: number }
+    | { type: 'resolved' | 'confirmed_ok'; resolved_ms: number }
+    | { type: 'closed'; resolved_ms: number; by: keyof typeof closings }
+    | { type: 'past'; ended_ms: number }
+  )
+
+export type WarningAlert = OfCustomer & {
+  type: 'warning' | 'warning_cleared'
+  finding_id: string
+  finding_kind: string
+  monitor_id: string
+  monitor_name: string
+  urgency: Urgency
+  text: string
+  since_ms: number
+  /** The warning escalates through the policy's steps, as urgently as an outage. */
+  escalates?: true
+}
+
+/** `text` lists the first few names. */
+export type Monitors = { count: number; text: string }
+
+/** One message about several monitors of a group. */
+export type SummaryAlert = OfCustomer & {
+  type: 'summary'
+  of: 'down' | 'maybe_down' | 'acknowledged' | 'reminder' | 'resolved' | 'past'
+  /** The name of the server, or else of the mail system or monitor. */
+  place: string
+  is_server: boolean
+  /** The monitors that `of` applies to. Recoveries are in `up` and `closed` instead. */
+  named: Monitors
+  still_down: Monitors
+  up: Monitors
+  closed: Monitors
+  /** `reason` and `code` are those of one of the incidents. */
+  reason: string
+  code: string
+  since_ms: number
+  by?: string
+  /** All of `named` are flapping. */
+  flapping?: true
+  /** The delay of one of `up`, preferably one that goes on. */
+  delay?: Delay
+}
+
+/** For the operator: the number of open incidents whose alerts missed a recipient, and the newest few. */
+export type UnreachedAlert = {
+  type: 'unreached' | 'unreached_over'
+  count: number
+  newest_ms: number
+  /** A newly listed incident has reached nobody at all. */
+  is_urgent: boolean
+  incidents: { name: string; reason: string }[]
+}
+
+export type DestinationAlert = {
+  type: 'destination_disabled' | 'destination_failing'
+  owner: string
+  channel: ChannelKind
+  address: string
+  reason: string
+}
+
+/** For the operator: a part of the installation has stopped working, or works again. */
+export type FaultAlert = {
+  type: 'fault' | 'fault_over'
+  fault_id: string
+  fault_kind: FaultKind
+  name: string
+  text: string
+  since_ms: number
+}
+
+/** Notifications that belong to no incident. */
+export type Notice =
+  | WarningAlert
+  | UnreachedAlert
+  | DestinationAlert
+  | FaultAlert
+  | { type: 'probe_rejected'; name: string; rejected_by: number }
+  | { type: 'probe_listed'; name: string; listings: string }
+  | { type: 'relay_capped'; name: string; customer_name: string; per_hour: number }
+
+/** For the operator, about many monitors or a customer. `code` is that of the incident that triggered it. */
+type InstallationAlert = { code: string } & (
+  | { type: 'fleet'; failing: number; watched: number; until_ms: number }
+  | { type: 'blind'; unjudged: number }
+  | { type: 'blind_over'; since_ms: number; over_ms: number; unjudged: number }
+  | { type: 'sms_exceeded'; name: string; service_level: string; sms: number; sms_per_day: number }
+)
+
+/** Alerts about Mailscout itself. They bypass the outbox. */
+export type SelfAlert =
+  | { type: 'self_down'; host: string; problem: Problem; since_ms: number }
+  | { type: 'self_up'; host: string; since_ms: number; until_ms: number }
+
+/** Stored rows survive upgrades, so types and fields may be added here but never renamed or removed. */
+export type Alert = Zoned &
+  (
+    | IncidentAlert
+    | SummaryAlert
+    | Notice
+    | InstallationAlert
+    | SelfAlert
+    | { type: 'test'; is_monthly?: true }
+    /** An SMS that was queued before version 0.3, without its facts. */
+    | { type: 'text'; text: string }
+  )
+
+/** The role of a notification in the outbox, which the API shows as its `kind`. */
+export type NotificationKind =
+  | 'down'
+  | 'acknowledged'
+  | 'reminder'
+  | 'resolved'
+  | 'past'
+  | 'unconfirmed'
+  | 'unconfirmed_resolved'
+  | 'fleet'
+  | 'blind'
+  | 'blind_resolved'
+  | 'sms_exceeded'
+  | 'test'
+  | Notice['type']

@@ -1,0 +1,298 @@
+/** Renders an alert as plain text, for the channels that have more room than an SMS. */
+import { formatDuration } from '../../../common/durations.ts'
+import { delayText } from '../incidents/delay.ts'
+import { faultAdvice } from '../operations/fault-kinds.ts'
+import { cutEnd, tidy } from '../sms/room.ts'
+import { causeOfProblem } from '../sms/self-alert-text.ts'
+import {
+  type Alert,
+  closings,
+  type IncidentAlert,
+  type Level,
+  type SummaryAlert,
+  type Zoned,
+} from './alert.ts'
+import { shortTime } from './short-time.ts'
+import { headlineOf, unreachedSubject } from './summary.ts'
+
+export type Detail = readonly [label: string, value: string]
+export type Message = { level: Level; title: string; details: Detail[] }
+
+type Draft = [Level, string, Record<string, string | null | undefined>]
+
+const valueLengthMax = 500
+/** A warning ends with what to change, which must not be cut off. */
+const warningLengthMax = 1000
+
+/** Truncates at a grapheme boundary. */
+export const cutTo = (text: string, length: number): string =>
+  cutEnd(text, length, { size: (part) => part.length })
+
+/** `customer` is null if the alert is not about a customer. */
+export function describeAlert(alert: Alert, customer: string | null): Message {
+  const [level, title, facts] = draftOf(alert)
+  const details = Object.entries({ Customer: customer, ...facts }).flatMap(([label, value]): Detail[] =>
+    value ? [[label, cutTo(tidy(value), label === 'Warning' ? warningLengthMax : valueLengthMax)]] : [],
+  )
+  return { level, title: tidy(title), details }
+}
+
+export const detailLines = ({ details }: Message): string =>
+  details.map(([label, value]) => `${label}: ${value}`).join('\n')
+
+export const wholeText = (message: Message): string => `${message.title}\n${detailLines(message)}`
+
+const checkProbes = 'Check the probes and reference servers.'
+
+function draftOf(alert: Alert): Draft {
+  switch (alert.type) {
+    case 'warning':
+      return [
+        alert.escalates ? 'alert' : 'warning',
+        `WARNING: ${alert.monitor_name}`,
+        {
+          Warning: alert.text,
+          ...since(alert),
+          Escalation: alert.escalates && 'To stop it, acknowledge the warning in the dashboard.',
+        },
+      ]
+    case 'summary':
+      return summaryDraft(alert)
+    case 'warning_cleared':
+      return ['recovery', `CLEARED: ${alert.monitor_name}`, { 'No longer applies': alert.text }]
+    case 'destination_disabled':
+      return [
+        'warning',
+        `DESTINATION DISABLED: ${alert.channel} of ${alert.owner}`,
+        {
+          Address: alert.address,
+          Response: alert.reason,
+          'What to do':
+            'It gets no alerts. Enter a new address, or send it a test message to enable it again.',
+        },
+      ]
+    case 'destination_failing':
+      return [
+        'warning',
+        `DESTINATION FAILING: ${alert.channel} of ${alert.owner}`,
+        {
+          Address: alert.address,
+          Response: alert.reason,
+          'What to do': 'Alerts do not reach it. Fix the cause, and send it a test message.',
+        },
+      ]
+    case 'unreached':
+      return [
+        alert.is_urgent ? 'alert' : 'warning',
+        `NOT REACHED: ${unreachedSubject(alert)}`,
+        {
+          Cause: alert.incidents
+            .map(({ name, reason }) => (alert.count === 1 ? reason : `${name} (${reason})`))
+            .join(', '),
+          'What to do': 'Fix the contacts or the schedule. The alerts are then sent at once.',
+        },
+      ]
+    case 'unreached_over':
+      return ['info', 'NOT REACHED OVER', { Status: 'No alert is waiting for somebody any more.' }]
+    case 'fault':
+      return [
+        'warning',
+        `MAILSCOUT FAULT: ${alert.name}`,
+        { Cause: alert.text, ...since(alert), 'What to do': faultAdvice[alert.fault_kind] },
+      ]
+    case 'fault_over':
+      return ['recovery', `MAILSCOUT FAULT OVER: ${alert.name}`, { 'No longer applies': alert.text }]
+    case 'probe_rejected':
+      return [
+        'warning',
+        `PROBE REJECTED: ${alert.name}`,
+        {
+          Cause: `${alert.rejected_by} domains reject its mail`,
+          'What to do': 'Check blocklists, reverse DNS and SPF.',
+        },
+      ]
+    case 'relay_capped':
+      return [
+        'warning',
+        `RELAY CAP: ${alert.name}`,
+        {
+          Cause: `Tests of ${alert.customer_name} are skipped at ${alert.per_hour} relayed messages an hour`,
+          'What to do': 'Use longer intervals, or raise MAILSCOUT_RELAY_PER_HOUR on the probe.',
+        },
+      ]
+    case 'probe_listed':
+      return [
+        'warning',
+        `PROBE LISTED: ${alert.name}`,
+        {
+          Cause: alert.listings,
+          'What to do': "Servers that use the list reject its tests. Ask for removal on the list's website.",
+        },
+      ]
+    case 'fleet':
+      return [
+        'alert',
+        `MASS OUTAGE: ${alert.failing}${alert.watched ? ` of ${alert.watched}` : ''} mail domains failing`,
+        {
+          'Customer alerts held until': shortTime(alert.until_ms, alert.time_zone),
+          'What to do': checkProbes,
+          Code: alert.code,
+        },
+      ]
+    case 'blind':
+      return [
+        'alert',
+        `MONITORING OUTAGE: ${alert.unjudged} or more monitors have unknown status`,
+        { Cause: 'too few healthy probes', 'What to do': checkProbes, Code: alert.code },
+      ]
+    case 'blind_over':
+      return [
+        'recovery',
+        'MONITORING HAS RESUMED',
+        {
+          Duration: formatDuration(alert.over_ms - alert.since_ms),
+          'Monitors still unknown': alert.unjudged === 0 ? null : String(alert.unjudged),
+          Code: alert.code,
+        },
+      ]
+    case 'sms_exceeded':
+      return [
+        'warning',
+        `SMS LIMIT: ${alert.name}`,
+        {
+          'SMS in 24 hours': String(alert.sms),
+          Limit: `${alert.sms_per_day} on ${alert.service_level}. Alerts are still sent.`,
+        },
+      ]
+    case 'self_down':
+      return [
+        'alert',
+        `MAILSCOUT DOWN: ${alert.host}`,
+        { Cause: `${causeOfProblem(alert.problem)}. It cannot send alerts.`, ...since(alert) },
+      ]
+    case 'self_up':
+      return [
+        'recovery',
+        `MAILSCOUT UP: ${alert.host}`,
+        { Status: 'It can send alerts again.', Duration: formatDuration(alert.until_ms - alert.since_ms) },
+      ]
+    case 'text':
+      return ['alert', alert.text, {}]
+    case 'test':
+      return [
+        'info',
+        'TEST: Mailscout',
+        {
+          Status: 'Nothing is wrong. Alerts about e-mail outages will arrive here.',
+          Reason: alert.is_monthly && 'This is the monthly test of this destination.',
+        },
+      ]
+    default: {
+      const [level, word, facts] = incidentDraft(alert)
+      const others = alert.system?.others.down.join(', ')
+      return [
+        level,
+        `${word}: ${alert.monitor_name}`,
+        { ...facts, 'Mail system': alert.system?.name, 'Also down': others, Code: alert.code },
+      ]
+    }
+  }
+}
+
+const since = ({ since_ms, time_zone }: { since_ms: number } & Zoned) => ({
+  Since: shortTime(since_ms, time_zone),
+})
+
+function summaryDraft(alert: SummaryAlert): Draft {
+  const { named, still_down, up, closed, reason, code, by } = alert
+  const { level, word, subject } = headlineOf(alert)
+  const lists = {
+    Monitors: named.text,
+    'Still down': still_down.text,
+    Recovered: up.text,
+    Delay: alert.delay && delayText(alert.delay),
+    Closed: closed.text,
+  }
+  const trouble = named.count + still_down.count === 0 ? {} : { Cause: reason, ...since(alert), Code: code }
+  return [level, `${word}: ${subject}`, { ...lists, 'Acknowledged by': by, ...trouble }]
+}
+
+function incidentDraft(alert: IncidentAlert): Draft {
+  const listed = (regions: string[]) => (alert.has_one_location ? null : regions.join(', '))
+  const passing = listed(alert.passing_regions)
+  const seen = {
+    Cause: alert.cause,
+    'Failing from': listed(alert.failing_regions),
+    'Passing from': passing,
+  }
+  const trouble = { ...seen, ...since(alert) }
+  const lasted = (untilMs: number) => ({ Duration: formatDuration(untilMs - alert.since_ms) })
+  switch (alert.type) {
+    case 'down': {
+      const next =
+        alert.flapping && alert.up_from_ms !== undefined ? shortTime(alert.up_from_ms, alert.time_zone) : null
+      return [
+        'alert',
+        alert.flapping ? 'UNSTABLE' : 'DOWN',
+        { ...trouble, 'No recovery notification before': next },
+      ]
+    }
+    case 'maybe_down':
+      return ['alert', 'MAYBE DOWN', { Status: 'Tests fail, but the outage is not confirmed.', ...trouble }]
+    case 'unconfirmed':
+      return ['alert', 'UNCONFIRMED', { Status: 'Too few healthy probes.', ...trouble }]
+    case 'not_watched':
+      return [
+        'warning',
+        'NOT WATCHED',
+        {
+          Status: 'We cannot tell whether mail works, and are working on it.',
+          'More monitors affected': alert.others > 0 ? String(alert.others) : null,
+          ...since(alert),
+        },
+      ]
+    case 'acknowledged':
+      return ['info', 'ACKNOWLEDGED', { By: alert.by, ...trouble }]
+    case 'reminder':
+      return [
+        'alert',
+        'STILL DOWN',
+        {
+          Acknowledged: `by ${alert.by} at ${shortTime(alert.acknowledged_ms, alert.time_zone)}`,
+          ...trouble,
+        },
+      ]
+    case 'resolved':
+      if (alert.delay?.state === 'ongoing')
+        return [
+          'warning',
+          'SLOW',
+          {
+            Status: `${delayText(alert.delay)}. While that lasts, lost mail takes longer to detect.`,
+            ...since(alert),
+            'Passing from': passing,
+          },
+        ]
+      return [
+        'recovery',
+        'UP',
+        {
+          Since: shortTime(alert.resolved_ms, alert.time_zone),
+          ...lasted(alert.resolved_ms),
+          'Cause was': alert.cause,
+          Delay: alert.delay && delayText(alert.delay),
+          'Passing from': passing,
+        },
+      ]
+    case 'confirmed_ok':
+      return ['recovery', 'CONFIRMED OK', { Status: 'Enough probes are reporting, and tests pass.' }]
+    case 'closed':
+      return ['info', 'CLOSED', { Reason: closings[alert.by], ...lasted(alert.resolved_ms) }]
+    case 'past':
+      return [
+        'warning',
+        'WAS DOWN',
+        { Status: 'The outage was over before you could be alerted.', ...trouble, ...lasted(alert.ended_ms) },
+      ]
+  }
+}

@@ -1,0 +1,76 @@
+/** Acknowledging an incident stops one owner's escalation. The alerting engine does the rest. */
+import { teamId } from '../../core/access/team.ts'
+import { acknowledgeEscalation, findEscalation, readOwners } from '../../store/alerting/escalations.ts'
+import { lockOwner, reviewSubjects } from '../../store/alerting/reviews.ts'
+import { announce } from '../../store/db/announce.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
+import { lockMonitoringOutage } from '../../store/fleet/fleet.ts'
+import { acknowledgeAsOperator, listUnevaluated } from '../../store/incidents/unconfirmed.ts'
+import { countQueued } from '../../store/notifications/outbox.ts'
+import type { Transaction } from '../context.ts'
+import { logIncidentEvent } from '../notifications/write-notifications.ts'
+
+type Key = { customer_id: string; id: string; monitor_id: string }
+type Named = Key & { kind: 'down' | 'unconfirmed' }
+
+/**
+ * `team` means a contact of the team or an operator's key, and acts as `operator` if the team is not involved
+ * in the incident. For both roles, the transaction must see all customers. Returns false if nothing changed.
+ */
+export async function acknowledge(
+  tx: Transaction,
+  incident: Named,
+  by: string,
+  as: 'customer' | 'operator' | 'team',
+): Promise<boolean> {
+  const { customer_id, id, monitor_id, kind } = incident
+  const owners = as === 'team' ? await readOwners(tx.sql, monitor_id) : undefined
+  if (owners?.team && (kind === 'down' || (await findEscalation(tx.sql, teamId, id))?.progress.last)) {
+    const isNew = await stop(tx, incident, teamId, by)
+    // The customer is not alerted and so cannot acknowledge. Record `operator`, to hide the team's names from
+    // customers.
+    if (isNew && !owners.own) await stop(tx, incident, customer_id, 'operator')
+    return isNew
+  }
+  return as !== 'customer' && kind === 'unconfirmed'
+    ? await postponeCustomerAlert(tx, incident, by)
+    : await stop(tx, incident, customer_id, by)
+}
+
+async function stop(tx: Transaction, incident: Key, ownerId: string, by: string): Promise<boolean> {
+  await lockOwner(tx.sql, ownerId)
+  if (!(await acknowledgeEscalation(tx.sql, ownerId, incident.id, by))) return false
+  await note(tx, incident, ownerId === teamId ? null : by)
+  return true
+}
+
+/** `by` is null if the team acknowledged. */
+async function note(tx: Transaction, incident: Key, by: string | null): Promise<void> {
+  const { customer_id, id, monitor_id } = incident
+  const detail = by === null ? {} : { by, pages_cancelled: await countQueued(tx.sql, incident) }
+  await logIncidentEvent(
+    tx,
+    incident,
+    await databaseNowMs(tx.sql),
+    by === null ? 'team_acknowledged' : 'acknowledged',
+    detail,
+  )
+  await reviewSubjects(tx.sql, [id])
+  await announce(tx.sql, 'live', { kind: 'incident', customer_id, id, monitor_id })
+}
+
+/**
+ * When the operator acknowledges an unconfirmed incident, the customer's alert is only postponed.
+ * Acknowledging a monitoring outage applies to all its incidents.
+ */
+async function postponeCustomerAlert(tx: Transaction, incident: Key, by: string): Promise<boolean> {
+  const { outage } = await lockMonitoringOutage(tx.sql)
+  const others = outage?.incident_id === incident.id ? await listUnevaluated(tx.sql) : []
+  let isNew = false
+  for (const one of [incident, ...others.filter(({ id }) => id !== incident.id)]) {
+    if (!(await acknowledgeAsOperator(tx.sql, one, by))) continue
+    isNew ||= one.id === incident.id
+    await note(tx, one, by)
+  }
+  return isNew
+}

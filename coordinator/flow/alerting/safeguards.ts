@@ -1,0 +1,68 @@
+/** Passes new incidents to the safeguards, which may alert the operator and hold customers' alerts. */
+
+import { teamId } from '../../core/access/team.ts'
+import { byAge } from '../../core/alerting/groups.ts'
+import { maintenanceHold } from '../../core/alerting/holds.ts'
+import type { IncidentSubject, RunInput, Subject } from '../../core/alerting/inputs.ts'
+import { isPast, wasInMaintenance } from '../../core/alerting/past.ts'
+import { isRelayCap } from '../../core/incidents/cause.ts'
+import { saveHeld } from '../../store/alerting/escalations.ts'
+import { countUnevaluatedSystems, readOperatorNotification } from '../../store/incidents/unconfirmed.ts'
+import type { Transaction } from '../context.ts'
+import { massOutageHold } from '../fleet/fleet.ts'
+import { notifyUnevaluated } from '../incidents/monitoring-outage.ts'
+
+/** Long enough for each gateway in turn to respond or time out. */
+const sendingMsMax = 45_000
+
+/**
+ * The mass-outage hold and the monitoring outage detect whether the problem is on our side. They count across
+ * all owners, and see each incident once per status, as soon as maintenance no longer holds it.
+ */
+export async function applySafeguards(
+  tx: Transaction,
+  ownerId: string,
+  subjects: readonly Subject[],
+  wasHeld: ReadonlyMap<string, boolean | null>,
+  nowMs: number,
+): Promise<Pick<RunInput, 'mass_outage' | 'operator'>> {
+  const { sql, settings } = tx
+  const holds = subjects.map((subject) => ({
+    subject,
+    held: maintenanceHold(subject, nowMs) !== null || wasInMaintenance(subject) !== null,
+  }))
+  await saveHeld(
+    sql,
+    ownerId,
+    holds.flatMap(({ subject: { id }, held }) => (held === wasHeld.get(id) ? [] : { id, held })),
+  )
+  const free = holds
+    .flatMap(({ subject, held }) => (held || (subject.end !== null && !isPast(subject)) ? [] : subject))
+    .filter((subject): subject is IncidentSubject => subject.incident !== null)
+    .toSorted(byAge)
+  const fresh = Map.groupBy(
+    free.filter(({ progress, incident }) => progress.screened !== incident.status),
+    ({ incident }) => incident.status,
+  )
+  for (const { progress, incident } of free) progress.screened = incident.status
+  const isCustomers = ownerId !== teamId
+  // At a relay's cap, a monitor keeps alternating in and out of this status. The operator has already had one
+  // alert about the cap.
+  const unknown = (fresh.get('unconfirmed') ?? []).filter(({ incident }) => !isRelayCap(incident.cause))
+  await notifyUnevaluated(tx, isCustomers ? unknown : [], nowMs)
+  const waiting = free.filter(({ progress }) => progress.last === undefined)
+  const mass_outage =
+    waiting.length === 0 && !fresh.has('down')
+      ? null
+      : await massOutageHold(tx, fresh.get('down')?.at(-1), nowMs)
+  const operator = { wait_ms: tx.operatorWaitMs, reachable_until_ms: 0, unevaluated_systems: 0 }
+  if (!waiting.some(({ incident }) => incident.status === 'unconfirmed')) return { mass_outage, operator }
+  const notification = await readOperatorNotification(sql)
+  const isOut =
+    notification !== null && notification.state !== 'accepted' && notification.state !== 'cancelled'
+  if (settings.operator.length > 0)
+    operator.reachable_until_ms = isOut ? notification.created_ms + sendingMsMax : Number.POSITIVE_INFINITY
+  // If the problem is on our side, customers are not alerted, but our own team still is.
+  if (isCustomers) operator.unevaluated_systems = await countUnevaluatedSystems(sql, ownerId)
+  return { mass_outage, operator }
+}

@@ -1,0 +1,82 @@
+/**
+ * Delivery receipts. A receipt may arrive before the provider's response to the send, so it is stored on
+ * arrival and evaluated once its notification is accepted.
+ */
+
+import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
+import { type DeliveryChange, evaluateReceipts, type Receipt } from '../../core/notifications/receipts.ts'
+import { announce } from '../../store/db/announce.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import { clearFailures } from '../../store/notifications/destination-failures.ts'
+import { destinationKeyOf } from '../../store/notifications/destinations.ts'
+import {
+  addReceipt,
+  changeDelivery,
+  claimDueReceipt,
+  keepWaiting,
+} from '../../store/notifications/receipts.ts'
+import { noteTestReceipt } from '../../store/notifications/tests.ts'
+import type { DatabaseContext } from '../context.ts'
+import { recordFailure } from './destination-health.ts'
+import { logOutcome } from './send.ts'
+
+const events = {
+  delivered: 'page_delivered',
+  failed: 'page_undelivered',
+  unanswered: 'page_unanswered',
+  missing: 'page_receipt_missing',
+} as const satisfies Record<DeliveryChange['delivery'], IncidentEventType>
+
+const saidLengthMax = 100
+
+/** `id` identifies a notification or a test SMS. `gateway` is the name recorded in the notification. */
+export function takeReceipt(
+  context: DatabaseContext,
+  id: string,
+  gateway: string,
+  receipt: Receipt,
+): Promise<void> {
+  const { delivery, said } = receipt
+  return context.database.system.begin(async (sql) => {
+    if (await addReceipt(sql, id, gateway, { delivery, said: said.slice(0, saidLengthMax) }))
+      await evaluateDue(context, sql, id)
+    else await noteTestReceipt(sql, id, delivery === 'delivered')
+  })
+}
+
+/** Handles receipts that arrived early or never arrive. Returns false if none is due. */
+export const evaluateNextReceipt = (context: DatabaseContext): Promise<boolean> =>
+  context.database.system.begin((sql) => evaluateDue(context, sql))
+
+async function evaluateDue(context: DatabaseContext, sql: Sql, id?: string): Promise<boolean> {
+  const notification = await claimDueReceipt(sql, id)
+  if (notification === undefined) return false
+  const change = evaluateReceipts(notification, context.settings.gateways)
+  if (change === null) {
+    await keepWaiting(sql, notification.id)
+    return true
+  }
+  const { delivery, gateway, said, failsOver } = change
+  const tx = { ...context, sql }
+  await changeDelivery(sql, notification.id, change)
+  await logOutcome(tx, notification, events[delivery], {
+    gateway,
+    said,
+    ...(failsOver && { moves_on: true }),
+  })
+  const [key, { channel, kind }] = [destinationKeyOf(notification), notification]
+  if (failsOver) await announce(tx.sql, 'pages')
+  // Without a receipt we know that the gateway works, but not that the number does.
+  else if (delivery !== 'failed') await clearFailures(sql, key, { unlessUndelivered: delivery === 'missing' })
+  else
+    await recordFailure(tx, key, {
+      outcome: 'refused',
+      said: `not delivered (${said})`,
+      channel,
+      isMonthlyTest: kind === 'test',
+      isUndelivered: true,
+    })
+  if (delivery === 'failed')
+    context.logger.warn({ page: notification.id, gateway, reason: said }, 'a notification was not delivered')
+  return true
+}

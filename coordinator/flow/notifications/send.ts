@@ -1,0 +1,194 @@
+/** Makes one attempt to send a claimed notification on any channel, and records the outcome. */
+
+import { errorMessage } from '../../../common/errors.ts'
+import { voiceSource } from '../../channels/callback-urls.ts'
+import type { Destination, OutgoingMessage, Sent } from '../../channels/channel.ts'
+import { channels, sendTo } from '../../channels/kinds.ts'
+import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
+import { teamId } from '../../core/access/team.ts'
+import { perDayMax } from '../../core/notifications/channels.ts'
+import { describeAlert, wholeText } from '../../core/notifications/message.ts'
+import { customerToName, inTimeZone } from '../../core/notifications/reader.ts'
+import { heldForMs, retryInMs } from '../../core/notifications/retries.ts'
+import type { ReadSecretKeys } from '../../keys/secret-keys.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
+import { clearFailures } from '../../store/notifications/destination-failures.ts'
+import {
+  type DestinationKey,
+  destinationKeyOf,
+  findMethodSecret,
+  holdDestination,
+  readSendingFacts,
+  type SendingFacts,
+} from '../../store/notifications/destinations.ts'
+import {
+  acceptNotification,
+  type ClaimedNotification,
+  failAttempt,
+  noteQueued,
+} from '../../store/notifications/outbox.ts'
+import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
+import { recordFailure } from './destination-health.ts'
+import { issueLink } from './phone-link.ts'
+import { logIncidentEvent } from './write-notifications.ts'
+
+export type ChannelContext = DatabaseContext & { secretKeys: ReadSecretKeys }
+
+export async function sendNotification(
+  context: ChannelContext,
+  notification: ClaimedNotification,
+): Promise<void> {
+  const key = destinationKeyOf(notification)
+  const [facts, link] = await Promise.all([
+    readSendingFacts(context.database.system, notification, key),
+    issueLink(context, notification),
+  ])
+  const receiptUrl =
+    notification.channel === 'voice' ? context.callbackUrls?.receipt(voiceSource, notification.id) : undefined
+  const earlier = {
+    ...notification,
+    undelivered_by: facts.undelivered_by,
+    noteQueued: (gateway: string) =>
+      noteQueued(context.database.system, notification, context.coordinatorId, gateway),
+  }
+  const outgoing = { ...outgoingOf(notification, facts, link), receiptUrl, earlier }
+  const withheld = refusalOf(notification, facts)
+  const sent = withheld ?? (await attempt(context, notification, key, outgoing))
+  if (sent.outcome !== 'accepted') {
+    const { id, channel, address } = notification
+    context.logger.warn({ page: id, channel, address, reason: sent.said }, 'a notification was not accepted')
+  }
+  await recordSent(context, notification, key, {
+    text: wholeText(outgoing.message),
+    ...sent,
+    isWithheld: withheld !== null,
+  })
+}
+
+function outgoingOf(
+  notification: ClaimedNotification,
+  { customer_name, monitor_id, escalated, time_zone, has_one_customer }: SendingFacts,
+  link: string | null,
+): OutgoingMessage {
+  const { id, created_ms, customer_id, incident_id } = notification
+  const stored = notification.facts ?? { type: 'text', text: notification.text }
+  // These alerts concern many customers, and are merely attached to the incident of one.
+  const isOfMany = ['fleet', 'blind', 'blind_over'].includes(stored.type)
+  const alert = inTimeZone(stored, notification.channel, isOfMany ? null : time_zone)
+  const owner =
+    customer_id === null || customer_id === teamId || customer_name === null || isOfMany
+      ? null
+      : { id: customer_id, name: customer_name }
+  const customer = ('customer' in alert ? alert.customer : undefined) ?? owner
+  return {
+    ...{ id, created_ms, alert, customer, link, escalated },
+    message: describeAlert(alert, customerToName(customer, has_one_customer)),
+    incident: incident_id === null || monitor_id === null ? null : { id: incident_id, monitor_id },
+  }
+}
+
+function refusalOf(
+  { channel }: ClaimedNotification,
+  { disabled_reason, accepted_today }: SendingFacts,
+): Sent | null {
+  if (disabled_reason !== null) return { outcome: 'refused', said: `it is disabled: ${disabled_reason}` }
+  const max = perDayMax[channel]
+  if (max === undefined || accepted_today < max) return null
+  return {
+    outcome: 'refused',
+    said: `there were ${max} notifications by ${channel} about this customer in 24 hours`,
+  }
+}
+
+async function attempt(
+  context: ChannelContext,
+  notification: ClaimedNotification,
+  key: DestinationKey,
+  outgoing: OutgoingMessage,
+): Promise<Sent> {
+  const destination = await destinationOf(context, notification, key)
+  if ('outcome' in destination) return destination
+  const { settings: outlets, runtime, callbackUrls } = context
+  return await sendTo(destination, outgoing, {
+    outlets,
+    runtime,
+    callbackUrls,
+    isCustomers: key.customer_id !== null && key.customer_id !== teamId,
+  })
+}
+
+/** Reads the destination for each attempt, so that a token corrected during an outage takes effect. */
+async function destinationOf(
+  { database, settings, secretKeys }: ChannelContext,
+  { channel, address, contact_method_id }: ClaimedNotification,
+  key: DestinationKey,
+): Promise<Destination | Sent> {
+  const removed: Sent = { outcome: 'refused', said: 'the destination has been removed' }
+  if (key.customer_id === null)
+    return settings.operator.find((one) => one.address === address)?.destination ?? removed
+  if (!Object.values(channels[channel].fields).some(({ secret }) => secret)) return { kind: channel, address }
+  const secret = await findMethodSecret(database.system, key, contact_method_id)
+  if (secret === undefined) return removed
+  try {
+    return JSON.parse(secretKeys().decrypt(secret))
+  } catch (error) {
+    return { outcome: 'unavailable', said: `its address cannot be decrypted: ${errorMessage(error)}` }
+  }
+}
+
+function recordSent(
+  context: ChannelContext,
+  notification: ClaimedNotification,
+  key: DestinationKey,
+  sent: Sent & { text: string; isWithheld: boolean },
+) {
+  const {
+    outcome,
+    said: error,
+    text,
+    gateway = notification.channel,
+    providerId = null,
+    givesReceipt = false,
+  } = sent
+  const tried = sent.attempts && { attempts: sent.attempts }
+  return inTransaction(context, async (tx) => {
+    const { sql, coordinatorId } = tx
+    if (outcome === 'accepted') {
+      await acceptNotification(sql, notification, coordinatorId, { gateway, providerId, text, givesReceipt })
+      // A gateway also accepts messages to a dead number, so wait for the receipt if there is one.
+      if (!givesReceipt) await clearFailures(sql, key)
+      return await logOutcome(tx, notification, 'page_accepted', { gateway, ...tried })
+    }
+    const pauseMs =
+      outcome === 'unknown' || outcome === 'unavailable'
+        ? retryInMs(notification, outcome === 'unknown')
+        : null
+    const heldMs = heldForMs(sent.retryAfterMs ?? 0)
+    const delayMs = pauseMs === null ? null : Math.max(pauseMs, heldMs)
+    await failAttempt(sql, notification, coordinatorId, {
+      delayMs,
+      error,
+      inDoubt: sent.inDoubt ?? outcome === 'unknown',
+    })
+    const { channel, kind } = notification
+    if (!sent.isWithheld) await recordFailure(tx, key, { ...sent, channel, isMonthlyTest: kind === 'test' })
+    if (delayMs !== null) return await holdDestination(sql, key, heldMs)
+    await logOutcome(tx, notification, 'page_failed', { error, ...tried })
+  })
+}
+
+/** The team's notifications are left out, because the customer can read the incident's log. */
+export async function logOutcome(
+  tx: Transaction,
+  notification: Pick<
+    ClaimedNotification,
+    'id' | 'customer_id' | 'incident_id' | 'kind' | 'channel' | 'address'
+  >,
+  event: IncidentEventType,
+  detail: Record<string, unknown>,
+): Promise<void> {
+  const { id, customer_id, incident_id, kind, channel, address } = notification
+  if (customer_id === null || customer_id === teamId || incident_id === null) return
+  const named = { page_id: id, kind, to: address, ...(channel === 'sms' ? {} : { channel }), ...detail }
+  await logIncidentEvent(tx, { customer_id, id: incident_id }, await databaseNowMs(tx.sql), event, named)
+}

@@ -1,0 +1,122 @@
+/** Escalation state for each subject and owner. Changing it requires the owner's lock (reviews.ts). */
+import { storable } from '../../../common/storable.ts'
+import { teamId } from '../../core/access/team.ts'
+import type { Progress } from '../../core/alerting/inputs.ts'
+import type { UnreachedIncident } from '../../core/alerting/unreached.ts'
+import type { UnreachedAlert } from '../../core/notifications/alert.ts'
+import { fullNameOf } from '../../core/notifications/summary.ts'
+import { teamPolicyOf } from '../access/team.ts'
+import type { Sql } from '../db/connection.ts'
+
+export type Escalation = { progress: Progress; held: boolean | null; is_acknowledged: boolean }
+
+export async function findEscalation(sql: Sql, ownerId: string, id: string): Promise<Escalation | undefined> {
+  const [row] = await sql<Escalation[]>`
+    select progress, held, acknowledged_at is not null as is_acknowledged from escalations
+    where subject_id = ${id} and owner_id = ${ownerId}`
+  return row
+}
+
+/** Whether the monitor currently has a customer policy and a team policy. */
+export async function readOwners(sql: Sql, monitorId: string): Promise<{ own: boolean; team: boolean }> {
+  const [row] = await sql<{ own: boolean; team: boolean }[]>`
+    select escalation_policy_id is not null as own, ${teamPolicyOf(sql)} is not null as team
+    from monitors m where id = ${monitorId}`
+  return row ?? { own: false, team: false }
+}
+
+export async function saveHeld(
+  sql: Sql,
+  ownerId: string,
+  rows: { id: string; held: boolean }[],
+): Promise<void> {
+  if (rows.length === 0) return
+  await sql`
+    update escalations e set held = r.held
+    from jsonb_to_recordset(${sql.json(rows)}) as r (id uuid, held boolean)
+    where e.subject_id = r.id and e.owner_id = ${ownerId}`
+}
+
+/** `wake_ms` is null if the escalation is finished. */
+export type EscalationUpdate = {
+  id: string
+  progress: Progress
+  is_acknowledged: boolean
+  wake_ms: number | null
+}
+
+export async function saveEscalations(sql: Sql, ownerId: string, rows: EscalationUpdate[]): Promise<void> {
+  await sql`
+    with looked as (
+      select e.customer_id, r.* from escalations e
+      join jsonb_to_recordset(${sql.json(storable(rows) as never)})
+        as r (id uuid, progress jsonb, is_acknowledged boolean, wake_ms float8) on e.subject_id = r.id
+      where e.owner_id = ${ownerId}),
+    saved as (
+      update escalations e set progress = r.progress, is_live = r.wake_ms is not null,
+        acknowledged_at = case when r.is_acknowledged then acknowledged_at end,
+        acknowledged_by = case when r.is_acknowledged then acknowledged_by end
+      from looked r
+      where e.subject_id = r.id and e.owner_id = ${ownerId} and (e.progress <> r.progress
+        or e.is_live <> (r.wake_ms is not null) or acknowledged_at is not null and not r.is_acknowledged))
+    insert into alert_reviews (customer_id, owner_id, subject_id, due_at)
+    select customer_id, ${ownerId}, id, to_timestamp(wake_ms / 1000) from looked where wake_ms is not null`
+}
+
+export async function saveProgress(sql: Sql, ownerId: string, id: string, progress: Progress): Promise<void> {
+  await sql`
+    update escalations set progress = ${sql.json(progress)}
+    where subject_id = ${id} and owner_id = ${ownerId}`
+}
+
+/** Only the customer's acknowledgement is copied to the incident. False if resolved or acknowledged. */
+export async function acknowledgeEscalation(
+  sql: Sql,
+  ownerId: string,
+  id: string,
+  by: string,
+): Promise<boolean> {
+  const { count } = await sql`
+    insert into escalations as e (customer_id, subject_id, owner_id, monitor_id, acknowledged_at,
+      acknowledged_by)
+    select customer_id, id, ${ownerId}, monitor_id, clock_timestamp(), ${by} from incidents
+    where id = ${id} and resolved_at is null
+    on conflict (subject_id, owner_id) do update
+    set acknowledged_at = excluded.acknowledged_at, acknowledged_by = ${by} where e.acknowledged_at is null`
+  if (count > 0 && ownerId !== teamId)
+    await sql`update incidents set acknowledged_at = now(), acknowledged_by = ${by} where id = ${id}`
+  return count > 0
+}
+
+export async function clearAcknowledgements(sql: Sql, ids: readonly string[]): Promise<void> {
+  if (ids.length > 0)
+    await sql`update incidents set acknowledged_at = null, acknowledged_by = null
+      where id = any(${ids}::uuid[])`
+}
+
+/** Newest first. */
+export async function listUnreached(sql: Sql): Promise<UnreachedIncident[]> {
+  const rows = await sql<
+    (UnreachedIncident & { customer: { id: string; name: string }; is_team: boolean })[]
+  >`
+    select u.*, e.monitor_id, m.name, jsonb_build_object('id', c.id, 'name', c.name) as customer,
+      e.owner_id = ${teamId} as is_team
+    from escalations e
+    cross join jsonb_to_record(e.progress->'unreached') as u (since_ms float8, reason text, is_nobody boolean)
+    join monitors m on m.customer_id = e.customer_id and m.id = e.monitor_id
+    join customers c on c.id = e.customer_id
+    where e.progress ? 'unreached' order by u.since_ms desc, e.subject_id`
+  return rows.map(({ name, customer, is_team, ...rest }) => ({
+    ...rest,
+    name: fullNameOf({ monitor_name: name, customer }) + (is_team ? ' (team)' : ''),
+  }))
+}
+
+/** The last notification about unreached incidents to this operator address. Locks until commit. */
+export async function lockLastUnreached(sql: Sql, address: string) {
+  await sql`select pg_advisory_xact_lock(hashtext('unreached'))`
+  const [row] = await sql<{ alert: UnreachedAlert; written_ms: number; has_failed: boolean }[]>`
+    select facts as alert, created_at as written_ms, state = 'failed' as has_failed from pages
+    where address = ${address} and kind in ('unreached', 'unreached_over') order by created_at desc limit 1`
+  return row ?? null
+}

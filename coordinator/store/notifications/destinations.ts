@@ -1,0 +1,174 @@
+/** The state of a destination (on hold or disabled), and the secrets needed to send to it. */
+import type { Destination } from '../../core/alerting/inputs.ts'
+import { perDayMax } from '../../core/notifications/channels.ts'
+import type { Sql } from '../db/connection.ts'
+import type { EncryptedSecret } from '../monitors/secrets.ts'
+import type { ClaimedNotification } from './outbox.ts'
+
+/** `customer_id` is null for the operator's destinations. */
+export type DestinationKey = { customer_id: string | null; address: string }
+
+export const destinationKeyOf = ({
+  recipient,
+  customer_id,
+  address,
+}: DestinationKey & { recipient: string }): DestinationKey => ({
+  customer_id: recipient === 'operator' ? null : customer_id,
+  address,
+})
+
+export const isState = (sql: Sql, { customer_id, address }: DestinationKey) =>
+  sql`address = ${address} and customer_id is not distinct from ${customer_id}::uuid`
+
+const stateOf = (column: string) => (sql: Sql, method: string) =>
+  sql`(
+  select d.${sql(column)} from destination_states d
+  where d.address = ${sql(method)}.address and d.customer_id = ${sql(method)}.customer_id)`
+
+/** Both take the alias of a `contact_methods` row, and are null for a method that works. */
+export const disabledReason = stateOf('disabled_reason')
+export const failingReason = stateOf('failing_reason')
+
+export async function holdDestination(sql: Sql, key: DestinationKey, forMs: number): Promise<void> {
+  await sql`
+    insert into destination_states (customer_id, address, held_until)
+    values (${key.customer_id}, ${key.address}, now() + ${forMs} * interval '1 millisecond')
+    on conflict (address, customer_id) do update
+    set held_until = greatest(destination_states.held_until, excluded.held_until)`
+}
+
+/** False if it was disabled already. */
+export async function disableDestination(sql: Sql, key: DestinationKey, reason: string): Promise<boolean> {
+  const { count } = await sql`
+    insert into destination_states as d (customer_id, address, disabled_reason)
+    values (${key.customer_id}, ${key.address}, ${reason})
+    on conflict (address, customer_id) do update set disabled_reason = excluded.disabled_reason
+    where d.disabled_reason is null`
+  return count > 0
+}
+
+/** True if it was disabled. */
+export async function enableDestination(sql: Sql, key: DestinationKey): Promise<boolean> {
+  const [row] = await sql`delete from destination_states where ${isState(sql, key)} returning disabled_reason`
+  return Boolean(row?.disabled_reason)
+}
+
+export type DestinationProblem = { disabled_reason: string | null; failing_reason: string | null }
+
+/** The operator's destinations that are disabled or failing, by address. */
+export async function problemsOfOperator(sql: Sql): Promise<Map<string, DestinationProblem>> {
+  const rows = await sql<(DestinationProblem & { address: string })[]>`
+    select address, disabled_reason, failing_reason from destination_states
+    where customer_id is null and coalesce(disabled_reason, failing_reason) is not null`
+  return new Map(rows.map(({ address, ...problem }) => [address, problem]))
+}
+
+export type SendingFacts = {
+  customer_name: string | null
+  /** Of the customer that the notification is about. */
+  time_zone: string | null
+  has_one_customer: boolean
+  monitor_id: string | null
+  /** The destination was alerted in an earlier step or round. */
+  escalated: boolean
+  disabled_reason: string | null
+  /** Counted for this channel, and only if it has a daily limit. */
+  accepted_today: number
+  /** The SMS gateways that have failed to deliver to this destination within a day, oldest failure first. */
+  undelivered_by: string[]
+}
+
+export async function readSendingFacts(
+  sql: Sql,
+  notification: ClaimedNotification,
+  key: DestinationKey,
+): Promise<SendingFacts> {
+  const { id, customer_id, incident_id, finding_id, kind, step, round, address, channel } = notification
+  // Branch here, because PostgreSQL replans a statement every time if a parameter disables part of it.
+  const escalated =
+    kind === 'down' || kind === 'warning'
+      ? sql`exists (
+        select from pages
+        where ${incident_id === null ? sql`finding_id = ${finding_id}` : sql`incident_id = ${incident_id}`}
+          and customer_id = ${customer_id} and kind = ${kind} and address = ${address} and state = 'accepted'
+          and (round, step) < (${round}, ${step}))`
+      : sql`false`
+  // A message about several customers is sent as long as one of them is under the limit.
+  const acceptedToday =
+    perDayMax[channel] !== undefined && key.customer_id !== null
+      ? sql`(
+        select min((
+          select count(*)::int from pages
+          where about_id = affected.about_id and channel in ('email', 'voice') and channel = ${channel}
+            and accepted_at > now() - interval '24 hours' and merged_into is null
+            and customer_id = ${key.customer_id} and recipient <> 'operator'))
+        from (select distinct about_id from pages where id = ${id} or merged_into = ${id}) affected)`
+      : sql`0`
+  const undeliveredBy =
+    channel === 'sms'
+      ? sql`array(
+        select receipt.key from pages, jsonb_each(receipts) receipt
+        where address = ${address} and receipts @? '$.* ? (@.delivery == "failed")'
+          and created_at > now() - interval '24 hours' and receipt.value->>'delivery' = 'failed'
+          and (recipient = 'operator' or customer_id = ${customer_id})
+        order by created_at, receipt.key = gateway)`
+      : sql`'{}'::text[]`
+  const alert = notification.facts
+  const aboutId = (alert && 'customer' in alert ? alert.customer?.id : undefined) ?? customer_id
+  const [facts] = await sql<SendingFacts[]>`
+    select (select name from customers where id = ${customer_id}) as customer_name,
+      (select time_zone from customers where id = ${aboutId}) as time_zone,
+      (select count(*) = 1 from (select from customers where deleted_at is null limit 2) first_two)
+        as has_one_customer,
+      (select monitor_id from incidents where id = ${incident_id}) as monitor_id,
+      (select disabled_reason from destination_states where ${isState(sql, key)}) as disabled_reason,
+      ${escalated} as escalated, ${acceptedToday} as accepted_today, ${undeliveredBy} as undelivered_by`
+  return facts as SendingFacts
+}
+
+/**
+ * The secrets of the customer's method with this address, if it still exists. Looked up by address, because
+ * contacts may share a destination, and the method that a notification refers to may have been removed.
+ */
+export async function findMethodSecret(
+  sql: Sql,
+  { customer_id, address }: DestinationKey,
+  preferredId: string | null,
+): Promise<EncryptedSecret | undefined> {
+  const secretOf = (which: ReturnType<typeof isState>) => sql<EncryptedSecret[]>`
+    select customer_id, id, key_id, box from contact_methods join secrets using (customer_id, id)
+    where customer_id = ${customer_id} and address = ${address} and ${which} limit 1`
+  return (await secretOf(sql`id = ${preferredId}`))[0] ?? (await secretOf(sql`true`))[0]
+}
+
+export type Fallback = Destination & {
+  contact_name: string
+  /** Its contact also has the destination that does not work. */
+  is_same_contact: boolean
+}
+
+/** The customer's working methods. Those of contacts who have this destination come first. */
+export function listFallbacks(sql: Sql, { customer_id, address }: DestinationKey): Promise<Fallback[]> {
+  return sql<Fallback[]>`
+    select m.id as recipient, m.id as contact_method_id, m.kind as channel, m.address, c.name as contact_name,
+      exists (
+        select from contact_methods gone
+        where gone.customer_id = m.customer_id and gone.contact_id = m.contact_id
+          and gone.address = ${address}) as is_same_contact
+    from contact_methods m
+    join contacts c on c.customer_id = m.customer_id and c.id = m.contact_id
+    where m.customer_id = ${customer_id} and ${disabledReason(sql, 'm')} is null
+      and ${failingReason(sql, 'm')} is null
+    order by is_same_contact desc, m.id limit 100`
+}
+
+export async function contactNameOf(
+  sql: Sql,
+  { customer_id, address }: DestinationKey,
+): Promise<string | null> {
+  const [row] = await sql<{ name: string }[]>`
+    select c.name from contact_methods m
+    join contacts c on c.customer_id = m.customer_id and c.id = m.contact_id
+    where m.customer_id = ${customer_id} and m.address = ${address} order by m.id limit 1`
+  return row?.name ?? null
+}

@@ -1,0 +1,204 @@
+/**
+ * The outbox, which is also the notification log. A message about several subjects has a row for each: the
+ * first is sent, and the others are `merged_into` it and share its outcome.
+ */
+import { storable } from '../../../common/storable.ts'
+import type { Destination } from '../../core/alerting/inputs.ts'
+import type { Alert, NotificationKind } from '../../core/notifications/alert.ts'
+import { systemChannels } from '../../core/notifications/channels.ts'
+import { type Receipts, receiptMsMax } from '../../core/notifications/receipts.ts'
+import { announce, announceAll } from '../db/announce.ts'
+import type { Part, Sql } from '../db/connection.ts'
+
+export type NewNotification = Destination & {
+  id: string
+  /** The owner. Null: for the operator, and about no customer. */
+  customer_id: string | null
+  about_id: string | null
+  incident_id: string | null
+  finding_id: string | null
+  kind: NotificationKind
+  step: number
+  round: number
+  /** Null in merged rows, and in those of versions before 0.3, which are sent as their `text`. */
+  facts: Alert | null
+  text: string
+  merged_into?: string | null
+  listed?: string[] | null
+  is_update?: boolean
+}
+
+type Changed = { id: string; customer_id: string | null; incident_id: string | null }
+
+const announceNotifications = (sql: Sql, notifications: readonly Changed[]): Promise<void> =>
+  announceAll(
+    sql,
+    'live',
+    notifications.flatMap(({ id, customer_id, incident_id }) =>
+      incident_id === null ? [] : { kind: 'page' as const, customer_id, id },
+    ),
+  )
+
+/** The notifications are due immediately. */
+export async function insertNotifications(
+  sql: Sql,
+  notifications: NewNotification[],
+  nowMs: number,
+): Promise<void> {
+  if (notifications.length === 0) return
+  const columns = sql`id, customer_id, about_id, incident_id, finding_id, kind, step, round, recipient,
+    contact_method_id, channel, address, facts, text, merged_into, listed`
+  await Promise.all([
+    sql`
+      insert into pages (${columns}, is_update, created_at, due_at)
+      select ${columns}, is_update is true, ${nowMs}, now()
+      from jsonb_populate_recordset(null::pages, ${sql.json(storable(notifications) as never)})`,
+    announceNotifications(sql, notifications),
+    announce(sql, 'pages'),
+  ])
+}
+
+/** Logs messages that were sent earlier as the alerts of further incidents. Nothing is sent. */
+export async function carryNotifications(
+  sql: Sql,
+  rows: { id: string; about_id: string; incident_id: string; merged_into: string }[],
+): Promise<void> {
+  if (rows.length === 0) return
+  const copied = sql`customer_id, step, round, recipient, contact_method_id, channel, address, text, state,
+    created_at, due_at, accepted_at, gateway, delivery, doubts`
+  const added = await sql<Changed[]>`
+    insert into pages (id, about_id, incident_id, merged_into, kind, ${copied})
+    select r.*, 'down', ${copied}
+    from jsonb_to_recordset(${sql.json(rows)})
+      as r (id uuid, about_id uuid, incident_id uuid, merged_into uuid)
+    join pages on pages.id = r.merged_into
+    returning id, customer_id, incident_id`
+  await announceNotifications(sql, added)
+}
+
+export type ClaimedNotification = NewNotification & {
+  attempts: number
+  /** Attempts that may have been delivered: the provider did not respond, or the sending coordinator died. */
+  doubts: number
+  /** The gateways that have queued the message but cannot send it. */
+  queued_by: string[]
+  /** Receipts for earlier attempts. */
+  receipts: Receipts
+  created_ms: number
+  age_ms: number
+}
+
+/** Updates notifications and the rows merged into them, and queues their subjects for the alerting engine. */
+export async function changeNotifications(sql: Sql, set: Part, where: Part): Promise<Changed[]> {
+  const changed = await sql<Changed[]>`
+    with own as (update pages set ${set} where ${where} returning *),
+    merged as (
+      update pages p set state = own.state, accepted_at = own.accepted_at, gateway = own.gateway,
+        delivery = own.delivery, last_error = own.last_error, doubts = own.doubts
+      from own where p.merged_into = own.id and (own.state <> 'pending' or p.state <> 'pending')
+      returning p.*),
+    -- An engine run for one subject covers its whole group, but the group may have split since.
+    every as (select * from own union all select * from merged),
+    reviews as (
+      insert into alert_reviews (customer_id, owner_id, subject_id)
+      select e.customer_id, e.owner_id, e.subject_id from every p
+      join escalations e on e.subject_id = coalesce(p.incident_id, p.finding_id)
+        and e.owner_id = p.customer_id)
+    select id, customer_id, incident_id from every`
+  await announceNotifications(sql, changed)
+  return changed
+}
+
+/** Does nothing if another coordinator holds the claim by now. */
+const endAttempt = (sql: Sql, { id }: ClaimedNotification, coordinatorId: string, set: Part) =>
+  changeNotifications(
+    sql,
+    sql`${set}, claimed_by = null, claimed_until = null`,
+    sql`id = ${id} and state = 'sending' and claimed_by = ${coordinatorId}`,
+  )
+
+type Accepted = { gateway: string; providerId: string | null; text: string; givesReceipt: boolean }
+
+export const acceptNotification = (
+  sql: Sql,
+  notification: ClaimedNotification,
+  coordinatorId: string,
+  accepted: Accepted,
+) =>
+  endAttempt(
+    sql,
+    notification,
+    coordinatorId,
+    sql`state = 'accepted', accepted_at = clock_timestamp(), gateway = ${accepted.gateway},
+      provider_id = ${accepted.providerId}, text = ${accepted.text}, last_error = null,
+      delivery = ${accepted.givesReceipt ? 'awaited' : null},
+      receipt_due_at = case when receipts <> '{}' then now() when ${accepted.givesReceipt}::boolean
+        then clock_timestamp() + ${receiptMsMax} * interval '1 millisecond' end`,
+  )
+
+/** Retries after `delayMs`, or gives up if that is null. */
+export const failAttempt = (
+  sql: Sql,
+  notification: ClaimedNotification,
+  coordinatorId: string,
+  { delayMs, error, inDoubt }: { delayMs: number | null; error: string; inDoubt: boolean },
+) =>
+  endAttempt(
+    sql,
+    notification,
+    coordinatorId,
+    sql`state = ${delayMs === null ? 'failed' : 'pending'}, last_error = ${error},
+      due_at = now() + ${delayMs ?? 0} * interval '1 millisecond', doubts = doubts + ${inDoubt ? 1 : 0}`,
+  )
+
+/** The gateway queued it but cannot send it yet. It may go out at any time, so skip that gateway. */
+export async function noteQueued(
+  sql: Sql,
+  { id }: ClaimedNotification,
+  coordinatorId: string,
+  gateway: string,
+) {
+  await sql`
+    update pages set queued_by = array_append(queued_by, ${gateway}), doubts = doubts + 1
+    where id = ${id} and state = 'sending' and claimed_by = ${coordinatorId}`
+}
+
+/** Returns the cancelled ids, which exclude any that a dispatcher has claimed meanwhile. */
+export async function cancelNotifications(sql: Sql, ids: readonly string[]): Promise<Set<string>> {
+  if (ids.length === 0) return new Set()
+  const changed = await changeNotifications(
+    sql,
+    sql`state = 'cancelled'`,
+    sql`id = any(${ids}::uuid[]) and state = 'pending'`,
+  )
+  // A large group's message may be replaced many times while its destination is down.
+  await sql`delete from pages where merged_into = any(${ids}::uuid[]) and state = 'cancelled' and doubts = 0`
+  return new Set(changed.map(({ id }) => id))
+}
+
+/** Channels for other software get every event, so their notifications are never withdrawn. */
+export const isToPerson = (sql: Sql) => sql`channel <> all(${systemChannels as string[]}::text[])`
+
+/** The row's recipient has been notified, may have been, or is being notified right now. */
+export const mayBeDelivered = (sql: Sql) => sql`(state in ('accepted', 'sending') or doubts > 0)`
+
+/** Counts the customer's queued alerts for the incident, which will be cancelled once it is handled. */
+export async function countQueued(sql: Sql, { customer_id, id }: { customer_id: string; id: string }) {
+  const rows = await sql`
+    select from pages where customer_id = ${customer_id} and incident_id = ${id} and state = 'pending'
+      and kind in ('down', 'unconfirmed') and ${isToPerson(sql)}`
+  return rows.length
+}
+
+/** Cancels queued alerts about an ended monitoring outage. Returns who needs a recovery notification. */
+export async function withdrawMonitoringOutage(sql: Sql, incidentId: string): Promise<Destination[]> {
+  const ofMonitoringOutage = sql`incident_id = ${incidentId} and kind = 'blind'`
+  await changeNotifications(
+    sql,
+    sql`state = 'cancelled'`,
+    sql`${ofMonitoringOutage} and state = 'pending' and ${isToPerson(sql)}`,
+  )
+  return await sql<Destination[]>`
+    select distinct recipient, contact_method_id, channel, address from pages
+    where ${ofMonitoringOutage} and (${mayBeDelivered(sql)} or state = 'pending') order by address`
+}

@@ -1,0 +1,64 @@
+import { storable } from '../../../common/storable.ts'
+import type { NotificationKind } from '../../core/notifications/alert.ts'
+import {
+  type AcceptedNotification,
+  type DeliveryChange,
+  type Receipt,
+  receiptMsMax,
+} from '../../core/notifications/receipts.ts'
+import type { Sql } from '../db/connection.ts'
+import { changeNotifications } from './outbox.ts'
+
+/** Keeps each gateway's first receipt, and marks it due if the notification is accepted. False if missing. */
+export async function addReceipt(sql: Sql, id: string, gateway: string, receipt: Receipt): Promise<boolean> {
+  const { count } = await sql`
+    update pages set receipts = ${sql.json({ [gateway]: storable(receipt) })}::jsonb || receipts,
+      receipt_due_at = case when state = 'accepted' then now() end
+    where id = ${id}`
+  return count > 0
+}
+
+export type DueNotification = AcceptedNotification & {
+  id: string
+  customer_id: string | null
+  incident_id: string | null
+  kind: NotificationKind
+  address: string
+  recipient: string
+}
+
+/** Locks a notification whose receipts are due for processing: the one with `id`, or else the oldest. */
+export async function claimDueReceipt(sql: Sql, id?: string): Promise<DueNotification | undefined> {
+  const [notification] = await sql<DueNotification[]>`
+    select p.id, p.customer_id, p.incident_id, p.kind, channel, address, gateway, receipts, queued_by,
+      recipient, delivery, (extract(epoch from now() - accepted_at) * 1000)::float8 as waited_ms,
+      p.kind in ('down', 'unconfirmed') and not exists (
+        select from pages line
+        join incidents i on i.id = line.incident_id
+        left join escalations e on e.subject_id = i.id and e.owner_id = p.customer_id
+        where (line.id = p.id or line.merged_into = p.id)
+          and e.acknowledged_at is null and i.resolved_at is null) as is_handled
+    from pages p
+    where receipt_due_at <= now() and ${id === undefined ? sql`true` : sql`p.id = ${id}`}
+    order by receipt_due_at limit 1 for no key update of p skip locked`
+  return notification
+}
+
+/** Restores the receipt deadline after receipts that changed nothing. */
+export async function keepWaiting(sql: Sql, id: string): Promise<void> {
+  await sql`
+    update pages set receipt_due_at = case when delivery = 'awaited'
+      then accepted_at + ${receiptMsMax} * interval '1 millisecond' end
+    where id = ${id}`
+}
+
+export async function changeDelivery(sql: Sql, id: string, change: DeliveryChange): Promise<void> {
+  const { delivery, gateway, said, failsOver } = change
+  const error = delivery === 'failed' ? sql`, last_error = ${`${gateway}: ${said}`}` : sql``
+  const again = failsOver ? sql`, state = 'pending', due_at = now()` : sql``
+  await changeNotifications(
+    sql,
+    sql`delivery = ${delivery}, receipt_due_at = null ${error} ${again}`,
+    sql`id = ${id}`,
+  )
+}

@@ -1,0 +1,111 @@
+/** Alerting runs that are too large for the main process, or even for a worker. */
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
+import { MailscoutError } from '../../../common/errors.ts'
+import { reviewOwner } from '../../../coordinator/flow/alerting/engine.ts'
+import { startEngine } from '../../../coordinator/flow/alerting/engine-worker.ts'
+import type { HeavyWork } from '../../../coordinator/flow/heavy-work.ts'
+import { openEscalations, reviewAfterEdit } from '../../../coordinator/store/alerting/reviews.ts'
+import { dropEarlierAlerts } from '../../support/alert-time.ts'
+import { copyMonitor } from '../../support/copy-monitor.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { heavyWorkHere } from '../../support/heavy-work.ts'
+import { WatchedMonitor } from '../../support/watched-monitor.ts'
+
+let own: TestDatabase
+beforeAll(async () => {
+  own = await freshDatabase()
+})
+afterAll(() => own?.drop())
+beforeEach(() => dropEarlierAlerts(own.admin))
+
+/** The monitors are down at one server. A later step names `laterContacts`, each with 10 phones. */
+async function outageOf(monitors: number, laterContacts = 0): Promise<WatchedMonitor> {
+  const { admin } = own
+  const first = await WatchedMonitor.create(own)
+  const { customerId, policyId } = first
+  await copyMonitor(admin, first.id, monitors - 1)
+  await admin`
+    with people as (
+      insert into contacts (customer_id, id, name)
+      select ${customerId}, gen_random_uuid(), 'Person ' || n from generate_series(1, ${laterContacts}::int) n
+      returning id),
+    phones as (
+      insert into contact_methods (customer_id, id, contact_id, kind, address)
+      select ${customerId}, gen_random_uuid(), id, 'sms', '+6149157' || 1000 + row_number() over ()
+      from people, generate_series(1, 10))
+    update escalation_policies set steps = steps || jsonb_build_object('after_s', 3600, 'contact_ids',
+      array(select id from people))
+    where id = ${policyId}`
+  const incidents = await admin<{ id: string }[]>`
+    insert into incidents (customer_id, id, monitor_id, code, kind, since_at, opened_at, down_at, cause,
+      vantages, server)
+    select customer_id, gen_random_uuid(), id, right(id::text, 8), 'down', now(), now(), now(),
+      '{"outcome":"timeout","place":null,"text":"not back"}', '[]', '192.0.2.1'
+    from monitors where customer_id = ${customerId} returning id`
+  for (const { id } of incidents) await openEscalations(admin, id)
+  return first
+}
+
+const alertsOf = async ({ customerId }: WatchedMonitor) => {
+  const [row] = await own.admin<{ incidents: number; messages: number }[]>`
+    select count(distinct incident_id)::int as incidents, count(*) filter (where merged_into is null)::int
+      as messages
+    from pages where customer_id = ${customerId} and kind = 'down' and state = 'pending'`
+  return row
+}
+
+async function settle({ context, customerId }: WatchedMonitor): Promise<number> {
+  const due = () => own.admin`select from alert_reviews where owner_id = ${customerId} and due_at <= now()`
+  let looks = 0
+  for (; (await due()).length > 0; looks++) await reviewOwner(context, customerId)
+  return looks
+}
+
+test('a large alerting run goes to a worker, and other customers are alerted meanwhile', async () => {
+  const large = await outageOf(20, 20)
+  const small = await outageOf(2)
+  const worker = Promise.withResolvers<void>()
+  const owners: string[] = []
+  const heavyWork: HeavyWork = {
+    async run(turn, task, input) {
+      owners.push(turn.owner)
+      await worker.promise
+      return await heavyWorkHere(large.context).run(turn, task, input)
+    },
+  }
+  const engine = startEngine({ ...large.context, heavyWork })
+  onTestFinished(() => {
+    worker.resolve()
+    return engine.stop()
+  })
+  await expect.poll(() => alertsOf(small), { timeout: 10_000 }).toEqual({ incidents: 2, messages: 1 })
+  expect(await alertsOf(large)).toEqual({ incidents: 0, messages: 0 })
+  worker.resolve()
+  await expect.poll(() => alertsOf(large), { timeout: 10_000 }).toEqual({ incidents: 20, messages: 1 })
+  expect(owners).toEqual([large.customerId])
+})
+
+test('alerts go out although every worker dies', async () => {
+  const large = await outageOf(25, 9)
+  const heavyWork: HeavyWork = {
+    run: () => Promise.reject(new MailscoutError('RESOURCE_LIMIT', 'The worker process ended')),
+  }
+  onTestFinished(startEngine({ ...large.context, heavyWork }).stop)
+  await expect.poll(() => alertsOf(large), { timeout: 10_000 }).toEqual({ incidents: 25, messages: 1 })
+})
+
+test('a group that is too large for a worker is split, and an edit reaches every part', async () => {
+  // 4,001 destinations leave room for 25 incidents.
+  const large = await outageOf(60, 400)
+  expect(await settle(large)).toBeGreaterThan(1)
+  const alerts = await alertsOf(large)
+  expect(alerts?.incidents).toBe(60)
+  expect(alerts?.messages).toBeLessThanOrEqual(4)
+  await reviewAfterEdit(own.admin, large.customerId)
+  expect(await settle(large)).toBeGreaterThan(1)
+  const edited = await own.admin`
+    select from escalations where owner_id = ${large.customerId} and progress ? 'edited_ms'
+      and not progress ? 'missed_edit'`
+  expect(edited).toHaveLength(60)
+  expect(await alertsOf(large)).toEqual(alerts)
+})

@@ -1,0 +1,92 @@
+/** Shortened names must still let a recipient with several monitors tell them apart at a glance. */
+import fc from 'fast-check'
+import { describe, expect, test } from 'vitest'
+import type { NotificationFacts } from '../../../coordinator/core/notifications/alert.ts'
+import { shortenName } from '../../../coordinator/core/sms/short-name.ts'
+import {
+  downText,
+  maybeDownText,
+  notWatchedText,
+  resolvedText,
+  unconfirmedText,
+} from '../../../coordinator/core/sms/text.ts'
+
+const plain = { size: (text: string) => text.length }
+
+describe('a shortened name', () => {
+  test.each([
+    ['Acme head office Melbourne', 26, 'Acme head office Melbourne'],
+    ['Acme head office Melbourne', 24, "Acme head office Melb'ne"],
+    ['Acme head office Melbourne', 16, 'Acme he..lbourne'],
+    ['Northwind Traders GmbH - Exchange Online 02', 34, "Nor'd Tra's GmbH - Exc'e Onl'e 02"],
+    ['x'.repeat(120), 16, "xxxxxxxxxxxxx'xx"],
+    ['東京本社メールサーバー第二', 8, "東京本社メ'第二"],
+    ['a b c d e f g h i j k l m n o p', 12, 'a b c..n o p'],
+  ])('%s in %i characters', (name, room, expected) => {
+    const short = shortenName(name, room, plain)
+    expect(short).toBe(expected)
+    expect(short.length).toBeLessThanOrEqual(room)
+  })
+})
+
+describe('two names that differ', () => {
+  const word = (...text: string[]) => fc.constantFrom(...text)
+  const realistic = fc
+    .tuple(
+      word(
+        'Acme',
+        'Northwind Traders GmbH',
+        'Contoso Manufacturing Australia',
+        'Stadtwerke Musterstadt',
+        'Example & Sons Pty Ltd',
+      ),
+      word(' ', ' – ', ': ', ' / '),
+      word('head office', 'Hauptsitz', 'warehouse', 'branch office', 'Rechenzentrum', 'customer support'),
+      word(
+        ' Melbourne',
+        ' Sydney',
+        ' Frankfurt',
+        ' Frankenthal',
+        ' Newcastle',
+        ' Newcastle East',
+        ' Nord',
+        ' Nordost',
+        '',
+      ),
+      word(
+        ' Exchange',
+        ' Exchange Online',
+        ' Postfix',
+        ' mail gateway',
+        ' Produktion',
+        ' Produktivsystem',
+        ' primary',
+        ' secondary',
+        '',
+      ),
+      word(' 1', ' 2', ' 01', ' 02', ' 12', ' (old)', ' (new)', ''),
+    )
+    .map((parts) => parts.join(''))
+
+  const facts = {
+    ...{ code: 'K7QX', since_ms: 0, failing_regions: ['eu', 'us', 'ap'], passing_regions: [] },
+    cause: `mail rejected: 550 5.1.1 ${'The account that you tried to reach does not exist. '.repeat(3)}`,
+  }
+  const names = [...new Set(fc.sample(realistic, { seed: 7, numRuns: 400 }))]
+
+  test.each<[string, (facts: NotificationFacts, linkRoom: number) => string]>([
+    ['DOWN', downText],
+    ['UNSTABLE', (told, linkRoom) => downText({ ...told, flapping: true, up_from_ms: 0 }, linkRoom)],
+    ['MAYBE DOWN', maybeDownText],
+    ['UNCONFIRMED', unconfirmedText],
+    ['NOT WATCHED', (told, linkRoom) => notWatchedText({ ...told, others: 12 }, linkRoom)],
+    ['UP', (told) => resolvedText({ ...told, resolved_ms: 1 })],
+  ])('stay different in %s, with any server response and with a link', (_, write) => {
+    for (const linkRoom of [0, 51]) {
+      const texts = new Set(
+        names.map((monitor_name) => write({ ...facts, monitor_name, flapping: false }, linkRoom)),
+      )
+      expect(texts.size).toBe(names.length)
+    }
+  })
+})

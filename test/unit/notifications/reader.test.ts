@@ -1,0 +1,72 @@
+/** What an alert says about time, place and a failed connection. */
+import { expect, test } from 'vitest'
+import { whyNotConnected } from '../../../coordinator/core/incidents/connection-failure.ts'
+import type { Alert } from '../../../coordinator/core/notifications/alert.ts'
+import { describeAlert, wholeText } from '../../../coordinator/core/notifications/message.ts'
+import { inTimeZone } from '../../../coordinator/core/notifications/reader.ts'
+import { shortTime } from '../../../coordinator/core/notifications/short-time.ts'
+import { smsText } from '../../../coordinator/core/sms/alert-text.ts'
+import { addLink, markRepeat } from '../../../coordinator/core/sms/text.ts'
+
+const since_ms = Date.UTC(2026, 10, 24, 3, 12)
+const later = since_ms + 3_030_000
+
+test.each([
+  ['Europe/Berlin', since_ms, '04:12 CET 24 Nov'],
+  ['Europe/Berlin', Date.UTC(2026, 6, 1), '02:00 CEST 1 Jul'],
+  ['America/New_York', since_ms, '22:12 EST 23 Nov'],
+  ['America/Sao_Paulo', since_ms, '00:12 UTC-3 24 Nov'],
+  ['Asia/Kathmandu', since_ms, '08:57 UTC+5:45 24 Nov'],
+  ['Mars/Olympus', since_ms, '03:12 UTC 24 Nov'],
+])('in %s, %d is %s', (zone, ms, text) => expect(shortTime(ms, zone)).toBe(text))
+
+const facts = {
+  ...{ monitor_name: 'Acme', code: 'K7QX', cause: 'mail bounced', since_ms, flapping: false },
+  ...{ failing_regions: ['local'], passing_regions: ['local'], has_one_location: true as const },
+}
+const warning = {
+  finding_id: 'f',
+  finding_kind: 'route_failing',
+  monitor_id: 'm',
+  urgency: 'normal',
+} as const
+const alerts: Alert[] = [
+  { ...facts, type: 'down' },
+  { ...facts, type: 'down', flapping: true, up_from_ms: later },
+  { ...facts, type: 'maybe_down' },
+  { ...facts, type: 'unconfirmed' },
+  { ...facts, type: 'not_watched', others: 1000 },
+  { ...facts, type: 'reminder', by: 'Ann', acknowledged_ms: later },
+  { ...facts, type: 'resolved', resolved_ms: later },
+  { ...facts, type: 'confirmed_ok', resolved_ms: later, is_service: true },
+  { ...facts, type: 'closed', resolved_ms: later, by: 'target_changed' },
+  { ...facts, type: 'past', ended_ms: later },
+  { ...facts, ...warning, type: 'warning', text: `mx2 fails since ${shortTime(since_ms)}` },
+  { type: 'fleet', code: 'K7QX', failing: 50, watched: 60, until_ms: later },
+  { type: 'blind_over', code: 'K7QX', since_ms, over_ms: later, unjudged: 0 },
+]
+
+test.each(alerts)('$type has local times, and does not name the only location', (stored) => {
+  const alert = inTimeZone(stored, 'sms', 'Europe/Berlin')
+  expect(smsText(alert)).toContain(' CET 24 Nov')
+  expect(smsText(alert) + wholeText(describeAlert(alert, null))).not.toMatch(/UTC|local|from/)
+})
+
+test.each(alerts)('$type fits one SMS with a long zone, name and cause', (stored) => {
+  const long = { ...stored, monitor_name: '1234567890'.repeat(10), cause: 'mail rejected '.repeat(20) }
+  const link = 'https://scout.hosting.example/a/k3J9wQ2vXb7R'
+  const text = smsText(inTimeZone(long, 'sms', 'Pacific/Marquesas'), link.length + 1)
+  for (const sent of [text, addLink(text, link), addLink(markRepeat(text), link)])
+    expect(sent.length, sent).toBeLessThanOrEqual(160)
+})
+
+test.each([
+  ['The connection failed: connect ECONNREFUSED 192.0.2.1:25.', 'connection refused by'],
+  ['The connection failed: connect EHOSTUNREACH 192.0.2.1:25.', 'no route to'],
+  ['192.0.2.1 port 25 did not answer within 30 s. Also tried: mx2 ECONNREFUSED', 'timed out connecting to'],
+  ['The server did not finish within 9.5 s.', 'timed out connecting to'],
+  // As probes of 0.1 and 0.2 put it.
+  ['The mail was not accepted within 60 s.', 'timed out connecting to'],
+  ['The server was not done within 9.5 s.', 'timed out connecting to'],
+  ['The connection failed: connect EMFILE.', 'no connection to'],
+])('"%s" is "%s"', (reason, text) => expect(whyNotConnected({ reason, mx: 'mx1' })).toBe(`${text} mx1`))
