@@ -5,7 +5,7 @@ WORKDIR /app
 COPY package.json package-lock.json .npmrc ./
 RUN npm ci --ignore-scripts
 COPY . .
-RUN node bin/build-package.ts
+RUN node scripts/build-package.ts
 
 FROM node:24-bookworm-slim AS parts
 WORKDIR /app
@@ -17,6 +17,7 @@ COPY --from=build /app/package.json /app/LICENSE /app/dist/lib/sbom.cdx.json ./
 COPY --from=build /app/bin bin
 COPY --from=build /app/common common
 COPY --from=build /app/coordinator coordinator
+COPY --from=build /app/demo demo
 COPY --from=build /app/probe probe
 COPY --from=build /app/responder responder
 COPY --from=build /app/dist/lib/dist dist

@@ -28,6 +28,6 @@ if command -v micromamba >/dev/null && [ "$(id -u)" = 0 ]; then
 fi
 
 # The tests of mailboxes and poolers want the lab's Dovecot and PgBouncer; without them they skip.
-node bin/ensure.mjs
+node scripts/ensure.mjs
 has_lab() { [ "$(id -u)" = 0 ] && [ -f /etc/debian_version ]; }
 if has_lab; then node_modules/.bin/node -e 'require("./test/system/lab/install.ts").install()'; fi

@@ -25,7 +25,7 @@ type Command = {
 const [name = '--help', ...args] = process.argv.slice(2)
 
 const root = join(import.meta.dirname, '..')
-const ofDemo = { program: 'bin/demo-signal.ts', named: true, data: ['trial'] } as const
+const ofDemo = { program: 'demo/signal.ts', named: true, data: ['trial'] } as const
 const coordinatorData = { data: ['coordinator'], units: ['mailscout-coordinator', 'mailscout'] } as const
 const ofCoordinator = { program: 'coordinator/main.ts', named: true, ...coordinatorData } as const
 const ofConfig = { program: 'bin/config.ts', named: true } as const
@@ -54,7 +54,7 @@ ${databaseUrl}`,
     summary: 'runs a local demo: a coordinator, three probes and a demo customer',
     help: `  PORT                       dashboard port (default: 8080)
   MAILSCOUT_OPERATOR_KEY     at least 32 characters (default: generated)`,
-    program: 'bin/demo.ts',
+    program: 'demo/main.ts',
     data: ['trial'],
   },
   break: { summary: "stops the demo customer's mail server", ...ofDemo },

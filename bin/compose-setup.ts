@@ -5,8 +5,8 @@
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { createApi } from './api.ts'
-import { demoRegions, responderConfig, setUpMonitor, setUpProbe } from './demo-setup.ts'
+import { createApi } from '../demo/api.ts'
+import { demoRegions, responderConfig, setUpMonitor, setUpProbe } from '../demo/setup.ts'
 
 const [url, folder] = process.argv.slice(2)
 const key = process.env.MAILSCOUT_OPERATOR_KEY

@@ -5,14 +5,14 @@
 import { chmodSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import { createApi } from '../../bin/api.ts'
-import { startChild } from '../../bin/demo-child.ts'
-import { demoRegions } from '../../bin/demo-setup.ts'
-import { freePort } from '../../bin/free-port.ts'
 import { silentLogger as logger } from '../../common/log.ts'
 import { systemRuntime as runtime } from '../../common/runtime.ts'
 import { asAdministrator } from '../../coordinator/store/db/database.ts'
 import { runningConnection } from '../../coordinator/store/embedded/embedded.ts'
+import { createApi } from '../../demo/api.ts'
+import { startChild } from '../../demo/child.ts'
+import { freePort } from '../../demo/free-port.ts'
+import { demoRegions } from '../../demo/setup.ts'
 import { addNewMonitors } from '../support/large-installation.ts'
 import { temporaryDirectory } from '../support/probe-parts.ts'
 import { median, type Row } from './report.ts'
@@ -30,7 +30,7 @@ export async function benchAssignments(): Promise<Row | string> {
   const trial = startChild({
     name: 'trial',
     root: join(import.meta.dirname, '../..'),
-    args: ['bin/demo.ts'],
+    args: ['demo/main.ts'],
     environment: {
       DATA_DIR: directory.path,
       PORT: String(port),

@@ -3,13 +3,13 @@
  */
 import { chmodSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { createApi } from '../../bin/api.ts'
-import { startChild } from '../../bin/demo-child.ts'
-import { freePort } from '../../bin/free-port.ts'
 import { silentLogger as logger } from '../../common/log.ts'
 import { systemRuntime as runtime } from '../../common/runtime.ts'
 import { connect } from '../../coordinator/store/db/connection.ts'
 import { runningConnection } from '../../coordinator/store/embedded/embedded.ts'
+import { createApi } from '../../demo/api.ts'
+import { startChild } from '../../demo/child.ts'
+import { freePort } from '../../demo/free-port.ts'
 import { adminSession } from '../support/database-address.ts'
 import { temporaryDirectory } from '../support/probe-parts.ts'
 

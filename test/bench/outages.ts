@@ -3,8 +3,8 @@ import { createServer as createHttpServer } from 'node:http'
 import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
-import { startChild } from '../../bin/demo-child.ts'
-import { freePort } from '../../bin/free-port.ts'
+import { startChild } from '../../demo/child.ts'
+import { freePort } from '../../demo/free-port.ts'
 import type { Coordinator } from './coordinator.ts'
 
 const root = join(import.meta.dirname, '../..')

@@ -53,7 +53,7 @@ async function addMonitors(served: Served, provider: Awaited<ReturnType<typeof m
 export async function benchServeMemory(): Promise<Row | string> {
   const certificate = makeCertificate('localhost')
   if (certificate === undefined || whyNoDovecot()) return whyNoDovecot() ?? 'openssl is not installed'
-  execFileSync(process.execPath, [join(root, 'bin/build-package.ts')], { stdio: 'ignore' })
+  execFileSync(process.execPath, [join(root, 'scripts/build-package.ts')], { stdio: 'ignore' })
   const floor = await emptyNodeMb()
   const folder = mkdtempSync(join(tmpdir(), 'mailscout-bench-'))
   chmodSync(folder, 0o755)

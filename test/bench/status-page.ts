@@ -1,12 +1,12 @@
 /** A status page against a static Fastify response of the same size, and its load on the database. */
 import { chmodSync } from 'node:fs'
 import { connect as connectTcp } from 'node:net'
-import { createApi } from '../../bin/api.ts'
 import { silentLogger as logger } from '../../common/log.ts'
 import { systemRuntime as runtime, sleep } from '../../common/runtime.ts'
 import { refreshMs } from '../../coordinator/api/status/copies.ts'
 import { connect } from '../../coordinator/store/db/connection.ts'
 import { startEmbeddedPostgres } from '../../coordinator/store/embedded/embedded.ts'
+import { createApi } from '../../demo/api.ts'
 import { adminSession } from '../support/database-address.ts'
 import { DatabaseRelay } from '../support/database-relay.ts'
 import { temporaryDirectory } from '../support/probe-parts.ts'

@@ -1,8 +1,8 @@
 /** Steps of the journey: monitors from a domain, and a location that is added later. */
 import assert from 'node:assert/strict'
 import { createSecureContext } from 'node:tls'
-import { freePort } from '../../bin/free-port.ts'
 import { systemRuntime } from '../../common/runtime.ts'
+import { freePort } from '../../demo/free-port.ts'
 import { selfSigned } from '../../probe/inbox/self-signed.ts'
 import { addProbe } from '../support/records.ts'
 import { scriptServer } from '../support/smtp-script-server.ts'

@@ -1,7 +1,7 @@
 /** Ordered steps from an empty coordinator through every dashboard page, with real probes and real mail. */
 import assert from 'node:assert/strict'
-import { demoRegions } from '../../bin/demo-setup.ts'
 import { dayMs } from '../../common/durations.ts'
+import { demoRegions } from '../../demo/setup.ts'
 import { addMadeUpYear } from '../support/made-up-year.ts'
 import { channelSteps } from './channels.ts'
 import { discoverySteps } from './discovery.ts'

@@ -1,4 +1,4 @@
-import type { Child } from '../../bin/demo-child.ts'
+import type { Child } from '../../demo/child.ts'
 import type { Person } from './person.ts'
 import type { Site } from './site.ts'
 

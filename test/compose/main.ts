@@ -5,7 +5,7 @@
 
 import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
-import { demoRegions, responderConfig, setUpMonitor, setUpProbe } from '../../bin/demo-setup.ts'
+import { demoRegions, responderConfig, setUpMonitor, setUpProbe } from '../../demo/setup.ts'
 import { folder, prefix, root, sh, soon } from './docker.ts'
 import { api, centre, network, removeAll, startMailSystem, startProbe, trustProxy } from './site.ts'
 

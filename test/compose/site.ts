@@ -3,8 +3,8 @@
 import { spawnSync } from 'node:child_process'
 import { cpSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Api } from '../../bin/api.ts'
-import { type DemoRegion, returnAddress } from '../../bin/demo-setup.ts'
+import type { Api } from '../../demo/api.ts'
+import { type DemoRegion, returnAddress } from '../../demo/setup.ts'
 import { folder, key, prefix, root, sh } from './docker.ts'
 
 export const network = `${prefix}centre_default`

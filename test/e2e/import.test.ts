@@ -2,7 +2,7 @@
 import { chmodSync } from 'node:fs'
 import { writeXlsx } from 'hucre/xlsx'
 import { expect, onTestFinished, test } from 'vitest'
-import { buildWeb } from '../../bin/build-web.ts'
+import { buildWeb } from '../../scripts/build-web.ts'
 import { chromiumPath, launchChromium } from '../support/chromium.ts'
 import { checkPage } from '../support/page-checks.ts'
 import { temporaryDirectory } from '../support/probe-parts.ts'

@@ -6,7 +6,7 @@
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { freePort } from '../../bin/free-port.ts'
+import { freePort } from '../../demo/free-port.ts'
 import type { Random } from '../sim/random.ts'
 import { Api } from './api.ts'
 import { type Gateway, startGateway } from './gateway.ts'

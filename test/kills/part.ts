@@ -7,7 +7,7 @@ import type { Life } from './history.ts'
 
 const root = join(import.meta.dirname, '../..')
 /** If the run itself dies, its parts stop too. */
-const leash = join(root, 'bin/demo-leash.ts')
+const leash = join(root, 'demo/leash.ts')
 const linesKept = 20
 const stopMsMax = 20_000
 

@@ -5,7 +5,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { buildResponder } from '../../bin/build-responder.ts'
+import { buildResponder } from '../../scripts/build-responder.ts'
 import { root, target } from './mails.ts'
 
 export type Entry = Record<string, unknown>

@@ -17,7 +17,7 @@ import {
 import { connect } from 'node:net'
 import { tmpdir, userInfo } from 'node:os'
 import { join } from 'node:path'
-import { freePort } from '../../bin/free-port.ts'
+import { freePort } from '../../demo/free-port.ts'
 import type { TestCertificate } from './certificate.ts'
 
 const program = '/usr/sbin/dovecot'

@@ -5,7 +5,7 @@ import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
-import { freePort } from '../../bin/free-port.ts'
+import { freePort } from '../../demo/free-port.ts'
 
 const program = '/usr/sbin/nginx'
 export const hasNginx = existsSync(program)

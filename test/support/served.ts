@@ -3,7 +3,7 @@ import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { freePort } from '../../bin/free-port.ts'
+import { freePort } from '../../demo/free-port.ts'
 import type { Answer } from './api.ts'
 import { untilRunning } from './running.ts'
 

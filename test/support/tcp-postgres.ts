@@ -3,11 +3,11 @@ import { execFileSync } from 'node:child_process'
 import { chmodSync, chownSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { freePort } from '../../bin/free-port.ts'
 import { silentLogger as logger } from '../../common/log.ts'
 import { systemRuntime as runtime } from '../../common/runtime.ts'
 import { connect, type DatabaseAddress } from '../../coordinator/store/db/connection.ts'
 import { type EmbeddedPostgres, startEmbeddedPostgres } from '../../coordinator/store/embedded/embedded.ts'
+import { freePort } from '../../demo/free-port.ts'
 import { adminSession } from './database-address.ts'
 
 /** Runs statements on a connection of their own. */

@@ -7,8 +7,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { runningDemo } from '../../bin/demo-process.ts'
-import { freePort } from '../../bin/free-port.ts'
+import { freePort } from '../../demo/free-port.ts'
+import { runningDemo } from '../../demo/process.ts'
 
 let directory: string
 beforeEach(() => {
@@ -17,7 +17,7 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true }))
 
 test('a child process of the demo stops when the demo is gone', async () => {
-  const leash = join(import.meta.dirname, '../../bin/demo-leash.ts')
+  const leash = join(import.meta.dirname, '../../demo/leash.ts')
   const part = spawn(
     process.execPath,
     ['--import', leash, '-e', 'process.send("up"); setInterval(() => {}, 1000)'],

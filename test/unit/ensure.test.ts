@@ -18,14 +18,14 @@ test('packages in a linked folder are kept, because others may use them too', ()
   const folder = mkdtempSync(join(tmpdir(), 'mailscout-ensure-'))
   try {
     const [root, shared] = [join(folder, 'root'), join(folder, 'shared')]
-    mkdirSync(join(root, 'bin'), { recursive: true })
+    mkdirSync(join(root, 'scripts'), { recursive: true })
     mkdirSync(join(shared, 'a-package'), { recursive: true })
-    copyFileSync('bin/ensure.mjs', join(root, 'bin/ensure.mjs'))
+    copyFileSync('scripts/ensure.mjs', join(root, 'scripts/ensure.mjs'))
     writeFileSync(join(root, 'package.json'), '{"name":"empty","version":"1.0.0"}')
     const lock = { name: 'empty', version: '1.0.0', lockfileVersion: 3, packages: {} }
     writeFileSync(join(root, 'package-lock.json'), JSON.stringify(lock))
     symlinkSync(shared, join(root, 'node_modules'))
-    const { status, stderr } = spawnSync(process.execPath, [join(root, 'bin/ensure.mjs')], {
+    const { status, stderr } = spawnSync(process.execPath, [join(root, 'scripts/ensure.mjs')], {
       encoding: 'utf8',
     })
     expect({ status, stderr }).toEqual({
@@ -42,10 +42,10 @@ test('packages in a linked folder are kept, because others may use them too', ()
 function ensureOn(version: string, pinned: string | null) {
   const root = mkdtempSync(join(tmpdir(), 'mailscout ensure-'))
   onTestFinished(() => rmSync(root, { recursive: true }))
-  mkdirSync(join(root, 'bin'))
+  for (const folder of ['bin', 'scripts']) mkdirSync(join(root, folder))
   // Node 18 lacks import.meta.dirname.
-  const script = readFileSync('bin/ensure.mjs', 'utf8').replaceAll('import.meta.dirname', 'undefined')
-  writeFileSync(join(root, 'bin/ensure.mjs'), script)
+  const script = readFileSync('scripts/ensure.mjs', 'utf8').replaceAll('import.meta.dirname', 'undefined')
+  writeFileSync(join(root, 'scripts/ensure.mjs'), script)
   writeFileSync(join(root, 'package-lock.json'), '{}')
   if (pinned !== null) writeFileSync(join(root, 'pinned'), pinned, { mode: 0o755 })
   const npm = '#!/bin/sh\nmkdir -p node_modules/.bin\n[ ! -f pinned ] || cp pinned node_modules/.bin/node\n'
@@ -53,7 +53,7 @@ function ensureOn(version: string, pinned: string | null) {
   const pretend = `data:text/javascript,Object.defineProperty(process.versions,'node',{value:'${version}'})`
   const { status, stderr } = spawnSync(
     process.execPath,
-    ['--import', pretend, join(root, 'bin/ensure.mjs')],
+    ['--import', pretend, join(root, 'scripts/ensure.mjs')],
     {
       encoding: 'utf8',
       env: { PATH: `${join(root, 'bin')}:/usr/bin:/bin` },

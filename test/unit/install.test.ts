@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 
-const bin = join(import.meta.dirname, '../../bin')
+const checkout = join(import.meta.dirname, '../..')
 const folder = mkdtempSync(join(tmpdir(), 'mailscout-install-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
@@ -17,7 +17,7 @@ function prepare(directory: string, env: Record<string, string>) {
   mkdirSync(cwd, { recursive: true })
   // With an empty PATH, a build that starts by mistake fails at once.
   const options = { cwd, env: { PATH: folder, ...env }, encoding: 'utf8' } as const
-  return spawnSync(process.execPath, [join(bin, 'prepare.mjs')], options)
+  return spawnSync(process.execPath, [join(checkout, 'scripts/prepare.mjs')], options)
 }
 
 test.each([
@@ -39,7 +39,7 @@ test('the command says which part of the package is missing, and runs once all a
     return join(folder, path)
   }
   const command = place('package/bin/mailscout')
-  cpSync(join(bin, 'mailscout'), command)
+  cpSync(join(checkout, 'bin/mailscout'), command)
   // The machine's own Node is too old.
   writeFileSync(place('path/node'), '#!/bin/sh\necho v20.0.0\n', { mode: 0o755 })
   const env = { PATH: `${join(folder, 'path')}:/usr/bin:/bin` }

@@ -1,7 +1,7 @@
 /** The licenses that docs/decisions/0001-dependencies.md lists are those of the packages that we ship. */
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { billOfMaterials } from '../../bin/build-sbom.ts'
+import { billOfMaterials } from '../../scripts/build-sbom.ts'
 
 type Component = { name: string; scope: string; licenses?: { expression: string }[] }
 

@@ -1,8 +1,8 @@
 /** A 0.3 probe does not know a blocklist's `codes`, which must not cost it the whole domain check. */
 import assert from 'node:assert/strict'
 import type { Static } from 'typebox'
-import { demoDomains, demoRegions } from '../../bin/demo-setup.ts'
 import type { DomainDetail } from '../../coordinator/contract/domains/domains.ts'
+import { demoDomains, demoRegions } from '../../demo/setup.ts'
 import type { TestResolver } from '../support/resolver.ts'
 import { api, operatorKey, url } from './installation.ts'
 import { eventually, list } from './observe.ts'

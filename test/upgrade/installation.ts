@@ -3,9 +3,9 @@ import { execFile } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { createApi } from '../../bin/api.ts'
-import { type Child, startChild } from '../../bin/demo-child.ts'
-import { demoDomains, demoRegions, responderConfig, returnAddress, setUpProbe } from '../../bin/demo-setup.ts'
+import { createApi } from '../../demo/api.ts'
+import { type Child, startChild } from '../../demo/child.ts'
+import { demoDomains, demoRegions, responderConfig, returnAddress, setUpProbe } from '../../demo/setup.ts'
 
 type Environment = Record<string, string>
 

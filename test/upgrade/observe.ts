@@ -1,5 +1,5 @@
 /** Reads and awaits the installation's state, with the API calls that every release has. */
-import { demoRegions } from '../../bin/demo-setup.ts'
+import { demoRegions } from '../../demo/setup.ts'
 import { until } from '../system/lab/until.ts'
 import { api } from './installation.ts'
 

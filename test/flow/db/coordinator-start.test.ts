@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { type TestContext, test } from 'vitest'
-import { freePort } from '../../../bin/free-port.ts'
+import { freePort } from '../../../demo/free-port.ts'
 import { freshDatabase } from '../../support/database.ts'
 import { DatabaseRelay } from '../../support/database-relay.ts'
 

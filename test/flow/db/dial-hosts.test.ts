@@ -3,11 +3,11 @@ import { once } from 'node:events'
 import { type AddressInfo, connect, createServer } from 'node:net'
 import { pipeline } from 'node:stream'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
-import { freePort } from '../../../bin/free-port.ts'
 import { silentLogger as logger } from '../../../common/log.ts'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import { asAdministrator, openDatabase } from '../../../coordinator/store/db/database.ts'
 import { encode } from '../../../coordinator/store/db/driver/dial/wire.ts'
+import { freePort } from '../../../demo/free-port.ts'
 import { ask, TcpPostgres } from '../../support/tcp-postgres.ts'
 
 const first = new TcpPostgres()

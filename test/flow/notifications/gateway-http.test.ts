@@ -4,12 +4,12 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { type AddressInfo, createServer as createTcpServer, type Socket } from 'node:net'
 import { text as readText } from 'node:stream/consumers'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { freePort } from '../../../bin/free-port.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { gatewayMsMax } from '../../../coordinator/channels/http/exchange.ts'
 import { createGateways, parseGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
 import { sendThrough, unknownLast } from '../../../coordinator/channels/sms/gateways/failover.ts'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
+import { freePort } from '../../../demo/free-port.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 
 const sms = {

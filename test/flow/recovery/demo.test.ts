@@ -4,8 +4,8 @@ import { once } from 'node:events'
 import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { createApi } from '../../../bin/api.ts'
-import { freePort } from '../../../bin/free-port.ts'
+import { createApi } from '../../../demo/api.ts'
+import { freePort } from '../../../demo/free-port.ts'
 import { damages, openFolder } from '../../support/damage.ts'
 import { untilRunning } from '../../support/running.ts'
 
@@ -13,7 +13,7 @@ async function startDemo(DATA_DIR: string) {
   const PORT = String(await freePort())
   const { PATH, NODE_COMPILE_CACHE } = process.env
   const env = { PATH, NODE_COMPILE_CACHE, DATA_DIR, PORT, MAILSCOUT_DNS: '127.0.0.1:1' }
-  const child = spawn(process.execPath, [join(import.meta.dirname, '../../../bin/demo.ts')], { env })
+  const child = spawn(process.execPath, [join(import.meta.dirname, '../../../demo/main.ts')], { env })
   const exited = once(child, 'exit')
   const stop = async () => {
     child.kill()

@@ -6,8 +6,8 @@ import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir, userInfo } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { buildResponder } from '../../../bin/build-responder.ts'
-import { freePort } from '../../../bin/free-port.ts'
+import { freePort } from '../../../demo/free-port.ts'
+import { buildResponder } from '../../../scripts/build-responder.ts'
 import { makeTestMail, makeToken, returnAddress, root, target } from '../../support/mails.ts'
 import { acceptingScript, scriptServer } from '../../support/smtp-script-server.ts'
 

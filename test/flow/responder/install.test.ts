@@ -22,9 +22,9 @@ import { tmpdir } from 'node:os'
 import { dirname, join, relative } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { buildResponder } from '../../../bin/build-responder.ts'
 import { readReturnedMail } from '../../../common/mail/inbound-mail.ts'
 import { scriptPath } from '../../../coordinator/api/monitors/responder-files.ts'
+import { buildResponder } from '../../../scripts/build-responder.ts'
 import { makeTestMail, makeToken, probe, root, target } from '../../support/mails.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'responder-install-'))

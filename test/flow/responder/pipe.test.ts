@@ -7,9 +7,9 @@ import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { buildResponder } from '../../../bin/build-responder.ts'
-import { freePort } from '../../../bin/free-port.ts'
 import { readReturnedMail } from '../../../common/mail/inbound-mail.ts'
+import { freePort } from '../../../demo/free-port.ts'
+import { buildResponder } from '../../../scripts/build-responder.ts'
 import {
   makeKeys,
   makeTestMail,

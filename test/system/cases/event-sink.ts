@@ -6,7 +6,6 @@ import assert from 'node:assert/strict'
 import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, afterEach, before, describe, test } from 'node:test'
-import { buildResponder } from '../../../bin/build-responder.ts'
 import { readReturnedMail } from '../../../common/mail/inbound-mail.ts'
 import { recipientHash } from '../../../common/mail/token.ts'
 import {
@@ -14,6 +13,7 @@ import {
   eventSinkName,
   eventSinkScriptName,
 } from '../../../coordinator/api/monitors/responder-files.ts'
+import { buildResponder } from '../../../scripts/build-responder.ts'
 import { makeTestMail, makeToken, probe, root } from '../../support/mails.ts'
 import { useLab } from '../lab/current.ts'
 import { relayPorts } from '../lab/postfix.ts'

@@ -3,7 +3,6 @@ import { execFile } from 'node:child_process'
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { buildResponder } from '../../../bin/build-responder.ts'
 import { recipientHash } from '../../../common/mail/token.ts'
 import {
   programName,
@@ -14,6 +13,7 @@ import {
   shProgramPath,
 } from '../../../coordinator/api/monitors/responder-files.ts'
 import { responderGuide } from '../../../coordinator/api/monitors/responder-guide.ts'
+import { buildResponder } from '../../../scripts/build-responder.ts'
 import { makeTestMail, makeToken, root } from '../../support/mails.ts'
 import { apt } from './install.ts'
 import type { Lab } from './lab.ts'

@@ -8,7 +8,7 @@
 import { randomBytes } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { buildResponder } from '../../../bin/build-responder.ts'
+import { buildResponder } from '../../../scripts/build-responder.ts'
 import { Api, type Probe } from './api.ts'
 import { HttpClient } from './http.ts'
 import type { Lab } from './lab.ts'

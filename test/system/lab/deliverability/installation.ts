@@ -4,7 +4,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import { join, resolve } from 'node:path'
-import { buildResponder } from '../../../../bin/build-responder.ts'
+import { buildResponder } from '../../../../scripts/build-responder.ts'
 import { Api } from '../api.ts'
 import { Database } from '../database.ts'
 import { HttpClient } from '../http.ts'

@@ -23,5 +23,5 @@ if (isFromGit || npm_command === 'pack' || npm_command === 'publish') {
   if (!existsSync('node_modules/vite'))
     run('npm', 'ci', '--global=false', '--prefix=.', '--include=dev', '--ignore-scripts', '--loglevel=error')
   // The pinned Node is first on the PATH.
-  run('node', 'bin/build-package.ts')
+  run('node', 'scripts/build-package.ts')
 }

@@ -28,7 +28,7 @@ export type ChildOptions = {
 
 const killAfterMs = 15_000
 const linesKept = 8
-const leash = join(import.meta.dirname, 'demo-leash.ts')
+const leash = join(import.meta.dirname, 'leash.ts')
 
 export function startChild({
   args,

@@ -1,7 +1,7 @@
 /** `npm run trial:break` stops the customer's mail server in a running demo; `trial:mend` restarts it. */
 import { writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { commands, runningDemo } from './demo-process.ts'
+import { commands, runningDemo } from './process.ts'
 
 const command = process.argv[2] ?? ''
 const dataDir = resolve(process.env.DATA_DIR ?? join(import.meta.dirname, '..', 'data'))

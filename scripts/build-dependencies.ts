@@ -22,10 +22,13 @@ const readJson = (path: string) => JSON.parse(readFileSync(join(root, path), 'ut
 /** By path, such as `node_modules/a/node_modules/b`. */
 export const locked: Record<string, Locked> = readJson('package-lock.json').packages
 
-export const serverFiles = globSync(['package.json', '{bin,common,coordinator,probe,responder}/**/*.*'], {
-  cwd: root,
-  exclude: ['coordinator/web/**', 'bin/build*', 'bin/*.mjs'],
-})
+export const serverFiles = globSync(
+  ['package.json', '{bin,common,coordinator,demo,probe,responder}/**/*.*'],
+  {
+    cwd: root,
+    exclude: ['coordinator/web/**'],
+  },
+)
 
 const legal = /^(licen[cs]e|copying|notice)/i
 const unusedFile = /\.(map|md|markdown|[cm]?ts|tsbuildinfo|sh)$|\/\.eslintrc[^/]*$/i

@@ -3,8 +3,8 @@ import { randomBytes } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setAside, writeDurably } from '../common/data-files.ts'
-import { demoRegions } from './demo-setup.ts'
 import { freePort } from './free-port.ts'
+import { demoRegions } from './setup.ts'
 
 export type DemoState = { operatorKey: string; ports: Record<string, number> }
 

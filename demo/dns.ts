@@ -12,7 +12,7 @@ import { normalName, type RecordType } from '../common/dns/records.ts'
 import { isWithin } from '../common/domains.ts'
 import { dnsQueryMsMax } from '../common/limits.ts'
 import { systemRuntime as runtime } from '../common/runtime.ts'
-import { demoDomains } from './demo-setup.ts'
+import { demoDomains } from './setup.ts'
 
 const { customer } = demoDomains
 const zone: Answer[] = [

@@ -11,9 +11,10 @@ import { errorMessage } from '../common/errors.ts'
 import { systemRuntime } from '../common/runtime.ts'
 import { setAsideDamagedIdentity, usableIdentity } from '../probe/link/damaged-identity.ts'
 import { type Api, createApi, patiently } from './api.ts'
-import { type Child, startChild } from './demo-child.ts'
-import { startDemoDns } from './demo-dns.ts'
-import { commands, runningDemo } from './demo-process.ts'
+import { type Child, startChild } from './child.ts'
+import { startDemoDns } from './dns.ts'
+import { tryPort } from './free-port.ts'
+import { commands, runningDemo } from './process.ts'
 import {
   type DemoRegion,
   demoDomains,
@@ -24,9 +25,8 @@ import {
   setUpMonitor,
   setUpProbe,
   setUpStatusPage,
-} from './demo-setup.ts'
-import { type DemoState, newState, readState, saveState } from './demo-state.ts'
-import { tryPort } from './free-port.ts'
+} from './setup.ts'
+import { type DemoState, newState, readState, saveState } from './state.ts'
 
 const root = join(import.meta.dirname, '..')
 const dataDir = resolve(process.env.DATA_DIR ?? join(root, 'data'))
