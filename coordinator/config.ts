@@ -16,19 +16,20 @@ import { createAddressPolicy, parseAllowedTargets } from '../common/smtp/address
 import { mailboxError, readMailbox, readServer } from '../common/typed.ts'
 import { brokenLoginError, hasBrokenLogin } from '../common/url-login.ts'
 import type { Reference } from '../common/wire/assignment.ts'
-import { type BackupSettings, readBackupSettings } from './backup/settings.ts'
 import type { SmtpAccount } from './channels/email/account.ts'
 import type { Network } from './channels/http/network.ts'
 import { defaultGateways, type GatewaySettings, parseGateways } from './channels/sms/gateways/config.ts'
 import { connectionsMin, type PoolSizes, poolSizesWithin } from './core/operations/connection-budget.ts'
 import { readPhone } from './core/sms/phone-numbers.ts'
+import { parseSecretKeys, type SecretKeySettings } from './keys/secret-keys.ts'
+import { type BackupSettings, readBackupSettings } from './settings/backup.ts'
 import { parsePublicUrl } from './settings/public-url.ts'
 import { readSingleSignOn, type SingleSignOn } from './settings/single-sign-on.ts'
 import { readSmtpVariables } from './settings/smtp-variables.ts'
 import { defaultProxies, parseTrustedProxies, type TrustedProxies } from './settings/trusted-proxies.ts'
 import { readDatabaseUrl, withDefaults } from './store/db/connection.ts'
 
-export type CoordinatorConfig = {
+export type CoordinatorConfig = SecretKeySettings & {
   port: number
   host: string
   logLevel: string
@@ -47,10 +48,6 @@ export type CoordinatorConfig = {
   trustedProxies: TrustedProxies
   operatorKey: string | null
   singleSignOn: SingleSignOn | null
-  /** Keys that encrypt the passwords of monitors (keys/secret-keys.ts). Null: they are read from a file. */
-  secretKeys: [string, ...string[]] | null
-  /** Null: the key file in `dataDir`. */
-  secretKeyFile: string | null
   references: Reference[]
   returnDomains: string[]
   /** For the check of a probe's DNS records; empty means the system's. */
@@ -75,7 +72,6 @@ export type CoordinatorConfig = {
 }
 
 const operatorKeyLengthMin = 32
-const secretKeyLengthMin = 32
 
 export function readCoordinatorConfig(environment: Environment): CoordinatorConfig {
   const settings = new SettingsReader(environment)
@@ -185,13 +181,6 @@ function parseHeartbeatUrl(text: string): URL {
 function parseOperatorKey(text: string): string {
   if (text.length >= operatorKeyLengthMin) return text
   throw new Error(`must have at least ${operatorKeyLengthMin} characters; try openssl rand -base64 32`)
-}
-
-/** One key, or several separated by commas or line breaks. */
-export function parseSecretKeys(text: string): [string, ...string[]] {
-  const [first = '', ...others] = text.split(/[\s,]+/).filter((key) => key !== '')
-  if ([first, ...others].every((key) => key.length >= secretKeyLengthMin)) return [first, ...others]
-  throw new Error(`must have keys of at least ${secretKeyLengthMin} characters; try openssl rand -base64 32`)
 }
 
 /** Accepts any number in E.164 format, so that a nonexistent number does not prevent startup. */

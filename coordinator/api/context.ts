@@ -3,8 +3,9 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox'
 import type { FastifyBaseLogger, FastifyInstance, FastifyRequest, RawServerDefault } from 'fastify'
+import type { ProbeHost } from '../built-in/host.ts'
 import type { HeavyWork, TaskContext } from '../flow/heavy-work.ts'
-import type { ReadInstallation, Setup } from '../flow/monitors/installation.ts'
+import type { ReadInstallation, SetupFacts } from '../flow/monitors/installation.ts'
 import { customerOf } from '../manage/actor.ts'
 import type { InstallationSettings } from '../settings/installation-settings.ts'
 import type { Sql } from '../store/db/connection.ts'
@@ -17,6 +18,9 @@ import { type PageQuery, pageOf, pagingOf } from './cursor.ts'
 import type { LiveHub } from './incidents/live.ts'
 import type { TokenBuckets } from './rate-limit.ts'
 import { readAs } from './read-as.ts'
+
+/** The setup in the coordinator's main process, which can also control the built-in probe. */
+export type Setup = SetupFacts & { builtIn?: { readonly host: ProbeHost } }
 
 /** The part of the context that is available in a worker process. */
 export type RouteContext = TaskContext & { backing: ReadInstallation; heavyWork: HeavyWork }

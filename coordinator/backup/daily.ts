@@ -13,6 +13,7 @@ import { markExpendable } from '../../common/host/expendable.ts'
 import { FolderError, requireWritable } from '../../common/host/folders.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
+import { repeat, type Stop } from '../background.ts'
 import {
   type BackupFile,
   backupsAmong,
@@ -22,8 +23,7 @@ import {
   leftovers,
   outdated,
 } from '../core/operations/daily-backups.ts'
-import { repeat, type Stop } from '../process/background.ts'
-import type { BackupSettings } from './settings.ts'
+import type { BackupSettings } from '../settings/backup.ts'
 
 type Options = { runtime: Runtime; logger: Logger; environment: NodeJS.ProcessEnv }
 

@@ -4,7 +4,7 @@
  */
 
 import type { AccessTokens } from '../../common/oauth.ts'
-import type { Stop } from '../process/background.ts'
+import type { Stop } from '../background.ts'
 import type { MailAccount, MailServer } from '../settings/mail-account.ts'
 
 export type ProbePlan = { account: MailAccount | null; networks: readonly string[] }

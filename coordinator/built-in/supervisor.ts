@@ -1,7 +1,7 @@
+import { repeat, reportFailure, type Stop } from '../background.ts'
 import { type BuiltInStatus, builtInProbeId } from '../core/operations/built-in.ts'
 import { type ManageContext, systemActor } from '../manage/actor.ts'
 import { renewEnrollment } from '../manage/fleet/probes.ts'
-import { repeat, reportFailure, type Stop } from '../process/background.ts'
 import type { InstallationSettings } from '../settings/installation-settings.ts'
 import { readBuiltInProbe } from '../store/fleet/built-in-probe.ts'
 import type { ProbeHost, ProbePlan, ProbeRun } from './host.ts'

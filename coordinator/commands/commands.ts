@@ -2,7 +2,7 @@
 import { resolve } from 'node:path'
 import { MailscoutError } from '../../common/errors.ts'
 import type { CoordinatorOptions } from '../app.ts'
-import { backUp, move, restore, upgradeDatabase } from '../backup/commands.ts'
+import { backUp, move, restore, upgradeDatabase } from './backup.ts'
 import { runRotation } from './rotate-secrets.ts'
 import { printSignInLink } from './sign-in.ts'
 

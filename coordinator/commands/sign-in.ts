@@ -4,12 +4,12 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { MailscoutError } from '../../common/errors.ts'
 import type { CoordinatorOptions } from '../app.ts'
-import { atInstalledDatabase } from '../backup/commands.ts'
 import { secretKeysFrom } from '../keys/secret-keys.ts'
 import { createSignInLink, signInLinkTerms, signInUrl } from '../manage/access/sign-in-links.ts'
 import { openSettings } from '../settings/stored.ts'
 import { readSettingRows } from '../store/access/settings.ts'
 import { openDatabase } from '../store/db/database.ts'
+import { atInstalledDatabase } from './backup.ts'
 
 const waitMs = 5000
 

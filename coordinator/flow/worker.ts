@@ -5,7 +5,7 @@
 
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import { reportFailure } from '../process/background.ts'
+import { reportFailure } from '../background.ts'
 import type { Due } from '../store/db/clock.ts'
 
 export type Worker = {

@@ -10,9 +10,24 @@ import { errorMessage, MailscoutError } from '../../common/errors.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { refuseOpenFile, writePrivateFile } from '../../common/wire/keys.ts'
 import { decrypt, encrypt } from '../../common/wire/secret-box.ts'
-import { type CoordinatorConfig, parseSecretKeys } from '../config.ts'
 import type { EncryptedSecret, SecretName } from '../store/monitors/secrets.ts'
 import { restoreKeyAdvice } from './advice.ts'
+
+export type SecretKeySettings = {
+  /** Null: the keys are read from a file. */
+  secretKeys: [string, ...string[]] | null
+  /** Null: the key file in the data folder. */
+  secretKeyFile: string | null
+}
+
+const secretKeyLengthMin = 32
+
+/** One key, or several separated by commas or line breaks. */
+export function parseSecretKeys(text: string): [string, ...string[]] {
+  const [first = '', ...others] = text.split(/[\s,]+/).filter((key) => key !== '')
+  if ([first, ...others].every((key) => key.length >= secretKeyLengthMin)) return [first, ...others]
+  throw new Error(`must have keys of at least ${secretKeyLengthMin} characters; try openssl rand -base64 32`)
+}
 
 export type SecretKeys = {
   /** The id of the key that encrypts. */
@@ -34,10 +49,7 @@ export type SecretKeys = {
 export type ReadSecretKeys = () => SecretKeys
 
 export const secretKeysFrom =
-  (
-    config: Pick<CoordinatorConfig, 'dataDir' | 'secretKeys' | 'secretKeyFile'>,
-    runtime: Pick<Runtime, 'randomBytes'>,
-  ): ReadSecretKeys =>
+  (config: SecretKeySettings & { dataDir: string }, runtime: Pick<Runtime, 'randomBytes'>): ReadSecretKeys =>
   () => {
     const [first, ...others] = config.secretKeys ?? keysInFile(config, runtime)
     const current = keyOf(first)
@@ -75,7 +87,7 @@ function keyOf(text: string): { id: string; key: Uint8Array; fingerprintKey: Uin
 }
 
 function keysInFile(
-  { dataDir, secretKeyFile }: Pick<CoordinatorConfig, 'dataDir' | 'secretKeyFile'>,
+  { dataDir, secretKeyFile }: SecretKeySettings & { dataDir: string },
   runtime: Pick<Runtime, 'randomBytes'>,
 ): [string, ...string[]] {
   const own = join(dataDir, 'keys', 'secrets.key')

@@ -8,7 +8,7 @@ import { MailscoutError } from '../../common/errors.ts'
 import { uuidv7 } from '../../common/runtime.ts'
 import type { KeyScope } from '../core/access/roles.ts'
 import type { DatabaseContext } from '../flow/context.ts'
-import type { Setup } from '../flow/monitors/installation.ts'
+import type { SetupFacts } from '../flow/monitors/installation.ts'
 import type { ReadSecretKeys } from '../keys/secret-keys.ts'
 import type { CoordinatorKeys } from '../keys/signing-keys.ts'
 import { insertAudit } from '../store/access/audit-log.ts'
@@ -18,7 +18,7 @@ export type ManageContext = DatabaseContext & {
   keys: Pick<CoordinatorKeys, 'rootX' | 'rootKid'>
   secretKeys: ReadSecretKeys
   /** Without it, nothing is looked up in DNS. */
-  setup?: Pick<Setup, 'dnsServers' | 'publicUrl'>
+  setup?: Pick<SetupFacts, 'dnsServers' | 'publicUrl'>
 }
 
 /** An open transaction. The caller commits it, or rolls it back for a dry run. */

@@ -2,12 +2,12 @@
 import { Counter, Gauge, type Registry } from '@prometheus-io/client'
 import { registryWithProcessMetrics } from '../../common/process-metrics.ts'
 import type { Runtime } from '../../common/runtime.ts'
+import { backgroundFailures } from '../background.ts'
 import type { Readiness } from '../core/readiness/readiness.ts'
 import type { Hub } from '../hub/server.ts'
 import type { Database } from '../store/db/database.ts'
 import { type Backlog, readBacklog } from '../store/fleet/backlog.ts'
 import { heavyTasks } from '../worker-pool/pool.ts'
-import { backgroundFailures } from './background.ts'
 
 type WatchedHub = Pick<Hub, 'sessions' | 'counts'>
 export type Metrics = { registry: Registry; watch(hub: WatchedHub): void }

@@ -1,17 +1,17 @@
 /** Opens the port that the API, the dashboard and the probe link share. */
 import { join } from 'node:path'
 import { errorMessage, MailscoutError } from '../../common/errors.ts'
+import type { Setup } from '../api/context.ts'
 import { buildServer, type ServerOptions } from '../api/server.ts'
+import type { Stop } from '../background.ts'
 import type { DailyBackup } from '../backup/daily.ts'
 import type { BuiltInProbe } from '../built-in/supervisor.ts'
 import type { CoordinatorConfig } from '../config.ts'
 import { logReadiness, readinessFrom } from '../flow/fleet/readiness.ts'
-import type { Setup } from '../flow/monitors/installation.ts'
 import { startHub } from '../hub/server.ts'
 import type { CoordinatorKeys } from '../keys/signing-keys.ts'
 import type { Replica } from '../store/db/replica.ts'
 import { version } from '../version.ts'
-import type { Stop } from './background.ts'
 import { createMetrics } from './metrics.ts'
 
 type Parts = {

@@ -1,5 +1,6 @@
 /** A coordinator's background work: the heartbeat, the workers for due work, and periodic reviews. */
 
+import { repeat, type Stop } from '../background.ts'
 import { continueCustomerAction } from '../flow/access/customer-actions.ts'
 import { startEngine } from '../flow/alerting/engine-worker.ts'
 import { reportUnreached } from '../flow/alerting/unreached.ts'
@@ -33,7 +34,6 @@ import { expediteChecksForIncidents } from '../store/domains/schedule.ts'
 import { nextAssignmentDue } from '../store/fleet/assignments.ts'
 import { saveHeartbeat, signOff } from '../store/fleet/probe-link.ts'
 import { nextEvaluationDue } from '../store/incidents/evaluation.ts'
-import { repeat, type Stop } from './background.ts'
 
 /**
  * A coordinator without a heartbeat counts as dead after 5 s (store/notifications/claim.ts) and 10 s

@@ -1,5 +1,5 @@
+import { repeat, type Stop } from '../background.ts'
 import type { Problem } from '../core/operations/self-monitoring.ts'
-import { repeat, type Stop } from '../process/background.ts'
 import type { GatewayReach } from './gateway-reach.ts'
 import { heartbeatTo } from './heartbeat-url.ts'
 import { type SelfAlertOptions, SelfAlerts } from './self-alerts.ts'

@@ -1,8 +1,8 @@
 import { proxyVariablesOf } from '../../common/http/proxies.ts'
+import type { Stop } from '../background.ts'
 import type { CoordinatorConfig } from '../config.ts'
 import { workerProcesses } from '../core/operations/connection-budget.ts'
 import type { HeavyWork, TaskContext } from '../flow/heavy-work.ts'
-import type { Stop } from '../process/background.ts'
 import type { InstallationSettings } from '../settings/installation-settings.ts'
 import { WorkerPool } from './pool.ts'
 

@@ -10,7 +10,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { stringify } from 'yaml'
 import { movedOrDeletedMax } from '../../coordinator/manage/config/execute.ts'
-import { dnsServer } from '../support/dns-server.ts'
+import { dnsServer } from '../support/servers/dns-server.ts'
 import { startCoordinator } from './coordinator.ts'
 import {
   benchLevel,

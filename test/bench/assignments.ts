@@ -13,8 +13,8 @@ import { createApi } from '../../demo/api.ts'
 import { startChild } from '../../demo/child.ts'
 import { freePort } from '../../demo/free-port.ts'
 import { demoRegions } from '../../demo/setup.ts'
-import { addNewMonitors } from '../support/large-installation.ts'
-import { temporaryDirectory } from '../support/probe-parts.ts'
+import { temporaryDirectory } from '../support/probe/probe-parts.ts'
+import { addNewMonitors } from '../support/samples/large-installation.ts'
 import { median, type Row } from './report.ts'
 
 const monitors = 10_000

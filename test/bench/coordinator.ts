@@ -10,8 +10,8 @@ import { runningConnection } from '../../coordinator/store/embedded/embedded.ts'
 import { createApi } from '../../demo/api.ts'
 import { startChild } from '../../demo/child.ts'
 import { freePort } from '../../demo/free-port.ts'
-import { adminSession } from '../support/database-address.ts'
-import { temporaryDirectory } from '../support/probe-parts.ts'
+import { adminSession } from '../support/database/address.ts'
+import { temporaryDirectory } from '../support/probe/probe-parts.ts'
 
 const key = 'the-key-of-the-operator-of-this-measurement'
 

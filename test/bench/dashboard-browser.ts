@@ -1,6 +1,6 @@
 /** Loads the overview in Chromium with an empty cache, and measures time to interactive and script size. */
 import { setTimeout } from 'node:timers/promises'
-import { chromiumPath, launchChromium, noChromium } from '../support/chromium.ts'
+import { chromiumPath, launchChromium, noChromium } from '../support/browser/chromium.ts'
 import { againstGoal, type Row } from './report.ts'
 
 const runs = 10

@@ -1,6 +1,6 @@
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
 import type { TestResult } from '../../common/wire/results.ts'
-import { startUptimeOf, uptimeOf } from '../support/uptime.ts'
+import { startUptimeOf, uptimeOf } from '../support/evaluation/uptime.ts'
 
 /** A passing scheduled result of realistic size. */
 export function passedTest(monitor_id: string, slot: number, startedMs: number): TestResult {

@@ -3,8 +3,8 @@
  * page. Each monitor is tested from three locations, and the customer's time zone is offset from UTC.
  */
 import { addMonths, monthAt } from '../../coordinator/core/reports/period.ts'
-import { addLargeInstallation } from '../support/large-installation.ts'
-import { addMadeUpYear } from '../support/made-up-year.ts'
+import { addLargeInstallation } from '../support/samples/large-installation.ts'
+import { addMadeUpYear } from '../support/samples/made-up-year.ts'
 import { startCoordinator } from './coordinator.ts'
 import { againstGoal, median, type Row } from './report.ts'
 

@@ -2,8 +2,8 @@
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { shProgramPath } from '../../coordinator/api/monitors/responder-files.ts'
-import { BuiltResponder } from '../support/built-responder.ts'
-import { makeTestMail } from '../support/mails.ts'
+import { BuiltResponder } from '../support/responder/built-responder.ts'
+import { makeTestMail } from '../support/responder/mails.ts'
 import { median, type Row } from './report.ts'
 
 const runs = 5

@@ -11,7 +11,7 @@ import type { TestResult } from '../../common/wire/results.ts'
 import { seal } from '../../common/wire/seal.ts'
 import type { Sql } from '../../coordinator/store/db/connection.ts'
 import { version } from '../../coordinator/version.ts'
-import { healthy } from '../support/probe-parts.ts'
+import { healthy } from '../support/probe/probe-parts.ts'
 import { failedTest, passedSelfCheck, passedTest } from './passed-test.ts'
 
 export type Enrolled = { id: string; key: KeyPair }

@@ -3,7 +3,7 @@ import { hourMs, isoTime } from '../../common/durations.ts'
 import { customerLimits as limits } from '../../coordinator/core/access/customer-limits.ts'
 import { weekdays } from '../../coordinator/core/monitors/maintenance.ts'
 import { openEscalations } from '../../coordinator/store/alerting/reviews.ts'
-import { addLargeInstallation } from '../support/large-installation.ts'
+import { addLargeInstallation } from '../support/samples/large-installation.ts'
 import type { Coordinator } from './coordinator.ts'
 import { secret } from './outages.ts'
 

@@ -1,6 +1,6 @@
 /** The requests of the worst customer: every operation of the OpenAPI document, and the pages outside it. */
 import { dayMs, isoTime } from '../../common/durations.ts'
-import type { Json } from '../support/api.ts'
+import type { Json } from '../support/coordinator/api.ts'
 import type { Coordinator } from './coordinator.ts'
 import { monitorsAt, times } from './worst-data.ts'
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { dayMs } from '../../common/durations.ts'
 import { demoRegions } from '../../demo/setup.ts'
-import { addMadeUpYear } from '../support/made-up-year.ts'
+import { addMadeUpYear } from '../support/samples/made-up-year.ts'
 import { channelSteps } from './channels.ts'
 import { discoverySteps } from './discovery.ts'
 import { domainSteps } from './domains.ts'

@@ -5,7 +5,7 @@
  */
 
 import assert from 'node:assert/strict'
-import { chromiumPath, launchChromium, noChromium } from '../support/chromium.ts'
+import { chromiumPath, launchChromium, noChromium } from '../support/browser/chromium.ts'
 import { firstEvening, startHost, whyNoFirstEvening } from './first-evening.ts'
 import { journey } from './journey.ts'
 import { Person } from './person.ts'

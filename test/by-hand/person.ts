@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
-import { checkPage, drawn } from '../support/page-checks.ts'
+import { checkPage, drawn } from '../support/browser/page-checks.ts'
 import { watchFaults } from './faults.ts'
 import { slowDown } from './slow-network.ts'
 

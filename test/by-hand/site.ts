@@ -10,7 +10,7 @@ import { type DemoRegion, responderConfig } from '../../demo/setup.ts'
 import { buildResponder } from '../../scripts/build-responder.ts'
 import { buildWeb } from '../../scripts/build-web.ts'
 import { startCoordinator } from '../bench/coordinator.ts'
-import { dnsServer } from '../support/dns-server.ts'
+import { dnsServer } from '../support/servers/dns-server.ts'
 import { ntfyPath, startNtfy } from './ntfy.ts'
 import { startReceiver } from './receiver.ts'
 

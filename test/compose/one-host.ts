@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { createApi } from '../../demo/api.ts'
 import { freePort } from '../../demo/free-port.ts'
-import { root as rootKey } from '../support/mails.ts'
 import { checkOutRelease } from '../support/released.ts'
+import { root as rootKey } from '../support/responder/mails.ts'
 import { folder, key, prefix, root, sh, soon } from './docker.ts'
 
 type List = { data: { id: string; state?: string }[] }

@@ -8,9 +8,9 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { systemRuntime } from '../../common/runtime.ts'
 import { createSignInLink } from '../../coordinator/manage/access/sign-in-links.ts'
 import { buildWeb } from '../../scripts/build-web.ts'
-import { startTestApi, type TestApi } from '../support/api.ts'
-import { chromiumPath, launchChromium } from '../support/chromium.ts'
-import { codeAt, password } from '../support/people.ts'
+import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
+import { startTestApi, type TestApi } from '../support/coordinator/api.ts'
+import { codeAt, password } from '../support/coordinator/people.ts'
 
 let api: TestApi
 let browser: Browser

@@ -3,10 +3,10 @@ import { chmodSync } from 'node:fs'
 import { writeXlsx } from 'hucre/xlsx'
 import { expect, onTestFinished, test } from 'vitest'
 import { buildWeb } from '../../scripts/build-web.ts'
-import { chromiumPath, launchChromium } from '../support/chromium.ts'
-import { checkPage } from '../support/page-checks.ts'
-import { temporaryDirectory } from '../support/probe-parts.ts'
-import { startServe } from '../support/served.ts'
+import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
+import { checkPage } from '../support/browser/page-checks.ts'
+import { startServe } from '../support/coordinator/served.ts'
+import { temporaryDirectory } from '../support/probe/probe-parts.ts'
 
 const acme = ['Acme', 'acme.example', 'mx.hosting.example', 'ann@else.example', '+49 151 12345678']
 const rows = [

@@ -8,11 +8,11 @@ import { createInterface } from 'node:readline'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { freePort } from '../../demo/free-port.ts'
-import { chromiumPath, launchChromium, noChromium } from '../support/chromium.ts'
-import { freshDatabase, type TestDatabase } from '../support/database.ts'
-import { DatabaseRelay } from '../support/database-relay.ts'
-import { putBobOnCall } from '../support/phone-links.ts'
-import { WatchedMonitor } from '../support/watched-monitor.ts'
+import { putBobOnCall } from '../support/alerting/phone-links.ts'
+import { chromiumPath, launchChromium, noChromium } from '../support/browser/chromium.ts'
+import { freshDatabase, type TestDatabase } from '../support/database/database.ts'
+import { DatabaseRelay } from '../support/database/relay.ts'
+import { WatchedMonitor } from '../support/samples/watched-monitor.ts'
 
 if (chromiumPath === undefined) console.warn(`skipped test/e2e/phone-page.test.ts: ${noChromium}`)
 

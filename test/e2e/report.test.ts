@@ -5,9 +5,9 @@ import { join } from 'node:path'
 import axe from 'axe-core'
 import { expect, onTestFinished, test } from 'vitest'
 import { buildWeb } from '../../scripts/build-web.ts'
-import { startTestApi } from '../support/api.ts'
-import { chromiumPath, launchChromium } from '../support/chromium.ts'
-import { addKnownMonth, expected, month } from '../support/known-month.ts'
+import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
+import { startTestApi } from '../support/coordinator/api.ts'
+import { addKnownMonth, expected, month } from '../support/samples/known-month.ts'
 
 test.skipIf(chromiumPath === undefined)(
   'a report is opened from the table of customers, and printed',

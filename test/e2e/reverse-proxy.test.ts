@@ -7,10 +7,10 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { systemRuntime } from '../../common/runtime.ts'
 import { createSignInLink } from '../../coordinator/manage/access/sign-in-links.ts'
 import { buildWeb } from '../../scripts/build-web.ts'
-import { startTestApi, type TestApi } from '../support/api.ts'
-import { chromiumPath, launchChromium } from '../support/chromium.ts'
-import { basicLogin, hasNginx, startNginx } from '../support/nginx.ts'
-import { addPerson, password } from '../support/people.ts'
+import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
+import { startTestApi, type TestApi } from '../support/coordinator/api.ts'
+import { addPerson, password } from '../support/coordinator/people.ts'
+import { basicLogin, hasNginx, startNginx } from '../support/servers/nginx.ts'
 
 let api: TestApi
 let browser: Browser

@@ -2,9 +2,9 @@
 import axe from 'axe-core'
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { startTestApi, type TestApi } from '../support/api.ts'
-import { chromiumPath, launchChromium, noChromium } from '../support/chromium.ts'
-import { addStatusStory } from '../support/status-story.ts'
+import { chromiumPath, launchChromium, noChromium } from '../support/browser/chromium.ts'
+import { startTestApi, type TestApi } from '../support/coordinator/api.ts'
+import { addStatusStory } from '../support/samples/status-story.ts'
 
 if (chromiumPath === undefined) console.warn(`skipped test/e2e/status-page.test.ts: ${noChromium}`)
 

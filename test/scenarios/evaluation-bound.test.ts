@@ -5,8 +5,8 @@
 import { describe, expect, test } from 'vitest'
 import type { Mode, MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
 import { detectionBoundS, detectionBudgetS } from '../../coordinator/core/time-to-alert/detection-bound.ts'
-import { defaultRules, type Setting } from '../support/evaluation-setting.ts'
-import { Story } from '../support/evaluation-story.ts'
+import { defaultRules, type Setting } from '../support/evaluation/setting.ts'
+import { Story } from '../support/evaluation/story.ts'
 
 const modes: Mode[] = ['seed', 'fast', 'hedged']
 const courses = [1, 2, 3, 4, 8].flatMap((vantages) =>

@@ -13,7 +13,7 @@ import type {
   OpenIncident,
 } from '../../coordinator/core/evaluation/evidence.ts'
 import type { TestFact } from '../../coordinator/core/evaluation/verdict.ts'
-import { defaultRules } from '../support/evaluation-setting.ts'
+import { defaultRules } from '../support/evaluation/setting.ts'
 
 const nowMs = Date.UTC(2026, 10, 23, 12)
 const ago = (seconds: number) => nowMs - seconds * 1000

@@ -11,7 +11,7 @@ import type {
 } from '../../coordinator/core/evaluation/evidence.ts'
 import { independentLocations } from '../../coordinator/core/evaluation/failure-domain.ts'
 import type { TestFact } from '../../coordinator/core/evaluation/verdict.ts'
-import { defaultRules } from '../support/evaluation-setting.ts'
+import { defaultRules } from '../support/evaluation/setting.ts'
 
 const nowMs = Date.UTC(2026, 10, 23, 12)
 const s = 1000

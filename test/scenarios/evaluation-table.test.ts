@@ -5,9 +5,9 @@
 import { globSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { drawHistory, playHistory } from '../support/evaluation-histories.ts'
-import type { Change } from '../support/evaluation-story.ts'
-import { playTranscript } from '../support/evaluation-transcript.ts'
+import { drawHistory, playHistory } from '../support/evaluation/histories.ts'
+import type { Change } from '../support/evaluation/story.ts'
+import { playTranscript } from '../support/evaluation/transcript.ts'
 import { parseTranscripts } from '../support/transcript.ts'
 
 /** Transitions rarer than one in a hundred histories have their own transcript: testdata/rare-steps.txt. */

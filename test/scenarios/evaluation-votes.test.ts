@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest'
 import type { LocationEvidence, VoteView } from '../../coordinator/core/evaluation/evidence.ts'
 import { type Circumstances, type TestFact, verdictOf } from '../../coordinator/core/evaluation/verdict.ts'
 import { castVote } from '../../coordinator/core/evaluation/votes.ts'
-import { defaultRules } from '../support/evaluation-setting.ts'
+import { defaultRules } from '../support/evaluation/setting.ts'
 
 const nowMs = Date.UTC(2026, 10, 23, 12)
 const ago = (seconds: number): number => nowMs - seconds * 1000

@@ -4,8 +4,8 @@
 import { describe, expect, test } from 'vitest'
 import { completeTiming } from '../../coordinator/contract/monitors/monitor-timing.ts'
 import { restartTolerance } from '../../coordinator/core/monitors/restart-tolerance.ts'
-import type { Fate } from '../support/evaluation-setting.ts'
-import { Story } from '../support/evaluation-story.ts'
+import type { Fate } from '../support/evaluation/setting.ts'
+import { Story } from '../support/evaluation/story.ts'
 
 const level = { vantages: 5, quorum: 2, mode: 'hedged', period_min_s: 5 } as const
 const startsS = Array.from({ length: 20 }, (_, index) => 120 + 3 * index).concat(121, 179)

@@ -9,7 +9,7 @@ import {
   detectionBoundS,
   detectionBudgetS,
 } from '../../coordinator/core/time-to-alert/detection-bound.ts'
-import { defaultRules as rules } from '../support/evaluation-setting.ts'
+import { defaultRules as rules } from '../support/evaluation/setting.ts'
 import { evaluateHistory } from './oracle.ts'
 import { Random } from './random.ts'
 import type { Trouble } from './setting.ts'

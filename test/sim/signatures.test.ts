@@ -9,9 +9,9 @@ import { rootFromX } from '../../probe/link/identity.ts'
 import { createJobs } from '../../probe/link/jobs.ts'
 import { openStore } from '../../probe/store.ts'
 import { FakeRuntime } from '../support/fake-runtime.ts'
-import { Installation } from '../support/installation.ts'
-import { testPlan, uuidOf } from '../support/plans.ts'
-import { probeId, recordingLogger } from '../support/probe-parts.ts'
+import { Installation } from '../support/probe/installation.ts'
+import { testPlan, uuidOf } from '../support/probe/plans.ts'
+import { probeId, recordingLogger } from '../support/probe/probe-parts.ts'
 import { isHeard, jobAtProbe } from './signatures.ts'
 
 const nowMs = Date.UTC(2026, 0, 1, 12) + 250

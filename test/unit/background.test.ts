@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { silentLogger as logger } from '../../common/log.ts'
-import { backgroundFailures, repeat } from '../../coordinator/process/background.ts'
+import { backgroundFailures, repeat } from '../../coordinator/background.ts'
 import { FakeRuntime } from '../support/fake-runtime.ts'
 
 test('a job that throws or rejects is counted and runs again', async () => {

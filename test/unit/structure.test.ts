@@ -2,14 +2,17 @@
  * Enforces the rules of ARCHITECTURE.md: which parts may import which, and where clocks, randomness, settings
  * and SQL may be used.
  */
-import { readdirSync, readFileSync } from 'node:fs'
+import { globSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, normalize } from 'node:path'
 import { expect, test } from 'vitest'
 
 const root = join(import.meta.dirname, '../..')
 const parts = ['common', 'coordinator', 'probe', 'responder']
 
-const sources = parts.flatMap((part) =>
+/** They put the parts together, so no part may import them. */
+const programs = ['bin', 'demo', 'scripts']
+
+const sources = [...parts, ...programs].flatMap((part) =>
   readdirSync(join(root, part), { recursive: true, encoding: 'utf8' })
     .filter((file) => /\.tsx?$/.test(file))
     .map((file) => join(part, file)),
@@ -31,9 +34,10 @@ const imports: Import[] = sources.flatMap((file) => {
 
 const importsOf = Map.groupBy(imports, ({ file }) => file)
 
-/** The entry points and the tests, which no part may import. */
-const beside = ['bin', 'test']
-const isOurs = (target: string) => [...parts, ...beside].some((part) => target.startsWith(`${part}/`))
+const folderOf = (file: string) => file.split('/')[0] ?? ''
+const isPart = (file: string) => parts.includes(folderOf(file))
+const isOurs = (target: string) =>
+  [...parts, ...programs, 'test'].some((part) => target.startsWith(`${part}/`))
 const isNpm = (target: string) => !isOurs(target) && !target.startsWith('node:')
 const linesWith = (pattern: RegExp, except: (file: string) => boolean) =>
   sources
@@ -67,33 +71,59 @@ test('there are no import cycles', () => {
   expect(circles).toEqual([])
 })
 
-test('common imports no part, no part imports another, and none imports tests or scripts', () => {
-  const foreign = imports.filter(({ file, target }) => {
-    const [part] = file.split('/')
-    return isOurs(target) && !target.startsWith('common/') && !target.startsWith(`${part}/`)
-  })
+/** What each top-level folder may import, besides itself. */
+const allowedFolders: Record<string, string[]> = {
+  common: [],
+  coordinator: ['common'],
+  probe: ['common'],
+  responder: ['common'],
+  demo: parts,
+  bin: [...parts, 'demo'],
+  scripts: parts,
+}
+
+test('a top-level folder imports only those that it may, and none imports the tests', () => {
+  const foreign = imports.filter(
+    ({ file, target }) =>
+      isOurs(target) &&
+      ![folderOf(file), ...(allowedFolders[folderOf(file)] ?? [])].includes(folderOf(target)),
+  )
   expect(foreign.map(show)).toEqual([])
 })
 
-/** From the bottom up. The hub is on the same layer as the API, and neither may use the other. */
+test('every top-level folder with TypeScript has its rule', () => {
+  const files = globSync('*/**/*.ts', { cwd: root, exclude: ['node_modules', 'dist', 'data', 'test'] })
+  expect(new Set(files.map(folderOf))).toEqual(new Set(Object.keys(allowedFolders)))
+})
+
+/** The coordinator's folders and files, from the bottom up. Those on one layer may not import each other. */
 const layers = [
-  ['core'],
+  ['core', 'background.ts', 'html.ts', 'version.ts'],
   ['channels'],
   ['contract'],
-  ['store'],
+  ['store', 'web'],
+  ['keys'],
   ['settings', 'self-monitoring'],
-  ['flow'],
+  ['config.ts', 'flow'],
   ['manage'],
-  ['reports'],
+  ['reports', 'backup', 'built-in', 'worker-pool'],
   ['api', 'hub'],
+  ['process'],
+  ['app.ts'],
+  ['commands', 'lifecycle.ts'],
+  ['main.ts'],
 ]
 
+test('every folder and file of the coordinator has its layer', () => {
+  expect(readdirSync(join(root, 'coordinator')).toSorted()).toEqual(layers.flat().toSorted())
+})
+
 test('a folder of the coordinator imports only itself and the layers below it', () => {
-  const folderOf = (file: string) => /^coordinator\/([\w-]+)\//.exec(file)?.[1] ?? ''
-  const layerOf = (file: string) => layers.findIndex((folders) => folders.includes(folderOf(file)))
+  const nameOf = (file: string) => /^coordinator\/([^/]+)/.exec(file)?.[1] ?? ''
+  const layerOf = (file: string) => layers.findIndex((names) => names.includes(nameOf(file)))
   const upwards = imports.filter(
     ({ file, target }) =>
-      layerOf(file) >= 0 && layerOf(target) >= layerOf(file) && folderOf(target) !== folderOf(file),
+      layerOf(file) >= 0 && layerOf(target) >= layerOf(file) && nameOf(target) !== nameOf(file),
   )
   expect(upwards.map(show)).toEqual([])
 })
@@ -162,12 +192,13 @@ test('the pure parts of probe and responder import no I/O', () => {
 test('the clock and randomness are read in common/runtime only', () => {
   const drawn =
     /\bDate\.now\(|\bnew Date\(\)|\bMath\.random\(|\bperformance\.now\(|\bprocess\.hrtime|\brandomUUID\(|(?<![.\w])randomBytes\((?!length)/
-  const own = (file: string) => file === 'common/runtime.ts' || file.startsWith('coordinator/web/')
+  const own = (file: string) =>
+    !isPart(file) || file === 'common/runtime.ts' || file.startsWith('coordinator/web/')
   expect(linesWith(drawn, own)).toEqual([])
 })
 
 test('settings are read through config: process.env appears only in the entry points', () => {
-  const mains = (file: string) => /^(coordinator|probe|responder)\/main\.ts$/.test(file)
+  const mains = (file: string) => !isPart(file) || /^(coordinator|probe|responder)\/main\.ts$/.test(file)
   expect(linesWith(/\bprocess\.env\b/, mains)).toEqual([])
 })
 

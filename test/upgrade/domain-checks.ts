@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import type { Static } from 'typebox'
 import type { DomainDetail } from '../../coordinator/contract/domains/domains.ts'
 import { demoDomains, demoRegions } from '../../demo/setup.ts'
-import type { TestResolver } from '../support/resolver.ts'
+import type { TestResolver } from '../support/servers/resolver.ts'
 import { api, operatorKey, url } from './installation.ts'
 import { eventually, list } from './observe.ts'
 

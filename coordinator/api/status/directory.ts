@@ -1,6 +1,6 @@
+import { repeat, reportFailure, type Stop } from '../../background.ts'
 import { keyOf } from '../../core/status/address.ts'
 import type { DatabaseContext } from '../../flow/context.ts'
-import { repeat, reportFailure, type Stop } from '../../process/background.ts'
 import { type Branding, readBranding } from '../../store/access/branding.ts'
 import type { Channels } from '../../store/db/announce.ts'
 import { type PageAddress, readAddresses } from '../../store/status/pages.ts'

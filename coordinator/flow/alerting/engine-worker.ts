@@ -1,6 +1,6 @@
 /** Runs the alerting engine. Large runs go to a worker process, so that other owners do not wait for them. */
 import { isMailscoutError } from '../../../common/errors.ts'
-import { reportFailure } from '../../process/background.ts'
+import { reportFailure } from '../../background.ts'
 import { nextReviewDue } from '../../store/alerting/reviews.ts'
 import { shares, Turns } from '../../store/db/turns.ts'
 import type { DatabaseContext } from '../context.ts'

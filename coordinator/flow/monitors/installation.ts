@@ -5,7 +5,6 @@
 
 import type { Runtime } from '../../../common/runtime.ts'
 import type { UnreadSetting } from '../../../common/setting-names.ts'
-import type { ProbeHost } from '../../built-in/host.ts'
 import { channelsWithoutAccount, type LiveSettings, operatorPhoneOf } from '../../channels/live-settings.ts'
 import type { BuiltInStatus } from '../../core/operations/built-in.ts'
 import type { DailyBackups } from '../../core/operations/daily-backups.ts'
@@ -37,9 +36,6 @@ export type SetupFacts = {
   /** Only with the embedded database. `retentionDays` is null if the operator has not set it. */
   embedded?: { dataDir: string; retentionDays: number | null }
 }
-
-/** The setup in the coordinator's main process, which can also control the built-in probe. */
-export type Setup = SetupFacts & { builtIn?: { readonly host: ProbeHost } }
 
 const freshMs = 5_000
 

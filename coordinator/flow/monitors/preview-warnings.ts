@@ -15,9 +15,9 @@ import type { Database } from '../../store/db/database.ts'
 import { listLoadedProbes } from '../../store/fleet/probes.ts'
 import { listRelayLoads } from '../../store/fleet/relay-caps.ts'
 import { listAccountUses } from '../../store/monitors/volumes.ts'
-import type { Setup } from './installation.ts'
+import type { SetupFacts } from './installation.ts'
 
-type Context = { database: Database; runtime: Runtime; setup: Setup }
+type Context = { database: Database; runtime: Runtime; setup: SetupFacts }
 /** `id`: null for a new monitor. */
 type Draft = Parameters<typeof mailboxUseOf>[0] & { customer_id: string; id: string | null }
 
@@ -70,7 +70,7 @@ function mayExceed(use: MailboxUse, others: readonly Traffic[]): boolean {
 
 /** Counts routes as probe/runner/find-routes.ts does. If DNS fails, only the names in the target are used. */
 export async function withRoutes(
-  { setup, runtime }: { runtime: Runtime; setup?: Pick<Setup, 'dnsServers'> },
+  { setup, runtime }: { runtime: Runtime; setup?: Pick<SetupFacts, 'dnsServers'> },
   monitor: Parameters<typeof mailboxUseOf>[0],
 ): Promise<MailboxUse> {
   const { address = '', host } = monitor.target

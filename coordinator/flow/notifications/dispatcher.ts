@@ -4,8 +4,8 @@
  * abandoned claim and sends the notification again. A duplicate alert is better than none.
  */
 
+import { reportFailure } from '../../background.ts'
 import { type Saturated, saturatedBy } from '../../core/notifications/capacity.ts'
-import { reportFailure } from '../../process/background.ts'
 import { shares, Turns } from '../../store/db/turns.ts'
 import { claimDueNotifications, nextNotificationDue } from '../../store/notifications/claim.ts'
 import type { ClaimedNotification } from '../../store/notifications/outbox.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { environmentLines } from '../../support/environment-lines.ts'
+import { environmentLines } from '../../support/samples/environment-lines.ts'
 import {
   addSettings,
   commandsIn,

@@ -6,8 +6,8 @@ import { attemptLimits } from '../../../coordinator/core/access/passwords.ts'
 import { rotateSecrets } from '../../../coordinator/flow/monitors/secrets.ts'
 import { createSignInLink } from '../../../coordinator/manage/access/sign-in-links.ts'
 import { openSnapshot } from '../../../coordinator/store/db/backup.ts'
-import { type Ask, secretKeysOf, startTestApi, type TestApi } from '../../support/api.ts'
-import { addPerson, codeAt, enrol, newBrowser, password, tokenOf } from '../../support/people.ts'
+import { type Ask, secretKeysOf, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { addPerson, codeAt, enrol, newBrowser, password, tokenOf } from '../../support/coordinator/people.ts'
 
 let api: TestApi
 let nowMs = Date.parse('2026-03-02T10:00:00Z')

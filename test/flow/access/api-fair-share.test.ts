@@ -1,8 +1,8 @@
 /** One customer cannot exhaust the API's shared resources. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { startTestApi, type TestApi } from '../../support/api.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { sessionsWaitingForLocks } from '../../support/database/locks.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
-import { sessionsWaitingForLocks } from '../../support/locks.ts'
 
 let api: TestApi
 beforeAll(async () => {

@@ -1,8 +1,8 @@
 /** Tests every route with two customers: no response to one contains data of the other. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { type Ask, startTestApi, type TestApi } from '../../support/api.ts'
-import { addPerson, password } from '../../support/people.ts'
-import { addAssignment, addFinding, addIncident, addProbe, addResult } from '../../support/records.ts'
+import { type Ask, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { addPerson, password } from '../../support/coordinator/people.ts'
+import { addAssignment, addFinding, addIncident, addProbe, addResult } from '../../support/samples/records.ts'
 
 let api: TestApi
 type Party = { id: string; key: string; ask: Ask; browser: Ask; ids: Record<string, string>; marks: string[] }

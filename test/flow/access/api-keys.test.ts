@@ -1,7 +1,7 @@
 /** API keys: authentication, how soon a revocation takes effect, and rate limits. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { ensureOperatorKey } from '../../../coordinator/api/access/auth.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 
 let api: TestApi

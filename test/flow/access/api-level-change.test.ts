@@ -1,8 +1,8 @@
 /** Changing a customer's service level, with and without `adjust_monitors`. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { adjustableMonitorsMax } from '../../../coordinator/manage/monitors/adjust-monitors.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { copyMonitor } from '../../support/copy-monitor.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { copyMonitor } from '../../support/samples/copy-monitor.ts'
 
 let api: TestApi
 beforeAll(async () => {

@@ -1,6 +1,6 @@
 /** The optional monitor quota of a service level. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { type Ask, startTestApi, type TestApi } from '../../support/api.ts'
+import { type Ask, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 
 let api: TestApi
 beforeAll(async () => {

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { ensureOperatorKey } from '../../../coordinator/api/access/auth.ts'
-import { type Ask, startTestApi, type TestApi } from '../../support/api.ts'
+import { type Ask, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 
 let api: TestApi
 let aheadMs = 0

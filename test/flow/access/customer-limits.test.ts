@@ -1,7 +1,7 @@
 /** Every count has a limit, and only a change that raises a count past it is refused. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { customerLimits } from '../../../coordinator/core/access/customer-limits.ts'
-import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
+import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 
 let api: TestApi
 beforeAll(async () => {

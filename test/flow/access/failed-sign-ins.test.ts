@@ -8,8 +8,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { createLogger } from '../../../common/log.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { plainLine } from '../../../common/terminal-log.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { addPerson, enrol, password } from '../../support/people.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { addPerson, enrol, password } from '../../support/coordinator/people.ts'
 
 const fail2ban = '/usr/bin/fail2ban-regex'
 const filter = join(import.meta.dirname, '../../../deploy/fail2ban/mailscout.conf')

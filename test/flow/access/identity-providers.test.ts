@@ -2,9 +2,9 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { directNetwork } from '../../../coordinator/channels/http/network.ts'
 import { readCoordinatorConfig } from '../../../coordinator/config.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { codeFor, hostedIdentity, type Tokens } from '../../support/hosted-identity.ts'
-import { testSettings } from '../../support/settings.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { testSettings } from '../../support/coordinator/settings.ts'
+import { codeFor, hostedIdentity, type Tokens } from '../../support/servers/hosted-identity.ts'
 
 type Provider = {
   issuer: string

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { callbackPath } from '../../../coordinator/channels/callback-urls.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 
 let api: TestApi
 beforeAll(async () => {

@@ -4,11 +4,11 @@ import { systemRuntime } from '../../../common/runtime.ts'
 import { ownCustomerId } from '../../../coordinator/core/operations/built-in.ts'
 import { openSettings } from '../../../coordinator/settings/stored.ts'
 import { readSettingRows } from '../../../coordinator/store/access/settings.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { addPerson, enrol } from '../../support/people.ts'
-import { linkIn } from '../../support/phone-links.ts'
-import { testKeys } from '../../support/settings.ts'
-import { annsPhone, bensPhone, startTeam } from '../../support/team.ts'
+import { linkIn } from '../../support/alerting/phone-links.ts'
+import { annsPhone, bensPhone, startTeam } from '../../support/alerting/team.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { addPerson, enrol } from '../../support/coordinator/people.ts'
+import { testKeys } from '../../support/coordinator/settings.ts'
 
 let api: TestApi
 beforeAll(async () => {

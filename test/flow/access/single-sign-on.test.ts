@@ -1,8 +1,8 @@
 /** Signing in by OpenID Connect, against a real provider. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { readCoordinatorConfig } from '../../../coordinator/config.ts'
-import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
-import { client, startIdentityProvider } from '../../support/identity-provider.ts'
+import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { client, startIdentityProvider } from '../../support/servers/identity-provider.ts'
 
 const publicUrl = 'https://mailscout.example'
 const accounts = {

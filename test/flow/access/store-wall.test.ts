@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
 import { connect, type Sql } from '../../../coordinator/store/db/connection.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 
 /**
  * These tables hold rows of the operator and of customers. Only the operator's code reads them, never

@@ -1,11 +1,11 @@
 /** How changing a policy or contact affects an open incident, through the API and on a real database. */
 
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
-import { dropEarlierAlerts } from '../../support/alert-time.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { sendDue } from '../../support/phone-links.ts'
-import { reviewAlerts } from '../../support/sending.ts'
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { sendDue } from '../../support/alerting/phone-links.ts'
+import { dropEarlierAlerts } from '../../support/alerting/time.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { reviewAlerts } from '../../support/notifications/sending.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
 let monitor: WatchedMonitor

@@ -14,11 +14,11 @@ import { startDispatcher } from '../../../coordinator/flow/notifications/dispatc
 import { readBacklog } from '../../../coordinator/store/fleet/backlog.ts'
 import { saveHeartbeat } from '../../../coordinator/store/fleet/probe-link.ts'
 import type { ClaimedNotification } from '../../../coordinator/store/notifications/outbox.ts'
-import { dropEarlierAlerts } from '../../support/alert-time.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { reviewAlerts, type SendContext, sendNextNotification } from '../../support/sending.ts'
-import { sendingThrough } from '../../support/settings.ts'
-import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { dropEarlierAlerts } from '../../support/alerting/time.ts'
+import { sendingThrough } from '../../support/coordinator/settings.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { reviewAlerts, type SendContext, sendNextNotification } from '../../support/notifications/sending.ts'
+import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let own: TestDatabase
 beforeAll(async () => {

@@ -5,11 +5,11 @@ import { reviewOwner } from '../../../coordinator/flow/alerting/engine.ts'
 import { startEngine } from '../../../coordinator/flow/alerting/engine-worker.ts'
 import type { HeavyWork } from '../../../coordinator/flow/heavy-work.ts'
 import { openEscalations, reviewAfterEdit } from '../../../coordinator/store/alerting/reviews.ts'
-import { dropEarlierAlerts } from '../../support/alert-time.ts'
-import { copyMonitor } from '../../support/copy-monitor.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { heavyWorkHere } from '../../support/heavy-work.ts'
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { dropEarlierAlerts } from '../../support/alerting/time.ts'
+import { heavyWorkHere } from '../../support/coordinator/heavy-work.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { copyMonitor } from '../../support/samples/copy-monitor.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let own: TestDatabase
 beforeAll(async () => {

@@ -1,7 +1,7 @@
 /** Editing a rota changes neither the running shift nor the past. */
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { dayMs, isoTime } from '../../../common/durations.ts'
-import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
+import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 
 let api: TestApi
 const ids: Record<string, string> = {}

@@ -1,11 +1,11 @@
 /** The daily limit of calls, where one team is called about many customers. */
 import { expect, onTestFinished, test } from 'vitest'
 import { teamId } from '../../../coordinator/core/access/team.ts'
-import { type Json, startTestApi } from '../../support/api.ts'
-import { sendNextNotification } from '../../support/sending.ts'
-import { testKeys, testSettings } from '../../support/settings.ts'
-import { serveProvider } from '../../support/sms-providers.ts'
-import { startTeam } from '../../support/team.ts'
+import { startTeam } from '../../support/alerting/team.ts'
+import { type Json, startTestApi } from '../../support/coordinator/api.ts'
+import { testKeys, testSettings } from '../../support/coordinator/settings.ts'
+import { sendNextNotification } from '../../support/notifications/sending.ts'
+import { serveProvider } from '../../support/notifications/sms-providers.ts'
 
 test("one customer's outages use up only its own calls, and a withheld call shows as not delivered", async () => {
   const [settings, twilio, calls] = [testSettings(), await serveProvider(), [] as string[]]

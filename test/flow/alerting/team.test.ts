@@ -2,12 +2,12 @@
 
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { teamId } from '../../../coordinator/core/access/team.ts'
-import { passAlertTime } from '../../support/alert-time.ts'
-import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
-import { withQuota } from '../../support/findings.ts'
-import { alicesPhone, linkIn, sendDue } from '../../support/phone-links.ts'
-import { annsPhone, bensPhone, sharedServer, startTeam } from '../../support/team.ts'
-import type { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { alicesPhone, linkIn, sendDue } from '../../support/alerting/phone-links.ts'
+import { annsPhone, bensPhone, sharedServer, startTeam } from '../../support/alerting/team.ts'
+import { passAlertTime } from '../../support/alerting/time.ts'
+import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { withQuota } from '../../support/samples/findings.ts'
+import type { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
 let team: Awaited<ReturnType<typeof startTeam>>

@@ -1,6 +1,6 @@
 /**
  * Who is alerted, when, and through which gateway: one transcript file per rule, run on PostgreSQL with a
- * clock that the transcript sets. test/support/transcript.ts describes the format, and alert-transcript.ts
+ * clock that the transcript sets. test/support/transcript.ts describes the format, and alerting/transcript.ts
  * the steps.
  *
  * `REWRITE=1 npx vitest run test/flow/alerting/transcripts.test.ts` writes the current results into the files.
@@ -11,8 +11,8 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { ensureServiceLevels } from '../../../coordinator/api/access/presets.ts'
-import { playAlertTranscript } from '../../support/alert-transcript.ts'
-import { type ClockedDatabase, clockedDatabase } from '../../support/database-clock.ts'
+import { playAlertTranscript } from '../../support/alerting/transcript.ts'
+import { type ClockedDatabase, clockedDatabase } from '../../support/database/clock.ts'
 import { parseTranscripts } from '../../support/transcript.ts'
 import { transcriptsIn } from '../../support/transcript-files.ts'
 

@@ -9,11 +9,11 @@ import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import { openDatabase } from '../../../coordinator/store/db/database.ts'
 import { migrationsFolder } from '../../../coordinator/store/db/migrate.ts'
 import { findIncidents } from '../../../coordinator/store/incidents/incidents.ts'
-import { emptyDatabase, freshDatabase } from '../../support/database.ts'
-import { clockedDatabase } from '../../support/database-clock.ts'
-import { sendNextNotification } from '../../support/sending.ts'
-import { sendingThrough, testSettings } from '../../support/settings.ts'
-import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { sendingThrough, testSettings } from '../../support/coordinator/settings.ts'
+import { clockedDatabase } from '../../support/database/clock.ts'
+import { emptyDatabase, freshDatabase } from '../../support/database/database.ts'
+import { sendNextNotification } from '../../support/notifications/sending.ts'
+import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 async function databaseOfRelease(lastMigration: number) {
   const migrations = mkdtempSync(join(tmpdir(), 'mailscout-released-'))

@@ -6,7 +6,7 @@ import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { startTestApi, type TestApi } from '../../support/api.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 
 let api: TestApi
 let webRoot: string

@@ -1,7 +1,7 @@
 /** A repeated POST has no further effect. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { purgeIdempotencyKeys } from '../../../coordinator/store/access/idempotency.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 
 let api: TestApi
 beforeAll(async () => {

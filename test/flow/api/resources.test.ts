@@ -1,6 +1,6 @@
 /** The happy path of every resource, as an operator onboards a customer. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { startTestApi, type TestApi } from '../../support/api.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 
 let api: TestApi
 beforeAll(async () => {

@@ -1,7 +1,7 @@
 /** Size and depth are checked before anything else looks at a request. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
-import { type Ask, startTestApi, type TestApi } from '../../support/api.ts'
+import { type Ask, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 
 let api: TestApi
 let ask: Ask

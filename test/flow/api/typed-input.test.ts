@@ -2,7 +2,7 @@
  * Normalization of user input: responses, the audit log and repeated requests all use the one stored form.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { type Ask, startTestApi, type TestApi } from '../../support/api.ts'
+import { type Ask, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 
 let api: TestApi
 let ask: Ask

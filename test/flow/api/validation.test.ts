@@ -1,6 +1,6 @@
 /** Every validation rule, and that the error names the field. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { type Ask, startTestApi, type TestApi } from '../../support/api.ts'
+import { type Ask, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 
 let api: TestApi
 let ask: Ask

@@ -7,10 +7,10 @@ import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import { readCoordinatorConfig } from '../../../coordinator/config.ts'
 import { heavyTasks } from '../../../coordinator/worker-pool/pool.ts'
 import { startWorkerPools } from '../../../coordinator/worker-pool/start.ts'
-import { type Json, startTestApi, type TestApi, testSetup } from '../../support/api.ts'
-import { freshDatabase } from '../../support/database.ts'
-import { type Oddity, oddTask, timeoutMs } from '../../support/odd-tasks.ts'
-import { testKeys, testSettings } from '../../support/settings.ts'
+import { type Json, startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
+import { type Oddity, oddTask, timeoutMs } from '../../support/coordinator/odd-tasks.ts'
+import { testKeys, testSettings } from '../../support/coordinator/settings.ts'
+import { freshDatabase } from '../../support/database/database.ts'
 
 let api: TestApi
 let [usual, tight]: ReturnType<typeof startWorkerPools>[] = []

@@ -4,7 +4,7 @@ import { createDnsClient, type DnsClientOptions } from '../../../common/dns/clie
 import { mailauthResolver } from '../../../common/dns/mailauth-resolver.ts'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import { fastRuntime } from '../../support/fast-runtime.ts'
-import { type TestResolver, testResolver } from '../../support/resolver.ts'
+import { type TestResolver, testResolver } from '../../support/servers/resolver.ts'
 
 const clientOf = (resolvers: TestResolver[], options: Partial<DnsClientOptions> = {}) =>
   createDnsClient({

@@ -5,8 +5,8 @@ import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
 import { createServer, type TlsOptions } from 'node:tls'
 import { expect, onTestFinished, test } from 'vitest'
-import { makeCertificate } from '../../support/certificate.ts'
-import { checkAt } from '../../support/check-service.ts'
+import { checkAt } from '../../support/probe/check-service.ts'
+import { makeCertificate } from '../../support/servers/certificate.ts'
 
 const modern = makeCertificate('localhost')
 

@@ -5,7 +5,7 @@ import { resolveHost } from '../../../common/http/resolve.ts'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import { createResolver } from '../../../common/smtp/mx.ts'
 import { lookUpRecords } from '../../../coordinator/flow/fleet/probe-records.ts'
-import { testResolver } from '../../support/resolver.ts'
+import { testResolver } from '../../support/servers/resolver.ts'
 
 const { signal } = new AbortController()
 const name = 'mail.test'

@@ -6,14 +6,14 @@ import { DialogueFailure } from '../../../common/dialogue/failure.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { type SendOptions, sendMail } from '../../../common/smtp/client.ts'
 import { freePort } from '../../../demo/free-port.ts'
-import { makeCertificate } from '../../support/certificate.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
+import { makeCertificate } from '../../support/servers/certificate.ts'
 import {
   acceptingScript,
   type ScriptStep,
   type Step,
   scriptServer,
-} from '../../support/smtp-script-server.ts'
+} from '../../support/servers/smtp-script-server.ts'
 
 const message = Buffer.from('Subject: test\r\n\r\n.dot\r\nhello\r\n')
 const certificate = makeCertificate()

@@ -8,9 +8,9 @@ import { sendMail } from '../../../common/smtp/client.ts'
 import { createResolver, type MailHost, type MailResolver } from '../../../common/smtp/mx.ts'
 import { type Delivered, type DeliveryOptions, submitByMx, submitMail } from '../../../common/smtp/submit.ts'
 import { tryHosts } from '../../../common/smtp/try-hosts.ts'
-import { makeCertificate } from '../../support/certificate.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
-import { acceptingScript, type Step, scriptServer } from '../../support/smtp-script-server.ts'
+import { makeCertificate } from '../../support/servers/certificate.ts'
+import { acceptingScript, type Step, scriptServer } from '../../support/servers/smtp-script-server.ts'
 
 const base = (port: number): DeliveryOptions => ({
   port,

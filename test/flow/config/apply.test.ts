@@ -7,8 +7,8 @@ import { systemRuntime } from '../../../common/runtime.ts'
 import { configBytesMax, configEntriesMax } from '../../../coordinator/core/config/limits.ts'
 import { refreshStatistics } from '../../../coordinator/store/config/statistics.ts'
 import { selfSigned } from '../../../probe/inbox/self-signed.ts'
-import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
-import { temporaryDirectory } from '../../support/probe-parts.ts'
+import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
 
 const directory = temporaryDirectory()
 const path = `${directory.path}/config.yaml`

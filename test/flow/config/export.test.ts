@@ -1,7 +1,7 @@
 /** What an export covers, and what arrives when it is applied to another installation. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { ownCustomerId as customer_id } from '../../../coordinator/core/operations/built-in.ts'
-import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
+import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 
 let old: TestApi
 let fresh: TestApi

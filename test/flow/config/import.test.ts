@@ -11,10 +11,10 @@ import {
   readDiscoveriesToSend,
   saveDiscoveryReport,
 } from '../../../coordinator/store/monitors/discoveries.ts'
-import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
-import { withHeavyWork } from '../../support/heavy-work.ts'
-import { addProbe } from '../../support/records.ts'
-import { testKeys, testSettings } from '../../support/settings.ts'
+import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { withHeavyWork } from '../../support/coordinator/heavy-work.ts'
+import { testKeys, testSettings } from '../../support/coordinator/settings.ts'
+import { addProbe } from '../../support/samples/records.ts'
 
 let api: TestApi
 let probeId: string

@@ -10,11 +10,11 @@ import {
   backUp,
   restore,
   upgradeDatabase,
-} from '../../../coordinator/backup/commands.ts'
+} from '../../../coordinator/commands/backup.ts'
 import { loadCoordinatorKeys } from '../../../coordinator/keys/signing-keys.ts'
 import { asAdministrator, openDatabase } from '../../../coordinator/store/db/database.ts'
-import { everyRow } from '../../support/database.ts'
-import { temporaryDirectory } from '../../support/probe-parts.ts'
+import { everyRow } from '../../support/database/database.ts'
+import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
 
 const directory = temporaryDirectory()
 afterAll(() => directory.remove())

@@ -8,8 +8,8 @@ import type { Sql } from '../../../coordinator/store/db/connection.ts'
 import { type Database, openDatabase } from '../../../coordinator/store/db/database.ts'
 import { openReplica } from '../../../coordinator/store/db/replica.ts'
 import { openForTasks } from '../../../coordinator/store/db/task-database.ts'
-import { uuidOf } from '../../support/plans.ts'
-import { TcpPostgres } from '../../support/tcp-postgres.ts'
+import { TcpPostgres } from '../../support/database/tcp-postgres.ts'
+import { uuidOf } from '../../support/probe/plans.ts'
 
 const server = new TcpPostgres()
 let url: string

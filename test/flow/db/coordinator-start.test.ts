@@ -7,8 +7,8 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { type TestContext, test } from 'vitest'
 import { freePort } from '../../../demo/free-port.ts'
-import { freshDatabase } from '../../support/database.ts'
-import { DatabaseRelay } from '../../support/database-relay.ts'
+import { freshDatabase } from '../../support/database/database.ts'
+import { DatabaseRelay } from '../../support/database/relay.ts'
 
 /** Starts a coordinator on its own database, which disappears when this statement is first sent. */
 async function start(

@@ -5,7 +5,7 @@ import { connect } from '../../../coordinator/store/db/connection.ts'
 import { openDatabase } from '../../../coordinator/store/db/database.ts'
 import { isDuplicate, isForbidden } from '../../../coordinator/store/db/errors.ts'
 import { withRetry } from '../../../coordinator/store/db/retry.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 
 const alice = uuidv7(systemRuntime)
 const bob = uuidv7(systemRuntime)

@@ -8,7 +8,7 @@ import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import { asAdministrator, openDatabase } from '../../../coordinator/store/db/database.ts'
 import { encode } from '../../../coordinator/store/db/driver/dial/wire.ts'
 import { freePort } from '../../../demo/free-port.ts'
-import { ask, TcpPostgres } from '../../support/tcp-postgres.ts'
+import { ask, TcpPostgres } from '../../support/database/tcp-postgres.ts'
 
 const first = new TcpPostgres()
 let second: TcpPostgres

@@ -5,9 +5,9 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { silentLogger as logger } from '../../../common/log.ts'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import { asAdministrator } from '../../../coordinator/store/db/database.ts'
-import { makeCertificate } from '../../support/certificate.ts'
-import { makeChain } from '../../support/certificate-chain.ts'
-import { TcpPostgres } from '../../support/tcp-postgres.ts'
+import { TcpPostgres } from '../../support/database/tcp-postgres.ts'
+import { makeCertificate } from '../../support/servers/certificate.ts'
+import { makeChain } from '../../support/servers/certificate-chain.ts'
 
 const chain = makeChain('localhost')
 const client = makeCertificate('by_certificate')

@@ -16,10 +16,10 @@ import {
   startEmbeddedPostgres,
 } from '../../../coordinator/store/embedded/embedded.ts'
 import { isAlive, processStartTime } from '../../../coordinator/store/embedded/processes.ts'
-import { adminSession } from '../../support/database-address.ts'
+import { adminSession } from '../../support/database/address.ts'
 
 const isRoot = process.getuid?.() === 0
-const program = join(import.meta.dirname, '../../support/embedded-child.ts')
+const program = join(import.meta.dirname, '../../support/database/embedded-child.ts')
 const hasContainers = spawnSync('unshare', ['--pid', '--fork', '--mount-proc', 'true']).status === 0
 /** Created once, because creating a database takes ten times as long as copying one. */
 let madeBefore: string

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest'
 import type { Sql } from '../../../coordinator/store/db/connection.ts'
-import { freshDatabase } from '../../support/database.ts'
+import { freshDatabase } from '../../support/database/database.ts'
 
 // A synchronous throw inside `Promise.all([…])` would leave the rejection of an earlier element unhandled,
 // which ends the process.

@@ -5,8 +5,8 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { openDatabase } from '../../../coordinator/store/db/database.ts'
-import { emptyDatabase } from '../../support/database.ts'
-import { asUser } from '../../support/database-address.ts'
+import { asUser } from '../../support/database/address.ts'
+import { emptyDatabase } from '../../support/database/database.ts'
 
 let folder: string
 let own: Awaited<ReturnType<typeof emptyDatabase>>

@@ -9,7 +9,7 @@ import { systemRuntime as runtime, uuidv7 } from '../../../common/runtime.ts'
 import type { Sql } from '../../../coordinator/store/db/connection.ts'
 import { openDatabase } from '../../../coordinator/store/db/database.ts'
 import { freePort } from '../../../demo/free-port.ts'
-import { ask, TcpPostgres } from '../../support/tcp-postgres.ts'
+import { ask, TcpPostgres } from '../../support/database/tcp-postgres.ts'
 
 const program = '/usr/sbin/pgbouncer'
 

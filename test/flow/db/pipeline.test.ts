@@ -1,7 +1,7 @@
 /** Statements share a connection without waiting for each other, and each gets its own answer. */
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { connect, type Sql } from '../../../coordinator/store/db/connection.ts'
-import { emptyDatabase } from '../../support/database.ts'
+import { emptyDatabase } from '../../support/database/database.ts'
 
 let own: Awaited<ReturnType<typeof emptyDatabase>>
 beforeAll(async () => {

@@ -6,10 +6,10 @@ import type { Sql } from '../../../coordinator/store/db/connection.ts'
 import { setStatementTimeout } from '../../../coordinator/store/db/connection.ts'
 import { asAdministrator, type Database, openDatabase } from '../../../coordinator/store/db/database.ts'
 import { isConnectionError } from '../../../coordinator/store/db/errors.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { DatabaseRelay } from '../../support/database-relay.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { sessionsWaitingForLocks } from '../../support/database/locks.ts'
+import { DatabaseRelay } from '../../support/database/relay.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
-import { sessionsWaitingForLocks } from '../../support/locks.ts'
 
 const customer = uuidv7(systemRuntime)
 let primary: TestDatabase

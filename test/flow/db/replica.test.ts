@@ -15,12 +15,12 @@ import { openDatabase } from '../../../coordinator/store/db/database.ts'
 import { openReplica, type Replica } from '../../../coordinator/store/db/replica.ts'
 import { saveHeartbeat } from '../../../coordinator/store/fleet/probe-link.ts'
 import { freePort } from '../../../demo/free-port.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { adminSession } from '../../support/database-address.ts'
-import { DatabaseRelay } from '../../support/database-relay.ts'
-import { uuidOf } from '../../support/plans.ts'
-import { addProbe, addResult, type RecordedMonitor } from '../../support/records.ts'
-import { TcpPostgres } from '../../support/tcp-postgres.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { adminSession } from '../../support/database/address.ts'
+import { DatabaseRelay } from '../../support/database/relay.ts'
+import { TcpPostgres } from '../../support/database/tcp-postgres.ts'
+import { uuidOf } from '../../support/probe/plans.ts'
+import { addProbe, addResult, type RecordedMonitor } from '../../support/samples/records.ts'
 
 const primary = new TcpPostgres()
 let standby: TcpPostgres

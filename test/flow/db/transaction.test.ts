@@ -3,8 +3,8 @@ import { once } from 'node:events'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { connect, type Sql, type SqlPool } from '../../../coordinator/store/db/connection.ts'
 import { isConnectionError } from '../../../coordinator/store/db/errors.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { DatabaseRelay } from '../../support/database-relay.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { DatabaseRelay } from '../../support/database/relay.ts'
 
 let own: TestDatabase
 beforeAll(async () => {

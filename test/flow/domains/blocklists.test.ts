@@ -6,9 +6,9 @@ import { orderDomainChecks } from '../../../coordinator/flow/domains/order-check
 import { takeDomainReport } from '../../../coordinator/flow/domains/take-reports.ts'
 import type { InstallationSettings } from '../../../coordinator/settings/installation-settings.ts'
 import { takeRequests } from '../../../coordinator/store/domains/schedule.ts'
-import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
-import { checkedDomain, result } from '../../support/checked-domain.ts'
-import { testSettings } from '../../support/settings.ts'
+import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { testSettings } from '../../support/coordinator/settings.ts'
+import { checkedDomain, result } from '../../support/samples/checked-domain.ts'
 
 let api: TestApi
 beforeAll(async () => {

@@ -2,10 +2,10 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { describeAlert } from '../../../coordinator/core/notifications/message.ts'
-import { dropEarlierAlerts } from '../../support/alert-time.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { checkedDomain, result } from '../../support/checked-domain.ts'
-import { sendDue } from '../../support/phone-links.ts'
+import { sendDue } from '../../support/alerting/phone-links.ts'
+import { dropEarlierAlerts } from '../../support/alerting/time.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { checkedDomain, result } from '../../support/samples/checked-domain.ts'
 
 let api: TestApi
 beforeAll(async () => {

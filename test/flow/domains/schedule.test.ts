@@ -1,9 +1,9 @@
 /** Which probes are asked to check a domain, when, and for what. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { expediteChecksForIncidents } from '../../../coordinator/store/domains/schedule.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { checkedDomain, result } from '../../support/checked-domain.ts'
-import { addIncident } from '../../support/records.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { checkedDomain, result } from '../../support/samples/checked-domain.ts'
+import { addIncident } from '../../support/samples/records.ts'
 
 let api: TestApi
 beforeAll(async () => {

@@ -1,10 +1,10 @@
 /** From the probes' reports to warnings, the domain's page and its metrics. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { takeDomainReport } from '../../../coordinator/flow/domains/take-reports.ts'
-import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
-import { checkedDomain, mx, result } from '../../support/checked-domain.ts'
-import { addIncident, addProbe } from '../../support/records.ts'
-import { newId } from '../../support/watched-monitor.ts'
+import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { checkedDomain, mx, result } from '../../support/samples/checked-domain.ts'
+import { addIncident, addProbe } from '../../support/samples/records.ts'
+import { newId } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
 beforeAll(async () => {

@@ -7,8 +7,8 @@ import {
   findEnrolment,
   saveCertificate,
 } from '../../../coordinator/store/fleet/probe-link.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { addAssignment, addProbe } from '../../support/records.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { addAssignment, addProbe } from '../../support/samples/records.ts'
 
 let api: TestApi
 beforeAll(async () => {

@@ -9,8 +9,8 @@ import {
   ownCustomerId as customer_id,
 } from '../../../coordinator/core/operations/built-in.ts'
 import { setUpFirstStart } from '../../../coordinator/manage/access/first-start.ts'
-import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
-import { testKeys, testSettings } from '../../support/settings.ts'
+import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { testKeys, testSettings } from '../../support/coordinator/settings.ts'
 
 let api: TestApi
 let probe: BuiltInProbe

@@ -4,8 +4,8 @@ import { hourMs } from '../../../common/durations.ts'
 import { slotStartMs } from '../../../common/timetable.ts'
 import { assignNext } from '../../../coordinator/flow/fleet/assign.ts'
 import { followClock } from '../../../coordinator/flow/fleet/clock-step.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let own: TestDatabase
 beforeAll(async () => {

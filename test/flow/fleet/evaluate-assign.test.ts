@@ -9,9 +9,9 @@ import type { Abilities } from '../../../common/wire/results.ts'
 import { assignNext, reviewAssignments } from '../../../coordinator/flow/fleet/assign.ts'
 import { takeHealthReport } from '../../../coordinator/flow/fleet/health-report.ts'
 import { deleteMonitor } from '../../../coordinator/store/monitors/monitors.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { recordingLogger } from '../../support/probe-parts.ts'
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { recordingLogger } from '../../support/probe/probe-parts.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 type Held = {
   id: string

@@ -9,11 +9,11 @@ import { showProbe } from '../../../coordinator/api/views.ts'
 import { reviewFleet } from '../../../coordinator/flow/fleet/fleet.ts'
 import { findProbe } from '../../../coordinator/store/fleet/probes.ts'
 import { insertMaintenanceWindow } from '../../../coordinator/store/monitors/maintenance.ts'
-import { passAlertTime } from '../../support/alert-time.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { reviewAlerts, sendNextNotification } from '../../support/sending.ts'
-import { sendingThrough } from '../../support/settings.ts'
-import { type KnownProbe, newId, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { passAlertTime } from '../../support/alerting/time.ts'
+import { sendingThrough } from '../../support/coordinator/settings.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { reviewAlerts, sendNextNotification } from '../../support/notifications/sending.ts'
+import { type KnownProbe, newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let own: TestDatabase
 beforeEach(async () => {

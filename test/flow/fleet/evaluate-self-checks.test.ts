@@ -7,10 +7,10 @@ import { recordHealthEvidence } from '../../../coordinator/store/fleet/ingest.ts
 import { lockMonitor } from '../../../coordinator/store/incidents/evaluation.ts'
 import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
 import { findMonitors } from '../../../coordinator/store/monitors/monitor-rows.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { type SelfCheckCase, selfCheckCases } from '../../support/self-check-cases.ts'
-import { startUptimeOf } from '../../support/uptime.ts'
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { type SelfCheckCase, selfCheckCases } from '../../support/evaluation/self-check-cases.ts'
+import { startUptimeOf } from '../../support/evaluation/uptime.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let own: TestDatabase
 beforeAll(async () => {

@@ -4,12 +4,12 @@ import { minuteMs } from '../../../common/durations.ts'
 import { findFaults } from '../../../coordinator/core/readiness/faults.ts'
 import { reportFaults } from '../../../coordinator/flow/fleet/faults.ts'
 import type { SetupFacts } from '../../../coordinator/flow/monitors/installation.ts'
-import { testSetup } from '../../support/api.ts'
-import { type ClockedDatabase, clockedDatabase } from '../../support/database-clock.ts'
-import { bareFacts, readyFacts } from '../../support/readiness-samples.ts'
-import { addProbe } from '../../support/records.ts'
-import { testSettings } from '../../support/settings.ts'
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { testSetup } from '../../support/coordinator/api.ts'
+import { testSettings } from '../../support/coordinator/settings.ts'
+import { type ClockedDatabase, clockedDatabase } from '../../support/database/clock.ts'
+import { bareFacts, readyFacts } from '../../support/samples/readiness-samples.ts'
+import { addProbe } from '../../support/samples/records.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let own: ClockedDatabase
 let nowMs = Date.UTC(2026, 10, 23)

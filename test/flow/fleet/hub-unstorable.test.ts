@@ -20,18 +20,18 @@ import { createMetrics } from '../../../coordinator/process/metrics.ts'
 import { findProbe } from '../../../coordinator/store/fleet/probe-link.ts'
 import { insertJob } from '../../../coordinator/store/incidents/evaluation.ts'
 import { createChecker } from '../../../probe/checks/checker.ts'
-import { secretKeysOf } from '../../support/api.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { testPlan } from '../../support/plans.ts'
+import { secretKeysOf } from '../../support/coordinator/api.ts'
+import { testSettings } from '../../support/coordinator/settings.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { testPlan } from '../../support/probe/plans.ts'
 import {
   healthy,
   noPassword,
   recordingLogger,
   routeTestOf,
   temporaryDirectory,
-} from '../../support/probe-parts.ts'
-import { testSettings } from '../../support/settings.ts'
-import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
+} from '../../support/probe/probe-parts.ts'
+import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 const key = createKeyPair()
 const { logger, lines } = recordingLogger()

@@ -15,11 +15,11 @@ import { saveEnrolment } from '../../../coordinator/store/fleet/probe-link.ts'
 import { findProbe, insertProbe } from '../../../coordinator/store/fleet/probes.ts'
 import { adoptIdentity, type Identity } from '../../../probe/link/identity.ts'
 import { greet, type SessionState, step } from '../../../probe/link/session.ts'
-import { secretKeysOf } from '../../support/api.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { healthy, recordingLogger, temporaryDirectory } from '../../support/probe-parts.ts'
-import { testSettings } from '../../support/settings.ts'
-import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { secretKeysOf } from '../../support/coordinator/api.ts'
+import { testSettings } from '../../support/coordinator/settings.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { healthy, recordingLogger, temporaryDirectory } from '../../support/probe/probe-parts.ts'
+import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let own: TestDatabase
 let keys: CoordinatorKeys

@@ -3,10 +3,10 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { assignNext } from '../../../coordinator/flow/fleet/assign.ts'
 import { loadFailures } from '../../../coordinator/store/fleet/fleet.ts'
 import { readUnanswered } from '../../../coordinator/store/incidents/unanswered.ts'
-import { type Json, startTestApi, type TestApi, testSetup } from '../../support/api.ts'
-import { dnsServer } from '../../support/dns-server.ts'
-import { healthy } from '../../support/probe-parts.ts'
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { type Json, startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
+import { healthy } from '../../support/probe/probe-parts.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
+import { dnsServer } from '../../support/servers/dns-server.ts'
 
 let api: TestApi
 let dns: Awaited<ReturnType<typeof dnsServer>>

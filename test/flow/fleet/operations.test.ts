@@ -9,11 +9,11 @@ import { createMetrics } from '../../../coordinator/process/metrics.ts'
 import { outageInOneLine } from '../../../coordinator/process/outage-log.ts'
 import { connect } from '../../../coordinator/store/db/connection.ts'
 import { deleteMonitor } from '../../../coordinator/store/monitors/monitors.ts'
-import { freshDatabase } from '../../support/database.ts'
-import { adminSession } from '../../support/database-address.ts'
+import { sendDue } from '../../support/alerting/phone-links.ts'
+import { adminSession } from '../../support/database/address.ts'
+import { freshDatabase } from '../../support/database/database.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
-import { sendDue } from '../../support/phone-links.ts'
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 test('each scrape counts the current monitors', async () => {
   const own = await freshDatabase()

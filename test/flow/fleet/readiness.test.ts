@@ -9,10 +9,16 @@ import { item } from '../../../coordinator/core/readiness/item.ts'
 import { readReadiness } from '../../../coordinator/flow/fleet/readiness.ts'
 import { createMetrics } from '../../../coordinator/process/metrics.ts'
 import { insertSelfChecks } from '../../../coordinator/store/fleet/ingest.ts'
-import { type Json, secretKeysOf, startTestApi, type TestApi, testSetup } from '../../support/api.ts'
-import { addAssignment, addProbe } from '../../support/records.ts'
-import { testSettings } from '../../support/settings.ts'
-import { startUptimeOf } from '../../support/uptime.ts'
+import {
+  type Json,
+  secretKeysOf,
+  startTestApi,
+  type TestApi,
+  testSetup,
+} from '../../support/coordinator/api.ts'
+import { testSettings } from '../../support/coordinator/settings.ts'
+import { startUptimeOf } from '../../support/evaluation/uptime.ts'
+import { addAssignment, addProbe } from '../../support/samples/records.ts'
 
 const operatorPhone = '+61400000999'
 let api: TestApi

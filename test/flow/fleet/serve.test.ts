@@ -14,14 +14,14 @@ import {
 import { connect } from '../../../coordinator/store/db/connection.ts'
 import { startProbe } from '../../../probe/app.ts'
 import { readProbeConfig } from '../../../probe/config.ts'
-import type { Json } from '../../support/api.ts'
-import { makeCertificate } from '../../support/certificate.ts'
-import { adminSession } from '../../support/database-address.ts'
-import { whyNoDovecot } from '../../support/dovecot.ts'
-import { mailProvider } from '../../support/mail-provider.ts'
-import { pop3Server } from '../../support/pop3-server.ts'
-import { providerWords } from '../../support/provider-words.ts'
-import { type Served, startServe } from '../../support/served.ts'
+import { providerWords } from '../../support/browser/provider-words.ts'
+import type { Json } from '../../support/coordinator/api.ts'
+import { type Served, startServe } from '../../support/coordinator/served.ts'
+import { adminSession } from '../../support/database/address.ts'
+import { makeCertificate } from '../../support/servers/certificate.ts'
+import { whyNoDovecot } from '../../support/servers/dovecot.ts'
+import { mailProvider } from '../../support/servers/mail-provider.ts'
+import { pop3Server } from '../../support/servers/pop3-server.ts'
 
 const certificate = makeCertificate('localhost')
 const folder = mkdtempSync(join(tmpdir(), 'mailscout-serve-'))

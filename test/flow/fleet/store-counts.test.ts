@@ -9,8 +9,8 @@ import {
   saveMonitoringOutage,
 } from '../../../coordinator/store/fleet/fleet.ts'
 import { closeIncident, confirmIncident } from '../../../coordinator/store/incidents/incident-log.ts'
-import { cause, storedMonitor } from '../../support/stored-monitor.ts'
-import { newId } from '../../support/watched-monitor.ts'
+import { cause, storedMonitor } from '../../support/samples/stored-monitor.ts'
+import { newId } from '../../support/samples/watched-monitor.ts'
 
 const stage = storedMonitor()
 const { open, close, customerId, holding } = stage

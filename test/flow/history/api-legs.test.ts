@@ -5,9 +5,9 @@ import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
 import type { TestResult } from '../../../common/wire/results.ts'
 import { insertLateReturns } from '../../../coordinator/store/fleet/ingest.ts'
 import { insertResults } from '../../../coordinator/store/history/insert-results.ts'
-import { type Ask, startTestApi, type TestApi } from '../../support/api.ts'
-import { addProbe } from '../../support/records.ts'
-import { uptimeOf } from '../../support/uptime.ts'
+import { type Ask, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { uptimeOf } from '../../support/evaluation/uptime.ts'
+import { addProbe } from '../../support/samples/records.ts'
 
 let api: TestApi
 let ask: Ask

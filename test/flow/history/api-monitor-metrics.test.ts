@@ -1,8 +1,8 @@
 /** The monitor metrics that a customer's own Prometheus scrapes. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { dayMs } from '../../../common/durations.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
 let monitor: WatchedMonitor

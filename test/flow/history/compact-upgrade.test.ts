@@ -14,10 +14,10 @@ import { dropOldestWeek } from '../../../coordinator/store/history/result-weeks.
 import { listResults } from '../../../coordinator/store/history/results.ts'
 import { rollUpHour } from '../../../coordinator/store/history/rollups.ts'
 import { passedTest } from '../../bench/passed-test.ts'
-import { emptyDatabase, freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { sessionsWaitingForLocks } from '../../support/locks.ts'
-import { uuidOf } from '../../support/plans.ts'
-import { temporaryDirectory } from '../../support/probe-parts.ts'
+import { emptyDatabase, freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { sessionsWaitingForLocks } from '../../support/database/locks.ts'
+import { uuidOf } from '../../support/probe/plans.ts'
+import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
 
 const id = uuidOf(1)
 const probe = { id, region: 'eu' }

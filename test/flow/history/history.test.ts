@@ -17,10 +17,10 @@ import { migrationsFolder } from '../../../coordinator/store/db/migrate.ts'
 import { readCoverage } from '../../../coordinator/store/history/coverage.ts'
 import { readHistograms, samplesOf } from '../../../coordinator/store/history/histograms.ts'
 import { defaultRetentionDays } from '../../../coordinator/store/history/result-weeks.ts'
-import { emptyDatabase, freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { uuidOf } from '../../support/plans.ts'
-import { temporaryDirectory } from '../../support/probe-parts.ts'
-import { addResult } from '../../support/records.ts'
+import { emptyDatabase, freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { uuidOf } from '../../support/probe/plans.ts'
+import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
+import { addResult } from '../../support/samples/records.ts'
 
 const id = uuidOf(1)
 const daysAgo = (days: number) => (Math.floor(Date.now() / dayMs) - days) * dayMs

@@ -3,9 +3,9 @@ import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { dayMs, hourMs, isoTime, minuteMs } from '../../../common/durations.ts'
 import type { Outcome } from '../../../common/wire/results.ts'
 import { rollUpNext } from '../../../coordinator/flow/history/history.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { addResult } from '../../support/records.ts'
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { addResult } from '../../support/samples/records.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 /** Minute 0 of the scenario: ten minutes before the start of yesterday. */
 const originMs = (Math.floor(Date.now() / dayMs) - 1) * dayMs - 10 * minuteMs

@@ -3,9 +3,9 @@ import { dayMs, hourMs, isoTime } from '../../../common/durations.ts'
 import { startOfWeek } from '../../../coordinator/core/history/history.ts'
 import { rollUpNext } from '../../../coordinator/flow/history/history.ts'
 import { rollUpDay } from '../../../coordinator/store/history/rollups.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { addResult } from '../../support/records.ts'
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { addResult } from '../../support/samples/records.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
 beforeAll(async () => {

@@ -3,8 +3,10 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
 import { insertSelfChecks, recordHealthEvidence } from '../../../coordinator/store/fleet/ingest.ts'
-import { type Ask, startTestApi, type TestApi } from '../../support/api.ts'
-import { sessionsWaitingForLocks } from '../../support/locks.ts'
+import { type Ask, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { sessionsWaitingForLocks } from '../../support/database/locks.ts'
+import { startUptimeOf } from '../../support/evaluation/uptime.ts'
+import { reviewAlerts } from '../../support/notifications/sending.ts'
 import {
   addAssignment,
   addIncident,
@@ -12,10 +14,8 @@ import {
   addResult,
   type RecordedMonitor,
   unpackResults,
-} from '../../support/records.ts'
-import { reviewAlerts } from '../../support/sending.ts'
-import { startUptimeOf } from '../../support/uptime.ts'
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+} from '../../support/samples/records.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
 let ask: Ask

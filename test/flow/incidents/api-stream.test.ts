@@ -1,8 +1,8 @@
 /** The event stream over a real connection: it reports changes, and only to clients that may see them. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { announce } from '../../../coordinator/store/db/announce.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { addAssignment, addFinding, addIncident, addProbe, addResult } from '../../support/records.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { addAssignment, addFinding, addIncident, addProbe, addResult } from '../../support/samples/records.ts'
 
 let api: TestApi
 let base: string

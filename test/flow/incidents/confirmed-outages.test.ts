@@ -3,9 +3,9 @@ import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { ResultBatch } from '../../../common/wire/documents.ts'
 import type { Reach } from '../../../common/wire/results.ts'
 import type { MonitorSettings } from '../../../coordinator/contract/monitors/monitor-settings.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { testSettings } from '../../support/settings.ts'
-import { type ResultSpec, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { testSettings } from '../../support/coordinator/settings.ts'
+import { type ResultSpec, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
 beforeEach(async () => {

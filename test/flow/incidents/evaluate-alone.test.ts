@@ -3,9 +3,9 @@
  */
 
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { testSettings } from '../../support/settings.ts'
-import { type ResultSpec, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { testSettings } from '../../support/coordinator/settings.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { type ResultSpec, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let own: TestDatabase
 beforeEach(async () => {

@@ -1,8 +1,8 @@
 /** Probes report hundreds of results after the coordinator was offline. All of them are evaluated. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { resultsPerBatchMax } from '../../../common/limits.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let own: TestDatabase
 beforeAll(async () => {

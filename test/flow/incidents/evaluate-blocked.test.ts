@@ -4,8 +4,8 @@
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { readBacklog } from '../../../coordinator/store/fleet/backlog.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { type ResultSpec, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { type ResultSpec, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
 let monitor: WatchedMonitor

@@ -4,8 +4,8 @@ import type { TestFact } from '../../../coordinator/core/evaluation/verdict.ts'
 import { listStampedTests } from '../../../coordinator/store/history/legs.ts'
 import { lockMonitor } from '../../../coordinator/store/incidents/evaluation.ts'
 import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let own: TestDatabase
 beforeAll(async () => {

@@ -2,9 +2,9 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { evaluateNext } from '../../../coordinator/flow/incidents/evaluate.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { sessionsWaitingForLocks } from '../../support/locks.ts'
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { sessionsWaitingForLocks } from '../../support/database/locks.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let own: TestDatabase
 beforeAll(async () => {

@@ -3,8 +3,8 @@
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import type { LateReturn } from '../../../common/wire/results.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { type ResultSpec, type Row, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { type ResultSpec, type Row, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let own: TestDatabase
 let monitor: WatchedMonitor

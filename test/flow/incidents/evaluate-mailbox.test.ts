@@ -9,8 +9,13 @@ import type { ResultDetail } from '../../../common/wire/results.ts'
 import { lockMonitor } from '../../../coordinator/store/incidents/evaluation.ts'
 import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
 import { findMonitors } from '../../../coordinator/store/monitors/monitor-rows.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { type KnownProbe, newId, type ResultSpec, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import {
+  type KnownProbe,
+  newId,
+  type ResultSpec,
+  WatchedMonitor,
+} from '../../support/samples/watched-monitor.ts'
 
 let own: TestDatabase
 beforeAll(async () => {

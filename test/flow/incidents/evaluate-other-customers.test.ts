@@ -6,11 +6,11 @@ import { createGateways } from '../../../coordinator/channels/sms/gateways/confi
 import type { MonitorSettings } from '../../../coordinator/contract/monitors/monitor-settings.ts'
 import { reviewFleet } from '../../../coordinator/flow/fleet/fleet.ts'
 import { alertOfRejectedProbes } from '../../../coordinator/flow/fleet/rejected-probes.ts'
-import { dropEarlierAlerts } from '../../support/alert-time.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { sendNextNotification } from '../../support/sending.ts'
-import { sendingThrough } from '../../support/settings.ts'
-import { type ResultSpec, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { dropEarlierAlerts } from '../../support/alerting/time.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { sendingThrough } from '../../support/coordinator/settings.ts'
+import { sendNextNotification } from '../../support/notifications/sending.ts'
+import { type ResultSpec, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
 beforeEach(async () => {

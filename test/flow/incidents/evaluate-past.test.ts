@@ -5,9 +5,9 @@
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { TestResult } from '../../../common/wire/results.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { sendDue } from '../../support/phone-links.ts'
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { sendDue } from '../../support/alerting/phone-links.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let own: TestDatabase
 beforeAll(async () => {

@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Outcome, ResultDetail, TestResult } from '../../../common/wire/results.ts'
 import { failureStages } from '../../../coordinator/core/incidents/diagnosis.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { type ResultSpec, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { type ResultSpec, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
 beforeAll(async () => {

@@ -3,8 +3,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { saveHeartbeat, touchSessions } from '../../../coordinator/store/fleet/probe-link.ts'
 import { claimDueMonitor } from '../../../coordinator/store/incidents/evaluation.ts'
 import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let own: TestDatabase
 let monitor: WatchedMonitor

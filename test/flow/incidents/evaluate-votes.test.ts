@@ -3,8 +3,8 @@ import { pino } from 'pino'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { evaluateNext } from '../../../coordinator/flow/incidents/evaluate.ts'
 import { markForEvaluation } from '../../../coordinator/store/fleet/ingest.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let own: TestDatabase
 beforeAll(async () => {

@@ -8,14 +8,14 @@ import type {
   LocationEvidence,
   MonitorState,
 } from '../../../coordinator/core/evaluation/evidence.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import {
   type EvidenceGround,
   postgresEvidence,
   type Region,
   simulatedEvidence,
   standby,
-} from '../../support/evidence-grounds.ts'
+} from '../../support/evaluation/evidence-grounds.ts'
 
 let own: TestDatabase
 beforeAll(async () => {

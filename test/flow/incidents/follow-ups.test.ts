@@ -3,8 +3,8 @@ import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { MonitorSettings } from '../../../coordinator/contract/monitors/monitor-settings.ts'
 import { takeDomainReport } from '../../../coordinator/flow/domains/take-reports.ts'
 import { readJobsToSend } from '../../../coordinator/store/fleet/probe-link.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { newId, type ResultSpec, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { newId, type ResultSpec, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
 beforeEach(async () => {

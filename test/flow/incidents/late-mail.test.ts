@@ -1,8 +1,8 @@
 /** What people read when Quick alerts on mail that turns out to be late, not lost. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { reviewAlerts } from '../../support/sending.ts'
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { reviewAlerts } from '../../support/notifications/sending.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
 beforeAll(async () => {

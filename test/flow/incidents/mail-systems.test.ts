@@ -8,10 +8,10 @@ import { endIncidentByHand } from '../../../coordinator/flow/incidents/incident.
 import { reviewAfterEdit } from '../../../coordinator/store/alerting/reviews.ts'
 import { insertMailSystem } from '../../../coordinator/store/monitors/mail-systems.ts'
 import { insertMaintenanceWindow } from '../../../coordinator/store/monitors/maintenance.ts'
-import { dropEarlierAlerts } from '../../support/alert-time.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { sendDue } from '../../support/phone-links.ts'
-import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { sendDue } from '../../support/alerting/phone-links.ts'
+import { dropEarlierAlerts } from '../../support/alerting/time.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let own: TestDatabase
 beforeAll(async () => {

@@ -1,7 +1,7 @@
 /** The server that an incident is grouped by. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { checkedDomain, mx, result } from '../../support/checked-domain.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { checkedDomain, mx, result } from '../../support/samples/checked-domain.ts'
 
 let api: TestApi
 beforeAll(async () => {

@@ -10,8 +10,8 @@ import {
   saveEvaluation,
 } from '../../../coordinator/store/incidents/evaluation.ts'
 import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
-import { alive, other, storedMonitor } from '../../support/stored-monitor.ts'
-import { newId } from '../../support/watched-monitor.ts'
+import { alive, other, storedMonitor } from '../../support/samples/stored-monitor.ts'
+import { newId } from '../../support/samples/watched-monitor.ts'
 
 const stage = storedMonitor()
 const { open, customerId, holding } = stage

@@ -18,8 +18,8 @@ import {
   listUnevaluated,
   readOperatorNotification,
 } from '../../../coordinator/store/incidents/unconfirmed.ts'
-import { cause, storedMonitor } from '../../support/stored-monitor.ts'
-import { newId } from '../../support/watched-monitor.ts'
+import { cause, storedMonitor } from '../../support/samples/stored-monitor.ts'
+import { newId } from '../../support/samples/watched-monitor.ts'
 
 const stage = storedMonitor()
 const { open, close, addNotification, customerId } = stage

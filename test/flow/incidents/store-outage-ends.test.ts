@@ -4,8 +4,8 @@ import { describe, expect, test } from 'vitest'
 import { recordOutageEnd } from '../../../coordinator/store/history/outages.ts'
 import { readTestEvidence } from '../../../coordinator/store/history/results.ts'
 import { insertIncident } from '../../../coordinator/store/incidents/incident-log.ts'
-import { cause, storedMonitor } from '../../support/stored-monitor.ts'
-import { newId } from '../../support/watched-monitor.ts'
+import { cause, storedMonitor } from '../../support/samples/stored-monitor.ts'
+import { newId } from '../../support/samples/watched-monitor.ts'
 
 const stage = storedMonitor()
 const { open, customerId } = stage

@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { dayMs } from '../../../common/durations.ts'
 import type { LimitExcess, ResultDetail } from '../../../common/wire/results.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
 beforeAll(async () => {

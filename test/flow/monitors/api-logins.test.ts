@@ -11,8 +11,8 @@ import {
   secretKeysOf,
   startTestApi,
   type TestApi,
-} from '../../support/api.ts'
-import { everyRow } from '../../support/database.ts'
+} from '../../support/coordinator/api.ts'
+import { everyRow } from '../../support/database/database.ts'
 
 const password = '  Tr0ub4dor "&" 3 '
 const auth = { user: 'scout', password }

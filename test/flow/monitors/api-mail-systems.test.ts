@@ -1,6 +1,6 @@
 /** The monitors of one mail system are created, shown and named together. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
+import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 
 let api: TestApi
 beforeAll(async () => {

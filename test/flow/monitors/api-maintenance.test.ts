@@ -2,10 +2,10 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { dayMs, hourMs, isoTime } from '../../../common/durations.ts'
 import { insertIncident } from '../../../coordinator/store/incidents/incident-log.ts'
-import { type Ask, type Json, startTestApi, type TestApi } from '../../support/api.ts'
-import { addCoverage } from '../../support/coverage.ts'
-import { addIncident, addProbe } from '../../support/records.ts'
-import { newId } from '../../support/watched-monitor.ts'
+import { type Ask, type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { addCoverage } from '../../support/samples/coverage.ts'
+import { addIncident, addProbe } from '../../support/samples/records.ts'
+import { newId } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
 let ask: Ask

@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { hourMs, isoTime } from '../../../common/durations.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
-import { type Ask, type Json, startTestApi, type TestApi } from '../../support/api.ts'
-import { addIncident, addProbe } from '../../support/records.ts'
+import { type Ask, type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { addIncident, addProbe } from '../../support/samples/records.ts'
 
 let api: TestApi
 let acme: { id: string; ask: Ask }

@@ -2,9 +2,9 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { filterIdsMax } from '../../../coordinator/core/monitors/search-words.ts'
-import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
-import { addNewMonitors } from '../../support/large-installation.ts'
-import { Scene } from '../../support/seeded-scene.ts'
+import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { addNewMonitors } from '../../support/samples/large-installation.ts'
+import { Scene } from '../../support/samples/seeded-scene.ts'
 
 let api: TestApi
 let acme: Awaited<ReturnType<Scene['addCustomer']>>

@@ -6,8 +6,8 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { downloadPath, scriptPath, shProgramPath } from '../../../coordinator/api/monitors/responder-files.ts'
 import { readAccounts } from '../../../responder/agent/accounts.ts'
-import { startTestApi, type TestApi, testSetup } from '../../support/api.ts'
-import { addProbe } from '../../support/records.ts'
+import { startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
+import { addProbe } from '../../support/samples/records.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'mailscout-downloads-'))
 const responderPath = join(folder, 'mailscout-responder.cjs')

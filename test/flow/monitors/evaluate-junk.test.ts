@@ -7,9 +7,9 @@ import { noteJunkReturns } from '../../../coordinator/flow/monitors/junk-returns
 import { tidyUp } from '../../../coordinator/store/db/housekeeping.ts'
 import { readBacklog } from '../../../coordinator/store/fleet/backlog.ts'
 import { leaveTarget } from '../../../coordinator/store/monitors/targets.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { recordingLogger } from '../../support/probe-parts.ts'
-import { type ResultSpec, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { recordingLogger } from '../../support/probe/probe-parts.ts'
+import { type ResultSpec, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
 let monitor: WatchedMonitor

@@ -10,9 +10,9 @@ import { readJobsToSend } from '../../../coordinator/store/fleet/probe-link.ts'
 import { insertJob } from '../../../coordinator/store/incidents/evaluation.ts'
 import { deleteMonitor } from '../../../coordinator/store/monitors/monitors.ts'
 import { leaveTarget } from '../../../coordinator/store/monitors/targets.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { healthy, recordingLogger } from '../../support/probe-parts.ts'
-import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { healthy, recordingLogger } from '../../support/probe/probe-parts.ts'
+import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
 let monitor: WatchedMonitor

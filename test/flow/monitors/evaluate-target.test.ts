@@ -8,10 +8,10 @@ import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
 import { assignNext } from '../../../coordinator/flow/fleet/assign.ts'
 import { openSession, readJobsToSend, saveEnrolment } from '../../../coordinator/store/fleet/probe-link.ts'
 import { forgetProbeKey } from '../../../coordinator/store/fleet/probes.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { unpackResults } from '../../support/records.ts'
-import { reviewAlerts } from '../../support/sending.ts'
-import { type ResultSpec, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { reviewAlerts } from '../../support/notifications/sending.ts'
+import { unpackResults } from '../../support/samples/records.ts'
+import { type ResultSpec, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
 let monitor: WatchedMonitor

@@ -12,11 +12,11 @@ import {
   insertMaintenanceWindow,
   replaceMaintenanceWindow,
 } from '../../../coordinator/store/monitors/maintenance.ts'
-import { dropEarlierAlerts } from '../../support/alert-time.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { sessionsWaitingForLocks } from '../../support/locks.ts'
-import { reviewAlerts } from '../../support/sending.ts'
-import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { dropEarlierAlerts } from '../../support/alerting/time.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { sessionsWaitingForLocks } from '../../support/database/locks.ts'
+import { reviewAlerts } from '../../support/notifications/sending.ts'
+import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let own: TestDatabase
 beforeAll(async () => {

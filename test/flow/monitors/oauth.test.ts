@@ -9,13 +9,18 @@ import { secretsForProbe } from '../../../coordinator/store/monitors/secrets.ts'
 import { freePort } from '../../../demo/free-port.ts'
 import { startProbe } from '../../../probe/app.ts'
 import { readProbeConfig } from '../../../probe/config.ts'
-import type { Json } from '../../support/api.ts'
-import { makeCertificate } from '../../support/certificate.ts'
-import { everyRow, freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { DatabaseRelay } from '../../support/database-relay.ts'
-import { createDovecot, type Dovecot, whyNoDovecot, withTokensAndJunk } from '../../support/dovecot.ts'
-import { recordingLogger, temporaryDirectory } from '../../support/probe-parts.ts'
-import { type TokenEndpoint, tokenEndpoint } from '../../support/token-endpoint.ts'
+import type { Json } from '../../support/coordinator/api.ts'
+import { everyRow, freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { DatabaseRelay } from '../../support/database/relay.ts'
+import { recordingLogger, temporaryDirectory } from '../../support/probe/probe-parts.ts'
+import { makeCertificate } from '../../support/servers/certificate.ts'
+import {
+  createDovecot,
+  type Dovecot,
+  whyNoDovecot,
+  withTokensAndJunk,
+} from '../../support/servers/dovecot.ts'
+import { type TokenEndpoint, tokenEndpoint } from '../../support/servers/token-endpoint.ts'
 
 const certificate = makeCertificate('localhost')
 const user = 'scout@acme.example'

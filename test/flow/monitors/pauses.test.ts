@@ -6,11 +6,11 @@ import { assignNext } from '../../../coordinator/flow/fleet/assign.ts'
 import { resumeNext } from '../../../coordinator/flow/monitors/pause.ts'
 import { deleteCustomer, lockCustomer } from '../../../coordinator/store/access/customers.ts'
 import { readJobsToSend } from '../../../coordinator/store/fleet/probe-link.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { copyMonitor } from '../../support/copy-monitor.ts'
-import { addCoverage } from '../../support/coverage.ts'
-import { sessionsWaitingForLocks } from '../../support/locks.ts'
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { sessionsWaitingForLocks } from '../../support/database/locks.ts'
+import { copyMonitor } from '../../support/samples/copy-monitor.ts'
+import { addCoverage } from '../../support/samples/coverage.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
 let monitor: WatchedMonitor

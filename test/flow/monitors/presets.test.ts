@@ -1,7 +1,7 @@
 /** Quick and Classic through the API. */
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
-import { addAssignment, addProbe } from '../../support/records.ts'
+import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { addAssignment, addProbe } from '../../support/samples/records.ts'
 
 let api: TestApi
 let acme: Awaited<ReturnType<TestApi['customer']>>

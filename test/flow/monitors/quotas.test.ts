@@ -1,8 +1,8 @@
 /** Messages per day, and the warnings about provider limits and legacy TLS, through the API. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { type Json, startTestApi, type TestApi, testSetup } from '../../support/api.ts'
-import { dnsServer } from '../../support/dns-server.ts'
-import { addAssignment, addProbe } from '../../support/records.ts'
+import { type Json, startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
+import { addAssignment, addProbe } from '../../support/samples/records.ts'
+import { dnsServer } from '../../support/servers/dns-server.ts'
 
 let api: TestApi
 let dns: Awaited<ReturnType<typeof dnsServer>>

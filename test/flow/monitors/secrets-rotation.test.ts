@@ -3,9 +3,9 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { rotateSecrets } from '../../../coordinator/flow/monitors/secrets.ts'
 import type { Database } from '../../../coordinator/store/db/database.ts'
 import { type EncryptedSecret, insertSecret } from '../../../coordinator/store/monitors/secrets.ts'
-import { secretKeysOf } from '../../support/api.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { secretKeysOf } from '../../support/coordinator/api.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 const [before, both, after] = [secretKeysOf('old')(), secretKeysOf('new', 'old')(), secretKeysOf('new')()]
 const count = 250

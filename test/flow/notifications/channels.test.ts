@@ -5,13 +5,17 @@
 import { Webhook } from 'standardwebhooks'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { startDispatcher } from '../../../coordinator/flow/notifications/dispatcher.ts'
-import { dropEarlierAlerts } from '../../support/alert-time.ts'
-import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
-import { type ChatProviders, loopbackAllowed, startChatProviders } from '../../support/chat-providers.ts'
-import { providerWords } from '../../support/provider-words.ts'
-import { reviewAlerts } from '../../support/sending.ts'
-import { testKeys, testSettings } from '../../support/settings.ts'
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { dropEarlierAlerts } from '../../support/alerting/time.ts'
+import { providerWords } from '../../support/browser/provider-words.ts'
+import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { testKeys, testSettings } from '../../support/coordinator/settings.ts'
+import {
+  type ChatProviders,
+  loopbackAllowed,
+  startChatProviders,
+} from '../../support/notifications/chat-providers.ts'
+import { reviewAlerts } from '../../support/notifications/sending.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 const settings = testSettings({ network: loopbackAllowed })
 let api: TestApi

@@ -3,14 +3,20 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { rotateSecrets } from '../../../coordinator/flow/monitors/secrets.ts'
 import { disableDestination } from '../../../coordinator/store/notifications/destinations.ts'
-import { type Ask, type Json, secretKeysOf, startTestApi, type TestApi } from '../../support/api.ts'
+import {
+  type Ask,
+  type Json,
+  secretKeysOf,
+  startTestApi,
+  type TestApi,
+} from '../../support/coordinator/api.ts'
+import { testKeys, testSettings } from '../../support/coordinator/settings.ts'
 import {
   botToken,
   type ChatProviders,
   loopbackAllowed,
   startChatProviders,
-} from '../../support/chat-providers.ts'
-import { testKeys, testSettings } from '../../support/settings.ts'
+} from '../../support/notifications/chat-providers.ts'
 
 const settings = testSettings({
   network: loopbackAllowed,

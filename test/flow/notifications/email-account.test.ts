@@ -9,7 +9,7 @@ import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import type { SmtpAccount } from '../../../coordinator/channels/email/account.ts'
 import { directNetwork } from '../../../coordinator/channels/http/network.ts'
 import { sendTo, standaloneMessage } from '../../../coordinator/channels/kinds.ts'
-import { makeCertificate } from '../../support/certificate.ts'
+import { makeCertificate } from '../../support/servers/certificate.ts'
 
 const certificate = makeCertificate()
 const password = 'correct horse'

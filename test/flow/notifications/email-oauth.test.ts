@@ -3,10 +3,10 @@ import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { sendMail } from '../../../coordinator/channels/email/channel.ts'
 import { readCoordinatorConfig } from '../../../coordinator/config.ts'
-import { startTestApi } from '../../support/api.ts'
-import { testSettings } from '../../support/settings.ts'
-import { submissionServer } from '../../support/submission-server.ts'
-import { tokenEndpoint } from '../../support/token-endpoint.ts'
+import { startTestApi } from '../../support/coordinator/api.ts'
+import { testSettings } from '../../support/coordinator/settings.ts'
+import { submissionServer } from '../../support/servers/submission-server.ts'
+import { tokenEndpoint } from '../../support/servers/token-endpoint.ts'
 
 const settings = testSettings()
 const [api, endpoint] = await Promise.all([startTestApi({ settings }), tokenEndpoint('microsoft')])

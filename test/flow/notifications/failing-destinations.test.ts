@@ -6,12 +6,12 @@ import { channelKinds } from '../../../coordinator/core/notifications/channels.t
 import { queueMonthlyTests } from '../../../coordinator/flow/notifications/monthly-tests.ts'
 import { evaluateNextReceipt, takeReceipt } from '../../../coordinator/flow/notifications/receipts.ts'
 import { tidyUp } from '../../../coordinator/store/db/housekeeping.ts'
-import { dropEarlierAlerts, passAlertTime } from '../../support/alert-time.ts'
-import { type Json, startTestApi } from '../../support/api.ts'
-import { loopbackAllowed, startChatProviders } from '../../support/chat-providers.ts'
-import { type SendContext, sendNextNotification } from '../../support/sending.ts'
-import { testKeys, testSettings } from '../../support/settings.ts'
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { dropEarlierAlerts, passAlertTime } from '../../support/alerting/time.ts'
+import { type Json, startTestApi } from '../../support/coordinator/api.ts'
+import { testKeys, testSettings } from '../../support/coordinator/settings.ts'
+import { loopbackAllowed, startChatProviders } from '../../support/notifications/chat-providers.ts'
+import { type SendContext, sendNextNotification } from '../../support/notifications/sending.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 const [barred, withReceipts] = ['+61400000001', '+61400000002']
 async function send({ to }: { to: string }) {

@@ -8,12 +8,12 @@ import { MailscoutError } from '../../../common/errors.ts'
 import { createGateways, parseGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import { saveHeartbeat } from '../../../coordinator/store/fleet/probe-link.ts'
-import { dropEarlierAlerts } from '../../support/alert-time.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { dropEarlierAlerts } from '../../support/alerting/time.ts'
+import { sendingThrough } from '../../support/coordinator/settings.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
-import { type SendContext, sendNextNotification } from '../../support/sending.ts'
-import { sendingThrough } from '../../support/settings.ts'
-import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { type SendContext, sendNextNotification } from '../../support/notifications/sending.ts'
+import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let own: TestDatabase
 let monitor: WatchedMonitor

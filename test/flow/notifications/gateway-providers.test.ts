@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { createGateways, parseGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
 import { sendThrough } from '../../../coordinator/channels/sms/gateways/failover.ts'
-import { type ProviderServer, providers, serveProvider } from '../../support/sms-providers.ts'
+import { type ProviderServer, providers, serveProvider } from '../../support/notifications/sms-providers.ts'
 
 let server: ProviderServer
 let next: ProviderServer

@@ -17,7 +17,7 @@ import { createAccessTokens } from '../../../probe/inbox/oauth.ts'
 import { selfSigned } from '../../../probe/inbox/self-signed.ts'
 import { dial } from '../../../probe/link/socket.ts'
 import type { Store } from '../../../probe/store.ts'
-import { forwardProxy } from '../../support/forward-proxy.ts'
+import { forwardProxy } from '../../support/servers/forward-proxy.ts'
 
 const networkOf = (environment: Record<string, string>) => readCoordinatorConfig(environment).network
 const get = (url: string, options: Omit<ExchangeOptions, 'runtime'>) =>

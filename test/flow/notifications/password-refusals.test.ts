@@ -10,7 +10,7 @@ import type { VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
 import { describeCause } from '../../../coordinator/core/incidents/cause.ts'
 import { submitToRelay } from '../../../probe/relay/submit.ts'
 import { failureOf } from '../../../probe/runner/failed-attempt.ts'
-import { makeCertificate } from '../../support/certificate.ts'
+import { makeCertificate } from '../../support/servers/certificate.ts'
 
 const certificate = makeCertificate()
 const auth = { user: 'scout', password: 'hunter2' }

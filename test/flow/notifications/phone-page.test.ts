@@ -4,8 +4,6 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { MailscoutError } from '../../../common/errors.ts'
 import { inTransaction } from '../../../coordinator/flow/context.ts'
 import { endIncidentByHand } from '../../../coordinator/flow/incidents/incident.ts'
-import { dropEarlierAlerts } from '../../support/alert-time.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
 import {
   alicesPhone,
   bobsPhone,
@@ -13,9 +11,11 @@ import {
   publicUrl,
   putBobOnCall,
   sendDue,
-} from '../../support/phone-links.ts'
-import { reviewAlerts } from '../../support/sending.ts'
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+} from '../../support/alerting/phone-links.ts'
+import { dropEarlierAlerts } from '../../support/alerting/time.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { reviewAlerts } from '../../support/notifications/sending.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
 beforeAll(async () => {

@@ -1,10 +1,10 @@
 /** Saving a contact or a heartbeat URL that leads to a private address. */
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { directNetwork } from '../../../coordinator/channels/http/network.ts'
-import { type Answer, type Ask, startTestApi, type TestApi } from '../../support/api.ts'
-import { everyRow } from '../../support/database.ts'
-import { dnsServer } from '../../support/dns-server.ts'
-import { testSettings } from '../../support/settings.ts'
+import { type Answer, type Ask, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { testSettings } from '../../support/coordinator/settings.ts'
+import { everyRow } from '../../support/database/database.ts'
+import { dnsServer } from '../../support/servers/dns-server.ts'
 
 const dns = await dnsServer({ 'home.example': { A: ['127.0.0.5'] } })
 const settings = testSettings({ network: { ...directNetwork, nameServers: [dns.address] } })

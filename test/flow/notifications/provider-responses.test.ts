@@ -4,8 +4,8 @@ import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import type { Destination } from '../../../coordinator/channels/channel.ts'
 import { channels, sendTo, standaloneMessage } from '../../../coordinator/channels/kinds.ts'
 import { twimlOf } from '../../../coordinator/channels/voice/render.ts'
-import { loopbackAllowed, startChatProviders } from '../../support/chat-providers.ts'
-import { submissionServer } from '../../support/submission-server.ts'
+import { loopbackAllowed, startChatProviders } from '../../support/notifications/chat-providers.ts'
+import { submissionServer } from '../../support/servers/submission-server.ts'
 
 const providers = await startChatProviders()
 beforeEach(providers.reset)

@@ -12,10 +12,10 @@ import { systemRuntime } from '../../../common/runtime.ts'
 import { startCoordinator } from '../../../coordinator/app.ts'
 import { readCoordinatorConfig } from '../../../coordinator/config.ts'
 import { freePort } from '../../../demo/free-port.ts'
-import { startChatProviders } from '../../support/chat-providers.ts'
-import { freshDatabase } from '../../support/database.ts'
-import { DatabaseRelay } from '../../support/database-relay.ts'
+import { freshDatabase } from '../../support/database/database.ts'
+import { DatabaseRelay } from '../../support/database/relay.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
+import { startChatProviders } from '../../support/notifications/chat-providers.ts'
 
 const operatorKey = 'the-key-of-the-operator-of-this-test'
 

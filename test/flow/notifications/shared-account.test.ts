@@ -2,8 +2,8 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { sealSetting } from '../../../coordinator/settings/stored.ts'
 import { saveSetting } from '../../../coordinator/store/access/settings.ts'
-import { startTestApi } from '../../support/api.ts'
-import { testKeys, testSettings } from '../../support/settings.ts'
+import { startTestApi } from '../../support/coordinator/api.ts'
+import { testKeys, testSettings } from '../../support/coordinator/settings.ts'
 
 test('alert e-mails follow the account for test messages, until they get their own or it is removed', async () => {
   const settings = testSettings()

@@ -7,10 +7,10 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import { reviewSmsAllowances } from '../../../coordinator/flow/notifications/sms-allowance.ts'
 import { listSmsOverages } from '../../../coordinator/store/notifications/sms-allowance.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { sendNextNotification } from '../../support/sending.ts'
-import { sendingThrough } from '../../support/settings.ts'
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { sendingThrough } from '../../support/coordinator/settings.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { sendNextNotification } from '../../support/notifications/sending.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let own: TestDatabase
 beforeAll(async () => {

@@ -6,15 +6,24 @@ import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import { createGateways, parseGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import { evaluateNextReceipt } from '../../../coordinator/flow/notifications/receipts.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { callBack, callbackUrls, openIncident } from '../../support/calling-back.ts'
-import { alicesPhone, bobsPhone, publicUrl, putBobOnCall } from '../../support/phone-links.ts'
-import { callingProviders, fromTwilio, vonageSignatureSecret } from '../../support/provider-callbacks.ts'
-import { sendNextNotification } from '../../support/sending.ts'
-import { sendingThrough, testSettings } from '../../support/settings.ts'
-import { type Provider, type ProviderServer, providers, serveProvider } from '../../support/sms-providers.ts'
+import { alicesPhone, bobsPhone, publicUrl, putBobOnCall } from '../../support/alerting/phone-links.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { sendingThrough, testSettings } from '../../support/coordinator/settings.ts'
+import { callBack, callbackUrls, openIncident } from '../../support/notifications/calling-back.ts'
+import {
+  callingProviders,
+  fromTwilio,
+  vonageSignatureSecret,
+} from '../../support/notifications/provider-callbacks.ts'
+import { sendNextNotification } from '../../support/notifications/sending.ts'
+import {
+  type Provider,
+  type ProviderServer,
+  providers,
+  serveProvider,
+} from '../../support/notifications/sms-providers.ts'
 
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 type Kind = keyof typeof callingProviders
 const kinds = Object.keys(callingProviders) as Kind[]

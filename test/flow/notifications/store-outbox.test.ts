@@ -12,8 +12,8 @@ import {
   noteQueued,
 } from '../../../coordinator/store/notifications/outbox.ts'
 import { findPhoneLink, insertPhoneLink } from '../../../coordinator/store/notifications/phone-links.ts'
-import { alive, other, storedMonitor } from '../../support/stored-monitor.ts'
-import { newId } from '../../support/watched-monitor.ts'
+import { alive, other, storedMonitor } from '../../support/samples/stored-monitor.ts'
+import { newId } from '../../support/samples/watched-monitor.ts'
 
 const stage = storedMonitor()
 const { open, close, addNotification, customerId, holding } = stage

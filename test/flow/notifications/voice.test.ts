@@ -3,13 +3,13 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { twimlOf } from '../../../coordinator/channels/voice/render.ts'
 import type { ClaimedNotification } from '../../../coordinator/store/notifications/outbox.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { callBack, callbackUrls, openIncident } from '../../support/calling-back.ts'
-import { publicUrl } from '../../support/phone-links.ts'
-import { fromTwilio } from '../../support/provider-callbacks.ts'
-import { sendNextNotification } from '../../support/sending.ts'
-import { testKeys, testSettings } from '../../support/settings.ts'
-import { type ProviderServer, serveProvider } from '../../support/sms-providers.ts'
+import { publicUrl } from '../../support/alerting/phone-links.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { testKeys, testSettings } from '../../support/coordinator/settings.ts'
+import { callBack, callbackUrls, openIncident } from '../../support/notifications/calling-back.ts'
+import { fromTwilio } from '../../support/notifications/provider-callbacks.ts'
+import { sendNextNotification } from '../../support/notifications/sending.ts'
+import { type ProviderServer, serveProvider } from '../../support/notifications/sms-providers.ts'
 
 const settings = testSettings()
 let api: TestApi

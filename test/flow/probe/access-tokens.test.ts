@@ -5,7 +5,7 @@ import type { OAuthClient } from '../../../common/oauth.ts'
 import { createAccessTokens, isRefusal } from '../../../probe/inbox/oauth.ts'
 import { openStore } from '../../../probe/store.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
-import { type TokenEndpoint, tokenEndpoint } from '../../support/token-endpoint.ts'
+import { type TokenEndpoint, tokenEndpoint } from '../../support/servers/token-endpoint.ts'
 
 let endpoint: TokenEndpoint
 let store = openStore(':memory:')

@@ -14,10 +14,10 @@ import { freePort } from '../../../demo/free-port.ts'
 import { runCheck } from '../../../probe/cli/run.ts'
 import { createNetwork } from '../../../probe/discovery/network.ts'
 import { selfSigned } from '../../../probe/inbox/self-signed.ts'
-import { expired } from '../../support/certificate.ts'
-import { createDovecot, whyNoDovecot } from '../../support/dovecot.ts'
-import { pop3Server } from '../../support/pop3-server.ts'
-import { acceptingScript, scriptServer } from '../../support/smtp-script-server.ts'
+import { expired } from '../../support/servers/certificate.ts'
+import { createDovecot, whyNoDovecot } from '../../support/servers/dovecot.ts'
+import { pop3Server } from '../../support/servers/pop3-server.ts'
+import { acceptingScript, scriptServer } from '../../support/servers/smtp-script-server.ts'
 
 /** Every target is an IP address, so no name server is asked. */
 const environment = { MAILSCOUT_DNS: `127.0.0.1:${await freePort()}` }

@@ -7,7 +7,7 @@ import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import type { CheckResult } from '../../../common/wire/deliverability.ts'
 import { withDeliverability } from '../../../probe/cli/report.ts'
 import { runCheck } from '../../../probe/cli/run.ts'
-import { type Table, testResolver } from '../../support/resolver.ts'
+import { type Table, testResolver } from '../../support/servers/resolver.ts'
 
 /** No host has an address, so nothing is contacted. */
 const domain: Table = {

@@ -8,9 +8,9 @@ import { createAddressPolicy } from '../../../common/smtp/address-policy.ts'
 import type { TargetOf } from '../../../common/wire/assignment.ts'
 import { type CheckOutcome, createChecker } from '../../../probe/checks/checker.ts'
 import { verifiesSmtp } from '../../../probe/checks/smtp/check.ts'
-import { expired, makeCertificate } from '../../support/certificate.ts'
-import { testPlan, uuidOf } from '../../support/plans.ts'
-import { type Step, scriptServer } from '../../support/smtp-script-server.ts'
+import { testPlan, uuidOf } from '../../support/probe/plans.ts'
+import { expired, makeCertificate } from '../../support/servers/certificate.ts'
+import { type Step, scriptServer } from '../../support/servers/smtp-script-server.ts'
 
 const password = 'correct horse "battery"'
 const newChecker = () =>

@@ -4,10 +4,10 @@ import { describe, expect, test } from 'vitest'
 import { base64, bearerResponse, xoauth2Response } from '../../../common/dialogue/credentials.ts'
 import { ImapReader } from '../../../probe/checks/mailbox/imap-reader.ts'
 import { deleteMessages } from '../../../probe/inbox/imap-delete.ts'
-import { checkAt, loopbackOptions } from '../../support/check-service.ts'
-import { type Dialect, imapDialectServer } from '../../support/imap-dialect-server.ts'
-import { uuidOf } from '../../support/plans.ts'
-import { type Step, scriptServer } from '../../support/smtp-script-server.ts'
+import { checkAt, loopbackOptions } from '../../support/probe/check-service.ts'
+import { uuidOf } from '../../support/probe/plans.ts'
+import { type Dialect, imapDialectServer } from '../../support/servers/imap-dialect-server.ts'
+import { type Step, scriptServer } from '../../support/servers/smtp-script-server.ts'
 
 const login = { user: 'scout', password: 'secret' }
 const token = { user: 'scout', password: `eyJ0eXAi.${'x'.repeat(3000)}`, isToken: true }

@@ -3,8 +3,8 @@
 import { expect, test } from 'vitest'
 import { type BlocklistSetting, blocklistOf } from '../../../common/deliverability/blocklists.ts'
 import { createAddressPolicy } from '../../../common/smtp/address-policy.ts'
-import { type CheckSetting, checkAcme } from '../../support/domain-check.ts'
-import { type Table, testResolver } from '../../support/resolver.ts'
+import { type CheckSetting, checkAcme } from '../../support/probe/domain-check.ts'
+import { type Table, testResolver } from '../../support/servers/resolver.ts'
 
 let lists = 0
 

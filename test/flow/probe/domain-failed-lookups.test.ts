@@ -1,7 +1,7 @@
 /** Which failed look-ups are held against the domain, and so become a problem if they last. */
 import { expect, test } from 'vitest'
-import { checkAcme, soundDomain } from '../../support/domain-check.ts'
-import { type Table, testResolver } from '../../support/resolver.ts'
+import { checkAcme, soundDomain } from '../../support/probe/domain-check.ts'
+import { type Table, testResolver } from '../../support/servers/resolver.ts'
 
 const fails = { fault: 'servfail' } as const
 const tlsa = '_25._tcp.mx.acme.test'

@@ -1,8 +1,8 @@
 /** Records, and parts of records, that receivers discard. */
 import { generateKeyPairSync } from 'node:crypto'
 import { expect, test } from 'vitest'
-import { checkAcme, soundDomain } from '../../support/domain-check.ts'
-import { type Table, testResolver } from '../../support/resolver.ts'
+import { checkAcme, soundDomain } from '../../support/probe/domain-check.ts'
+import { type Table, testResolver } from '../../support/servers/resolver.ts'
 
 const names = {
   spf: 'acme.test',

@@ -2,9 +2,9 @@
 import { generateKeyPairSync } from 'node:crypto'
 import { expect, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
-import { type CheckSetting, checkAcme, soundDomain } from '../../support/domain-check.ts'
 import { fastRuntime } from '../../support/fast-runtime.ts'
-import { type Table, testResolver } from '../../support/resolver.ts'
+import { type CheckSetting, checkAcme, soundDomain } from '../../support/probe/domain-check.ts'
+import { type Table, testResolver } from '../../support/servers/resolver.ts'
 
 async function check(changes: Table, setting: CheckSetting = {}) {
   await using resolver = await testResolver({ ...soundDomain(), ...changes })

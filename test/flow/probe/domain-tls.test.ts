@@ -9,11 +9,11 @@ import { dayMs } from '../../../common/durations.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { createAddressPolicy } from '../../../common/smtp/address-policy.ts'
 import { selfSigned } from '../../../probe/inbox/self-signed.ts'
-import type { TestCertificate } from '../../support/certificate.ts'
-import { makeChain } from '../../support/certificate-chain.ts'
-import { type CheckSetting, checkAcme, soundDomain } from '../../support/domain-check.ts'
-import { type Table, testResolver } from '../../support/resolver.ts'
-import { type Step, scriptServer } from '../../support/smtp-script-server.ts'
+import { type CheckSetting, checkAcme, soundDomain } from '../../support/probe/domain-check.ts'
+import type { TestCertificate } from '../../support/servers/certificate.ts'
+import { makeChain } from '../../support/servers/certificate-chain.ts'
+import { type Table, testResolver } from '../../support/servers/resolver.ts'
+import { type Step, scriptServer } from '../../support/servers/smtp-script-server.ts'
 
 const chain = makeChain('mx.acme.test', 'mta-sts.acme.test')
 const { root = '', intermediate = '', leaf = '', key = '' } = chain ?? {}

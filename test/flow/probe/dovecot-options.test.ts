@@ -11,10 +11,10 @@ import { Pop3Reader } from '../../../probe/checks/mailbox/pop3-reader.ts'
 import { runCheck } from '../../../probe/cli/run.ts'
 import { createClient } from '../../../probe/inbox/imap-client.ts'
 import { isRefusal } from '../../../probe/inbox/oauth.ts'
-import { makeCertificate } from '../../support/certificate.ts'
-import { checkAt, loopbackOptions } from '../../support/check-service.ts'
-import { createDovecot, type Dovecot, hasPop3, whyNoDovecot } from '../../support/dovecot.ts'
-import { uuidOf } from '../../support/plans.ts'
+import { checkAt, loopbackOptions } from '../../support/probe/check-service.ts'
+import { uuidOf } from '../../support/probe/plans.ts'
+import { makeCertificate } from '../../support/servers/certificate.ts'
+import { createDovecot, type Dovecot, hasPop3, whyNoDovecot } from '../../support/servers/dovecot.ts'
 
 const certificate = makeCertificate('localhost')
 const ca = certificate?.cert

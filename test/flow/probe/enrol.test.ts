@@ -9,10 +9,15 @@ import type { ProbeFrame } from '../../../common/wire/frames.ts'
 import { open } from '../../../common/wire/seal.ts'
 import { enrol } from '../../../probe/link/enrol.ts'
 import { loadIdentity, loadProbeKey } from '../../../probe/link/identity.ts'
-import { FakeCoordinator } from '../../support/fake-coordinator.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
-import { Installation } from '../../support/installation.ts'
-import { probeId, recordingLogger, returnAddress, temporaryDirectory } from '../../support/probe-parts.ts'
+import { FakeCoordinator } from '../../support/probe/fake-coordinator.ts'
+import { Installation } from '../../support/probe/installation.ts'
+import {
+  probeId,
+  recordingLogger,
+  returnAddress,
+  temporaryDirectory,
+} from '../../support/probe/probe-parts.ts'
 
 const home = new Installation()
 const stranger = new Installation()

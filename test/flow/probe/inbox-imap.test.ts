@@ -6,11 +6,16 @@ import { createImapInbox, type ImapInboxOptions } from '../../../probe/inbox/ima
 import type { Inbox, OnMail, ReturnedMail } from '../../../probe/inbox/inbox.ts'
 import { createAccessTokens } from '../../../probe/inbox/oauth.ts'
 import { openStore } from '../../../probe/store.ts'
-import { makeCertificate } from '../../support/certificate.ts'
-import { createDovecot, type Dovecot, whyNoDovecot, withTokensAndJunk } from '../../support/dovecot.ts'
-import { recordingLogger, temporaryDirectory } from '../../support/probe-parts.ts'
-import { scriptServer } from '../../support/smtp-script-server.ts'
-import { type TokenEndpoint, tokenEndpoint } from '../../support/token-endpoint.ts'
+import { recordingLogger, temporaryDirectory } from '../../support/probe/probe-parts.ts'
+import { makeCertificate } from '../../support/servers/certificate.ts'
+import {
+  createDovecot,
+  type Dovecot,
+  whyNoDovecot,
+  withTokensAndJunk,
+} from '../../support/servers/dovecot.ts'
+import { scriptServer } from '../../support/servers/smtp-script-server.ts'
+import { type TokenEndpoint, tokenEndpoint } from '../../support/servers/token-endpoint.ts'
 
 const certificate = makeCertificate('localhost')
 const obstacle = whyNoDovecot() ?? (certificate === undefined ? 'there is no openssl command' : undefined)

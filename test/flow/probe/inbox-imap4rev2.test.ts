@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { createImapInbox } from '../../../probe/inbox/imap.ts'
-import { imap4rev2Server } from '../../support/imap4rev2-server.ts'
+import { imap4rev2Server } from '../../support/servers/imap4rev2-server.ts'
 
 it('an IMAP4rev2-only return mailbox announces messages, and ours is purged by its UID', async () => {
   await using server = await imap4rev2Server()

@@ -11,7 +11,7 @@ import { type Certificate, certificateIn } from '../../../probe/inbox/certificat
 import { type OnMail, type ReturnedMail, rawBytesMax } from '../../../probe/inbox/inbox.ts'
 import { selfSigned } from '../../../probe/inbox/self-signed.ts'
 import { createSmtpInbox, type SmtpInbox, type SmtpInboxOptions } from '../../../probe/inbox/smtp.ts'
-import { recordingLogger, temporaryDirectory } from '../../support/probe-parts.ts'
+import { recordingLogger, temporaryDirectory } from '../../support/probe/probe-parts.ts'
 
 const returnAddress = 'rt@eu.probe.example'
 const started: SmtpInbox[] = []

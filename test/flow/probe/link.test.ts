@@ -10,10 +10,10 @@ import { open } from '../../../common/wire/seal.ts'
 import { type Coordination, createCoordination } from '../../../probe/link/coordination.ts'
 import { loadIdentity, loadProbeKey } from '../../../probe/link/identity.ts'
 import { openStore, type Store } from '../../../probe/store.ts'
-import { FakeCoordinator } from '../../support/fake-coordinator.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
-import { Installation } from '../../support/installation.ts'
-import { assignmentOf, testPlan, uuidOf } from '../../support/plans.ts'
+import { FakeCoordinator } from '../../support/probe/fake-coordinator.ts'
+import { Installation } from '../../support/probe/installation.ts'
+import { assignmentOf, testPlan, uuidOf } from '../../support/probe/plans.ts'
 import {
   enrolledIdentity,
   healthy,
@@ -22,7 +22,7 @@ import {
   resultOf,
   returnAddress,
   temporaryDirectory,
-} from '../../support/probe-parts.ts'
+} from '../../support/probe/probe-parts.ts'
 
 type Frame<T extends ProbeFrame['type']> = Extract<ProbeFrame, { type: T }>
 

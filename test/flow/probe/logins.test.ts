@@ -5,9 +5,9 @@ import { type Runtime, systemRuntime } from '../../../common/runtime.ts'
 import { createAddressPolicy } from '../../../common/smtp/address-policy.ts'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import { createChecker } from '../../../probe/checks/checker.ts'
-import { testPlan, uuidOf } from '../../support/plans.ts'
-import { pop3Server } from '../../support/pop3-server.ts'
-import { type Step, scriptServer } from '../../support/smtp-script-server.ts'
+import { testPlan, uuidOf } from '../../support/probe/plans.ts'
+import { pop3Server } from '../../support/servers/pop3-server.ts'
+import { type Step, scriptServer } from '../../support/servers/smtp-script-server.ts'
 
 /** A probe whose clock can jump ahead. */
 function newProbe(password = 'secret') {

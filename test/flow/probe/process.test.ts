@@ -14,13 +14,13 @@ import type { TestResult } from '../../../common/wire/results.ts'
 import { open, seal } from '../../../common/wire/seal.ts'
 import { freePort } from '../../../demo/free-port.ts'
 import { loadProbeKey } from '../../../probe/link/identity.ts'
-import { customerServer } from '../../support/customer-server.ts'
-import { dnsServer } from '../../support/dns-server.ts'
-import { FakeCoordinator } from '../../support/fake-coordinator.ts'
-import { Installation } from '../../support/installation.ts'
-import { assignmentOf, testPlan, uuidOf } from '../../support/plans.ts'
-import { probeId, returnAddress, temporaryDirectory } from '../../support/probe-parts.ts'
-import { scriptServer } from '../../support/smtp-script-server.ts'
+import { FakeCoordinator } from '../../support/probe/fake-coordinator.ts'
+import { Installation } from '../../support/probe/installation.ts'
+import { assignmentOf, testPlan, uuidOf } from '../../support/probe/plans.ts'
+import { probeId, returnAddress, temporaryDirectory } from '../../support/probe/probe-parts.ts'
+import { customerServer } from '../../support/servers/customer-server.ts'
+import { dnsServer } from '../../support/servers/dns-server.ts'
+import { scriptServer } from '../../support/servers/smtp-script-server.ts'
 
 const home = new Installation()
 const { wallMs } = systemRuntime
@@ -182,7 +182,7 @@ describe.concurrent('the probe process', () => {
     const probe = run({
       MAILSCOUT_ENROLMENT_TOKEN: home.enrolmentToken,
       MAILSCOUT_INBOX: `smtp://127.0.0.1:${inboxPort}`,
-      NODE_OPTIONS: '--import ./test/support/tell-mailauth.ts',
+      NODE_OPTIONS: '--import ./test/support/probe/tell-mailauth.ts',
       LOG_LEVEL: 'debug',
     })
     await enrolProbe()

@@ -5,12 +5,12 @@ import type { TestPlan } from '../../../common/wire/assignment.ts'
 import { TestResult } from '../../../common/wire/results.ts'
 import { checker } from '../../../common/wire/schema.ts'
 import type { RelayConfig } from '../../../probe/relay/setting.ts'
-import { makeCertificate } from '../../support/certificate.ts'
-import { loopbackProbe } from '../../support/loopback-probe.ts'
-import { testPlan, uuidOf } from '../../support/plans.ts'
-import { returnAddress } from '../../support/probe-parts.ts'
-import { submissionServer } from '../../support/submission-server.ts'
-import { tokenEndpoint } from '../../support/token-endpoint.ts'
+import { loopbackProbe } from '../../support/probe/loopback-probe.ts'
+import { testPlan, uuidOf } from '../../support/probe/plans.ts'
+import { returnAddress } from '../../support/probe/probe-parts.ts'
+import { makeCertificate } from '../../support/servers/certificate.ts'
+import { submissionServer } from '../../support/servers/submission-server.ts'
+import { tokenEndpoint } from '../../support/servers/token-endpoint.ts'
 
 const certificate = makeCertificate('localhost')
 const checkResult = checker(TestResult, 'RESULT_MALFORMED')

@@ -4,10 +4,10 @@ import { TestResult } from '../../../common/wire/results.ts'
 import { checker } from '../../../common/wire/schema.ts'
 import { estimateRemoteClock, legRunOf } from '../../../coordinator/core/history/legs.ts'
 import type { CurrentAssignments } from '../../../probe/link/assignments.ts'
-import type { CustomerServer } from '../../support/customer-server.ts'
-import { loopbackProbe } from '../../support/loopback-probe.ts'
-import { ntpServer } from '../../support/ntp-server.ts'
-import { assignmentOf, testPlan, uuidOf } from '../../support/plans.ts'
+import { loopbackProbe } from '../../support/probe/loopback-probe.ts'
+import { assignmentOf, testPlan, uuidOf } from '../../support/probe/plans.ts'
+import type { CustomerServer } from '../../support/servers/customer-server.ts'
+import { ntpServer } from '../../support/servers/ntp-server.ts'
 
 const checkResult = checker(TestResult, 'RESULT_MALFORMED')
 

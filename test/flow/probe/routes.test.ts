@@ -7,9 +7,9 @@ import { checker } from '../../../common/wire/schema.ts'
 import { sortRecords } from '../../../probe/link/batch.ts'
 import { createRouteCheck } from '../../../probe/runner/find-routes.ts'
 import { createRunner } from '../../../probe/runner/runner.ts'
-import { loopbackProbe } from '../../support/loopback-probe.ts'
-import { testPlan, uuidOf } from '../../support/plans.ts'
-import { noPassword } from '../../support/probe-parts.ts'
+import { loopbackProbe } from '../../support/probe/loopback-probe.ts'
+import { testPlan, uuidOf } from '../../support/probe/plans.ts'
+import { noPassword } from '../../support/probe/probe-parts.ts'
 
 const checkRoute = checker(RouteTest, 'RESULT_MALFORMED')
 const fault = (code: string) => Promise.reject(Object.assign(new Error(code), { code }))

@@ -12,9 +12,9 @@ import {
 } from '../../../coordinator/store/embedded/embedded.ts'
 import { isAlive } from '../../../coordinator/store/embedded/processes.ts'
 import { allDamages, commandIn, damages, openFolder } from '../../support/damage.ts'
-import { adminSession } from '../../support/database-address.ts'
+import { adminSession } from '../../support/database/address.ts'
 import { fastRuntime } from '../../support/fast-runtime.ts'
-import { recordingLogger } from '../../support/probe-parts.ts'
+import { recordingLogger } from '../../support/probe/probe-parts.ts'
 
 const isRoot = process.getuid?.() === 0
 const folder = openFolder()

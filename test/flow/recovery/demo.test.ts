@@ -6,8 +6,8 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { createApi } from '../../../demo/api.ts'
 import { freePort } from '../../../demo/free-port.ts'
+import { untilRunning } from '../../support/coordinator/running.ts'
 import { damages, openFolder } from '../../support/damage.ts'
-import { untilRunning } from '../../support/running.ts'
 
 async function startDemo(DATA_DIR: string) {
   const PORT = String(await freePort())

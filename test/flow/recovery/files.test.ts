@@ -10,8 +10,8 @@ import { freePort } from '../../../demo/free-port.ts'
 import { startProbe } from '../../../probe/app.ts'
 import { readProbeConfig } from '../../../probe/config.ts'
 import { allDamages, commandIn, damages, openFolder, whileThere } from '../../support/damage.ts'
-import { Installation } from '../../support/installation.ts'
-import { enrolledIdentity, recordingLogger, returnAddress } from '../../support/probe-parts.ts'
+import { Installation } from '../../support/probe/installation.ts'
+import { enrolledIdentity, recordingLogger, returnAddress } from '../../support/probe/probe-parts.ts'
 
 function newFolder(): string {
   const folder = openFolder()

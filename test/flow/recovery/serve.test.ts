@@ -4,8 +4,8 @@ import { existsSync, globSync, readFileSync, rmSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { builtInProbeId } from '../../../coordinator/core/operations/built-in.ts'
+import { type Served, startServe } from '../../support/coordinator/served.ts'
 import { commandIn, damages, openFolder } from '../../support/damage.ts'
-import { type Served, startServe } from '../../support/served.ts'
 
 const checkout = join(import.meta.dirname, '../../..')
 const folder = openFolder()

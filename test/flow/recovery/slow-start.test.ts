@@ -14,9 +14,9 @@ import { runningConnection } from '../../../coordinator/store/embedded/embedded.
 import { createApi, patiently } from '../../../demo/api.ts'
 import { freePort } from '../../../demo/free-port.ts'
 import { openFolder } from '../../support/damage.ts'
-import { adminSession } from '../../support/database-address.ts'
+import { adminSession } from '../../support/database/address.ts'
 import { fastRuntime } from '../../support/fast-runtime.ts'
-import { recordingLogger } from '../../support/probe-parts.ts'
+import { recordingLogger } from '../../support/probe/probe-parts.ts'
 
 test('the coordinator starts although its embedded database cancels and drops its statements', async () => {
   const dataDir = openFolder()

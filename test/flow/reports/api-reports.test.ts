@@ -2,11 +2,11 @@ import { parse } from 'csv-parse/sync'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { dayMs, hourMs, isoTime } from '../../../common/durations.ts'
 import { teamId } from '../../../coordinator/core/access/team.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { copyMonitor } from '../../support/copy-monitor.ts'
-import { addCoverage } from '../../support/coverage.ts'
-import { rollUp } from '../../support/known-month.ts'
-import { addFinding, addIncident, addProbe, addResult } from '../../support/records.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { copyMonitor } from '../../support/samples/copy-monitor.ts'
+import { addCoverage } from '../../support/samples/coverage.ts'
+import { rollUp } from '../../support/samples/known-month.ts'
+import { addFinding, addIncident, addProbe, addResult } from '../../support/samples/records.ts'
 
 let api: TestApi
 let probe: { id: string; region: string }

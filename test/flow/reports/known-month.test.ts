@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { dayMs, isoTime } from '../../../common/durations.ts'
 import { readStatus } from '../../../coordinator/api/status/read-status.ts'
 import { readAddresses } from '../../../coordinator/store/status/pages.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import {
   addKnownMonth,
   at,
@@ -13,7 +13,7 @@ import {
   monthEndMs,
   outages,
   rollUp,
-} from '../../support/known-month.ts'
+} from '../../support/samples/known-month.ts'
 
 let api: TestApi
 let acme: Awaited<ReturnType<typeof addKnownMonth>>

@@ -9,9 +9,9 @@ import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { addMonths, mailDueMs, monthAt } from '../../../coordinator/core/reports/period.ts'
 import { advanceReports } from '../../../coordinator/reports/worker.ts'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { withHeavyWork } from '../../support/heavy-work.ts'
-import { testSettings } from '../../support/settings.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { withHeavyWork } from '../../support/coordinator/heavy-work.ts'
+import { testSettings } from '../../support/coordinator/settings.ts'
 
 const settings = testSettings()
 let messages: string[]

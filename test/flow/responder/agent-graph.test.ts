@@ -1,14 +1,14 @@
 import { readdirSync, writeFileSync } from 'node:fs'
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { dayMs } from '../../../common/durations.ts'
-import { asReturned, letters, lookAlikes, testAgent, testMailOf } from '../../support/agent.ts'
-import { BuiltResponder } from '../../support/built-responder.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
-import { GraphServer, refusal } from '../../support/graph-server.ts'
-import { nowMs, nowS, target } from '../../support/mails.ts'
-import { uuidOf } from '../../support/plans.ts'
-import { temporaryDirectory } from '../../support/probe-parts.ts'
-import { type TokenEndpoint, tokenEndpoint } from '../../support/token-endpoint.ts'
+import { uuidOf } from '../../support/probe/plans.ts'
+import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
+import { asReturned, letters, lookAlikes, testAgent, testMailOf } from '../../support/responder/agent.ts'
+import { BuiltResponder } from '../../support/responder/built-responder.ts'
+import { nowMs, nowS, target } from '../../support/responder/mails.ts'
+import { GraphServer, refusal } from '../../support/servers/graph-server.ts'
+import { type TokenEndpoint, tokenEndpoint } from '../../support/servers/token-endpoint.ts'
 
 let graph: GraphServer
 let provider: TokenEndpoint

@@ -9,13 +9,18 @@ import { createServer } from 'node:tls'
 import { SMTPServer } from 'smtp-server'
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
-import { asReturned, letters, lookAlikes, testAgent, testMailOf } from '../../support/agent.ts'
-import { makeCertificate } from '../../support/certificate.ts'
-import { createDovecot, type Dovecot, whyNoDovecot, withTokensAndJunk } from '../../support/dovecot.ts'
-import { returnAddress, target } from '../../support/mails.ts'
-import { uuidOf } from '../../support/plans.ts'
-import { temporaryDirectory } from '../../support/probe-parts.ts'
-import { type TokenEndpoint, tokenEndpoint } from '../../support/token-endpoint.ts'
+import { uuidOf } from '../../support/probe/plans.ts'
+import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
+import { asReturned, letters, lookAlikes, testAgent, testMailOf } from '../../support/responder/agent.ts'
+import { returnAddress, target } from '../../support/responder/mails.ts'
+import { makeCertificate } from '../../support/servers/certificate.ts'
+import {
+  createDovecot,
+  type Dovecot,
+  whyNoDovecot,
+  withTokensAndJunk,
+} from '../../support/servers/dovecot.ts'
+import { type TokenEndpoint, tokenEndpoint } from '../../support/servers/token-endpoint.ts'
 
 const certificate = makeCertificate('localhost')
 const obstacle = whyNoDovecot() ?? (certificate === undefined ? 'there is no openssl command' : undefined)

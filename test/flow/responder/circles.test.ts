@@ -10,8 +10,15 @@ import { parseResponderConfig } from '../../../responder/config.ts'
 import { createDiskMemory } from '../../../responder/memory.ts'
 import { startSink } from '../../../responder/sink/sink.ts'
 import { createSubmit } from '../../../responder/submit.ts'
-import { makeTestMail, returnAddress, root, split, target, withoutOwnHeaders } from '../../support/mails.ts'
-import { acceptingScript, scriptServer } from '../../support/smtp-script-server.ts'
+import {
+  makeTestMail,
+  returnAddress,
+  root,
+  split,
+  target,
+  withoutOwnHeaders,
+} from '../../support/responder/mails.ts'
+import { acceptingScript, scriptServer } from '../../support/servers/smtp-script-server.ts'
 
 type Mail = { from: string; text: string }
 type Turn = (mail: Mail) => Mail

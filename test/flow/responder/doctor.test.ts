@@ -8,8 +8,8 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { freePort } from '../../../demo/free-port.ts'
 import { buildResponder } from '../../../scripts/build-responder.ts'
-import { makeTestMail, makeToken, returnAddress, root, target } from '../../support/mails.ts'
-import { acceptingScript, scriptServer } from '../../support/smtp-script-server.ts'
+import { makeTestMail, makeToken, returnAddress, root, target } from '../../support/responder/mails.ts'
+import { acceptingScript, scriptServer } from '../../support/servers/smtp-script-server.ts'
 
 let directory: string
 let bundle: string

@@ -15,10 +15,10 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { readReturnedMail } from '../../../common/mail/inbound-mail.ts'
 import { parseResponderConfig } from '../../../responder/config.ts'
 import { DropFolder } from '../../../responder/files/drop-folder.ts'
-import { BuiltResponder, type Entry } from '../../support/built-responder.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
-import { makeTestMail, nowMs, probe, root, target, withoutTokenBlock } from '../../support/mails.ts'
-import { acceptingScript, type ScriptServer, scriptServer } from '../../support/smtp-script-server.ts'
+import { BuiltResponder, type Entry } from '../../support/responder/built-responder.ts'
+import { makeTestMail, nowMs, probe, root, target, withoutTokenBlock } from '../../support/responder/mails.ts'
+import { acceptingScript, type ScriptServer, scriptServer } from '../../support/servers/smtp-script-server.ts'
 
 const responder = new BuiltResponder()
 const folder = responder.at('drop box')

@@ -5,9 +5,9 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { readReturnedMail } from '../../../common/mail/inbound-mail.ts'
-import { BuiltResponder } from '../../support/built-responder.ts'
-import { makeKeys, makeTestMail, makeToken, probe, root, tid } from '../../support/mails.ts'
-import { acceptingScript, type ScriptServer, scriptServer } from '../../support/smtp-script-server.ts'
+import { BuiltResponder } from '../../support/responder/built-responder.ts'
+import { makeKeys, makeTestMail, makeToken, probe, root, tid } from '../../support/responder/mails.ts'
+import { acceptingScript, type ScriptServer, scriptServer } from '../../support/servers/smtp-script-server.ts'
 
 const responder = new BuiltResponder()
 const spool = responder.at('IMail Server/spool')

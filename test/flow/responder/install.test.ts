@@ -25,7 +25,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { readReturnedMail } from '../../../common/mail/inbound-mail.ts'
 import { scriptPath } from '../../../coordinator/api/monitors/responder-files.ts'
 import { buildResponder } from '../../../scripts/build-responder.ts'
-import { makeTestMail, makeToken, probe, root, target } from '../../support/mails.ts'
+import { makeTestMail, makeToken, probe, root, target } from '../../support/responder/mails.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'responder-install-'))
 const server = join(folder, 'server')

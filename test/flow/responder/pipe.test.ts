@@ -20,8 +20,8 @@ import {
   root,
   target,
   tid,
-} from '../../support/mails.ts'
-import { acceptingScript, scriptServer } from '../../support/smtp-script-server.ts'
+} from '../../support/responder/mails.ts'
+import { acceptingScript, scriptServer } from '../../support/servers/smtp-script-server.ts'
 
 let directory: string
 let bundle: string

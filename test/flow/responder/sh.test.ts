@@ -4,8 +4,8 @@ import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } 
 import { join } from 'node:path'
 import { afterAll, beforeEach, describe, expect, test } from 'vitest'
 import { answersPerHourMax } from '../../../responder/decide.ts'
-import { asReturned } from '../../support/agent.ts'
-import { BuiltResponder } from '../../support/built-responder.ts'
+import { asReturned } from '../../support/responder/agent.ts'
+import { BuiltResponder } from '../../support/responder/built-responder.ts'
 import {
   makeKeys,
   makeTestMail,
@@ -17,9 +17,9 @@ import {
   returnAddress,
   root,
   tid,
-} from '../../support/mails.ts'
-import { mutatedMails } from '../../support/mutated-mails.ts'
-import { ownSenders, refusedTokens } from '../../support/responder-vectors.ts'
+} from '../../support/responder/mails.ts'
+import { mutatedMails } from '../../support/responder/mutated-mails.ts'
+import { ownSenders, refusedTokens } from '../../support/responder/responder-vectors.ts'
 
 const script = join(import.meta.dirname, '../../../responder/responder.sh')
 const hasOpenSsl3 = /^OpenSSL [3-9]/.test(String(spawnSync('openssl', ['version']).stdout))

@@ -9,8 +9,16 @@ import { createDiskMemory } from '../../../responder/memory.ts'
 import { type SinkParts, startSink } from '../../../responder/sink/sink.ts'
 import { createSubmit } from '../../../responder/submit.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
-import { makeKeys, makeTestMail, makeToken, probe, returnAddress, root, target } from '../../support/mails.ts'
-import { acceptingScript, type Step, scriptServer } from '../../support/smtp-script-server.ts'
+import {
+  makeKeys,
+  makeTestMail,
+  makeToken,
+  probe,
+  returnAddress,
+  root,
+  target,
+} from '../../support/responder/mails.ts'
+import { acceptingScript, type Step, scriptServer } from '../../support/servers/smtp-script-server.ts'
 
 type Entry = Record<string, unknown>
 

@@ -2,7 +2,13 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Branding } from '../../../coordinator/contract/access/branding.ts'
 import { updatesKeptMax } from '../../../coordinator/store/status/updates.ts'
-import { type Answer, type Ask, type Json, startTestApi, type TestApi } from '../../support/api.ts'
+import {
+  type Answer,
+  type Ask,
+  type Json,
+  startTestApi,
+  type TestApi,
+} from '../../support/coordinator/api.ts'
 
 /** Changes reach the public pages asynchronously, by NOTIFY. */
 const soon = { interval: 5, timeout: 10_000 }

@@ -12,10 +12,10 @@ import { refreshMs, trustedMs } from '../../../coordinator/api/status/copies.ts'
 import type { HubContext } from '../../../coordinator/hub/context.ts'
 import { startHub } from '../../../coordinator/hub/server.ts'
 import type { Database } from '../../../coordinator/store/db/database.ts'
-import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
-import { unpackResults } from '../../support/records.ts'
-import { testSettings } from '../../support/settings.ts'
-import { addOutage, addStatusStory, addWatched } from '../../support/status-story.ts'
+import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { testSettings } from '../../support/coordinator/settings.ts'
+import { unpackResults } from '../../support/samples/records.ts'
+import { addOutage, addStatusStory, addWatched } from '../../support/samples/status-story.ts'
 
 /** Changes reach the public pages asynchronously, by NOTIFY. */
 const soon = { interval: 5, timeout: 10_000 }

@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { ResultDetail, TestResult } from '../../../common/wire/results.ts'
 import { teamId } from '../../../coordinator/core/access/team.ts'
-import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
 beforeAll(async () => {

@@ -1,8 +1,8 @@
 /** Who is notified of a warning, and how often. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { startTestApi, type TestApi } from '../../support/api.ts'
-import { server, watchService, withCertificate, withQuota } from '../../support/findings.ts'
-import type { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { server, watchService, withCertificate, withQuota } from '../../support/samples/findings.ts'
+import type { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
 beforeAll(async () => {

@@ -6,9 +6,9 @@ import { reviewWarningsNext } from '../../../coordinator/flow/warnings/review.ts
 import { tidyUp } from '../../../coordinator/store/db/housekeeping.ts'
 import { Turns } from '../../../coordinator/store/db/turns.ts'
 import { claimDueReviews } from '../../../coordinator/store/warnings/reviews.ts'
-import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
-import { server, watchService, withCertificate, withQuota } from '../../support/findings.ts'
-import { WatchedMonitor } from '../../support/watched-monitor.ts'
+import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { server, watchService, withCertificate, withQuota } from '../../support/samples/findings.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
 beforeAll(async () => {

@@ -4,7 +4,7 @@ import { chmodSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { before, describe, test } from 'node:test'
 import { buildResponder } from '../../../scripts/build-responder.ts'
-import { makeKeys } from '../../support/mails.ts'
+import { makeKeys } from '../../support/responder/mails.ts'
 import { useLab } from '../lab/current.ts'
 import { runInside } from '../lab/processes.ts'
 

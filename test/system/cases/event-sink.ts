@@ -14,7 +14,7 @@ import {
   eventSinkScriptName,
 } from '../../../coordinator/api/monitors/responder-files.ts'
 import { buildResponder } from '../../../scripts/build-responder.ts'
-import { makeTestMail, makeToken, probe, root } from '../../support/mails.ts'
+import { makeTestMail, makeToken, probe, root } from '../../support/responder/mails.ts'
 import { useLab } from '../lab/current.ts'
 import { relayPorts } from '../lab/postfix.ts'
 import { until } from '../lab/until.ts'

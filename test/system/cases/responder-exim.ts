@@ -1,7 +1,7 @@
 /** install.sh reports success only if a real Exim would deliver the test address to the pipe. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { root } from '../../support/mails.ts'
+import { root } from '../../support/responder/mails.ts'
 import { Box } from '../lab/box.ts'
 import { useLab } from '../lab/current.ts'
 

@@ -14,7 +14,7 @@ import {
 } from '../../../coordinator/api/monitors/responder-files.ts'
 import { responderGuide } from '../../../coordinator/api/monitors/responder-guide.ts'
 import { buildResponder } from '../../../scripts/build-responder.ts'
-import { makeTestMail, makeToken, root } from '../../support/mails.ts'
+import { makeTestMail, makeToken, root } from '../../support/responder/mails.ts'
 import { apt } from './install.ts'
 import type { Lab } from './lab.ts'
 

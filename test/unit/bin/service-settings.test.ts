@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { type Caller, chooseSettings, mergeSettings } from '../../../bin/services/choose.ts'
 import { parseEnvironmentFile } from '../../../bin/services/environment-file.ts'
 import type { Service, Unit } from '../../../bin/services/find.ts'
-import { environmentLines } from '../../support/environment-lines.ts'
+import { environmentLines } from '../../support/samples/environment-lines.ts'
 
 test.each(environmentLines)('an environment file with %j sets A to %j', (text, value) => {
   expect(parseEnvironmentFile(text).settings.A).toBe(value)

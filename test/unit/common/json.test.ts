@@ -5,7 +5,7 @@ import { parseGateways } from '../../../coordinator/channels/sms/gateways/config
 import { nodeOf } from '../../../coordinator/contract/expectation.ts'
 import { NewMonitor } from '../../../coordinator/contract/monitors/monitors.ts'
 import { parseResponderConfig } from '../../../responder/config.ts'
-import { root } from '../../support/mails.ts'
+import { root } from '../../support/responder/mails.ts'
 
 test.each([
   ['', 'line 1, column 1: it is empty'],

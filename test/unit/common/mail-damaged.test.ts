@@ -8,7 +8,7 @@ import { readReturnedMail } from '../../../common/mail/inbound-mail.ts'
 import { buildReturnedMail } from '../../../common/mail/returned-mail.ts'
 import { verifyToken } from '../../../common/mail/token.ts'
 import { rawBytesMax } from '../../../probe/inbox/inbox.ts'
-import { makeTestMail, makeToken, nowMs, probe, root, target, tid } from '../../support/mails.ts'
+import { makeTestMail, makeToken, nowMs, probe, root, target, tid } from '../../support/responder/mails.ts'
 
 const read = (raw: string) =>
   readReturnedMail(Buffer.from(raw, 'latin1'), { rootKeysX: [root.x], probeX: probe.x })

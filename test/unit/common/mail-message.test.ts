@@ -18,7 +18,7 @@ import {
   split,
   withoutTokenBlock,
   withoutTokenHeader,
-} from '../../support/mails.ts'
+} from '../../support/responder/mails.ts'
 
 const token = makeToken()
 const mail = makeTestMail(token)

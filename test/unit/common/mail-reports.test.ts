@@ -18,7 +18,7 @@ import {
   tid,
   toBase64,
   toQuotedPrintable,
-} from '../../support/mails.ts'
+} from '../../support/responder/mails.ts'
 
 const mail = makeTestMail()
 const { head, body } = split(mail)

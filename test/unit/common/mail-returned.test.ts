@@ -18,7 +18,7 @@ import {
   target,
   tid,
   withoutOwnHeaders,
-} from '../../support/mails.ts'
+} from '../../support/responder/mails.ts'
 
 const token = makeToken()
 const trusted = { rootKeysX: [root.x], probeX: probe.x }

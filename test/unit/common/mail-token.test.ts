@@ -25,7 +25,7 @@ import {
   returnAddress,
   root,
   tid,
-} from '../../support/mails.ts'
+} from '../../support/responder/mails.ts'
 
 const stranger = makeKeys()
 

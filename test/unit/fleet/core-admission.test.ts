@@ -7,9 +7,9 @@ import {
   type GivenJob,
   type HeldAssignment,
 } from '../../../coordinator/core/fleet/admission.ts'
-import { uuidOf } from '../../support/plans.ts'
-import { routeTestOf } from '../../support/probe-parts.ts'
-import { uptimeOf } from '../../support/uptime.ts'
+import { uptimeOf } from '../../support/evaluation/uptime.ts'
+import { uuidOf } from '../../support/probe/plans.ts'
+import { routeTestOf } from '../../support/probe/probe-parts.ts'
 
 const nowMs = Date.UTC(2026, 10, 23, 12)
 const holding: HeldAssignment = {

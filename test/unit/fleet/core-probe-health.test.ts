@@ -8,7 +8,7 @@ import {
   referenceAnswers,
   type SelfCheck,
 } from '../../../coordinator/core/fleet/probe-health.ts'
-import { type SelfCheckCase, selfCheckCases } from '../../support/self-check-cases.ts'
+import { type SelfCheckCase, selfCheckCases } from '../../support/evaluation/self-check-cases.ts'
 
 /** Mutants refer to these tests by their full names. */
 const named = selfCheckCases.map((known): [string, SelfCheckCase] => [known.what, known])

@@ -4,7 +4,7 @@ import { builtInProbeId } from '../../../coordinator/core/operations/built-in.ts
 import type { ReadinessFacts } from '../../../coordinator/core/readiness/facts.ts'
 import type { ReadinessItem } from '../../../coordinator/core/readiness/item.ts'
 import { evaluateReadiness } from '../../../coordinator/core/readiness/readiness.ts'
-import { providerWords } from '../../support/provider-words.ts'
+import { providerWords } from '../../support/browser/provider-words.ts'
 import {
   bareFacts,
   kannelTest,
@@ -12,7 +12,7 @@ import {
   readyFacts,
   sampleNowMs,
   tripTo,
-} from '../../support/readiness-samples.ts'
+} from '../../support/samples/readiness-samples.ts'
 
 const itemOf = (facts: ReadinessFacts, id: string): ReadinessItem => {
   const item = evaluateReadiness(facts).items.find((one) => one.id === id)

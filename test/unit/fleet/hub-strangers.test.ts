@@ -11,7 +11,7 @@ import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import type { HubContext } from '../../../coordinator/hub/context.ts'
 import { type Hub, startHub } from '../../../coordinator/hub/server.ts'
-import { testSettings } from '../../support/settings.ts'
+import { testSettings } from '../../support/coordinator/settings.ts'
 
 let server: Server
 let hub: Hub

@@ -8,7 +8,7 @@ import { evaluateReadiness } from '../../../coordinator/core/readiness/readiness
 import { readMailAccount } from '../../../coordinator/manage/fleet/mail-account.ts'
 import { readPublicUrl } from '../../../coordinator/settings/public-url.ts'
 import { readProbeConfig } from '../../../probe/config.ts'
-import { probeFact, readyFacts } from '../../support/readiness-samples.ts'
+import { probeFact, readyFacts } from '../../support/samples/readiness-samples.ts'
 
 test.each([
   ['Scout.Example', 'https://scout.example'],

@@ -10,7 +10,7 @@ import type {
 } from '../../../coordinator/core/evaluation/evidence.ts'
 import { findPastOutage } from '../../../coordinator/core/evaluation/past-outage.ts'
 import type { TestFact } from '../../../coordinator/core/evaluation/verdict.ts'
-import { defaultRules } from '../../support/evaluation-setting.ts'
+import { defaultRules } from '../../support/evaluation/setting.ts'
 
 const at = (seconds: number) => Date.UTC(2026, 10, 23) + seconds * 1000
 const fastRules = { ...defaultRules, mode: 'fast' as const }

@@ -17,7 +17,7 @@ import {
 } from '../../../coordinator/core/time-to-alert/detection-bound.ts'
 import { boundMs, independentCount } from '../../sim/oracle.ts'
 import { promptWorld } from '../../sim/sweep.ts'
-import { sampleTimes } from '../../support/sample-settings.ts'
+import { sampleTimes } from '../../support/samples/sample-settings.ts'
 
 const worst = (vantages: number, quorum: number, mode: Mode) =>
   detectionBoundS({ ...sampleTimes, vantages, quorum, mode }) - detectionBudgetS

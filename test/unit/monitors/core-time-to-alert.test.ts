@@ -9,7 +9,7 @@ import {
   type TimedLocation,
   timeToAlert,
 } from '../../../coordinator/core/time-to-alert/time-to-alert.ts'
-import { sampleRules } from '../../support/sample-settings.ts'
+import { sampleRules } from '../../support/samples/sample-settings.ts'
 
 const timing = { ...sampleRules, vantages: 2 }
 const monitor = { ...timing, domain: 'customer.example', pending: false }

@@ -12,7 +12,7 @@ import {
   loopbackAllowed,
   type Reply,
   startChatProviders,
-} from '../../support/chat-providers.ts'
+} from '../../support/notifications/chat-providers.ts'
 
 let providers: ChatProviders
 beforeAll(async () => {

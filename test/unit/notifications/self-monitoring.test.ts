@@ -16,8 +16,8 @@ import { type Problem, stalledWorker } from '../../../coordinator/core/operation
 import { GatewayReach } from '../../../coordinator/self-monitoring/gateway-reach.ts'
 import { heartbeatTo } from '../../../coordinator/self-monitoring/heartbeat-url.ts'
 import { startWatchdog } from '../../../coordinator/self-monitoring/watchdog.ts'
+import { testSettings } from '../../support/coordinator/settings.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
-import { testSettings } from '../../support/settings.ts'
 
 /** Records every text, and then fails with `error` if that is set. */
 function fakeGateway(name = 'first') {

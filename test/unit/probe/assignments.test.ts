@@ -6,9 +6,9 @@ import { createCoordinatorKeys } from '../../../probe/link/coordinator-keys.ts'
 import { rootFromX } from '../../../probe/link/identity.ts'
 import { openStore, type Store } from '../../../probe/store.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
-import { Installation } from '../../support/installation.ts'
-import { assignmentOf, uuidOf } from '../../support/plans.ts'
-import { probeId, recordingLogger } from '../../support/probe-parts.ts'
+import { Installation } from '../../support/probe/installation.ts'
+import { assignmentOf, uuidOf } from '../../support/probe/plans.ts'
+import { probeId, recordingLogger } from '../../support/probe/probe-parts.ts'
 
 const home = new Installation()
 const stranger = new Installation()

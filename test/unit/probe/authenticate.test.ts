@@ -14,9 +14,9 @@ import type { Reply } from '../../../probe/deliverability/tasks.ts'
 import { type InboundConnection, type ReturnedMail, rawBytesMax } from '../../../probe/inbox/inbox.ts'
 import { selfSigned } from '../../../probe/inbox/self-signed.ts'
 import { createSmtpInbox } from '../../../probe/inbox/smtp.ts'
-import { uuidOf } from '../../support/plans.ts'
-import { returnAddress } from '../../support/probe-parts.ts'
-import { type DnsTable, tableDns } from '../../support/table-dns.ts'
+import { uuidOf } from '../../support/probe/plans.ts'
+import { returnAddress } from '../../support/probe/probe-parts.ts'
+import { type DnsTable, tableDns } from '../../support/servers/table-dns.ts'
 
 function keyOf(modulusLength: number) {
   const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength })

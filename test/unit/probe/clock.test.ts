@@ -5,8 +5,8 @@ import { systemRuntime } from '../../../common/runtime.ts'
 import { createClock } from '../../../probe/clock.ts'
 import { ntpRequest, readKiss, readNtpAnswer } from '../../../probe/ntp.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
-import { kissOfDeath, ntpAnswer, ntpServer } from '../../support/ntp-server.ts'
-import { recordingLogger } from '../../support/probe-parts.ts'
+import { recordingLogger } from '../../support/probe/probe-parts.ts'
+import { kissOfDeath, ntpAnswer, ntpServer } from '../../support/servers/ntp-server.ts'
 
 const request = ntpRequest(Buffer.from('12345678'))
 const sentWallMs = Date.UTC(2026, 10, 23, 12)

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { errorMessage } from '../../../common/errors.ts'
 import { noProxies } from '../../../common/http/proxies.ts'
 import { readProbeConfig } from '../../../probe/config.ts'
-import { Installation } from '../../support/installation.ts'
+import { Installation } from '../../support/probe/installation.ts'
 
 const sound = {
   MAILSCOUT_COORDINATORS: 'wss://a.example/probe, ws://127.0.0.1:8080',

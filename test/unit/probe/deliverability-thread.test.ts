@@ -6,14 +6,14 @@ import { Sampling } from '../../../probe/deliverability/sampling.ts'
 import type { Reply } from '../../../probe/deliverability/tasks.ts'
 import { hangMs, idleMs, restartMs, ThreadHost } from '../../../probe/deliverability/thread-host.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
-import { recordingLogger, returnAddress } from '../../support/probe-parts.ts'
+import { recordingLogger, returnAddress } from '../../support/probe/probe-parts.ts'
 
 describe('the deliverability thread', () => {
   function host() {
     const runtime = new FakeRuntime()
     const { logger, logged } = recordingLogger()
     const settings = { dnsServers: [], allowTargets: [], proxyVariables: {}, returnAddress }
-    const file = join(import.meta.dirname, '../../support/faulty-thread.ts')
+    const file = join(import.meta.dirname, '../../support/probe/faulty-thread.ts')
     const thread = new ThreadHost({ runtime, settings, logger, file })
     onTestFinished(() => thread.stop())
     return { runtime, thread, logged, run: (domain: string) => thread.run('message', { domain } as Reply) }

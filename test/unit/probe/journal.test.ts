@@ -7,7 +7,7 @@ import { begin } from '../../../probe/runner/round-trip.ts'
 import { type RunningTest, roundTripRulesOf, slotOrder } from '../../../probe/runner/test-order.ts'
 import type { Sequence } from '../../../probe/schedule/retest.ts'
 import { openStore } from '../../../probe/store.ts'
-import { assignmentOf, uuidOf } from '../../support/plans.ts'
+import { assignmentOf, uuidOf } from '../../support/probe/plans.ts'
 
 const startedAt = { wallMs: Date.UTC(2026, 10, 23, 12), monotonicMs: 1234.5 }
 const dayMs = 86_400_000

@@ -5,8 +5,8 @@ import { expect, it, onTestFinished } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { createClock } from '../../../probe/clock.ts'
 import { machineTimeServers } from '../../../probe/machine-time-servers.ts'
-import { ntpServer } from '../../support/ntp-server.ts'
-import { recordingLogger, temporaryDirectory } from '../../support/probe-parts.ts'
+import { recordingLogger, temporaryDirectory } from '../../support/probe/probe-parts.ts'
+import { ntpServer } from '../../support/servers/ntp-server.ts'
 
 /** A machine with these files. */
 function machine(files: Record<string, string>) {

@@ -1,10 +1,10 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { createKeyPair } from '../../../common/wire/keys.ts'
 import { readArrival } from '../../../probe/runner/match-mail.ts'
-import { bounceOf, inInbox, stampedAnswer, tokenFor } from '../../support/customer-mail.ts'
-import { Installation } from '../../support/installation.ts'
-import { uuidOf } from '../../support/plans.ts'
-import { enrolledIdentity, temporaryDirectory } from '../../support/probe-parts.ts'
+import { bounceOf, inInbox, stampedAnswer, tokenFor } from '../../support/probe/customer-mail.ts'
+import { Installation } from '../../support/probe/installation.ts'
+import { uuidOf } from '../../support/probe/plans.ts'
+import { enrolledIdentity, temporaryDirectory } from '../../support/probe/probe-parts.ts'
 
 const nowMs = Date.UTC(2026, 10, 23, 12)
 const at = { wallMs: nowMs, monotonicMs: 4321 }

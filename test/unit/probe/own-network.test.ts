@@ -11,9 +11,9 @@ import type { Runner } from '../../../probe/runner/runner.ts'
 import { Tester } from '../../../probe/schedule/tester.ts'
 import { openStore } from '../../../probe/store.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
-import { Installation } from '../../support/installation.ts'
-import { testPlan, uuidOf } from '../../support/plans.ts'
-import { enrolledIdentity, noPassword, temporaryDirectory } from '../../support/probe-parts.ts'
+import { Installation } from '../../support/probe/installation.ts'
+import { testPlan, uuidOf } from '../../support/probe/plans.ts'
+import { enrolledIdentity, noPassword, temporaryDirectory } from '../../support/probe/probe-parts.ts'
 
 const installation = new Installation()
 const service = {

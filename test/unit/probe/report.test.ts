@@ -11,9 +11,9 @@ import { Reporter } from '../../../probe/link/report-results.ts'
 import { createSpool } from '../../../probe/link/spool.ts'
 import { openStore } from '../../../probe/store.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
-import { Installation } from '../../support/installation.ts'
-import { uuidOf } from '../../support/plans.ts'
-import { healthy, overdueOf, probeId, recordingLogger, resultOf } from '../../support/probe-parts.ts'
+import { Installation } from '../../support/probe/installation.ts'
+import { uuidOf } from '../../support/probe/plans.ts'
+import { healthy, overdueOf, probeId, recordingLogger, resultOf } from '../../support/probe/probe-parts.ts'
 
 const home = new Installation()
 const keyPair = createKeyPair()

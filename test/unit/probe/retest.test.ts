@@ -9,7 +9,7 @@ import {
   resumed,
   type Sequence,
 } from '../../../probe/schedule/retest.ts'
-import { testPlan, uuidOf } from '../../support/plans.ts'
+import { testPlan, uuidOf } from '../../support/probe/plans.ts'
 
 const plan = testPlan()
 const instant = (seconds: number): Instant => ({ wallMs: seconds * 1000, monotonicMs: 7000 + seconds * 1000 })

@@ -11,9 +11,9 @@ import { rootFromX } from '../../../probe/link/identity.ts'
 import { Secrets } from '../../../probe/link/secrets.ts'
 import { openStore } from '../../../probe/store.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
-import { Installation } from '../../support/installation.ts'
-import { assignmentOf, testPlan, uuidOf } from '../../support/plans.ts'
-import { probeId, recordingLogger } from '../../support/probe-parts.ts'
+import { Installation } from '../../support/probe/installation.ts'
+import { assignmentOf, testPlan, uuidOf } from '../../support/probe/plans.ts'
+import { probeId, recordingLogger } from '../../support/probe/probe-parts.ts'
 
 const home = new Installation()
 const [one, other] = [uuidOf(901), uuidOf(902)]

@@ -15,15 +15,15 @@ import { sendingAddresses } from '../../../probe/sending/addresses.ts'
 import { createSigner } from '../../../probe/sending/dkim-signer.ts'
 import { lookPublishedMs, lookUnpublishedMs, OwnSending } from '../../../probe/sending/sending.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
-import { Installation } from '../../support/installation.ts'
-import { testPlan, uuidOf } from '../../support/plans.ts'
+import { Installation } from '../../support/probe/installation.ts'
+import { testPlan, uuidOf } from '../../support/probe/plans.ts'
 import {
   enrolledIdentity,
   recordingLogger,
   returnAddress,
   temporaryDirectory,
-} from '../../support/probe-parts.ts'
-import { type DnsTable, tableDns } from '../../support/table-dns.ts'
+} from '../../support/probe/probe-parts.ts'
+import { type DnsTable, tableDns } from '../../support/servers/table-dns.ts'
 
 const directory = temporaryDirectory()
 afterAll(directory.remove)

@@ -4,9 +4,9 @@ import { createKeyPair, type KeyPair } from '../../../common/wire/keys.ts'
 import { open } from '../../../common/wire/seal.ts'
 import { rootFromX } from '../../../probe/link/identity.ts'
 import { greet, type SessionState, step } from '../../../probe/link/session.ts'
-import { Installation } from '../../support/installation.ts'
-import { uuidOf } from '../../support/plans.ts'
-import { probeId } from '../../support/probe-parts.ts'
+import { Installation } from '../../support/probe/installation.ts'
+import { uuidOf } from '../../support/probe/plans.ts'
+import { probeId } from '../../support/probe/probe-parts.ts'
 
 const nowMs = Date.parse('2026-11-23T12:00:00Z')
 const nonce = 'n'.repeat(32)

@@ -3,14 +3,14 @@ import { describe, expect, it } from 'vitest'
 import { silentLogger } from '../../../common/log.ts'
 import { createSpool } from '../../../probe/link/spool.ts'
 import { openStore } from '../../../probe/store.ts'
-import { uuidOf } from '../../support/plans.ts'
+import { uuidOf } from '../../support/probe/plans.ts'
 import {
   overdueOf,
   recordingLogger,
   resultOf,
   routeTestOf,
   temporaryDirectory,
-} from '../../support/probe-parts.ts'
+} from '../../support/probe/probe-parts.ts'
 
 const everything = { afterSeq: 0, rowsMax: 1000, bytesMax: 1_000_000 }
 const result = (n: number) => ({ kind: 'result', id: uuidOf(n), body: resultOf(n) }) as const

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Assignment } from '../../../common/wire/assignment.ts'
 import { startDelayMs, Timetable } from '../../../probe/schedule/timetable.ts'
-import { assignmentOf, uuidOf } from '../../support/plans.ts'
+import { assignmentOf, uuidOf } from '../../support/probe/plans.ts'
 
 const epochMs = Date.UTC(2026, 10, 23)
 const minutes = (n: number) => epochMs + n * 60_000

@@ -4,7 +4,7 @@ import { begin, step } from '../../../probe/runner/round-trip.ts'
 import type { Instant, RoundTrip, RoundTripRules } from '../../../probe/runner/round-trip-state.ts'
 import type { MonitorOrder } from '../../../probe/runner/test-order.ts'
 import { resultOf, selfCheckOf } from '../../../probe/runner/test-result.ts'
-import { testPlan, uuidOf } from '../../support/plans.ts'
+import { testPlan, uuidOf } from '../../support/probe/plans.ts'
 
 const course: RoundTripRules = { timeoutMs: 600_000, slowMs: 120_000, acceptEcho: false, kind: 'test' }
 const startMs = 1_795_000_000_000

@@ -5,7 +5,7 @@ import { ImapParser } from '../../../common/imap/reply.ts'
 import { uidsIn } from '../../../common/imap/search.ts'
 import { loadAccounts, readAccounts } from '../../../responder/agent/accounts.ts'
 import { foldersIn } from '../../../responder/agent/imap-folders.ts'
-import { temporaryDirectory } from '../../support/probe-parts.ts'
+import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
 
 const mailbox = { address: 'scout@acme.example', imap: { host: 'mail.acme.example' }, password: ' hünter2 ' }
 const read = (changes: object) => readAccounts({ mailboxes: [{ ...mailbox, ...changes }] })

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { loadResponderConfig, parseResponderConfig } from '../../../responder/config.ts'
 import { deliveryOf } from '../../../responder/pipe-answer.ts'
-import { root } from '../../support/mails.ts'
+import { root } from '../../support/responder/mails.ts'
 
 const good = { root_keys: [root.x], return_domains: ['Probe.example'] }
 const parse = (changes: object) => parseResponderConfig(JSON.stringify({ ...good, ...changes }))

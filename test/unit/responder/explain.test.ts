@@ -13,7 +13,7 @@ import {
   target,
   tid,
   withoutOwnHeaders,
-} from '../../support/mails.ts'
+} from '../../support/responder/mails.ts'
 
 const fresh: Memory = { firstStamp: (_, stampMs) => stampMs, countAnswer: () => 1 }
 const config = {

@@ -6,7 +6,7 @@ import { recipientHash } from '../../../common/mail/token.ts'
 import { probeAnswersPerHourMax } from '../../../responder/decide.ts'
 import { createFileJournal } from '../../../responder/journal.ts'
 import { createDiskMemory, createReadingMemory, openStateDir } from '../../../responder/memory.ts'
-import { nowMs, probeId, target, tid } from '../../support/mails.ts'
+import { nowMs, probeId, target, tid } from '../../support/responder/mails.ts'
 
 let directory: string
 beforeEach(() => {

@@ -5,8 +5,8 @@ import { parseResponderConfig } from '../../../responder/config.ts'
 import { type Decision, decide } from '../../../responder/decide.ts'
 import { createDiskMemory } from '../../../responder/memory.ts'
 import { runPipe } from '../../../responder/pipe.ts'
-import { nowMs, returnAddress, root, target, tid } from '../../support/mails.ts'
-import { mutatedMails } from '../../support/mutated-mails.ts'
+import { nowMs, returnAddress, root, target, tid } from '../../support/responder/mails.ts'
+import { mutatedMails } from '../../support/responder/mutated-mails.ts'
 
 const count = Number(process.env.MUTATED_MAILS ?? 2000)
 const question = {

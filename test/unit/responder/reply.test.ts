@@ -25,8 +25,8 @@ import {
   target,
   tid,
   withoutOwnHeaders,
-} from '../../support/mails.ts'
-import { ownSenders, refusedTokens } from '../../support/responder-vectors.ts'
+} from '../../support/responder/mails.ts'
+import { ownSenders, refusedTokens } from '../../support/responder/responder-vectors.ts'
 
 class MapMemory implements Memory {
   readonly stamps = new Map<string, number>()

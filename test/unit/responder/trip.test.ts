@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import { decide } from '../../../responder/decide.ts'
 import { makeTrip, type TripParts } from '../../../responder/doctor/trip.ts'
-import { nowMs, root, target } from '../../support/mails.ts'
+import { nowMs, root, target } from '../../support/responder/mails.ts'
 
 const config: TripParts['config'] = {
   addresses: [target],

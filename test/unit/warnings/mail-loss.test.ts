@@ -6,8 +6,8 @@ import { excludedSpans } from '../../../coordinator/core/loss/messages.ts'
 import { type LossState, reviewLoss } from '../../../coordinator/core/loss/review.ts'
 import { mailboxUseOf } from '../../../coordinator/core/quotas/monitor-quota.ts'
 import { spareTests } from '../../../coordinator/core/quotas/spare-tests.ts'
-import { sampleTimes } from '../../support/sample-settings.ts'
-import { sentMessages } from '../../support/sent-messages.ts'
+import { sentMessages } from '../../support/evaluation/sent-messages.ts'
+import { sampleTimes } from '../../support/samples/sample-settings.ts'
 
 const gapMs = 5 * minuteMs
 const rules: MonitorRules = { ...sampleTimes, period_s: 300, mode: 'seed', vantages: 1, quorum: 1 }

@@ -19,7 +19,7 @@ import {
   sampleMonitor,
   sampleProbe,
   sampleResult,
-} from '../../support/web-samples.ts'
+} from '../../support/browser/web-samples.ts'
 
 const monitor = sampleMonitor()
 

@@ -10,7 +10,7 @@ import { count, dateAndTime, duration } from '../../../coordinator/web/forms/typ
 import { changes, errorsOf, settable, withValue } from '../../../coordinator/web/forms/values.ts'
 import { whyStillWaiting } from '../../../coordinator/web/text/first-mail.ts'
 import { moment, showTimesIn } from '../../../coordinator/web/text/time.ts'
-import { sampleMonitor } from '../../support/web-samples.ts'
+import { sampleMonitor } from '../../support/browser/web-samples.ts'
 
 const schema = nodeOf(partial(monitorSettings))
 

@@ -8,7 +8,7 @@ import { targetName } from '../../../coordinator/web/text/kinds.ts'
 import { statusReason, verdictReason } from '../../../coordinator/web/text/reasons.ts'
 import { timeToAlertSentence } from '../../../coordinator/web/text/time-to-alert.ts'
 import { outcomeMark, statusMark, verdictMark } from '../../../coordinator/web/text/verdicts.ts'
-import { at, sampleMonitor } from '../../support/web-samples.ts'
+import { at, sampleMonitor } from '../../support/browser/web-samples.ts'
 
 const decisions = ['up', 'slow', 'suspected', 'partial', 'down', 'unconfirmed', 'pending'] as const
 const verdicts = ['pass', 'slow', 'fail', 'abstain', 'no_data'] as const

@@ -4,7 +4,7 @@ import { failureStages } from '../../../coordinator/core/incidents/diagnosis.ts'
 import type { LegsReading, Place } from '../../../coordinator/web/api/resources.ts'
 import { placeBeside, placeMeaning } from '../../../coordinator/web/text/failure-stages.ts'
 import { clockText, intervalText, legsExplanation } from '../../../coordinator/web/text/legs.ts'
-import { lost, sampleResult } from '../../support/web-samples.ts'
+import { lost, sampleResult } from '../../support/browser/web-samples.ts'
 
 const reading = (given: Partial<LegsReading>): LegsReading => ({
   monitor_id: 'm1',

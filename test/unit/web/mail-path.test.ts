@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import type { Monitor } from '../../../coordinator/web/api/resources.ts'
 import { mailPath } from '../../../coordinator/web/path/mail-path.ts'
 import type { Failure } from '../../../coordinator/web/path/steps.ts'
-import { at, sampleMonitor } from '../../support/web-samples.ts'
+import { at, sampleMonitor } from '../../support/browser/web-samples.ts'
 
 type Given = Partial<Monitor> & { failure?: Failure }
 

@@ -12,7 +12,7 @@ import { eventText } from '../../../coordinator/web/text/events.ts'
 import { statusSentence, tabTitle } from '../../../coordinator/web/text/headline.ts'
 import { maintenanceMark, nextText, scheduleText } from '../../../coordinator/web/text/maintenance.ts'
 import { timeToAlertSentence } from '../../../coordinator/web/text/time-to-alert.ts'
-import { at, countsOf, nightMs, sampleMonitor } from '../../support/web-samples.ts'
+import { at, countsOf, nightMs, sampleMonitor } from '../../support/browser/web-samples.ts'
 
 /** Replaces the non-breaking spaces in times, which do not matter here. */
 const plain = (text: string | null | undefined): string | null => text?.replaceAll('\u00a0', ' ') ?? null

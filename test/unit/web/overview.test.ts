@@ -5,7 +5,7 @@ import { inGroups, readOrder } from '../../../coordinator/web/state/monitor-orde
 import { needsSummary, withSummaries, withTest } from '../../../coordinator/web/state/summaries.ts'
 import { uptimeFigure } from '../../../coordinator/web/text/availability.ts'
 import { whoKnows } from '../../../coordinator/web/text/who-knows.ts'
-import { sampleMonitor, sampleNotification, sampleResult } from '../../support/web-samples.ts'
+import { sampleMonitor, sampleNotification, sampleResult } from '../../support/browser/web-samples.ts'
 
 test.each([
   [0.9987, 0.9992, '99.87\u00a0%'],

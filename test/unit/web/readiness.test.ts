@@ -9,7 +9,7 @@ import {
   stepText,
   testText,
 } from '../../../coordinator/web/text/readiness.ts'
-import { bareFacts, probeFact, readyFacts, sampleNowMs } from '../../support/readiness-samples.ts'
+import { bareFacts, probeFact, readyFacts, sampleNowMs } from '../../support/samples/readiness-samples.ts'
 
 const sms = (changes: Partial<SmsTest> = {}): SmsTest => ({
   id: '1',

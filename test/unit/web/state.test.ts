@@ -33,7 +33,6 @@ import {
   type State,
   type StreamEvent,
 } from '../../../coordinator/web/state/state.ts'
-import { FakeRuntime } from '../../support/fake-runtime.ts'
 import {
   at,
   countsOf,
@@ -44,7 +43,8 @@ import {
   sampleNotification,
   sampleProbe,
   sampleResult,
-} from '../../support/web-samples.ts'
+} from '../../support/browser/web-samples.ts'
+import { FakeRuntime } from '../../support/fake-runtime.ts'
 
 type Told = {
   monitors?: Monitor[]

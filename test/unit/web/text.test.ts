@@ -39,7 +39,7 @@ import {
   sampleIncident,
   sampleMonitor,
   sampleProbe,
-} from '../../support/web-samples.ts'
+} from '../../support/browser/web-samples.ts'
 
 /** Replaces the non-breaking spaces in times, which do not matter here. */
 const plain = (text: string): string => text.replaceAll('\u00a0', ' ')

@@ -1,0 +1,23 @@
+/** Tasks that misbehave in a worker process, each after it has written something. */
+import { sleep } from '../../../common/runtime.ts'
+import type { TaskContext } from '../../../coordinator/flow/heavy-work.ts'
+
+export type Oddity = 'none' | 'spins' | 'is late' | 'eats memory' | 'throws'
+
+export const renameLevels = ({ database, runtime, logger }: TaskContext, oddity: Oddity): Promise<number> =>
+  database.system.begin(async (sql) => {
+    await sql`update service_levels set name = ${oddity} where name = 'standard'`
+    logger.warn({ oddity }, 'renamed')
+    if (oddity === 'throws') throw new RangeError('on purpose')
+    if (oddity === 'is late') await sleep(runtime, lateMs)
+    const kept = []
+    while (oddity === 'eats memory') kept.push(Array(1e6).fill(kept.length))
+    while (oddity === 'spins') {}
+    return process.pid
+  })
+
+export const timeoutMs = 4000
+/** Past the deadline, but before the worker is killed. */
+const lateMs = timeoutMs + 1
+
+export const oddTask = { module: import.meta.url, run: renameLevels }

@@ -1,0 +1,97 @@
+/** The readiness facts of two installations: one with nothing set up, and one that is complete. */
+import type { ProbeFact, ReadinessFacts } from '../../../coordinator/core/readiness/facts.ts'
+
+export const sampleNowMs = Date.UTC(2026, 10, 23, 3, 26, 14)
+const hourMs = 3_600_000
+const id = (last: number) => `01936a00-0001-7000-8000-${String(last).padStart(12, '0')}`
+
+export const bareFacts: ReadinessFacts = {
+  now_ms: sampleNowMs,
+  public_url: 'http://localhost:8080',
+  isDemo: false,
+  has_one_customer: false,
+  has_heartbeat: false,
+  built_in: null,
+  replica: null,
+  backups: null,
+  disk: null,
+  unread: [],
+  gateways: [{ name: 'console', kind: 'console' }],
+  references: [],
+  operator_others: [],
+  failing_destinations: [],
+  in_use: { sms: true, others: false },
+  broken_methods: { count: 0, first: [] },
+  email_only: { count: 0, first: [] },
+  root_key: 'ohZhHIXk1zH-bTPtwbNQorzHXuCckhArfJtNlxfGBuc',
+  return_domains: [],
+  unanswered: { count: 0, first: [] },
+  busy_mailboxes: [],
+  loaded_probes: [],
+  listed_probes: [],
+  unusable_blocklists: [],
+  on_call_gaps: [],
+  unreached: [],
+  long_pending: { count: 0, first: [] },
+  operator_phone: null,
+  operator_tests: [],
+  stuck: null,
+  probes: [],
+  watched_domains: 0,
+  monitors: { count: 0, quorum_max: 0, sending: 0, withoutAlerts: { count: 0, first: [] } },
+  password_error: null,
+  newest: { customer_id: null, contact_id: null, policy_id: null },
+  silent_steps: { count: 0, first: [] },
+  untested: { count: 0, first: [] },
+  overdrafts: [],
+  relay_loads: [],
+  relay_capped: [],
+}
+
+const reference = { address: 'scout@reference.example', domain: 'reference.example' }
+export const tripTo = (outcome = 'ok') => ({
+  reference: reference.address,
+  domain: reference.domain,
+  outcome,
+  returned: outcome === 'ok',
+})
+
+export const probeFact = (region: string, changes: Partial<ProbeFact> = {}): ProbeFact => ({
+  id: id(region.charCodeAt(0)),
+  name: `${region}-1`,
+  region,
+  asn: null,
+  return_domain: `${region}.probe.example`,
+  abilities: null,
+  state: 'connected',
+  inbox_ok: true,
+  inbox_detail: '',
+  rejected_by: 0,
+  monitors_held: 0,
+  clock_offset_ms: null,
+  selfChecks: [tripTo()],
+  returned_ms: { [reference.domain]: sampleNowMs - 60_000 },
+  ...changes,
+})
+
+export const kannelTest = (outcome: string, arrived: boolean | null, said: string | null = null) => ({
+  id: id(90),
+  created_ms: sampleNowMs - hourMs,
+  state: outcome === 'accepted' ? 'accepted' : 'not_accepted',
+  attempts: [{ gateway: 'kannel', outcome, said }],
+  arrived,
+})
+
+export const readyFacts: ReadinessFacts = {
+  ...bareFacts,
+  has_heartbeat: true,
+  public_url: 'https://mailscout.example',
+  gateways: [{ name: 'kannel', kind: 'http' }],
+  references: [reference],
+  operator_phone: { address: '+61412345678', error: null },
+  operator_tests: [kannelTest('accepted', true)],
+  probes: [probeFact('eu'), probeFact('us')],
+  watched_domains: 1,
+  monitors: { count: 1, quorum_max: 2, sending: 1, withoutAlerts: { count: 0, first: [] } },
+  newest: { customer_id: id(1), contact_id: id(2), policy_id: id(3) },
+}
