@@ -29,7 +29,8 @@ export function loginOf(
   options: AccountOptions,
   userScope: string,
 ): AccountLogin | undefined {
-  const [user, password] = [decoded(url.username), decoded(url.password)]
+  const user = decoded(url.username)
+  const password = decoded(url.password)
   if (oauthOptions.some((name) => options[name] !== undefined)) {
     if (user !== '' && password === '') return { user, oauth: oauthClient(options, host, userScope) }
     throw new Error(`must have a user and no password when client_id= is set: ${url.protocol}//USER@HOST/?…`)

@@ -43,7 +43,8 @@ function firstMistake(text: string): Mistake | undefined {
   let previous = 0
   for (let from = 0; ; ) {
     const at = endOf(blanks, text, from) ?? from
-    const [char, closer] = [text[at], closers.at(-1)]
+    const char = text[at]
+    const closer = closers.at(-1)
     if (char === undefined && closer === undefined && expected === 'separator') return undefined
     let end: number | Mistake | undefined = at + 1
     if (char !== undefined && char === closer && text[previous] === ',')

@@ -220,7 +220,8 @@ async function startOnce(
     if (builtIn) stops.push(builtIn.start())
     if (backups) stops.push(backups.start())
     const findProblem = (): Problem | null => {
-      const [kind, nowMs] = [database.problem(), runtime.monotonicMs()]
+      const kind = database.problem()
+      const nowMs = runtime.monotonicMs()
       return kind === null ? stalledWorker(workers.progress(), nowMs) : { kind, since_ms: nowMs }
     }
     return { stop, findProblem, signInToken, publicUrl: publicUrl() }

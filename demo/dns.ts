@@ -21,7 +21,8 @@ const zone: Answer[] = [
   { name: `mx.${customer}`, type: 'A', data: '192.0.2.25' },
   { name: `_dmarc.${customer}`, type: 'TXT', data: 'v=DMARC1; p=quarantine' },
 ]
-const [serverFailure, nameError] = [2, 3]
+const serverFailure = 2
+const nameError = 3
 
 type Response = Pick<Packet, 'answers'> & { flags: number }
 

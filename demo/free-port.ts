@@ -3,7 +3,8 @@ import { once } from 'node:events'
 import { createServer } from 'node:net'
 
 /** Below the ports that systems assign, so that no `listen(0)` or outgoing connection takes one meanwhile. */
-const [firstPort, lastPort] = [11_000, 32_000]
+const firstPort = 11_000
+const lastPort = 32_000
 const given = new Set<number>()
 
 /** An unused local port, for a process that needs its port in advance. */

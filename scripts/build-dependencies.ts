@@ -38,7 +38,11 @@ const unusedFolder = /^(\.|(node_modules|tests?|docs?|examples?|bench(marks?)?|c
 export async function packagesOf(files: readonly string[]): Promise<string[]> {
   const { metafile } = await build({
     entryPoints: files.filter((file) => /(?<!\.d)\.tsx?$/.test(file)),
-    ...{ absWorkingDir: root, outdir: 'unused', write: false, format: 'esm', logLevel: 'error' },
+    absWorkingDir: root,
+    outdir: 'unused',
+    write: false,
+    format: 'esm',
+    logLevel: 'error',
     metafile: true,
   })
   const names = Object.values(metafile.outputs)

@@ -29,7 +29,11 @@ function component(path: string, scope: string) {
   const name = path.replace(/.*node_modules\//, '')
   const sha512 = /sha512-(\S+)/.exec(integrity)?.[1]
   return {
-    ...{ type: 'library', 'bom-ref': path, name, version, scope },
+    type: 'library',
+    'bom-ref': path,
+    name,
+    version,
+    scope,
     purl: `pkg:npm/${name.replace('@', '%40')}@${version}`,
     licenses: license && [{ expression: license }],
     hashes: sha512 && [{ alg: 'SHA-512', content: Buffer.from(sha512, 'base64').toString('hex') }],

@@ -28,7 +28,8 @@ export function pastingErrors(text: string, document: Document): { offset: numbe
   }
   const first = (pattern: RegExp) =>
     text.matchAll(pattern).find(({ index }) => !isContent[index] && isSyntax(index))
-  const [fenced, spaced] = [first(fence), first(oddSpace)]
+  const fenced = first(fence)
+  const spaced = first(oddSpace)
   const ofFence = 'this is a Markdown code fence: keep only the lines between the fences'
   return [
     ...(fenced ? [{ offset: fenced.index, message: ofFence }] : []),

@@ -36,7 +36,10 @@ export function readYaml(text: string, environment: Environment): ConfigFile {
   const lineAt = (offset: number) => lineCounter.linePos(offset).line
   const source = text.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n')
   const document = parseDocument(source, {
-    ...{ lineCounter, schema: 'failsafe', prettyErrors: false, stringKeys: true },
+    lineCounter,
+    schema: 'failsafe',
+    prettyErrors: false,
+    stringKeys: true,
     customTags: ['null', { tag: '!env', resolve: (name: string) => name }],
   })
   const pasted = pastingErrors(source, document).map(({ offset, message }) => ({
@@ -91,7 +94,8 @@ class Reader {
   }
 
   lineOf(whole: unknown, path: string): number {
-    let [value, line] = [whole, 0]
+    let value = whole
+    let line = 0
     for (const name of path.split('.')) {
       const found = this.#lines.get(value as object)?.get(name)
       if (found === undefined) break
@@ -135,10 +139,12 @@ class Reader {
 
   /** A map's own fields override those merged with `<<`, and an earlier merge overrides a later one. */
   #map(node: YAMLMap.Parsed, depth: number): Read {
-    const [members, lines] = [new Map<string, unknown>(), new Map<string, number>()]
+    const members = new Map<string, unknown>()
+    const lines = new Map<string, number>()
     let size = 2
     for (const pair of node.items) {
-      const [name, line] = [String(isScalar(pair.key) && pair.key.value), this.#lineAt(pair.key.range[0])]
+      const name = String(isScalar(pair.key) && pair.key.value)
+      const line = this.#lineAt(pair.key.range[0])
       const read = this.read(pair.value, depth + 1, name)
       size += name.length + read.size
       if (name !== '<<') {

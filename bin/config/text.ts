@@ -16,7 +16,9 @@ export function describeApplied(
     ),
   ])
   const count = (wanted: string) => changes.filter(({ action }) => action === wanted).length
-  const [created, changed, deleted] = [count('create'), count('change'), count('delete')]
+  const created = count('create')
+  const changed = count('change')
+  const deleted = count('delete')
   if (changes.length === 0) lines.push(`No changes (${unchanged} unchanged).`)
   else if (dry_run)
     lines.push(

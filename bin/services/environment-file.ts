@@ -8,7 +8,8 @@ export type EnvironmentFile = { settings: Record<string, string>; ignored: numbe
 
 const quoted = String.raw`'[^']*'?|"(?:\\.|[^"\\])*"?`
 const comment = String.raw`[#;][^\r\n]*`
-const assignment = String.raw`(?<name>[^=\r\n]+)=(?<quotes>(?:[ \t]*(?:${quoted}))*)[ \t]*(?<rest>(?:\\.|[^\\\r\n])*)`
+const value = String.raw`(?<quotes>(?:[ \t]*(?:${quoted}))*)[ \t]*(?<rest>(?:\\.|[^\\\r\n])*)`
+const assignment = String.raw`(?<name>[^=\r\n]+)=${value}`
 const statements = new RegExp(String.raw`(?=[^ \t\r\n])(?:${comment}|${assignment}|[^\r\n]+)`, 'gs')
 
 export function parseEnvironmentFile(text: string): EnvironmentFile {

@@ -60,7 +60,8 @@ export function readCertificate(
   peer: Partial<PeerCertificate>,
   refused: Refused | undefined,
 ): Certificate | undefined {
-  const [valid_from, valid_until] = [timeOf(peer.valid_from), timeOf(peer.valid_to)]
+  const valid_from = timeOf(peer.valid_from)
+  const valid_until = timeOf(peer.valid_to)
   if (valid_from === undefined || valid_until === undefined) return undefined
   const certificate = {
     // Many certificates have no common name.

@@ -55,7 +55,8 @@ const lowerCase = (text: string): string => text.replaceAll('İ', 'i').toLowerCa
 function without(text: string, secret: string): string {
   const lower = lowerCase(text)
   const beginning = secret.slice(0, pieceCharsMin)
-  let [kept, from] = ['', 0]
+  let kept = ''
+  let from = 0
   for (let at = lower.indexOf(beginning); at >= 0; at = lower.indexOf(beginning, from)) {
     let length = beginning.length
     while (length < secret.length && lower[at + length] === secret[length]) length += 1

@@ -54,7 +54,9 @@ export const isDnsName = (name: string): boolean =>
     name.split('.').every((label) => label !== '' && Buffer.byteLength(label) <= 63))
 
 const aliasesMax = 16
-const [noError, serverFailure, nameError] = [0, 2, 3]
+const noError = 0
+const serverFailure = 2
+const nameError = 3
 
 export function answerOf<T extends RecordType>(
   { flags = 0, answers = [] }: DecodedPacket,

@@ -160,7 +160,8 @@ export function ipv6Groups(address: string): number[] {
   const numbers = (part: string) =>
     part === '' ? [] : part.split(':').map((group) => Number.parseInt(group, 16))
   if (tail === undefined) return numbers(head)
-  const [before, after] = [numbers(head), numbers(tail)]
+  const before = numbers(head)
+  const after = numbers(tail)
   return [...before, ...new Array<number>(8 - before.length - after.length).fill(0), ...after]
 }
 

@@ -35,7 +35,8 @@ export function encrypt(
 /** @throws MailscoutError SECRET_UNREADABLE for a wrong key, wrong names or corrupt data. */
 export function decrypt(key: Uint8Array, box: Uint8Array, names: readonly string[]): string {
   try {
-    const [nonce, tag] = [box.subarray(0, nonceBytes), box.subarray(nonceBytes, nonceBytes + tagBytes)]
+    const nonce = box.subarray(0, nonceBytes)
+    const tag = box.subarray(nonceBytes, nonceBytes + tagBytes)
     const opening = createDecipheriv(cipher, key, nonce, { authTagLength: tagBytes })
       .setAAD(additional(names))
       .setAuthTag(tag)

@@ -26,7 +26,11 @@ export function forwardHeavyRoutes(app: ApiServer, heavyWork: HeavyWork): void {
     const method = request.method === 'HEAD' ? 'GET' : (request.method as Forwarded['method'])
     const turn = { owner, name: `${method} ${url}`, signal: leaving.signal }
     const { status, headers, body } = await heavyWork.run(turn, requestTask, async () => ({
-      ...{ method, url: request.url, headers: request.headers, id: request.id, identity },
+      method,
+      url: request.url,
+      headers: request.headers,
+      id: request.id,
+      identity,
       body: method === 'GET' ? undefined : await readBody(payload, bodyLimit),
     }))
     for (const name of ownHeaders) delete headers[name]

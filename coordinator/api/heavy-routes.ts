@@ -51,7 +51,8 @@ export async function answerRequest(context: TaskContext, request: Forwarded): P
   const { method, url, id, identity = null, body } = request
   const { 'transfer-encoding': _, 'content-length': __, ...headers } = request.headers
   const response = await (await server).inject({
-    ...{ method, url },
+    method,
+    url,
     headers: {
       ...headers,
       'x-request-id': id,

@@ -72,7 +72,9 @@ export function resourceRoutes<Row extends ById, Shown extends TSchema>(
       const schema = { querystring: OwnedListQuery, ...operation, response: { 200: listOf(Shown) } }
       route<unknown, ListQuery>('GET', '', schema, async (request) => {
         const query = request.query as ListQuery & Static<Query>
-        const [paging, whose, show] = [pagingOf(query), whoseList(request, query.customer_id), await view()]
+        const paging = pagingOf(query)
+        const whose = whoseList(request, query.customer_id)
+        const show = await view()
         return pageOf(
           await read(context, whose, (sql) => list(sql, whose, paging, query)),
           paging.limit,
@@ -83,7 +85,8 @@ export function resourceRoutes<Row extends ById, Shown extends TSchema>(
 
     show(operation: Operation, find: (sql: Sql, whose: Whose, id: string) => Promise<Row | undefined>): void {
       route('GET', '/:id', { ...operation, response: { 200: Shown } }, async ({ identity, params }) => {
-        const [whose, show] = [identity.customer_id, await view()]
+        const whose = identity.customer_id
+        const show = await view()
         return show(found(await read(context, whose, (sql) => find(sql, whose, params.id)), name))
       })
     },
@@ -93,7 +96,8 @@ export function resourceRoutes<Row extends ById, Shown extends TSchema>(
       create: (tx: Tx, actor: Actor, input: Static<Body>) => Promise<Row>,
     ): void {
       route('POST', '', { ...operation, response: { 201: Shown } }, async (request, reply) => {
-        const [actor, input] = [request.identity, request.body as Static<Body> & { customer_id?: string }]
+        const actor = request.identity
+        const input = request.body as Static<Body> & { customer_id?: string }
         const whose = ofOperator ? null : customerOf(actor, input.customer_id)
         await prepare?.(actor, input)
         const show = await view()
@@ -115,11 +119,9 @@ export function resourceRoutes<Row extends ById, Shown extends TSchema>(
     ): void {
       const [method, tail] = verb === undefined ? ['PATCH', '/:id'] : ['POST', `/:id/${verb}`]
       route(method, tail, { ...operation, response: { 200: Shown } }, async (request, reply) => {
-        const [actor, body, { id }] = [
-          request.identity,
-          request.body as Static<Body> & object,
-          request.params,
-        ]
+        const actor = request.identity
+        const body = request.body as Static<Body> & object
+        const { id } = request.params
         await prepare?.(actor, { ...body, id })
         const show = await view()
         const shown = await change(context, { request, reply }, async (tx) =>

@@ -90,10 +90,8 @@ export class DailyBackup {
   async #make(name: string): Promise<void> {
     const { folder } = this.status
     const { bavail, bsize } = statfsSync(folder)
-    const [freeMb, neededMb] = [
-      Math.floor((bavail * bsize) / 1e6),
-      Math.ceil(bytesNeeded(this.#list()) / 1e6),
-    ]
+    const freeMb = Math.floor((bavail * bsize) / 1e6)
+    const neededMb = Math.ceil(bytesNeeded(this.#list()) / 1e6)
     if (freeMb < neededMb) throw new Error(`the disk has ${freeMb} MB free, and ${neededMb} MB are needed`)
     const running = promisify(execFile)(process.execPath, [program, 'backup', join(folder, name)], {
       env: this.#options.environment,

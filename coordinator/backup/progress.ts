@@ -18,7 +18,8 @@ export function withProgress<S extends Snapshot>(
 ): S {
   const { rows_estimate: total } = snapshot
   async function* rows(): AsyncIterable<Rows> {
-    let [count, shownMs] = [0, Number.NEGATIVE_INFINITY]
+    let count = 0
+    let shownMs = Number.NEGATIVE_INFINITY
     try {
       for await (const batch of snapshot.rows) {
         count += batch.rows.length

@@ -18,7 +18,9 @@ export function readUrl(typed: string, where = { pathMayHaveAt: true }): URL {
 
 /** A URL that is itself a credential: anyone who has it can post. */
 export const secretUrl = (title: string, description: string, example: string): Field => ({
-  ...{ title, description, example },
+  title,
+  description,
+  example,
   secret: true,
   read: (typed) => readUrl(typed).href,
 })
@@ -31,7 +33,9 @@ export function readServerUrl(typed: string): string {
 
 /** Overrides the provider's default server. */
 export const serverUrl = (description: string, example: string): Field => ({
-  ...{ title: 'API server', description, example },
+  title: 'API server',
+  description,
+  example,
   optional: true,
   read: readServerUrl,
 })

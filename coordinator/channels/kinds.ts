@@ -62,6 +62,12 @@ export const standaloneMessage = (
   customer: OutgoingMessage['customer'] = null,
   hasOneCustomer = false,
 ): OutgoingMessage => ({
-  ...{ id, created_ms, alert, customer, incident: null, link: null, escalated: false },
+  id,
+  created_ms,
+  alert,
+  customer,
+  incident: null,
+  link: null,
+  escalated: false,
   message: describeAlert(alert, customerToName(customer, hasOneCustomer)),
 })

@@ -35,7 +35,11 @@ export const customerFieldsOf = ({
   uptime_target_percent,
   time_zone,
 }: ReportCustomer) => ({
-  ...{ customer_id: id, customer_name: name, service_level, uptime_target_percent, time_zone },
+  customer_id: id,
+  customer_name: name,
+  service_level,
+  uptime_target_percent,
+  time_zone,
 })
 
 /** @throws MailscoutError CONFLICT if the period is too long for this customer. */
@@ -49,7 +53,8 @@ export async function buildReport(read: Read, customer: ReportCustomer, days: Da
       `A report on ${countDays(days)} days can cover ${limit} monitors, and this customer has more`,
     )
   const sources = sourcesFor(period, await read(rolledUpUntil), now_ms)
-  const [delivery, response] = [new DailyDurations(days, time_zone), new DailyDurations(days, time_zone)]
+  const delivery = new DailyDurations(days, time_zone)
+  const response = new DailyDurations(days, time_zone)
   const all: Measured[] = []
   const rows = new Map<string, Report['monitors'][number]>()
   const measure = await measurer(read, monitors, period)
@@ -65,7 +70,10 @@ export async function buildReport(read: Read, customer: ReportCustomer, days: Da
     for (const { monitor, past, uptime } of measured) {
       if (isCutOff(past)) throw tooLarge(`${monitor.name} has more than ${incidentsMax} incidents`)
       rows.set(monitor.id, {
-        ...{ id: monitor.id, name: monitor.name, kind: monitor.kind, deleted: monitor.deleted_ms !== null },
+        id: monitor.id,
+        name: monitor.name,
+        kind: monitor.kind,
+        deleted: monitor.deleted_ms !== null,
         ...uptimeOfAll([uptime], target),
         ...lossOf(monitor, uptime),
         ...timesOf(samplesOf(testsOf(monitor))),

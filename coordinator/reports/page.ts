@@ -56,7 +56,8 @@ const figure = (term: string, value: string) => html`<div><dt>${term}</dt><dd>${
 
 function summary(report: Report): Html {
   const { uptime, target_met, outages, down_s, delivery, response, monitors } = report
-  const [target, doubt] = [targetText(report), doubtText(report)]
+  const target = targetText(report)
+  const doubt = doubtText(report)
   const loss = lossText(report)
   const missed = monitors.filter((monitor) => monitor.target_met === false).length
   const ofAll = `${amount(missed)} of ${several(monitors.length, 'monitor')}`

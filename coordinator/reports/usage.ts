@@ -45,8 +45,13 @@ async function usageInZone(read: Read, customers: readonly ReportCustomer[], day
     return usage
       .filter(({ customer_id }) => customer_id === customer.id)
       .map((used) => ({
-        ...{ ...customerFieldsOf(customer), deleted: customer.deleted, ...days, ...used },
-        ...{ uptime, target_met, outages: isKnown ? outages : null },
+        ...customerFieldsOf(customer),
+        deleted: customer.deleted,
+        ...days,
+        ...used,
+        uptime,
+        target_met,
+        outages: isKnown ? outages : null,
         mail_state: mail?.state ?? null,
         mail_response: mail?.response ?? null,
       }))

@@ -25,7 +25,10 @@ type Context = Pick<DatabaseContext, 'database' | 'settings' | 'runtime' | 'logg
 
 export const startReportWorker = (context: Context): Worker =>
   startWorker({
-    ...{ name: 'reports', concurrency: 1, runtime: context.runtime, logger: context.logger },
+    name: 'reports',
+    concurrency: 1,
+    runtime: context.runtime,
+    logger: context.logger,
     runOne: () => advanceReports(context),
     nextDue: async () => null,
   })

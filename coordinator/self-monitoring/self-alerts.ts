@@ -70,7 +70,8 @@ export class SelfAlerts {
   }
 
   #alertOf({ since_ms, healthy_since_ms }: SelfOutage, problem: Problem | null): SelfAlert {
-    const [{ host }, offsetMs] = [this.#options, this.#wallOffsetMs()]
+    const { host } = this.#options
+    const offsetMs = this.#wallOffsetMs()
     const outage = { host, since_ms: Math.round(since_ms + offsetMs) }
     return problem === null
       ? { type: 'self_up', ...outage, until_ms: Math.round((healthy_since_ms ?? since_ms) + offsetMs) }

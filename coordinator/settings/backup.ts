@@ -9,7 +9,8 @@ export type BackupSettings = { passphrase: string | null; folder: string; keep: 
 const passphraseLengthMin = 12
 
 export function readBackupSettings(settings: SettingsReader, dataDir: string): BackupSettings {
-  const [name, fileName] = ['MAILSCOUT_BACKUP_PASSPHRASE', 'MAILSCOUT_BACKUP_PASSPHRASE_FILE']
+  const name = 'MAILSCOUT_BACKUP_PASSPHRASE'
+  const fileName = 'MAILSCOUT_BACKUP_PASSPHRASE_FILE'
   const given = settings.parsed<string | null>(name, null, readPassphrase, settings.verbatim(name))
   const filed = settings.parsed<string | null>(
     fileName,

@@ -19,7 +19,9 @@ export function readSmtpVariables(settings: SettingsReader): SmtpAccount | null 
 }
 
 const asStored = ({ tokenUrl, id, secret, refreshToken, scope }: OAuthClient, user: string): StoredOAuth => ({
-  ...{ user, token_url: tokenUrl, client_id: id },
+  user,
+  token_url: tokenUrl,
+  client_id: id,
   grant: refreshToken === undefined ? 'client_credentials' : 'refresh_token',
   ...(scope && { scope }),
   ...(secret && { client_secret: secret }),

@@ -116,7 +116,11 @@ export class WorkerPool implements HeavyWork {
   async #send<Input>(turn: Turn, task: Task<Input, unknown>, input: Input): Promise<ResultMessage> {
     const { settings, setup, timeoutMs, heapMb, runtime, logger } = this.#options
     const message: TaskMessage = {
-      ...{ settings, setup: setup(), module: task.module, exported: task.run.name, input },
+      settings,
+      setup: setup(),
+      module: task.module,
+      exported: task.run.name,
+      input,
       deadlineMs: runtime.wallMs() + timeoutMs,
     }
     this.#refuseIfStopped()

@@ -31,6 +31,7 @@ export function startWorkerPools(
     return { ...rest, ...(builtIn && { builtIn: { status: builtIn.status } }) }
   }
   const start = () => new WorkerPool({ ...config.workers, workers, settings, setup, runtime, logger })
-  const [shared, forAlerts] = [start(), start()]
+  const shared = start()
+  const forAlerts = start()
   return { shared, forAlerts, stop: async () => void (await Promise.all([shared.stop(), forAlerts.stop()])) }
 }

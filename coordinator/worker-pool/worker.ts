@@ -56,7 +56,12 @@ function open({ settings: given }: TaskMessage) {
     targets: createAddressPolicy(environment.destination_networks ?? []),
   }
   const settings = new InstallationSettings({
-    ...{ environment, network, logger, runtime, secretKeys, cacheFile: null },
+    environment,
+    network,
+    logger,
+    runtime,
+    secretKeys,
+    cacheFile: null,
     createGateways: (gateways) => createGateways(gateways, { runtime, network, write: () => {} }),
   })
   const { database, onReplica, recover } = openForTasks(
@@ -65,7 +70,12 @@ function open({ settings: given }: TaskMessage) {
     refuseLateCommit,
   )
   const context: TaskContext = {
-    ...{ database, runtime, logger, settings, secretKeys, keys: given.keys },
+    database,
+    runtime,
+    logger,
+    settings,
+    secretKeys,
+    keys: given.keys,
     coordinatorId: given.coordinatorId,
     operatorWaitMs: config.operatorWaitMs,
     publicUrl: config.publicUrl,

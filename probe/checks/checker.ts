@@ -55,14 +55,21 @@ const anyCode = /\[[\w/-]+\]/
 
 export function createChecker(options: CheckerOptions): Checker {
   const { runtime, identity, resolver, policy, passwordOf, notePort25 } = options
-  const [logins, turns] = [new Logins(runtime), new MailboxTurns(runtime)]
+  const logins = new Logins(runtime)
+  const turns = new MailboxTurns(runtime)
 
   const attempt = async (plan: TestPlan, endMs: number, how: Listening, login?: Credentials) => {
     const { signal, onContents } = how
     const begunAt = instantNow(runtime)
     const asksDelay = login !== undefined && logins.delayS(plan) === undefined
     const checked = await ask(plan, {
-      ...{ runtime, resolver, signal, login, onContents, notePort25, sender: identity.returnAddress },
+      runtime,
+      resolver,
+      signal,
+      login,
+      onContents,
+      notePort25,
+      sender: identity.returnAddress,
       admit: (address, port) => checkTarget(address, port, policy),
       deadlineMs: endMs - begunAt.monotonicMs,
       ...(asksDelay ? { onLoginDelay: (seconds: number) => logins.noteDelay(plan, seconds) } : {}),

@@ -10,7 +10,8 @@ export const limitNames = ['quota_percent', 'messages', 'oldest_s'] as const
 /** A measurement that the server does not report exceeds no limit. */
 export function exceededLimits(measures: Measures, limits: Limits): LimitExcess[] {
   return limitNames.flatMap((what): LimitExcess[] => {
-    const [value, { warn, fail } = {}] = [measures[what], limits[what]]
+    const value = measures[what]
+    const { warn, fail } = limits[what] ?? {}
     if (value === undefined) return []
     if (fail !== undefined && value >= fail) return [{ what, value, limit: fail, level: 'fail' }]
     return warn !== undefined && value >= warn ? [{ what, value, limit: warn, level: 'warn' }] : []

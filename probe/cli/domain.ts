@@ -23,7 +23,8 @@ export async function examineDomain(
   setMaxListeners(0, options.signal)
   const { runtime, deadlineMs } = options
   const { selectors = [], addresses = [], blocklists = [] } = given ?? {}
-  const [id, domain] = [uuidv7(runtime), domainOf(subject)]
+  const id = uuidv7(runtime)
+  const domain = domainOf(subject)
   const keys = selectors.map((key) => ({ selector: key.selector, domain: key.domain ?? domain }))
   const request = { domain_id: id, customer_id: id, domain, selectors: keys, addresses, blocklists }
   const timeout = new AbortController()

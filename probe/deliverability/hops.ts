@@ -28,7 +28,8 @@ function hopOf(leg: Hop['leg'], value: string): Hop {
 /** Our SMTP inbox writes no header. Without this hop, a wait in the sender's queue would not show. */
 function inboxHop({ connection, envelope, receivedAtWallMs }: Arrived): Hop[] {
   if (connection === undefined || envelope === undefined) return []
-  const [from, by] = [nameOf(connection.helo), nameOf(domainOf(envelope.to))]
+  const from = nameOf(connection.helo)
+  const by = nameOf(domainOf(envelope.to))
   const protocol = connection.tls === null ? 'ESMTP' : 'ESMTPS'
   return [{ leg: 'back', from, by, protocol, at: Math.floor(receivedAtWallMs / 1000) * 1000 }]
 }

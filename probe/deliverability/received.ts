@@ -96,9 +96,18 @@ const hostOf = (word: string | undefined): string | null => word?.toLowerCase().
 const months = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec']
 /** RFC 5322 §4.3. Other names are ambiguous, and a wrong zone would look like hours of delay. */
 const zones: Record<string, string> = {
-  ...{ ut: '+0000', utc: '+0000', gmt: '+0000', z: '+0000' },
-  ...{ edt: '-0400', est: '-0500', cdt: '-0500', cst: '-0600' },
-  ...{ mdt: '-0600', mst: '-0700', pdt: '-0700', pst: '-0800' },
+  ut: '+0000',
+  utc: '+0000',
+  gmt: '+0000',
+  z: '+0000',
+  edt: '-0400',
+  est: '-0500',
+  cdt: '-0500',
+  cst: '-0600',
+  mdt: '-0600',
+  mst: '-0700',
+  pdt: '-0700',
+  pst: '-0800',
 }
 const timePattern =
   /(?:(\d\d?) ([a-z]{3}) (\d{4})|(\d{4}-\d\d-\d\d)) (\d\d?):(\d\d)(?::(\d\d))?(?:\.\d+)? ([+-]\d{4}|[a-z]+)/g

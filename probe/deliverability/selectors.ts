@@ -9,7 +9,8 @@ const tagOf = (signature: string, tag: 'd' | 's'): string | undefined =>
 export function selectorsOf(message: Message): DkimSelector[] {
   const found = new Map<string, DkimSelector>()
   for (const signature of headerValues(message, 'dkim-signature')) {
-    const [domain, selector] = [tagOf(signature, 'd'), tagOf(signature, 's')]
+    const domain = tagOf(signature, 'd')
+    const selector = tagOf(signature, 's')
     if (domain !== undefined && selector !== undefined)
       found.set(`${selector} ${domain}`, { domain, selector })
   }

@@ -38,8 +38,11 @@ export async function examineMail(
       const { response } = await checkSmtp(
         { port: smtpPort, ...to, tls: 'opportunistic' },
         {
-          ...{ runtime, login: undefined, resolver: createResolver(dnsServers) },
-          ...{ deadlineMs: answerMsMax, signal: AbortSignal.timeout(2 * answerMsMax) },
+          runtime,
+          login: undefined,
+          resolver: createResolver(dnsServers),
+          deadlineMs: answerMsMax,
+          signal: AbortSignal.timeout(2 * answerMsMax),
           sender: returnAddress ?? `probe@doctor.${noReturnDomain}`,
           admit: (address, port) => checkTarget(address, port, policy),
           // Ignore the probe's own inbox, which answers even if outbound port 25 is blocked.
@@ -84,8 +87,12 @@ const examineRelay = (relay: RelayAccount, proxies: Proxies, runtime: Runtime): 
     await checkSmtp(
       { host, port, tls, legacy_tls, verify_tls: true, ...(ca && { ca }) },
       {
-        ...{ runtime, login: await credentials(), resolver: createResolver(), sender: '' },
-        ...{ deadlineMs: answerMsMax, signal: new AbortController().signal },
+        runtime,
+        login: await credentials(),
+        resolver: createResolver(),
+        sender: '',
+        deadlineMs: answerMsMax,
+        signal: new AbortController().signal,
         // The operator chose this host.
         admit: () => ({ allowed: true }),
       },

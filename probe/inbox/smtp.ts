@@ -168,7 +168,8 @@ function dataHandler(
     // The sender disconnected mid-message, so nothing was delivered and no response is possible.
     stream.on('error', (error) => done(error))
     stream.on('end', () => {
-      const [receivedAtWallMs, receivedAtMonotonicMs] = [runtime.wallMs(), runtime.monotonicMs()]
+      const receivedAtWallMs = runtime.wallMs()
+      const receivedAtMonotonicMs = runtime.monotonicMs()
       // smtp-server itself responds with 552 in this case.
       if (stream.sizeExceeded) return done()
       const raw = Buffer.concat(chunks)

@@ -129,7 +129,10 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     // Wait longer for a token, which may have to be fetched from the provider first.
     secrets.isOAuth(secret) ? tokens.tokenOf(secret, 2 * waitMs) : secrets.passwordOf(secret, waitMs)
   const intake = new JobIntake({
-    ...{ runtime, jobs, secrets, passwordOf },
+    runtime,
+    jobs,
+    secrets,
+    passwordOf,
     onJob: (job, startBeforeMs) => started().onJob(job, startBeforeMs),
     send: (answer) => link.send(answer),
   })

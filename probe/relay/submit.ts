@@ -44,9 +44,19 @@ export async function submitToRelay(
   }
   try {
     const { stages, reply } = await submitMail({
-      ...{ host, port, ca, legacy_tls, tls: tls === 'starttls' ? 'required' : tls, auth },
-      ...{ runtime, signal, openingMs, deadlineMs: budgetMs, heloName: machineName() },
-      ...{ envelope: { from, to }, message: Buffer.from(text) },
+      host,
+      port,
+      ca,
+      legacy_tls,
+      tls: tls === 'starttls' ? 'required' : tls,
+      auth,
+      runtime,
+      signal,
+      openingMs,
+      deadlineMs: budgetMs,
+      heloName: machineName(),
+      envelope: { from, to },
+      message: Buffer.from(text),
       dsn: envid === undefined ? undefined : { envid, notify: ['FAILURE', 'DELAY'] },
     })
     const response = formatResponse(reply).slice(0, textCharsMax)
@@ -54,7 +64,10 @@ export async function submitToRelay(
   } catch (error) {
     const { stage = 'connect', stages = [], reply } = error instanceof DialogueFailure ? error : {}
     return {
-      ...{ ok: false, stages: relayStages(stages), stage: relayStage(stage), smtpStage: stage },
+      ok: false,
+      stages: relayStages(stages),
+      stage: relayStage(stage),
+      smtpStage: stage,
       code: reply?.code,
       response: (reply?.code === undefined
         ? errorMessage(error)

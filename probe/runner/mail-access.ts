@@ -49,7 +49,11 @@ export function mailAccess(options: MailAccessOptions): MailAccess {
       await checkService(
         { kind: 'smtp', target: { host, port: smtpPort, tls: 'none' } },
         {
-          ...{ runtime, resolver, signal, sender: identity.returnAddress, login: undefined },
+          runtime,
+          resolver,
+          signal,
+          sender: identity.returnAddress,
+          login: undefined,
           admit: (address, port) => checkTarget(address, port, policy),
           deadlineMs: 20_000,
           notePort25: port25.note,

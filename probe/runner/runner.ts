@@ -29,7 +29,8 @@ export type Runner = {
 }
 
 export function createRunner(options: MailerOptions & CheckerOptions & MailboxesOptions): Runner {
-  const [mailer, checker] = [createMailer(options), createChecker(options)]
+  const mailer = createMailer(options)
+  const checker = createChecker(options)
   const mailboxes = createMailboxes({ ...options, mailer, checker })
   const checkRoute = createRouteChecker(options)
   return {

@@ -117,7 +117,9 @@ export class Tester {
       onChange: () => this.#scheduler.sleep(),
       logger,
     })
-    const [tests, sequences, controls] = [this.#tests, this.#sequences, this.#controls]
+    const tests = this.#tests
+    const sequences = this.#sequences
+    const controls = this.#controls
     this.#scheduler = new Scheduler({
       runtime,
       assignments,

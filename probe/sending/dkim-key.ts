@@ -46,7 +46,8 @@ function parseKey(pem: Buffer, path: string): KeyObject {
 
 /** `texts`: the TXT records at the key's name. With several, verifiers may use any (RFC 6376 §3.6.2.2). */
 export function isPublished({ record }: DkimKey, texts: readonly string[]): boolean {
-  const [ours, theirs] = [tagsOf(record.value), tagsOf(texts[0] ?? '')]
+  const ours = tagsOf(record.value)
+  const theirs = tagsOf(texts[0] ?? '')
   const agrees = (tag: string) => (theirs.get(tag) ?? ours.get(tag)) === ours.get(tag)
   return texts.length === 1 && theirs.has('p') && ['v', 'k', 'p'].every(agrees)
 }

@@ -26,7 +26,8 @@ export async function createSigner({ privateKey, domain, selector }: DkimKey): P
     })
 
   // The trial message is in relaxed form already (RFC 6376 §3.4.2), so only the signature needs converting.
-  const [from, body] = [`from:trial@${domain}\r\n`, 'Trial\r\n']
+  const from = `from:trial@${domain}\r\n`
+  const body = 'Trial\r\n'
   const signed = (await sign(Buffer.from(`${from}\r\n${body}`))).toString()
   const field = signed.slice(0, signed.indexOf(from)).replace(/\s+/g, ' ')
   const [, tags = '', signature = ''] = /^DKIM-Signature: (.* b=)(.*)$/.exec(field) ?? []

@@ -89,7 +89,8 @@ function readGraph(graph: Fields): Pick<GraphAccount, 'url' | 'client'> {
   const tokenUrl = graph.has('token_url')
     ? readUrl(graph, 'token_url')
     : microsoft.tokenUrl(graph.word('tenant'))
-  const [id, secret] = [graph.word('client_id'), graph.word('client_secret')]
+  const id = graph.word('client_id')
+  const secret = graph.word('client_secret')
   return { url, client: { tokenUrl, id, secret, scope: `${url}/.default` } }
 }
 
@@ -119,7 +120,8 @@ function readSecret(fields: Fields, user: string, imap: Server): ImapAccount['se
 function readOAuth(oauth: Fields, imap: Server): OAuthClient {
   oauth.only('tenant', 'token_url', 'client_id', 'client_secret', 'refresh_token', 'scope')
   const given = (name: string) => (oauth.has(name) ? oauth.word(name) : undefined)
-  const [tenant, refreshToken] = [given('tenant'), given('refresh_token')]
+  const tenant = given('tenant')
+  const refreshToken = given('refresh_token')
   // Google grants no mailbox access with a client secret alone, so its preset needs a refresh token.
   const preset = oauthPreset(tenant, refreshToken === undefined ? '' : imap.host, refreshToken !== undefined)
   const scope = given('scope') ?? preset.scope

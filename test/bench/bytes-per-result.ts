@@ -18,7 +18,8 @@ import { withScratchDatabase } from './scratch-database.ts'
 
 const bytesMax = 275
 const samplesPerLocation = 3
-const [customers, monitorsPerCustomer] = [20, 3]
+const customers = 20
+const monitorsPerCustomer = 3
 const periodMs = 20 * minuteMs
 /** One week minus the last slot, whose tests would start in the next week. */
 const slots = 503
@@ -47,7 +48,8 @@ async function collectSamples(): Promise<Record<string, Sample[][]>> {
     const service = (kind: string, port: number, tls: string) =>
       mailscout.watchService(kind, lab.returns, { kind, target: { host: lab.returns.hostname, port, tls } })
     const roundTrip = await mailscout.watch('bytes')
-    const [smtp, imap] = [await service('smtp', 25, 'required'), await service('imap', 993, 'implicit')]
+    const smtp = await service('smtp', 25, 'required')
+    const imap = await service('imap', 993, 'implicit')
     const passes = async ({ id }: { id: string }) => {
       await until('enough passes', async () => isEnough(await readPasses(lab, id)), {
         withinMs: 180_000,

@@ -8,7 +8,9 @@ import { startCoordinator, startMeasured, type Usage } from './coordinator.ts'
 import { median, type Row } from './report.ts'
 import { type Enrolled, enrolProbes, SimulatedProbe } from './simulated-probe.ts'
 
-const [warmUps, counted, atOnce] = [2000, 8000, 10]
+const warmUps = 2000
+const counted = 8000
+const atOnce = 10
 /** Both figures vary by 10% between runs. */
 const runs = 5
 
@@ -22,7 +24,8 @@ async function kibEach(
     await usage()
     return await usage()
   }
-  const [few, many] = [await after(warmUps), await after(counted)]
+  const few = await after(warmUps)
+  const many = await after(counted)
   const each = (what: 'rss' | 'heap') => (many[what] - few[what]) / counted / 1024
   console.error(`probe-connection-memory: ${each('heap').toFixed(1)} KiB of it are JavaScript in ${name}`)
   return each('rss')
@@ -50,7 +53,8 @@ export async function benchConnectionMemory(): Promise<Row> {
     'probe-connection-memory:',
     pairs.map(({ ours, floor }) => (ours / floor).toFixed(2)).join(', '),
   )
-  const [ours, floor] = [median(pairs.map((pair) => pair.ours)), median(pairs.map((pair) => pair.floor))]
+  const ours = median(pairs.map((pair) => pair.ours))
+  const floor = median(pairs.map((pair) => pair.floor))
   const ratio = ours / floor
   return {
     row: 'probe-connection-memory',

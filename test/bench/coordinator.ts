@@ -22,15 +22,21 @@ export async function startMeasured(main: string, ready: string, settings: Recor
   const printed: string[] = []
   const directory = temporaryDirectory()
   chmodSync(directory.path, 0o755)
-  const [port, usagePort] = [Number(settings.PORT ?? (await freePort())), await freePort()]
+  const port = Number(settings.PORT ?? (await freePort()))
+  const usagePort = await freePort()
   const child = startChild({
     name: main,
     root: join(import.meta.dirname, '../..'),
     // With the memory settings of `mailscout coordinator`.
     args: ['--max-semi-space-size=16', '--expose-gc', '--import', './test/bench/inside/tell-usage.ts', main],
     environment: {
-      ...{ MALLOC_ARENA_MAX: '2', DATA_DIR: directory.path, DATABASE_URL: '', MAILSCOUT_OPERATOR_KEY: key },
-      ...{ HOST: '127.0.0.1', PORT: String(port), USAGE_PORT: String(usagePort) },
+      MALLOC_ARENA_MAX: '2',
+      DATA_DIR: directory.path,
+      DATABASE_URL: '',
+      MAILSCOUT_OPERATOR_KEY: key,
+      HOST: '127.0.0.1',
+      PORT: String(port),
+      USAGE_PORT: String(usagePort),
       ...settings,
     },
     show: (line) => printed.push(line),

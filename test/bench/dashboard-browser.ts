@@ -11,7 +11,8 @@ export async function benchOverview(link: string): Promise<Row[]> {
     return []
   }
   const browser = await launchChromium(chromiumPath)
-  const [usableMs, scriptKb]: [number[], number[]] = [[], []]
+  const usableMs: number[] = []
+  const scriptKb: number[] = []
   for (let run = 0; run < runs; run++) {
     const page = await browser.newPage()
     // Chromium is still starting the new profile's processes, which would compete for the two cores.

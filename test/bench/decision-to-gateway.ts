@@ -55,7 +55,12 @@ export async function benchDecisionToGateway(): Promise<Row[]> {
     // Runs long enough to include the hanging destinations' first attempts, timeouts and retries.
     const beside = await measure(decisions, 2, [hanging])
     const row = (name: string, ours: number, mostMs: number): Row => ({
-      ...{ row: name, ours, floor, ratio: ours / floor, unit: 'ms', runs: 1 },
+      row: name,
+      ours,
+      floor,
+      ratio: ours / floor,
+      unit: 'ms',
+      runs: 1,
       goal: `under ${mostMs} ms at p99`,
       met: ours < mostMs,
     })

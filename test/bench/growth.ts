@@ -15,7 +15,8 @@ import { enrolProbes, SimulatedProbe } from './simulated-probe.ts'
 const sizes = (process.env.GROWTH_SIZES ?? '1000,10000,100000,1000000').split(',').map(Number)
 /** Monitors per group of three probes. Larger sizes add probes, whose assignments are loaded by SQL. */
 const groupSize = 100_000
-const [idleS, busyS] = [20, 30]
+const idleS = 20
+const busyS = 30
 const waitSMax = 900
 
 export async function benchGrowth(): Promise<Row[]> {
@@ -89,8 +90,14 @@ async function measure(coordinator: Coordinator, monitors: number) {
   const memoryMb = Math.round((await coordinator.usage()).rss / 1e6)
   for (const probe of probes) probe.close()
   return {
-    ...{ assignS: assigning.seconds, apiMsMeanwhile: assigning.apiMs, oneMoreS: oneMore.seconds },
-    ...{ idleCpuPercent, busyCpuPercent, resultsPerS, apiMs, memoryMb },
+    assignS: assigning.seconds,
+    apiMsMeanwhile: assigning.apiMs,
+    oneMoreS: oneMore.seconds,
+    idleCpuPercent,
+    busyCpuPercent,
+    resultsPerS,
+    apiMs,
+    memoryMb,
     refused: total(({ counts }) => counts.refused),
   }
 }
@@ -119,7 +126,8 @@ function startTesting(probes: SimulatedProbe[]): () => void {
   const testedMs = probes.map(() => runtime.wallMs())
   let turn = 0
   const timer = setInterval(() => {
-    const [n, nowMs] = [turn++ % probes.length, runtime.wallMs()]
+    const n = turn++ % probes.length
+    const nowMs = runtime.wallMs()
     probes[n]?.test(testedMs[n] ?? nowMs, nowMs)
     testedMs[n] = nowMs
   }, 1000 / probes.length)

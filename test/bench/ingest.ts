@@ -157,7 +157,8 @@ async function bareInsert(
 /** Creates 10,000 healthy monitors for one customer, each assigned to every probe. */
 async function seed(database: Database): Promise<World> {
   const id = () => uuidv7(systemRuntime)
-  const [levelId, customerId] = [id(), id()]
+  const levelId = id()
+  const customerId = id()
   const probes = Array.from({ length: lanes }, () => ({ id: id(), key: createKeyPair() }))
   const monitorIds = Array.from({ length: monitors }, id)
   const epochMs = Math.floor(systemRuntime.wallMs() / periodMs) * periodMs - 100 * periodMs

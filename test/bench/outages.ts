@@ -25,7 +25,8 @@ export const secret = `whsec_${Buffer.alloc(24, 'bench').toString('base64')}`
 
 /** A customer entry for a configuration file. */
 export const customerOf = ({ webhook }: Outages, name: string, monitors: object[], timeout_s: number) => ({
-  ...{ name, service_level: benchLevel.name },
+  name,
+  service_level: benchLevel.name,
   contacts: [{ name: 'Hook', methods: [{ kind: 'webhook', address: webhook, secret }] }],
   escalation_policies: [{ name: 'Now', steps: [{ after_s: 0, contacts: ['Hook'] }] }],
   monitors: monitors.map((monitor) => ({ ...monitor, timeout_s, escalation_policy: 'Now' })),
@@ -34,8 +35,12 @@ export const customerOf = ({ webhook }: Outages, name: string, monitors: object[
 export function watchedCustomer(outages: Outages, timeout_s: number) {
   const monitors = outages.targets.map(({ host }) => ({
     // `legacy_tls` prevents assignment to probes that exist only as rows, which report no abilities.
-    ...{ name: host, kind: 'smtp', target: { host, port: outages.port, tls: 'none', legacy_tls: true } },
-    ...{ period_s: 3, retest_wait_s: 1, hard_confirm_s: 0 },
+    name: host,
+    kind: 'smtp',
+    target: { host, port: outages.port, tls: 'none', legacy_tls: true },
+    period_s: 3,
+    retest_wait_s: 1,
+    hard_confirm_s: 0,
   }))
   return customerOf(outages, 'Watched', monitors, timeout_s)
 }
@@ -43,7 +48,10 @@ export function watchedCustomer(outages: Outages, timeout_s: number) {
 export async function startProbe({ api, port, dataDir }: Coordinator, network: Record<string, string>) {
   const created = await api.post<{ enrolment_token: string }>('/v1/probes', { name: 'eu', region: 'eu' })
   const environment = {
-    ...{ ...network, DATA_DIR: join(dataDir, 'probe'), PORT: '', MAILSCOUT_NTP: 'off' },
+    ...network,
+    DATA_DIR: join(dataDir, 'probe'),
+    PORT: '',
+    MAILSCOUT_NTP: 'off',
     MAILSCOUT_COORDINATORS: `ws://127.0.0.1:${port}/probe`,
     MAILSCOUT_ENROLMENT_TOKEN: created.enrolment_token,
   }
@@ -93,7 +101,9 @@ export async function startOutages() {
     return performance.now() - failedMs
   }
   return {
-    ...{ targets, port, webhook: `http://127.0.0.1:${(receiver.address() as AddressInfo).port}/` },
+    targets,
+    port,
+    webhook: `http://127.0.0.1:${(receiver.address() as AddressInfo).port}/`,
     async during(work: () => Promise<unknown>, everyMs = outageEveryMs) {
       const delays = [fail()]
       const timer = setInterval(() => delays.push(fail()), everyMs)

@@ -42,8 +42,14 @@ export function passedTest(monitor_id: string, slot: number, startedMs: number):
 /** The same test, rejected at once by the server at this address. */
 export const failedTest = (passed: TestResult, address: string): TestResult => ({
   ...passed,
-  ...{ outcome: 'refused', sent_at: null, returned_at: null, rtt_ms: null, stamp_at: null, stages: [] },
-  ...{ finished_at: passed.started_at, ...uptimeOf(passed.started_at, passed.started_at) },
+  outcome: 'refused',
+  sent_at: null,
+  returned_at: null,
+  rtt_ms: null,
+  stamp_at: null,
+  stages: [],
+  finished_at: passed.started_at,
+  ...uptimeOf(passed.started_at, passed.started_at),
   detail: {
     mx: `mx-${address}.example`,
     address,
@@ -53,6 +59,12 @@ export const failedTest = (passed: TestResult, address: string): TestResult => (
 })
 
 export const passedSelfCheck = (startedMs: number) => ({
-  ...{ id: uuidv7(systemRuntime), reference: 'echo@reference.example', outcome: 'ok' as const, rtt_ms: 1 },
-  ...{ started_at: startedMs, returned_at: startedMs, finished_at: startedMs, ...startUptimeOf(startedMs) },
+  id: uuidv7(systemRuntime),
+  reference: 'echo@reference.example',
+  outcome: 'ok' as const,
+  rtt_ms: 1,
+  started_at: startedMs,
+  returned_at: startedMs,
+  finished_at: startedMs,
+  ...startUptimeOf(startedMs),
 })

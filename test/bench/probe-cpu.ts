@@ -112,7 +112,8 @@ async function measure(lab: Lab, mailscout: Mailscout): Promise<Row> {
 
   const ours = await perTest(region)
   const floor = median(peerMs)
-  const [imap, signing] = [await perTest('ap'), await perTest(signingRegion)]
+  const imap = await perTest('ap')
+  const signing = await perTest(signingRegion)
   console.error(
     `probe-cpu-round-trip: ${signing.toPrecision(3)} ms CPU with DKIM signing, ${imap.toPrecision(3)} ms with ` +
       `an IMAP mailbox instead of the probe's own SMTP inbox. Meanwhile the three probes made ${checks}`,

@@ -63,9 +63,7 @@ export async function checksSince(lab: Lab, sinceMs: number): Promise<string> {
       `select count(*) from ${table} where ${column} >= to_timestamp(${sinceMs / 1000})`,
       'mailscout',
     )
-  const [domains, samples] = [
-    await count('domains', 'checked_at'),
-    await count('domain_monitors', 'sampled_at'),
-  ]
+  const domains = await count('domains', 'checked_at')
+  const samples = await count('domain_monitors', 'sampled_at')
   return `${Number(domains)} domain checks and ${Number(samples)} authenticated replies`
 }

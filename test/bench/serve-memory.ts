@@ -18,7 +18,11 @@ import type { Row } from './report.ts'
 
 const root = join(import.meta.dirname, '../..')
 /** The dashboard is open at first, and its worker process has ended by `idleS`. */
-const [periodS, dashboardS, idleS, runS, sampleS] = [10, 30, 130, 240, 5]
+const periodS = 10
+const dashboardS = 30
+const idleS = 130
+const runS = 240
+const sampleS = 5
 const goalMb = 400
 
 async function emptyNodeMb(): Promise<number> {

@@ -160,7 +160,8 @@ async function measure(name: string, service: Service, { lab, exporter }: Ground
     read: (measured: Measured) => number,
     isLessBetter: boolean,
   ): Row => {
-    const [our, floor] = [median(ours.map(read)), median(theirs.map(read))]
+    const our = median(ours.map(read))
+    const floor = median(theirs.map(read))
     const ratio = our / floor
     return {
       row: title,

@@ -105,7 +105,8 @@ export class SimulatedProbe {
 
   async report(): Promise<void> {
     if (this.#sent.size >= 2 || this.#waiting.length === 0) return
-    const [id, results] = [uuidv7(runtime), this.#waiting.splice(0, resultsPerBatchMax)]
+    const id = uuidv7(runtime)
+    const results = this.#waiting.splice(0, resultsPerBatchMax)
     this.#sent.set(id, results.length)
     const health = { ...healthy, version, clock_offset_ms: 0 }
     const controls = this.#servers === null ? [] : [passedSelfCheck(runtime.wallMs())]

@@ -58,14 +58,16 @@ async function compareRates(port: number): Promise<Row> {
   if (!answer.ok) throw new Error(`the page answers ${answer.status}`)
   const bytes = answer.headers.get('content-length')
   const fastify = await startMeasured('test/bench/inside/static-page.ts', 'listening')
-  const [ourRates, floorRates]: [number[], number[]] = [[], []]
+  const ourRates: number[] = []
+  const floorRates: number[] = []
   // The first round warms both up.
   for (let run = 0; run <= runs; run++) {
     ourRates.push(await requestsPerSecond({ port, path: () => pagePath }, runMs))
     floorRates.push(await requestsPerSecond({ port: fastify.port, path: () => `/${bytes}` }, runMs))
   }
   await fastify.stop()
-  const [ours, floor] = [median(ourRates.slice(1)), median(floorRates.slice(1))]
+  const ours = median(ourRates.slice(1))
+  const floor = median(floorRates.slice(1))
   const goal = `half of a static Fastify response of ${bytes} bytes`
   return {
     row: 'status-page',
@@ -92,7 +94,12 @@ async function compareLoads(port: number, relay: DatabaseRelay): Promise<Row> {
   const rate = Math.round(await requestsPerSecond({ port, path }, countedMs))
   const ours = relay.statements - before - floor
   return {
-    ...{ row: 'status-page-database', ours, floor, ratio: ours / floor, met: ours <= 1.2 * floor, runs: 1 },
+    row: 'status-page-database',
+    ours,
+    floor,
+    ratio: ours / floor,
+    met: ours <= 1.2 * floor,
+    runs: 1,
     goal: `at ${rate} requests/s, half of them for unknown pages, at most 1.2 times the load at 1 request/s`,
     unit: `statements in ${countedMs / 1000} s`,
   }

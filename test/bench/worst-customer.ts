@@ -36,15 +36,14 @@ export async function benchWorstCustomer(): Promise<Row[]> {
   return [
     againstGoal('worst-customer', most('stallMs'), 250, 'ms', `longest stall in ${rows.length} requests`),
     {
-      ...{
-        row: '… slowest alert',
-        ours: delayMs,
-        floor: idleMs,
-        ratio: delayMs / idleMs,
-        unit: 'ms',
-        runs: 1,
-      },
-      ...{ goal: 'at most 1000 ms more than while idle', met: delayMs <= idleMs + 1000 },
+      row: '… slowest alert',
+      ours: delayMs,
+      floor: idleMs,
+      ratio: delayMs / idleMs,
+      unit: 'ms',
+      runs: 1,
+      goal: 'at most 1000 ms more than while idle',
+      met: delayMs <= idleMs + 1000,
     },
     againstGoal('… memory', nodeMb, 1000, 'MB', 'at the peak, for the coordinator and its workers'),
     againstGoal('… with PostgreSQL', peakMb, 1000, 'MB', 'at the peak'),
@@ -53,7 +52,8 @@ export async function benchWorstCustomer(): Promise<Row[]> {
 }
 
 async function measure(scale: number) {
-  const [dns, outages] = [await dnsServer({}), await startOutages()]
+  const dns = await dnsServer({})
+  const outages = await startOutages()
   const sink = createServer((request, response) =>
     request.resume().on('end', () => response.writeHead(204).end()),
   )
@@ -68,7 +68,8 @@ async function measure(scale: number) {
     `http://127.0.0.1:${(sink.address() as AddressInfo).port}/`,
   )
   const probe = await startProbe(coordinator, network)
-  let [peakMb, nodeMb] = [0, 0]
+  let peakMb = 0
+  let nodeMb = 0
   const sampling = setInterval(() => {
     const { node, postgres } = partsMb(coordinator.pid)
     peakMb = Math.max(peakMb, node + postgres)

@@ -18,7 +18,8 @@ const customerName = 'Customer 1'
 
 /** Policies with the maximum number of people, and rotas whose overrides all overlap. */
 function people(scale: number, sink: string) {
-  const [contacts, schedules] = [limits.contacts.max * scale, limits.schedules.max * scale]
+  const contacts = limits.contacts.max * scale
+  const schedules = limits.schedules.max * scale
   const contact = (index: number) => `Contact ${index % contacts}`
   const nowMs = Date.now()
   return {
@@ -27,8 +28,12 @@ function people(scale: number, sink: string) {
       methods: times(10, (method) => ({ kind: 'webhook', address: `${sink}${index}/${method}`, secret })),
     })),
     schedules: times(schedules, (index) => ({
-      ...{ name: `Rota ${index}`, time_zone: zones[index], rotation: 'daily', handover_time: '02:30' },
-      ...{ start_date: '2020-01-01', hours: { days: weekdays, from: '09:00', to: '08:00' } },
+      name: `Rota ${index}`,
+      time_zone: zones[index],
+      rotation: 'daily',
+      handover_time: '02:30',
+      start_date: '2020-01-01',
+      hours: { days: weekdays, from: '09:00', to: '08:00' },
       contacts: times(50, (turn) => contact(index + turn)),
       overrides: times(200, (layer) => ({
         contact: contact(index + layer),

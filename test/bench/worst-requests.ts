@@ -73,12 +73,17 @@ function awkward(
 ): Request[] {
   const get = (url: string, title = url): Request => ({ name: `GET ${title}`, method: 'GET', url })
   const apply = (title: string, lists: object, query = '?dry_run=true'): Request => ({
-    ...{ name: `apply, ${title}`, method: 'POST', url: `/v1/config/apply${query}` },
+    name: `apply, ${title}`,
+    method: 'POST',
+    url: `/v1/config/apply${query}`,
     body: { customers: [{ name, ...lists }] },
   })
   const monitors = (more: object) =>
     times(0.95 * monitorsAt(scale), (n) => ({
-      ...{ name: `New ${n}`, kind: 'roundtrip', target: { address: `scout@new${n}.example` }, ...more },
+      name: `New ${n}`,
+      kind: 'roundtrip',
+      target: { address: `scout@new${n}.example` },
+      ...more,
     }))
   const window = { name: 'Wrong', monitors: times(1900, () => 0) }
   return [

@@ -30,14 +30,19 @@ export async function startHost() {
   chmodSync(folder, 0o755)
   const certificate = makeCertificate(host) ?? assert.fail('openssl is missing')
   writeFileSync(join(folder, 'ca.pem'), certificate.cert)
-  const [port, pop3sPort, submissionPort] = [await freePort(), await freePort(), await freePort()]
+  const port = await freePort()
+  const pop3sPort = await freePort()
+  const submissionPort = await freePort()
   const dovecot = await createDovecot(
     certificate,
     `service pop3-login {\n inet_listener pop3s {\n port = ${pop3sPort}\n }\n}\n`,
   )
   await dovecot.start()
   const submission = new SMTPServer({
-    ...{ ...certificate, secure: true, disableReverseLookup: true, closeTimeout: 1 },
+    ...certificate,
+    secure: true,
+    disableReverseLookup: true,
+    closeTimeout: 1,
     onAuth: ({ username, password }, _session, done) =>
       done(null, password === dovecot.password ? { user: username } : {}),
   }).on('error', () => {})
@@ -49,7 +54,8 @@ export async function startHost() {
     [`_imaps._tcp.${domain}`]: { SRV: [[host, dovecot.imapsPort]] },
     [`_pop3s._tcp.${domain}`]: { SRV: [[host, pop3sPort]] },
   })
-  const [ntfy, receiver] = [await startNtfy(ntfyPath ?? ''), await startReceiver()]
+  const ntfy = await startNtfy(ntfyPath ?? '')
+  const receiver = await startReceiver()
   const served = await startServe({
     DATA_DIR: join(folder, 'data'),
     PORT: String(port),
@@ -57,7 +63,11 @@ export async function startHost() {
     NODE_EXTRA_CA_CERTS: join(folder, 'ca.pem'),
   })
   return {
-    ...{ port, served, dovecot, ntfy, receiver },
+    port,
+    served,
+    dovecot,
+    ntfy,
+    receiver,
     async stop() {
       await Promise.all([served.stop(), ntfy.stop(), dovecot[Symbol.asyncDispose]()])
       submission.close()

@@ -31,7 +31,12 @@ say(`seed ${seed}: npm run test:cluster -- --failures ${count} --seed ${seed}`)
 const site = new ClusterSite(values.run, directory)
 const failures = new Failures(site, drawFailures(random.stream('failures'), count))
 const ran = await run({
-  ...{ directory, site, random, healthy: 2, monitorsEach: 2, hasLongOutage: false },
+  directory,
+  site,
+  random,
+  healthy: 2,
+  monitorsEach: 2,
+  hasLongOutage: false,
   // One request that hangs can add a minute to the end, which a short run cannot afford.
   ...(count >= 5 ? { breakable: 4, hasFaultyReceivers: true } : { breakable: 1, hasFaultyReceivers: false }),
   // main.ts ends everything in the lab's namespaces.

@@ -10,8 +10,10 @@ import { folder, key, prefix, root, sh, soon } from './docker.ts'
 
 type List = { data: { id: string; state?: string }[] }
 
-const [name, server] = [`${prefix}-serve`, `${prefix}-server`]
-const [image, oldImage] = ['mailscout-serve', 'mailscout-serve:0.3']
+const name = `${prefix}-serve`
+const server = `${prefix}-server`
+const image = 'mailscout-serve'
+const oldImage = 'mailscout-serve:0.3'
 const port = await freePort()
 const api = createApi(`http://127.0.0.1:${port}`, key)
 

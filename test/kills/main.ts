@@ -46,11 +46,16 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => in
 
 say(`seed ${seed}: ${replay}`)
 try {
-  const [random, { signal }] = [new Random(seed), interrupted]
+  const random = new Random(seed)
+  const { signal } = interrupted
   const database = new Database(directory, await freePort(), createLogger('kills', 'fatal'))
   const blows = new Kills(database, { kills, everyMs: everyS * 1000, random, signal })
   const ran = await run({
-    ...{ directory, ...systems, monitorsEach, random, signal },
+    directory,
+    ...systems,
+    monitorsEach,
+    random,
+    signal,
     site: {
       addresses: '127.0.0.0/8',
       hostOf: () => ({ address: '127.0.0.1' }),

@@ -7,10 +7,8 @@ import { drawHistory } from './alerting/history.ts'
 import { Model } from './alerting/model.ts'
 import { play } from './alerting/play.ts'
 
-const [firstSeed, seeds] = [
-  Number(process.env.ALERTING_FIRST_SEED ?? 1),
-  Number(process.env.ALERTING_SEEDS ?? 120),
-]
+const firstSeed = Number(process.env.ALERTING_FIRST_SEED ?? 1)
+const seeds = Number(process.env.ALERTING_SEEDS ?? 120)
 const rules = ['untold', 'unreported', 'untrue', 'hasty', 'excess'] as const
 const faults: Record<(typeof rules)[number], string[]> = {
   untold: [],

@@ -21,8 +21,16 @@ type Situation = {
   suspected: boolean
 } & Circumstances
 const lost: TestFact = {
-  ...{ id: 'lost', cause: 'slot', attempt: 1, first_test_id: null, outcome: 'timeout' },
-  ...{ started_ms: ago(601), finished_ms: ago(1), doubted: false, proved: false, proved_since: true },
+  id: 'lost',
+  cause: 'slot',
+  attempt: 1,
+  first_test_id: null,
+  outcome: 'timeout',
+  started_ms: ago(601),
+  finished_ms: ago(1),
+  doubted: false,
+  proved: false,
+  proved_since: true,
 }
 const proven: Situation = { test: lost, location: {}, suspected: false }
 
@@ -64,20 +72,20 @@ const ages = ['stale', 'probe_unproven', 'awaiting_proof']
 
 function voteOn({ test: latest, location, suspected, ...circumstances }: Situation): string {
   const evidence: LocationEvidence = {
-    ...{
-      probe_id: 'eu',
-      region: 'eu',
-      domain: { region: 'eu', asn: null, return_domain: 'eu.example' },
-      planned: true,
-    },
-    ...{ lost: false, assigned_ms: sinceMs, overdue: [], slot_started_ms: null, connected_ms: null },
-    ...{
-      passed_ms: ago(86_400),
-      address_since_ms: null,
-      contradicted: 0,
-      monitors_held: 1,
-      tests: latest === null ? [] : [latest],
-    },
+    probe_id: 'eu',
+    region: 'eu',
+    domain: { region: 'eu', asn: null, return_domain: 'eu.example' },
+    planned: true,
+    lost: false,
+    assigned_ms: sinceMs,
+    overdue: [],
+    slot_started_ms: null,
+    connected_ms: null,
+    passed_ms: ago(86_400),
+    address_since_ms: null,
+    contradicted: 0,
+    monitors_held: 1,
+    tests: latest === null ? [] : [latest],
     ...location,
   }
   const tests = evidence.tests.map((one) => ({ ...one, ...verdictOf(one, evidence, nowMs, circumstances) }))

@@ -158,7 +158,10 @@ export function openDisk(
   return {
     journal: {
       freeFutureSlots: disk.freeFutureSlots,
-      ...{ underWay, past, sequences, prune },
+      underWay,
+      past,
+      sequences,
+      prune,
       begin: passing('begin', disk.begin),
       save: passing('save', disk.save),
       end: passing('end', disk.end),

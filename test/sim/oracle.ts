@@ -102,11 +102,9 @@ export function boundMs(setting: WorldSetting, healthy: Watch['healthy']): numbe
   const starts = healthy.map(({ startsMs }) => startsMs).sort((a, b) => a - b)
   const gaps = starts.map((start, index) => (starts[index + 1] ?? (starts[0] ?? 0) + periodMs) - start)
   const gapMs = Math.max(...gaps)
-  const [timeoutMs, slowMs, waitMs] = [
-    rules.timeout_s * 1000,
-    rules.slow_s * 1000,
-    rules.retest_wait_s * 1000,
-  ]
+  const timeoutMs = rules.timeout_s * 1000
+  const slowMs = rules.slow_s * 1000
+  const waitMs = rules.retest_wait_s * 1000
   const bySlotsMs = quorumBySlotsMs(setting, healthy)
   const mode = rules.vantages === 1 ? 'seed' : rules.mode
   const confirmMs = {

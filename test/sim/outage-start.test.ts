@@ -108,26 +108,31 @@ describe('the oracle for outage starts', () => {
     beganMs: number,
     changes: Partial<KnownTest> = {},
   ): KnownTest => ({
-    ...{
-      id,
-      probeId: 'probe-0',
-      outcome,
-      startedMs: beganMs,
-      beganMs,
-      endedMs: beganMs + minuteMs,
-      toldMs: beganMs + 10 * minuteMs,
-    },
+    id,
+    probeId: 'probe-0',
+    outcome,
+    startedMs: beganMs,
+    beganMs,
+    endedMs: beganMs + minuteMs,
+    toldMs: beganMs + 10 * minuteMs,
     ...changes,
   })
   const good = tested('good', 'ok', fromMs - 5 * minuteMs)
   const failing = tested('failing', 'timeout', fromMs + minuteMs)
   const met: Loss = { why: 'mail', atMs: failing.beganMs + 10 }
   const notification: Notification = {
-    ...{ atMs: fromMs + 20 * minuteMs, kind: 'down', votes: [], resolvedMs: null },
-    ...{ sinceMs: failing.startedMs, lastGoodMs: good.startedMs },
+    atMs: fromMs + 20 * minuteMs,
+    kind: 'down',
+    votes: [],
+    resolvedMs: null,
+    sinceMs: failing.startedMs,
+    lastGoodMs: good.startedMs,
   }
   const truth: StartHistory = {
-    ...{ setting, troubles: [outage], pages: [notification], tests: [good, failing] },
+    setting,
+    troubles: [outage],
+    pages: [notification],
+    tests: [good, failing],
     losses: new Map([['failing', met]]),
   }
   const early = tested('failing', 'timeout', fromMs - minuteMs)

@@ -124,7 +124,12 @@ describe('the oracle for past outages', () => {
     outcome: Outcome = 'timeout',
     tookMs = 10 * minuteMs,
   ): KnownTest => ({
-    ...{ id, probeId, outcome, startedMs: atMs, beganMs: atMs, endedMs: atMs + tookMs },
+    id,
+    probeId,
+    outcome,
+    startedMs: atMs,
+    beganMs: atMs,
+    endedMs: atMs + tookMs,
     toldMs: awayUntilMs + 2000,
   })
   const one = tested('one', 'probe-0', beganMs)
@@ -133,16 +138,19 @@ describe('the oracle for past outages', () => {
   const met = (...tests: KnownTest[]) =>
     new Map(tests.map(({ id, beganMs: atMs }): [string, Loss] => [id, { why: 'mail', atMs: atMs + 10 }]))
   const notification: Notification = {
-    ...{ atMs: awayUntilMs + 5000, kind: 'past', votes: [], resolvedMs: awayUntilMs + 5000 },
-    ...{ sinceMs: beganMs, lastGoodMs: beganMs - hourMs, endedMs: outage.toMs + minuteMs },
+    atMs: awayUntilMs + 5000,
+    kind: 'past',
+    votes: [],
+    resolvedMs: awayUntilMs + 5000,
+    sinceMs: beganMs,
+    lastGoodMs: beganMs - hourMs,
+    endedMs: outage.toMs + minuteMs,
   }
   const truth: PastHistory = {
-    ...{
-      setting,
-      troubles: [outage, nobodyThere],
-      pages: [notification],
-      tests: [one, other, again],
-    },
+    setting,
+    troubles: [outage, nobodyThere],
+    pages: [notification],
+    tests: [one, other, again],
     outages: [{ fromMs: outage.fromMs, toMs: outage.toMs, must: null, detectionMs: null }],
     losses: met(one, other, again),
     holders: setting.probes.map(({ id }) => ({ probeId: id, assignedMs: setting.startMs })),

@@ -60,8 +60,15 @@ export const emptyPastCounts = (): PastCounts => ({
   due: 0,
   missed: 0,
   unasked: {
-    ...{ seen: 0, heard_meanwhile: 0, too_little: 0, replaced: 0, own_side: 0 },
-    ...{ other_failures: 0, too_many_tests: 0, disturbed: 0, cut_short: 0 },
+    seen: 0,
+    heard_meanwhile: 0,
+    too_little: 0,
+    replaced: 0,
+    own_side: 0,
+    other_failures: 0,
+    too_many_tests: 0,
+    disturbed: 0,
+    cut_short: 0,
   },
 })
 

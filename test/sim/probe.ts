@@ -343,7 +343,9 @@ export class SimProbe {
   }
 
   #mailOf = (order: TestOrder, startedAt: Instant): CustomerMail => ({
-    ...{ tid: order.id, probeId: this.id, region: this.region },
+    tid: order.id,
+    probeId: this.id,
+    region: this.region,
     window: tokenWindow(order, startedAt),
   })
   #newId = (): string => `${this.id}-${++this.#ids}`

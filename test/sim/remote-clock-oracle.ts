@@ -48,7 +48,8 @@ export function evaluateClock(
   const nowMs = Math.max(clock.at_ms, ...stamps)
   for (const atMs of [nowMs, nowMs + hourMs]) {
     const movedMs = Math.max(...stamps.map((stampedMs) => Math.abs(changedMs(remote, stampedMs, atMs))))
-    const [offMs, boundMs] = [offBy(remote, clock, atMs), errorAt(clock, atMs)]
+    const offMs = offBy(remote, clock, atMs)
+    const boundMs = errorAt(clock, atMs)
     if (offMs > boundMs + movedMs + toleranceMs) {
       return wrong(
         `${offMs} ms off, bound ${boundMs} ms, ${used.length} runs, the clock was set by ${movedMs} ms`,

@@ -112,7 +112,8 @@ describe('what the oracle excuses', () => {
     )
   const mail = (remote: RemoteTruth, id: string, sentMin: number, outMs: number, backMs: number): Witness => {
     const sentMs = startMs + sentMin * minuteMs
-    const [stampedMs, returnedMs] = [sentMs + outMs, sentMs + outMs + backMs]
+    const stampedMs = sentMs + outMs
+    const returnedMs = sentMs + outMs + backMs
     const stamp_ms = Math.floor(stampedMs + remote.aheadMs(stampedMs))
     const run = { id, sent_ms: sentMs, transit_ms: outMs + backMs, stamp_ms, error_ms: 2, assumed: false }
     const test = {

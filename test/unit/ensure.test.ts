@@ -17,7 +17,8 @@ import { expect, onTestFinished, test } from 'vitest'
 test('packages in a linked folder are kept, because others may use them too', () => {
   const folder = mkdtempSync(join(tmpdir(), 'mailscout-ensure-'))
   try {
-    const [root, shared] = [join(folder, 'root'), join(folder, 'shared')]
+    const root = join(folder, 'root')
+    const shared = join(folder, 'shared')
     mkdirSync(join(root, 'scripts'), { recursive: true })
     mkdirSync(join(shared, 'a-package'), { recursive: true })
     copyFileSync('scripts/ensure.mjs', join(root, 'scripts/ensure.mjs'))

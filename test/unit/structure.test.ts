@@ -211,6 +211,10 @@ test('lines have at most 110 columns, comments and SQL too', () => {
   expect(wide).toEqual([])
 })
 
+test('objects and declarations are written out, because a spread literal hides excess properties', () => {
+  expect(linesWith(/\.\.\.\{|\b(const|let) \[.*\] = \[(?!\.\.\.)[^\]]*,.*\]$/, () => false)).toEqual([])
+})
+
 test('SQL appears only in coordinator/store', () => {
   const statement = /\bsql(<[^`]*>)?`/
   const allowed = (file: string) => file.startsWith('coordinator/store/')

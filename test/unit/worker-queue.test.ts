@@ -5,7 +5,8 @@ import { FakeRuntime } from '../support/fake-runtime.ts'
 function setUp(workers: number) {
   const runtime = new FakeRuntime()
   const queue = new FairQueue(workers, runtime)
-  const [started, refused] = [[] as string[], [] as string[]]
+  const started = [] as string[]
+  const refused = [] as string[]
   const ends = new Map<string, () => void>()
   /** The first letter of a task is its owner. */
   const ask = async (tasks: string[], signal?: AbortSignal) => {

@@ -14,7 +14,8 @@ import { eventually, everyLocationReports, list } from './observe.ts'
 import { assertKept, type Snapshot, snapshot } from './snapshot.ts'
 
 const [version, folder] = process.argv.slice(2) as [Version, string]
-const [old, current] = [folderOf(version), join(import.meta.dirname, '../..')]
+const old = folderOf(version)
+const current = join(import.meta.dirname, '../..')
 const dataDir = join(folder, 'coordinator')
 const bothKinds = ['plain', 'encrypted']
 const backups = { '0.1': [], '0.2': ['plain'], '0.3': bothKinds, '0.4': bothKinds }[version]

@@ -19,7 +19,8 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
   const common = { tags: ['settings'], response: { 200: Settings } }
 
   async function show({ sql }: Tx, stored: SavedSettings): Promise<Static<typeof Settings>> {
-    const [{ voice }, { environment }] = [stored, settings]
+    const { voice } = stored
+    const { environment } = settings
     const smtp = environment.smtp ?? stored.smtp
     const { builtIn } = context.setup
     const problems = await problemsOfOperator(sql)

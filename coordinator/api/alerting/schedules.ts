@@ -54,7 +54,9 @@ function showSchedule(row: ScheduleRow): Static<typeof Schedule> {
 
 export function registerSchedules(app: ApiServer, context: RouteContext): void {
   const routes = resourceRoutes(app, context, {
-    ...{ path: 'schedules', name: 'schedule', Shown: Schedule },
+    path: 'schedules',
+    name: 'schedule',
+    Shown: Schedule,
     view: () => showSchedule,
   })
   routes.list({ summary: 'List on-call schedules', heavy: true }, listSchedules)
@@ -84,7 +86,8 @@ export function registerSchedules(app: ApiServer, context: RouteContext): void {
     response: { 200: Type.Object({ data: Type.Array(Shift, { description: 'Oldest first' }) }) },
   }
   routes.route<unknown, Static<typeof ShiftsQuery>>('GET', '/:id/shifts', shifts, async (request) => {
-    const [whose, { from, to }] = [request.identity.customer_id, request.query]
+    const whose = request.identity.customer_id
+    const { from, to } = request.query
     const row = found(
       await read(context, whose, (sql) => findSchedule(sql, whose, request.params.id)),
       'schedule',

@@ -37,7 +37,9 @@ export function registerCallbacks(root: ApiServer, context: ApiContext): void {
     const senderOf = ({ params: { id = '', token = '' } }: FastifyRequest<Addressed>) =>
       findSender(context, { id, token })
     app.route<Addressed>({
-      ...{ url, bodyLimit, schema: { hide: true } },
+      url,
+      bodyLimit,
+      schema: { hide: true },
       method: ['GET', 'POST'],
       // Runs before the body is read.
       async onRequest(request, reply) {

@@ -63,7 +63,11 @@ export function registerConfig(app: ApiServer, context: RouteContext): void {
           errors,
         })
         const changes = steps.map(({ action, list, name, customer, differences }) => ({
-          ...{ action, type: nouns[list], name, customer, differences },
+          action,
+          type: nouns[list],
+          name,
+          customer,
+          differences,
         }))
         return { dry_run, changes, unchanged, kept: kept.length, notes: newLinkNotes(steps) }
       }

@@ -26,7 +26,10 @@ export function registerImports(app: ApiServer, context: RouteContext): void {
   // Use a separate scope, because no other route accepts a file as its body.
   app.register(async (scope) => registerUpload(scope.withTypeProvider(), context))
   const routes = resourceRoutes(app, context, {
-    ...{ path: 'imports', name: 'import', Shown: Import, ofOperator: true },
+    path: 'imports',
+    name: 'import',
+    Shown: Import,
+    ofOperator: true,
     view: () => showImport,
   })
   routes.show(
@@ -127,7 +130,12 @@ async function sheetsOf({ csv, csv_base64, file_base64 }: Static<typeof NewImpor
 function showImport({ rows, ...record }: Awaited<ReturnType<typeof readImport>>): Import {
   const { id, service_level, preset, ignored_columns, ignored_sheets, is_started, created_at } = record
   return {
-    ...{ id, state: importState(is_started, rows), service_level, preset, ignored_columns, ignored_sheets },
+    id,
+    state: importState(is_started, rows),
+    service_level,
+    preset,
+    ignored_columns,
+    ignored_sheets,
     rows: withoutRepeats(rows).map(({ outcome: { details, warnings = [], ...outcome }, ...row }) => ({
       ...row,
       ...outcome,

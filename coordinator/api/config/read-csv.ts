@@ -52,8 +52,12 @@ export function readCsv(text: string): Sheet {
 function parseRecords(text: string, delimiter: string, rowsBefore: number): string[][] {
   try {
     const records = parse(text, {
-      ...{ delimiter, record_delimiter: '\n', to: sheetRowsMax + 1 },
-      ...{ relax_column_count: true, relax_quotes: true, trim: true },
+      delimiter,
+      record_delimiter: '\n',
+      to: sheetRowsMax + 1,
+      relax_column_count: true,
+      relax_quotes: true,
+      trim: true,
     })
     return records.map((record) => record.map(oneLine))
   } catch (error) {

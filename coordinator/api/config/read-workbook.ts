@@ -7,7 +7,8 @@ import { repairXml } from './repair-workbook.ts'
 
 export const unpackedBytesMax = 16 * 2 ** 20
 
-const [zipSignature, compoundSignature] = ['504b0304', 'd0cf11e0']
+const zipSignature = '504b0304'
+const compoundSignature = 'd0cf11e0'
 const signatureOf = (bytes: Buffer): string => bytes.toString('hex', 0, 4)
 export const isWorkbook = (bytes: Buffer): boolean =>
   [zipSignature, compoundSignature].includes(signatureOf(bytes))

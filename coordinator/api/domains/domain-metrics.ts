@@ -5,7 +5,8 @@ import { formatLabels, gaugesText } from '../history/prometheus.ts'
 
 /** One series per check, with the status as a label. One per status would be 65 series per domain. */
 export function domainMetricsOf(domains: readonly DomainRow[]): string {
-  const [statuses, times]: [string[], string[]] = [[], []]
+  const statuses: string[] = []
+  const times: string[] = []
   for (const { id, name, customer_name, summaries, checked_ms } of domains) {
     const own = formatLabels({ customer: customer_name, domain: name, domain_id: id })
     for (const [check, status] of Object.entries(mergeSummaries(summaries)))

@@ -17,7 +17,10 @@ export function showDomain(row: DomainRow): Static<typeof contract.Domain> {
   const summary = mergeSummaries(row.summaries)
   const results = checkNames.flatMap((check) => (summary[check] ? { check, status: summary[check] } : []))
   return {
-    ...{ id, customer_id, customer_name, name },
+    id,
+    customer_id,
+    customer_name,
+    name,
     status: overallStatus(summary),
     summary: results,
     ...gapsOf(results, expectedChecks),

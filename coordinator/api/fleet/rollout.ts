@@ -40,7 +40,8 @@ export function registerRollout(app: ApiServer, context: ApiContext): void {
       },
     },
     async ({ query }) => {
-      const [{ system }, named] = [context.database, context.setup.returnDomains]
+      const { system } = context.database
+      const named = context.setup.returnDomains
       const scope = { limit: limit + 1, before: pagingOf(query).before, customer_id: query.customer_id }
       const { data, next_cursor } = pageOf(await readRollout(system, scope, named), limit, showStep)
       return {
@@ -92,7 +93,11 @@ function showStep(monitor: RolloutRow) {
   const { id, customer_id, name, kind } = monitor
   const step = nextStep(monitor)
   return {
-    ...{ id, customer_id, name, kind, ...step },
+    id,
+    customer_id,
+    name,
+    kind,
+    ...step,
     address: isOfKind(monitor, 'roundtrip') ? monitor.target.address : null,
     waiting_for: step.waiting_for.map(({ probe_id, name, last_outcome }) => ({
       probe_id,

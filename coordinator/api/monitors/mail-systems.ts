@@ -30,7 +30,9 @@ const bySystem = <Row extends { mail_system_id: string | null }>(monitors: reado
 
 export function registerMailSystems(app: ApiServer, context: RouteContext): void {
   const routes = resourceRoutes(app, context, {
-    ...{ path: 'mail-systems', name: 'mail system', Shown: MailSystem },
+    path: 'mail-systems',
+    name: 'mail system',
+    Shown: MailSystem,
     async view() {
       const installation = await context.backing()
       return ({ monitors, ...system }: SystemWithMonitors) => ({

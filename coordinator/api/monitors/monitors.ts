@@ -26,7 +26,9 @@ import { showMonitor } from './monitor-view.ts'
 
 export const monitorRoutes = (app: ApiServer, context: ApiContext) =>
   resourceRoutes(app, context, {
-    ...{ path: 'monitors', name: 'monitor', Shown: Monitor },
+    path: 'monitors',
+    name: 'monitor',
+    Shown: Monitor,
     async view() {
       const installation = await context.backing()
       return (row: MonitorRow) => showMonitor(row, installation)

@@ -19,7 +19,10 @@ export function showDestination(
     new_secret = null,
   } = method
   return {
-    ...{ id, kind, address: numberOf(address), ...options },
+    id,
+    kind,
+    address: numberOf(address),
+    ...options,
     ...(kind === 'webhook' ? { secret: new_secret } : {}),
     notice:
       disabled_reason === null

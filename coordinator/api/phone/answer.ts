@@ -23,7 +23,8 @@ export type Answer = { kind: 'have'; codes?: string[] } | { kind: 'next'; step: 
 /** Parses `answer=have`, or `answer=next&step=1&round=0` with the step shown. Otherwise null. */
 export function readAnswer(form: URLSearchParams): Answer | null {
   if (form.get('answer') === 'have') return { kind: 'have', codes: form.get('codes')?.split(' ') ?? [] }
-  const [step, round] = [form.get('step') ?? '', form.get('round') ?? '']
+  const step = form.get('step') ?? ''
+  const round = form.get('round') ?? ''
   const isWhole = /^\d{1,6}$/
   if (form.get('answer') !== 'next' || !isWhole.test(step) || !isWhole.test(round)) return null
   return { kind: 'next', step: Number(step), round: Number(round) }

@@ -41,10 +41,8 @@ const asTeamSeesIt = (incident: ReadIncident): ReadIncident => ({
 
 export async function readStory(sql: Sql, link: PhoneLink): Promise<Story | null> {
   const { customer_id, incident_id } = link
-  const [incident, row] = [
-    await findIncident(sql, link.is_team ? null : customer_id, incident_id),
-    await readIncident(sql, customer_id, incident_id),
-  ]
+  const incident = await findIncident(sql, link.is_team ? null : customer_id, incident_id)
+  const row = await readIncident(sql, customer_id, incident_id)
   if (incident === undefined || row === null) return null
   const isOfMany = link.kind === 'fleet' || link.kind === 'blind'
   return {

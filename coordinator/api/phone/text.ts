@@ -167,7 +167,8 @@ function ending(story: Story, endedMs: number): Pick<Screen, 'tone' | 'mark' | '
     isBack && kind === 'unconfirmed' ? 'Enough probes are reporting again. Confirmed up since' : endings[how]
   const back = kind === 'unconfirmed' ? 'CONFIRMED OK' : 'UP'
   return {
-    ...{ tone: isBack ? 'good' : 'idle', mark: isBack ? back : 'CLOSED' },
+    tone: isBack ? 'good' : 'idle',
+    mark: isBack ? back : 'CLOSED',
     settled:
       isBack && flapping
         ? 'This incident is over, but the monitor is flapping. It may fail again until you get UP.'

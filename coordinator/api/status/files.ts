@@ -58,7 +58,8 @@ function renderFiles(status: PublicStatus, isPublic: boolean): Files {
 }
 
 export function copyOf(status: PublicStatus, isPublic: boolean): Copy<Files> {
-  const [files, stale] = [renderFiles(status, isPublic), renderFiles(asUnknown(status), isPublic)]
+  const files = renderFiles(status, isPublic)
+  const stale = renderFiles(asUnknown(status), isPublic)
   const bytes = [...files.values(), ...stale.values()].reduce(
     (sum, file) => sum + file.plain.body.length + file.gzip.body.length,
     0,

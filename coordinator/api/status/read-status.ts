@@ -48,7 +48,8 @@ export async function readStatus(
   const pasts = await readPasts(sql, keys, periodOf(days))
   const windowsOf = byCoverage(await currentWindows(sql, keys), (windows) => windows)
   const known = page.monitors.flatMap(({ monitor_id: id, name }) => {
-    const [state, past] = [states.get(id), pasts.get(id)]
+    const state = states.get(id)
+    const past = pasts.get(id)
     return state && past ? [{ name, state, past, windows: windowsOf({ customer_id, id }) }] : []
   })
   const monitors = known.map(({ name, state, past, windows }) => ({

@@ -39,7 +39,8 @@ export async function serveStatusPages(app: ApiServer, context: ApiContext): Pro
 
   /** Returns false if the request is not for a status page. */
   function answer(request: IncomingMessage, response: ServerResponse): boolean {
-    const [hosted, url = ''] = [pageOfHost(request), request.url]
+    const hosted = pageOfHost(request)
+    const url = request.url ?? ''
     if (hosted === undefined && !url.startsWith(`${statusPath}/`)) return false
     const [path = ''] = url.split('?', 1)
     const key = path.split('/', 3)[2] ?? ''

@@ -55,14 +55,24 @@ export async function sendMail(smtp: SmtpAccount, mail: SendMailOptions, runtime
     const password = (await tokens?.current())?.text ?? smtp.password ?? ''
     const text = (await composed.build()).toString('latin1').replace(/\r\n?|\n/g, '\r\n')
     const { reply, rejected } = await submitMail({
-      ...{ host, port, runtime, openingMs, deadlineMs, heloName: machineName() },
-      ...{ tls: tlsModes[tls], verify: tls !== 'none', ca, legacy_tls },
+      host,
+      port,
+      runtime,
+      openingMs,
+      deadlineMs,
+      heloName: machineName(),
+      tls: tlsModes[tls],
+      verify: tls !== 'none',
+      ca,
+      legacy_tls,
       ...(ca === undefined && !legacy_tls && { tlsContext: createSecureContext() }),
       ...(user !== undefined && {
         auth: { user, password, isToken: tokens !== undefined },
         isAuthOptional: true,
       }),
-      ...{ envelope: { from: from || '', to }, alsoTo, message: Buffer.from(text, 'latin1') },
+      envelope: { from: from || '', to },
+      alsoTo,
+      message: Buffer.from(text, 'latin1'),
     })
     const others = rejected.length === 0 ? '' : `rejected for ${rejected.join(', ')}; otherwise `
     return { outcome: 'accepted', said: others + formatResponse(reply), providerId: composed.messageId() }

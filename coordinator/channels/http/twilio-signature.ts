@@ -22,6 +22,7 @@ export function isSignedByTwilio({ url, headers, body }: Callback, keys: Keys): 
 /** Twilio signs some requests with the port in the URL and some without. */
 function spellingsOf(url: string): string[] {
   const { protocol, hostname, port, origin } = new URL(url)
-  const [host, rest] = [`${protocol}//${hostname}`, url.slice(origin.length)]
+  const host = `${protocol}//${hostname}`
+  const rest = url.slice(origin.length)
   return [host + rest, `${host}:${port || (protocol === 'https:' ? 443 : 80)}${rest}`]
 }

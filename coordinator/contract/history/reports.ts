@@ -73,8 +73,16 @@ const verdict = {
   target_met: field(orNull(Truth), 'Whether that meets the target; null if either is null', true),
 }
 const uptime = {
-  ...{ ...verdict, outages, down_s: down_max_s, observed_s },
-  ...{ maintenance_s, paused_s, pending_s, unobserved_s, unconfirmed_s, unconfirmed_failing_s },
+  ...verdict,
+  outages,
+  down_s: down_max_s,
+  observed_s,
+  maintenance_s,
+  paused_s,
+  pending_s,
+  unobserved_s,
+  unconfirmed_s,
+  unconfirmed_failing_s,
 }
 
 const times = {

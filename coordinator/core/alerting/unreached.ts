@@ -53,14 +53,16 @@ export function unreachedNotification(
   lastSent: { alert: UnreachedAlert; written_ms: number; has_failed: boolean } | null,
   nowMs: number,
 ): UnreachedAlert | null {
-  const [count, newest_ms] = [all.length, all[0]?.since_ms ?? 0]
+  const count = all.length
+  const newest_ms = all[0]?.since_ms ?? 0
   const isSame = count === (lastSent?.alert.count ?? 0) && newest_ms === (lastSent?.alert.newest_ms ?? 0)
   if (isSame && !(count > 0 && lastSent?.has_failed && nowMs >= lastSent.written_ms + hourMs)) return null
   const isFirst = lastSent === null || lastSent.alert.count === 0
   if (!isFirst && nowMs < lastSent.written_ms + updateEveryMs) return null
   return {
     type: count === 0 ? 'unreached_over' : 'unreached',
-    ...{ count, newest_ms },
+    count,
+    newest_ms,
     is_urgent: all.some(
       (one) => one.is_nobody && (lastSent?.has_failed || one.since_ms > (lastSent?.alert.newest_ms ?? 0)),
     ),

@@ -113,7 +113,9 @@ function nextMessage(
     )
     const subjectsOf = (list: readonly { subject: Subject }[]) => list.map(({ subject }) => subject)
     return {
-      ...{ to, is_update, listed: listed.map(({ subject }) => subject.id) },
+      to,
+      is_update,
+      listed: listed.map(({ subject }) => subject.id),
       lines: [first, ...more, ...ended, ...mentioned],
       alert: alertAbout(input, first, { named, stillDown: subjectsOf(others), ended: subjectsOf(ended) }),
     }

@@ -19,7 +19,11 @@ export function factsOf(
 ): NotificationFacts {
   const { code, cause, flapping } = incident
   return {
-    ...{ monitor_name, code, cause, since_ms, flapping },
+    monitor_name,
+    code,
+    cause,
+    since_ms,
+    flapping,
     is_service: incident.monitor_kind !== 'roundtrip',
     failing_regions: regionsOf(votes.filter(({ vote }) => vote === 'fail')),
     passing_regions: regionsOf(votes.filter(({ vote }) => vote === 'pass')),
@@ -97,11 +101,11 @@ export function alertAbout(input: RunInput, { subject, kind }: Line, contents?: 
   const delay = delays.find(({ state }) => state === 'ongoing') ?? delays[0]
   const isUnconfirmed = named.every(({ incident }) => incident?.status === 'unconfirmed')
   return {
-    ...{
-      type: 'summary',
-      of: kind === 'down' && isUnconfirmed ? 'maybe_down' : (kind as SummaryAlert['of']),
-    },
-    ...{ place, is_server: title === null, ...(title !== null && ofCustomer) },
+    type: 'summary',
+    of: kind === 'down' && isUnconfirmed ? 'maybe_down' : (kind as SummaryAlert['of']),
+    place,
+    is_server: title === null,
+    ...(title !== null && ofCustomer),
     named: list(kind === 'resolved' ? [] : named),
     still_down: list(stillDown),
     up: list(oncePerMonitor(over.filter(({ end }) => end?.by === 'resolved'))),

@@ -12,7 +12,8 @@ export function differences(from: unknown, to: unknown, field = ''): Difference[
     return [...new Set([...Object.keys(from), ...Object.keys(to)])].flatMap((name) =>
       differences(from[name], to[name], field === '' ? name : `${field}.${name}`),
     )
-  const [was, is] = [from ?? [], to ?? []]
+  const was = from ?? []
+  const is = to ?? []
   const isSameList =
     Array.isArray(was) &&
     Array.isArray(is) &&

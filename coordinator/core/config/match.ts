@@ -66,8 +66,10 @@ function matchList(
     stored.filter(({ id }) => !named.has(id)),
     ({ name }) => nameKey(name),
   )
-  const [seen, matchedIds] = [new Set<string>(), new Set<string>()]
-  const [matches, errors]: [Match[], FieldError[]] = [[], []]
+  const seen = new Set<string>()
+  const matchedIds = new Set<string>()
+  const matches: Match[] = []
+  const errors: FieldError[] = []
   for (const entry of entries) {
     const { id, name, path } = entry
     const error = (message: string) =>

@@ -17,6 +17,7 @@ export function recentSenders(senders: readonly Sender[]): Sender[] {
   const recent = [...new Map(oldestFirst.map((sender) => [sender.address, sender])).values()]
     .filter(({ seen_ms }) => newestMs - seen_ms < unusedMsMax)
     .toSorted((a, b) => b.seen_ms - a.seen_ms)
-  const [own, shared] = [recent.filter((one) => !one.shared), recent.filter((one) => one.shared)]
+  const own = recent.filter((one) => !one.shared)
+  const shared = recent.filter((one) => one.shared)
   return [...own, ...shared.slice(0, sharedMax)].slice(0, domainCheckLimits.addresses)
 }

@@ -175,7 +175,12 @@ function pastIncident(
   const last_good_ms = lastGoodMs(evidence, since_ms)
   const last_fail_ms = lastFailMs(since_ms, ended_ms, evidence)
   return {
-    ...{ kind: 'past_incident', since_ms, last_good_ms, last_fail_ms, first_pass_ms, ended_ms },
+    kind: 'past_incident',
+    since_ms,
+    last_good_ms,
+    last_fail_ms,
+    first_pass_ms,
+    ended_ms,
     votes: votes.map(viewOf),
   }
 }

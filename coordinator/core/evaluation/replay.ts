@@ -26,7 +26,9 @@ export function* replay(
   const locations = evidence.locations.map((location) => ({
     ...location,
     // Every probe counts as connected.
-    ...{ lost: false, overdue: [], slot_started_ms: null },
+    lost: false,
+    overdue: [],
+    slot_started_ms: null,
     tests: [] as TestFact[],
   }))
   const ends = evidence.locations

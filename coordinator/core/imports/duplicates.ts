@@ -41,7 +41,8 @@ export function withoutRepeats<Row extends { customer: string; state: RowState; 
   return rows.map((row) => {
     if (row.outcome.details === undefined) return row
     const details: Creation[] = []
-    const [existing, warnings] = [[...row.outcome.existing], [...(row.outcome.warnings ?? [])]]
+    const existing = [...row.outcome.existing]
+    const warnings = [...(row.outcome.warnings ?? [])]
     for (const one of row.outcome.details) {
       const key = `${nameKey(row.customer)}\n${one.key}`
       const earlier = row.state === 'ready' ? seen.get(key) : undefined

@@ -9,10 +9,14 @@ const stamp = (ms: number): string => new Date(ms).toISOString().replace(/[-:]|\
 /** §3.1 counts bytes, and a character must stay in one piece. */
 function folded(line: string): string {
   const encoder = new TextEncoder()
-  let [text, bytes] = ['', 0]
+  let text = ''
+  let bytes = 0
   for (const character of line) {
     const { length } = encoder.encode(character)
-    if (bytes + length > lineBytesMax) [text, bytes] = [`${text}\r\n `, 1]
+    if (bytes + length > lineBytesMax) {
+      text = `${text}\r\n `
+      bytes = 1
+    }
     text += character
     bytes += length
   }

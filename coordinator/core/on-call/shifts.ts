@@ -112,7 +112,8 @@ function hoursOf(timeZone: string, { days, from, to }: Hours, span: Span): Span[
 }
 
 const within = <T extends Span>(one: T, other: Span): T[] => {
-  const [start_ms, end_ms] = [Math.max(one.start_ms, other.start_ms), Math.min(one.end_ms, other.end_ms)]
+  const start_ms = Math.max(one.start_ms, other.start_ms)
+  const end_ms = Math.min(one.end_ms, other.end_ms)
   return start_ms < end_ms ? [{ ...one, start_ms, end_ms }] : []
 }
 

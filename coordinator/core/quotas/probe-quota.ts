@@ -71,7 +71,8 @@ export type Addition = { period_s: number } & Record<keyof ProbeLoad, boolean>
 /** The suggested interval is for the `added` monitor if any, or else for all of the probe's monitors. */
 export function probeExcesses(probe: LoadedProbe, added?: Addition): Excess[] {
   return parts.flatMap(({ part, direction, accountOf, words, verb }) => {
-    const [account, load] = [accountOf(probe), probe.load?.[part]]
+    const account = accountOf(probe)
+    const load = probe.load?.[part]
     if (account === undefined || load === undefined || added?.[part] === false) return []
     const more = added === undefined ? 0 : dayS / added.period_s
     const quota = exceeded(quotasOf(account), direction, load.per_day + more)

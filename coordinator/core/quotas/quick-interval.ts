@@ -28,7 +28,8 @@ type Limit = { quota: Quota; fixed: number; perRound: (candidate: Candidate) => 
 /** One interval per candidate, in order. If none fits, the usual one is kept and a warning says so. */
 export function quickPeriodsS(candidates: readonly Candidate[], existing: ExistingLoad): number[] {
   const isFixed = ({ use }: Candidate) => use.vantages >= quickLocationsEnough
-  const [fixed, free] = [candidates.filter(isFixed), candidates.filter((one) => !isFixed(one))]
+  const fixed = candidates.filter(isFixed)
+  const free = candidates.filter((one) => !isFixed(one))
   const fittingS = ({ quota, perRound, later, ...limit }: Limit) =>
     fittingPeriodS(
       quota,
@@ -55,7 +56,8 @@ function limitsOf(own: Candidate, candidates: readonly Candidate[], existing: Ex
   const key = accountKey(own.use.address)
   const shares = ({ customer_id, use }: ExistingLoad['others'][number]) =>
     customer_id === own.customer_id && accountKey(use.address) === key
-  const [others, together] = [existing.others.filter(shares), candidates.filter(shares)]
+  const others = existing.others.filter(shares)
+  const together = candidates.filter(shares)
   const hosts = [...others, ...together].flatMap(({ use }) => use.hosts)
   const ofMailbox = quotasOf({ address: own.use.address, hosts }).map((quota): Limit => {
     const traffic = (use: MailboxUse) => trafficOf(use, quota.direction)

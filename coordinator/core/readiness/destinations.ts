@@ -23,10 +23,8 @@ export function reviewMethods(
   const broken = methods.filter((method) => used.has(method.contact_id) && !works(method))
   const reachable = idsOf(working)
   const beyondEmail = idsOf([...phones, ...working.filter(({ channel }) => channel !== 'email')])
-  const [reaches, reachesBeyondEmail] = [
-    alertsOneOf(reachable, rotations),
-    alertsOneOf(beyondEmail, rotations),
-  ]
+  const reaches = alertsOneOf(reachable, rotations)
+  const reachesBeyondEmail = alertsOneOf(beyondEmail, rotations)
   const isEmailOnly = ({ steps }: UsedPolicy) => steps.some(reaches) && !steps.some(reachesBeyondEmail)
   return {
     reachable,

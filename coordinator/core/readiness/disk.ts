@@ -12,7 +12,8 @@ const freeBytesMin = 200e6
 
 export function diskSpace({ disk, now_ms }: Pick<ReadinessFacts, 'disk' | 'now_ms'>): ReadinessItem | null {
   if (disk === null) return null
-  const [id, title] = ['disk_space', 'Disk space']
+  const id = 'disk_space'
+  const title = 'Disk space'
   const free = `The disk of the database has ${formatBytes(disk.free_bytes)} free`
   const leftMs = timeUntilFull(disk, now_ms)
   if (leftMs === null) return item(id, title, 'ok', `${free}.`)

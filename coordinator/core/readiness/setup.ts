@@ -122,12 +122,10 @@ function onboarding({ public_url, newest }: ReadinessFacts): Step[] {
       "Create a monitor with a test address on the customer's mail server",
       'monitors',
       {
-        ...{
-          customer_id: customer,
-          name: 'Acme',
-          kind: 'roundtrip',
-          target: { address: 'scout@acme.example' },
-        },
+        customer_id: customer,
+        name: 'Acme',
+        kind: 'roundtrip',
+        target: { address: 'scout@acme.example' },
         escalation_policy_id: policy_id ?? 'POLICY_ID',
       },
     ],

@@ -6,7 +6,8 @@ export type UsedPolicy = { id: string; steps: readonly PolicyStep[] }
 export type Rotations = ReadonlyMap<string, { contact_ids: readonly string[] }>
 
 export function contactsIn(policies: readonly UsedPolicy[], rotations: Rotations): Set<string> {
-  const [contacts, schedules] = [new Set<string>(), new Set<string>()]
+  const contacts = new Set<string>()
+  const schedules = new Set<string>()
   for (const { contact_ids, schedule_ids = [] } of policies.flatMap(({ steps }) => steps)) {
     for (const id of contact_ids) contacts.add(id)
     for (const id of schedule_ids) schedules.add(id)

@@ -13,7 +13,8 @@ export function sourcesFor(period: Span, rolledUpUntilMs: number, nowMs: number)
     const unitMs = nowMs - ms < keptMs.hour - dayMs ? hourMs : dayMs
     return Math.min(rolledUpUntilMs, Math.round(ms / unitMs) * unitMs)
   }
-  const [startMs, endMs] = [edgeAt(period.start_ms), edgeAt(period.end_ms)]
+  const startMs = edgeAt(period.start_ms)
+  const endMs = edgeAt(period.end_ms)
   const rolledUpMs = Math.min(endMs, Math.max(startMs, rolledUpUntilMs))
   const daysStartMs = Math.min(rolledUpMs, Math.ceil(startMs / dayMs) * dayMs)
   const daysEndMs = Math.max(daysStartMs, Math.floor(rolledUpMs / dayMs) * dayMs)

@@ -31,8 +31,25 @@ const equivalents: readonly [RegExp, string][] = [
   [/\ufffd/u, '?'],
 ]
 const letters: Record<string, string> = {
-  ...{ Ł: 'L', ł: 'l', Đ: 'D', đ: 'd', Ð: 'D', ð: 'd', Ħ: 'H', ħ: 'h', ı: 'i', ĸ: 'k', Ŧ: 'T', ŧ: 't' },
-  ...{ Œ: 'OE', œ: 'oe', Þ: 'Th', þ: 'th', ẞ: 'SS', Ŋ: 'Ng', ŋ: 'ng' },
+  Ł: 'L',
+  ł: 'l',
+  Đ: 'D',
+  đ: 'd',
+  Ð: 'D',
+  ð: 'd',
+  Ħ: 'H',
+  ħ: 'h',
+  ı: 'i',
+  ĸ: 'k',
+  Ŧ: 'T',
+  ŧ: 't',
+  Œ: 'OE',
+  œ: 'oe',
+  Þ: 'Th',
+  þ: 'th',
+  ẞ: 'SS',
+  Ŋ: 'Ng',
+  ŋ: 'ng',
 }
 
 const equivalentOf = (character: string): string =>

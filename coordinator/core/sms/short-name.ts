@@ -36,7 +36,8 @@ function contract(letters: string, length: number): string {
 function cutMiddle(text: string, room: number, size: Alphabet['size']): string {
   const all = characters(text)
   for (let kept = all.length - 1; kept > 0; kept--) {
-    const [begin, end] = [all.slice(0, Math.ceil(kept / 2)), all.slice(all.length - Math.floor(kept / 2))]
+    const begin = all.slice(0, Math.ceil(kept / 2))
+    const end = all.slice(all.length - Math.floor(kept / 2))
     const cut = `${begin.join('')}..${end.join('')}`
     if (size(cut) <= room) return cut
   }

@@ -1,8 +1,8 @@
 /**
  * The text of SMS alerts: what failed, since when, the cause, which locations agree, and the incident
  * code. Names, causes and lists may be shortened, but never the facts. A cause always keeps enough room for
- * the start of the server's response (core/incidents/cause.ts puts the event and the response first). Causes and
- * lists come last, because the repeat marker takes its room from the end.
+ * the start of the server's response (core/incidents/cause.ts puts the event and the response first).
+ * Causes and lists come last, because the repeat marker takes its room from the end.
  */
 
 import { formatDuration } from '../../../common/durations.ts'

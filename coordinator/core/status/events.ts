@@ -39,7 +39,8 @@ export function publicIncidents(monitors: readonly Named[], updates: readonly Up
 }
 
 function asNotice(updates: readonly Update[]): Event {
-  const [first, last] = [updates[0], updates.at(-1)]
+  const first = updates[0]
+  const last = updates.at(-1)
   return {
     kind: 'notice',
     title: first?.title ?? '',

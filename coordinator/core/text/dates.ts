@@ -17,6 +17,7 @@ export function timeText(time: string, timeZone: string): string {
 }
 
 export function spanText(from: string, to: string, timeZone: string): string {
-  const [start, end] = [localOf(from, timeZone), localOf(to, timeZone)]
+  const start = localOf(from, timeZone)
+  const end = localOf(to, timeZone)
   return `${timeText(from, timeZone)} to ${start.day === end.day ? end.clock : timeText(to, timeZone)}`
 }

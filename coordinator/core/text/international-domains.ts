@@ -19,14 +19,20 @@ function readLabel(label: string): string {
 
 // The parameters of RFC 3492 §5.
 const digits = 'abcdefghijklmnopqrstuvwxyz0123456789'
-const [base, tMin, tMax, skew, damp] = [36, 1, 26, 38, 700]
+const base = 36
+const tMin = 1
+const tMax = 26
+const skew = 38
+const damp = 700
 
 /** RFC 3492 §6.2. */
 function decodePunycode(text: string): string | undefined {
   const split = text.lastIndexOf('-')
   const output = [...text.slice(0, Math.max(split, 0))]
   const input = [...text.slice(split + 1)].map((digit) => digits.indexOf(digit))
-  let [codePoint, position, bias] = [128, 0, 72]
+  let codePoint = 128
+  let position = 0
+  let bias = 72
   while (input.length > 0) {
     const before = position
     for (let weight = 1, k = base; ; k += base) {

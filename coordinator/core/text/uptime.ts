@@ -2,9 +2,10 @@
 export const hundredthsOf = (share: number): number => Math.floor(share * 10_000 + 1e-9)
 
 export function percent(min: number, max = min): string {
-  const [low, high] = [min, max]
-    .map(hundredthsOf)
-    .map((hundredths) => (hundredths === 10_000 ? '100' : (hundredths / 100).toFixed(2)))
+  const digits = (share: number) =>
+    hundredthsOf(share) === 10_000 ? '100' : (hundredthsOf(share) / 100).toFixed(2)
+  const low = digits(min)
+  const high = digits(max)
   return low === high ? `${low}\u00a0%` : `${low}–${high}\u00a0%`
 }
 

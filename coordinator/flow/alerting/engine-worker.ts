@@ -50,7 +50,10 @@ export function startEngine(context: DatabaseContext & { heavyWork: HeavyWork })
     },
   }
   const worker = startWorker({
-    ...{ name, concurrency: 1, runtime, logger },
+    name,
+    concurrency: 1,
+    runtime,
+    logger,
     runOne: () => reviewAlertsNext(context, turns, large),
     nextDue: () => nextReviewDue(database.system, large.owners()),
   })

@@ -110,7 +110,11 @@ async function save(tx: Transaction, ownerId: string, review: LoadedReview, plan
     }
     return lines.map(({ subject, kind, step = 0, round = 0 }, index) => ({
       ...first,
-      ...{ kind, step, round, about_id: subject.customer.id, incident_id: subject.incident && subject.id },
+      kind,
+      step,
+      round,
+      about_id: subject.customer.id,
+      incident_id: subject.incident && subject.id,
       ...(index > 0 && { id: uuidv7(runtime), merged_into: first.id, facts: null, listed: null }),
     }))
   })
@@ -124,8 +128,12 @@ async function save(tx: Transaction, ownerId: string, review: LoadedReview, plan
       : [],
   )
   const logged = [...events, ...cancellations].map(({ subject, type, detail }) => ({
-    ...{ id: uuidv7(runtime), customer_id: subject.customer.id, incident_id: subject.id },
-    ...{ at_ms: review.now_ms, type, detail },
+    id: uuidv7(runtime),
+    customer_id: subject.customer.id,
+    incident_id: subject.id,
+    at_ms: review.now_ms,
+    type,
+    detail,
   }))
   // An unconfirmed incident shows the operator's acknowledgement only until the customer has to acknowledge
   // it.

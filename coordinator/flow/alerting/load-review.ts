@@ -102,13 +102,11 @@ export async function loadReview(
   const subjects = rows.flatMap((row): Subject[] => {
     const { id, incident, policy_id, customer, times, progress } = row
     const common = {
-      ...{
-        ...row,
-        ...maintenanceOf(monitorOf(row)),
-        log: log.get(id) ?? [],
-        progress: { ...progress, missed_edit: undefined },
-        is_edited: edited.has(customer.id) || progress.missed_edit === true,
-      },
+      ...row,
+      ...maintenanceOf(monitorOf(row)),
+      log: log.get(id) ?? [],
+      progress: { ...progress, missed_edit: undefined },
+      is_edited: edited.has(customer.id) || progress.missed_edit === true,
       policy: policyOf.get(policy_id ?? '') ?? null,
     }
     if (incident !== null)
@@ -141,7 +139,11 @@ function asWarning(warning: WarningRow) {
   )
   const answeredMs = warning.acknowledged_ms ?? warning.muted_ms
   return {
-    ...{ incident: null, warning: { ...alert, escalates: true as const }, since_ms, opened_ms, grace_ms: 0 },
+    incident: null,
+    warning: { ...alert, escalates: true as const },
+    since_ms,
+    opened_ms,
+    grace_ms: 0,
     is_failing: warning.unobserved_since_ms === null,
     end:
       closed_ms === null

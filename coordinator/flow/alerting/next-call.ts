@@ -44,7 +44,8 @@ export async function callNext(tx: Transaction, link: PhoneLink, shown: Pick<Ste
   const { sql } = tx
   const { customer_id, incident_id: id, who, is_team } = link
   await lockOwner(sql, ownerOf(link))
-  const [next, nowMs] = [await findNextCall(sql, link), await databaseNowMs(sql)]
+  const next = await findNextCall(sql, link)
+  const nowMs = await databaseNowMs(sql)
   if (next === null || next.held || next.due_ms <= nowMs) return false
   const { step, round, names } = next
   if (step !== shown.step || round !== shown.round) return false

@@ -163,7 +163,13 @@ async function readFacts({
   const zones = settings.blocklists.map(({ zone }) => zone)
   return {
     ...parts,
-    ...{ monitors, newest, overdrafts, operator_tests, stuck, watched_domains, ...phones },
+    monitors,
+    newest,
+    overdrafts,
+    operator_tests,
+    stuck,
+    watched_domains,
+    ...phones,
     ...(await readDestinationFacts(sql, settings)),
     unreached: await listUnreached(sql),
     password_error: passwordError?.message ?? null,
@@ -192,7 +198,8 @@ async function readDestinationFacts(
   sql: Sql,
   settings: LiveSettings,
 ): Promise<Pick<ReadinessFacts, 'operator_others' | 'failing_destinations'>> {
-  const [problems, withoutAccount] = [await problemsOfOperator(sql), channelsWithoutAccount(settings)]
+  const problems = await problemsOfOperator(sql)
+  const withoutAccount = channelsWithoutAccount(settings)
   const others = settings.operator.filter(({ destination }) => destination.kind !== 'sms')
   const own = settings.operator.flatMap(({ address, destination: { kind: channel } }) => {
     const reason = problems.get(address)?.disabled_reason ?? problems.get(address)?.failing_reason

@@ -50,7 +50,8 @@ async function report(
   problem: Omit<DestinationAlert, 'owner' | 'address'>,
   mayBeAccount: boolean,
 ): Promise<void> {
-  const [{ sql }, { customer_id, address }] = [tx, key]
+  const { sql } = tx
+  const { customer_id, address } = key
   const isOperators = operatorsOf(tx).some((one) => one.address === address)
   const owner = customer_id === null && isOperators ? 'the operator' : await contactNameOf(sql, key)
   // It has been removed meanwhile.

@@ -46,7 +46,10 @@ export function startDispatcher(context: ChannelContext): Worker {
     }
   }
   const worker = startWorker({
-    ...{ name, concurrency: 1, runtime, logger },
+    name,
+    concurrency: 1,
+    runtime,
+    logger,
     async runOne() {
       const notifications = await takeNotifications(context, [...sending.keys()], undefined, turns)
       for (const notification of notifications) sending.set(notification, finish(notification))

@@ -64,7 +64,8 @@ async function evaluateDue(context: DatabaseContext, sql: Sql, id?: string): Pro
     said,
     ...(failsOver && { moves_on: true }),
   })
-  const [key, { channel, kind }] = [destinationKeyOf(notification), notification]
+  const key = destinationKeyOf(notification)
+  const { channel, kind } = notification
   if (failsOver) await announce(tx.sql, 'pages')
   // Without a receipt we know that the gateway works, but not that the number does.
   else if (delivery !== 'failed') await clearFailures(sql, key, { unlessUndelivered: delivery === 'missing' })

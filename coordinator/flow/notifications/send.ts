@@ -81,7 +81,12 @@ function outgoingOf(
       : { id: customer_id, name: customer_name }
   const customer = ('customer' in alert ? alert.customer : undefined) ?? owner
   return {
-    ...{ id, created_ms, alert, customer, link, escalated },
+    id,
+    created_ms,
+    alert,
+    customer,
+    link,
+    escalated,
     message: describeAlert(alert, customerToName(customer, has_one_customer)),
     incident: incident_id === null || monitor_id === null ? null : { id: incident_id, monitor_id },
   }

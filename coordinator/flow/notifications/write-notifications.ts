@@ -31,8 +31,17 @@ export function buildNotification(
 ): NewNotification {
   const { recipient, contact_method_id, channel, address } = to
   return {
-    ...{ id: uuidv7(tx.runtime), kind, step: 0, round, recipient, contact_method_id, channel, address },
-    ...{ customer_id: scope.customer_id, incident_id: scope.id, facts: alert },
+    id: uuidv7(tx.runtime),
+    kind,
+    step: 0,
+    round,
+    recipient,
+    contact_method_id,
+    channel,
+    address,
+    customer_id: scope.customer_id,
+    incident_id: scope.id,
+    facts: alert,
     about_id: ('customer' in alert ? alert.customer?.id : undefined) ?? scope.customer_id,
     finding_id: 'finding_id' in alert ? alert.finding_id : null,
     text: channel === 'sms' ? smsText(alert, linkRoom(tx)) : wholeText(describeAlert(alert, null)),

@@ -102,7 +102,8 @@ const hashRecoveryCode = ({ id }: AccountRow, code: string): string =>
 /** The time step of this code, if it is the current one or next to it. */
 async function stepOf(tx: Tx, account: AccountRow, id: string, token: string): Promise<number | null> {
   if (!/^\d{6}$/.test(token)) return null
-  const [stored, keys] = [await findSecret(tx.sql, { customer_id: ownerOf(account), id }), tx.secretKeys()]
+  const stored = await findSecret(tx.sql, { customer_id: ownerOf(account), id })
+  const keys = tx.secretKeys()
   if (stored === undefined || !keys.ids.includes(stored.key_id))
     throw new MailscoutError('CONFLICT', 'The server lacks the key to check this code: use a recovery code')
   const totp = new TOTP({ secret: keys.decrypt(stored) })

@@ -79,7 +79,13 @@ export function planSteps(matching: Matching, stored: readonly Stored[], plannin
       if (before !== undefined && differences.length === 0) plan.unchanged += 1
       else
         plan.steps.push({
-          ...{ list, id, owner, name: entry.name, customer: customerOf(owner), path: entry.path, fields },
+          list,
+          id,
+          owner,
+          name: entry.name,
+          customer: customerOf(owner),
+          path: entry.path,
+          fields,
           ...(before === undefined ? { action: 'create' } : { action: 'change', before }),
           differences: differences.map((difference) => asWritten(difference, all)),
         })

@@ -76,7 +76,8 @@ export async function writeNewMonitors(tx: Tx, actor: Actor, steps: readonly Ste
 
 /** For a monitor that keeps its target. Call `finishMonitors` afterwards. */
 export async function writeChangedMonitor(tx: Tx, actor: Actor, step: Step): Promise<void> {
-  const [given, before] = [step.fields as Given, step.before as Before]
+  const given = step.fields as Given
+  const before = step.before as Before
   const key = keyOf(step)
   const current = await lockMonitorForChange(tx.sql, key.customer_id, key.id)
   if (current === undefined || differences(settingsOf(current), settingsOf(before)).length > 0)

@@ -42,7 +42,10 @@ type Context = DatabaseContext & { heavyWork: HeavyWork }
 
 export const startImportWorker = (context: Context): Worker =>
   startWorker({
-    ...{ name: 'imports', concurrency: 1, runtime: context.runtime, logger: context.logger },
+    name: 'imports',
+    concurrency: 1,
+    runtime: context.runtime,
+    logger: context.logger,
     runOne: () => advanceImports(context),
     nextDue: async () => null,
   })
@@ -68,7 +71,9 @@ async function askProbes({ runtime }: Context, sql: Sql): Promise<boolean> {
   const places = freeDiscoverySlots(probes)
   const rows = await claimQueuedRows(sql, places.length)
   for (const [index, row] of rows.entries()) {
-    const [id, probe_id = '', subject = ''] = [uuidv7(runtime), places[index], row.request.discover?.domain]
+    const id = uuidv7(runtime)
+    const probe_id = places[index] ?? ''
+    const subject = row.request.discover?.domain ?? ''
     await insertDiscovery(sql, { id, customer_id: null, probe_id, subject })
     await startRowDiscovery(sql, row, id)
     await announce(sql, 'probe', { probe_id, discoveries: true })

@@ -58,7 +58,8 @@ function adjustedSettings(monitor: MonitorSettings, { from, to }: Move): LevelSe
   const follow = <K extends keyof LevelSettings>(name: K, old: LevelSettings, next: LevelSettings) =>
     monitor[name] === old[name] ? next[name] : monitor[name]
 
-  const [oldBase, nextBase] = [completeTiming({ kind }, from), completeTiming({ kind }, to)]
+  const oldBase = completeTiming({ kind }, from)
+  const nextBase = completeTiming({ kind }, to)
   const vantages = Math.min(follow('vantages', oldBase, nextBase), to.vantages)
   const period_s = Math.max(follow('period_s', oldBase, nextBase), to.period_min_s)
 

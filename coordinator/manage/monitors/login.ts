@@ -66,8 +66,10 @@ function methodErrors(login: Login): FieldError[] {
 
 /** Why the secret of `before` may not be reused for `after`, or undefined if it may. */
 function reentryReason(before: MonitorTarget, after: MonitorTarget): string | undefined {
-  const [known, servers] = [serversOf(before), serversOf(after)]
-  const [held, login] = [accessOf(before).auth, accessOf(after).auth]
+  const known = serversOf(before)
+  const servers = serversOf(after)
+  const held = accessOf(before).auth
+  const login = accessOf(after).auth
   const any = (isWorse: (now: Server, was: Server | undefined) => boolean) =>
     servers.some((server, index) => isWorse(server, known[index]))
   const because = (why: string) => `must be entered again, because ${why}`

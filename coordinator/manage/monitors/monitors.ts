@@ -143,7 +143,9 @@ export async function applyPreset(
 }
 
 const draftOf = async (sql: Sql, settings: Draft['settings'] & ById & { customer_id: string }) => ({
-  ...{ id: settings.id, customer_id: settings.customer_id, settings },
+  id: settings.id,
+  customer_id: settings.customer_id,
+  settings,
   level: await levelOf(sql, settings.customer_id),
 })
 

@@ -129,7 +129,8 @@ function withExtras(
   const destination = { ...base }
   const kept: FieldName[] = fields.address.secret && isMasked(typed.address) ? ['address'] : []
   for (const name of fieldNames.slice(1)) {
-    const [field, text] = [fields[name], typed[name] ?? '']
+    const field = fields[name]
+    const text = typed[name] ?? ''
     if (field === undefined) {
       if (text !== '') throw new DestinationError(name, `is not a field of ${base.kind}: leave it out`)
     } else if (field.secret && isMasked(text)) {

@@ -19,12 +19,20 @@ export function openForTasks(access: DatabaseAccess, replicaUrl: string | null, 
   const sessions = sessionsOf(access.systemRole)
   const system = connect(access.address, { ...sessions.system, ...small, name: 'worker', beforeCommit })
   const customers = connect(access.address, {
-    ...{ ...sessions.customer, ...small, name: 'worker customer', beforeCommit },
+    ...sessions.customer,
+    ...small,
+    name: 'worker customer',
+    beforeCommit,
   })
   const replica = replicaUrl && connect(replicaUrl, { ...replicaSession, ...small, name: 'worker replica' })
   const unsupported = () => Promise.reject(new Error('Only the coordinator itself can do this'))
   const database: Database = {
-    ...{ access, system, listen: unsupported, notify: unsupported, ping: unsupported, close: unsupported },
+    access,
+    system,
+    listen: unsupported,
+    notify: unsupported,
+    ping: unsupported,
+    close: unsupported,
     asCustomer: (customerId, work) => asCustomer(customers, customerId, work),
     nowMs: () => readNow(system),
     problem: () => null,

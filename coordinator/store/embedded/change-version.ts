@@ -24,7 +24,8 @@ export async function changeVersion(
   const { place, available, major, release } = await lockPlace(options)
   try {
     if (major === undefined) return undefined
-    const [old, next] = [await binariesForData(place, available, major), await chooseBinaries(available, to)]
+    const old = await binariesForData(place, available, major)
+    const next = await chooseBinaries(available, to)
     if (next.major === major) return { major }
     await withServer(options, place, old, save)
     return await replace(options, place, next, load)

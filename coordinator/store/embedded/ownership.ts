@@ -8,7 +8,8 @@ import { isAlive, processStartTime } from './processes.ts'
 
 /** Returns a function that releases the database. Throws CONFLICT if it is in use. */
 export async function takeOwnership(place: Place): Promise<() => Promise<void>> {
-  const [lockPath, ownerPath] = [join(place.folder, 'lock'), join(place.folder, 'supervisor')]
+  const lockPath = join(place.folder, 'lock')
+  const ownerPath = join(place.folder, 'supervisor')
   const unlock = tryLock(lockPath)
   // Version 0.3 and earlier take no lock, and identify the owner only by the process id in this file.
   const owner = await runningOwner(ownerPath)

@@ -32,7 +32,9 @@ export async function readProbeRecords(
     readFailures(sql, boots),
     readGreetings(sql, boots),
   ])
-  const [selfChecksOf, returnsOf, failuresOf] = [byProbe(selfChecks), byProbe(returns), byProbe(failures)]
+  const selfChecksOf = byProbe(selfChecks)
+  const returnsOf = byProbe(returns)
+  const failuresOf = byProbe(failures)
   const greetingsOf = byProbe(greetings)
   return (probeId) => ({
     selfChecks: selfChecksOf.get(probeId) ?? [],

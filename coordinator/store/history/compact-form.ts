@@ -144,7 +144,8 @@ function leb128(numbers: number[]): string {
 export function changeOfText(stored: string | null, text: string | null): string {
   if (stored === null || text === null || stored === text) return ''
   const shorter = Math.min(stored.length, text.length)
-  let [head, tail] = [0, 0]
+  let head = 0
+  let tail = 0
   while (head < Math.min(shorter, 255) && stored[head] === text[head]) head++
   while (tail < Math.min(shorter - head, 255) && stored.at(-1 - tail) === text.at(-1 - tail)) tail++
   const between = Buffer.from(text.slice(head, text.length - tail))

@@ -54,8 +54,10 @@ export async function readCoverage(
       select rolled_up_until as until, coverage_since as exact_since_ms, now() as now_ms from history`,
   )
   const startOfDay = (ms: number) => Math.floor(ms / dayMs) * dayMs
-  const [fromMs, toMs] = [startOfDay(period.start_ms - coveredMsMax), period.end_ms]
-  const [customerId, monitorId] = [sql`m.customer_id`, sql`m.id`]
+  const fromMs = startOfDay(period.start_ms - coveredMsMax)
+  const toMs = period.end_ms
+  const customerId = sql`m.customer_id`
+  const monitorId = sql`m.id`
   const ofMonitor = sql`customer_id = ${customerId} and monitor_id = ${monitorId}`
   const days = { start_ms: fromMs, end_ms: Math.min(toMs, startOfDay(until)) }
   const hours = { start_ms: Math.max(fromMs, startOfDay(until)), end_ms: Math.min(toMs, until) }

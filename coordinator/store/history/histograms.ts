@@ -25,7 +25,8 @@ export async function readHistograms(
   const until = await rolledUpUntil(sql)
   const endOf = (unitMs: number) =>
     Math.min(period.end_ms, Math.max(period.start_ms, stepMs < unitMs ? 0 : until - (until % unitMs)))
-  const [daysEnd, hoursEnd] = [endOf(dayMs), endOf(hourMs)]
+  const daysEnd = endOf(dayMs)
+  const hoursEnd = endOf(hourMs)
   return readTested(sql, [monitor], {
     days: { ...period, end_ms: daysEnd },
     hours: [{ start_ms: daysEnd, end_ms: hoursEnd }],

@@ -5,7 +5,10 @@ import { figuresText, gapMarks, gapsBetween } from '../text/history.ts'
 import { moment, seconds, timeOf } from '../text/time.ts'
 import { roundTripLabel, roundTripTicks, timeLabels, timeTicks, type YScale } from './ticks.ts'
 
-const [left, top, bottom, height] = [54, 22, 274, 300]
+const left = 54
+const top = 22
+const bottom = 274
+const height = 300
 const lines = { p50_ms: 'median', p95_ms: '95 %', p99_ms: '99 %' } as const
 
 export function HistoryChart({ history, scale }: { history: History; scale: YScale }) {
@@ -16,7 +19,8 @@ export function HistoryChart({ history, scale }: { history: History; scale: YSca
     if (host.current) observer.observe(host.current)
     return () => observer.disconnect()
   }, [])
-  const [fromMs, stepMs] = [timeOf(history.from), history.step_s * 1000]
+  const fromMs = timeOf(history.from)
+  const stepMs = history.step_s * 1000
   const count = Math.ceil((timeOf(history.to) - fromMs) / stepMs)
   const stepPx = (width - left) / count
   const x = (ms: number) => left + ((ms - fromMs) / stepMs) * stepPx
@@ -106,7 +110,8 @@ function Plot({ history: { steps, gaps, untested, step_s, from, to }, scale, wid
     <>
       {gaps.map((gap) => {
         const { tone, word } = gapMarks[gap.reason]
-        const [start, length] = [x(timeOf(gap.from)), x(timeOf(gap.to)) - x(timeOf(gap.from))]
+        const start = x(timeOf(gap.from))
+        const length = x(timeOf(gap.to)) - x(timeOf(gap.from))
         return (
           <g key={gap.from} class={`tone-${tone}`}>
             <rect x={start} width={Math.max(2, length)} height={bottom} />

@@ -23,7 +23,8 @@ function Offer({ addresses }: { addresses: string[] }) {
     button.current?.form?.requestSubmit()
   })
   if (loading.state !== 'ready') return null
-  const [variable, listed] = [loading.value.locked.destination_networks, addresses.join(' and ')]
+  const variable = loading.value.locked.destination_networks
+  const listed = addresses.join(' and ')
   if (variable)
     return (
       <p class="field-wide field-hint">

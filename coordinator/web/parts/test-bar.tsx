@@ -7,7 +7,8 @@ import type { Summary } from '../api/resources.ts'
 import { zonedTime } from '../text/time.ts'
 import { outcomeMark } from '../text/verdicts.ts'
 
-const [pitch, height] = [6, 24]
+const pitch = 6
+const height = 24
 
 /** Bars of one colour share a path, because the overview would otherwise have thousands of elements. */
 export function TestBar({ tests = [], kind }: { tests: Summary['recent_tests'] | undefined; kind: Kind }) {

@@ -37,7 +37,8 @@ function inOrder(
     )
   const figureOf = column === 'latency' ? latencyOf : ({ id }: Monitor) => uptimeOf(summaries.get(id)?.uptime)
   return monitors.toSorted((a, b) => {
-    const [x, y] = [figureOf(a), figureOf(b)]
+    const x = figureOf(a)
+    const y = figureOf(b)
     return x === null || y === null ? Number(x === null) - Number(y === null) : sign * (x - y)
   })
 }

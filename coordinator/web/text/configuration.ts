@@ -69,7 +69,8 @@ const volumeFact = ({ messages_per_day }: Monitor): Fact => ({
 })
 
 function followUpFact(monitor: Monitor): Fact {
-  const [term, times] = ['Follow-up tests', followUpTimes(monitor)]
+  const term = 'Follow-up tests'
+  const times = followUpTimes(monitor)
   if (!monitor.follow_up) return { term, value: 'off (Classic)', note: null }
   if (times === null)
     return {

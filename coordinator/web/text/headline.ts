@@ -65,7 +65,8 @@ function sinceText({ standing: status, monitors, since }: Alarming, nowMs: numbe
   const firstMs = timeOf(since)
   if (Number.isNaN(firstMs)) return ''
   const unbroken = (text: string) => text.replaceAll(' ', '\u00a0')
-  const [start, duration] = [unbroken(moment(firstMs, nowMs)), unbroken(howLong(nowMs - firstMs))]
+  const start = unbroken(moment(firstMs, nowMs))
+  const duration = unbroken(howLong(nowMs - firstMs))
   return `${monitors > 1 ? ', the first' : ''} since ${start} (${duration})`
 }
 
@@ -110,7 +111,8 @@ export function freshnessSentence(lastResultAtMs: number | null, nowMs: number):
 export function tabTitle({ standings }: Counts, isLive: boolean): string {
   const number = (...which: string[]) =>
     standings.reduce((sum, { standing, monitors }) => (which.includes(standing) ? sum + monitors : sum), 0)
-  const [down, doubt] = [number('down'), number('suspected', 'unconfirmed')]
+  const down = number('down')
+  const doubt = number('suspected', 'unconfirmed')
   const state = down > 0 ? `✕ ${amount(down)} down` : doubt > 0 ? `? ${amount(doubt)} uncertain` : null
   const prefix = isLive ? state : state === null ? 'Not live' : `${state}, not live`
   return prefix === null ? 'Mailscout' : `${prefix} · Mailscout`

@@ -30,7 +30,8 @@ export const modeNames: Record<Monitor['mode'], string> = {
 /** The target of the tests: an address, `mail.acme.example:993`, or `MX of acme.example`. */
 export function targetName({ kind, target }: Pick<Monitor, 'kind' | 'target'>): string {
   const { port } = target
-  const [address, host] = [inUnicode(target.address ?? ''), inUnicode(target.host ?? '')]
+  const address = inUnicode(target.address ?? '')
+  const host = inUnicode(target.host ?? '')
   if (!isService(kind)) return address
   if (!host) return `MX of ${address.split('@').at(-1)}${port === smtpPort ? '' : `, port ${port}`}`
   return `${host.includes(':') ? `[${host}]` : host}:${port}`

@@ -30,7 +30,8 @@ export function legsExplanation({ state, runs }: LegsReading): string {
 
 /** `1.1 to 1.4 s`, or one number if both ends read the same. */
 export function intervalText({ min, max }: Interval): string {
-  const [low, high] = [measured(min), measured(max)]
+  const low = measured(min)
+  const high = measured(max)
   if (low === high) return low
   const unit = / (ms|s)$/.exec(high)?.[0]
   return unit !== undefined && low.endsWith(unit) && !low.includes('min') && !high.includes('min')

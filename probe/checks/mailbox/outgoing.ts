@@ -48,7 +48,13 @@ export function createOutgoing({
     try {
       const delivered = await logins.trying(plan, async () =>
         submitMail({
-          ...{ runtime, resolver, host, port, ca, legacy_tls, signal: how.signal },
+          runtime,
+          resolver,
+          host,
+          port,
+          ca,
+          legacy_tls,
+          signal: how.signal,
           admit: (address, at) => checkTarget(address, at, policy),
           tls: tlsModes[tls],
           verify: verify_tls,

@@ -19,7 +19,10 @@ export function createRouteChecker({ runtime, identity, resolver, policy }: Chec
   async function inspect(order: RouteOrder, address: string, signal: AbortSignal): Promise<ServiceResult[]> {
     const only = (family: string) => async () => (order.route.family === family ? [address] : [])
     const options: CheckOptions = {
-      ...{ runtime, signal, login: undefined, sender: identity.returnAddress },
+      runtime,
+      signal,
+      login: undefined,
+      sender: identity.returnAddress,
       resolver: { resolveMx: async () => [], resolve4: only('ipv4'), resolve6: only('ipv6') },
       admit: (address, port) => checkTarget(address, port, policy),
       deadlineMs: order.plan.timeout_s * 1000,

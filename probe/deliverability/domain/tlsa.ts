@@ -2,8 +2,10 @@
 import { createHash, createPublicKey, type KeyObject, X509Certificate } from 'node:crypto'
 import type { Tlsa } from '../../../common/dns/records.ts'
 
-const [trustAnchor, endEntity] = [2, 3]
-const [wholeCertificate, publicKey] = [0, 1]
+const trustAnchor = 2
+const endEntity = 3
+const wholeCertificate = 0
+const publicKey = 1
 const exact = 0
 const digests: Record<number, { name: string; hexLength: number }> = {
   1: { name: 'sha256', hexLength: 64 },

@@ -67,7 +67,8 @@ function verdictOf(result: DKIMResult): Verdict {
 
 /** The provider verified the message as it arrived. We see it as the provider has stored it. */
 function behindProvider(own: Verdict, result: DKIMResult, verdicts: readonly ProviderVerdict[]): Verdict {
-  const [domain, selector] = [result.signingDomain?.toLowerCase(), result.selector?.toLowerCase()]
+  const domain = result.signingDomain?.toLowerCase()
+  const selector = result.selector?.toLowerCase()
   const about = verdicts.filter((one) => one.domain === domain && (one.selector ?? selector) === selector)
   const name = nameOf(result)
   if (about.some((one) => one.result === 'pass'))

@@ -11,7 +11,8 @@ import { addPerson, codeAt, enrol, newBrowser, password, tokenOf } from '../../s
 
 let api: TestApi
 let nowMs = Date.parse('2026-03-02T10:00:00Z')
-const [oldKey, newKey] = ['a'.repeat(44), 'b'.repeat(44)]
+const oldKey = 'a'.repeat(44)
+const newKey = 'b'.repeat(44)
 let keys = secretKeysOf(oldKey)
 const log: string[] = []
 beforeAll(async () => {
@@ -60,8 +61,10 @@ describe('a link', () => {
   })
 
   test('stops working when it is replaced, expires, or its issuer is demoted', async () => {
-    const [ann, ben] = [await add(), await add()]
-    const [replaced, expired] = [await newLink(ann.id), await newLink(ann.id)]
+    const ann = await add()
+    const ben = await add()
+    const replaced = await newLink(ann.id)
+    const expired = await newLink(ann.id)
     expect((await accept(replaced)).status).toBe(401)
     await api.admin`update accounts set invitation_expires_at = invitation_expires_at - interval '7 days'`
     expect((await accept(expired)).status).toBe(401)
@@ -109,7 +112,8 @@ describe('the second factor', () => {
   })
 
   test('once required, lets sessions only enrol; like a new role, it ends streams', async () => {
-    const [ann, ben] = [await add({ scope: 'read', customer_id: null }), await add()]
+    const ann = await add({ scope: 'read', customer_id: null })
+    const ben = await add()
     await enrol(ben.ask, nowMs)
     const other = newBrowser(api)
     await signIn(ann.email, {}, other)
@@ -149,7 +153,8 @@ describe('attempts', () => {
     const { id, email, ask } = await add()
     await ask('DELETE', '/session')
     for (const status of [401, 429]) {
-      const [known, unknown] = [await signIn(email, wrong), await signIn('nobody@example.com', wrong)]
+      const known = await signIn(email, wrong)
+      const unknown = await signIn('nobody@example.com', wrong)
       expect([known.status, known.body]).toEqual([status, unknown.body])
       await exhaust()
     }
@@ -168,7 +173,8 @@ describe('attempts', () => {
   })
 
   test('two customers can invite one address, and neither gets more attempts at the other', async () => {
-    const [acme, other] = [await api.customer('Acme'), await api.customer('Other')]
+    const acme = await api.customer('Acme')
+    const other = await api.customer('Other')
     const fields = { scope: 'customer', email: 'both@example.com' }
     await addPerson(api, acme.ask, fields)
     const second = await addPerson(api, other.ask, fields, wrong.password)
@@ -183,7 +189,8 @@ describe('attempts', () => {
 
 test('sessions end one by one, by a new password, or by an administrator', async () => {
   const { id, email, ask } = await add({ scope: 'read', customer_id: null })
-  const [phone, laptop] = [newBrowser(api), newBrowser(api)]
+  const phone = newBrowser(api)
+  const laptop = newBrowser(api)
   for (const browser of [laptop, phone]) await signIn(email, {}, browser)
   const statuses = () => Promise.all([phone, laptop, ask].map(statusOf))
   const { sessions } = (await ask('GET', '/account')).body

@@ -11,7 +11,8 @@ beforeAll(async () => {
 afterAll(() => api.stop())
 
 test("a customer's blocked requests leave database connections for the others", async () => {
-  const [busy, other] = [await api.customer('Busy'), await api.customer('Other')]
+  const busy = await api.customer('Busy')
+  const other = await api.customer('Other')
   const contact = { name: 'Ann', methods: [{ kind: 'sms', address: '+61412345678' }] }
   const { blocked } = await api.admin.begin(async (sql) => {
     await sql`select from customers where id = ${busy.id} for update`
@@ -24,7 +25,8 @@ test("a customer's blocked requests leave database connections for the others", 
 })
 
 test("more keys do not raise a customer's request rate indefinitely", async () => {
-  const [busy, other] = [await api.customer('Busy'), await api.customer('Other')]
+  const busy = await api.customer('Busy')
+  const other = await api.customer('Other')
   const statuses: number[] = []
   for (let keys = 0; keys < 5; keys++) {
     const { body } = await api.operator('POST', '/v1/api-keys', { customer_id: busy.id, scope: 'read' })
@@ -35,7 +37,8 @@ test("more keys do not raise a customer's request rate indefinitely", async () =
 })
 
 test('signing in has a separate rate limit for each customer', async () => {
-  const [busy, other] = [await api.customer('Busy'), await api.customer('Other')]
+  const busy = await api.customer('Busy')
+  const other = await api.customer('Other')
   const statuses: number[] = []
   for (let count = 0; count < 201; count++) statuses.push((await busy.ask('POST', '/session', {})).status)
   expect(statuses.indexOf(429)).toBe(200)

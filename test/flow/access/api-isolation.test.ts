@@ -208,7 +208,11 @@ test('no change affects the other customer', async () => {
 const span = { starts_at: '2026-01-01T00:00:00Z', ends_at: '2026-01-02T00:00:00Z' }
 const samples: Record<string, object> = {
   schedules: {
-    ...{ name: 'x', time_zone: 'UTC', rotation: 'weekly', start_date: '2026-01-05', handover_time: '09:00' },
+    name: 'x',
+    time_zone: 'UTC',
+    rotation: 'weekly',
+    start_date: '2026-01-05',
+    handover_time: '09:00',
     contact_ids: ['0192f0c1-0000-7000-8000-000000000000'],
   },
   contacts: { name: 'x', methods: [{ kind: 'sms', address: '+61412345678' }] },
@@ -267,7 +271,8 @@ test('a configuration cannot affect another customer, by name or by id', async (
 test("a status page cannot use the other customer's resources or receive its updates", async () => {
   const before = await snapshot()
   const monitors = [{ monitor_id: other.ids.monitors, name: 'x' }]
-  const [own, foreign] = [acme.ids['status-pages'], other.ids['status-pages']]
+  const own = acme.ids['status-pages']
+  const foreign = other.ids['status-pages']
   const update = { state: 'info', text: 'x' }
   const answers = [
     await acme.ask('POST', '/v1/status-pages', { customer_id: other.id, title: 'x', monitors }),

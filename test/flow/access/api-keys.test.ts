@@ -121,7 +121,8 @@ describe("the operator's key", () => {
   })
 
   test('can be set to any long string, and a new one replaces the old', async () => {
-    const [first, second] = ['first-operator-key-of-32-characters!!', 'second-operator-key-of-32-characters!']
+    const first = 'first-operator-key-of-32-characters!!'
+    const second = 'second-operator-key-of-32-characters!'
     expect(await ensureOperatorKey({ database: api.database, runtime }, first)).toEqual({
       created: undefined,
     })

@@ -59,7 +59,8 @@ test.each([
 })
 
 test('the monitor is reassigned, the audit log says what changed, and others are untouched', async () => {
-  const [acme, other] = [await customerWith('single', roundTrip), await customerWith('single', roundTrip)]
+  const acme = await customerWith('single', roundTrip)
+  const other = await customerWith('single', roundTrip)
   await acme.change({ service_level: 'standard', adjust_monitors: true })
   const [row] = await api.database.system`select generation from monitors where id = ${acme.monitorId}`
   expect(row?.generation).toBe(2)
@@ -75,7 +76,8 @@ test('the monitor is reassigned, the audit log says what changed, and others are
 test('the option alone applies lowered limits, and no monitor is deleted to fit a quota', async () => {
   const grants = { vantages: 3, quorum: 2, period_min_s: 60, mode: 'seed', channels: ['sms'], sms_per_day: 9 }
   const { body: level } = await api.operator('POST', '/v1/service-levels', { name: 'own', ...grants })
-  const [acme, other] = [await customerWith('own', imap), await customerWith('premium', imap)]
+  const acme = await customerWith('own', imap)
+  const other = await customerWith('premium', imap)
   await api.operator('PATCH', `/v1/service-levels/${level.id}`, { vantages: 2, monitors_max: 0 })
   expect((await acme.change({ adjust_monitors: true })).status).toBe(200)
   expect(await acme.monitor()).toMatchObject({ vantages: 2, quorum: 2 })

@@ -62,7 +62,8 @@ test('a change cannot reactivate an expired window beyond the limit', async () =
   const { ask } = await api.customer('Windows')
   const create = async (name: string) =>
     (await ask('POST', '/v1/maintenance-windows', { name, weekly })).body.id
-  const [over, current] = [await create('Over'), await create('Current')]
+  const over = await create('Over')
+  const current = await create('Current')
   await api.admin`
     update maintenance_windows set schedule = '{"kind":"once","starts_ms":0,"ends_ms":1}' where id = ${over}`
   await copy('maintenance_windows', current, 120)

@@ -18,7 +18,8 @@ type Provider = {
 const ann = { name: 'Ann Lee', email: 'ann@acme.example' }
 const verified = { ...ann, email_verified: true }
 const unverified = { ...ann, email_verified: false, preferred_username: ann.email }
-const [tid, group] = ['72a1c0de-0000-4000-8000-00000000000a', '5b9e77aa-0000-4000-8000-00000000000b']
+const tid = '72a1c0de-0000-4000-8000-00000000000a'
+const group = '5b9e77aa-0000-4000-8000-00000000000b'
 const entra = (claims: object): Tokens => ({
   id: { ...ann, tid, ver: '2.0', preferred_username: ann.email, aio: 'hidden', ...claims },
   userinfo: ann,

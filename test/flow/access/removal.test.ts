@@ -78,11 +78,10 @@ test('a shared contact stays until the last person goes, and then alerts about M
   await api.admin`
     insert into customers (id, name, service_level_id)
     select ${ownCustomerId}, 'Own mail', id from service_levels where name = 'standard'`
-  const [first, second] = [
-    await addContact(ownCustomerId, annsPhone),
-    await addContact(ownCustomerId, bensPhone),
-  ]
-  const [one, other] = [await addAdmin(first), await addAdmin(first)]
+  const first = await addContact(ownCustomerId, annsPhone)
+  const second = await addContact(ownCustomerId, bensPhone)
+  const one = await addAdmin(first)
+  const other = await addAdmin(first)
   expect((await api.operator('POST', removal(one))).status).toBe(200)
   expect((await api.operator('POST', removal(other))).body.detail).toMatch(/about Mailscout itself/)
   await api.operator('POST', removal(other), { replacement_contact_id: second })
@@ -96,7 +95,8 @@ test('an administrator is always left', async () => {
   const acme = await api.customer('Acme')
   const add = async (phone: string) =>
     addPerson(api, acme.ask, { scope: 'customer', contact_id: await addContact(acme.id, phone) })
-  const [ann, ben] = [await add(annsPhone), await add(bensPhone)]
+  const ann = await add(annsPhone)
+  const ben = await add(bensPhone)
   expect((await ann.ask('POST', removal(ann))).status).toBe(409)
   expect((await ann.ask('PATCH', `/v1/people/${ann.id}`, { scope: 'read' })).status).toBe(409)
   await Promise.all([ann.ask('POST', removal(ben)), ben.ask('POST', removal(ann))])

@@ -51,7 +51,8 @@ describe('customer isolation', () => {
   test('shows a customer only its own rows, and nothing if no customer is set', async () => {
     const { system } = own.database
     const level = uuidv7(systemRuntime)
-    const [alice, bob] = [uuidv7(systemRuntime), uuidv7(systemRuntime)]
+    const alice = uuidv7(systemRuntime)
+    const bob = uuidv7(systemRuntime)
     await system`
       insert into service_levels (id, name, vantages, quorum, period_min_s, mode, channels, sms_per_day)
       values (${level}, 'wall', 1, 1, 60, 'seed', ${['sms']}, 1)`

@@ -208,11 +208,9 @@ describe('too few healthy locations', () => {
 describe('sending', () => {
   test('falls back to the next gateway if one rejects or is unavailable', async () => {
     const { monitor, sending } = await down()
-    const [first, second, third] = [
-      gateway('first', 'GATEWAY_UNAVAILABLE'),
-      gateway('second', 'GATEWAY_REFUSED'),
-      gateway('third', 'accepts'),
-    ]
+    const first = gateway('first', 'GATEWAY_UNAVAILABLE')
+    const second = gateway('second', 'GATEWAY_REFUSED')
+    const third = gateway('third', 'accepts')
     expect(await send(sending(first, second, third))).toBe(1)
     expect(third.sent).toEqual([expect.stringMatching(/^\+61400000001 DOWN Mail of Example/)])
     expect(await monitor.pages()).toMatchObject([
@@ -265,7 +263,8 @@ describe('sending', () => {
 
   test('after an unknown outcome, the alert is resent through another gateway, marked as a repeat', async () => {
     const { monitor, sending } = await down()
-    const [silent, sound] = [gateway('silent', 'GATEWAY_OUTCOME_UNKNOWN'), gateway('sound', 'accepts')]
+    const silent = gateway('silent', 'GATEWAY_OUTCOME_UNKNOWN')
+    const sound = gateway('sound', 'accepts')
     await send(sending(silent, sound))
     expect(silent.sent).toHaveLength(1)
     expect(sound.sent).toEqual([expect.stringMatching(/^\+61400000001 \(repeat\) DOWN .*Code \w{4}$/)])
@@ -276,10 +275,8 @@ describe('sending', () => {
 
   test('after unknown outcomes, the retry starts with another gateway instead of the unresponsive first one', async () => {
     const { monitor, sending } = await down()
-    const [silent, sound] = [
-      gateway('silent', 'GATEWAY_OUTCOME_UNKNOWN'),
-      gateway('sound', 'GATEWAY_OUTCOME_UNKNOWN', 'accepts'),
-    ]
+    const silent = gateway('silent', 'GATEWAY_OUTCOME_UNKNOWN')
+    const sound = gateway('sound', 'GATEWAY_OUTCOME_UNKNOWN', 'accepts')
     await send(sending(silent, sound))
     await monitor.passTime(15)
     await send(sending(silent, sound))
@@ -331,10 +328,8 @@ describe('sending', () => {
 
   test('unresponsive gateways are retried with backoff, then hourly until somebody acknowledges', async () => {
     const { monitor, sending } = await down()
-    const [mute, deaf] = [
-      gateway('mute', 'GATEWAY_OUTCOME_UNKNOWN'),
-      gateway('deaf', 'GATEWAY_OUTCOME_UNKNOWN'),
-    ]
+    const mute = gateway('mute', 'GATEWAY_OUTCOME_UNKNOWN')
+    const deaf = gateway('deaf', 'GATEWAY_OUTCOME_UNKNOWN')
     const askedAtS: number[] = []
     for (let atS = 0; atS <= 6 * 3600; atS += 15) {
       if ((await send(sending(mute, deaf))) > 0) askedAtS.push(atS)

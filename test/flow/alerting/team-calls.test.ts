@@ -8,7 +8,9 @@ import { sendNextNotification } from '../../support/notifications/sending.ts'
 import { serveProvider } from '../../support/notifications/sms-providers.ts'
 
 test("one customer's outages use up only its own calls, and a withheld call shows as not delivered", async () => {
-  const [settings, twilio, calls] = [testSettings(), await serveProvider(), [] as string[]]
+  const settings = testSettings()
+  const twilio = await serveProvider()
+  const calls = [] as string[]
   const api = await startTestApi({ settings })
   onTestFinished(async () => void (await Promise.all([api.stop(), twilio.close()])))
   twilio.reply = ({ fields }) => ({
@@ -28,7 +30,8 @@ test("one customer's outages use up only its own calls, and a withheld call show
     methods: [{ kind: 'voice', address: '+61491570156' }],
   })
   await team.must('PATCH', `escalation-policies/${team.policy.id}`, { steps: team.policy.steps.slice(0, 1) })
-  const [noisy, quiet] = [await team.watch('noisy'), await team.watch('quiet')]
+  const noisy = await team.watch('noisy')
+  const quiet = await team.watch('quiet')
   await api.admin`
     insert into pages (customer_id, id, about_id, kind, step, round, recipient, channel, address, text, state,
       due_at, accepted_at)

@@ -29,8 +29,10 @@ const openLink = async (path: string, form?: string) => {
 }
 
 test('both policies run, and each acknowledgement stops only its own', async () => {
-  const [a, b] = [await team.watch('a', { isOwn: true }), await team.watch('b', { isOwn: true })]
-  const [ofA, ofB] = [await a.goDown(), await b.goDown()]
+  const a = await team.watch('a', { isOwn: true })
+  const b = await team.watch('b', { isOwn: true })
+  const ofA = await a.goDown()
+  const ofB = await b.goDown()
   expect((await team.sentAfter(0)).map(({ to }) => to).sort()).toEqual([
     alicesPhone,
     alicesPhone,
@@ -51,7 +53,8 @@ test('both policies run, and each acknowledgement stops only its own', async () 
 
 test('a customer sees that the team was alerted, and nothing of the team', async () => {
   const monitor = await team.watch('a')
-  const [id, ask] = [await fail(monitor), await keyOf(monitor)]
+  const id = await fail(monitor)
+  const ask = await keyOf(monitor)
   await openLink(linkIn((await team.sentAfter(0))[0]), 'answer=have')
   expect((await team.must('GET', `incidents/${id}`)).team.acknowledged_by).toBe('Ann')
   const events = (await ask('GET', `/v1/incidents/${id}/events`)).body.data.map(({ type }: Json) => type)
@@ -104,7 +107,8 @@ test('the team is not a customer, is listed only on request, and its resources c
 })
 
 test('an alert does not wait behind one whose incident is over', async () => {
-  const [a, b] = [await team.watch('a'), await team.watch('b')]
+  const a = await team.watch('a')
+  const b = await team.watch('b')
   await fail(a)
   await team.sentAfter(0)
   await a.recover()
@@ -167,7 +171,8 @@ test('one server: the first alert at once, one summary, one acknowledgement, one
 })
 
 test('a partial recovery waits 5 minutes and reads STILL DOWN, and the last one comes at once', async () => {
-  const [a, b] = [await team.watch('a'), await team.watch('b')]
+  const a = await team.watch('a')
+  const b = await team.watch('b')
   for (const monitor of [a, b]) await fail(monitor)
   expect([...(await team.sentAfter(0)), ...(await team.sentAfter(120))]).toHaveLength(2)
   await a.recover()
@@ -202,7 +207,8 @@ test("a customer's own summary has only its own monitors, and survives a failed 
 })
 
 test('an override gets the alert, and a gap in the rota escalates at once and shows in readiness', async () => {
-  const [a, b] = [await team.watch('a'), await team.watch('b')]
+  const a = await team.watch('a')
+  const b = await team.watch('b')
   const path = `schedules/${team.schedule.id}`
   const [starts_at, ends_at] = [-1, 1].map((hours) => new Date(Date.now() + hours * 3_600_000).toISOString())
   const overridden = await team.must('POST', `${path}/overrides`, {
@@ -246,7 +252,8 @@ test("maintenance also suppresses the team's alerts, and warnings reach the team
 test('a calendar feed can be read without a key until it is replaced', async () => {
   const feed = async () =>
     new URL((await team.must('POST', `schedules/${team.schedule.id}/feed`, {})).url).pathname
-  const [old, current] = [await feed(), await feed()]
+  const old = await feed()
+  const current = await feed()
   expect((await api.app.inject(old)).statusCode).toBe(404)
   expect((await openLink(current)).match(/SUMMARY:On call: (Ann|Ben) \(Rota\)/g)).toHaveLength(53)
 })

@@ -42,8 +42,13 @@ test('incidents that were open in 0.3 continue from their steps, with nothing re
   }
   const context = sendingThrough(
     {
-      ...{ database: own.database, runtime, logger, coordinatorId: newId(), operatorWaitMs: 600_000 },
-      ...{ settings: testSettings({ operatorPhone: '+61400000000' }), publicUrl: null },
+      database: own.database,
+      runtime,
+      logger,
+      coordinatorId: newId(),
+      operatorWaitMs: 600_000,
+      settings: testSettings({ operatorPhone: '+61400000000' }),
+      publicUrl: null,
     },
     [{ name: 'kannel', kind: 'played', send }],
   )
@@ -85,7 +90,8 @@ test('incidents that were open in 0.3 continue from their steps, with nothing re
 test('an SMS that 0.2 had queued or was sending, as a bare text, goes out with its link', async () => {
   const { address, admin, drop } = await databaseOfRelease(35)
   onTestFinished(drop)
-  const [id, claimed] = [newId(), newId()]
+  const id = newId()
+  const claimed = newId()
   await admin.unsafe(`
     insert into service_levels (id, name, vantages, quorum, period_min_s, mode, channels, sms_per_day)
     values ('${id}', 'old', 3, 2, 60, 'seed', '{sms}', 100);
@@ -112,8 +118,13 @@ test('an SMS that 0.2 had queued or was sending, as a bare text, goes out with i
   })
   const context = sendingThrough(
     {
-      ...{ database, runtime, logger, coordinatorId: newId() },
-      ...{ settings: testSettings(), operatorWaitMs: 0, publicUrl: 'https://scout.example' },
+      database,
+      runtime,
+      logger,
+      coordinatorId: newId(),
+      settings: testSettings(),
+      operatorWaitMs: 0,
+      publicUrl: 'https://scout.example',
     },
     [{ name: 'kannel', kind: 'played', send }],
   )

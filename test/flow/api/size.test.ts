@@ -72,7 +72,13 @@ test('the largest requests that the schemas allow pass', async () => {
       oldest_s: limit,
       quota_percent: limit,
     },
-    ...{ period_s: 60, timeout_s: 10, slow_s: 2, open_period_s: 60, vantages: 3, quorum: 2, mode: 'seed' },
+    period_s: 60,
+    timeout_s: 10,
+    slow_s: 2,
+    open_period_s: 60,
+    vantages: 3,
+    quorum: 2,
+    mode: 'seed',
   }
   const system = await ask('POST', '/v1/mail-systems', { name: 'S', monitors: Array(20).fill(member) })
   expect(system.status).toBe(201)

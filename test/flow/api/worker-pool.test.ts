@@ -13,7 +13,8 @@ import { testKeys, testSettings } from '../../support/coordinator/settings.ts'
 import { freshDatabase } from '../../support/database/database.ts'
 
 let api: TestApi
-let [usual, tight]: ReturnType<typeof startWorkerPools>[] = []
+let usual: ReturnType<typeof startWorkerPools> | undefined
+let tight: ReturnType<typeof startWorkerPools> | undefined
 const logged: Json[] = []
 
 beforeAll(async () => {
@@ -22,8 +23,15 @@ beforeAll(async () => {
     write: (line) => void logged.push(JSON.parse(line)),
   })
   const context = {
-    ...{ database: own.database, runtime, logger, settings: testSettings(), secretKeys: testKeys },
-    ...{ coordinatorId: '', operatorWaitMs: 0, publicUrl: null, setup: testSetup() },
+    database: own.database,
+    runtime,
+    logger,
+    settings: testSettings(),
+    secretKeys: testKeys,
+    coordinatorId: '',
+    operatorWaitMs: 0,
+    publicUrl: null,
+    setup: testSetup(),
     keys: { rootX: '', rootKid: '' },
   }
   const { NODE_COMPILE_CACHE } = process.env

@@ -94,7 +94,10 @@ test('a dry run saves nothing, an apply creates everything, and a second one cha
     { methods: expect.arrayContaining([expect.objectContaining({ address: '+4740612345' })]) },
   ])
   expect((await list('monitors')).find(({ name }) => name === 'IMAP')).toMatchObject({
-    ...{ period_s: 120, vantages: 3, mode: 'fast', mail_system_name: 'Main' },
+    period_s: 120,
+    vantages: 3,
+    mode: 'fast',
+    mail_system_name: 'Main',
     team_policy_id: (await api.operator('GET', '/v1/escalation-policies?customer_id=team')).body.data[0].id,
   })
   expect(await apply(file)).toMatch(/^No changes/)
@@ -108,7 +111,9 @@ test('an export contains no secret, and applying it changes nothing and needs no
     const steps = [{ after_s: 0, contact_ids: [body.id] }]
     await api.operator('POST', '/v1/escalation-policies', { customer_id: acme.id, name, steps })
   }
-  const [before, log, exported] = [await storedSecrets(), await list('audit-log'), await run(['export'])]
+  const before = await storedSecrets()
+  const log = await list('audit-log')
+  const exported = await run(['export'])
   expect(exported).not.toMatch(/horse|very-secret|whsec|aaaaa/)
   expect(exported.match(/ id: /g)).toHaveLength(4)
   expect(await apply(exported, ['--prune', '--delete-customers'], {})).toMatch(
@@ -229,11 +234,9 @@ test('a schedule is applied and exported, and keeps the overrides that the file 
   expect(await apply(team)).toContain('+ schedule "Rota"')
   const [{ id, contact_ids }] = (await api.operator('GET', '/v1/schedules?customer_id=team')).body.data
   const overrides = ['2020', '2098'].map((year) => ({
-    ...{
-      contact_id: contact_ids[0],
-      starts_at: `${year}-01-01T00:00:00Z`,
-      ends_at: `${year}-01-02T00:00:00Z`,
-    },
+    contact_id: contact_ids[0],
+    starts_at: `${year}-01-01T00:00:00Z`,
+    ends_at: `${year}-01-02T00:00:00Z`,
   }))
   await api.operator('PATCH', `/v1/schedules/${id}`, { overrides })
   expect(await apply(team)).toMatch(/^No changes/)
@@ -264,7 +267,9 @@ test('only --prune deletes, only from the lists in the file, and customers only 
 test('probes get many new monitors in batches, and an unchanged secret is not replaced', async () => {
   const monitors = (period_s: number) =>
     Array.from({ length: 51 }, (_, index) => ({
-      ...{ name: `M${index}`, kind: 'imap', period_s },
+      name: `M${index}`,
+      kind: 'imap',
+      period_s,
       target: { host: `m${index}.example`, auth: { user: 'ann', password: 'same' } },
     }))
   const many = (period_s: number) =>

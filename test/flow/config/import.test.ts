@@ -30,9 +30,15 @@ afterAll(() => api.stop())
 const step = () =>
   advanceImports(
     withHeavyWork({
-      ...{ database: api.database, runtime: systemRuntime },
-      ...{ logger: silentLogger, coordinatorId: uuidv7(systemRuntime), settings: testSettings() },
-      ...{ operatorWaitMs: 0, publicUrl: null, keys: { rootX: '', rootKid: '' }, secretKeys: testKeys },
+      database: api.database,
+      runtime: systemRuntime,
+      logger: silentLogger,
+      coordinatorId: uuidv7(systemRuntime),
+      settings: testSettings(),
+      operatorWaitMs: 0,
+      publicUrl: null,
+      keys: { rootX: '', rootKid: '' },
+      secretKeys: testKeys,
     }),
   )
 

@@ -109,7 +109,8 @@ test.each([18, 35])(
   async (count) => {
     for (const name of readdirSync(migrationsFolder).sort().slice(0, count))
       cpSync(join(migrationsFolder, name), at(`released/${name}`))
-    const [old, target] = [await made(emptyDatabase), await made(emptyDatabase)]
+    const old = await made(emptyDatabase)
+    const target = await made(emptyDatabase)
     await (await openDatabase({ address: old.address, logger, runtime, migrations: at('released') })).close()
     await fill(old.admin)
     await backUp(site('source', old), at('old'))
@@ -149,7 +150,8 @@ test('a failed backup reports why, and leaves the previous one intact', async ()
 })
 
 test('an encrypted backup reveals nothing, and needs its passphrase and its last byte', async () => {
-  const [target, passphrase] = [await made(emptyDatabase), 'correct hörse battery']
+  const target = await made(emptyDatabase)
+  const passphrase = 'correct hörse battery'
   await backUp(site('source', source, passphrase), at('encrypted'))
   const bytes = readFileSync(at('encrypted'))
   expect(bytes.toString('latin1')).toMatch(/^age-encryption\.org\/v1\n-> scrypt /)

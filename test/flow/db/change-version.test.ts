@@ -30,7 +30,9 @@ const options: BackupOptions = {
     secretKeyFile: null,
     backups: { passphrase: null },
   },
-  ...{ logger, runtime, write: () => {} },
+  logger,
+  runtime,
+  write: () => {},
 }
 
 async function contents(): Promise<string[]> {
@@ -84,7 +86,8 @@ describe.skipIf(!existsSync('/usr/lib/postgresql/15/bin/initdb'))('another Postg
   })
 
   test('without the old programs, only a whole backup replaces the data', async () => {
-    const [whole, cut] = [join(dataDir, 'whole'), join(dataDir, 'cut')]
+    const whole = join(dataDir, 'whole')
+    const cut = join(dataDir, 'cut')
     await backUp(options, whole)
     writeFileSync(cut, readFileSync(whole).subarray(0, -30))
     writeFileSync(at('data/PG_VERSION'), '99\n')

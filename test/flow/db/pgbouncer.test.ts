@@ -27,7 +27,8 @@ describe.skipIf(!existsSync(program))('PgBouncer', () => {
 
   async function startPooler(settings: string): Promise<string> {
     const port = await freePort()
-    const [file, users] = [join(server.directory, 'pooler.ini'), join(server.directory, 'users')]
+    const file = join(server.directory, 'pooler.ini')
+    const users = join(server.directory, 'users')
     writeFileSync(users, '"scout" "secret"\n')
     const lines = [
       ...['[databases]', `scout = host=127.0.0.1 port=${server.port}`, '[pgbouncer]'],

@@ -104,7 +104,8 @@ describe('connections that silently drop packets', () => {
 
   test('a transaction that has asked for more time is not cut off', async () => {
     const { database, pass } = await open()
-    const [waiting, finish] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+    const waiting = Promise.withResolvers<void>()
+    const finish = Promise.withResolvers<void>()
     const long = database.system.begin(async (sql) => {
       await setStatementTimeout(sql, 600_000)
       waiting.resolve()

@@ -44,7 +44,8 @@ beforeAll(async () => {
   await primary.start(streaming)
   await standby.start({ ...streaming, primary_conninfo: urlOf(primary) })
   const address = urlOf(primary)
-  const [database, admin] = [await openDatabase({ address, logger, runtime }), connect(address, adminSession)]
+  const database = await openDatabase({ address, logger, runtime })
+  const admin = connect(address, adminSession)
   relay = await DatabaseRelay.before(urlOf(standby), null)
   replica = openReplica(relay.url, { database, coordinatorId, runtime, logger })
   const drop = async () => void (await Promise.all([replica.close(), database.close(), admin.end()]))
@@ -141,13 +142,14 @@ test('coordinator, doctor and backup accept a URL that lists the standby first',
   await standby.start({ ...streaming, primary_conninfo: urlOf(primary) })
   const url = `postgres://postgres@127.0.0.1:${standby.port},127.0.0.1:${primary.port}/postgres`
   const env = {
-    ...{ PATH: process.env.PATH, NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE },
-    ...{
-      HOST: '127.0.0.1',
-      PORT: String(await freePort()),
-      DATA_DIR: join(primary.directory, 'coordinator'),
-    },
-    ...{ DATABASE_URL: url, DATABASE_READ_URL: url, MAILSCOUT_OPERATOR_KEY: 'k'.repeat(32) },
+    PATH: process.env.PATH,
+    NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
+    HOST: '127.0.0.1',
+    PORT: String(await freePort()),
+    DATA_DIR: join(primary.directory, 'coordinator'),
+    DATABASE_URL: url,
+    DATABASE_READ_URL: url,
+    MAILSCOUT_OPERATOR_KEY: 'k'.repeat(32),
   }
   const program = join(import.meta.dirname, '../../../bin/cli.ts')
   const coordinator = spawn(process.execPath, [program, 'coordinator'], { env, stdio: 'ignore' })

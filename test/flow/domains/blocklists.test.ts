@@ -65,7 +65,8 @@ test('a listed probe shows in readiness, and the operator is notified once', asy
   const { monitor } = await checkedDomain(api)
   const { context } = monitor
   await loaded(context.settings as InstallationSettings)
-  const [eu, us] = [monitor.probe('eu').id, monitor.probe('us').id]
+  const eu = monitor.probe('eu').id
+  const us = monitor.probe('us').id
   const sending = { addresses: ['192.0.2.9'], dkim: null }
   await api.admin`update probes set health = health || ${api.admin.json({ sending })} where id = ${eu}`
   await reviewListedProbes(context)

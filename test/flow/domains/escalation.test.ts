@@ -76,7 +76,10 @@ test('the steps pause during maintenance, and while checks are inconclusive', as
   const { monitor, report, sentAfter } = await escalating()
   const [starts_at, ends_at] = [-1, 1].map((hours) => new Date(Date.now() + hours * 3_600_000).toISOString())
   const window = await api.operator('POST', '/v1/maintenance-windows', {
-    ...{ customer_id: monitor.customerId, name: 'Rotation', starts_at, ends_at },
+    customer_id: monitor.customerId,
+    name: 'Rotation',
+    starts_at,
+    ends_at,
   })
   await report(both, severe)
   expect(await sentAfter(301)).toEqual([])

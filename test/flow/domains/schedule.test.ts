@@ -12,7 +12,8 @@ beforeAll(async () => {
 afterAll(() => api?.stop())
 
 const both = ['eu', 'us']
-const [minute, hour] = [60, 4000]
+const minute = 60
+const hour = 4000
 
 /** A domain that has had its first check. */
 async function settledDomain() {

@@ -21,7 +21,8 @@ let runs: { networks: readonly string[]; isRunning: boolean; crash(reason: strin
 beforeEach(async () => {
   const settings = testSettings()
   api = await startTestApi({ settings })
-  ;[runs, aheadMs] = [[], 0]
+  runs = []
+  aheadMs = 0
   const start: ProbeHost['start'] = ({ networks }) => {
     const { promise: ended, resolve: crash } = Promise.withResolvers<string>()
     const run = { networks, isRunning: true, crash }
@@ -34,8 +35,13 @@ beforeEach(async () => {
   }
   const { database, installation } = api
   const context = {
-    ...{ database, settings, secretKeys: testKeys, logger: silentLogger },
-    ...{ coordinatorId: uuidv7(systemRuntime), operatorWaitMs: 0, publicUrl: null },
+    database,
+    settings,
+    secretKeys: testKeys,
+    logger: silentLogger,
+    coordinatorId: uuidv7(systemRuntime),
+    operatorWaitMs: 0,
+    publicUrl: null,
     runtime: { ...systemRuntime, monotonicMs: () => systemRuntime.monotonicMs() + aheadMs },
     keys: { rootX: installation.root.x, rootKid: installation.root.kid },
   }

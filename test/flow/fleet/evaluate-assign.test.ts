@@ -116,8 +116,13 @@ test.each([
 describe("a probe's abilities", () => {
   const report = (region: string, abilities: Partial<Abilities>) =>
     takeHealthReport(own.admin, monitor.probe(region).id, {
-      ...{ version: '0.3.0', inbox_ok: true, inbox_detail: '', spool_depth: 0, tests_running: 0 },
-      ...{ clock_offset_ms: null, clock_error_ms: null },
+      version: '0.3.0',
+      inbox_ok: true,
+      inbox_detail: '',
+      spool_depth: 0,
+      tests_running: 0,
+      clock_offset_ms: null,
+      clock_error_ms: null,
       abilities: { return_mail: true, relay: null, relay_problem: null, port_25: 'unknown', ...abilities },
     })
   const regions = async () => {

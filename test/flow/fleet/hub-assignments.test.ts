@@ -166,7 +166,10 @@ test("another customer's job overtakes a backlog, and only probes that support t
   const other = await WatchedMonitor.create(own, { regions: ['eu'], probes: [monitor.probe('eu')] })
   const probe_id = monitor.probe('eu').id
   const jobOf = ({ customerId, id }: WatchedMonitor, n: number) => ({
-    ...{ id: uuidOf(n), customer_id: customerId, monitor_id: id, probe_id },
+    id: uuidOf(n),
+    customer_id: customerId,
+    monitor_id: id,
+    probe_id,
   })
   const backlog = Array.from({ length: 700 }, (_, n) => jobOf(monitor, 1000 + n))
   await insertJobs(own.admin, backlog, 'confirm', 60_000)
@@ -212,7 +215,8 @@ test('only probes that can send follow-ups get a plan with them', async () => {
 })
 
 test('a chunk of the longest targets still fits into a frame', async () => {
-  const [text, host] = ['\u{1f4e7}', `${'h'.repeat(245)}.example`]
+  const text = '\u{1f4e7}'
+  const host = `${'h'.repeat(245)}.example`
   const auth = { user: text.repeat(320), secret: uuidOf(9) }
   const mailbox = { protocol: 'imap', host, port: 993, tls: 'implicit', auth, folder: text.repeat(200) }
   const long = own.admin.json({ kind: 'mailbox', target: { address: `s@${host}`, host, mailbox } })

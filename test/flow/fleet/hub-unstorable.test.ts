@@ -72,7 +72,12 @@ const deliver = (frame: object) =>
   receive(context, connection, readProbeFrame(JSON.stringify({ v: 1, ...frame })))
 
 const batchOf = (records: Partial<ResultBatch>): ResultBatch => ({
-  ...{ boot_id: 'boot', health: healthy, results: [], overdues: [], lates: [], controls: [] },
+  boot_id: 'boot',
+  health: healthy,
+  results: [],
+  overdues: [],
+  lates: [],
+  controls: [],
   ...records,
 })
 

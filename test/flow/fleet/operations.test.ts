@@ -50,7 +50,8 @@ test('notifications are counted by channel and state, and the older metric count
 })
 
 test('an unavailable database logs one line a minute, and hides no other error', async () => {
-  const [runtime, lines] = [new FakeRuntime(), [] as string[]]
+  const runtime = new FakeRuntime()
+  const lines = [] as string[]
   const logger = pino(
     { hooks: { logMethod: outageInOneLine(runtime) } },
     { write: (line) => lines.push(JSON.parse(line).msg) },

@@ -49,7 +49,9 @@ test("show each monitor's status by region, and when its certificate expires", a
     { outcome: 'unreachable', agoS: 50, rtt_ms: null, detail: seen(80, '192.0.2.2') },
   ])
   const text = await metrics(`?customer_id=${monitor.customerId}`)
-  const [id, eu, us] = [`monitor_id="${monitor.id}"`, 'region="eu"', 'region="us"']
+  const id = `monitor_id="${monitor.id}"`
+  const eu = 'region="eu"'
+  const us = 'region="us"'
   expect(text).toContain(String.raw`monitor="Mail \"north\"\\south"`)
   expect(numberIn(text, 'mailscout_monitor_decision', id, 'decision="up"')).toBe(1)
   expect(numberIn(text, 'mailscout_monitor_decision', id, 'decision="down"')).toBe(0)

@@ -53,7 +53,9 @@ async function counts({ customer_id }: Monitor) {
 }
 
 test.each([1n, 2n])('any accepted result reads back equal (seed %i)', async (seed) => {
-  const [random, monitor, accept] = [new Random(seed), newMonitor(), checker(TestResult, 'RESULT_MALFORMED')]
+  const random = new Random(seed)
+  const monitor = newMonitor()
+  const accept = checker(TestResult, 'RESULT_MALFORMED')
   const { customer_id } = monitor
   const results = Array.from({ length: 1000 }, () => ({
     ...accept(randomResult(random, monitor.id, Date.now())),
@@ -81,7 +83,8 @@ test.each([1n, 2n])('any accepted result reads back equal (seed %i)', async (see
 })
 
 test('a server whose response differs every time needs only one shape', async () => {
-  const [random, monitor] = [new Random(3n), newMonitor()]
+  const random = new Random(3n)
+  const monitor = newMonitor()
   for (let batch = 0; batch < 5; batch++) {
     const detail = () => ({ server_words: random.next().toString(36), mailbox_wait_ms: random.next() })
     await store(Array.from({ length: 20 }, () => pass(monitor, { detail: detail() })))
@@ -118,7 +121,8 @@ test('a test counts once, in either form and with any number of concurrent write
 })
 
 test('two customers may have the same id', async () => {
-  const [id, monitors] = [newId(), [newMonitor(), newMonitor(), newMonitor()]]
+  const id = newId()
+  const monitors = [newMonitor(), newMonitor(), newMonitor()]
   const results = monitors.map((monitor) => pass(monitor, { id }))
   await store(results.slice(0, 2))
   await store(results)
@@ -137,7 +141,8 @@ test('a result whose shape has the id of another is stored in full', async () =>
 })
 
 test.each([-400, -8, 400])('a result in a week without a table is stored in full (%i days)', async (days) => {
-  const [monitor, atMs] = [newMonitor(), Date.now() + days * dayMs]
+  const monitor = newMonitor()
+  const atMs = Date.now() + days * dayMs
   const id = uuidv7({ ...systemRuntime, wallMs: () => atMs })
   await store([pass(monitor, { ...passedTest(monitor.id, 0, atMs), id })])
   expect(await counts(monitor)).toEqual({ full: 1, compact: 0, shapes: 0 })
@@ -153,7 +158,8 @@ test.each(['\0', '\ud83d'])('text that could not be read back is rejected on wri
 })
 
 test('a customer sees neither the results nor the shapes of another', async () => {
-  const [mine, theirs] = [newMonitor(), newMonitor()]
+  const mine = newMonitor()
+  const theirs = newMonitor()
   await store([pass(mine), pass(theirs)])
   await own.database.asCustomer(mine.customer_id, async (sql) => {
     for (const table of ['results', 'unpacked_results', 'compact_results', 'result_shapes'])

@@ -29,8 +29,10 @@ const passAt = (ms: number) => ({
   id: uuidv7({ ...runtime, wallMs: () => ms }),
   customer_id: id,
 })
-const [oldPass, newPass] = [passAt(hourAgoMs + 2000), passAt(hourAgoMs + 1000)]
-const [evidence, expiring] = [passAt(hourAgoMs - weekMs), passAt(hourAgoMs - weekMs + 1000)]
+const oldPass = passAt(hourAgoMs + 2000)
+const newPass = passAt(hourAgoMs + 1000)
+const evidence = passAt(hourAgoMs - weekMs)
+const expiring = passAt(hourAgoMs - weekMs + 1000)
 const read = (sql: Sql) =>
   listResults(sql, { id, customer_id: id }, { sinceMs: undefined, before: undefined, limit: 10 })
 const restore = (from: SqlPool, to: SqlPool) =>
@@ -46,7 +48,8 @@ beforeAll(async () => {
   for (const name of readdirSync(migrationsFolder).sort().slice(0, 35))
     cpSync(join(migrationsFolder, name), join(directory.path, name))
   const old = await emptyDatabase()
-  const [sql, options] = [old.admin, { address: old.address, logger, runtime }]
+  const sql = old.admin
+  const options = { address: old.address, logger, runtime }
   await (await openDatabase({ ...options, migrations: directory.path })).close()
   directory.remove()
   await sql`insert into service_levels values (${id}, '', 3, 2, 60, 'seed', '{}', 0)`
@@ -109,7 +112,8 @@ test('both forms are restored', async () => {
 
 /** Old weeks accept no compact results, so this moves last week's results back by four more weeks. */
 async function ageLastWeek(sql: Sql): Promise<void> {
-  const [by, isOld] = [sql`interval '4 weeks'`, sql`started_at < now() - interval '6 days'`]
+  const by = sql`interval '4 weeks'`
+  const isOld = sql`started_at < now() - interval '6 days'`
   await sql`select add_result_week(${evidence.started_at}::timestamptz - ${by})`
   await sql`
     update result_shapes set week_until = week_until - ${by}

@@ -44,7 +44,8 @@ const addTestTo =
   values (${id}, ${testId}, ${id}, ${id}, 'eu', 'slot', 1, ${atMs}, ${atMs},
     ${rttMs === null ? 'timeout' : 'ok'}, ${rttMs}, '[]', '{}')
   on conflict do nothing`
-const [addOldTest, addTest] = [addTestTo('results'), addTestTo('full_results')]
+const addOldTest = addTestTo('results')
+const addTest = addTestTo('full_results')
 
 async function rollUp({ database }: TestDatabase): Promise<void> {
   while (await rollUpNext({ database, logger })) {}

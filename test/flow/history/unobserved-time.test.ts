@@ -126,7 +126,8 @@ test('the time since the last test is unobserved once a result is overdue', asyn
   const minutesAgo = (minutes: number) => (Date.now() - originMs) / minuteMs - minutes
   const lastHour = () => get('availability', Date.now() - hourMs, Date.now())
   await api.admin`update monitor_states set watched_since = now() - interval '20 minutes'`
-  const [first, second] = [Math.floor(minutesAgo(20)), Math.floor(minutesAgo(5))]
+  const first = Math.floor(minutesAgo(20))
+  const second = Math.floor(minutesAgo(5))
   await tested(first, first)
   expect((await lastHour()).unobserved_s).toBeGreaterThan(18 * 60)
   // A test that began after these has ten minutes for its message to return.

@@ -29,7 +29,8 @@ type Tested = Pick<ResultSpec, 'outcome' | 'detail'>
 /** A pass, then a failure and its re-test. */
 const outage = (how: Tested): ResultSpec[] =>
   [{ outcome: 'ok', agoS: 400 } as const, { ...how, agoS: 250 }, { ...how, agoS: 20 }].map((told) => ({
-    ...{ tookS: 1, cause: 'open' },
+    tookS: 1,
+    cause: 'open',
     ...told,
   }))
 

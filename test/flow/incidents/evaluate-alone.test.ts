@@ -15,7 +15,8 @@ afterEach(() => own?.drop())
 
 async function alone(settings: object = {}, probes?: WatchedMonitor): Promise<WatchedMonitor> {
   const monitor = await WatchedMonitor.create(own, {
-    ...{ regions: ['eu'], settings },
+    regions: ['eu'],
+    settings,
     ...(probes && { probes: [probes.probe('eu')] }),
   })
   monitor.context.settings = testSettings({ operatorPhone: '+61400000000', references: [] })

@@ -55,7 +55,11 @@ test('a failure to reach the mailbox is compared with that port elsewhere, and a
   const monitor = await monitorOf('customer.example')
   const other = await monitorOf('other.example', [monitor.probe('eu')])
   const failed = (agoS: number, detail: ResultDetail): ResultSpec => ({
-    ...{ outcome: 'unreachable', agoS, tookS: 5, cause: 'retest', attempt: 2 },
+    outcome: 'unreachable',
+    agoS,
+    tookS: 5,
+    cause: 'retest',
+    attempt: 2,
     detail: { stage: 'connect', ...detail },
   })
   const inMailbox = { port: 993, mx: 'imap.customer.example' }
@@ -91,8 +95,11 @@ test.each([
 ])('a refused certificate that %s', async (_, daysLeft, issuer, agoS, proved) => {
   const monitor = await monitorOf('customer.example')
   const certificate = {
-    ...{ subject: 'mail.customer.example', issuer, problem: 'is refused' },
-    ...{ valid_from: 0, valid_until: Date.now() + daysLeft * dayMs },
+    subject: 'mail.customer.example',
+    issuer,
+    problem: 'is refused',
+    valid_from: 0,
+    valid_until: Date.now() + daysLeft * dayMs,
   }
   const detail = { port: 993, mx: 'imap.customer.example', stage: 'tls', certificate }
   await monitor.report('eu', [{ outcome: 'tls', agoS, tookS: 1, cause: 'retest', attempt: 2, detail }], {

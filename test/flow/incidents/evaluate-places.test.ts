@@ -86,7 +86,10 @@ async function tell(
   const result: TestResult = monitor.result({ outcome, ...known, ...told })
   const { id, started_at, sent_at } = result
   const late = {
-    ...{ test_id: id, monitor_id: monitor.id, returned_at: started_at + lateS * 1000, rtt_ms: lateS * 1000 },
+    test_id: id,
+    monitor_id: monitor.id,
+    returned_at: started_at + lateS * 1000,
+    rtt_ms: lateS * 1000,
     stamp_at: (sent_at ?? started_at) + (lateStampMs ?? 0),
   }
   await monitor.report(region, [result], { lates: lateStampMs === undefined ? [] : [late] })

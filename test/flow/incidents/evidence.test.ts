@@ -83,7 +83,8 @@ describe.each([
     test('is offline a minute after it was last seen, and has the time of its last connect', async () => {
       await ground.hear('eu', { connectedMin: 30, heardMin: 0.1 })
       await ground.hear('us', { connectedMin: 40, heardMin: 1.1 })
-      const [eu, us] = [await location('eu'), await location('us')]
+      const eu = await location('eu')
+      const us = await location('us')
       expect([eu.lost, us.lost]).toEqual([false, true])
       expect([ago(eu.connected_ms), ago(us.connected_ms)]).toEqual([30, 40])
     })
@@ -102,7 +103,8 @@ describe.each([
     )
 
     test('that substitutes for an offline one is not planned, and has no slots', async () => {
-      const [lost, substitute] = [ground.probeId('us'), ground.probeId(standby)]
+      const lost = ground.probeId('us')
+      const substitute = ground.probeId(standby)
       const seated = await location(standby, confirmation(5, { [lost]: substitute }))
       expect(seated).toMatchObject({ planned: false, lost: false, slot_started_ms: null, tests: [] })
       expect(about(seated.assigned_ms)).toBeCloseTo(0, 0)

@@ -113,7 +113,8 @@ test('a changed MX record starts the Quick round trips too', async () => {
   await api.admin`update probes set capabilities = '{deliverability}'`
   const report = (mx: string) =>
     takeDomainReport(monitor.context, monitor.probe('eu').id, {
-      ...{ domain_id: domain?.id ?? '', results: [] },
+      domain_id: domain?.id ?? '',
+      results: [],
       records: [{ kind: 'mx', name: 'customer.example', values: [`10 ${mx}`] }],
     })
   await report('old.customer.example')

@@ -80,7 +80,9 @@ describe('an incident', () => {
   })
 
   test('lists its late replies until they are logged, and its cause can be changed', async () => {
-    const [testId, probeId, nowMs] = [newId(), newId(), await stage.nowMs()]
+    const testId = newId()
+    const probeId = newId()
+    const nowMs = await stage.nowMs()
     const vote = {
       probe_id: probeId,
       region: 'eu',

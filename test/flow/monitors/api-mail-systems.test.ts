@@ -116,12 +116,14 @@ test('a mail system can be renamed, and its monitors survive its deletion', asyn
 })
 
 test("another customer's mail system cannot be seen or joined", async () => {
-  const [acme, other] = [await customer('Acme Two'), await customer('Other')]
+  const acme = await customer('Acme Two')
+  const other = await customer('Other')
   const { body: system } = await acme.ask('POST', '/v1/mail-systems', { name: 'Acme mail' })
   expect((await other.ask('GET', `/v1/mail-systems/${system.id}`)).status).toBe(404)
   expect((await other.ask('PATCH', `/v1/mail-systems/${system.id}`, { name: 'Mine' })).status).toBe(404)
   const joining = await other.ask('POST', '/v1/monitors', {
-    ...{ name: 'Mail', mail_system_id: system.id },
+    name: 'Mail',
+    mail_system_id: system.id,
     ...all[0],
   })
   expect(joining).toMatchObject({ status: 400, body: { errors: [{ field: 'mail_system_id' }] } })

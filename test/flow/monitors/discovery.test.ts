@@ -38,8 +38,15 @@ beforeAll(async () => {
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const hub = await startHub(
     {
-      ...{ database, runtime, logger, keys, secretKeys: testKeys },
-      ...{ coordinatorId: uuidv7(runtime), settings: testSettings(), operatorWaitMs: 0, publicUrl: null },
+      database,
+      runtime,
+      logger,
+      keys,
+      secretKeys: testKeys,
+      coordinatorId: uuidv7(runtime),
+      settings: testSettings(),
+      operatorWaitMs: 0,
+      publicUrl: null,
     },
     server,
   )
@@ -87,7 +94,8 @@ const ended = (ask: Ask, id: string): Promise<Json> =>
   }, 10_000)
 
 test('an address as typed becomes monitors that can be created, and nobody else sees them', async () => {
-  const [acme, other] = [await api.customer('Acme'), await api.customer('Other')]
+  const acme = await api.customer('Acme')
+  const other = await api.customer('Other')
   const started = await acme.ask('POST', '/v1/discoveries', { subject: ' Anna <anna@Bücher.example> ' })
   expect(started).toMatchObject({ status: 202, body: { state: 'running', subject: `anna@${domain}` } })
   const { id, proposals, advice } = await ended(acme.ask, started.body.id)
@@ -139,7 +147,8 @@ test.each([
 })
 
 test('requests wait for a probe that reconnects, a few for each customer', async () => {
-  const [acme, other] = [await api.customer('Busy'), await api.customer('Quiet')]
+  const acme = await api.customer('Busy')
+  const other = await api.customer('Quiet')
   const start = (ask: Ask) => ask('POST', '/v1/discoveries', { subject: 'nowhere.example' })
   await probe.stop()
   const ids: string[] = []

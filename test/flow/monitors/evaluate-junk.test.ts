@@ -68,7 +68,8 @@ test("the warning dates from the first such reply, and stays until one reaches t
 })
 
 test('repeated or delayed reports change nothing', async () => {
-  const [junk, well] = [monitor.result(asJunk(300)), monitor.result(returned(200))]
+  const junk = monitor.result(asJunk(300))
+  const well = monitor.result(returned(200))
   for (const result of [junk, well, junk]) await monitor.report('eu', [result])
   expect(await notices()).toEqual([])
   await monitor.report('eu', [asJunk(100)])

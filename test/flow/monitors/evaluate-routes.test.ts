@@ -96,7 +96,9 @@ const refused = (agoS: number): ResultSpec => ({
 
 describe('a route check', () => {
   test('is requested from one location, and the next from another within the following hour', async () => {
-    const [first, second, third] = [await routeCheck(), await routeCheck(), await routeCheck()]
+    const first = await routeCheck()
+    const second = await routeCheck()
+    const third = await routeCheck()
     expect(first).toMatchObject({ cause: 'routes' })
     expect(new Set([first?.region, second?.region, third?.region])).toEqual(new Set(['eu', 'us', 'ap']))
     expect(await nextDueS()).toBeGreaterThan(0)
@@ -382,7 +384,9 @@ describe('a service monitor', () => {
   test('warns of a second certificate that expires, until that one is renewed', async () => {
     await upgradeProbes()
     const presenting = (days: number): ResultDetail => ({
-      ...{ mx, address: '192.0.2.1', key_type: 'RSA' },
+      mx,
+      address: '192.0.2.1',
+      key_type: 'RSA',
       certificate: { subject: mx, issuer: 'CA', valid_from: 0, valid_until: Date.now() + days * 86_400_000 },
     })
     await tell({ mx, outcome: 'ok', agoS: 120, detail: presenting(2) })

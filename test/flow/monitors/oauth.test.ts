@@ -62,8 +62,12 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)(
       )
       const shared = { MAILSCOUT_ALLOW_TARGETS: '127.0.0.1', MAILSCOUT_DNS: '127.0.0.1:1' }
       const config = readCoordinatorConfig({
-        ...{ ...shared, PORT: String(port), HOST: '127.0.0.1', DATA_DIR: join(folder.path, 'coordinator') },
-        ...{ DATABASE_URL: relay.url, MAILSCOUT_OPERATOR_KEY: operatorKey },
+        ...shared,
+        PORT: String(port),
+        HOST: '127.0.0.1',
+        DATA_DIR: join(folder.path, 'coordinator'),
+        DATABASE_URL: relay.url,
+        MAILSCOUT_OPERATOR_KEY: operatorKey,
       })
       const starting = startCoordinator({
         config,
@@ -89,7 +93,9 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)(
         probe_id: probe.id,
       }
       const probeConfig = readProbeConfig({
-        ...{ ...shared, MAILSCOUT_NTP: 'off', DATA_DIR: join(folder.path, 'probe') },
+        ...shared,
+        MAILSCOUT_NTP: 'off',
+        DATA_DIR: join(folder.path, 'probe'),
         MAILSCOUT_COORDINATORS: `ws://127.0.0.1:${port}/probe`,
         MAILSCOUT_ENROLMENT_TOKEN: probe.enrolment_token,
       })
@@ -102,7 +108,10 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)(
     })
 
     const targetOf = (auth: object) => ({
-      ...{ host: '127.0.0.1', port: dovecot.imapsPort, tls: 'implicit', ca: certificate?.cert },
+      host: '127.0.0.1',
+      port: dovecot.imapsPort,
+      tls: 'implicit',
+      ca: certificate?.cert,
       auth: { user, ...auth },
     })
     const oauth = (more = {}) => ({

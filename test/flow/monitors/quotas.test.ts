@@ -90,8 +90,13 @@ test("a relay's load is shown, and the monitor that would exceed its limit gets 
   const shown = async () => (await api.operator('GET', `/v1/probes/${probe.id}`)).body
   expect((await shown()).messages_per_day).toEqual({ relay: null, return_mailbox: null })
   const health = {
-    ...{ version: '1', inbox_ok: true, inbox_detail: 'reading INBOX at imap.gmail.com', spool_depth: 0 },
-    ...{ tests_running: 0, clock_offset_ms: null, clock_error_ms: null },
+    version: '1',
+    inbox_ok: true,
+    inbox_detail: 'reading INBOX at imap.gmail.com',
+    spool_depth: 0,
+    tests_running: 0,
+    clock_offset_ms: null,
+    clock_error_ms: null,
     abilities: { return_mail: true, relay: 'smtp.gmail.com', relay_problem: null, port_25: 'blocked' },
   }
   await api.admin`

@@ -7,7 +7,9 @@ import { secretKeysOf } from '../../support/coordinator/api.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
-const [before, both, after] = [secretKeysOf('old')(), secretKeysOf('new', 'old')(), secretKeysOf('new')()]
+const before = secretKeysOf('old')()
+const both = secretKeysOf('new', 'old')()
+const after = secretKeysOf('new')()
 const count = 250
 
 let own: TestDatabase

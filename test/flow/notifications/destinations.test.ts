@@ -156,7 +156,9 @@ test('a policy warns if it has only e-mail, and any working channel gives a maxi
   const { body: policy } = await ask('POST', '/v1/escalation-policies', { name: 'Mail', steps })
   expect(policy.notice).toContain('Alerts go only by e-mail, which')
   const { body: monitor } = await ask('POST', '/v1/monitors', {
-    ...{ name: 'Acme', kind: 'roundtrip', target: { address: 'scout@acme.example' } },
+    name: 'Acme',
+    kind: 'roundtrip',
+    target: { address: 'scout@acme.example' },
     escalation_policy_id: policy.id,
   })
   const notice = async () => (await ask('GET', `/v1/escalation-policies/${policy.id}`)).body.notice

@@ -13,7 +13,8 @@ import { loopbackAllowed, startChatProviders } from '../../support/notifications
 import { type SendContext, sendNextNotification } from '../../support/notifications/sending.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
-const [barred, withReceipts] = ['+61400000001', '+61400000002']
+const barred = '+61400000001'
+const withReceipts = '+61400000002'
 async function send({ to }: { to: string }) {
   if (to === barred) throw new MailscoutError('GATEWAY_REFUSED', 'unsubscribed')
   return { givesReceipt: true } as const
@@ -51,7 +52,10 @@ async function customerWith(methods: object[]) {
     while (await sendNextNotification(context, channelKinds));
   }
   return {
-    ...{ monitor, context, sendAll, path },
+    monitor,
+    context,
+    sendAll,
+    path,
     method: async () => (await api.operator('GET', path)).body.methods[0],
     sendTest: () =>
       api.operator('POST', '/v1/test-messages', { contact_id: contact.id, method_id: contact.methods[0].id }),

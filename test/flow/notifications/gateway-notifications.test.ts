@@ -36,7 +36,10 @@ const codes = {
 
 type Played = Gateway & { sent: string[]; way: Way }
 const gateway = (name: string, way: Way): Played => ({
-  ...{ name, kind: 'played', sent: [], way },
+  name,
+  kind: 'played',
+  sent: [],
+  way,
   async send({ text }) {
     this.sent.push(text.slice(0, 13))
     if (this.way !== 'takes') throw new MailscoutError(codes[this.way], `${name} ${this.way}`)
@@ -55,7 +58,8 @@ const notification = async () => (await monitor.pages())[0]
 
 describe('a gateway that queues an alert but cannot send it', () => {
   test('does not count as accepting: the next gateway gets the alert at once, marked as a repeat', async () => {
-    const [kannel, next] = [gateway('kannel', 'queues'), gateway('next', 'takes')]
+    const kannel = gateway('kannel', 'queues')
+    const next = gateway('next', 'takes')
     await send(kannel, next)
     expect(next.sent).toEqual(['(repeat) DOWN'])
     expect(await notification()).toMatchObject({
@@ -66,7 +70,8 @@ describe('a gateway that queues an alert but cannot send it', () => {
   })
 
   test('never gets it again from any coordinator, while the others are retried until one accepts', async () => {
-    const [kannel, next] = [gateway('kannel', 'queues'), gateway('next', 'refuses')]
+    const kannel = gateway('kannel', 'queues')
+    const next = gateway('next', 'refuses')
     for (let minute = 0; minute < 5; minute++) {
       await send(kannel, next)
       await monitor.passTime(60)
@@ -110,11 +115,9 @@ describe('a gateway that queues an alert but cannot send it', () => {
   })
 
   test('followed by an unresponsive gateway: neither gets the alert twice', async () => {
-    const [kannel, silent, last] = [
-      gateway('kannel', 'queues'),
-      gateway('silent', 'is silent'),
-      gateway('last', 'takes'),
-    ]
+    const kannel = gateway('kannel', 'queues')
+    const silent = gateway('silent', 'is silent')
+    const last = gateway('last', 'takes')
     await send(kannel, silent, last)
     expect([kannel, silent, last].map(({ sent }) => sent.length)).toEqual([1, 1, 1])
     expect(await notification()).toMatchObject({ state: 'accepted', gateway: 'last' })

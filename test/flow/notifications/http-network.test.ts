@@ -119,7 +119,8 @@ test("a customer's URL is refused if any of its addresses is not allowed", async
 })
 
 test("the proxy gets the checked address of a customer's URL, never the name", async () => {
-  const [open, strict] = [await forwardProxy(), await forwardProxy({ tunnels: false })]
+  const open = await forwardProxy()
+  const strict = await forwardProxy({ tunnels: false })
   const { port } = await serve(echo, 'hook.test')
   const nameServers = await nameServer({ hook: ['192.0.2.7'] })
   const ask = (scheme: string, MAILSCOUT_ALLOW_TARGETS: string) => {

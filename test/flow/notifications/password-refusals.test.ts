@@ -29,7 +29,9 @@ test.skipIf(certificate === undefined).each([
 ])('%s: %s', async (hook, reply, advice) => {
   const error = Object.assign(new Error(reply.slice(4)), { responseCode: Number(reply.slice(0, 3)) })
   const server = new SMTPServer({
-    ...{ ...certificate, allowInsecureAuth: true, disableReverseLookup: true },
+    ...certificate,
+    allowInsecureAuth: true,
+    disableReverseLookup: true,
     onAuth: (_login, _session, done) => done(hook === 'onAuth' ? error : null, { user: auth.user }),
     onMailFrom: (_address, _session, done) => done(error),
   })

@@ -54,7 +54,10 @@ test.each(['*', '&', '@', '"', '語', '😀', '\u0301'])(
     const name = one.repeat(120)
     const alert = {
       type: 'down',
-      ...{ monitor_name: name, code: 'K7QX', cause: one.repeat(1000), since_ms: 0 },
+      monitor_name: name,
+      code: 'K7QX',
+      cause: one.repeat(1000),
+      since_ms: 0,
       flapping: false,
     } as const
     const regions = { failing_regions: [name, name], passing_regions: [name] }

@@ -160,7 +160,8 @@ test('a claim returns one notification per destination, up to the free capacity'
 describe('links', () => {
   const linkTo = async (changes: Parameters<typeof addNotification>[1]) => {
     const incident_id = await open()
-    const [token_hash, page_id] = [newId(), newId()]
+    const token_hash = newId()
+    const page_id = newId()
     await addNotification(incident_id, { id: page_id, ...changes })
     await insertPhoneLink(stage.sql, { token_hash, customer_id: customerId(), page_id })
     return { incident_id, page_id, found: await findPhoneLink(stage.sql, token_hash) }
@@ -170,8 +171,17 @@ describe('links', () => {
     const { incident_id, page_id, found } = await linkTo({})
     const { customer_id, monitor_id } = stage.key
     expect(found).toEqual({
-      ...{ customer_id, monitor_id, incident_id, page_id, kind: 'down', address: '+61400000001' },
-      ...{ channel: 'sms', who: 'Alice', is_operator: false, is_team: false, is_due: false },
+      customer_id,
+      monitor_id,
+      incident_id,
+      page_id,
+      kind: 'down',
+      address: '+61400000001',
+      channel: 'sms',
+      who: 'Alice',
+      is_operator: false,
+      is_team: false,
+      is_due: false,
     })
     expect(await findPhoneLink(stage.sql, 'another')).toBeNull()
   })

@@ -132,7 +132,8 @@ test('a phone gets three in 24 hours from all callers, not counting those that n
 test('a repeated request sends nothing again', async () => {
   const ask = () =>
     api.operator('POST', '/v1/sms-tests', { contact_id: contact.id }, { 'idempotency-key': phoneOf(contact) })
-  const [first, second] = [await ask(), await ask()]
+  const first = await ask()
+  const second = await ask()
   expect(second.body).toEqual(first.body)
   expect(sent).toHaveLength(1)
 })
@@ -149,7 +150,8 @@ test('one that was in flight when the coordinator was killed has an unknown outc
 })
 
 test('a contact with several phones requires one to be named, in any format', async () => {
-  const [first, second] = [newPhone(), newPhone()]
+  const first = newPhone()
+  const second = newPhone()
   const methods = [first, second].map((address) => ({ kind: 'sms', address }))
   const { body: two } = await acme.ask('POST', '/v1/contacts', { name: 'Two phones', methods })
   const unnamed = await acme.ask('POST', '/v1/sms-tests', { contact_id: two.id })
@@ -175,21 +177,20 @@ test.each([
 
 test("a customer's tests are limited by its SMS allowance; the operator's are not", async () => {
   await api.operator('POST', '/v1/service-levels', {
-    ...{
-      name: 'tiny',
-      vantages: 1,
-      quorum: 1,
-      period_min_s: 300,
-      mode: 'seed',
-      channels: ['sms'],
-      sms_per_day: 1,
-    },
+    name: 'tiny',
+    vantages: 1,
+    quorum: 1,
+    period_min_s: 300,
+    mode: 'seed',
+    channels: ['sms'],
+    sms_per_day: 1,
   })
   const tiny = await api.customer('Tiny', 'tiny')
   const create = async () =>
     (await tiny.ask('POST', '/v1/contacts', { name: 'A', methods: [{ kind: 'sms', address: newPhone() }] }))
       .body.id
-  const [first, second] = [await create(), await create()]
+  const first = await create()
+  const second = await create()
   expect((await tiny.ask('POST', '/v1/sms-tests', { contact_id: first })).status).toBe(201)
   expect((await tiny.ask('POST', '/v1/sms-tests', { contact_id: second })).body.code).toBe(
     'SERVICE_LEVEL_EXCEEDED',
@@ -198,7 +199,8 @@ test("a customer's tests are limited by its SMS allowance; the operator's are no
 })
 
 test("each of the operator's phones can be tested, and no other number", async () => {
-  const [second, foreign] = [newPhone(), newPhone()]
+  const second = newPhone()
+  const foreign = newPhone()
   await api.operator('PATCH', '/v1/settings', { operator_destinations: [{ kind: 'sms', address: second }] })
   expect((await api.operator('POST', '/v1/sms-tests', { address: second })).body.address).toBe(second)
   expect((await api.operator('POST', '/v1/sms-tests', { address: foreign })).body.errors).toEqual([

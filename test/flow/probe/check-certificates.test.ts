@@ -15,7 +15,9 @@ const directory = temporaryDirectory()
 afterAll(() => directory.remove())
 const authority = new CertificateAuthority(directory.path)
 const issue = (days: number, isRsa: boolean) => readFileSync(authority.issue(host, { days, isRsa }), 'utf8')
-const [ecdsa, rsa, expiredRsa] = [issue(90, false), issue(90, true), issue(-1, true)]
+const ecdsa = issue(90, false)
+const rsa = issue(90, true)
+const expiredRsa = issue(-1, true)
 
 async function check(pems: string[], { user = '', query = '', flags = [] as string[] } = {}) {
   const seen = { connections: 0, passwords: 0 }

@@ -40,7 +40,8 @@ test('says what is wrong, who rejects mail and what to change', async () => {
 })
 
 test('a terminal gets a table that fits, and the verdict last', async () => {
-  const [piped, shown] = [await check('acme.test'), await check('acme.test', { columns: 70 })]
+  const piped = await check('acme.test')
+  const shown = await check('acme.test', { columns: 70 })
   const [table = ''] = shown.output.split('\n\n')
   expect(table).toMatch(/^Check +Status +Result\n.*SPF record +WARNING +acme.test has 2 SPF/s)
   expect(Math.max(...table.split('\n').map((line) => line.length))).toBeLessThanOrEqual(70)

@@ -195,7 +195,8 @@ test.each([
 test('order, case and whitespace do not count as a change unless they change the meaning', async () => {
   const recordsOf = async (MX: string[], spf: string, dmarc: string) =>
     (await check({ ...apex({ MX, TXT: [spf] }), '_dmarc.acme.test': { TXT: [dmarc] } })).records
-  const [mx, dmarc] = [['10 a.test', '20 b.test'], 'v=DMARC1; p=none; adkim=s']
+  const mx = ['10 a.test', '20 b.test']
+  const dmarc = 'v=DMARC1; p=none; adkim=s'
   const before = await recordsOf(mx, 'v=spf1 a mx -ip4:192.0.2.1 ~all', dmarc)
   const shuffled = 'V=SPF1  +MX a -ip4:192.0.2.1 ~all '
   expect(await recordsOf(['20 B.test', '10 a.test'], shuffled, 'v=DMARC1;adkim=s ;p = none;')).toEqual(before)

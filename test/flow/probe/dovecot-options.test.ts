@@ -125,7 +125,9 @@ describe.skipIf(whyNoDovecot() !== undefined || !hasPop3() || certificate === un
       const reader = new (protocol === 'imap' ? ImapReader : Pop3Reader)(
         { protocol, host: 'localhost', port, tls: 'none', auth: { user, secret: uuidOf(1) } },
         {
-          ...{ ...loopbackOptions(), login: credentials, before },
+          ...loopbackOptions(),
+          login: credentials,
+          before,
           claim(raw) {
             read.push(String(raw))
             return findTokens(readMessage(raw)).includes(token) ? 'wanted' : 'not_ours'

@@ -304,7 +304,8 @@ describe("the probe's own inbox", () => {
   })
 
   it('cannot start with a key that does not match the certificate', async () => {
-    const [one, other] = [selfSigned('a.example', systemRuntime), selfSigned('a.example', systemRuntime)]
+    const one = selfSigned('a.example', systemRuntime)
+    const other = selfSigned('a.example', systemRuntime)
     await expect(
       inboxWith(async () => 'recorded', { tls: { cert: one.cert, key: other.key } }),
     ).rejects.toThrow(/key/)

@@ -251,7 +251,8 @@ describe('a session', () => {
 
   it('delivers a renewed certificate, which is saved to disk; one for another key is rejected', async () => {
     const { identity, logged } = await startOpenProbe()
-    const [x, later] = [identity.keyPair.x, runtime.wallMs() + 7 * 24 * 60 * minuteMs]
+    const x = identity.keyPair.x
+    const later = runtime.wallMs() + 7 * 24 * 60 * minuteMs
     const renewed = home.probeCertificate(probeId, x, returnAddress, later)
     coordinator.send({ v: 1, type: 'certificate', certificate: renewed })
     await logged('probe certificate renewed')
@@ -297,7 +298,8 @@ describe('assignments and jobs over the link', () => {
     await refused(await home.manifest({ version: 4 }, probeId, nowMs), 'DOCUMENT_OUTDATED')
     await refused(await home.manifest({ version: 6 }, uuidOf(7), nowMs), 'AUDIENCE_WRONG')
     await refused(await stranger.manifest({ version: 6 }, probeId, nowMs), 'ISSUER_UNKNOWN')
-    const [named, sent] = [await home.page([], probeId), await home.page([assignmentOf()], probeId)]
+    const named = await home.page([], probeId)
+    const sent = await home.page([assignmentOf()], probeId)
     coordinator.send({
       v: 1,
       type: 'manifest',

@@ -35,9 +35,15 @@ function newProbe(password = 'secret') {
 
 const planOf = (kind: 'imap' | 'pop3' | 'smtp', port: number, monitor = 1): TestPlan =>
   testPlan({
-    ...{ monitor_id: uuidOf(monitor), kind, hard_confirm_s: 180, retest_wait_s: 30 },
+    monitor_id: uuidOf(monitor),
+    kind,
+    hard_confirm_s: 180,
+    retest_wait_s: 30,
     target: {
-      ...{ host: 'mail.acme.example', port, tls: 'none', verify_tls: false },
+      host: 'mail.acme.example',
+      port,
+      tls: 'none',
+      verify_tls: false,
       auth: { user: 'scout', secret: uuidOf(1) },
     },
   })
@@ -45,7 +51,8 @@ const planOf = (kind: 'imap' | 'pop3' | 'smtp', port: number, monitor = 1): Test
 describe('after a failed login', () => {
   test('a probe tries once more after hard_confirm_s, then every 30 minutes', async () => {
     await using server = await pop3Server({ rejection: '-ERR Login failed.' })
-    const [{ outcome, pass }, plan] = [newProbe(), planOf('pop3', server.port)]
+    const { outcome, pass } = newProbe()
+    const plan = planOf('pop3', server.port)
     const outcomes = []
     for (const minutes of [0, 2, 1, 5, 24, 1, 29, 1]) {
       pass(minutes * minuteMs)
@@ -57,7 +64,8 @@ describe('after a failed login', () => {
 
   test('two tests that start together share one retry', async () => {
     await using server = await pop3Server({ rejection: '-ERR Login failed.' })
-    const [{ outcome, pass }, plan] = [newProbe(), planOf('pop3', server.port)]
+    const { outcome, pass } = newProbe()
+    const plan = planOf('pop3', server.port)
     await outcome(plan)
     pass(3 * minuteMs)
     expect(await Promise.all([outcome(plan), outcome(plan)])).toEqual(['auth', 'not_run'])
@@ -65,7 +73,8 @@ describe('after a failed login', () => {
 
   test('a failure of a few seconds is over at the retry', async () => {
     await using server = await pop3Server({ rejection: '-ERR Login failed.' })
-    const [{ outcome, pass }, plan] = [newProbe(), planOf('pop3', server.port)]
+    const { outcome, pass } = newProbe()
+    const plan = planOf('pop3', server.port)
     await outcome(plan)
     server.rejection = undefined
     pass(3 * minuteMs)
@@ -74,7 +83,8 @@ describe('after a failed login', () => {
 
   test('"Test now" logs in without using up the scheduled retry', async () => {
     await using server = await pop3Server({ rejection: '-ERR Login failed.' })
-    const [{ outcome, pass }, plan] = [newProbe(), planOf('pop3', server.port)]
+    const { outcome, pass } = newProbe()
+    const plan = planOf('pop3', server.port)
     await outcome(plan)
     expect(await outcome(plan, { forced: true })).toBe('auth')
     pass(3 * minuteMs)
@@ -84,7 +94,8 @@ describe('after a failed login', () => {
 
   test('a forced login that succeeds ends the back-off', async () => {
     await using server = await pop3Server({ rejection: '-ERR Login failed.' })
-    const [{ outcome }, plan] = [newProbe(), planOf('pop3', server.port)]
+    const { outcome } = newProbe()
+    const plan = planOf('pop3', server.port)
     await outcome(plan)
     server.rejection = undefined
     expect([await outcome(plan, { forced: true }), await outcome(plan)]).toEqual(['ok', 'ok'])
@@ -150,7 +161,8 @@ describe('a server without a supported login method is reported as such, and ret
     ],
   ])('%s: %s', async (kind, reason, before, after) => {
     await using server = await scriptServer(before, after)
-    const [{ check, outcome }, plan] = [newProbe(), planOf(kind, server.port)]
+    const { check, outcome } = newProbe()
+    const plan = planOf(kind, server.port)
     expect(await check(plan)).toMatchObject({
       outcome: 'refused',
       detail: { stage: 'auth', reason: expect.stringContaining(reason) },
@@ -185,7 +197,8 @@ describe('a POP3 server that locks the mailbox', () => {
 describe('a POP3 server with a LOGIN-DELAY', () => {
   test('gets no login from a probe until the delay since its last one has passed', async () => {
     await using server = await pop3Server({ loginDelayS: 300 })
-    const [{ check, outcome, pass }, plan] = [newProbe(), planOf('pop3', server.port)]
+    const { check, outcome, pass } = newProbe()
+    const plan = planOf('pop3', server.port)
     await check(plan)
     expect(await check(plan, { forced: true })).toMatchObject({
       outcome: 'not_run',
@@ -198,7 +211,8 @@ describe('a POP3 server with a LOGIN-DELAY', () => {
 
   test('that is short is waited out, so that the login is really tried', async () => {
     await using server = await pop3Server({ loginDelayS: 10 })
-    const [{ outcome, pass }, plan] = [newProbe(), planOf('pop3', server.port)]
+    const { outcome, pass } = newProbe()
+    const plan = planOf('pop3', server.port)
     await outcome(plan)
     pass(9900)
     server.rejection = '-ERR [SYS/TEMP] no database'

@@ -327,11 +327,9 @@ describe.skipIf(obstacle !== undefined)('a message that must arrive in its mailb
     })
 
     test('names the direction in which the message is lost', async () => {
-      const [incoming, outgoing, both] = [
-        await bothWays(),
-        await bothWays({ forwards: false }),
-        await bothWays({ forwards: false }),
-      ]
+      const incoming = await bothWays()
+      const outgoing = await bothWays({ forwards: false })
+      const both = await bothWays({ forwards: false })
       incoming.server.mode = both.server.mode = 'swallow'
       for (const { run } of [incoming, outgoing, both]) run({ timeout_s: 60, slow_s: 30 })
       const results = await Promise.all([incoming, outgoing, both].map(({ result }) => result()))

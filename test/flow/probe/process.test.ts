@@ -187,7 +187,8 @@ describe.concurrent('the probe process', () => {
     })
     await enrolProbe()
     await coordinator.take('prove')
-    const [customer_id, domain] = [uuidOf(7), 'customer.example']
+    const customer_id = uuidOf(7)
+    const domain = 'customer.example'
     const testNow = async (n: number, plan: Job['plan']) => {
       const job = await home.job({ id: uuidOf(n), cause: 'test_now', plan, customer_id }, probeId, wallMs())
       coordinator.send({ v: 1, type: 'job', job })

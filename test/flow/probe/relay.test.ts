@@ -32,7 +32,8 @@ async function world(changes: Partial<RelayConfig> = {}, serverChanges = {}) {
   const account = { host: '127.0.0.1', port, tls: 'implicit', login, ca: certificate?.cert ?? '' } as const
   const tester = await probe.start({
     config: {
-      ...{ dnsServers: ['127.0.0.1:1'], ntpServers: [] },
+      dnsServers: ['127.0.0.1:1'],
+      ntpServers: [],
       allowTargets: ['127.0.0.0/8'],
       relay: { ...account, perHour: 60, ...changes },
     },
@@ -75,7 +76,8 @@ describe.skipIf(certificate === undefined)('a probe with a relay', () => {
   })
 
   test('reports a lost message only if the self-checks are not lost too', async () => {
-    const [working, stuck] = [await world(), await world()]
+    const working = await world()
+    const stuck = await world()
     working.customer.mode = 'swallow'
     stuck.relay.trouble.isStuck = true
     expect(await Promise.all([working.run(short), stuck.run(short)])).toMatchObject([
@@ -122,7 +124,8 @@ describe.skipIf(certificate === undefined)('a probe with a relay', () => {
 
   test('uses TLS 1.0 only if that is allowed', async () => {
     const old = { minVersion: 'TLSv1', maxVersion: 'TLSv1', ciphers: 'DEFAULT:@SECLEVEL=0' }
-    const [strict, lenient] = [await world({}, old), await world({ legacy_tls: true }, old)]
+    const strict = await world({}, old)
+    const lenient = await world({ legacy_tls: true }, old)
     expect([await strict.run(), await lenient.run()]).toMatchObject([
       { outcome: 'not_run', detail: { reason: expect.stringContaining('legacy_tls') } },
       { outcome: 'ok' },

@@ -130,7 +130,8 @@ describe('a round trip through real sockets', () => {
     expect(records('overdue')).toMatchObject([{ test_id: first.id }])
     // The timeout is short: one self-check starts with the test, and a later one covers what was sent before
     // it.
-    const [along, later] = [await record('control'), await record('control', 1)]
+    const along = await record('control')
+    const later = await record('control', 1)
     expect([along, later]).toMatchObject([{ outcome: 'ok' }, { outcome: 'ok' }])
     expect(along.started_at).toBeLessThanOrEqual(first.sent_at)
     expect(later.started_at).toBeGreaterThan(first.sent_at)

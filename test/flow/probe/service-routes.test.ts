@@ -19,8 +19,10 @@ const directory = temporaryDirectory()
 afterAll(() => directory.remove())
 const authority = new CertificateAuthority(directory.path)
 const issue = (days: number, isRsa: boolean) => readFileSync(authority.issue(host, { days, isRsa }), 'utf8')
-const [ecdsa, expiredEcdsa] = [issue(30, false), issue(-1, false)]
-const [shortRsa, expiredRsa] = [issue(2, true), issue(-1, true)]
+const ecdsa = issue(30, false)
+const expiredEcdsa = issue(-1, false)
+const shortRsa = issue(2, true)
+const expiredRsa = issue(-1, true)
 
 const protocols = {
   smtp: { greeting: '220 mail', answer: () => '250 mail' },
@@ -68,8 +70,11 @@ async function start({ kind = 'imap', pems = [ecdsa], tls, addresses = [], hasIp
     findRoutes: createRouteCheck({ ...probe, resolver, hasWayTo: async (one) => hasIpv6 || one !== '::1' }),
   })
   const target = {
-    ...{ host, port: (server.address() as AddressInfo).port, tls: 'implicit' as const },
-    ...{ ca: readFileSync(authority.certificateFile, 'utf8'), auth: { user: 'scout', secret: uuidOf(1) } },
+    host,
+    port: (server.address() as AddressInfo).port,
+    tls: 'implicit' as const,
+    ca: readFileSync(authority.certificateFile, 'utf8'),
+    auth: { user: 'scout', secret: uuidOf(1) },
   }
   async function check(monitor_id = uuidOf(1)) {
     const count = probe.spooled().length + (addresses.includes('::1') ? 2 : 1)

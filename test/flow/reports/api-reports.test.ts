@@ -64,7 +64,9 @@ test('an open outage misses the target, and open warnings are listed', async () 
   await addIncident(api.admin, monitor, probe.id, 'OPEN')
   await addFinding(api.admin, monitor)
   expect((await report()).body).toMatchObject({
-    ...{ customer_id: id, uptime_target_percent: 99.9, target_met: false },
+    customer_id: id,
+    uptime_target_percent: 99.9,
+    target_met: false,
     incidents: [{ ended_at: null, confirmed: true }],
     findings: [{ monitor_name: 'Mail' }],
   })
@@ -95,11 +97,9 @@ test('the table of customers counts what was sent in the period, and only the op
   const incident = await addIncident(api.admin, monitor, probe.id, 'BILL')
   const copy = (changes: object) => api.admin`
     insert into pages select copy.* from pages p, jsonb_populate_record(p, ${api.admin.json({
-      ...{
-        id: crypto.randomUUID(),
-        recipient: crypto.randomUUID(),
-        accepted_at: isoTime(Date.now() - dayMs),
-      },
+      id: crypto.randomUUID(),
+      recipient: crypto.randomUUID(),
+      accepted_at: isoTime(Date.now() - dayMs),
       ...changes,
     })}) copy where p.id = ${incident.pageId}`
   await api.admin`update pages set accepted_at = now() where id = ${incident.operatorNotificationId}`

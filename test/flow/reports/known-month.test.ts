@@ -26,7 +26,8 @@ beforeAll(async () => {
 afterAll(() => api.stop())
 
 const report = async () => (await acme.ask('GET', `/v1/reports/${acme.id}?month=${month}`)).body
-const [from, to] = [isoTime(at(0)), isoTime(monthEndMs)]
+const from = isoTime(at(0))
+const to = isoTime(monthEndMs)
 const uptime = expect.closeTo(expected.uptime, 12)
 
 async function agreesEverywhere(): Promise<void> {
@@ -96,7 +97,9 @@ test('incidents have their longest duration, the part that counts, and the time 
   ]
   expect(incidents).toMatchObject(
     outages.map(([start, end], n) => ({
-      ...{ started_at: isoTime(at(start)), ended_at: isoTime(at(end)), ...facts[n] },
+      started_at: isoTime(at(start)),
+      ended_at: isoTime(at(end)),
+      ...facts[n],
       cause: 'no connection to mx.acme.example',
     })),
   )

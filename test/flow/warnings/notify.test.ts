@@ -103,8 +103,10 @@ test('muting cancels queued notifications and the one for clearing, and unmuting
 test('maintenance delays a warning, and drops one that clears meanwhile', async () => {
   const { monitor, see, pages } = await watch()
   const window = await change('POST', 'maintenance-windows', {
-    ...{ customer_id: monitor.customerId, name: 'Upgrade' },
-    ...{ starts_at: new Date().toISOString(), ends_at: new Date(Date.now() + 3_600_000).toISOString() },
+    customer_id: monitor.customerId,
+    name: 'Upgrade',
+    starts_at: new Date().toISOString(),
+    ends_at: new Date(Date.now() + 3_600_000).toISOString(),
   })
   await see(withQuota(81))
   await see(withCertificate(10))

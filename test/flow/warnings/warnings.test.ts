@@ -113,7 +113,8 @@ describe('the review', () => {
   })
 
   test("of one customer does not wait for another's backlog", async () => {
-    const [large, small] = [await watchService(api), await watchService(api)]
+    const large = await watchService(api)
+    const small = await watchService(api)
     const second = await watchService(api, large.monitor)
     for (const { report } of [large, second, small]) await report(withQuota(81))
     const turns = new Turns(1, { monotonicMs: () => 0 })

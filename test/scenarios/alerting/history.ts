@@ -104,7 +104,8 @@ export function drawHistory(seed: number) {
       2,
       5,
       (index): Monitor => ({
-        ...{ id: `${customer}_${index}`, customer },
+        id: `${customer}_${index}`,
+        customer,
         system: random.pick([null, `${customer}-system`]),
         server: isOneServer ? 'mx1' : random.pick([null, 'mx1', 'mx2']),
         policies: Object.fromEntries(
@@ -186,7 +187,12 @@ export function drawHistory(seed: number) {
         .map((address): Fault => ({ from, to: to + minuteMs, address, how }))
     })
   return {
-    ...{ people, policies, monitors, outages, shifts, isOneServer },
+    people,
+    policies,
+    monitors,
+    outages,
+    shifts,
+    isOneServer,
     maintenance: some(0, 2, () => ({ ...span(time(), 60), monitor: random.pick(monitors).id })),
     massOutages: some(0, 1, () => random.pick(storms)).map(
       (from): Span => ({ from, to: from + 3 * minuteMs }),
@@ -196,10 +202,8 @@ export function drawHistory(seed: number) {
       8,
       (): Fault => ({
         ...span(random.chance(0.5) ? random.pick(storms) : time(), 25),
-        ...{
-          address: random.pick(addresses),
-          how: random.pick(['unavailable', 'refused', 'unknown'] as const),
-        },
+        address: random.pick(addresses),
+        how: random.pick(['unavailable', 'refused', 'unknown'] as const),
       }),
     ).concat(sharedFaults),
     /** By owner and affected customer. */

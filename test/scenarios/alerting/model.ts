@@ -33,7 +33,8 @@ function read(arrival: Arrival): Said {
   const names = ({ text }: { text: string }) => text.match(/\w+_\d/g) ?? []
   const level = describeAlert(alert, null).level
   if (alert.type === 'summary') {
-    const [news, rest] = [names(alert.named), names(alert.still_down)]
+    const news = names(alert.named)
+    const rest = names(alert.still_down)
     return {
       ...arrival,
       level,

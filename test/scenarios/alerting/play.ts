@@ -159,7 +159,8 @@ class Player {
     const contacts = people
       .filter((one) => one.owner === owner)
       .map(({ id, places }) => ({
-        ...{ id, name: id },
+        id,
+        name: id,
         methods: versionAt(places, now_ms).value.map((place) => ({
           ...place,
           recipient: place.address,
@@ -182,7 +183,9 @@ class Player {
     }
     const hold = massOutages.find((one) => covers(one, now_ms))
     return {
-      ...{ now_ms, is_team: owner === team, schedules: new Map([[owner, rota]]) },
+      now_ms,
+      is_team: owner === team,
+      schedules: new Map([[owner, rota]]),
       contacts: new Map(contacts.map((contact) => [contact.id, contact])),
       mass_outage: hold === undefined ? null : { until_ms: hold.to, failing: 5, watched: 5 },
       operator: { wait_ms: 0, reachable_until_ms: 0, unevaluated_systems: 0 },
@@ -219,51 +222,42 @@ class Player {
       ),
     )
     return {
-      ...{
-        id,
-        progress,
-        is_new,
-        is_edited,
-        log,
-        windows,
-        grace_ms: graceMs,
-        maintenance: maintenanceStatus(windows, now),
-      },
-      ...{
-        monitor_id: monitor.id,
-        monitor_name: monitor.id,
-        customer: { id: monitor.customer, name: monitor.customer },
-      },
-      ...{
-        mail_system_id: monitor.system,
-        mail_system_name: monitor.system,
-        server: monitor.server,
-        server_name: null,
-      },
-      ...{
-        is_warning: false,
-        was_unconfirmed: false,
-        is_failing: true,
-        has_team: team in monitor.policies,
-        warning: null,
-      },
-      ...{
-        since_ms: from - 1000,
-        opened_ms: from,
-        policy: policy === undefined ? null : versionAt(policy.versions, now).value,
-      },
+      id,
+      progress,
+      is_new,
+      is_edited,
+      log,
+      windows,
+      grace_ms: graceMs,
+      maintenance: maintenanceStatus(windows, now),
+      monitor_id: monitor.id,
+      monitor_name: monitor.id,
+      customer: { id: monitor.customer, name: monitor.customer },
+      mail_system_id: monitor.system,
+      mail_system_name: monitor.system,
+      server: monitor.server,
+      server_name: null,
+      is_warning: false,
+      was_unconfirmed: false,
+      is_failing: true,
+      has_team: team in monitor.policies,
+      warning: null,
+      since_ms: from - 1000,
+      opened_ms: from,
+      policy: policy === undefined ? null : versionAt(policy.versions, now).value,
       end: to <= now ? { at_ms: to, recovered_ms: to, by: 'resolved', votes: [] } : null,
       acknowledged: answeredMs <= now ? { at_ms: answeredMs, by: 'somebody' } : null,
       incident: {
-        ...{
-          status: 'down',
-          code: id,
-          cause: 'no connection',
-          votes: [],
-          monitor_kind: 'smtp',
-          flapping: this.#flapping.has(id),
-        },
-        ...{ down_ms: from, corroborated_ms: null, put_off: null, monitor_status: to <= now ? 'up' : 'down' },
+        status: 'down',
+        code: id,
+        cause: 'no connection',
+        votes: [],
+        monitor_kind: 'smtp',
+        flapping: this.#flapping.has(id),
+        down_ms: from,
+        corroborated_ms: null,
+        put_off: null,
+        monitor_status: to <= now ? 'up' : 'down',
       },
     }
   }
@@ -289,7 +283,9 @@ class Player {
   #finish(queued: Queued): void {
     const { faults, callsMax, random } = this.#history
     const { message, owner, written_ms } = queued
-    const [{ address, channel }, [{ subject, kind }], at] = [message.to, message.lines, this.#now]
+    const { address, channel } = message.to
+    const [{ subject, kind }] = message.lines
+    const at = this.#now
     const account = `${owner} ${subject.customer.id}`
     const isCapped = channel === 'voice' && (this.#calls.get(account) ?? 0) >= callsMax
     const how = isCapped

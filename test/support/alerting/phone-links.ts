@@ -8,7 +8,8 @@ import { type SendContext, sendNextNotification } from '../notifications/sending
 import { newId, type WatchedMonitor } from '../samples/watched-monitor.ts'
 
 export const publicUrl = 'https://scout.example'
-export const [alicesPhone, bobsPhone] = ['+61400000001', '+61400000002']
+export const alicesPhone = '+61400000001'
+export const bobsPhone = '+61400000002'
 
 /** Alice at once, Bob after five minutes. */
 export async function putBobOnCall({
@@ -37,7 +38,8 @@ export async function sendDue(
 ): Promise<Sms[]> {
   const sent: Sms[] = []
   const gateway: Gateway = {
-    ...{ name: 'played', kind: 'played' },
+    name: 'played',
+    kind: 'played',
     send: ({ to, text, reference }) => {
       sent.push({ to, text, reference })
       return answer({ to, text, reference })

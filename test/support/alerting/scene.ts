@@ -45,7 +45,8 @@ export class AlertScene {
   build = (monitors: readonly string[], system: readonly string[], maintenance: readonly Span[]) =>
     this.#change(async (tx) => {
       const { sql } = tx
-      const [customer_id, mail_system_id] = [this.customerId, newId()]
+      const customer_id = this.customerId
+      const mail_system_id = newId()
       await ensureTeamRow(sql)
       await sql`
         insert into customers (id, name, service_level_id)
@@ -144,12 +145,13 @@ export class AlertScene {
   async #schedule(tx: Tx): Promise<string> {
     this.#scheduleId ??= (
       await createSchedule(tx, systemActor, {
-        ...{ customer_id: this.#ownerId, name: 'Rota', time_zone: 'UTC', rotation: 'weekly' },
-        ...{
-          start_date: '2099-01-01',
-          handover_time: '00:00',
-          contact_ids: [await this.#contact(tx, 'Nobody')],
-        },
+        customer_id: this.#ownerId,
+        name: 'Rota',
+        time_zone: 'UTC',
+        rotation: 'weekly',
+        start_date: '2099-01-01',
+        handover_time: '00:00',
+        contact_ids: [await this.#contact(tx, 'Nobody')],
       })
     ).id
     return this.#scheduleId

@@ -87,7 +87,12 @@ const toldEvents = [
   'joined',
 ]
 const failing: VoteView[] = ['eu', 'us'].map((region) => ({
-  ...{ probe_id: newId(), region, vote: 'fail', reason: 'failed', outcome: 'timeout', test_id: null },
+  probe_id: newId(),
+  region,
+  vote: 'fail',
+  reason: 'failed',
+  outcome: 'timeout',
+  test_id: null,
 }))
 const passing: VoteView[] = failing.map((view) => ({
   ...view,
@@ -111,8 +116,14 @@ export class AlertStory {
     this.#setting = setting
     this.#own = own
     this.#context = {
-      ...{ database: own.database, runtime: systemRuntime, logger: silentLogger, coordinatorId: newId() },
-      ...{ operatorWaitMs: 600_000, publicUrl: null, secretKeys: testKeys, inHand: new Set() },
+      database: own.database,
+      runtime: systemRuntime,
+      logger: silentLogger,
+      coordinatorId: newId(),
+      operatorWaitMs: 600_000,
+      publicUrl: null,
+      secretKeys: testKeys,
+      inHand: new Set(),
       settings: testSettings({
         operatorPhone: setting.has_operator ? operatorPhone : null,
         gateways: gatewayNames.map((name) => this.#gateway(name)),
@@ -201,7 +212,10 @@ export class AlertStory {
       incident_kind: 'down' | 'unconfirmed',
       witnessed = false,
     ): Extract<Effect, { kind: 'open_incident' }> => ({
-      ...{ kind: 'open_incident', incident_kind, ...known, witnessed },
+      kind: 'open_incident',
+      incident_kind,
+      ...known,
+      witnessed,
     })
     const { incident_id } = monitor
     if (what === 'down' || what === 'unconfirmed') return await openIncident(tx, monitor, opening(what))
@@ -210,7 +224,9 @@ export class AlertStory {
       await recordPastIncident(tx, monitor, {
         kind: 'past_incident',
         ...known,
-        ...{ last_fail_ms: known.since_ms, first_pass_ms: null, ended_ms: nowMs },
+        last_fail_ms: known.since_ms,
+        first_pass_ms: null,
+        ended_ms: nowMs,
       })
       return null
     }
@@ -240,7 +256,8 @@ export class AlertStory {
   }
 
   #gateway = (name: string): Gateway => ({
-    ...{ name, kind: 'played' },
+    name,
+    kind: 'played',
     send: async (sms) => {
       const way = this.#setting.wayOf(
         name,

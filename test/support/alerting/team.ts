@@ -6,7 +6,8 @@ import { WatchedMonitor } from '../samples/watched-monitor.ts'
 import { publicUrl, sendDue } from './phone-links.ts'
 import { passAlertTime } from './time.ts'
 
-export const [annsPhone, bensPhone] = ['+61491570156', '+61491570157']
+export const annsPhone = '+61491570156'
+export const bensPhone = '+61491570157'
 export const sharedServer = { mx: 'mx.host.example', address: '192.0.2.25' }
 
 export async function startTeam(api: TestApi) {
@@ -20,8 +21,12 @@ export async function startTeam(api: TestApi) {
   const ben = await add('contacts', { name: 'Ben', methods: [{ kind: 'sms', address: bensPhone }] })
   const yesterday = new Date(Date.now() - 86_400_000).toISOString().slice(0, 10)
   const schedule = await add('schedules', {
-    ...{ name: 'Rota', time_zone: 'UTC', rotation: 'weekly', contact_ids: [ann.id, ben.id] },
-    ...{ start_date: yesterday, handover_time: '00:00' },
+    name: 'Rota',
+    time_zone: 'UTC',
+    rotation: 'weekly',
+    contact_ids: [ann.id, ben.id],
+    start_date: yesterday,
+    handover_time: '00:00',
   })
   const steps = [
     { after_s: 0, schedule_ids: [schedule.id] },
@@ -31,7 +36,12 @@ export async function startTeam(api: TestApi) {
   let first: WatchedMonitor | undefined
 
   return {
-    ...{ must, add, ann, ben, schedule, policy },
+    must,
+    add,
+    ann,
+    ben,
+    schedule,
+    policy,
 
     /**
      * Creates a monitor for a new customer unless `beside` is given. It keeps the customer's policy only with

@@ -15,8 +15,13 @@ export type Served = Awaited<ReturnType<typeof startServe>>
 export async function startServe(settings: Record<string, string>, program = checkout) {
   const port = settings.PORT ?? String(await freePort())
   const env = {
-    ...{ PATH: process.env.PATH, NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE },
-    ...{ PORT: port, HOST: '127.0.0.1', MAILSCOUT_NTP: 'off', MAILSCOUT_DNS: '127.0.0.1:1', ...settings },
+    PATH: process.env.PATH,
+    NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
+    PORT: port,
+    HOST: '127.0.0.1',
+    MAILSCOUT_NTP: 'off',
+    MAILSCOUT_DNS: '127.0.0.1:1',
+    ...settings,
   }
   const child = spawn(process.execPath, [program, 'serve'], { env })
   const exited = once(child, 'exit')

@@ -40,7 +40,9 @@ export async function clockedDatabase(
   await before(admin)
   const database = await openDatabase({ address: empty.address, logger, runtime })
   return {
-    ...{ address: empty.address, admin, database },
+    address: empty.address,
+    admin,
+    database,
     setClock: async (ms) => void (await admin`update clock.time set at = ${ms}`),
     async drop() {
       await Promise.all([database.close(), admin.end({ timeout: 1 })])

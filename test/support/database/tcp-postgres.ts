@@ -31,7 +31,10 @@ export class TcpPostgres {
     chmodSync(this.directory, 0o755)
     this.port ||= await freePort()
     this.#server = await startEmbeddedPostgres({
-      ...{ dataDir: this.directory, programPath: process.env.PATH, logger, runtime },
+      dataDir: this.directory,
+      programPath: process.env.PATH,
+      logger,
+      runtime,
       settings: { fsync: 'off', listen_addresses: '127.0.0.1,::1', port: String(this.port), ...settings },
     })
     return this

@@ -69,34 +69,34 @@ function recordsOf(monitorId: string, startMs: number, { tests = [], overdues = 
     const finished_at = started_at + tookMin * minuteMs
     const back = outcome === 'ok' || outcome === 'slow' ? finished_at : null
     return {
-      ...{
-        id: newId(),
-        monitor_id: monitorId,
-        generation: jobId === null ? 1 : null,
-        job_id: jobId,
-        first_test_id: null,
-      },
-      ...{
-        cause: jobId === null ? cause : 'job',
-        attempt: cause === 'retest' ? 2 : 1,
-        slot: null,
-        slot_at: null,
-      },
-      ...{
-        started_at,
-        sent_at: started_at,
-        finished_at,
-        returned_at: back,
-        rtt_ms: back === null ? null : back - started_at,
-      },
-      ...{ outcome, stages: [], stamp_at: null, detail: {}, ...uptimeOf(started_at, finished_at) },
+      id: newId(),
+      monitor_id: monitorId,
+      generation: jobId === null ? 1 : null,
+      job_id: jobId,
+      first_test_id: null,
+      cause: jobId === null ? cause : 'job',
+      attempt: cause === 'retest' ? 2 : 1,
+      slot: null,
+      slot_at: null,
+      started_at,
+      sent_at: started_at,
+      finished_at,
+      returned_at: back,
+      rtt_ms: back === null ? null : back - started_at,
+      outcome,
+      stages: [],
+      stamp_at: null,
+      detail: {},
+      ...uptimeOf(started_at, finished_at),
       clock_offset_ms: offsetMin === undefined ? null : offsetMin * minuteMs,
     }
   })
   const notes = overdues.map(
     ({ agoMin, atMin }): Overdue => ({
-      ...{ test_id: newId(), monitor_id: monitorId },
-      ...{ started_at: startMs - agoMin * minuteMs, at: startMs - atMin * minuteMs },
+      test_id: newId(),
+      monitor_id: monitorId,
+      started_at: startMs - agoMin * minuteMs,
+      at: startMs - atMin * minuteMs,
     }),
   )
   const controls = trips.map(({ agoMin, outcome, reference = 'echo@reference.example' }): SelfCheck => {
@@ -183,20 +183,16 @@ export async function simulatedEvidence(): Promise<EvidenceGround> {
         return nowMs
       },
     },
-    ...{
-      probes: [...probes.values()],
-      plan,
-      customerId: newId(),
-      epochMs: startMs - 100 * periodS * 1000 - slotAgoMs,
-    },
+    probes: [...probes.values()],
+    plan,
+    customerId: newId(),
+    epochMs: startMs - 100 * periodS * 1000 - slotAgoMs,
     rules: { ...plan, vantages: holders.length, quorum: 2, mode: 'seed' },
-    ...{
-      busy: false,
-      assignmentId: () => newId(),
-      sideWorks: () => true,
-      note: () => {},
-      onAssignments: () => {},
-    },
+    busy: false,
+    assignmentId: () => newId(),
+    sideWorks: () => true,
+    note: () => {},
+    onAssignments: () => {},
     lastSeenMs: (id: string) => heard.get(id)?.heardMs ?? 0,
     connectedMs: (id: string) => heard.get(id)?.connectedMs ?? 0,
   } as unknown as Surroundings

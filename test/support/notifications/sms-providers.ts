@@ -350,7 +350,9 @@ export async function serveProvider(): Promise<ProviderServer> {
         body: answer,
         ring,
       } = served.reply({
-        ...{ path: pathname, headers: request.headers, fields },
+        path: pathname,
+        headers: request.headers,
+        fields,
         json: isJson ? JSON.parse(body) : null,
       })
       if (ring !== undefined) served.rings.push(ring)

@@ -28,7 +28,12 @@ export type CheckSetting = Partial<DomainCheckRequest & DomainCheckOptions> & {
 export async function checkAcme(resolver: TestResolver, setting: CheckSetting = {}) {
   const { servers, ...given } = setting
   const all = {
-    ...{ domain_id: id, customer_id: id, domain: 'acme.test', selectors: [], addresses: [], blocklists: [] },
+    domain_id: id,
+    customer_id: id,
+    domain: 'acme.test',
+    selectors: [],
+    addresses: [],
+    blocklists: [],
     runtime: systemRuntime,
     dnsServers: [resolver.address],
     policy: createAddressPolicy(servers ? ['127.0.0.1'] : []),

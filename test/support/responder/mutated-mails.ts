@@ -18,7 +18,8 @@ const insertions = [
 
 function damaged(text: string, random: Random): string {
   const at = random.whole(0, text.length)
-  const [before, after] = [text.slice(0, at), text.slice(at)]
+  const before = text.slice(0, at)
+  const after = text.slice(at)
   const length = Math.floor(random.spread(1, 1000))
   return random.pick([
     () => before + String.fromCharCode(random.whole(0, 255)) + after.slice(1),

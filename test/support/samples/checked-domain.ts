@@ -14,7 +14,10 @@ export const result = (
   code?: ProblemCode,
   subject = '',
 ): CheckResult => ({
-  ...{ check, subject, status, ...(code && { code }) },
+  check,
+  subject,
+  status,
+  ...(code && { code }),
   detail: `The ${check} check is ${status}.`,
 })
 
@@ -45,14 +48,20 @@ export async function checkedDomain(api: TestApi, options: Parameters<typeof Wat
     async sample(by: readonly string[], results: CheckResult[], changes: Partial<MessageSample> = {}) {
       for (const region of by)
         await takeSample(context, monitor.probe(region).id, {
-          ...{ monitor_id: monitor.id, test_id: newId(), domain: name, received_at: Date.now(), results },
-          ...{ source: 'connection', sender: { address: '192.0.2.25', shared: false }, hops: [] },
-          ...{
-            reverse_name: `mx.${name}`,
-            helo: `mx.${name}`,
-            selectors: [{ domain: name, selector: 's1' }],
-          },
-          ...{ envelope_from: `scout@${name}`, header_from: `scout@${name}`, ...changes },
+          monitor_id: monitor.id,
+          test_id: newId(),
+          domain: name,
+          received_at: Date.now(),
+          results,
+          source: 'connection',
+          sender: { address: '192.0.2.25', shared: false },
+          hops: [],
+          reverse_name: `mx.${name}`,
+          helo: `mx.${name}`,
+          selectors: [{ domain: name, selector: 's1' }],
+          envelope_from: `scout@${name}`,
+          header_from: `scout@${name}`,
+          ...changes,
         })
       await monitor.reviewFindings()
     },

@@ -113,16 +113,16 @@ export async function addKnownMonth(api: TestApi, name = 'Acme') {
 async function addOutages({ admin }: TestApi, { id, customer_id }: RecordedMonitor): Promise<void> {
   for (const [from, to] of outages)
     await insertIncident(admin, {
-      ...{
-        id: newId(),
-        customer_id,
-        monitor_id: id,
-        code: 'PAST',
-        kind: 'down',
-        flapping: false,
-        vantages: [],
-      },
-      ...{ last_good_at: at(from), since_at: at(from + interval), opened_at: at(from + interval + 1) },
+      id: newId(),
+      customer_id,
+      monitor_id: id,
+      code: 'PAST',
+      kind: 'down',
+      flapping: false,
+      vantages: [],
+      last_good_at: at(from),
+      since_at: at(from + interval),
+      opened_at: at(from + interval + 1),
       cause: { outcome: 'timeout', place: null, text: 'no connection to mx.acme.example' },
       end: { last_fail_at: at(to - interval), first_pass_at: at(to), resolved_at: at(to + 1) },
     })

@@ -186,11 +186,25 @@ export async function addFinding(
 ): Promise<string> {
   const id = newId()
   await saveWarning(sql, {
-    ...{ customer_id, id, monitor_id, kind: 'near_limit', key: 'messages', urgency: 'normal' },
+    customer_id,
+    id,
+    monitor_id,
+    kind: 'near_limit',
+    key: 'messages',
+    urgency: 'normal',
     facts: { what: 'messages', value: 9, limit: 5, level: 'warn', probe_id: newId(), region: 'eu' },
-    ...{ since_ms: Date.now(), opened_ms: Date.now(), unobserved_since_ms: null, flapping: false },
-    ...{ closed_ms: null, close_reason: null, muted_ms: null, muted_by: null, notified: false },
-    ...{ acknowledged_ms: null, acknowledged_by: null, escalates: false },
+    since_ms: Date.now(),
+    opened_ms: Date.now(),
+    unobserved_since_ms: null,
+    flapping: false,
+    closed_ms: null,
+    close_reason: null,
+    muted_ms: null,
+    muted_by: null,
+    notified: false,
+    acknowledged_ms: null,
+    acknowledged_by: null,
+    escalates: false,
   })
   return id
 }

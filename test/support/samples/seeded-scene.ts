@@ -15,7 +15,9 @@ type Failure = Pick<TestResult, 'outcome' | 'detail'> & { place: string; text: s
 
 export const failures = {
   deferred: {
-    ...{ outcome: 'deferred', place: 'deferred', text: 'the server defers all mail' },
+    outcome: 'deferred',
+    place: 'deferred',
+    text: 'the server defers all mail',
     detail: { mx: 'mx.example.com', stage: 'rcpt', server_words: '452 4.3.1 Insufficient system storage' },
   },
   lost: {
@@ -84,7 +86,10 @@ export class Scene {
     })
     const host = `mail.${domain}`
     const { monitors } = await this.send('POST', '/mail-systems', {
-      ...{ customer_id, name: domain, escalation_policy_id: policy.id, period_s: 600 },
+      customer_id,
+      name: domain,
+      escalation_policy_id: policy.id,
+      period_s: 600,
       monitors: [
         { name: `IMAP ${host}`, kind: 'imap', target: { host } },
         { name: `Round trip ${domain}`, kind: 'roundtrip', target: { address: `scout@${domain}` } },
@@ -162,7 +167,11 @@ function testAt({ id, customer_id, kind }: Monitor, startedMs: number, variation
   const endMs = startedMs + rtt_ms
   return {
     ...passedTest(id, 0, startedMs),
-    ...{ id: uuidv7({ ...systemRuntime, wallMs: () => startedMs }), customer_id },
-    ...{ rtt_ms, returned_at: endMs, finished_at: endMs, ...uptimeOf(startedMs, endMs) },
+    id: uuidv7({ ...systemRuntime, wallMs: () => startedMs }),
+    customer_id,
+    rtt_ms,
+    returned_at: endMs,
+    finished_at: endMs,
+    ...uptimeOf(startedMs, endMs),
   }
 }

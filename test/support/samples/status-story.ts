@@ -71,8 +71,11 @@ export async function addStatusStory(sql: Sql, post: Post, customer_id: string, 
   incidents.push(await outage(0, 58.1, 9), await outage(3, 17.3, 132))
   const starts_at = Math.ceil(Date.now() / dayMs) * dayMs + 3 * dayMs + hourMs
   const window = await post('/v1/maintenance-windows', {
-    ...{ customer_id, name: 'secret migration', monitor_ids: [monitors[0]?.id, monitors[2]?.id] },
-    ...{ starts_at: isoTime(starts_at), ends_at: isoTime(starts_at + 2 * hourMs) },
+    customer_id,
+    name: 'secret migration',
+    monitor_ids: [monitors[0]?.id, monitors[2]?.id],
+    starts_at: isoTime(starts_at),
+    ends_at: isoTime(starts_at + 2 * hourMs),
   })
   const shown = monitors.map(({ id }, index) => ({ monitor_id: id, name: names[index] }))
   const page = await post('/v1/status-pages', {

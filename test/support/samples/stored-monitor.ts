@@ -12,7 +12,8 @@ import { freshDatabase, type TestDatabase } from '../database/database.ts'
 import { newId, WatchedMonitor } from './watched-monitor.ts'
 
 /** Two coordinators. */
-export const [alive, other] = [newId(), newId()]
+export const alive = newId()
+export const other = newId()
 export const cause = { outcome: 'timeout' as const, place: null, text: 'mail accepted, not back in 10 min' }
 
 /** Registers the hooks of the calling file. */
@@ -47,10 +48,19 @@ export function storedMonitor() {
 
     /** An incident that the engine has seen outside maintenance. */
     async open(kind: 'down' | 'unconfirmed' = 'down', agoMs = 0): Promise<string> {
-      const [id, opened_at] = [newId(), (await nowMs()) - agoMs]
+      const id = newId()
+      const opened_at = (await nowMs()) - agoMs
       await insertIncident(monitor.sql, {
-        ...{ ...key(), id, code: id.slice(-6), kind, flapping: false, cause, vantages: [] },
-        ...{ since_at: opened_at - 60_000, last_good_at: null, opened_at },
+        ...key(),
+        id,
+        code: id.slice(-6),
+        kind,
+        flapping: false,
+        cause,
+        vantages: [],
+        since_at: opened_at - 60_000,
+        last_good_at: null,
+        opened_at,
       })
       await monitor.sql`
         insert into escalations (customer_id, subject_id, owner_id, monitor_id, held)
@@ -64,9 +74,21 @@ export function storedMonitor() {
     async addNotification(incident_id: string, changes: Partial<NewNotification> = {}): Promise<string> {
       const { customerId, methodId } = monitor
       const notification: NewNotification = {
-        ...{ id: newId(), customer_id: customerId, about_id: customerId, incident_id, finding_id: null },
-        ...{ kind: 'down', step: 0, round: 0, recipient: methodId, contact_method_id: methodId },
-        ...{ channel: 'sms', address: '+61400000001', text: 'DOWN', facts: null, ...changes },
+        id: newId(),
+        customer_id: customerId,
+        about_id: customerId,
+        incident_id,
+        finding_id: null,
+        kind: 'down',
+        step: 0,
+        round: 0,
+        recipient: methodId,
+        contact_method_id: methodId,
+        channel: 'sms',
+        address: '+61400000001',
+        text: 'DOWN',
+        facts: null,
+        ...changes,
       }
       await insertNotifications(monitor.sql, [notification], await nowMs())
       return notification.id
@@ -95,7 +117,8 @@ export function storedMonitor() {
 
     /** Runs `work` in a transaction that stays open until `end`. */
     async holding<T>(work: (sql: Sql) => Promise<T>) {
-      const [done, goOn] = [Promise.withResolvers<T>(), Promise.withResolvers<void>()]
+      const done = Promise.withResolvers<T>()
+      const goOn = Promise.withResolvers<void>()
       const ended = monitor.sql.begin(async (sql) => {
         done.resolve(await work(sql))
         await goOn.promise

@@ -109,15 +109,13 @@ export class WatchedMonitor {
     const { timeout_s, slow_s, retest_wait_s, hard_confirm_s, open_period_s, accept_echo } = testPlan()
     await insertMonitors(world.sql, [
       {
-        ...{
-          period_s: periodS,
-          timeout_s,
-          slow_s,
-          retest_wait_s,
-          hard_confirm_s,
-          open_period_s,
-          accept_echo,
-        },
+        period_s: periodS,
+        timeout_s,
+        slow_s,
+        retest_wait_s,
+        hard_confirm_s,
+        open_period_s,
+        accept_echo,
         id: world.id,
         customer_id: world.customerId,
         name: 'Mail of Example',

@@ -12,7 +12,8 @@ export type TestCertificate = { key: string; cert: string }
 /** Self-signed for `localhost`, `mx.example` and 127.0.0.1; undefined where there is no openssl. */
 export function makeCertificate(name = 'mx.example'): TestCertificate | undefined {
   const directory = mkdtempSync(join(tmpdir(), 'mailscout-certificate-'))
-  const [key, cert] = [join(directory, 'key.pem'), join(directory, 'cert.pem')]
+  const key = join(directory, 'key.pem')
+  const cert = join(directory, 'cert.pem')
   const names = `subjectAltName=DNS:${name},DNS:localhost,IP:127.0.0.1`
   const curve = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1']
   const subject = ['-subj', `/CN=${name}`, '-addext', names]

@@ -33,7 +33,8 @@ export async function dnsServer(zone: Zone) {
     let at = 12
     for (; query[at]; at += 1 + query.readUInt8(at))
       labels.push(query.toString('latin1', at + 1, at + 1 + query.readUInt8(at)))
-    const [records, type] = [zone[labels.join('.').toLowerCase()], query.readUInt16BE(at + 1)]
+    const records = zone[labels.join('.').toLowerCase()]
+    const type = query.readUInt16BE(at + 1)
     const answers = (dataOf(records ?? {})[type] ?? []).map((data) =>
       Buffer.concat([numbers(0xc00c, type, 1, 0, 0, data.length), data]),
     )

@@ -55,7 +55,9 @@ export type Dovecot = {
 
 export async function createDovecot(certificate: TestCertificate, settings = ''): Promise<Dovecot> {
   const directory = mkdtempSync(join(tmpdir(), 'mailscout-dovecot-'))
-  const [imapPort, imapsPort, pop3Port] = [await freePort(), await freePort(), await freePort()]
+  const imapPort = await freePort()
+  const imapsPort = await freePort()
+  const pop3Port = await freePort()
   const file = prepare(directory, imapPort, imapsPort, certificate, pop3(pop3Port) + settings)
   let child: ChildProcess | undefined
 

@@ -47,7 +47,8 @@ export async function startIdentityProvider(publicUrl: string, accounts: Record<
         })
         for (const [pair = ''] of response.headers.getSetCookie().map((cookie) => cookie.split(';')))
           jar.set(pair.split('=')[0] ?? '', pair)
-        const [next, body] = [response.headers.get('location'), await response.text()]
+        const next = response.headers.get('location')
+        const body = await response.text()
         if (next === null) throw new Error(body)
         url = new URL(next, url)
       }

@@ -32,7 +32,8 @@ export async function mailProvider(
       const maildir = join(dovecot.mailDirectory, envelope.rcptTo[0]?.address ?? '')
       const message = await buffer(stream)
       if (!existsSync(join(maildir, 'new'))) return done(new Error('No such mailbox'))
-      const [name, { uid, gid }] = [randomUUID(), statSync(maildir)]
+      const name = randomUUID()
+      const { uid, gid } = statSync(maildir)
       writeFileSync(join(maildir, 'tmp', name), message)
       chownSync(join(maildir, 'tmp', name), uid, gid)
       renameSync(join(maildir, 'tmp', name), join(maildir, 'new', name))

@@ -42,21 +42,26 @@ async function withCustomer(api: Api): Promise<Installation> {
 
 describe('Quick', { concurrency: true, timeout: 25 * minuteMs }, () => {
   const hosts = new Map<Name, MailHost>()
-  let [direct, relayed] = [] as Installation[]
-  let [bundle, stop] = ['', async (): Promise<unknown> => undefined]
+  let direct: Installation | undefined
+  let relayed: Installation | undefined
+  let bundle = ''
+  let stop = async (): Promise<unknown> => undefined
   before(async () => {
     for (const name of names) hosts.set(name, await lab.addCustomer(name))
     const second = await startRelayedInstallation(lab)
     const mailscout = await useMailscout()
     await Promise.all([second.provider, ...hosts.values()].map(useDefaultRetries))
-    ;[direct, relayed] = [await withCustomer(mailscout.api), await withCustomer(second.api)]
-    ;[bundle, stop] = [mailscout.parts.bundle, second.stop]
+    direct = await withCustomer(mailscout.api)
+    relayed = await withCustomer(second.api)
+    bundle = mailscout.parts.bundle
+    stop = second.stop
   })
   after(() => stop())
 
   /** Resolves after the first pass, with the time of the next scheduled test. */
   async function watch(name: Name, vantages: number) {
-    const [on, installation] = [hosts.get(name), name.startsWith('r') ? relayed : direct]
+    const on = hosts.get(name)
+    const installation = name.startsWith('r') ? relayed : direct
     assert.ok(on && installation)
     const { api, customer_id, config } = installation
     const address = on.addUser('scout')

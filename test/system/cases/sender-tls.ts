@@ -38,7 +38,8 @@ describe('DANE and MTA-STS as a sender sees them', () => {
 
   /** Each row has an smtpd on an address of its own. */
   function prepare(row: Row, index: number): { service: string; zones: Zone[] } {
-    const [address, pem] = [lab.network.addAddress(host, 10 + index), certificateOf(row)]
+    const address = lab.network.addAddress(host, 10 + index)
+    const pem = certificateOf(row)
     const file = join(directory, `${index}.pem`)
     writeFileSync(file, pem)
     const words: Record<string, string> = {

@@ -79,7 +79,10 @@ describe('services', () => {
     assert.ok(watched !== undefined, name)
     return watched
   }
-  const watch = async (name: string, settings: { kind: Service; target: object }) => {
+  const watch = async (
+    name: string,
+    settings: { kind: Service; target: object; [name: string]: unknown },
+  ) => {
     monitors.set(name, await mailscout.watchService(name, sites.mailHost, settings))
   }
 
@@ -97,7 +100,7 @@ describe('services', () => {
     // Tested more often than a probe runs self-checks, so that the newest failure always awaits one.
     for (const kind of services) {
       const target = { host: sites.hostname('stopped'), port: ports[kind], tls: 'starttls' }
-      await watch(`${kind}-often`, { kind, target, ...{ period_s: 6, open_period_s: 6 } })
+      await watch(`${kind}-often`, { kind, target, period_s: 6, open_period_s: 6 })
     }
     for (const [kind, user] of accountOutages) {
       const target =

@@ -38,7 +38,8 @@ export type Account = (typeof accounts)[number]
 export const password = 'ask-how-you-are'
 export const changedPassword = 'ask-me-something-else'
 /** The number and size of the messages in the full mailbox. */
-const [mails, mailBytes] = [4, 25_000]
+const mails = 4
+const mailBytes = 25_000
 
 type Site = { address: string; hostname: string; certificateFile: string }
 /** What is wrong with a site during its failure. */

@@ -30,7 +30,8 @@ export async function startOneHostWorld(lab: Lab, programs: { chromium: string; 
     const host = lab.network.addHost({ name })
     return { host, domain, exchanger: domain }
   }
-  const [rented, push] = [named('rented', monitorHost), named('push', 'push.hosting.test')]
+  const rented = named('rented', monitorHost)
+  const push = named('push', 'push.hosting.test')
   const remotes = [named('east', 'east.probe.test'), named('west', 'west.probe.test')]
   await lab.dns.add(rented, push, ...remotes)
   const blocks = [

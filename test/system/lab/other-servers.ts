@@ -66,7 +66,8 @@ export class OtherServers {
       }
       return site
     }
-    const [first, second] = [makeSite('exim.test'), makeSite('opensmtpd.test')]
+    const first = makeSite('exim.test')
+    const second = makeSite('opensmtpd.test')
     await lab.dns.add(
       ...[first, second].map(({ domain, hostname, host }) => ({ domain, exchanger: hostname, host })),
     )

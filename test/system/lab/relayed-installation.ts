@@ -17,7 +17,10 @@ export async function startRelayedInstallation(lab: Lab) {
   const key = randomBytes(32).toString('base64url')
   const start = (part: string, env: Record<string, string>) =>
     lab.programs.start({
-      ...{ name: `relayed-${part}`, at: host, cwd: root, command: [process.execPath, `${part}/main.ts`] },
+      name: `relayed-${part}`,
+      at: host,
+      cwd: root,
+      command: [process.execPath, `${part}/main.ts`],
       env: { DATA_DIR: join(lab.directory, `relayed-${part}`), ...env },
     })
   const coordinator = start('coordinator', {

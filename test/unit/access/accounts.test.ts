@@ -70,7 +70,11 @@ test('overrides end, unless nobody else would be on call; a replacement can keep
   })
   const past = override('ann', 10, 11)
   const schedule: OnCallSchedule = {
-    ...{ time_zone: 'UTC', rotation: 'daily', start_date: '2026-01-01', handover_time: '09:00', hours: null },
+    time_zone: 'UTC',
+    rotation: 'daily',
+    start_date: '2026-01-01',
+    handover_time: '09:00',
+    hours: null,
     contact_ids: ['ann', 'cy', 'ann'],
     overrides: [past, override('ann', 14, 16)],
   }

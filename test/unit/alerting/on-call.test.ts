@@ -15,8 +15,13 @@ const onCallAt = (schedule: OnCallSchedule, atMs: number) =>
   shiftsIn(schedule, { start_ms: atMs, end_ms: atMs + 1 })[0]?.contact_id
 
 const berlin: OnCallSchedule = {
-  ...{ time_zone: 'Europe/Berlin', contact_ids: ['ann', 'bob', 'cy'], rotation: 'daily' },
-  ...{ start_date: '2027-03-26', handover_time: '02:30', hours: null, overrides: [] },
+  time_zone: 'Europe/Berlin',
+  contact_ids: ['ann', 'bob', 'cy'],
+  rotation: 'daily',
+  start_date: '2027-03-26',
+  handover_time: '02:30',
+  hours: null,
+  overrides: [],
 }
 const spanOf = (from: string, days: number) => ({
   start_ms: Date.parse(from),
@@ -72,7 +77,10 @@ test('a rotation has neither gaps nor overlaps, in any zone and at any time', ()
 
 const nights: OnCallSchedule = {
   ...berlin,
-  ...{ time_zone: 'UTC', rotation: 'weekly', start_date: '2027-01-04', handover_time: '09:00' },
+  time_zone: 'UTC',
+  rotation: 'weekly',
+  start_date: '2027-01-04',
+  handover_time: '09:00',
   hours: { days: ['fri'], from: '18:00', to: '08:00' },
   overrides: [
     { contact_id: 'dee', starts_at: '2027-01-08T12:00Z', ends_at: '2027-01-08T20:00Z' },
@@ -113,7 +121,8 @@ test('readiness distinguishes a gap that another step covers from an uncovered o
     ['always', { ...nights, hours: null }],
   ])
   const policy = (name: string, ...ids: string[]) => ({
-    ...{ id: name, name },
+    id: name,
+    name,
     steps: ids.map((id) => ({ after_s: 0, contact_ids: [], schedule_ids: [id] })),
   })
   const policies = [policy('covered', 'nights', 'always'), policy('open', 'nights'), policy('full', 'always')]
@@ -143,11 +152,9 @@ test('of overlapping overrides the last one applies, in as few pieces as possibl
   fc.assert(
     fc.property(fc.array(hours, { maxLength: 12 }), (drawn) => {
       const overrides = drawn.map(([from, length], index) => ({
-        ...{
-          contact_id: `extra ${index}`,
-          starts_at: isoTime(at(from)),
-          ends_at: isoTime(at(from + length)),
-        },
+        contact_id: `extra ${index}`,
+        starts_at: isoTime(at(from)),
+        ends_at: isoTime(at(from + length)),
       }))
       const shifts = shiftsIn({ ...berlin, overrides }, span)
       for (let hour = 0; hour < 72; hour++) {

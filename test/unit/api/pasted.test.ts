@@ -24,7 +24,8 @@ function patch(resource: string) {
     return value ?? error?.message
   }
 }
-const [monitor, probe] = [patch('monitors'), patch('probes')]
+const monitor = patch('monitors')
+const probe = patch('probes')
 
 test.each(['1h30', '1 h 30', '90 min', '1 h 30 min', '1h29m60s', '89m60s'])('%j is 5400 seconds', (text) => {
   expect(monitor({ period_s: text })).toEqual({ period_s: 5400 })

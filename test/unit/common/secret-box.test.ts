@@ -23,7 +23,9 @@ test.each([
 })
 
 test('two parties agree on a key that a third does not have', () => {
-  const [one, other, third] = [createBoxKeyPair(), createBoxKeyPair(), createBoxKeyPair()]
+  const one = createBoxKeyPair()
+  const other = createBoxKeyPair()
+  const third = createBoxKeyPair()
   expect(agreedKey(one, other.x)).toEqual(agreedKey(other, one.x))
   expect(agreedKey(third, one.x)).not.toEqual(agreedKey(other, one.x))
 })

@@ -19,9 +19,7 @@ test('ids created within one millisecond sort in creation order, for any random 
 })
 
 test('two generators at the same moment produce different ids through their random bytes', () => {
-  const [one, other] = [
-    runtimeOf(() => new Uint8Array(16).fill(1)),
-    runtimeOf(() => new Uint8Array(16).fill(2)),
-  ]
+  const one = runtimeOf(() => new Uint8Array(16).fill(1))
+  const other = runtimeOf(() => new Uint8Array(16).fill(2))
   expect(uuidv7(one.runtime)).not.toBe(uuidv7(other.runtime))
 })

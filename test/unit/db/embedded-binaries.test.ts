@@ -21,7 +21,8 @@ async function install(name: string, programs: Record<string, string>): Promise<
 }
 
 test('a local PostgreSQL is used if it is complete and of a supported version', async () => {
-  const [of18, of15] = ['postgres (PostgreSQL) 18.6', 'postgres (PostgreSQL) 15.14 (Debian 15.14-0+deb12u1)']
+  const of18 = 'postgres (PostgreSQL) 18.6'
+  const of15 = 'postgres (PostgreSQL) 15.14 (Debian 15.14-0+deb12u1)'
   const older = await install('older', { postgres: of15, initdb: '' })
   const alone = await install('alone', { postgres: of18 })
   const whole = await install('whole', { postgres: of18, initdb: '' })

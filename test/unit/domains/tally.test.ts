@@ -20,7 +20,8 @@ const seen = {
 /** `story`: `REGION:WHAT`, or `+HOURS`. Returns the status at its end. */
 function after(regions: string, story: string, check: CheckName = 'spf'): string | undefined {
   const locations = regions.split(' ').map((region) => ({ region, probe_id: region }))
-  let [tallies, now_ms] = [[] as Tally[], Date.parse('2026-11-23T12:00:00Z')]
+  let tallies = [] as Tally[]
+  let now_ms = Date.parse('2026-11-23T12:00:00Z')
   for (const word of story.split(' ')) {
     now_ms += word.startsWith('+') ? Number(word) * hourMs : minuteMs
     const [region = '', what] = word.split(':')

@@ -14,8 +14,12 @@ import { type SelfCheckCase, selfCheckCases } from '../../support/evaluation/sel
 const named = selfCheckCases.map((known): [string, SelfCheckCase] => [known.what, known])
 const upMs = 7_000_000
 const own = (outcome: OwnTest['outcome'], seconds: number): OwnTest => ({
-  ...{ outcome, stage: null, mx: 'mx.customer.example', boot_id: 'boot' },
-  ...{ started_uptime_ms: upMs, finished_uptime_ms: upMs + seconds * 1000 },
+  outcome,
+  stage: null,
+  mx: 'mx.customer.example',
+  boot_id: 'boot',
+  started_uptime_ms: upMs,
+  finished_uptime_ms: upMs + seconds * 1000,
 })
 const tripsOf = ({
   trips,
@@ -31,15 +35,14 @@ const tripsOf = ({
   }
   return trips.map(
     ({ to, atS, lost }): SelfCheck => ({
-      ...{
-        reference: `echo@${to}.example`,
-        domain: `${to}.example`,
-        boot_id: 'boot',
-        started_uptime_ms: upMs + atS * 1000,
-      },
+      reference: `echo@${to}.example`,
+      domain: `${to}.example`,
+      boot_id: 'boot',
+      started_uptime_ms: upMs + atS * 1000,
       outcome: lost === undefined ? 'ok' : lost === true ? 'timeout' : lost,
       beside: lost === undefined ? [] : besideOf(atS),
-      ...{ reached: null, dead: to === 'dead' },
+      reached: null,
+      dead: to === 'dead',
     }),
   )
 }
@@ -98,13 +101,11 @@ describe('the self-checks around a test', () => {
 
 describe('a reply that has arrived since', () => {
   const returned = (atS: number, changes: Partial<NewestReturn> = {}): NewestReturn => ({
-    ...{
-      domain: 'other.example',
-      boot_id: 'boot',
-      started_uptime_ms: upMs + atS * 1000,
-      reached: null,
-      ...changes,
-    },
+    domain: 'other.example',
+    boot_id: 'boot',
+    started_uptime_ms: upMs + atS * 1000,
+    reached: null,
+    ...changes,
   })
   test.each<[string, NewestReturn, boolean]>([
     ['and was sent with the test proves', returned(0), true],
@@ -127,11 +128,22 @@ describe('a reply that has arrived since', () => {
 
 describe('the evidence that a failing test needs depends on its outcome', () => {
   const trip = (outcome: Outcome, changes: Partial<SelfCheck> = {}): SelfCheck => ({
-    ...{ reference: 'echo@a.example', domain: 'a.example', boot_id: 'boot', started_uptime_ms: upMs + 1000 },
-    ...{ outcome, beside: [], reached: null, dead: false, ...changes },
+    reference: 'echo@a.example',
+    domain: 'a.example',
+    boot_id: 'boot',
+    started_uptime_ms: upMs + 1000,
+    outcome,
+    beside: [],
+    reached: null,
+    dead: false,
+    ...changes,
   })
   const failure = (outcome: Outcome, domain = 'other.example'): OtherFailure => ({
-    ...{ domain, boot_id: 'boot', started_uptime_ms: upMs + 1000, outcome, port: null },
+    domain,
+    boot_id: 'boot',
+    started_uptime_ms: upMs + 1000,
+    outcome,
+    port: null,
   })
   const isBelieved = (
     ran: OwnTest,

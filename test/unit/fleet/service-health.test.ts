@@ -3,8 +3,12 @@ import type { OwnTest } from '../../../coordinator/core/fleet/probe-health.ts'
 import { healthOf } from '../../../coordinator/core/fleet/service-health.ts'
 
 const failed: OwnTest = {
-  ...{ outcome: 'unreachable', stage: 'connect', mx: 'mail.acme.example', boot_id: 'boot' },
-  ...{ started_uptime_ms: 1000, finished_uptime_ms: 1100 },
+  outcome: 'unreachable',
+  stage: 'connect',
+  mx: 'mail.acme.example',
+  boot_id: 'boot',
+  started_uptime_ms: 1000,
+  finished_uptime_ms: 1100,
 }
 const later = { boot_id: 'boot', started_uptime_ms: 2000 }
 

@@ -8,7 +8,11 @@ import {
 import { countByProbe } from '../../../coordinator/core/fleet/system-counts.ts'
 
 const failure = (known: Partial<ProbeFailure> = {}): ProbeFailure => ({
-  ...{ probe_id: 'eu-1', region: 'eu', domain: 'a.example', started_ms: 1000, returned_since: false },
+  probe_id: 'eu-1',
+  region: 'eu',
+  domain: 'a.example',
+  started_ms: 1000,
+  returned_since: false,
   others: [{ region: 'us', outcome: 'ok', started_ms: 1000 }],
   ...known,
 })

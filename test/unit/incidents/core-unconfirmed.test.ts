@@ -7,7 +7,11 @@ import type { CastVote } from '../../../coordinator/core/evaluation/votes.ts'
 
 const minuteMs = 60_000
 const seen: Unconfirmed = {
-  ...{ opened_ms: 0, corroborated_ms: 0, unevaluated_systems: 1, operator_reachable: true, put_off_ms: null },
+  opened_ms: 0,
+  corroborated_ms: 0,
+  unevaluated_systems: 1,
+  operator_reachable: true,
+  put_off_ms: null,
 }
 
 describe('the customer is notified', () => {
@@ -39,7 +43,13 @@ describe('the customer is notified', () => {
 
 describe('an outage is corroborated', () => {
   const cast = (region: string, vote: VoteView['vote'], reason: VoteView['reason']): CastVote => ({
-    ...{ probe_id: region, region, vote, reason, outcome: 'timeout', test_id: null, test: null },
+    probe_id: region,
+    region,
+    vote,
+    reason,
+    outcome: 'timeout',
+    test_id: null,
+    test: null,
     location: { domain: { region, asn: null, return_domain: `${region}.example` } } as Location,
   })
   const unproven = (region: string) => cast(region, 'abstain', 'probe_unproven')

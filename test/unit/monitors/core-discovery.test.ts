@@ -18,8 +18,13 @@ type States = Partial<Record<keyof typeof ports, DiscoveredService['state']>>
 function proposed(states: States, probe: Partial<FleetProbe> = {}) {
   const services = Object.entries(states).map(
     ([port, state]): DiscoveredService => ({
-      ...{ role: ports[Number(port) as keyof typeof ports], host: 'mail.acme.example', port: Number(port) },
-      ...{ tls: port === '25' ? 'opportunistic' : 'implicit', sources: ['srv'], state, ms: 1 },
+      role: ports[Number(port) as keyof typeof ports],
+      host: 'mail.acme.example',
+      port: Number(port),
+      tls: port === '25' ? 'opportunistic' : 'implicit',
+      sources: ['srv'],
+      state,
+      ms: 1,
     }),
   )
   const { proposals, advice } = propose(

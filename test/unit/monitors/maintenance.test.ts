@@ -204,7 +204,9 @@ describe('maintenance', () => {
         time_zone: 'UTC',
       })
       return {
-        ...{ ...window, customer_id: 'acme', monitor_ids: index === 52 ? ['monitor 0'] : null },
+        ...window,
+        customer_id: 'acme',
+        monitor_ids: index === 52 ? ['monitor 0'] : null,
         get schedule() {
           reads += 1
           return schedule

@@ -4,7 +4,10 @@ import type { ChannelKind } from '../../../coordinator/core/notifications/channe
 
 const sending = (count: number, channel: ChannelKind, given: { address?: string; recipient?: string } = {}) =>
   Array.from({ length: count }, (_, index) => ({
-    ...{ channel, customer_id: 'acme', recipient: 'method', address: `address ${index}` },
+    channel,
+    customer_id: 'acme',
+    recipient: 'method',
+    address: `address ${index}`,
     ...given,
   }))
 

@@ -25,13 +25,23 @@ type Kind = keyof ChatProviders['methods']
 const kinds: Kind[] = ['webhook', 'ntfy', 'slack', 'teams', 'discord', 'telegram', 'pagerduty']
 const link = 'https://scout.example/a/Ab_c-0123456'
 const down = {
-  ...{ type: 'down', monitor_name: 'Acme mail', code: 'K7QX', cause: 'no connection to mx.acme.example' },
-  ...{ since_ms: 1_795_448_028_000, failing_regions: ['eu', 'us'], passing_regions: ['ap'], flapping: false },
+  type: 'down',
+  monitor_name: 'Acme mail',
+  code: 'K7QX',
+  cause: 'no connection to mx.acme.example',
+  since_ms: 1_795_448_028_000,
+  failing_regions: ['eu', 'us'],
+  passing_regions: ['ap'],
+  flapping: false,
 } satisfies Alert
 
 function send(kind: Kind, alert: Alert = down, customer = 'Acme Ltd', network = loopbackAllowed) {
   const outgoing: OutgoingMessage = {
-    ...{ id: 'page-1', created_ms: down.since_ms, alert, link, escalated: false },
+    id: 'page-1',
+    created_ms: down.since_ms,
+    alert,
+    link,
+    escalated: false,
     message: describeAlert(alert, customer),
     customer: { id: 'customer-1', name: customer },
     incident: { id: 'incident-1', monitor_id: 'monitor-1' },
@@ -52,7 +62,8 @@ describe.each(kinds)('%s', (kind) => {
   test.each(['<&>*_', '郵', '👩‍👩‍👧', 'e\u0301'])(
     'fits the limits when every text is a long run of %s',
     async (part) => {
-      const [name, long] = [part.repeat(120).slice(0, 120), part.repeat(5000)]
+      const name = part.repeat(120).slice(0, 120)
+      const long = part.repeat(5000)
       const alert = {
         ...down,
         monitor_name: name,

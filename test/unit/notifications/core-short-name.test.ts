@@ -69,7 +69,10 @@ describe('two names that differ', () => {
     .map((parts) => parts.join(''))
 
   const facts = {
-    ...{ code: 'K7QX', since_ms: 0, failing_regions: ['eu', 'us', 'ap'], passing_regions: [] },
+    code: 'K7QX',
+    since_ms: 0,
+    failing_regions: ['eu', 'us', 'ap'],
+    passing_regions: [],
     cause: `mail rejected: 550 5.1.1 ${'The account that you tried to reach does not exist. '.repeat(3)}`,
   }
   const names = [...new Set(fc.sample(realistic, { seed: 7, numRuns: 400 }))]

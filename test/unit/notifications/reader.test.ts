@@ -21,8 +21,14 @@ test.each([
 ])('in %s, %d is %s', (zone, ms, text) => expect(shortTime(ms, zone)).toBe(text))
 
 const facts = {
-  ...{ monitor_name: 'Acme', code: 'K7QX', cause: 'mail bounced', since_ms, flapping: false },
-  ...{ failing_regions: ['local'], passing_regions: ['local'], has_one_location: true as const },
+  monitor_name: 'Acme',
+  code: 'K7QX',
+  cause: 'mail bounced',
+  since_ms,
+  flapping: false,
+  failing_regions: ['local'],
+  passing_regions: ['local'],
+  has_one_location: true as const,
 }
 const warning = {
   finding_id: 'f',

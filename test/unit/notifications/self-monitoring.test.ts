@@ -107,7 +107,8 @@ describe('alerts about the coordinator itself', () => {
   })
 
   test('after a gateway that gave no answer, the next one sends it as a repeat', async () => {
-    const [first, second] = [fakeGateway(), fakeGateway('second')]
+    const first = fakeGateway()
+    const second = fakeGateway('second')
     first.error = 'GATEWAY_OUTCOME_UNKNOWN'
     await machine([first, second]).start().spend(300, 'read_only')
     expect(keywords([...first.given, ...second.given])).toEqual(['MAILSCOUT DOWN', '(repeat) MAILSCOUT DOWN'])
@@ -178,7 +179,8 @@ describe('the heartbeat', () => {
     await once(server, 'listening')
     onTestFinished(() => void server.close())
     const url = new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}/ping/s3cret`)
-    const [runtime, log] = [new FakeRuntime(), [] as string[]]
+    const runtime = new FakeRuntime()
+    const log = [] as string[]
     const logger = pino({ base: null, timestamp: false }, { write: (line) => void log.push(line) })
     const settings = { heartbeat: { url: url.href, isGuarded: false }, network: directNetwork }
     return {

@@ -5,11 +5,16 @@ import { type EarlierTest, testLimitError } from '../../../coordinator/core/noti
 
 const nowMs = 100 * dayMs
 const sent = (channel: ChannelKind, hoursAgo: number, changes: Partial<EarlierTest> = {}): EarlierTest => ({
-  ...{ channel, created_ms: nowMs - hoursAgo * hourMs },
-  ...{ is_of_customer: true, is_to_address: true, may_have_arrived: true, ...changes },
+  channel,
+  created_ms: nowMs - hoursAgo * hourMs,
+  is_of_customer: true,
+  is_to_address: true,
+  may_have_arrived: true,
+  ...changes,
 })
 const times = (count: number, one: EarlierTest) => Array<EarlierTest>(count).fill(one)
-const [refused, elsewhere] = [{ may_have_arrived: false }, { is_to_address: false }]
+const refused = { may_have_arrived: false }
+const elsewhere = { is_to_address: false }
 
 test.each<[string, ChannelKind, EarlierTest[]]>([
   ['the first', 'sms', []],

@@ -23,7 +23,9 @@ function keyOf(modulusLength: number) {
   const record = `v=DKIM1; p=${publicKey.export({ type: 'spki', format: 'der' }).toString('base64')}`
   return { privateKey, published: { TXT: [record] } }
 }
-const [key, otherKey, shortKey] = [keyOf(1024), keyOf(1024), keyOf(512)]
+const key = keyOf(1024)
+const otherKey = keyOf(1024)
+const shortKey = keyOf(512)
 const sign = (message: string, changes = {}) =>
   text(new DKIM({ domainName: 'acme.example', keySelector: 's1', ...key, ...changes }).sign(message))
 
@@ -31,7 +33,8 @@ const plain = 'From: scout@acme.example\r\nSubject: Reply\r\n\r\nOne line.\r\n.\
 const signed = await sign(plain)
 const withFooter = `${signed}A footer\r\n`
 const byProvider = { domainName: 'provider.example' }
-const [keyName, ptrName] = ['s1._domainkey.acme.example', '25.2.0.192.in-addr.arpa']
+const keyName = 's1._domainkey.acme.example'
+const ptrName = '25.2.0.192.in-addr.arpa'
 const spfOf = (...TXT: string[]) => ({ 'acme.example': { TXT } })
 const healthy: DnsTable = {
   ...spfOf('v=spf1 ip4:192.0.2.25 ip6:2001:db8::25 -all'),
@@ -169,7 +172,11 @@ describe('a reply at our own inbox', () => {
     await inbox.start()
     onTestFinished(inbox.stop)
     await sendMail({
-      ...{ address: host, host, port: inbox.address()?.port ?? 0, runtime, deadlineMs: 10_000 },
+      address: host,
+      host,
+      port: inbox.address()?.port ?? 0,
+      runtime,
+      deadlineMs: 10_000,
       heloName: 'out.acme.example',
       tls: 'opportunistic',
       envelope: { from: 'scout@acme.example', to: returnAddress },

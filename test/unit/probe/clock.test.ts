@@ -153,7 +153,8 @@ describe('the clock check', () => {
   })
 
   it('continues with the others when one server refuses', async () => {
-    const [refusing, willing] = [await ntpServer({ runtime, says: 'DENY' }), await ntpServer({ runtime })]
+    const refusing = await ntpServer({ runtime, says: 'DENY' })
+    const willing = await ntpServer({ runtime })
     const servers = [refusing.address, willing.address]
     const clock = createClock({ runtime, servers, logger: silentLogger })
     expect(await hoursAsked(willing, clock.check)).toHaveLength(100)

@@ -17,7 +17,8 @@ type World = {
 }
 
 async function discoverIn({ mx, srv = {}, web = {}, servers = {} }: World, subject = 'acme.example') {
-  const [requested, tried] = [[] as string[], [] as string[]]
+  const requested = [] as string[]
+  const tried = [] as string[]
   const none = () => Promise.reject(Object.assign(new Error('none'), { code: 'ENODATA' }))
   const found = await discover(subject, {
     resolver: {

@@ -88,8 +88,13 @@ describe('the hops of a reply', () => {
     const reply = buildReturnedMail({
       verified: tokenFor(enrolledIdentity(new Installation(), directory.path, noonMs), uuidOf(1), noonMs),
       receivedLines: [hop('store', 40), 'by filter', hop('mx', 5)],
-      ...{ originalSubject: '', stampMs: noonMs, dateMs: noonMs, clockSuspect: false },
-      ...{ responderVersion: '1', from: 'scout@customer.example', messageId: '<1@customer.example>' },
+      originalSubject: '',
+      stampMs: noonMs,
+      dateMs: noonMs,
+      clockSuspect: false,
+      responderVersion: '1',
+      from: 'scout@customer.example',
+      messageId: '<1@customer.example>',
     })
     const hops = showHops(
       hopsOf({

@@ -490,7 +490,8 @@ describe("a probe's tester", () => {
   })
 
   it('leaves capacity for others if one monitor has very many running tests', async () => {
-    const [loud, quiet] = [uuidOf(1), uuidOf(2)]
+    const loud = uuidOf(1)
+    const quiet = uuidOf(2)
     const often = assignmentOf({ id: uuidOf(101) }, { ...plan, monitor_id: loud, period_s: 2 })
     const seldom = assignmentOf({ id: uuidOf(102), phase_ms: 400_000 }, { ...plan, monitor_id: quiet })
     const { runtime, world, machinery, told } = probe([often, seldom], { testsMax: 150 })
@@ -503,7 +504,8 @@ describe("a probe's tester", () => {
 
   it("gives a customer its share of the capacity, even if another's long tests use all of it", async () => {
     const slow = { period_s: 60, timeout_s: 6 * 3600, slow_s: 3600 }
-    const [greedy, modest] = [uuidOf(901), uuidOf(902)]
+    const greedy = uuidOf(901)
+    const modest = uuidOf(902)
     const of = (customer_id: string, n: number, phase_ms: number) =>
       assignmentOf({ id: uuidOf(100 + n), customer_id, phase_ms }, { ...slow, monitor_id: uuidOf(n) })
     const many = [1, 2, 3, 4, 5, 6].map((n) => of(greedy, n, 0))

@@ -5,7 +5,9 @@ import { openStore } from '../../../probe/store.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 
 function setUp() {
-  const [runtime, store, retried] = [new FakeRuntime(), openStore(':memory:'), [] as string[]]
+  const runtime = new FakeRuntime()
+  const store = openStore(':memory:')
+  const retried = [] as string[]
   const start = () => new Port25({ runtime, store, retry: async (address) => void retried.push(address) })
   return { runtime, retried, start }
 }

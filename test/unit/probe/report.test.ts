@@ -239,7 +239,8 @@ describe('reporting', () => {
     put(...Array.from({ length: 201 }, (_, n) => resultOf(n)))
     put(...Array.from({ length: 190 }, (_, n) => resultOf(1000 + n, { detail: wordy })))
     reporter.opened(undefined)
-    const [first, second] = [await sent(), await sent()]
+    const first = await sent()
+    const second = await sent()
     expect(resultIds(first)).toHaveLength(200)
     expect(resultIds(second).length).toBeGreaterThan(50)
     expect(second.bytes).toBeLessThan(900_000)

@@ -16,7 +16,8 @@ import { assignmentOf, testPlan, uuidOf } from '../../support/probe/plans.ts'
 import { probeId, recordingLogger } from '../../support/probe/probe-parts.ts'
 
 const home = new Installation()
-const [one, other] = [uuidOf(901), uuidOf(902)]
+const one = uuidOf(901)
+const other = uuidOf(902)
 const planWith = (secret: string) =>
   testPlan({
     kind: 'imap',

@@ -64,7 +64,8 @@ test('an action may begin a transaction of its own', () => {
 test('only a transaction that need not survive a power failure skips the disk sync', () => {
   const { database, transaction } = openStore(':memory:')
   const level = () => database.prepare('PRAGMA synchronous').get()?.synchronous
-  const [normal, full] = [1, 2]
+  const normal = 1
+  const full = 2
   const seen: unknown[] = [level()]
   transaction(() => seen.push(level()))
   transaction((afterCommit) => {

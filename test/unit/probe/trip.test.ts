@@ -14,16 +14,14 @@ const at = (seconds: number, aheadS = 0): Instant => ({
   monotonicMs: 5_000_000 + seconds * 1000,
 })
 const order: MonitorOrder = {
-  ...{
-    kind: 'test',
-    id: uuidOf(1),
-    plan: testPlan(),
-    cause: 'slot',
-    attempt: 1,
-    generation: 1,
-    jobId: null,
-    firstTestId: null,
-  },
+  kind: 'test',
+  id: uuidOf(1),
+  plan: testPlan(),
+  cause: 'slot',
+  attempt: 1,
+  generation: 1,
+  jobId: null,
+  firstTestId: null,
   slot: null,
 }
 const sent = (now: Instant): RoundTrip =>
@@ -78,12 +76,10 @@ describe('if the wall clock is stepped while a test runs', () => {
       timeoutMs: 60_000,
     } as const
     expect(selfCheckOf(control, state, 'boot')).toMatchObject({
-      ...{
-        started_at: startMs,
-        returned_at: startMs + 4000,
-        finished_at: startMs + 4000,
-        started_uptime_ms: 5_000_000,
-      },
+      started_at: startMs,
+      returned_at: startMs + 4000,
+      finished_at: startMs + 4000,
+      started_uptime_ms: 5_000_000,
     })
   })
 })
@@ -96,7 +92,10 @@ test('a service check reports the time from the start to the answer', () => {
     at(3),
   )
   expect(resultOf(order, state, null, 'boot')).toMatchObject({
-    ...{ outcome: 'ok', sent_at: null, returned_at: startMs + 2000, rtt_ms: 2000 },
+    outcome: 'ok',
+    sent_at: null,
+    returned_at: startMs + 2000,
+    rtt_ms: 2000,
     stages: [{ name: 'connect', ms: 900 }],
   })
 })
@@ -116,7 +115,12 @@ test('after a reboot the elapsed time is unknown: not run, and never ending befo
     { wallMs: startMs - 50_000, monotonicMs: 900 },
   ).state
   expect(resultOf(order, state, known, 'next boot')).toMatchObject({
-    ...{ outcome: 'not_run', started_at: startMs, finished_at: startMs, clock_offset_ms: null },
-    ...{ boot_id: 'next boot', started_uptime_ms: 900, finished_uptime_ms: 900 },
+    outcome: 'not_run',
+    started_at: startMs,
+    finished_at: startMs,
+    clock_offset_ms: null,
+    boot_id: 'next boot',
+    started_uptime_ms: 900,
+    finished_uptime_ms: 900,
   })
 })

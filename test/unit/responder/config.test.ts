@@ -40,12 +40,10 @@ describe('responder.json', () => {
 
   test('accepts names and addresses as people write them', () => {
     const typed = {
-      ...{
-        return_domains: [' Probe.example. '],
-        addresses: ['Scout <scout@Customer.example>'],
-        from: 'mailto:scout@Customer.example',
-        envelope_from: 'Bounces <bounces@Customer.example>',
-      },
+      return_domains: [' Probe.example. '],
+      addresses: ['Scout <scout@Customer.example>'],
+      from: 'mailto:scout@Customer.example',
+      envelope_from: 'Bounces <bounces@Customer.example>',
       submit: { host: 'smtp://Relay.example.:587' },
     }
     expect(parse(typed)).toMatchObject({

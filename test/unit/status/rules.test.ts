@@ -11,8 +11,12 @@ import type { Update, UpdateState } from '../../../coordinator/core/status/updat
 
 const nowMs = Date.parse('2026-11-23T12:00:00Z')
 const up: Evaluated = {
-  ...{ decision: 'up', paused: false, period_s: 60, timeout_s: 60 },
-  ...{ evaluate_ms: nowMs, tested_ms: nowMs },
+  decision: 'up',
+  paused: false,
+  period_s: 60,
+  timeout_s: 60,
+  evaluate_ms: nowMs,
+  tested_ms: nowMs,
 }
 
 test.each<[Partial<Evaluated>, Status]>([
@@ -36,13 +40,30 @@ test('maintenance covers an outage, and one unknown service keeps the page from 
 })
 
 const incident = (id: string, since_ms: number, lengthMs: number, more = {}): PastIncident => ({
-  ...{ id, monitor_id: 'm', kind: 'down', cause: '', confirmed_ms: null, acknowledged_ms: null },
-  ...{ since_ms, opened_ms: since_ms, last_good_ms: since_ms - 20 * minuteMs, every_test_failed: false },
-  ...{ last_fail_ms: null, first_pass_ms: null, resolved_ms: since_ms + lengthMs, ...more },
+  id,
+  monitor_id: 'm',
+  kind: 'down',
+  cause: '',
+  confirmed_ms: null,
+  acknowledged_ms: null,
+  since_ms,
+  opened_ms: since_ms,
+  last_good_ms: since_ms - 20 * minuteMs,
+  every_test_failed: false,
+  last_fail_ms: null,
+  first_pass_ms: null,
+  resolved_ms: since_ms + lengthMs,
+  ...more,
 })
 const pastOf = (incidents: PastIncident[], more: Partial<Past> = {}): Past => ({
-  ...{ incidents, watched_since_ms: 0, exact_since_ms: 0 },
-  ...{ maintenance: [], pending_again: [], paused: [], untested: [], ...more },
+  incidents,
+  watched_since_ms: 0,
+  exact_since_ms: 0,
+  maintenance: [],
+  pending_again: [],
+  paused: [],
+  untested: [],
+  ...more,
 })
 
 test('days are local, also when the clocks change, and share an outage that spans midnight', () => {
@@ -67,8 +88,12 @@ test('days are local, also when the clocks change, and share an outage that span
 
 const period = { start_ms: nowMs - 90 * dayMs, end_ms: nowMs }
 const update = (about: Partial<Update>, state: UpdateState, daysAgo: number): Update => ({
-  ...{ incident_id: null, title: null, ...about },
-  ...{ state, text: '', created_at: nowMs - daysAgo * dayMs },
+  incident_id: null,
+  title: null,
+  ...about,
+  state,
+  text: '',
+  created_at: nowMs - daysAgo * dayMs,
 })
 
 test('planned and unconfirmed incidents are listed only if somebody wrote about them', () => {

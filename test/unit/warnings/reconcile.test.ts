@@ -33,8 +33,15 @@ function after(steps: [number, Seen][], known: Warning[] = []): Warning[] {
 }
 
 const certificate = (changes: Partial<SeenCertificate> = {}): SeenCertificate => ({
-  ...{ ...eu, host: 'mx1.example', port: 25, subject: '*.example', issuer: 'R11', refused: false },
-  ...{ valid_from: startMs - 80 * dayMs, valid_until: startMs + 10 * dayMs, ...changes },
+  ...eu,
+  host: 'mx1.example',
+  port: 25,
+  subject: '*.example',
+  issuer: 'R11',
+  refused: false,
+  valid_from: startMs - 80 * dayMs,
+  valid_until: startMs + 10 * dayMs,
+  ...changes,
 })
 const expiring = { certificates: [certificate()] }
 const renewed = certificate({ valid_until: startMs + 90 * dayMs })
@@ -46,8 +53,17 @@ const mailbox = (level?: Reading['level']): Seen => {
 }
 
 const route = (changes: Partial<CheckedRoute> = {}): CheckedRoute => ({
-  ...{ ...eu, mx: 'mx2.example', family: 'ipv4', outcome: 'refused', words: null, detail: {} },
-  ...{ tested_ms: startMs, spoke_ms: startMs, passed_ms: null, failing_since_ms: startMs, ...changes },
+  ...eu,
+  mx: 'mx2.example',
+  family: 'ipv4',
+  outcome: 'refused',
+  words: null,
+  detail: {},
+  tested_ms: startMs,
+  spoke_ms: startMs,
+  passed_ms: null,
+  failing_since_ms: startMs,
+  ...changes,
 })
 const failing = { routes: [route()] }
 

@@ -70,8 +70,13 @@ it('describes how a service is checked, its message limits, and its certificate'
     sampleMonitor({
       kind: 'imap',
       target: {
-        ...{ host: 'mail.acme.example', port: 993, tls: 'implicit', verify_tls: false },
-        ...{ auth: { user: 'scout' }, messages: { warn: 1000, fail: 5000 }, oldest_s: { fail: 3600 } },
+        host: 'mail.acme.example',
+        port: 993,
+        tls: 'implicit',
+        verify_tls: false,
+        auth: { user: 'scout' },
+        messages: { warn: 1000, fail: 5000 },
+        oldest_s: { fail: 3600 },
       },
       certificates: [
         { ...certificate, valid_from: at(0), valid_until: '2027-01-12T00:00:00.000Z', problem: null },

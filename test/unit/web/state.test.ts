@@ -176,7 +176,8 @@ describe('the dashboard state', () => {
   })
 
   it('keeps open incidents that are older than those it was given', () => {
-    const [older, newer] = [sampleIncident({ id: 'i1' }), sampleIncident({ id: 'i2' })]
+    const older = sampleIncident({ id: 'i1' })
+    const newer = sampleIncident({ id: 'i2' })
     const state = play(loaded({ incidents: [newer, older] }), loaded({ incidents: [newer], complete: false }))
     expect([...state.incidents.keys()].toSorted()).toEqual(['i1', 'i2'])
     expect(state.moreOpen).toBe(true)

@@ -131,7 +131,9 @@ function Policy({ monitors, close }: DialogProps) {
   const owners = [...new Set(monitors.map(({ customer_id }) => customer_id))]
   const choice = (member: string, ownerId: string, label: string, none: string) => (
     <PolicyChoice
-      {...{ ownerId, label, none }}
+      ownerId={ownerId}
+      label={label}
+      none={none}
       value={change[member]}
       onChange={(id) => {
         const { [member]: _, ...others } = change

@@ -40,7 +40,11 @@ export function Enrolment({ item }: { item: Probe }) {
   const [typed, setTyped] = useState<Typed>({
     domain: (way === 'inbox' && item.return_address?.split('@')[1]) || '',
     address: (way === 'relay' && item.return_address) || '',
-    ...{ user: '', password: '', smtp: '', imap: '', networks: '' },
+    user: '',
+    password: '',
+    smtp: '',
+    imap: '',
+    networks: '',
   })
   if (!item.enrolment_token)
     return (

@@ -58,7 +58,8 @@ export function Calendar({ schedule }: { schedule: Schedule }) {
 
 /** Lists one day's shifts and gaps with their start times. */
 function Day({ shifts, zone, day }: { shifts: readonly Shift[]; zone: string; day: number }) {
-  const [startMs, endMs] = [instantOf(zone, day, 0), instantOf(zone, day + dayMs, 0)]
+  const startMs = instantOf(zone, day, 0)
+  const endMs = instantOf(zone, day + dayMs, 0)
   const edges = shifts.flatMap(({ starts_at, ends_at }) => [Date.parse(starts_at), Date.parse(ends_at)])
   const times = [...new Set([startMs, ...edges.filter((ms) => ms > startMs && ms < endMs)])]
   return times.map((ms) => {

@@ -48,7 +48,8 @@ export function gatewayErrors(values: Values, forms: Forms): FieldError[] {
   return ((values.sms_gateways ?? []) as Values[]).flatMap((gateway, index) => {
     const { properties = {}, required = [] } = forms.gateways[String(gateway.kind)] ?? {}
     return Object.entries(properties).flatMap(([member, node]) => {
-      const [field, value] = [`sms_gateways.${index}.${member}`, gateway[member]]
+      const field = `sms_gateways.${index}.${member}`
+      const value = gateway[member]
       if (value === undefined && required.includes(member)) return [{ field, message: 'must not be empty' }]
       if (typeof value !== 'string' || !takesObject(node)) return []
       // A body may be a template in any format, but only together with its content type.

@@ -61,7 +61,8 @@ export function MailAccountPage({ settings }: { settings: Settings }) {
     await api.send('DELETE', request)
     location.assign(settingsHref())
   }
-  const [problem, variable] = [problemOf(settings), settings.locked.mail_account]
+  const problem = problemOf(settings)
+  const variable = settings.locked.mail_account
   const isSaved = typeof outcome === 'object' && outcome?.ok
   return (
     <Page

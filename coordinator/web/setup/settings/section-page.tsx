@@ -22,7 +22,8 @@ export function SectionPage({ section, settings, reload }: DetailsProps & { sect
   const session = useSession()
   const showSecrets = useShowSecrets()
   const { title, about, removal, Details } = section
-  const [value, variable] = [section.value(settings), lockOf(section, settings)]
+  const value = section.value(settings)
+  const variable = lockOf(section, settings)
   const onDone = (saved: Settings) => {
     showSecrets(saved.operator_destinations)
     session.reload()

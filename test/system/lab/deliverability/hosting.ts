@@ -64,7 +64,8 @@ export class Hosting {
     this.#directory = directory
     const host = lab.network.addHost({ name: 'hosting' })
     const names = lab.network.addHost({ name: 'names' })
-    const [second, third] = [host.otherAddress, lab.network.addAddress(host, 4)]
+    const second = host.otherAddress
+    const third = lab.network.addAddress(host, 4)
     this.#addresses = { smtp: host.address, footer: host.address, second, third }
     const certificateFile = lab.authority.issue(exchanger)
     const plan = { host, hostname: exchanger, domain: 'hosting.test', certificateFile }

@@ -57,7 +57,8 @@ export class OpenDkim {
    * crashes when two threads read the resolver's configuration at once.
    */
   async verify(message: string): Promise<string> {
-    const [file, configuration] = [join(this.#directory, 'message'), join(this.#directory, 'verify.conf')]
+    const file = join(this.#directory, 'message')
+    const configuration = join(this.#directory, 'verify.conf')
     writeFileSync(file, message)
     return await mustRunInside(this.#host, ['opendkim', '-x', configuration, '-t', file])
   }

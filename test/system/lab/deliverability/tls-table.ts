@@ -20,7 +20,8 @@ export type Row = {
 }
 
 const stale = `3 1 1 ${'ab'.repeat(32)}`
-const [current, anchor] = ['3 1 1 KEY', '2 1 1 CA']
+const current = '3 1 1 KEY'
+const anchor = '2 1 1 CA'
 const tlsa = (...data: string[]) => data.map((one) => `_25._tcp.mx TLSA ${one}`)
 const host = (...data: string[]) => ({ records: ['mx A SERVER', ...tlsa(...data)] })
 const own = (...data: string[]) => ({ records: ['@ MX 10 mx', ...host(...data).records] })

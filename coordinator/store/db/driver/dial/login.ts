@@ -63,7 +63,8 @@ const md5 = (...parts: (string | Buffer)[]) =>
 async function authenticate(wire: Wire, { user, password, tls }: Destination): Promise<void> {
   const { type, body } = await wire.next()
   if (type !== 'R') throw new Error('the server does not answer like PostgreSQL')
-  const [request, data] = [body.readUInt32BE(), body.subarray(4)]
+  const request = body.readUInt32BE()
+  const data = body.subarray(4)
   const certificate = wire.socket instanceof TLSSocket ? wire.socket.getPeerX509Certificate() : undefined
   const hash = certificate && tls.channelBinding !== 'disable' ? certificateHash(certificate) : null
   const isOffered = request === requests.sasl && data.toString().split('\0').includes(boundMechanism)
