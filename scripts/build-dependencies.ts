@@ -26,7 +26,7 @@ export const serverFiles = globSync(
   ['package.json', '{bin,common,coordinator,demo,probe,responder}/**/*.*'],
   {
     cwd: root,
-    exclude: ['coordinator/web/**'],
+    exclude: ['coordinator/web/**', 'coordinator/store/schema.sql'],
   },
 )
 

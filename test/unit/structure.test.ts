@@ -215,9 +215,9 @@ test('objects and declarations are written out, because a spread literal hides e
   expect(linesWith(/\.\.\.\{|\b(const|let) \[.*\] = \[(?!\.\.\.)[^\]]*,.*\]$/, () => false)).toEqual([])
 })
 
-test('SQL appears only in coordinator/store', () => {
+test('SQL appears only in coordinator/store, and in the script that describes its schema', () => {
   const statement = /\bsql(<[^`]*>)?`/
-  const allowed = (file: string) => file.startsWith('coordinator/store/')
+  const allowed = (file: string) => /^(coordinator\/store|scripts\/schema)\//.test(file)
   expect(linesWith(statement, allowed)).toEqual([])
 })
 

@@ -11,7 +11,7 @@ import { only } from './listing.ts'
 import { lockMigrations } from './migrate.ts'
 import { appRole, ownerRole } from './roles.ts'
 
-const serverRole = 'mailscout_server'
+export const serverRole = 'mailscout_server'
 
 /** Returns the name of the role to use. */
 export async function prepareServerRole(pool: SqlPool, logger: Logger): Promise<string> {
