@@ -1,19 +1,23 @@
-/** The credentials of people who sign in with a password. An account has the id of its person. */
-import type { KeyScope } from '../../core/access/roles.ts'
 import { teamId } from '../../core/access/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
+import type { Narrowed } from '../db/narrowed.ts'
+import type { Tables } from '../tables.ts'
 
-type Credentials = {
-  password_hash: string | null
-  password_version: number
-  invitation_hash: string | null
-  totp_secret_id: string | null
-  pending_secret_id: string | null
-  totp_step: number
-  recovery_hashes: string[]
-}
-type NewAccount = { id: string; customer_id: string | null; email: string }
-export type AccountRow = NewAccount & Credentials & { name: string; scope: KeyScope }
+type Credentials = Pick<
+  Tables['accounts'],
+  | 'password_hash'
+  | 'password_version'
+  | 'invitation_hash'
+  | 'totp_secret_id'
+  | 'pending_secret_id'
+  | 'totp_step'
+  | 'recovery_hashes'
+>
+type NewAccount = Pick<Tables['accounts'], 'id' | 'customer_id' | 'email'>
+export type AccountRow = NewAccount &
+  Credentials &
+  Pick<Tables['api_keys'], 'scope'> &
+  Narrowed<Tables['api_keys'], { name: string }>
 
 const accountsWhere = (sql: Sql, condition: Part) => sql<AccountRow[]>`
   select a.id, a.customer_id, email, name, scope, password_hash, password_version, invitation_hash,

@@ -1,18 +1,11 @@
-/** API keys. Only a hash of the key is stored; the key itself is shown once. */
-import type { KeyScope } from '../../core/access/roles.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, only, type Paging, type Whose } from '../db/listing.ts'
+import type { Tables } from '../tables.ts'
 
-export type ApiKeyRow = {
-  id: string
-  customer_id: string | null
-  scope: KeyScope
-  name: string | null
-  single_sign_on: boolean
-  created_at: number
-  last_used_at: number | null
-  revoked_at: number | null
-}
+export type ApiKeyRow = Pick<
+  Tables['api_keys'],
+  'id' | 'customer_id' | 'scope' | 'name' | 'created_at' | 'last_used_at' | 'revoked_at'
+> & { single_sign_on: boolean }
 
 const columns = (sql: Sql) => sql`
   id, customer_id, scope, name, subject is not null as single_sign_on, created_at, last_used_at, revoked_at`
@@ -36,7 +29,7 @@ export async function findApiKey(sql: Sql, whose: Whose, id: string): Promise<Ap
 
 export async function insertApiKey(
   sql: Sql,
-  key: { id: string; customer_id: string | null; scope: KeyScope; secret_hash: string; name: string | null },
+  key: Pick<Tables['api_keys'], 'id' | 'customer_id' | 'scope' | 'secret_hash' | 'name'>,
 ): Promise<ApiKeyRow> {
   return only(await sql<ApiKeyRow[]>`insert into api_keys ${sql({ ...key })} returning ${columns(sql)}`)
 }
@@ -54,12 +47,7 @@ export async function revokeApiKey(sql: Sql, whose: Whose, id: string): Promise<
   return row
 }
 
-export type StoredKey = {
-  id: string
-  customer_id: string | null
-  scope: KeyScope
-  name: string | null
-  secret_hash: string
+export type StoredKey = Pick<Tables['api_keys'], 'id' | 'customer_id' | 'scope' | 'name' | 'secret_hash'> & {
   use_is_old: boolean
 }
 

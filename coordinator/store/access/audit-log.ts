@@ -1,17 +1,14 @@
 /** The append-only audit log. Each entry is written in the same transaction as its change. */
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+import type { Narrowed } from '../db/narrowed.ts'
+import type { Tables } from '../tables.ts'
 
-export type AuditRow = {
-  id: string
-  at: number
-  customer_id: string | null
-  actor: string
-  api_key_id: string | null
-  action: string
-  object: string
-  detail: Record<string, unknown>
-}
+export type AuditRow = Pick<
+  Tables['audit_log'],
+  'id' | 'at' | 'customer_id' | 'actor' | 'api_key_id' | 'action' | 'object'
+> &
+  Narrowed<Tables['audit_log'], { detail: Record<string, unknown> }>
 
 export async function insertAudit(sql: Sql, row: Omit<AuditRow, 'at'>): Promise<void> {
   await sql`
@@ -33,7 +30,7 @@ const names = {
   service_levels: 'name',
   probes: 'name',
   api_keys: 'name',
-}
+} satisfies { [Name in keyof Tables]?: keyof Tables[Name] }
 
 export async function listAudit(sql: Sql, whose: Whose, paging: Paging) {
   const name = Object.entries(names)

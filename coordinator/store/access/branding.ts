@@ -1,8 +1,9 @@
 /** The operator's name and logo, for reports and status pages. */
 import type { Sql } from '../db/connection.ts'
+import type { Tables } from '../tables.ts'
 
 /** `logo`: a PNG or JPEG as a data URL. */
-export type Branding = { name: string | null; logo: string | null }
+export type Branding = Pick<Tables['branding'], 'name' | 'logo'>
 
 export async function readBranding(sql: Sql): Promise<Branding> {
   const [row] = await sql<Branding[]>`select name, logo from branding`

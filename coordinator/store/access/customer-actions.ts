@@ -3,13 +3,9 @@ import type { Sql } from '../db/connection.ts'
 import { ofCustomer, only } from '../db/listing.ts'
 import { settingColumns } from '../monitors/monitor-columns.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
+import type { Tables } from '../tables.ts'
 
-export type CustomerAction = {
-  customer_id: string
-  action: 'pause' | 'resume' | 'delete'
-  actor: string
-  until_at: number | null
-}
+export type CustomerAction = Pick<Tables['customer_actions'], 'customer_id' | 'action' | 'actor' | 'until_at'>
 
 /** Replaces the customer's pending action, if there is one. */
 export async function saveCustomerAction(sql: Sql, action: CustomerAction): Promise<void> {

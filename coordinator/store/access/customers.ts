@@ -2,24 +2,26 @@ import { teamId } from '../../core/access/team.ts'
 import type { Country } from '../../core/sms/phone-numbers.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, only, type Paging, type Whose } from '../db/listing.ts'
+import type { Narrowed } from '../db/narrowed.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
+import type { Tables } from '../tables.ts'
 import { deleteAccounts } from './accounts.ts'
 
-type Settings = {
-  name: string
-  /** The default country for phone numbers without a country code. */
-  country: Country | null
-  time_zone: string
-  report_recipients: string[]
-}
+type Settings = Pick<Tables['customers'], 'name' | 'time_zone' | 'report_recipients'> &
+  Narrowed<
+    Tables['customers'],
+    {
+      /** The default country for phone numbers without a country code. */
+      country: Country | null
+    }
+  >
 
-export type CustomerRow = Settings & {
-  id: string
-  service_level: string
-  created_at: number
-  monitors: number
-  monitors_paused: number
-}
+export type CustomerRow = Settings &
+  Pick<Tables['customers'], 'id' | 'created_at'> & {
+    service_level: string
+    monitors: number
+    monitors_paused: number
+  }
 
 const columns = (sql: Sql) => sql`
   customers.id, customers.name, customers.country, customers.time_zone, customers.report_recipients,
@@ -113,9 +115,8 @@ export async function deleteSetup(sql: Sql, id: string): Promise<void> {
 }
 
 export async function countMonitors(sql: Sql, id: string): Promise<number> {
-  const [row] = await sql<
-    { monitors: number }[]
-  >`select monitors from monitor_counts where customer_id = ${id}`
+  const [row] = await sql<Pick<Tables['monitor_counts'], 'monitors'>[]>`
+    select monitors from monitor_counts where customer_id = ${id}`
   return row?.monitors ?? 0
 }
 
@@ -129,6 +130,7 @@ export async function hasOneCustomer(sql: Sql): Promise<boolean> {
 }
 
 export async function timeZoneOf(sql: Sql, id: string): Promise<string> {
-  const [row] = await sql<{ time_zone: string }[]>`select time_zone from customers where id = ${id}`
+  const [row] = await sql<Pick<Tables['customers'], 'time_zone'>[]>`
+    select time_zone from customers where id = ${id}`
   return row?.time_zone ?? 'UTC'
 }

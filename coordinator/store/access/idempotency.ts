@@ -4,6 +4,7 @@
  * then finds its response. A crash leaves nothing behind.
  */
 import type { Sql } from '../db/connection.ts'
+import type { Tables } from '../tables.ts'
 
 export type Claim =
   | { kind: 'first' }
@@ -12,7 +13,7 @@ export type Claim =
   /** The key was used for another request. */
   | { kind: 'other_request' }
 
-export type IdempotencyKey = { api_key_id: string; key: string; request_hash: string }
+export type IdempotencyKey = Pick<Tables['idempotency_keys'], 'api_key_id' | 'key' | 'request_hash'>
 
 export async function claimIdempotencyKey(sql: Sql, claim: IdempotencyKey): Promise<Claim> {
   const claimed = await sql`
@@ -22,7 +23,7 @@ export async function claimIdempotencyKey(sql: Sql, claim: IdempotencyKey): Prom
     where idempotency_keys.created_at < now() - interval '24 hours'
     returning 1`
   if (claimed.length > 0) return { kind: 'first' }
-  const [known] = await sql<{ request_hash: string; response: unknown }[]>`
+  const [known] = await sql<Pick<Tables['idempotency_keys'], 'request_hash' | 'response'>[]>`
     select request_hash, response from idempotency_keys
     where api_key_id = ${claim.api_key_id} and key = ${claim.key}`
   return known?.request_hash === claim.request_hash

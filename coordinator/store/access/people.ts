@@ -1,18 +1,12 @@
-/** API keys that represent people. Each person has at most one active key. */
-import type { KeyScope } from '../../core/access/roles.ts'
 import { teamId } from '../../core/access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, only, type Paging, type Whose } from '../db/listing.ts'
+import type { Narrowed } from '../db/narrowed.ts'
+import type { Tables } from '../tables.ts'
 import { hasOpenInvitation } from './accounts.ts'
 
-type PersonKey = {
-  id: string
-  subject: string
-  scope: KeyScope
-  customer_id: string | null
-  name: string
-  secret_hash: string
-}
+type PersonKey = Pick<Tables['api_keys'], 'id' | 'scope' | 'customer_id' | 'secret_hash'> &
+  Narrowed<Tables['api_keys'], { subject: string; name: string }>
 
 /** Held until the transaction ends. */
 export async function lockPerson(sql: Sql, subject: string): Promise<void> {
@@ -20,7 +14,7 @@ export async function lockPerson(sql: Sql, subject: string): Promise<void> {
 }
 
 export async function revokeOtherRoles(sql: Sql, key: PersonKey): Promise<string[]> {
-  const rows = await sql<{ id: string }[]>`
+  const rows = await sql<Pick<Tables['api_keys'], 'id'>[]>`
     update api_keys set revoked_at = now()
     where subject = ${key.subject} and revoked_at is null
       and (scope <> ${key.scope} or customer_id is distinct from ${key.customer_id}::uuid)
@@ -30,7 +24,7 @@ export async function revokeOtherRoles(sql: Sql, key: PersonKey): Promise<string
 
 /** Returns the id of the active key, which may have existed already. */
 export async function putPersonKey(sql: Sql, key: PersonKey): Promise<string> {
-  const rows = await sql<{ id: string }[]>`
+  const rows = await sql<Pick<Tables['api_keys'], 'id'>[]>`
     insert into api_keys ${sql({ ...key })}
     on conflict (subject) where revoked_at is null do update set name = excluded.name
     returning id`
@@ -38,25 +32,23 @@ export async function putPersonKey(sql: Sql, key: PersonKey): Promise<string> {
 }
 
 export async function findCustomerIds(sql: Sql, nameOrId: string): Promise<string[]> {
-  const rows = await sql<{ id: string }[]>`
+  const rows = await sql<Pick<Tables['customers'], 'id'>[]>`
     select id from customers
     where lower(${nameOrId}) in (id::text, lower(name)) and id <> ${teamId} and deleted_at is null
     limit 2`
   return rows.map(({ id }) => id)
 }
 
-export type PersonRow = {
-  id: string
-  customer_id: string | null
-  scope: KeyScope
-  name: string
-  email: string | null
-  sign_in: 'invited' | 'password' | 'single_sign_on'
-  has_second_factor: boolean
-  invitation_expires_at: number | null
-  contact_id: string | null
-  last_used_at: number | null
-}
+export type PersonRow = Pick<
+  Tables['api_keys'],
+  'id' | 'customer_id' | 'scope' | 'contact_id' | 'last_used_at'
+> &
+  Narrowed<Tables['api_keys'], { name: string }> & {
+    email: string | null
+    sign_in: 'invited' | 'password' | 'single_sign_on'
+    has_second_factor: boolean
+    invitation_expires_at: number | null
+  }
 
 const people = (sql: Sql, whose: Whose) => sql`
   select k.id, k.customer_id, scope, name, email, contact_id, last_used_at,

@@ -4,9 +4,10 @@ import type { PolicyStep } from '../../core/alerting/escalation.ts'
 import { hasPlaceFor } from '../alerting/schedules.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
+import type { Tables } from '../tables.ts'
 
 type Named = { id: string; name: string }
-type Contact = { id: string; customer_id: string }
+type Contact = Pick<Tables['contacts'], 'id' | 'customer_id'>
 
 /** `held`: the person's own keys from all their roles, and the keys that were created with any of these. */
 const withHeldKeys = (sql: Sql, personId: string): Part => sql`
@@ -48,7 +49,7 @@ export const lockPoliciesWith = (sql: Sql, { id, customer_id }: Contact) =>
     order by id for no key update`
 
 export async function lockSchedulesWith(sql: Sql, { id, customer_id }: Contact): Promise<string[]> {
-  const rows = await sql<{ id: string }[]>`
+  const rows = await sql<Pick<Tables['schedules'], 'id'>[]>`
     select id from schedules where customer_id = ${customer_id} and ${hasPlaceFor(sql, id)}
     order by id for no key update`
   return rows.map((row) => row.id)

@@ -1,22 +1,18 @@
 import { oneLine } from '../../../common/typed.ts'
-import type { Mode } from '../../core/evaluation/evaluate.ts'
 import type { Sql } from '../db/connection.ts'
 import { olderThan, only, type Paging } from '../db/listing.ts'
+import type { Tables } from '../tables.ts'
 
-export type ServiceLevel = {
-  name: string
-  vantages: number
-  quorum: number
-  period_min_s: number
-  mode: Mode
-  channels: string[]
-  sms_per_day: number
+export type ServiceLevel = Pick<
+  Tables['service_levels'],
+  'name' | 'vantages' | 'quorum' | 'period_min_s' | 'mode' | 'channels' | 'sms_per_day'
+> & {
   /** How many monitors a customer may have; null: unlimited. */
-  monitors_max: number | null
-  uptime_target_percent?: number | null
-  team_policy_id?: string | null
+  monitors_max: Tables['service_levels']['monitors_max']
+  uptime_target_percent?: Tables['service_levels']['uptime_target_percent']
+  team_policy_id?: Tables['service_levels']['team_policy_id']
 }
-export type ServiceLevelRow = Required<ServiceLevel> & { id: string; created_at: number }
+export type ServiceLevelRow = Required<ServiceLevel> & Pick<Tables['service_levels'], 'id' | 'created_at'>
 
 const columns = (sql: Sql) =>
   sql`id, name, vantages, quorum, period_min_s, mode, channels, sms_per_day, monitors_max,
@@ -43,9 +39,9 @@ export async function findServiceLevel(sql: Sql, id: string): Promise<ServiceLev
  * keeps the level unchanged while it is assigned to a customer.
  */
 export async function findServiceLevelByName(sql: Sql, name: string): Promise<ServiceLevelRow | undefined> {
-  const names = (await sql<{ name: string }[]>`select name from service_levels order by id`).map(
-    (row) => row.name,
-  )
+  const levels = await sql<Pick<Tables['service_levels'], 'name'>[]>`
+    select name from service_levels order by id`
+  const names = levels.map((level) => level.name)
   const alike = (other: string) => oneLine(other).toLowerCase() === oneLine(name).toLowerCase()
   const meant = names.includes(name) ? name : (names.find(alike) ?? name)
   const [row] = await sql<
@@ -80,7 +76,7 @@ export async function addMissingServiceLevels(
   sql: Sql,
   levels: (ServiceLevel & { id: string })[],
 ): Promise<string[]> {
-  const rows = await sql<{ name: string }[]>`
+  const rows = await sql<Pick<Tables['service_levels'], 'name'>[]>`
     insert into service_levels ${sql(levels.map((level) => ({ ...level })))}
     on conflict (name) do nothing
     returning name`

@@ -1,5 +1,6 @@
 /** Browser sessions. As with API keys, only a hash of the token is stored. */
 import type { Sql } from '../db/connection.ts'
+import type { Tables } from '../tables.ts'
 
 /** Beyond this, the oldest sessions are deleted. */
 const sessionsPerKeyMax = 100
@@ -23,7 +24,9 @@ export async function insertSession(
 
 /** Undefined if the session has expired or was deleted. */
 export async function findSession(sql: Sql, tokenHash: string) {
-  const [session] = await sql<{ id: string; api_key_id: string; key_hash: string; must_enrol: boolean }[]>`
+  const [session] = await sql<
+    (Pick<Tables['sessions'], 'id' | 'api_key_id' | 'key_hash'> & { must_enrol: boolean })[]
+  >`
     select id, api_key_id, key_hash, exists (
       select from accounts a, sign_in_rules
       where a.id = api_key_id and totp_secret_id is null and require_second_factor) as must_enrol
@@ -41,7 +44,7 @@ export async function moveSession(sql: Sql, id: string, keyId: string): Promise<
     from api_keys k where s.id = ${id} and k.id = ${keyId}`
 }
 
-export type SessionRow = { id: string; browser: string | null; created_at: number; expires_at: number }
+export type SessionRow = Pick<Tables['sessions'], 'id' | 'browser' | 'created_at' | 'expires_at'>
 
 export const listSessions = (sql: Sql, keyId: string): Promise<SessionRow[]> =>
   sql<SessionRow[]>`

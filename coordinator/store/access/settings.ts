@@ -1,7 +1,8 @@
 /** The operator's dashboard settings, stored as encrypted documents. coordinator/settings decrypts them. */
 import type { Sql } from '../db/connection.ts'
+import type { Tables } from '../tables.ts'
 
-export type SettingRow = { name: string; key_id: string; box: Uint8Array }
+export type SettingRow = Pick<Tables['settings'], 'name' | 'key_id' | 'box'>
 
 export const readSettingRows = (sql: Sql): Promise<SettingRow[]> =>
   sql<SettingRow[]>`select name, key_id, box from settings order by name`

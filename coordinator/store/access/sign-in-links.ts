@@ -1,6 +1,7 @@
 /** Single-use links that sign a browser in as the operator. Only a hash of the token is stored. */
 import { signInKeyId } from '../../core/operations/built-in.ts'
 import type { Sql } from '../db/connection.ts'
+import type { Tables } from '../tables.ts'
 
 /** A revoked key gets a new secret, so that its old sessions stay invalid. True if the secret is new. */
 export async function putSignInKey(sql: Sql, name: string, secretHash: string): Promise<boolean> {
@@ -35,7 +36,7 @@ export async function insertPrintedLink(sql: Sql, tokenHash: string, lastsS: num
  * with it, so that none stays valid in a log.
  */
 export async function takeSignInLink(sql: Sql, tokenHash: string): Promise<boolean> {
-  const taken = await sql<{ token_hash: string }[]>`
+  const taken = await sql<Pick<Tables['sign_in_links'], 'token_hash'>[]>`
     delete from sign_in_links l using sign_in_links used
     where used.token_hash = ${tokenHash} and used.expires_at > now()
       and (l.token_hash = used.token_hash or (l.is_printed and used.is_printed))

@@ -1,7 +1,8 @@
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
+import type { Tables } from '../tables.ts'
 
-type Rules = { require_second_factor: boolean }
+type Rules = Pick<Tables['sign_in_rules'], 'require_second_factor'>
 
 export const readSignInRules = async (sql: Sql): Promise<Rules> =>
   only(await sql<Rules[]>`select require_second_factor from sign_in_rules`)
@@ -12,4 +13,4 @@ export async function saveSignInRules(sql: Sql, rules: Rules): Promise<void> {
 
 /** A random value that never changes. */
 export const readSignInSeed = async (sql: Sql): Promise<string> =>
-  only(await sql<{ seed: string }[]>`select seed from sign_in_rules`).seed
+  only(await sql<Pick<Tables['sign_in_rules'], 'seed'>[]>`select seed from sign_in_rules`).seed

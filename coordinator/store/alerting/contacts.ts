@@ -4,12 +4,10 @@ import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import type { EncryptedSecret } from '../monitors/secrets.ts'
 import { type DestinationProblem, disabledReason, failingReason } from '../notifications/destinations.ts'
+import type { Tables } from '../tables.ts'
 
 export type ContactMethod = ShownDestination & { id: string } & Partial<DestinationProblem>
-export type ContactRow = {
-  id: string
-  customer_id: string
-  name: string
+export type ContactRow = Pick<Tables['contacts'], 'id' | 'customer_id' | 'name'> & {
   methods: ContactMethod[]
 }
 
@@ -79,7 +77,7 @@ export const readMethodSecrets = (sql: Sql, { customer_id, id }: ContactKey): Pr
 
 /** Returns the ids that are this customer's contacts and have a method, and locks them against deletion. */
 export async function lockContacts(sql: Sql, customerId: string, ids: string[]): Promise<Set<string>> {
-  const rows = await sql<{ id: string }[]>`
+  const rows = await sql<Pick<Tables['contacts'], 'id'>[]>`
     select id from contacts
     where customer_id = ${customerId} and id = any(${ids}::uuid[])
       and exists (select from contact_methods where customer_id = ${customerId} and contact_id = contacts.id)

@@ -1,22 +1,24 @@
 import type { PolicyReach } from '../../core/alerting/email-only.ts'
 import type { PolicyStep } from '../../core/alerting/escalation.ts'
-import type { WarningChannels } from '../../core/warnings/notify.ts'
 import { ofListedOwner } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+import type { Narrowed } from '../db/narrowed.ts'
 import { disabledReason } from '../notifications/destinations.ts'
+import type { Tables } from '../tables.ts'
 
-export type EscalationPolicyRow = {
-  id: string
-  customer_id: string
-  name: string
-  steps: PolicyStep[]
-  repeat: number
-  repeat_until_acknowledged: boolean
-  remind_after_s: number | null
-  warnings: WarningChannels
-  escalate_warnings: boolean
-}
+export type EscalationPolicyRow = Pick<
+  Tables['escalation_policies'],
+  | 'id'
+  | 'customer_id'
+  | 'name'
+  | 'repeat'
+  | 'repeat_until_acknowledged'
+  | 'remind_after_s'
+  | 'warnings'
+  | 'escalate_warnings'
+> &
+  Narrowed<Tables['escalation_policies'], { steps: PolicyStep[] }>
 
 export type ShownPolicyRow = EscalationPolicyRow & { reach: PolicyReach }
 
@@ -95,7 +97,7 @@ export async function policiesWithContact(
   customerId: string,
   contactId: string,
 ): Promise<string[]> {
-  const rows = await sql<{ name: string }[]>`
+  const rows = await sql<Pick<Tables['escalation_policies'], 'name'>[]>`
     select name from escalation_policies
     where customer_id = ${customerId} and steps @> ${sql.json([{ contact_ids: [contactId] }])}
     order by name`
@@ -123,7 +125,7 @@ export async function lockEscalationPolicyForChange(sql: Sql, customerId: string
 
 /** Returns up to 20 names. */
 export async function monitorsWithPolicy(sql: Sql, customerId: string, id: string): Promise<string[]> {
-  const rows = await sql<{ name: string }[]>`
+  const rows = await sql<Pick<Tables['monitors'], 'name'>[]>`
     select name from monitors
     where customer_id = ${customerId} and escalation_policy_id = ${id} and deleted_at is null
     order by name limit 20`
@@ -131,7 +133,7 @@ export async function monitorsWithPolicy(sql: Sql, customerId: string, id: strin
 }
 
 export async function monitorIdsWithPolicy(sql: Sql, customerId: string, id: string): Promise<string[]> {
-  const rows = await sql<{ id: string }[]>`
+  const rows = await sql<Pick<Tables['monitors'], 'id'>[]>`
     select id from monitors
     where customer_id = ${customerId} and escalation_policy_id = ${id} and deleted_at is null`
   return rows.map((row) => row.id)

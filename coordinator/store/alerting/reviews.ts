@@ -4,6 +4,7 @@ import { teamPolicyOf } from '../access/team.ts'
 import { type Due, earliestDue } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'
+import type { Tables } from '../tables.ts'
 
 /** `rows` has the first three columns of `alert_reviews`. */
 async function request(sql: Sql, rows: Part, before: Part = sql``): Promise<void> {
@@ -65,7 +66,7 @@ export async function lockOwner(sql: Sql, ownerId: string): Promise<void> {
 
 /** Locks the owner that has been due longest. */
 export async function claimDueOwner(sql: Sql, turns?: Turns, except: string[] = []) {
-  type Row = { customer_id: string; owner_id: string; due_at: number; now_ms: number }
+  type Row = Pick<Tables['alert_reviews'], 'customer_id' | 'owner_id' | 'due_at'> & { now_ms: number }
   const [row] = await claimInTurn<Row>(
     sql,
     turns,

@@ -2,8 +2,9 @@ import type { OnCallSchedule } from '../../core/on-call/shifts.ts'
 import { ofListedOwner } from '../access/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+import type { Tables } from '../tables.ts'
 
-export type StoredSchedule = OnCallSchedule & { id: string; customer_id: string; name: string }
+export type StoredSchedule = OnCallSchedule & Pick<Tables['schedules'], 'id' | 'customer_id' | 'name'>
 export type ScheduleRow = Required<StoredSchedule> & {
   /** Contact names by id. */
   names: Record<string, string>
@@ -69,7 +70,7 @@ export async function lockScheduleForChange(sql: Sql, { customer_id, id }: Key):
 /** Returns the ids that belong to the owner, and locks them against deletion until the transaction ends. */
 export async function lockSchedules(sql: Sql, ownerId: string, ids: string[]): Promise<Set<string>> {
   if (ids.length === 0) return new Set()
-  const found = await sql<{ id: string }[]>`
+  const found = await sql<Pick<Tables['schedules'], 'id'>[]>`
     select id from schedules where customer_id = ${ownerId} and id = any(${ids}::uuid[])
     order by id for share`
   return new Set(found.map(({ id }) => id))
@@ -80,7 +81,7 @@ export async function deleteSchedule(sql: Sql, { customer_id, id }: Key): Promis
 }
 
 export const policiesWithSchedule = (sql: Sql, { customer_id, id }: Key) =>
-  sql<{ id: string; name: string }[]>`
+  sql<Pick<Tables['escalation_policies'], 'id' | 'name'>[]>`
     select id, name from escalation_policies
     where customer_id = ${customer_id} and steps @> ${sql.json([{ schedule_ids: [id] }])} order by name`
 
@@ -92,7 +93,7 @@ export const hasPlaceFor = (sql: Sql, contactId: string): Part => sql`(
 
 /** The names of the schedules that use this contact. */
 export async function schedulesWithContact(sql: Sql, ownerId: string, contactId: string): Promise<string[]> {
-  const found = await sql<{ name: string }[]>`
+  const found = await sql<Pick<Tables['schedules'], 'name'>[]>`
     select name from schedules
     where customer_id = ${ownerId} and ${hasPlaceFor(sql, contactId)}
     order by name`

@@ -5,30 +5,33 @@ import type { Preset } from '../../contract/monitors/monitor-settings.ts'
 import type { KeyScope } from '../../core/access/roles.ts'
 import type { RowOutcome, RowRequest, RowState } from '../../core/imports/rows.ts'
 import type { Part, Sql } from '../db/connection.ts'
+import type { Narrowed } from '../db/narrowed.ts'
+import type { Tables } from '../tables.ts'
 
 type Importer = { key_id: string; scope: KeyScope; customer_id: null; name: string }
 
-export type ImportRecord = {
-  id: string
-  service_level: string
-  preset: Preset
-  ignored_columns: string[]
-  ignored_sheets: string[]
-  actor: Importer
-  is_started: boolean
-  created_at: number
-}
+export type ImportRecord = Pick<Tables['imports'], 'id' | 'service_level' | 'is_started' | 'created_at'> &
+  Narrowed<
+    Tables['imports'],
+    {
+      preset: Preset
+      ignored_columns: string[]
+      ignored_sheets: string[]
+      actor: Importer
+    }
+  >
 
-export type ImportRow = {
-  number: number
-  customer: string
-  subject: string
-  state: RowState
-  /** Null if the row could not be read. */
-  request: RowRequest | null
-  outcome: RowOutcome
-}
-export type OpenRow = ImportRow & { import_id: string; request: RowRequest }
+export type ImportRow = Pick<Tables['import_rows'], 'number' | 'customer' | 'subject'> &
+  Narrowed<
+    Tables['import_rows'],
+    {
+      state: RowState
+      /** Null if the row could not be read. */
+      request: RowRequest | null
+      outcome: RowOutcome
+    }
+  >
+export type OpenRow = ImportRow & Pick<Tables['import_rows'], 'import_id'> & { request: RowRequest }
 
 export const isExpiredImport = (sql: Sql): Part => sql`created_at < now() - interval '7 days'`
 
@@ -128,7 +131,7 @@ export async function findMonitorIds(
   customer: string,
   names: readonly string[],
 ): Promise<string[]> {
-  const rows = await sql<{ id: string }[]>`
+  const rows = await sql<Pick<Tables['monitors'], 'id'>[]>`
     select m.id from monitors m join customers c on c.id = m.customer_id
     where c.name = ${customer} and m.name = any(${names}::text[]) and m.created_at >= now()`
   return rows.map(({ id }) => id)

@@ -2,8 +2,9 @@ import type { RecordChange } from '../../core/domains/records.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { olderThan, type Paging } from '../db/listing.ts'
 import { targetDomain } from '../monitors/monitor-columns.ts'
+import type { Tables } from '../tables.ts'
 
-export type ChangeRow = RecordChange & { id: string; domain_id: string }
+export type ChangeRow = RecordChange & Pick<Tables['domain_changes'], 'id' | 'domain_id'>
 
 const columns = (sql: Sql): Part => sql`
   c.id, c.domain_id, c.kind, c.name, c.before, c.after, c.last_seen_at as last_seen_ms,

@@ -3,28 +3,28 @@ import type { Summary } from '../../core/domains/status.ts'
 import type { Tally } from '../../core/domains/tally.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+import type { Narrowed } from '../db/narrowed.ts'
+import type { Tables } from '../tables.ts'
 import { probesOfDomain } from './locations.ts'
 import type { StoredSample } from './reports.ts'
 import { hasBadCheck, isBad } from './schedule.ts'
 
-export type DomainRow = {
-  id: string
-  customer_id: string
-  customer_name: string
-  name: string
-  /** The domain's own summary, and the distinct summaries of its monitors. */
-  summaries: Summary[]
-  checked_ms: number | null
-  due_ms: number
-}
+export type DomainRow = Pick<Tables['domains'], 'id' | 'name'> &
+  Narrowed<Tables['domains'], { customer_id: string }> & {
+    customer_name: string
+    /** The domain's own summary, and the distinct summaries of its monitors. */
+    summaries: Summary[]
+    checked_ms: number | null
+    due_ms: number
+  }
 
-export type DomainMonitor = { id: string; name: string; tallies: Tally[]; sample: StoredSample | null }
-export type DomainDetail = DomainRow & {
-  tallies: Tally[]
-  records: KnownRecord[]
-  locations: { region: string }[]
-  monitors: DomainMonitor[]
-}
+export type DomainMonitor = Pick<Tables['monitors'], 'id' | 'name'> &
+  Narrowed<Tables['domain_monitors'], { tallies: Tally[]; sample: StoredSample | null }>
+export type DomainDetail = DomainRow &
+  Narrowed<Tables['domains'], { tallies: Tally[]; records: KnownRecord[] }> & {
+    locations: { region: string }[]
+    monitors: DomainMonitor[]
+  }
 
 export type DomainFilter = { monitor_id?: string; search?: string[]; bad?: boolean }
 
@@ -73,7 +73,7 @@ export async function findDomain(sql: Sql, whose: Whose, id: string): Promise<Do
 
 /** The checks of some domains with blocklist results. A list that fails does so for all of them. */
 export async function sampleBlocklistTallies(sql: Sql): Promise<Tally[]> {
-  const rows = await sql<{ tallies: Tally[] }[]>`
+  const rows = await sql<Narrowed<Tables['domains'], { tallies: Tally[] }>[]>`
     select tallies from domains
     where summary ? 'blocklist' and checked_at > now() - interval '3 hours' limit 30`
   return rows.flatMap(({ tallies }) => tallies)

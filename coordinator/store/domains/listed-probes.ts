@@ -1,7 +1,8 @@
 import type { Part, Sql } from '../db/connection.ts'
+import type { Tables } from '../tables.ts'
 import { isBad, sendingAddresses } from './schedule.ts'
 
-export type ListedProbe = { id: string; name: string; listings: string }
+export type ListedProbe = Pick<Tables['probes'], 'id' | 'name'> & { listings: string }
 
 const columns = (sql: Sql): Part => sql`p.id, p.name, (
   select string_agg(tally#>>'{problem,seen,detail}', ' ') from jsonb_array_elements(d.tallies) tally)

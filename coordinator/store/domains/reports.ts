@@ -7,20 +7,19 @@ import { summaryOf } from '../../core/domains/status.ts'
 import type { Location, Tally } from '../../core/domains/tally.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
+import type { Narrowed } from '../db/narrowed.ts'
+import type { Tables } from '../tables.ts'
 import { probesOfDomain, probesOfMonitor } from './locations.ts'
 
 export type StoredSample = Omit<MessageSample, 'results' | 'monitor_id' | 'domain'> & Location
 
 type Observed = { tallies: Tally[]; locations: Location[]; now_ms: number }
-export type LockedDomain = Observed & { id: string; customer_id: string | null; records: KnownRecord[] }
-export type LockedLink = Observed & {
-  customer_id: string
-  monitor_id: string
-  domain_id: string
-  domain: string
-  senders: Sender[]
-  sample: StoredSample | null
-}
+export type LockedDomain = Observed &
+  Pick<Tables['domains'], 'id' | 'customer_id'> &
+  Narrowed<Tables['domains'], { records: KnownRecord[] }>
+export type LockedLink = Observed &
+  Pick<Tables['domain_monitors'], 'customer_id' | 'monitor_id' | 'domain_id'> &
+  Narrowed<Tables['domain_monitors'], { senders: Sender[]; sample: StoredSample | null }> & { domain: string }
 
 /** Records that change on every lookup must not fill the disk. */
 const changesMax = 500

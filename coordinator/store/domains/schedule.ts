@@ -3,21 +3,21 @@ import type { DkimSelector, DomainCheckRequest } from '../../../common/wire/deli
 import { checkGapMs, type DueDomain, type Schedule } from '../../core/domains/schedule.ts'
 import type { Sender } from '../../core/domains/senders.ts'
 import type { Part, Sql } from '../db/connection.ts'
+import type { Narrowed } from '../db/narrowed.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'
+import type { Tables } from '../tables.ts'
 import { type CheckingProbe, probesOfDomain } from './locations.ts'
 
-export type ClaimedDomain = Omit<DueDomain, 'probe_ids'> & {
-  id: string
-  customer_id: string | null
-  name: string
-  /** False once its last monitor is deleted, or its probe is retired or has no address. */
-  is_used: boolean
-  probes: CheckingProbe[]
-  /** From the latest messages of the domain's monitors. */
-  messages: { senders: Sender[]; selectors: DkimSelector[] }[]
-  probe_addresses: string[] | null
-  now_ms: number
-}
+export type ClaimedDomain = Omit<DueDomain, 'probe_ids'> &
+  Pick<Tables['domains'], 'id' | 'customer_id' | 'name'> & {
+    /** False once its last monitor is deleted, or its probe is retired or has no address. */
+    is_used: boolean
+    probes: CheckingProbe[]
+    /** From the latest messages of the domain's monitors. */
+    messages: { senders: Sender[]; selectors: DkimSelector[] }[]
+    probe_addresses: string[] | null
+    now_ms: number
+  }
 
 /** The blocklists are omitted, because they and their keys are stored in the settings. */
 export type StoredRequest = Omit<DomainCheckRequest, 'blocklists'>
@@ -34,7 +34,7 @@ export const sendingAddresses = (sql: Sql): Part =>
   sql`case when p.retired_at is null then nullif(p.health#>'{sending,addresses}', '[]') end`
 
 export async function claimDueDomains(sql: Sql, limit: number, turns?: Turns): Promise<ClaimedDomain[]> {
-  type Due = { id: string; customer_id: string | null; due_at: number }
+  type Due = Pick<Tables['domains'], 'id' | 'customer_id' | 'due_at'>
   const due = await claimInTurn<Due>(
     sql,
     turns,
@@ -90,7 +90,7 @@ export async function insertRequests(
 
 /** Each request is sent at most once. If it is lost, the next check makes up for it. */
 export async function takeRequests(sql: Sql, probeId: string): Promise<StoredRequest[]> {
-  const rows = await sql<{ request: StoredRequest }[]>`
+  const rows = await sql<Narrowed<Tables['domain_requests'], { request: StoredRequest }>[]>`
     delete from domain_requests where probe_id = ${probeId} returning request`
   return rows.map(({ request }) => request)
 }

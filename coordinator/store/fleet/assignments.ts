@@ -3,8 +3,10 @@ import type { CurrentAssignment, MonitorToAssign, ProbeCandidate } from '../../c
 import { type Due, earliestDue } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
+import type { Narrowed } from '../db/narrowed.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'
 import { planColumns } from '../monitors/monitor-columns.ts'
+import type { Tables } from '../tables.ts'
 import { isConnected, isLost, knownAbilitiesOf, relayOf } from './probes.ts'
 
 type DueMonitor = MonitorToAssign & { assign_at: number }
@@ -73,7 +75,8 @@ export async function readCurrentAssignments(
   return Map.groupBy(rows, ({ monitor_id }) => monitor_id)
 }
 
-export type AssignmentChange = { probe_id: string; spot: number }
+export type AssignmentChange = Pick<Tables['assignments'], 'probe_id'> &
+  Narrowed<Tables['assignments'], { spot: number }>
 
 export const endAssignments = (
   sql: Sql,

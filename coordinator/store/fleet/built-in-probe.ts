@@ -2,6 +2,7 @@
 import { builtInProbeId } from '../../core/operations/built-in.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
+import type { Tables } from '../tables.ts'
 import { isConnected } from './probes.ts'
 
 /** False if it already exists. Adds a suffix if the operator has given the name to another probe. */
@@ -15,7 +16,7 @@ export async function insertBuiltInProbe(sql: Sql, name: string, region: string)
 }
 
 /** `is_elsewhere`: it is connected to another coordinator that is alive. */
-type BuiltInRow = { public_key: string | null; is_retired: boolean; is_elsewhere: boolean }
+type BuiltInRow = Pick<Tables['probes'], 'public_key'> & { is_retired: boolean; is_elsewhere: boolean }
 
 export const readBuiltInProbe = async (sql: Sql, coordinatorId: string): Promise<BuiltInRow> =>
   only(

@@ -4,6 +4,8 @@
 import type { Progress } from '../../core/alerting/inputs.ts'
 import { clockStepMsMin, withoutFutureTimes } from '../../core/time/clock-step.ts'
 import type { Part, Sql } from '../db/connection.ts'
+import type { Narrowed } from '../db/narrowed.ts'
+import type { Tables } from '../tables.ts'
 
 const isAhead = (sql: Sql): Part => sql`seen_at > now() + ${clockStepMsMin} * interval '1 millisecond'`
 
@@ -36,8 +38,12 @@ export async function restartSchedules(sql: Sql, stepMs: number): Promise<void> 
   await sql`delete from overdues where ingested_at > now()`
 }
 
+type TimeColumns = {
+  [Name in keyof Tables]: { table: Name; columns: (keyof Tables[Name])[]; where?: Part }
+}[keyof Tables]
+
 /** The times that alerts depend on. Finished incidents and the other logs keep theirs. */
-function timesInUse(sql: Sql): { table: string; columns: string[]; where?: Part }[] {
+function timesInUse(sql: Sql): TimeColumns[] {
   const live = sql`(select subject_id from escalations where is_live)`
   return [
     { table: 'coordinators', columns: ['started_at', 'seen_at'] },
@@ -69,7 +75,10 @@ export async function capFutureTimes(sql: Sql, nowMs: number): Promise<void> {
     for (const column of columns)
       await sql`
         update ${sql(table)} set ${sql(column)} = ${nowMs} where ${sql(column)} > ${nowMs} and ${where}`
-  const escalations = await sql<{ subject_id: string; owner_id: string; progress: Progress }[]>`
+  const escalations = await sql<
+    (Pick<Tables['escalations'], 'subject_id' | 'owner_id'> &
+      Narrowed<Tables['escalations'], { progress: Progress }>)[]
+  >`
     select subject_id, owner_id, progress from escalations where is_live for update`
   for (const { subject_id, owner_id, progress } of escalations)
     await sql`

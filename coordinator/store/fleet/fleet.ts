@@ -8,11 +8,13 @@ import type { CountsByCustomer } from '../../core/fleet/system-counts.ts'
 import { clockCorrection } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
+import type { Narrowed } from '../db/narrowed.ts'
 import { newestResults } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
 import { isIgnoredNewcomer } from '../incidents/unanswered.ts'
 import { unevaluatedIncidents } from '../incidents/unconfirmed.ts'
 import { ofTarget, targetDomain } from '../monitors/monitor-columns.ts'
+import type { Tables } from '../tables.ts'
 
 /**
  * Locks the mass-outage hold until the transaction ends, so that concurrent outages are counted one at a
@@ -65,9 +67,8 @@ export async function lockMonitoringOutage(
   sql: Sql,
   added = 0,
 ): Promise<{ outage: MonitoringOutage | null; unjudged: number }> {
-  const [row] = await sql<
-    { blind_spell: MonitoringOutage | null }[]
-  >`select blind_spell from fleet for update`
+  const [row] = await sql<Narrowed<Tables['fleet'], { blind_spell: MonitoringOutage | null }>[]>`
+    select blind_spell from fleet for update`
   const [count] = await sql<{ unjudged: number }[]>`
     select count(*)::int as unjudged
     from (select from ${unevaluatedIncidents(sql)} limit ${unevaluatedMax + added}) i`
@@ -152,11 +153,10 @@ export function loadRejections(
     where q.retired_at is null and not ${hasPassedSince(sql)}`
 }
 
-type Counts = { contradicted: number; rejected_by: number; monitors_held: number }
-export type ProbeCounts = Pick<Counts, 'contradicted' | 'rejected_by'> & {
-  id: string
-  counts_by_customer: CountsByCustomer
-}
+type Counts = Pick<Tables['probes'], 'contradicted' | 'rejected_by' | 'monitors_held'>
+export type ProbeCounts = Pick<Counts, 'contradicted' | 'rejected_by'> &
+  Pick<Tables['probes'], 'id'> &
+  Narrowed<Tables['probes'], { counts_by_customer: CountsByCustomer }>
 
 /**
  * Saves for every probe how many mail systems fail only from it, how many reject it, and how many monitors it

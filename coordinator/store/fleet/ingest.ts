@@ -5,7 +5,9 @@ import type { GivenJob, HeldAssignment } from '../../core/fleet/admission.ts'
 import { referenceAnswers, sameMomentMs } from '../../core/fleet/probe-health.ts'
 import { arrayOf } from '../db/arrays.ts'
 import type { Sql } from '../db/connection.ts'
+import type { Narrowed } from '../db/narrowed.ts'
 import { domainOf, ofTarget, servicePort, targetDomain } from '../monitors/monitor-columns.ts'
+import type { Tables } from '../tables.ts'
 import { isJobOf } from './probe-link.ts'
 
 /** The probe's current and past assignments for these monitors. */
@@ -110,7 +112,7 @@ export async function insertSelfChecks(sql: Sql, probeId: string, selfChecks: Se
           and started_uptime_ms between ${started_uptime_ms - sameMomentMs}
             and ${started_uptime_ms + sameMomentMs}
         limit 2)`
-    const [told] = await sql<{ beside: string[] }[]>`
+    const [told] = await sql<Pick<Tables['control_trips'], 'beside'>[]>`
       insert into control_trips (probe_id, id, reference, started_at, returned_at, outcome, rtt_ms, boot_id,
         started_uptime_ms, beside, reached, dead)
       values (${probeId}, ${id}, ${reference}, ${started_at}, ${returned_at}, ${outcome}, ${rtt_ms},
@@ -134,15 +136,13 @@ async function noteReference(sql: Sql, reference: string, answers: boolean): Pro
     on conflict (reference) do update set answers = excluded.answers`
 }
 
-export type HealthEvidence = {
-  domain: string
-  started_at: number
-  returned_at: number
-  control: boolean
-  boot_id: string
-  started_uptime_ms: number
-  reached: readonly Reach[] | null
-}
+export type HealthEvidence = Pick<
+  Tables['probe_proofs'],
+  'domain' | 'started_at' | 'returned_at' | 'control'
+> &
+  Narrowed<Tables['probe_proofs'], { boot_id: string; started_uptime_ms: number }> & {
+    reached: readonly Reach[] | null
+  }
 
 /** Keeps the newest verified return per mail domain. A probe reports its boots in order. */
 export async function recordHealthEvidence(

@@ -1,19 +1,15 @@
-import type { JobCause, TestPlan } from '../../../common/wire/assignment.ts'
+import type { TestPlan } from '../../../common/wire/assignment.ts'
 import { withoutFollowUps } from '../../../common/wire/assignment.ts'
 import type { Capabilities } from '../../../common/wire/capabilities.ts'
 import type { Health } from '../../../common/wire/results.ts'
 import type { Part, Sql } from '../db/connection.ts'
+import type { Narrowed } from '../db/narrowed.ts'
 import { ofTarget, planColumns } from '../monitors/monitor-columns.ts'
+import type { Tables } from '../tables.ts'
 import { relayOf } from './probes.ts'
 
-export type LinkedProbe = {
-  id: string
-  name: string
-  region: string
-  public_key: string
-  key_id: string
-  return_address: string
-}
+export type LinkedProbe = Pick<Tables['probes'], 'id' | 'name' | 'region'> &
+  Narrowed<Tables['probes'], { public_key: string; key_id: string; return_address: string }>
 
 /** A probe that has enrolled and is not retired. */
 export async function findProbe(sql: Sql, probeId: string): Promise<LinkedProbe | null> {
@@ -23,7 +19,7 @@ export async function findProbe(sql: Sql, probeId: string): Promise<LinkedProbe 
   return probe ?? null
 }
 
-export type EnrolmentRow = { id: string; name: string; public_key: string | null; expired: boolean }
+export type EnrolmentRow = Pick<Tables['probes'], 'id' | 'name' | 'public_key'> & { expired: boolean }
 
 /** Finds and locks the probe that an enrollment token was issued for. */
 export async function findEnrolment(sql: Sql, tokenHash: string): Promise<EnrolmentRow | null> {
@@ -51,7 +47,7 @@ export async function findCertificate(
   sql: Sql,
   probeId: string,
 ): Promise<{ certificate: string; not_after: number } | null> {
-  const [row] = await sql<{ certificate: string; not_after: number }[]>`
+  const [row] = await sql<Pick<Tables['probe_certificates'], 'certificate' | 'not_after'>[]>`
     select certificate, not_after from probe_certificates
     where probe_id = ${probeId} and not_after > now() and not_before <= now()
     order by not_after desc limit 1`
@@ -115,15 +111,13 @@ export async function noteClock(sql: Sql, probeId: string, offsetMs: number): Pr
   await sql`update probes set clock_offset_ms = ${offsetMs} where id = ${probeId}`
 }
 
-export type JobToSend = {
-  id: string
-  customer_id: string
-  cause: JobCause
+export type JobToSend = Pick<
+  Tables['jobs'],
+  'id' | 'customer_id' | 'cause' | 'retry_login' | 'expires_at'
+> & {
   plan: TestPlan
-  retry_login: boolean
   /** The job's `turn_at` if it has one, else its creation time. */
   created_at: number
-  expires_at: number
   /** The time until `turn_at`. 0 means that the job may be sent. */
   wait_ms: number
 }

@@ -4,26 +4,27 @@ import type { Health } from '../../../common/wire/results.ts'
 import type { LoadedProbe, ProbeLoad } from '../../core/quotas/probe-quota.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { olderThan, only, type Paging } from '../db/listing.ts'
+import type { Narrowed } from '../db/narrowed.ts'
+import type { Tables } from '../tables.ts'
 
-export type ProbeRow = {
-  id: string
-  name: string
-  region: string
-  asn: number | null
-  provider: string | null
-  return_address: string | null
-  enrolled_at: number | null
-  retired_at: number | null
-  connected: boolean
-  health: Health | null
-  clock_offset_ms: number | null
-  contradicted: number
-  monitors_held: number
-  last_seen_at: number | null
-  version: string | null
-  created_at: number
-  load: ProbeLoad | null
-}
+export type ProbeRow = Pick<
+  Tables['probes'],
+  | 'id'
+  | 'name'
+  | 'region'
+  | 'asn'
+  | 'provider'
+  | 'return_address'
+  | 'enrolled_at'
+  | 'retired_at'
+  | 'clock_offset_ms'
+  | 'contradicted'
+  | 'monitors_held'
+  | 'last_seen_at'
+  | 'version'
+  | 'created_at'
+> &
+  Narrowed<Tables['probes'], { health: Health | null }> & { connected: boolean; load: ProbeLoad | null }
 
 /** `probes p` has been silent for more than a minute. */
 export const isLost = (sql: Sql): Part => sql`coalesce(p.last_seen_at < now() - interval '60 seconds', true)`
@@ -105,7 +106,7 @@ export async function lockProbe(sql: Sql, id: string): Promise<ProbeRow | undefi
   return row
 }
 
-export type ProbePlace = { name: string; region: string; asn: number | null; provider: string | null }
+export type ProbePlace = Pick<Tables['probes'], 'name' | 'region' | 'asn' | 'provider'>
 
 export async function insertProbe(sql: Sql, probe: ProbePlace & { id: string }): Promise<ProbeRow> {
   return only(await sql<ProbeRow[]>`insert into probes ${sql({ ...probe })} returning ${columns(sql)}`)

@@ -3,9 +3,10 @@ import type { RolloutMonitor } from '../../core/fleet/rollout.ts'
 import type { Sql } from '../db/connection.ts'
 import { locationOf, newestResults } from '../history/result-rows.ts'
 import { isCurrent, isUnanswered, lastPassOf } from '../incidents/unanswered.ts'
+import type { Tables } from '../tables.ts'
 import { isConnected, knownAbilitiesOf, relayOf } from './probes.ts'
 
-export type RolloutRow = RolloutMonitor & { id: string; customer_id: string; name: string }
+export type RolloutRow = RolloutMonitor & Pick<Tables['monitors'], 'id' | 'customer_id' | 'name'>
 
 export type RolloutScope = {
   limit: number

@@ -2,11 +2,12 @@
 import { lateAfterMs } from '../../core/history/history.ts'
 import { arrayOf, linesOf } from '../db/arrays.ts'
 import type { Part, Sql } from '../db/connection.ts'
+import type { Tables } from '../tables.ts'
 import { type AdmittedResult, changeOfText, type Packed, pack } from './compact-form.ts'
 import { storeShapes } from './result-shapes.ts'
 
 type Probe = { id: string; region: string }
-type Added = { customer_id: string; monitor_id: string }
+type Added = Pick<Tables['full_results'], 'customer_id' | 'monitor_id'>
 
 export async function insertResults(sql: Sql, probe: Probe, results: AdmittedResult[]): Promise<Added[]> {
   if (results.length === 0) return []

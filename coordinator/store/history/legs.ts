@@ -2,9 +2,10 @@
 import type { StampedTest } from '../../core/history/legs.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofTarget } from '../monitors/monitor-columns.ts'
+import type { Tables } from '../tables.ts'
 import { latestOfMonitor } from './result-rows.ts'
 
-export type StampedTestRow = StampedTest & { probe_id: string; region: string }
+export type StampedTestRow = StampedTest & Pick<Tables['full_results'], 'probe_id' | 'region'>
 
 /** One day of tests every 20 minutes from 20 locations. */
 const testsMax = 2000

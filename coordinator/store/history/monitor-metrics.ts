@@ -3,31 +3,30 @@ import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
+import type { Narrowed } from '../db/narrowed.ts'
 import { activeLocations, ofTarget } from '../monitors/monitor-columns.ts'
+import type { Tables } from '../tables.ts'
 import { locationOf, newestResults } from './result-rows.ts'
 import { isPassed } from './results.ts'
 
-export type MeasuredMonitor = Pick<MonitorSettings, 'name' | 'target'> & {
-  id: string
-  customer_id: string
-  customer_name: string
-  decision: string
-  has_incident: boolean
-  is_paused: boolean
-  vantages: MeasuredLocation[]
-}
+export type MeasuredMonitor = Pick<MonitorSettings, 'name' | 'target'> &
+  Pick<Tables['monitors'], 'id' | 'customer_id'> &
+  Pick<Tables['monitor_states'], 'decision'> & {
+    customer_name: string
+    has_incident: boolean
+    is_paused: boolean
+    vantages: MeasuredLocation[]
+  }
 
 /** The newest test from one location. */
-export type MeasuredLocation = {
-  probe_id: string
-  region: string
-  started_ms: number
-  outcome: Outcome
-  rtt_ms: number | null
-  /** When a test from this location last passed. */
-  passed_ms: number | null
-  detail: ResultDetail
-}
+export type MeasuredLocation = Pick<Tables['full_results'], 'rtt_ms'> &
+  Narrowed<Tables['full_results'], { outcome: Outcome; detail: ResultDetail }> & {
+    probe_id: string
+    region: string
+    started_ms: number
+    /** When a test from this location last passed. */
+    passed_ms: number | null
+  }
 
 /** Oldest first; null if there are more than `limit`. */
 export async function readMeasuredMonitors(

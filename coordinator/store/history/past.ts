@@ -5,18 +5,17 @@ import { byCoverage } from '../../core/monitors/maintenance-coverage.ts'
 import { merged, type Span } from '../../core/time/spans.ts'
 import type { Sql } from '../db/connection.ts'
 import { eachMonitor } from '../db/listing.ts'
+import type { Narrowed } from '../db/narrowed.ts'
 import { windowsBetween } from '../monitors/maintenance.ts'
 import { type MonitorKey, type Pause, pausesSince } from '../monitors/pauses.ts'
 import { pendingAgain } from '../monitors/targets.ts'
+import type { Tables } from '../tables.ts'
 import { readCoverage } from './coverage.ts'
 import { incidentsBetween, incidentsMax } from './outages.ts'
 
-type Present = MonitorKey & {
-  timeout_s: number
-  pause: Pause | null
-  watched_since_ms: number | null
-  now_ms: number
-}
+type Present = MonitorKey &
+  Pick<Tables['monitors'], 'timeout_s'> &
+  Narrowed<Tables['monitors'], { pause: Pause | null }> & { watched_since_ms: number | null; now_ms: number }
 
 export type MaintenanceOf = (monitor: MonitorKey) => Span[]
 

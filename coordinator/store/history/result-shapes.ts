@@ -5,10 +5,11 @@
  */
 import { arrayOf, linesOf } from '../db/arrays.ts'
 import type { Part, Sql } from '../db/connection.ts'
+import type { Tables } from '../tables.ts'
 import type { Shape } from './compact-form.ts'
 
 /** `vantage` is text, because it does not fit a JavaScript number. */
-export type StoredShape = { digest: string; vantage: string; words: string | null }
+export type StoredShape = Pick<Tables['result_shapes'], 'digest' | 'words'> & { vantage: string }
 
 const columns = (sql: Sql): Part => sql`digest, vantage::text, words`
 

@@ -4,29 +4,31 @@ import { expiredCertificate } from '../../core/fleet/probe-health.ts'
 import type { TestEvidence } from '../../core/incidents/diagnosis.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
+import type { Narrowed } from '../db/narrowed.ts'
+import type { Tables } from '../tables.ts'
 import { latestOfMonitor, resultById } from './result-rows.ts'
 
-export type ResultRow = {
-  id: string
-  customer_id: string
-  monitor_id: string
-  probe_id: string
-  region: string
-  cause: string
-  attempt: number
-  slot_at: number | null
-  started_at: number
-  sent_at: number | null
-  returned_at: number | null
-  outcome: Outcome
-  rtt_ms: number | null
-  stages: Stage[]
-  stamp_at: number | null
-  clock_offset_ms: number | null
-  late_returned_at: number | null
-  late_rtt_ms: number | null
-  detail: ResultDetail
-}
+export type ResultRow = Pick<
+  Tables['full_results'],
+  | 'id'
+  | 'customer_id'
+  | 'monitor_id'
+  | 'probe_id'
+  | 'region'
+  | 'cause'
+  | 'attempt'
+  | 'slot_at'
+  | 'started_at'
+  | 'sent_at'
+  | 'returned_at'
+  | 'rtt_ms'
+  | 'stamp_at'
+  | 'clock_offset_ms'
+> &
+  Narrowed<Tables['full_results'], { outcome: Outcome; stages: Stage[]; detail: ResultDetail }> & {
+    late_returned_at: number | null
+    late_rtt_ms: number | null
+  }
 
 const columns = (sql: Sql) => sql`
   r.id, r.customer_id, r.monitor_id, r.probe_id, r.region, r.cause, r.attempt, r.slot_at, r.started_at,

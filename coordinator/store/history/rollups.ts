@@ -12,6 +12,7 @@ import {
   stepsPerDoubling,
 } from '../../core/history/history.ts'
 import { type Part, type Sql, setStatementTimeout } from '../db/connection.ts'
+import type { Tables } from '../tables.ts'
 import { coverageOfResult, coverageOfRollup } from './coverage.ts'
 import { resultsOfCustomers, resultsOfMonitor, startedIn } from './result-rows.ts'
 import { isPassed } from './results.ts'
@@ -36,7 +37,7 @@ export async function saveProgress(sql: Sql, untilMs: number, customerId: string
 }
 
 export async function customersAfter(sql: Sql, after: string | null, limit: number): Promise<string[]> {
-  const rows = await sql<{ id: string }[]>`
+  const rows = await sql<Pick<Tables['customers'], 'id'>[]>`
     select id from customers where ${after === null ? sql`true` : sql`id > ${after}`}
     order by id limit ${limit}`
   return rows.map(({ id }) => id)

@@ -6,35 +6,34 @@ import type { MonitorRules, MonitorState } from '../../core/evaluation/evidence.
 import { delayedAfterMs } from '../../core/evaluation/past-outage.ts'
 import { type Due, earliestDue } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
+import type { Narrowed } from '../db/narrowed.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'
 import { overdueColumn, servicePort, settingColumns, targetDomain } from '../monitors/monitor-columns.ts'
 import { endPending } from '../monitors/targets.ts'
+import type { Tables } from '../tables.ts'
 import { requestReview } from '../warnings/reviews.ts'
 
-export type ClaimedMonitor = {
-  customer_id: string
-  monitor_id: string
-  name: string
-  mail_system_id: string | null
-  target_domain: string
-  /** The port of the tested service. Null for monitors that send a message. */
-  port: number | null
-  /** Tests of older generations went to another target and say nothing about this one. */
-  target_generation: number
-  state: MonitorState
-  incident_id: string | null
-  /** The start of the oldest failure that was reported late and is not fully evaluated yet. */
-  late_since_ms: number | null
-  /** A late reply has arrived since the last evaluation. */
-  returned_late: boolean
-  rules: MonitorRules
-  /** The database's clock after the lock was taken. */
-  now_ms: number
-}
+export type ClaimedMonitor = Pick<Tables['monitor_states'], 'customer_id' | 'monitor_id' | 'incident_id'> &
+  Pick<Tables['monitors'], 'name' | 'mail_system_id'> &
+  Narrowed<Tables['monitor_states'], { state: MonitorState }> & {
+    target_domain: string
+    /** The port of the tested service. Null for monitors that send a message. */
+    port: number | null
+    /** Tests of older generations went to another target and say nothing about this one. */
+    target_generation: Tables['monitors']['target_generation']
+    /** The start of the oldest failure that was reported late and is not fully evaluated yet. */
+    late_since_ms: number | null
+    /** A late reply has arrived since the last evaluation. */
+    returned_late: Tables['monitor_states']['returned_late']
+    rules: MonitorRules
+    /** The database's clock after the lock was taken. */
+    now_ms: number
+  }
 
 /** Locks the next monitor that is due, skipping those that another worker holds. */
 export async function claimDueMonitor(sql: Sql, turns?: Turns): Promise<ClaimedMonitor | null> {
-  type Row = { customer_id: string; monitor_id: string; judge_at: number }
+  type Row = Pick<Tables['monitor_states'], 'customer_id' | 'monitor_id'> &
+    Narrowed<Tables['monitor_states'], { judge_at: number }>
   const [claimed] = await claimInTurn<Row>(
     sql,
     turns,
@@ -115,7 +114,9 @@ export async function postponeEvaluation(sql: Sql, monitor: ClaimedMonitor, dela
 export const nextEvaluationDue = (sql: Sql): Promise<Due | null> =>
   earliestDue(sql, sql`judge_at`, sql`monitor_states where judge_at is not null`)
 
-type NewJob = { id: string; customer_id: string; monitor_id: string; probe_id: string; retry_login?: boolean }
+type NewJob = Pick<Tables['jobs'], 'id' | 'customer_id' | 'monitor_id' | 'probe_id'> & {
+  retry_login?: Tables['jobs']['retry_login']
+}
 
 export const insertJob = (
   sql: Sql,

@@ -13,33 +13,33 @@ import { healthOf } from '../../core/fleet/service-health.ts'
 import { type CountsByCustomer, countFor } from '../../core/fleet/system-counts.ts'
 import { clockCorrection } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
+import type { Narrowed } from '../db/narrowed.ts'
 import { readProbeRecords } from '../fleet/health-evidence.ts'
 import { isConnected, isLost, knownAbilitiesOf, relayOf } from '../fleet/probes.ts'
 import { newestResults } from '../history/result-rows.ts'
 import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
 import { ofTarget } from '../monitors/monitor-columns.ts'
+import type { Tables } from '../tables.ts'
 import { backlogKeys } from './backlog-tests.ts'
 import type { ClaimedMonitor } from './evaluation.ts'
 import { readUnanswered } from './unanswered.ts'
 
-type LocationRow = {
-  probe_id: string
-  region: string
-  asn: number | null
-  return_domain: string
-  relay: string | null
-  planned: boolean
-  lost: boolean
-  assigned_ms: number
-  slot_started_ms: number | null
-  connected_ms: number | null
-  address_since_ms: number | null
-  contradicted: number
-  rejected_by: number
-  counts_by_customer: CountsByCustomer
-  monitors_held: number
-  inbox_ok: boolean
-}
+type LocationRow = Pick<
+  Tables['probes'],
+  'region' | 'asn' | 'contradicted' | 'rejected_by' | 'monitors_held'
+> &
+  Narrowed<Tables['probes'], { counts_by_customer: CountsByCustomer }> & {
+    probe_id: string
+    return_domain: string
+    relay: string | null
+    planned: boolean
+    lost: boolean
+    assigned_ms: number
+    slot_started_ms: number | null
+    connected_ms: number | null
+    address_since_ms: number | null
+    inbox_ok: boolean
+  }
 
 /** Loads everything needed to compute the votes for this monitor. */
 export async function loadEvidence(
@@ -114,7 +114,7 @@ function loadOverdue(
 ): Promise<{ probe_id: string; test_id: string; started_ms: number }[]> {
   const clockOffset = clockCorrection(sql, 'p')
   const overdueS = Math.min(rules.slow_s, followUpTimes(rules)?.overdueS ?? rules.slow_s)
-  return sql<{ probe_id: string; test_id: string; started_ms: number }[]>`
+  return sql<(Pick<Tables['overdues'], 'probe_id' | 'test_id'> & { started_ms: number })[]>`
     select o.probe_id, o.test_id,
       least(o.started_at + ${clockOffset}, o.ingested_at - ${overdueS} * interval '1 second') as started_ms
     from overdues o

@@ -5,17 +5,15 @@ import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
 import type { VoteView } from '../../core/evaluation/evidence.ts'
 import type { Cause } from '../../core/incidents/cause.ts'
 import type { Sql } from '../db/connection.ts'
+import type { Narrowed } from '../db/narrowed.ts'
+import type { Tables } from '../tables.ts'
 import { readServer } from './servers.ts'
 
-export type IncidentRow = {
-  customer_id: string
-  id: string
-  kind: 'down' | 'unconfirmed'
-  vantages: VoteView[]
-  resolved_at: number | null
-  /** If unconfirmed: when the operator first acknowledged it. */
-  put_off_at: number | null
-}
+export type IncidentRow = Pick<Tables['incidents'], 'customer_id' | 'id' | 'kind' | 'resolved_at'> &
+  Narrowed<Tables['incidents'], { vantages: VoteView[] }> & {
+    /** If unconfirmed: when the operator first acknowledged it. */
+    put_off_at: Tables['incidents']['put_off_at']
+  }
 
 export async function insertIncident(
   sql: Sql,
@@ -124,14 +122,10 @@ export async function readIncident(
   return row ?? null
 }
 
-type NewEvent = {
-  id: string
-  customer_id: string
-  incident_id: string
-  at_ms: number
-  type: IncidentEventType
-  detail: Record<string, unknown>
-}
+type NewEvent = Pick<Tables['incident_events'], 'id' | 'customer_id' | 'incident_id'> &
+  Narrowed<Tables['incident_events'], { type: IncidentEventType; detail: Record<string, unknown> }> & {
+    at_ms: number
+  }
 
 export async function insertIncidentEvents(sql: Sql, events: NewEvent[]): Promise<void> {
   if (events.length === 0) return

@@ -6,38 +6,42 @@ import type { Cause } from '../../core/incidents/cause.ts'
 import { searchWords } from '../../core/monitors/search-words.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+import type { Narrowed } from '../db/narrowed.ts'
+import type { Tables } from '../tables.ts'
 
-export type ReadIncident = {
-  id: string
-  customer_id: string
-  monitor_id: string
-  monitor_name: string
-  monitor_kind: string
-  code: string
-  kind: 'down' | 'unconfirmed'
-  since_at: number
-  last_good_at: number | null
-  last_fail_at: number | null
-  first_pass_at: number | null
-  opened_at: number
-  flapping: boolean
-  acknowledged_at: number | null
-  acknowledged_by: string | null
-  resolved_at: number | null
-  joined_incident_id: string | null
-  customer_name: string
-  server: string | null
-  server_name: string | null
-  has_team: boolean
-  team_alerted_at: number | null
-  team_acknowledged_at: number | null
-  /** Hidden from customers. */
-  team_acknowledged_by: string | null
-  cause: Cause
-  vantages: VoteView[]
-}
+export type ReadIncident = Pick<
+  Tables['incidents'],
+  | 'id'
+  | 'customer_id'
+  | 'monitor_id'
+  | 'code'
+  | 'kind'
+  | 'since_at'
+  | 'last_good_at'
+  | 'last_fail_at'
+  | 'first_pass_at'
+  | 'opened_at'
+  | 'flapping'
+  | 'acknowledged_at'
+  | 'acknowledged_by'
+  | 'resolved_at'
+  | 'server'
+  | 'server_name'
+> &
+  Narrowed<Tables['incidents'], { cause: Cause; vantages: VoteView[] }> & {
+    monitor_name: string
+    monitor_kind: string
+    joined_incident_id: string | null
+    customer_name: string
+    has_team: boolean
+    team_alerted_at: number | null
+    team_acknowledged_at: number | null
+    /** Hidden from customers. */
+    team_acknowledged_by: string | null
+  }
 
-export type IncidentEventRow = { id: string; at: number; type: string; detail: Record<string, unknown> }
+export type IncidentEventRow = Pick<Tables['incident_events'], 'id' | 'at' | 'type'> &
+  Narrowed<Tables['incident_events'], { detail: Record<string, unknown> }>
 
 const columns = (sql: Sql, isOperator: boolean) => sql`
   i.id, i.customer_id, i.monitor_id, m.name as monitor_name, i.code, i.kind, i.since_at, i.last_good_at,

@@ -1,14 +1,14 @@
 /** Replies to an incident's tests that arrived after the tests had ended. */
 import type { Sql } from '../db/connection.ts'
+import type { Tables } from '../tables.ts'
 
-export type LateReturnRow = {
-  test_id: string
-  probe_id: string
+export type LateReturnRow = Pick<
+  Tables['late_returns'],
+  'test_id' | 'probe_id' | 'returned_at' | 'rtt_ms'
+> & {
   region: string
-  returned_at: number
-  rtt_ms: number
   /** By the responder's clock. */
-  stamp_at: number | null
+  stamp_at: Tables['late_returns']['stamp_at']
 }
 
 /** Late returns of the tests behind the incident that are not in its log yet. */

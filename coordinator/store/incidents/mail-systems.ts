@@ -3,6 +3,7 @@ import { clockCorrection } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { locationOf, newestResults } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
+import type { Tables } from '../tables.ts'
 
 /** The system's monitors that are not paused, sorted by name. */
 export async function readMembers(sql: Sql, customerId: string, systemId: string): Promise<Member[]> {
@@ -27,7 +28,7 @@ export async function readMembers(sql: Sql, customerId: string, systemId: string
 
 /** The monitors whose open incidents have joined this incident's escalation. */
 export async function joinedMonitors(sql: Sql, customerId: string, incidentId: string): Promise<string[]> {
-  const rows = await sql<{ monitor_id: string }[]>`
+  const rows = await sql<Pick<Tables['escalations'], 'monitor_id'>[]>`
     select e.monitor_id from escalations e
     join incidents i on i.customer_id = e.customer_id and i.id = e.subject_id
     where e.owner_id = ${customerId} and e.is_live and e.progress->>'joined' = ${incidentId}

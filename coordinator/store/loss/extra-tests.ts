@@ -6,11 +6,12 @@ import { isConnected, listLoadedProbes } from '../fleet/probes.ts'
 import { listRelayLoads } from '../fleet/relay-caps.ts'
 import type { ClaimedMonitor } from '../incidents/evaluation.ts'
 import { findMailboxUse, listAccountUses } from '../monitors/volumes.ts'
+import type { Tables } from '../tables.ts'
 import type { OfMonitor } from '../warnings/reviews.ts'
 
 /** The connected ones that the server does not reject. */
 export async function listUsableProbes(sql: Sql, monitor: ClaimedMonitor): Promise<string[]> {
-  const rows = await sql<{ id: string }[]>`
+  const rows = await sql<Pick<Tables['probes'], 'id'>[]>`
     select id from probes where ${isConnected(sql)} and id in (
       select probe_id from assignments
       where customer_id = ${monitor.customer_id} and monitor_id = ${monitor.monitor_id}

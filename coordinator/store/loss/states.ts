@@ -2,17 +2,19 @@
 import type { ExtraTests } from '../../core/loss/extra-tests.ts'
 import type { Loss, LossState } from '../../core/loss/review.ts'
 import type { Sql } from '../db/connection.ts'
+import type { Narrowed } from '../db/narrowed.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'
+import type { Tables } from '../tables.ts'
 import type { OfMonitor } from '../warnings/reviews.ts'
 
 export type StoredLossState = OfMonitor & LossState & { extra_tests: ExtraTests }
-export type DueLossState = StoredLossState & {
-  due_at: number
-  /** Every probe reports a responder's late replies, but only those from 0.5 on report other late mail. */
-  sees_late_mail: boolean
-  /** A backlog of results may still turn out to be a past outage. */
-  has_backlog: boolean
-}
+export type DueLossState = StoredLossState &
+  Narrowed<Tables['loss_states'], { due_at: number }> & {
+    /** Every probe reports a responder's late replies, but only those from 0.5 on report other late mail. */
+    sees_late_mail: boolean
+    /** A backlog of results may still turn out to be a past outage. */
+    has_backlog: boolean
+  }
 
 /** Skips monitors with an incident, so that a mass outage causes no work here. */
 export async function requestLossReviews(sql: Sql, monitors: readonly OfMonitor[]): Promise<void> {
@@ -69,7 +71,9 @@ export async function settleLosses(sql: Sql, { monitor_id }: OfMonitor): Promise
 }
 
 export async function lossOfMonitors(sql: Sql, monitorIds: string[]): Promise<Map<string, Loss>> {
-  const rows = await sql<{ monitor_id: string; loss: Loss }[]>`
+  const rows = await sql<
+    (Pick<Tables['loss_states'], 'monitor_id'> & Narrowed<Tables['loss_states'], { loss: Loss }>)[]
+  >`
     select monitor_id, loss from loss_states
     where monitor_id = any(${monitorIds}::uuid[]) and loss is not null`
   return new Map(rows.map(({ monitor_id, loss }) => [monitor_id, loss]))

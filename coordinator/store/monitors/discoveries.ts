@@ -8,18 +8,18 @@ import type { CustomerLoad, Discoverer } from '../../core/discovery/admission.ts
 import type { FleetProbe } from '../../core/discovery/propose.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, only, type Whose } from '../db/listing.ts'
+import type { Narrowed } from '../db/narrowed.ts'
 import { isConnected } from '../fleet/probes.ts'
+import type { Tables } from '../tables.ts'
 
-export type DiscoveryRow = {
-  id: string
-  customer_id: string | null
-  probe_id: string
-  subject: string
-  created_at: number
-  expires_at: number
-  is_running: boolean
-  report: DiscoveryReport | null
-}
+export type DiscoveryRow = Pick<
+  Tables['discoveries'],
+  'id' | 'customer_id' | 'probe_id' | 'subject' | 'created_at'
+> &
+  Narrowed<Tables['discoveries'], { report: DiscoveryReport | null }> & {
+    expires_at: number
+    is_running: boolean
+  }
 
 const isRunning = (sql: Sql): Part => sql`(report is null and answer_by > now())`
 const expiry = (sql: Sql): Part => sql`created_at + interval '24 hours'`

@@ -3,8 +3,9 @@ import type { JunkLocation } from '../../core/warnings/kind.ts'
 import type { Sql } from '../db/connection.ts'
 import { newestResults } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
+import type { Tables } from '../tables.ts'
 
-type Named = { customer_id: string; monitor_id: string }
+type Named = Pick<Tables['junk_returns'], 'customer_id' | 'monitor_id'>
 /** A test that got a reply. */
 export type ReturnedTest = Named & { started_at: number }
 

@@ -13,31 +13,28 @@ import type { HealthRecord } from '../fleet/health-evidence.ts'
 import { isLost, relayOf } from '../fleet/probes.ts'
 import { locationOf, newestResults } from '../history/result-rows.ts'
 import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
+import type { Tables } from '../tables.ts'
 import { activeLocations, ofTarget, servicePort } from './monitor-columns.ts'
 import type { MonitorKey } from './pauses.ts'
 
 /** One location's newest test, with the inputs of its verdict. */
-export type LatestTest = {
-  probe_id: string
-  probe_name: string
-  region: string
-  domain: FailureDomain
-  phase_ms: number
-  /** The known offset of the probe's wall clock, by which it starts scheduled tests. */
-  clock_offset_ms: number | null
-  /** Retired, or silent for more than a minute. */
-  lost: boolean
-  /** Its probe is new enough for follow-up tests. */
-  follows_up: boolean
-  test: (TestFact & { maybe_ignored: boolean }) | null
-  detail: ResultDetail | null
-  rtt_ms: number | null
-  passed_ms: number | null
-  address_since_ms: number | null
-  contradicted: number
-  monitors_held: number
-  selfChecks: ReferenceSelfCheck[]
-}
+export type LatestTest = Pick<Tables['assignments'], 'probe_id' | 'phase_ms'> &
+  Pick<Tables['probes'], 'region' | 'contradicted' | 'monitors_held'> & {
+    probe_name: string
+    domain: FailureDomain
+    /** The known offset of the probe's wall clock, by which it starts scheduled tests. */
+    clock_offset_ms: Tables['probes']['clock_offset_ms']
+    /** Retired, or silent for more than a minute. */
+    lost: boolean
+    /** Its probe is new enough for follow-up tests. */
+    follows_up: boolean
+    test: (TestFact & { maybe_ignored: boolean }) | null
+    detail: ResultDetail | null
+    rtt_ms: number | null
+    passed_ms: number | null
+    address_since_ms: number | null
+    selfChecks: ReferenceSelfCheck[]
+  }
 
 type ResultColumns = Omit<TestFact, 'doubted' | 'proved' | 'proved_since'> & OwnTest & { port: number | null }
 type LatestTestColumns = Omit<LatestTest, 'test' | 'domain' | 'selfChecks'> &

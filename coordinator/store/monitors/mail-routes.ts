@@ -8,27 +8,21 @@ import {
   routeGoneMs,
 } from '../../core/monitors/mail-routes.ts'
 import type { Sql } from '../db/connection.ts'
+import type { Narrowed } from '../db/narrowed.ts'
 import { isPassed } from '../history/results.ts'
+import type { Tables } from '../tables.ts'
 
-export type RouteKey = MailRoute & { customer_id: string; monitor_id: string }
+export type RouteKey = MailRoute & Pick<Tables['routes'], 'customer_id' | 'monitor_id'>
 
-export type RouteTestRow = RouteKey & {
-  id: string
-  probe_id: string
-  region: string
-  job_id: string
-  started_at: number
-  outcome: Outcome
-  rtt_ms: number | null
-  detail: ResultDetail
-}
+export type RouteTestRow = RouteKey &
+  Pick<Tables['route_tests'], 'id' | 'probe_id' | 'region' | 'job_id' | 'started_at' | 'rtt_ms'> &
+  Narrowed<Tables['route_tests'], { outcome: Outcome; detail: ResultDetail }>
 
 export async function insertRouteTests(sql: Sql, tests: readonly RouteTestRow[]): Promise<Set<string>> {
   if (tests.length === 0) return new Set()
   const rows = tests.map(({ detail, ...test }) => ({ ...test, detail: sql.json(detail) }))
-  const written = await sql<
-    { id: string }[]
-  >`insert into route_tests ${sql(rows)} on conflict do nothing returning id`
+  const written = await sql<Pick<Tables['route_tests'], 'id'>[]>`
+    insert into route_tests ${sql(rows)} on conflict do nothing returning id`
   return new Set(written.map(({ id }) => id))
 }
 

@@ -1,7 +1,8 @@
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+import type { Tables } from '../tables.ts'
 
-export type MailSystemRow = { id: string; customer_id: string; name: string }
+export type MailSystemRow = Pick<Tables['mail_systems'], 'id' | 'customer_id' | 'name'>
 
 const columns = (sql: Sql) => sql`id, customer_id, name`
 

@@ -7,23 +7,22 @@ import { type CoveringWindow, maintenanceByMonitor } from '../../core/monitors/m
 import type { Span } from '../../core/time/spans.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+import type { Narrowed } from '../db/narrowed.ts'
+import type { Tables } from '../tables.ts'
 
-export type MaintenanceWindowSettings = {
-  name: string
-  /** Null: all monitors of the customer. */
-  monitor_ids: string[] | null
-  schedule: Schedule
-}
+export type MaintenanceWindowSettings = Pick<Tables['maintenance_windows'], 'name'> &
+  Narrowed<Tables['maintenance_windows'], { schedule: Schedule }> & {
+    /** Null: all monitors of the customer. */
+    monitor_ids: Tables['maintenance_windows']['monitor_ids']
+  }
 
-export type MaintenanceWindowRow = MaintenanceWindowSettings & {
-  id: string
-  customer_id: string
-  created_at: number
-  valid_from_ms: number
-  valid_until_ms: null
-  /** The database's clock when the row was read. */
-  now_ms: number
-}
+export type MaintenanceWindowRow = MaintenanceWindowSettings &
+  Pick<Tables['maintenance_windows'], 'id' | 'customer_id' | 'created_at'> & {
+    valid_from_ms: number
+    valid_until_ms: null
+    /** The database's clock when the row was read. */
+    now_ms: number
+  }
 
 /** The fields of `MaintenanceWindow`. */
 const versionColumns = (sql: Sql) =>
@@ -172,7 +171,7 @@ export async function monitorsUnder(
   customerId: string,
   monitorIds: string[] | null,
 ): Promise<string[]> {
-  const rows = await sql<{ id: string }[]>`
+  const rows = await sql<Pick<Tables['monitors'], 'id'>[]>`
     select id from monitors
     where customer_id = ${customerId} and deleted_at is null
       and ${monitorIds === null ? sql`true` : sql`id = any(${monitorIds}::uuid[])`}

@@ -8,9 +8,11 @@ import type { Warning } from '../../core/warnings/warning.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+import type { Narrowed } from '../db/narrowed.ts'
 import { readProbeRecords } from '../fleet/health-evidence.ts'
 import { listRelayLoads } from '../fleet/relay-caps.ts'
 import { readUnanswered } from '../incidents/unanswered.ts'
+import type { Tables } from '../tables.ts'
 import { observedWarnings } from '../warnings/warnings.ts'
 import { hasResult, type LatestTest, latestTestOf, readLatestTests } from './latest-tests.ts'
 import { routesOfMonitors } from './mail-routes.ts'
@@ -26,37 +28,32 @@ import {
 import type { Pause } from './pauses.ts'
 import { newestSelfChecks, type StoredStep, stepsOfPolicies, stepsOfTeam } from './time-to-alert.ts'
 
-export type MonitorRow = MonitorSettings & {
-  id: string
-  customer_id: string
-  customer_name: string
-  mail_system_name: string | null
-  group: string
-  team_policy_id: string | null
-  /** `team_policy_id`, or else that of the customer's service level. */
-  effective_team_policy_id: string | null
-  overdue_s: number | null
-  generation: number
-  created_at: number
-  decision: string
-  decision_reason: string
-  decision_since: number
-  incident_id: string | null
-  /** While set, no alerts are sent. */
-  maintenance: Maintenance | null
-  pause: Pause | null
-  resume_at: number | null
-  latest: LatestTest[]
-  /** The customer's load at each probe that has a relay. */
-  relay_loads: RelayLoad[]
-  /** The open warnings that the latest tests still show. */
-  warnings: Warning[]
-  routes: CheckedRoute[]
-  /** The steps of its escalation policy, or else of the team's. Null if it has neither. */
-  steps: StoredStep[] | null
-  /** The database's clock when the row was read. */
-  now_ms: number
-}
+export type MonitorRow = MonitorSettings &
+  Pick<
+    Tables['monitors'],
+    'id' | 'customer_id' | 'team_policy_id' | 'generation' | 'created_at' | 'resume_at'
+  > &
+  Pick<Tables['monitor_states'], 'decision' | 'decision_reason' | 'decision_since' | 'incident_id'> &
+  Narrowed<Tables['monitors'], { pause: Pause | null }> & {
+    customer_name: string
+    mail_system_name: string | null
+    group: string
+    /** `team_policy_id`, or else that of the customer's service level. */
+    effective_team_policy_id: string | null
+    overdue_s: number | null
+    /** While set, no alerts are sent. */
+    maintenance: Maintenance | null
+    latest: LatestTest[]
+    /** The customer's load at each probe that has a relay. */
+    relay_loads: RelayLoad[]
+    /** The open warnings that the latest tests still show. */
+    warnings: Warning[]
+    routes: CheckedRoute[]
+    /** The steps of its escalation policy, or else of the team's. Null if it has neither. */
+    steps: StoredStep[] | null
+    /** The database's clock when the row was read. */
+    now_ms: number
+  }
 
 /** Newest first. */
 export async function listMonitors(

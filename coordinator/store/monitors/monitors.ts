@@ -5,15 +5,20 @@ import { initialMonitorState, type Mode } from '../../core/evaluation/evaluate.t
 import { databaseNowMs } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
+import type { Narrowed } from '../db/narrowed.ts'
 import { linkDomains, unlinkDomain } from '../domains/links.ts'
+import type { Tables } from '../tables.ts'
 import { closeWarnings } from '../warnings/warnings.ts'
 import { settingColumns } from './monitor-columns.ts'
 import { endPause, type MonitorKey } from './pauses.ts'
 import { deleteRouteCheck, insertRouteChecks } from './route-checks.ts'
 import { leaveTarget } from './targets.ts'
 
+/** Each setting has the column of its name. */
+type StoredMonitor = MonitorKey & Narrowed<Tables['monitors'], MonitorSettings>
+
 /** Adds the monitors with their states, and marks them to be assigned. */
-export async function insertMonitors(sql: Sql, monitors: (MonitorSettings & MonitorKey)[]): Promise<void> {
+export async function insertMonitors(sql: Sql, monitors: StoredMonitor[]): Promise<void> {
   if (monitors.length === 0) return
   const nowMs = await databaseNowMs(sql)
   const state = initialMonitorState(nowMs)
@@ -44,8 +49,8 @@ export async function lockMonitorForChange(
   sql: Sql,
   whose: Whose,
   id: string,
-): Promise<(MonitorSettings & MonitorKey) | undefined> {
-  const [monitor] = await sql<(MonitorSettings & MonitorKey)[]>`
+): Promise<StoredMonitor | undefined> {
+  const [monitor] = await sql<StoredMonitor[]>`
     select m.id, m.customer_id, ${settingColumns(sql)} from monitors m
     where m.id = ${id} and ${ofCustomer(sql, whose, 'm.customer_id')} and deleted_at is null
     for no key update`
@@ -53,11 +58,8 @@ export async function lockMonitorForChange(
 }
 
 /** Like `lockMonitorForChange`, for all of a customer's monitors. */
-export const lockMonitorsOfCustomer = (
-  sql: Sql,
-  customerId: string,
-): Promise<(MonitorSettings & MonitorKey)[]> =>
-  sql<(MonitorSettings & MonitorKey)[]>`
+export const lockMonitorsOfCustomer = (sql: Sql, customerId: string): Promise<StoredMonitor[]> =>
+  sql<StoredMonitor[]>`
     select m.id, m.customer_id, ${settingColumns(sql)} from monitors m
     where m.customer_id = ${customerId} and deleted_at is null
     order by m.id for no key update`
@@ -69,7 +71,7 @@ export const lockMonitorsOfCustomer = (
  */
 export async function replaceMonitor(
   sql: Sql,
-  { id, customer_id, ...settings }: MonitorSettings & MonitorKey,
+  { id, customer_id, ...settings }: StoredMonitor,
   { reassign, moved }: { reassign: boolean; moved: boolean },
 ): Promise<void> {
   await sql`
@@ -115,7 +117,7 @@ export async function targetAddresses(sql: Sql, customerId: string, domain: stri
 }
 
 export async function assignedProbes(sql: Sql, customerId: string, monitorId: string): Promise<string[]> {
-  const rows = await sql<{ probe_id: string }[]>`
+  const rows = await sql<Pick<Tables['assignments'], 'probe_id'>[]>`
     select probe_id from assignments a
     where customer_id = ${customerId} and monitor_id = ${monitorId} and withdrawn_at is null
       and last_slot is null
@@ -130,7 +132,7 @@ export async function monitorsBeyond(
   customerId: string,
   granted: { period_min_s: number; open_period_min_s: number; vantages: number; modes: Mode[] },
 ): Promise<string[]> {
-  const rows = await sql<{ name: string }[]>`
+  const rows = await sql<Pick<Tables['monitors'], 'name'>[]>`
     select name from monitors
     where customer_id = ${customerId} and deleted_at is null
       and (period_s < ${granted.period_min_s} or open_period_s < ${granted.open_period_min_s}

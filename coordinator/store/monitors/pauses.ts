@@ -2,9 +2,10 @@ import type { Span } from '../../core/time/spans.ts'
 import type { Sql } from '../db/connection.ts'
 import { eachMonitor } from '../db/listing.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'
+import type { Tables } from '../tables.ts'
 import { closeWarnings } from '../warnings/warnings.ts'
 
-export type MonitorKey = { customer_id: string; id: string }
+export type MonitorKey = Pick<Tables['monitors'], 'customer_id' | 'id'>
 export type Pause = { since_ms: number; by: string; with_customer: boolean }
 
 /** A monitor that is already paused keeps its original start time. */

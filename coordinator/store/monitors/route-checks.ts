@@ -2,9 +2,10 @@ import type { MonitorStatus } from '../../core/evaluation/evidence.ts'
 import { nextRouteCheckMs, type RouteCheckCase } from '../../core/monitors/route-checks.ts'
 import type { Sql } from '../db/connection.ts'
 import { isLost, relayOf } from '../fleet/probes.ts'
+import type { Tables } from '../tables.ts'
 import type { MonitorKey } from './pauses.ts'
 
-type Named = { customer_id: string; monitor_id: string }
+type Named = Pick<Tables['route_surveys'], 'customer_id' | 'monitor_id'>
 export type DueRouteCheck = Named & RouteCheckCase & { now_ms: number }
 
 export const routeChecksAtOnce = 500

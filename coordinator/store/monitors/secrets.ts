@@ -1,8 +1,9 @@
 /** Encrypted passwords. Their keys are in secret-keys.ts. */
 import type { Part, Sql } from '../db/connection.ts'
+import type { Tables } from '../tables.ts'
 
-export type SecretName = { customer_id: string; id: string }
-export type EncryptedSecret = SecretName & { key_id: string; box: Uint8Array }
+export type SecretName = Pick<Tables['secrets'], 'customer_id' | 'id'>
+export type EncryptedSecret = SecretName & Pick<Tables['secrets'], 'key_id' | 'box'>
 
 export async function insertSecret(
   sql: Sql,

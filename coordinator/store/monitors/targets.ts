@@ -5,12 +5,13 @@
 
 import type { Sql } from '../db/connection.ts'
 import { eachMonitor } from '../db/listing.ts'
+import type { Tables } from '../tables.ts'
 import { closeWarnings } from '../warnings/warnings.ts'
 import { forgetJunk } from './junk-returns.ts'
 import { forgetRoutes } from './mail-routes.ts'
 import type { MonitorKey } from './pauses.ts'
 
-type Named = { customer_id: string; monitor_id: string }
+type Named = Pick<Tables['pending_spans'], 'customer_id' | 'monitor_id'>
 
 /**
  * Deletes the old target's state, so that delayed results for it have no effect. The time until the first

@@ -3,10 +3,11 @@ import type { Destination } from '../../core/alerting/inputs.ts'
 import { perDayMax } from '../../core/notifications/channels.ts'
 import type { Sql } from '../db/connection.ts'
 import type { EncryptedSecret } from '../monitors/secrets.ts'
+import type { Tables } from '../tables.ts'
 import type { ClaimedNotification } from './outbox.ts'
 
 /** `customer_id` is null for the operator's destinations. */
-export type DestinationKey = { customer_id: string | null; address: string }
+export type DestinationKey = Pick<Tables['destination_states'], 'customer_id' | 'address'>
 
 export const destinationKeyOf = ({
   recipient,
@@ -53,7 +54,7 @@ export async function enableDestination(sql: Sql, key: DestinationKey): Promise<
   return Boolean(row?.disabled_reason)
 }
 
-export type DestinationProblem = { disabled_reason: string | null; failing_reason: string | null }
+export type DestinationProblem = Pick<Tables['destination_states'], 'disabled_reason' | 'failing_reason'>
 
 /** The operator's destinations that are disabled or failing, by address. */
 export async function problemsOfOperator(sql: Sql): Promise<Map<string, DestinationProblem>> {

@@ -4,30 +4,32 @@ import type { ChannelKind } from '../../core/notifications/channels.ts'
 import type { DeliveryState } from '../../core/notifications/receipts.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+import type { Narrowed } from '../db/narrowed.ts'
+import type { Tables } from '../tables.ts'
 
-export type NotificationRow = {
-  id: string
-  customer_id: string
-  incident_id: string | null
-  finding_id: string | null
-  kind: string
-  step: number
-  round: number
-  recipient: string
-  contact_method_id: string | null
-  contact_name: string | null
-  channel: ChannelKind
-  address: string
-  text: string
-  state: 'pending' | 'sending' | 'accepted' | 'failed' | 'cancelled'
-  delivery: DeliveryState | null
-  due_at: number
-  accepted_at: number | null
-  gateway: string | null
-  provider_id: string | null
-  attempts: number
-  last_error: string | null
-}
+export type NotificationRow = Pick<
+  Tables['pages'],
+  | 'id'
+  | 'incident_id'
+  | 'finding_id'
+  | 'kind'
+  | 'step'
+  | 'round'
+  | 'recipient'
+  | 'contact_method_id'
+  | 'address'
+  | 'text'
+  | 'state'
+  | 'due_at'
+  | 'accepted_at'
+  | 'gateway'
+  | 'provider_id'
+  | 'attempts'
+  | 'last_error'
+> &
+  Narrowed<Tables['pages'], { customer_id: string; channel: ChannelKind; delivery: DeliveryState | null }> & {
+    contact_name: string | null
+  }
 
 const columns = (sql: Sql) => sql`
   id, customer_id, incident_id, finding_id, kind, step, round, recipient,

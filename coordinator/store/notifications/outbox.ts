@@ -9,26 +9,27 @@ import { systemChannels } from '../../core/notifications/channels.ts'
 import { type Receipts, receiptMsMax } from '../../core/notifications/receipts.ts'
 import { announce, announceAll } from '../db/announce.ts'
 import type { Part, Sql } from '../db/connection.ts'
+import type { Narrowed } from '../db/narrowed.ts'
+import type { Tables } from '../tables.ts'
 
-export type NewNotification = Destination & {
-  id: string
-  /** The owner. Null: for the operator, and about no customer. */
-  customer_id: string | null
-  about_id: string | null
-  incident_id: string | null
-  finding_id: string | null
-  kind: NotificationKind
-  step: number
-  round: number
-  /** Null in merged rows, and in those of versions before 0.3, which are sent as their `text`. */
-  facts: Alert | null
-  text: string
-  merged_into?: string | null
-  listed?: string[] | null
-  is_update?: boolean
-}
+export type NewNotification = Destination &
+  Pick<Tables['pages'], 'id' | 'about_id' | 'incident_id' | 'finding_id' | 'step' | 'round' | 'text'> &
+  Narrowed<
+    Tables['pages'],
+    {
+      kind: NotificationKind
+      /** Null in merged rows, and in those of versions before 0.3, which are sent as their `text`. */
+      facts: Alert | null
+    }
+  > & {
+    /** The owner. Null: for the operator, and about no customer. */
+    customer_id: Tables['pages']['customer_id']
+    merged_into?: Tables['pages']['merged_into']
+    listed?: Tables['pages']['listed']
+    is_update?: Tables['pages']['is_update']
+  }
 
-type Changed = { id: string; customer_id: string | null; incident_id: string | null }
+type Changed = Pick<Tables['pages'], 'id' | 'customer_id' | 'incident_id'>
 
 const announceNotifications = (sql: Sql, notifications: readonly Changed[]): Promise<void> =>
   announceAll(
@@ -76,17 +77,22 @@ export async function carryNotifications(
   await announceNotifications(sql, added)
 }
 
-export type ClaimedNotification = NewNotification & {
-  attempts: number
-  /** Attempts that may have been delivered: the provider did not respond, or the sending coordinator died. */
-  doubts: number
-  /** The gateways that have queued the message but cannot send it. */
-  queued_by: string[]
-  /** Receipts for earlier attempts. */
-  receipts: Receipts
-  created_ms: number
-  age_ms: number
-}
+export type ClaimedNotification = NewNotification &
+  Pick<Tables['pages'], 'attempts'> &
+  Narrowed<
+    Tables['pages'],
+    {
+      /** Receipts for earlier attempts. */
+      receipts: Receipts
+    }
+  > & {
+    /** Attempts that may have been delivered: the provider did not respond, or the coordinator died. */
+    doubts: Tables['pages']['doubts']
+    /** The gateways that have queued the message but cannot send it. */
+    queued_by: Tables['pages']['queued_by']
+    created_ms: number
+    age_ms: number
+  }
 
 /** Updates notifications and the rows merged into them, and queues their subjects for the alerting engine. */
 export async function changeNotifications(sql: Sql, set: Part, where: Part): Promise<Changed[]> {

@@ -3,27 +3,27 @@ import { teamId } from '../../core/access/team.ts'
 import type { NotificationKind } from '../../core/notifications/alert.ts'
 import type { ChannelKind } from '../../core/notifications/channels.ts'
 import type { Part, Sql } from '../db/connection.ts'
+import type { Narrowed } from '../db/narrowed.ts'
+import type { Tables } from '../tables.ts'
 import { mayBeDelivered } from './outbox.ts'
 
-export type PhoneLink = {
-  customer_id: string
-  page_id: string
-  incident_id: string
-  monitor_id: string
-  kind: NotificationKind
-  channel: ChannelKind
-  address: string
-  /** The contact's name, or `operator`. */
-  who: string
-  is_operator: boolean
-  is_team: boolean
-  /** The incident's escalation has come to this destination, which may therefore stop it. */
-  is_due: boolean
-}
+export type PhoneLink = Pick<Tables['pages'], 'address'> &
+  Narrowed<Tables['pages'], { kind: NotificationKind; channel: ChannelKind }> & {
+    customer_id: string
+    page_id: string
+    incident_id: string
+    monitor_id: string
+    /** The contact's name, or `operator`. */
+    who: string
+    is_operator: boolean
+    is_team: boolean
+    /** The incident's escalation has come to this destination, which may therefore stop it. */
+    is_due: boolean
+  }
 
 export async function insertPhoneLink(
   sql: Sql,
-  { token_hash, customer_id, page_id }: { token_hash: string; customer_id: string; page_id: string },
+  { token_hash, customer_id, page_id }: Omit<Tables['phone_links'], 'created_at'>,
 ): Promise<void> {
   await sql`
     insert into phone_links (token_hash, customer_id, page_id)
@@ -93,11 +93,7 @@ async function findRecipient(sql: Sql, ofNotification: Part): Promise<PhoneLink 
   return row ?? null
 }
 
-export type GroupMember = {
-  customer_id: string
-  id: string
-  monitor_id: string
-  code: string
+export type GroupMember = Pick<Tables['incidents'], 'customer_id' | 'id' | 'monitor_id' | 'code'> & {
   monitor_name: string
   customer_name: string
   server: string | null
@@ -131,7 +127,8 @@ export const readListed = (sql: Sql, notificationId: string, withUpdates: boolea
         and ${hasAsked(sql, sql`own.address`)})
     order by c.name, m.name, i.id limit ${groupMax}`
 
-export type ShownEvent = { type: IncidentEventType; at: number; detail: Record<string, unknown> }
+export type ShownEvent = Pick<Tables['incident_events'], 'at'> &
+  Narrowed<Tables['incident_events'], { type: IncidentEventType; detail: Record<string, unknown> }>
 
 /** The log entries that the link's page shows: who was alerted, whether alerts are held, and how it ended. */
 export function listShownEvents(sql: Sql, { customer_id, incident_id }: PhoneLink): Promise<ShownEvent[]> {

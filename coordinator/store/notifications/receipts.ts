@@ -7,6 +7,8 @@ import {
   receiptMsMax,
 } from '../../core/notifications/receipts.ts'
 import type { Sql } from '../db/connection.ts'
+import type { Narrowed } from '../db/narrowed.ts'
+import type { Tables } from '../tables.ts'
 import { changeNotifications } from './outbox.ts'
 
 /** Keeps each gateway's first receipt, and marks it due if the notification is accepted. False if missing. */
@@ -18,14 +20,9 @@ export async function addReceipt(sql: Sql, id: string, gateway: string, receipt:
   return count > 0
 }
 
-export type DueNotification = AcceptedNotification & {
-  id: string
-  customer_id: string | null
-  incident_id: string | null
-  kind: NotificationKind
-  address: string
-  recipient: string
-}
+export type DueNotification = AcceptedNotification &
+  Pick<Tables['pages'], 'id' | 'customer_id' | 'incident_id' | 'address' | 'recipient'> &
+  Narrowed<Tables['pages'], { kind: NotificationKind }>
 
 /** Locks a notification whose receipts are due for processing: the one with `id`, or else the oldest. */
 export async function claimDueReceipt(sql: Sql, id?: string): Promise<DueNotification | undefined> {

@@ -1,5 +1,6 @@
 /** Compares a customer's SMS in the last 24 hours with its allowance. Notifications are never held back. */
 import type { Sql } from '../db/connection.ts'
+import type { Tables } from '../tables.ts'
 
 const aDayAgo = (sql: Sql) => sql`now() - interval '24 hours'`
 
@@ -9,13 +10,8 @@ const acceptedNotifications = (sql: Sql) => sql`
   where accepted_at > ${aDayAgo(sql)} and recipient <> 'operator' and channel = 'sms' and merged_into is null
   group by customer_id`
 
-export type SmsOverage = {
-  customer_id: string
-  name: string
-  service_level: string
-  sms: number
-  sms_per_day: number
-}
+export type SmsOverage = Pick<Tables['customers'], 'name'> &
+  Pick<Tables['service_levels'], 'sms_per_day'> & { customer_id: string; service_level: string; sms: number }
 
 /** The customers that exceeded their allowance, the largest excess first. */
 export function listSmsOverages(sql: Sql): Promise<SmsOverage[]> {

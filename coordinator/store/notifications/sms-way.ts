@@ -2,6 +2,7 @@
 
 import type { OperatorSmsTest, StuckNotifications } from '../../core/sms/delivery.ts'
 import type { Sql } from '../db/connection.ts'
+import type { Tables } from '../tables.ts'
 import { disabledReason } from './destinations.ts'
 
 /** Enough for any realistic number of gateways and consecutive tests. */
@@ -38,7 +39,7 @@ export async function readStuckNotifications(sql: Sql): Promise<StuckNotificatio
 }
 
 export async function countedDomains(sql: Sql): Promise<number> {
-  const [row] = await sql<{ watched: number }[]>`select watched from fleet`
+  const [row] = await sql<Pick<Tables['fleet'], 'watched'>[]>`select watched from fleet`
   return row?.watched ?? 0
 }
 

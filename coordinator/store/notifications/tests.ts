@@ -3,21 +3,20 @@ import type { ChannelKind } from '../../core/notifications/channels.ts'
 import type { EarlierTest } from '../../core/notifications/test-limits.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, only, type Paging, type Whose } from '../db/listing.ts'
+import type { Narrowed } from '../db/narrowed.ts'
+import type { Tables } from '../tables.ts'
 
-export type TestRow = {
-  id: string
-  /** Null for a test to the operator. */
-  customer_id: string | null
-  address: string
-  channel: ChannelKind
-  state: 'sending' | 'accepted' | 'not_accepted' | 'unknown'
-  outcome: string
-  response: string | null
-  attempts: { gateway: string; outcome: string; said: string | null }[]
-  created_at: number
-  arrived: boolean | null
-  answered_at: number | null
-}
+export type TestRow = Pick<
+  Tables['sms_tests'],
+  'id' | 'address' | 'state' | 'outcome' | 'response' | 'created_at' | 'arrived' | 'answered_at'
+> &
+  Narrowed<
+    Tables['sms_tests'],
+    { channel: ChannelKind; attempts: { gateway: string; outcome: string; said: string | null }[] }
+  > & {
+    /** Null for a test to the operator. */
+    customer_id: Tables['sms_tests']['customer_id']
+  }
 
 /** Far longer than a gateway may take to respond, so the sender has died. Tests are never retried. */
 const isAbandoned = (sql: Sql) => sql`state = 'sending' and created_at < now() - interval '3 minutes'`

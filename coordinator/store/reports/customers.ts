@@ -1,21 +1,17 @@
-/** The customers and monitors that reports cover. Deleted ones count for the time in which they existed. */
-import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import { teamId } from '../../core/access/team.ts'
 import type { Span } from '../../core/time/spans.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
+import type { Tables } from '../tables.ts'
 
-export type ReportCustomer = {
-  id: string
-  name: string
-  time_zone: string
-  deleted: boolean
-  /** Null for a deleted customer. */
-  service_level: string | null
-  uptime_target_percent: number | null
-  now_ms: number
-}
+export type ReportCustomer = Pick<Tables['customers'], 'id' | 'name' | 'time_zone'> &
+  Pick<Tables['service_levels'], 'uptime_target_percent'> & {
+    deleted: boolean
+    /** Null for a deleted customer. */
+    service_level: string | null
+    now_ms: number
+  }
 
 const customers = (sql: Sql) => sql`
   select c.id, c.name, c.time_zone, c.deleted_at is not null as deleted, l.name as service_level,
@@ -39,12 +35,8 @@ export const listReportCustomers = (sql: Sql, paging: Paging, sinceMs: number) =
     and ${olderThan(sql, paging, 'c.id')}
   order by c.id desc limit ${paging.limit + 1}`
 
-export type ReportMonitor = MonitorKey & {
-  name: string
-  kind: Kind
-  created_ms: number
-  deleted_ms: number | null
-}
+export type ReportMonitor = MonitorKey &
+  Pick<Tables['monitors'], 'name' | 'kind'> & { created_ms: number; deleted_ms: number | null }
 
 /** For a row `m` of `monitors`. */
 export const existedIn = (sql: Sql, { start_ms, end_ms }: Span) =>

@@ -1,7 +1,8 @@
 import { type MailState, retryMs } from '../../core/reports/mail.ts'
 import type { Sql } from '../db/connection.ts'
+import type { Tables } from '../tables.ts'
 
-type DueCustomer = { id: string; time_zone: string; due_ms: number | null; now_ms: number }
+type DueCustomer = Pick<Tables['customers'], 'id' | 'time_zone'> & { due_ms: number | null; now_ms: number }
 
 export async function lockDueCustomer(sql: Sql): Promise<DueCustomer | undefined> {
   const [row] = await sql<DueCustomer[]>`
@@ -22,10 +23,7 @@ export async function planMail(
       insert into report_mails (customer_id, month) values (${customerId}, ${month}) on conflict do nothing`
 }
 
-export type ClaimedMail = {
-  customer_id: string
-  month: string
-  attempts: number
+export type ClaimedMail = Pick<Tables['report_mails'], 'customer_id' | 'month' | 'attempts'> & {
   waited_ms: number
   recipients: string[]
 }
@@ -55,7 +53,7 @@ export async function recordMail(
   return count > 0
 }
 
-export type ReportMail = { customer_id: string; state: MailState; response: string | null }
+export type ReportMail = Pick<Tables['report_mails'], 'customer_id' | 'state' | 'response'>
 
 export const readMails = (sql: Sql, customerIds: string[], month: string) => sql<ReportMail[]>`
   select customer_id, state, response from report_mails

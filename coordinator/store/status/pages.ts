@@ -1,14 +1,14 @@
 import type { Addressed } from '../../core/status/address.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+import type { Narrowed } from '../db/narrowed.ts'
+import type { Tables } from '../tables.ts'
 
-export type PageKey = { customer_id: string; id: string }
-export type PageAddress = PageKey & Addressed & { published: boolean }
-export type StatusPageRow = PageAddress & {
-  title: string
-  monitors: { monitor_id: string; name: string }[]
-  created_at: number
-}
+export type PageKey = Pick<Tables['status_pages'], 'customer_id' | 'id'>
+export type PageAddress = PageKey & Addressed & Pick<Tables['status_pages'], 'published'>
+export type StatusPageRow = PageAddress &
+  Pick<Tables['status_pages'], 'title' | 'created_at'> &
+  Narrowed<Tables['status_pages'], { monitors: { monitor_id: string; name: string }[] }>
 
 const addressColumns = (sql: Sql) => sql`customer_id, id, published, slug, token, host`
 

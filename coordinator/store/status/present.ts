@@ -5,9 +5,13 @@ import { eachMonitor, only } from '../db/listing.ts'
 import { isLost } from '../fleet/probes.ts'
 import { locationOf, newestResults } from '../history/result-rows.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
+import type { Tables } from '../tables.ts'
 
-export const readTimeZone = async (sql: Sql, customerId: string): Promise<string> =>
-  only(await sql<{ time_zone: string }[]>`select time_zone from customers where id = ${customerId}`).time_zone
+export async function readTimeZone(sql: Sql, customerId: string): Promise<string> {
+  const rows = await sql<Pick<Tables['customers'], 'time_zone'>[]>`
+    select time_zone from customers where id = ${customerId}`
+  return only(rows).time_zone
+}
 
 /** By monitor id. */
 export async function readEvaluated(sql: Sql, keys: readonly MonitorKey[]): Promise<Map<string, Evaluated>> {

@@ -1,9 +1,10 @@
 import type { Update } from '../../core/status/updates.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, only, type Paging, type Whose } from '../db/listing.ts'
+import type { Tables } from '../tables.ts'
 import type { PageKey } from './pages.ts'
 
-export type StatusUpdateRow = Update & { customer_id: string; id: string; status_page_id: string }
+export type StatusUpdateRow = Update & Pick<Tables['status_updates'], 'customer_id' | 'id' | 'status_page_id'>
 
 /** Per page. The oldest are deleted, because rejecting a new update would silence a page during an outage. */
 export const updatesKeptMax = 500
@@ -63,7 +64,7 @@ export async function monitorOfIncident(
   customerId: string,
   id: string,
 ): Promise<string | undefined> {
-  const [row] = await sql<{ monitor_id: string }[]>`
+  const [row] = await sql<Pick<Tables['incidents'], 'monitor_id'>[]>`
     select monitor_id from incidents where customer_id = ${customerId} and id = ${id}`
   return row?.monitor_id
 }

@@ -1,12 +1,11 @@
 /** Loads what a review needs, for many monitors in a fixed number of statements. */
 
-import { isService, type Kind } from '../../../common/monitor-types/kinds.ts'
+import { isService } from '../../../common/monitor-types/kinds.ts'
 import type { EscalationPolicy } from '../../core/alerting/escalation.ts'
 import type { MonitorState } from '../../core/evaluation/evidence.ts'
 import { certificatesSeen } from '../../core/monitors/certificates.ts'
 import type { Maintenance } from '../../core/monitors/maintenance.ts'
 import { isMailArriving, type WarningEvidence } from '../../core/warnings/kind.ts'
-import type { WarningChannels } from '../../core/warnings/notify.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { domainsOfMonitors } from '../domains/links.ts'
@@ -18,14 +17,11 @@ import { junkOfMonitors } from '../monitors/junk-returns.ts'
 import { routesOfMonitors } from '../monitors/mail-routes.ts'
 import { readMaintenanceOf } from '../monitors/maintenance.ts'
 import { ofTarget } from '../monitors/monitor-columns.ts'
+import type { Tables } from '../tables.ts'
 import type { OfMonitor } from './reviews.ts'
 
-export type ReviewedPolicy = EscalationPolicy & {
-  escalate_warnings: boolean
-  id: string
-  customer_id: string
-  warnings: WarningChannels
-}
+export type ReviewedPolicy = EscalationPolicy &
+  Pick<Tables['escalation_policies'], 'escalate_warnings' | 'id' | 'customer_id' | 'warnings'>
 
 export type ReviewedMonitor = OfMonitor & {
   name: string
@@ -38,18 +34,16 @@ export type ReviewedMonitor = OfMonitor & {
   evidence: WarningEvidence | null
 }
 
-type Row = OfMonitor & {
-  id: string
-  name: string
-  customer_name: string
-  policy: ReviewedMonitor['policy']
-  kind: Kind
-  port: number | null
-  is_tested: boolean
-  decision: string | null
-  blocked: MonitorState['blocked']
-  now_ms: number
-}
+type Row = OfMonitor &
+  Pick<Tables['monitors'], 'id' | 'name' | 'kind'> & {
+    customer_name: string
+    policy: ReviewedMonitor['policy']
+    port: number | null
+    is_tested: boolean
+    decision: string | null
+    blocked: MonitorState['blocked']
+    now_ms: number
+  }
 
 export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Promise<ReviewedMonitor[]> {
   const monitors = await sql<Row[]>`

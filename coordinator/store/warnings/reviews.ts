@@ -1,8 +1,9 @@
 /** The queue of monitors whose warnings must be reviewed. A monitor with nothing to report has no row. */
 import type { Sql } from '../db/connection.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'
+import type { Tables } from '../tables.ts'
 
-export type OfMonitor = { customer_id: string; monitor_id: string }
+export type OfMonitor = Pick<Tables['finding_reviews'], 'customer_id' | 'monitor_id'>
 
 const idsOf = (monitors: readonly OfMonitor[]): string[] => monitors.map(({ monitor_id }) => monitor_id)
 
@@ -33,7 +34,7 @@ export async function requestReviews(
  * coordinators and edits by users, but not results or evaluations.
  */
 export async function claimDueReviews(sql: Sql, limit: number, turns?: Turns): Promise<OfMonitor[]> {
-  type Row = OfMonitor & { due_at: number }
+  type Row = OfMonitor & Pick<Tables['finding_reviews'], 'due_at'>
   const due = await claimInTurn<Row>(
     sql,
     turns,

@@ -2,6 +2,7 @@
 import { teamId } from '../../core/access/team.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
+import type { Tables } from '../tables.ts'
 import { isOpening } from './notifications.ts'
 
 /** `owner_id`: the customer or the team that is notified. Owners never silence each other. */
@@ -24,7 +25,7 @@ async function lockServerWarnings(sql: Sql): Promise<void> {
  */
 export async function readWarnedAddresses(sql: Sql, warning: ServerWarning): Promise<Set<string>> {
   await lockServerWarnings(sql)
-  const rows = await sql<{ address: string }[]>`
+  const rows = await sql<Pick<Tables['pages'], 'address'>[]>`
     select distinct address from pages
     where finding_id = any(array(select f.id from ${others(sql, warning)} and f.notified))
       and customer_id = ${warning.owner_id}

@@ -8,6 +8,7 @@ import { announceAll } from '../db/announce.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import { settleLosses } from '../loss/states.ts'
+import type { Tables } from '../tables.ts'
 import { type OfMonitor, requestReview } from './reviews.ts'
 
 export type StoredWarning = Warning & OfMonitor
@@ -103,7 +104,7 @@ export async function saveWarning(sql: Sql, warning: StoredWarning): Promise<voi
     muted_by: warning.muted_by,
     notified: warning.notified,
     escalates: warning.escalates,
-  }
+  } satisfies Partial<Tables['findings']>
   const row = { customer_id, id, monitor_id, kind, key, opened_at: warning.opened_ms, ...changing }
   await sql`insert into findings ${sql(row)} on conflict (customer_id, id) do update set ${sql(changing)}`
   if (warning.escalates) await reviewSubjects(sql, [id])
