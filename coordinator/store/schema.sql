@@ -1057,12 +1057,13 @@ grant select, insert on result_shapes to mailscout_app;
 create table rollups (
   customer_id uuid not null,
   monitor_id uuid not null,
-  period text not null check (period in ('hour', 'day', 'week')) not valid,
+  period text not null,
   start_at timestamptz not null,
   histograms jsonb not null,
   covered tstzmultirange,
   slowest jsonb,
-  primary key (customer_id, monitor_id, period, start_at)
+  primary key (customer_id, monitor_id, period, start_at),
+  check (period in ('hour', 'day', 'week')) not valid
 );
 alter table rollups enable row level security, force row level security;
 create policy customer on rollups using (customer_matches(customer_id));

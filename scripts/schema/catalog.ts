@@ -10,6 +10,8 @@ export type Column = {
   is_generated: boolean
   /** The default, or what a generated column is computed from. */
   expression: string | null
+  /** As an SQL literal. */
+  comment: string | null
 }
 
 /** `kind`: check, foreign key, primary key, unique or exclusion. */
@@ -93,6 +95,7 @@ const columnsOf = (sql: Sql) => sql`
     'type', format_type(atttypid, atttypmod),
     'is_nullable', not attnotnull,
     'is_generated', attgenerated <> '',
+    'comment', quote_literal(col_description(attrelid, attnum)),
     'expression', pg_get_expr(adbin, adrelid, true)) order by attnum)
   from pg_attribute left join pg_attrdef on (adrelid, adnum) = (attrelid, attnum)
   where attrelid = c.oid and attnum > 0 and not attisdropped`

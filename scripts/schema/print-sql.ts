@@ -19,7 +19,9 @@ export function printSql({ relations, routines }: Catalog): string {
 function printTable(table: Relation): string {
   const { name, partition_key, default_partition } = table
   const isInline = (constraint: Constraint) =>
-    constraint.columns.length === 1 && hasDefaultName(name, constraint)
+    constraint.columns.length === 1 &&
+    hasDefaultName(name, constraint) &&
+    !constraint.definition.endsWith('NOT VALID')
   const columns = table.columns.map((column) =>
     printColumn(
       column,
@@ -71,7 +73,10 @@ const printOptions = ({ options }: Relation) => (options.length === 0 ? '' : ` w
 
 function printAttached(relation: Relation): string[] {
   const { name, privileges } = relation
-  const statements = [...relation.indexes, ...relation.triggers]
+  const comments = relation.columns
+    .filter(({ comment }) => comment !== null)
+    .map((column) => `comment on column ${name}.${column.name} is ${column.comment}`)
+  const statements = [...comments, ...relation.indexes, ...relation.triggers]
   if (relation.has_row_security) {
     const force = relation.forces_row_security ? ', force row level security' : ''
     statements.push(`alter table ${name} enable row level security${force}`)
