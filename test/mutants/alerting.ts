@@ -39,8 +39,8 @@ export const alertingMutants: Mutant[] = [
     [
       'no-catching-up',
       'alerting/due',
-      'if (isAlerting && method &&',
-      'if (isAlerting && method && askedMs > 0 &&',
+      '&& method && !isAlerted',
+      '&& method && askedMs > 0 && !isAlerted',
       'Whoever has become due without a step is alerted.',
     ],
     [
@@ -73,7 +73,7 @@ export const alertingMutants: Mutant[] = [
     ],
     [
       'hold-never-ends',
-      'alerting/holds',
+      'alerting/phase',
       'out.scheduleRun(subject, hold.until_ms)',
       'out.keep(subject)',
       'Alerts go out when maintenance is over.',
@@ -127,7 +127,7 @@ export const alertingMutants: Mutant[] = [
     [
       'updates-not-batched',
       'alerting/updates',
-      'is_update && !isDue ? nextUpdateMs(members) : 0',
+      'is_update && !replacesQueued ? nextUpdateMs(members) : 0',
       '0',
       'Updates are spaced.',
     ],
@@ -135,14 +135,14 @@ export const alertingMutants: Mutant[] = [
       'alerted-at-every-look',
       'alerting/due',
       'entry.written_ms >= askedMs',
-      'entry.written_ms >= context.out.nowMs - 60_000',
+      'entry.written_ms >= input.now_ms - 60_000',
       'Nobody is alerted again without a step.',
     ],
     [
       'acknowledged-and-alerted',
-      'alerting/steps',
-      'subject.end === null && subject.acknowledged === null',
-      'subject.end === null',
+      'alerting/phase',
+      "if (acknowledged !== null) return { name: 'acknowledged' }",
+      '',
       'An acknowledgement stops the escalation.',
     ],
     [

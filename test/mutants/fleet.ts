@@ -257,9 +257,9 @@ export const fleetMutants: Mutant[] = [
   },
   {
     name: 'past-outage-not-guarded',
-    file: 'coordinator/core/alerting/past.ts',
-    find: '|| isInMassOutage(out, subject, input)',
-    replace: '',
+    file: 'coordinator/core/alerting/phase.ts',
+    find: "unlessMassOutage({ name: 'ended' })",
+    replace: "{ name: 'ended' }",
     why: 'Many past outages are reported to customers after the hold, like other outages.',
     caughtBy: {
       file: fleet,

@@ -66,8 +66,8 @@ export const notificationMutants: Mutant[] = [
   {
     name: 'all-clear-after-newer-trouble',
     file: 'coordinator/core/alerting/updates.ts',
-    find: 'withoutSuperseded(members))',
-    replace: 'members)',
+    find: '= withoutSuperseded(members)',
+    replace: '= members',
     why: 'After an alert about a new outage, the earlier recovery is not sent.',
     caughtBy: {
       file: 'test/flow/alerting/transcripts.test.ts',

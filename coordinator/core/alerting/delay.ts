@@ -11,8 +11,9 @@ export function followDelay(out: Outcome, subject: Subject, ofMonitor: readonly 
   const isSuperseded = ofMonitor.some((one) => one.opened_ms >= end.at_ms && one.incident?.status === 'down')
   if (isSuperseded || out.nowMs >= end.at_ms + followUpMsMax) return
   // Just after the recovery, a monitor is `up` until enough locations have reported that they are slow.
-  if (incident?.monitor_status === 'up' && out.isDue(subject, end.at_ms + subject.grace_ms))
-    progress.delay_over_ms = out.nowMs
+  const overMs = incident?.monitor_status === 'up' ? end.at_ms + subject.grace_ms : Number.POSITIVE_INFINITY
+  out.scheduleRun(subject, overMs)
+  if (overMs <= out.nowMs) progress.delay_over_ms = out.nowMs
   else if (log.length > 0) out.keep(subject)
 }
 

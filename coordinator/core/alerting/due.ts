@@ -5,26 +5,29 @@ import { supportsAlert } from '../notifications/carries.ts'
 import { isSystem } from '../notifications/channels.ts'
 import { awaitsEndOfDelay } from './delay.ts'
 import { maintenanceHold } from './holds.ts'
-import type { Destination, Entry } from './inputs.ts'
+import type { Destination, Entry, RunInput } from './inputs.ts'
 import { alertKindOf, believesDown, countsAsSent, has, mayHaveArrived, retryMs } from './notified.ts'
-import type { Line } from './outcome.ts'
-import type { Context, Escalated } from './steps.ts'
+import type { Line, Outcome } from './outcome.ts'
+import type { Escalated } from './steps.ts'
 
 /** `contact_name` is missing if the destination has been removed or disabled. */
 export type Addressee = Destination & { contact_name?: string }
 
-/** Returns the notifications that are due now, in order, and schedules a run for those due later. */
-export function dueNotifications(
-  context: Context,
+/** A notification that the destination should get, but not before `due_ms`. */
+export type Owed = { line: Line; due_ms: number }
+
+/** In the order in which they must be sent. */
+export function owedNotifications(
+  input: RunInput,
   escalated: Escalated,
   to: Addressee,
   entries: readonly Entry[],
-): Line[] {
-  const { subject, due, isAlerting } = escalated
+): Owed[] {
+  const { subject, due, phase } = escalated
   const { incident, end, progress } = subject
   const method = due.get(to.address)
-  const lines: Line[] = []
-  const addIfDue = (
+  const owed: Owed[] = []
+  const owe = (
     kind: NotificationKind,
     type: Parameters<typeof supportsAlert>[1]['type'],
     fromMs = 0,
@@ -32,32 +35,36 @@ export function dueNotifications(
   ) => {
     const againMs = retryMs(subject, entries, kind)
     if (!supportsAlert(to.channel, { type }) || (againMs > 0 && to.contact_name === undefined)) return
-    if (!context.out.isDue(subject, Math.max(fromMs, againMs))) return
-    // The notification may have to wait for another message.
-    context.out.keep(subject)
-    lines.push({ subject, kind, ...position })
+    owed.push({ line: { subject, kind, ...position }, due_ms: Math.max(fromMs, againMs) })
   }
   const kind = alertKindOf(subject)
   const askedMs = progress.asked?.[to.address] ?? 0
-  if (
-    isAlerting &&
-    method &&
-    !has(entries, kind, (entry) => countsAsSent(entry) && entry.written_ms >= askedMs)
-  )
-    addIfDue(kind, 'down', 0, { step: method.step, round: method.round })
-  if (incident === null) return lines
+  const isAlerted = has(entries, kind, (entry) => countsAsSent(entry) && entry.written_ms >= askedMs)
+  if (phase === 'escalating' && method && !isAlerted)
+    owe(kind, 'down', 0, { step: method.step, round: method.round })
+  if (incident === null) return owed
   if (end !== null && method && !has(entries, 'down', mayHaveArrived) && !has(entries, 'past'))
-    addIfDue('past', 'past')
-  if (isAcknowledgementDue(context, escalated, to, entries)) addIfDue('acknowledged', 'acknowledged')
-  const remindMs = reminderMs(context, escalated, to, entries)
-  if (remindMs !== null) addIfDue('reminder', 'reminder', remindMs)
-  if (end !== null && believesDown(entries)) addIfDue('resolved', 'resolved')
-  if (!isSystem(to.channel) && awaitsEndOfDelay(subject, entries)) addIfDue('resolved', 'resolved')
-  return lines
+    owe('past', 'past')
+  if (isAcknowledgementDue(input, escalated, to, entries)) owe('acknowledged', 'acknowledged')
+  const remindMs = reminderMs(input, escalated, to, entries)
+  if (remindMs !== null) owe('reminder', 'reminder', remindMs)
+  if (end !== null && believesDown(entries)) owe('resolved', 'resolved')
+  if (!isSystem(to.channel) && awaitsEndOfDelay(subject, entries)) owe('resolved', 'resolved')
+  return owed
+}
+
+/** Returns the notifications that are due now, and schedules a run for the others. */
+export function takeDue(out: Outcome, owed: readonly Owed[]): Line[] {
+  for (const { line, due_ms } of owed) {
+    // One that is due may still have to wait for another message.
+    if (due_ms <= out.nowMs) out.keep(line.subject)
+    else out.scheduleRun(line.subject, due_ms)
+  }
+  return owed.filter(({ due_ms }) => due_ms <= out.nowMs).map(({ line }) => line)
 }
 
 function isAcknowledgementDue(
-  { input }: Context,
+  input: RunInput,
   { subject }: Escalated,
   to: Addressee,
   entries: readonly Entry[],
@@ -72,11 +79,11 @@ function isAcknowledgementDue(
 }
 
 /** When the reminder is due, or null. It goes to those now on duty, or else to those alerted. */
-function reminderMs({ out }: Context, { subject, due }: Escalated, to: Addressee, entries: readonly Entry[]) {
+function reminderMs(input: RunInput, { subject, due }: Escalated, to: Addressee, entries: readonly Entry[]) {
   const { acknowledged, policy, end, is_failing } = subject
   if (acknowledged === null || !policy?.remind_after_s || end !== null || !is_failing) return null
   const isRecipient = isSystem(to.channel) || due.size === 0 ? believesDown(entries) : due.has(to.address)
   if (!isRecipient || has(entries, 'reminder')) return null
-  const heldMs = maintenanceHold(subject, out.nowMs)?.until_ms ?? 0
+  const heldMs = maintenanceHold(subject, input.now_ms)?.until_ms ?? 0
   return Math.max(acknowledged.at_ms + policy.remind_after_s * secondMs, heldMs)
 }

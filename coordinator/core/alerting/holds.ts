@@ -3,8 +3,11 @@ import { dayMs, isoTime } from '../../../common/durations.ts'
 import { type CustomerNotification, customerNotification } from '../evaluation/unconfirmed.ts'
 import { sawFailure } from '../evaluation/votes.ts'
 import { lastEnded, type MaintenanceWindow, maintenanceAt } from '../monitors/maintenance.ts'
-import type { IncidentSubject, RunInput, Subject } from './inputs.ts'
-import type { Outcome } from './outcome.ts'
+import type { IncidentSubject, RunInput, ShownMaintenance, Subject } from './inputs.ts'
+
+export type Hold =
+  | { kind: 'maintenance'; until_ms: number; shown: ShownMaintenance }
+  | { kind: 'mass_outage'; until_ms: number; counts: { failing: number; watched: number } }
 
 /** How long ended maintenance stays relevant. No delay that counts from its end is longer. */
 export const maintenanceLookbackMs = dayMs
@@ -25,41 +28,21 @@ const maintenanceEndedMs = ({ maintenance: { ended_ms }, since_ms }: Subject): n
  * Maintenance work often finishes at the last moment, so an outage that outlasts the window is also held
  * until fresh test results can arrive.
  */
-export function maintenanceHold(subject: Subject, nowMs: number) {
+export function maintenanceHold(subject: Subject, nowMs: number): Hold | null {
   const { current } = subject.maintenance
   const until_ms =
     current?.ends_ms ?? (subject.end === null ? maintenanceEndedMs(subject) + subject.grace_ms : 0)
   if (until_ms <= nowMs) return null
   const until = current?.endless ? {} : { until: isoTime(until_ms) }
-  return { until_ms, detail: current === null ? until : { window_id: current.id, ...until } }
+  const shown = current === null ? until : { window_id: current.id, ...until }
+  return { kind: 'maintenance', until_ms, shown }
 }
 
-/** `isWaiting`: an alert would go out now, so the hold is worth a log entry. */
-export function isInMaintenance(out: Outcome, subject: Subject, isWaiting: boolean): boolean {
-  const { progress } = subject
-  const hold = maintenanceHold(subject, out.nowMs)
-  if (hold === null) {
-    if (progress.hold?.startsWith('{')) Object.assign(progress, { hold: undefined, from_ms: out.nowMs })
-    return false
-  }
-  out.scheduleRun(subject, hold.until_ms)
-  const name = JSON.stringify(hold.detail)
-  if (isWaiting && progress.hold !== name) {
-    progress.hold = name
-    out.log(subject, 'page_suppressed_by_maintenance', hold.detail)
-  }
-  return true
-}
-
-/** The mass-outage hold delays only first alerts. */
-export function isInMassOutage(out: Outcome, subject: Subject, { mass_outage }: RunInput): boolean {
-  if (mass_outage === null || subject.incident === null) return false
+/** It delays only first alerts, and no warnings. */
+export function massOutageHold({ incident }: Subject, { mass_outage }: RunInput): Hold | null {
+  if (mass_outage === null || incident === null) return null
   const { until_ms, ...counts } = mass_outage
-  out.scheduleRun(subject, until_ms)
-  if (subject.progress.hold !== 'mass outage')
-    out.log(subject, 'page_held_by_fleet_guard', { until: isoTime(until_ms), ...counts })
-  subject.progress.hold = 'mass outage'
-  return true
+  return { kind: 'mass_outage', until_ms, counts }
 }
 
 /** Which notification the owner gets about an unconfirmed incident, and when. */

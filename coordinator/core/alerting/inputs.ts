@@ -44,6 +44,9 @@ export type Series = Pick<Progress, 'last' | 'asked'> & {
   alerted?: string[]
 }
 
+/** `window_id` is missing while tests catch up after a window, and `until` if the window has no end. */
+export type ShownMaintenance = { window_id?: string; until?: string }
+
 /** The engine's state for one subject and owner. It is stored as JSON, and starts empty. */
 export type Progress = {
   last?: TakenStep | undefined
@@ -56,7 +59,7 @@ export type Progress = {
   /** Set when a hold ends. The first step's delay counts from this time. */
   from_ms?: number
   /** The hold that was logged last. */
-  hold?: string | undefined
+  logged_hold?: ({ kind: 'maintenance' } & ShownMaintenance) | { kind: 'mass_outage' } | undefined
   /** The incident status for which the operator's alert and the mass-outage hold have been handled. */
   screened?: 'down' | 'unconfirmed'
   /** Set if the outage ended before anybody could be alerted. */

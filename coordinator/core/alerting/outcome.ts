@@ -68,12 +68,6 @@ export class Outcome {
     this.scheduleRun(subject, this.#latestMs)
   }
 
-  /** If `atMs` is in the future, also schedules a run for that time. */
-  isDue(subject: Subject, atMs: number): boolean {
-    this.scheduleRun(subject, atMs)
-    return atMs <= this.nowMs
-  }
-
   log(subject: Subject, given: LogEventType, detail: Record<string, unknown> = {}): void {
     const type = this.#isTeam ? teamEventTypes[given] : given
     const { to: _, ...anonymous } = detail

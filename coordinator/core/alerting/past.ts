@@ -2,11 +2,12 @@
 
 import { maintenanceOver } from '../monitors/maintenance.ts'
 import { isSystem } from '../notifications/channels.ts'
-import { isInMaintenance, isInMassOutage } from './holds.ts'
+import type { Context } from './context.ts'
 import type { Entry, IncidentSubject, Method, Subject } from './inputs.ts'
 import { followUpMsMax, has } from './notified.ts'
+import { enterPhase } from './phase.ts'
 import { namesOf } from './recipients.ts'
-import type { Context, Escalated } from './steps.ts'
+import type { Escalated } from './steps.ts'
 
 /** The outage was over before its escalation could start, although it outlasted the first step's delay. */
 export function isPast({
@@ -20,7 +21,7 @@ export function isPast({
 }: Subject): boolean {
   if (progress.past !== undefined) return true
   if (incident?.status !== 'down' || end?.by !== 'resolved') return false
-  if (progress.last !== undefined || progress.hold !== undefined || acknowledged !== null) return false
+  if (progress.last !== undefined || progress.logged_hold !== undefined || acknowledged !== null) return false
   if (is_new)
     return end.at_ms === opened_ms || end.at_ms >= opened_ms + (policy?.steps[0]?.after_s ?? 0) * 1000
   // The first step fell due while no coordinator was running.
@@ -35,22 +36,31 @@ export function reportPast(context: Context, subject: IncidentSubject): Escalate
   const { out, recipients } = context
   const { progress, policy, log } = subject
   const methods = recipients.first(policy)
-  if (progress.past === undefined || progress.past === 'waiting') {
-    progress.past = decide(context, subject)
-    progress.next = undefined
-    if (progress.past === 'due') {
-      progress.from_ms = out.nowMs
-      out.log(subject, methods.length === 0 ? 'nobody_to_page' : 'paged', {
-        kind: 'past',
-        to: namesOf(methods),
-      })
-    }
-  }
+  if (progress.past === undefined || progress.past === 'waiting') decideReport(context, subject, methods)
   const untilMs = (progress.from_ms ?? subject.opened_ms) + followUpMsMax
   const isDue = progress.past === 'due' && policy !== null && out.nowMs < untilMs
   if (isDue && !has(log, 'past'))
     out.scheduleRun(subject, Math.min(untilMs, recipients.nextHandoverMs(policy)))
-  return { subject, isAlerting: false, due: byAddress(isDue ? methods : []), contacts: [] }
+  const phase = progress.past === 'waiting' ? 'held' : 'ended'
+  return { subject, phase, due: byAddress(isDue ? methods : []), contacts: [] }
+}
+
+/** The report is dropped if maintenance covered the outage, and otherwise waits until nothing holds it. */
+function decideReport(context: Context, subject: IncidentSubject, methods: readonly Method[]): void {
+  const { out } = context
+  const { progress } = subject
+  progress.next = undefined
+  const maintenance = wasInMaintenance(subject)
+  if (maintenance !== null) {
+    progress.past = 'dropped'
+    out.log(subject, 'page_suppressed_by_maintenance', { window_id: maintenance.id })
+    return
+  }
+  progress.past = 'waiting'
+  if (enterPhase(context, subject).name === 'held') return
+  progress.past = 'due'
+  progress.from_ms = out.nowMs
+  out.log(subject, methods.length === 0 ? 'nobody_to_page' : 'paged', { kind: 'past', to: namesOf(methods) })
 }
 
 const byAddress = (methods: readonly Method[]): Escalated['due'] =>
@@ -89,12 +99,3 @@ export function reportUndelivered({ out, recipients }: Context, escalated: Escal
 
 const hasArrived = ({ kind, state, in_doubt }: Entry): boolean =>
   ['down', 'resolved', 'past'].includes(kind) && (state === 'sent' || state === 'sending' || in_doubt)
-
-function decide({ input, out }: Context, subject: IncidentSubject) {
-  const maintenance = wasInMaintenance(subject)
-  if (maintenance !== null) {
-    out.log(subject, 'page_suppressed_by_maintenance', { window_id: maintenance.id })
-    return 'dropped'
-  }
-  return isInMaintenance(out, subject, true) || isInMassOutage(out, subject, input) ? 'waiting' : 'due'
-}

@@ -1,15 +1,16 @@
 /**
  * The alerting engine. It compares what each destination should know with what it has been sent:
  *
- *   subjects ─► groups ─► due steps ─► due notifications per destination ─► messages, and the next run
+ *   subjects ─► groups ─► phase ─► due steps ─► due notifications per destination ─► messages, next run
  *
  * It works from state, not from events, so a late, repeated or unnecessary run is harmless.
  * docs/internals/alerting.md explains the rules.
  */
 import { minuteMs } from '../../../common/durations.ts'
 import { isSystem } from '../notifications/channels.ts'
+import type { Context } from './context.ts'
 import { followDelay } from './delay.ts'
-import { type Addressee, dueNotifications } from './due.ts'
+import { type Addressee, owedNotifications, takeDue } from './due.ts'
 import { steadyAfterMs, steadyMs } from './flapping.ts'
 import { byAge, groupsOf } from './groups.ts'
 import type { Entry, IncidentSubject, RunInput, Subject } from './inputs.ts'
@@ -18,9 +19,9 @@ import { Outcome } from './outcome.ts'
 import { isPast, reportPast, reportUndelivered } from './past.ts'
 import { Recipients } from './recipients.ts'
 import { continueSeries } from './series.ts'
-import { type Context, type Escalated, escalate } from './steps.ts'
+import { type Escalated, escalate } from './steps.ts'
 import { followUpUnconfirmed } from './unconfirmed.ts'
-import { lateMs, unreachedOf } from './unreached.ts'
+import { deadlinesOf, lateMs, unreachedOf } from './unreached.ts'
 import { type Member, updatePerson } from './updates.ts'
 import { eventAbout } from './wording.ts'
 
@@ -113,12 +114,16 @@ function notifyGroup(
       ...member,
       entries: logs[index]?.get(to.address) ?? [],
     }))
-    if (!isSystem(to.channel)) updatePerson(context, to, theirs)
-    // A program keeps its own record of each incident, so it gets every event, and none is canceled.
-    else
-      for (const line of theirs.flatMap((member) => dueNotifications(context, member, to, member.entries)))
-        context.out.messages.push({ to, lines: [line], alert: eventAbout(context.input, line) })
+    if (isSystem(to.channel)) updateProgram(context, to, theirs)
+    else updatePerson(context, to, theirs)
   }
+}
+
+/** A program keeps its own record of each incident, so it gets every event, and none is canceled. */
+function updateProgram({ input, out }: Context, to: Addressee, members: readonly Member[]): void {
+  const owed = members.flatMap((member) => owedNotifications(input, member, to, member.entries))
+  for (const line of takeDue(out, owed))
+    out.messages.push({ to, lines: [line], alert: eventAbout(input, line) })
 }
 
 /** Updates the rest of the subject's progress, and schedules another run unless the subject is finished. */
@@ -135,7 +140,8 @@ function updateProgress(
     isAlert(entry) && entry.state === 'sent' ? (entry.sent_ms ?? []) : [],
   )
   progress.alerted_ms = sentMs.length === 0 ? undefined : (progress.alerted_ms ?? Math.min(...sentMs))
-  const unreached = unreachedOf(out, member)
+  for (const deadlineMs of deadlinesOf(member)) out.scheduleRun(subject, deadlineMs)
+  const unreached = unreachedOf(member, out.nowMs)
   // A customer's own failed notifications are in the log already.
   if (input.is_team && unreached && !progress.unreached && member.due.size > 0)
     out.log(subject, 'team_unreached')

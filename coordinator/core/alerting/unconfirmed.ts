@@ -4,12 +4,12 @@
  */
 import { supportsAlert } from '../notifications/carries.ts'
 import { isSystem } from '../notifications/channels.ts'
+import type { Context } from './context.ts'
 import { maintenanceHold, unconfirmedNotification } from './holds.ts'
 import type { Entry, IncidentSubject } from './inputs.ts'
 import { has, mayHaveArrived } from './notified.ts'
 import type { Outcome } from './outcome.ts'
 import { namesOf } from './recipients.ts'
-import type { Context } from './steps.ts'
 import { factsOf, unconfirmedEnd } from './wording.ts'
 
 const isToOperator = ({ recipient }: Entry): boolean => recipient === 'operator'
@@ -88,7 +88,8 @@ function notifyNotWatched(
     subject.acknowledged !== null
   )
     return
-  if (!out.isDue(subject, notification.at_ms)) return
+  out.scheduleRun(subject, notification.at_ms)
+  if (notification.at_ms > out.nowMs) return
   const alert = { type: 'not_watched', ...factsOf(subject, []), others } as const
   const hasFailed = (address: string) =>
     has(subject.log, 'unconfirmed', (entry) => entry.address === address && !isToOperator(entry))

@@ -2,8 +2,7 @@
 import { hourMs, minuteMs } from '../../../common/durations.ts'
 import type { UnreachedAlert } from '../notifications/alert.ts'
 import { channelNames } from '../notifications/channels.ts'
-import type { Contact, Method, Unreached } from './inputs.ts'
-import type { Outcome } from './outcome.ts'
+import type { Contact, Entry, Method, Subject, Unreached } from './inputs.ts'
 import type { Escalated } from './steps.ts'
 import { updateEveryMs } from './updates.ts'
 
@@ -12,24 +11,42 @@ export const lateMs = 2 * minuteMs
 const reasonLengthMax = 300
 const namedMax = 5
 
+/** When a queued alert would become late, for each destination that has not been reached. */
+export function deadlinesOf(escalated: Escalated): number[] {
+  const { subject, contacts } = escalated
+  if (!needsDelivery(escalated)) return []
+  return contacts
+    .flatMap(({ methods }) => methods)
+    .filter(({ address, is_disabled }) => !is_disabled && !alertsTo(subject, address).some(isSent))
+    .map(({ address }) => lateFromMs(subject, address))
+}
+
+const needsDelivery = ({ phase, subject }: Escalated): boolean =>
+  phase === 'escalating' && subject.incident !== null
+
+const isSent = ({ kind, state }: Entry): boolean => kind === 'down' && state === 'sent'
+
+const alertsTo = ({ log }: Subject, address: string): Entry[] =>
+  log.filter((entry) => entry.kind === 'down' && entry.address === address)
+
+function lateFromMs(subject: Subject, address: string): number {
+  // Once reported as unreached, the subject stays so until a delivery succeeds.
+  if (subject.progress.unreached !== undefined) return 0
+  const alerts = alertsTo(subject, address)
+  return Math.min(...alerts.map(({ state, written_ms }) => (state === 'failed' ? 0 : written_ms + lateMs)))
+}
+
 /** A contact counts as reached if any of its methods was. */
-export function unreachedOf(
-  out: Outcome,
-  { subject, isAlerting, contacts }: Escalated,
-): Unreached | undefined {
-  if (!isAlerting || subject.incident === null) return undefined
-  const alerts = subject.log.filter(({ kind }) => kind === 'down')
-  const sentTo = new Set(alerts.flatMap(({ state, address }) => (state === 'sent' ? [address] : [])))
+export function unreachedOf(escalated: Escalated, nowMs: number): Unreached | undefined {
+  const { subject, contacts } = escalated
+  if (!needsDelivery(escalated)) return undefined
+  const sentTo = new Set(subject.log.filter(isSent).map(({ address }) => address))
   const errorOf = ({ address, channel, is_disabled }: Method): string | null => {
     if (sentTo.has(address)) return null
     if (is_disabled) return `${channelNames[channel]} is disabled`
-    const tried = alerts.filter((entry) => entry.address === address)
-    // Once reported as unreached, the subject stays so until a delivery succeeds.
-    const isLate =
-      subject.progress.unreached !== undefined ||
-      tried.some((entry) => entry.state === 'failed' || out.isDue(subject, entry.written_ms + lateMs))
-    const error = tried.findLast((entry) => entry.error !== null)?.error
-    return isLate ? `${channelNames[channel]}: ${error ?? 'not sent yet'}` : null
+    if (lateFromMs(subject, address) > nowMs) return null
+    const error = alertsTo(subject, address).findLast((entry) => entry.error !== null)?.error
+    return `${channelNames[channel]}: ${error ?? 'not sent yet'}`
   }
   const reasonOf = ({ name, methods }: Contact): string[] => {
     const errors = methods.map(errorOf)
@@ -38,7 +55,7 @@ export function unreachedOf(
   const is_nobody = sentTo.size === 0
   const reasons = contacts.length === 0 && is_nobody ? ['nobody is on call'] : contacts.flatMap(reasonOf)
   if (reasons.length === 0) return undefined
-  const since_ms = subject.progress.unreached?.since_ms ?? out.nowMs
+  const since_ms = subject.progress.unreached?.since_ms ?? nowMs
   return { since_ms, is_nobody, reason: reasons.join('. ').slice(0, reasonLengthMax) }
 }
 

@@ -4,11 +4,12 @@
  */
 import { minuteMs } from '../../../common/durations.ts'
 import type { NotificationKind } from '../notifications/alert.ts'
-import { type Addressee, dueNotifications } from './due.ts'
+import type { Context } from './context.ts'
+import { type Addressee, owedNotifications, takeDue } from './due.ts'
 import type { Entry, Subject } from './inputs.ts'
 import { alertKindOf, believesDown, has, mayHaveArrived } from './notified.ts'
 import type { Line, Message, Outcome } from './outcome.ts'
-import type { Context, Escalated } from './steps.ts'
+import type { Escalated } from './steps.ts'
 import { alertAbout } from './wording.ts'
 
 const firstUpdateMs = 2 * minuteMs
@@ -64,19 +65,22 @@ function nextMessage(
   context: Context,
   to: Addressee,
   members: readonly Member[],
-  isDue: boolean,
+  replacesQueued: boolean,
 ): Message | null {
   const { out, input } = context
-  const dueByKind = Map.groupBy(
-    withoutUnsteady(out, to, withoutSuperseded(members)).flatMap((member) =>
-      dueNotifications(context, member, to, member.entries),
-    ),
-    ({ subject, kind }) => (kind === alertKindOf(subject) ? 'down' : kind),
+  const current = withoutSuperseded(members)
+  const unsteady = unsteadyMembers(to, current, out.nowMs)
+  for (const [{ subject }, untilMs] of unsteady) delayRecovery(out, subject, untilMs)
+  const owed = current
+    .filter((member) => !unsteady.has(member))
+    .flatMap((member) => owedNotifications(input, member, to, member.entries))
+  const dueByKind = Map.groupBy(takeDue(out, owed), ({ subject, kind }) =>
+    kind === alertKindOf(subject) ? 'down' : kind,
   )
   if (dueByKind.size === 0) return null
   const down = members.filter(isDown)
   const is_update = down.some(({ entries }) => believesDown(entries))
-  const spacedMs = is_update && !isDue ? nextUpdateMs(members) : 0
+  const spacedMs = is_update && !replacesQueued ? nextUpdateMs(members) : 0
   const recoveries = dueByKind.get('resolved') ?? []
   const missed = missedDuring(recoveries, dueByKind.get('past') ?? [])
   dueByKind.set('resolved', [...recoveries, ...missed])
@@ -86,7 +90,7 @@ function nextMessage(
   const dueMs: [NotificationKind, number][] = [
     // A single outage follows the timing of its policy, without the spacing of updates.
     ['down', down.length <= 1 ? 0 : spacedMs],
-    ['resolved', down.length === 0 || isDue ? 0 : Math.max(spacedMs, settledMs)],
+    ['resolved', down.length === 0 || replacesQueued ? 0 : Math.max(spacedMs, settledMs)],
     ['past', spacedMs],
     ['reminder', spacedMs],
     ['acknowledged', 0],
@@ -137,25 +141,25 @@ function missedDuring(recoveries: readonly Line[], past: readonly Line[]): Line[
 }
 
 /**
- * Leaves out the flapping monitors whose UP or WAS DOWN must wait. Those that become steady within one
+ * The flapping monitors whose UP or WAS DOWN must wait, and until when. Those that become steady within one
  * update's time share a message.
  */
-function withoutUnsteady(out: Outcome, to: Addressee, members: readonly Member[]): Member[] {
+function unsteadyMembers(to: Addressee, members: readonly Member[], nowMs: number): Map<Member, number> {
   const recovered = members.filter(
     ({ subject, entries, due, steady_ms }) =>
       steady_ms > 0 && subject.end !== null && (believesDown(entries) || due.has(to.address)),
   )
   const times = recovered.map(({ steady_ms }) => steady_ms).toSorted((a, b) => a - b)
   const togetherMs = times.findLast((ms) => ms <= (times[0] ?? 0) + updateEveryMs) ?? 0
-  const waiting = new Set(
-    recovered.filter(({ subject, steady_ms }) => !out.isDue(subject, Math.max(steady_ms, togetherMs))),
-  )
-  for (const { subject } of waiting) {
-    out.keep(subject)
-    if (!subject.progress.recovery_waits) out.log(subject, 'all_clear_waits')
-    subject.progress.recovery_waits = true
-  }
-  return members.filter((member) => !waiting.has(member))
+  const waits = recovered.map((member) => [member, Math.max(member.steady_ms, togetherMs)] as const)
+  return new Map(waits.filter(([, untilMs]) => untilMs > nowMs))
+}
+
+function delayRecovery(out: Outcome, subject: Subject, untilMs: number): void {
+  out.keep(subject)
+  out.scheduleRun(subject, untilMs)
+  if (!subject.progress.recovery_waits) out.log(subject, 'all_clear_waits')
+  subject.progress.recovery_waits = true
 }
 
 /** If the person was alerted to a later outage of the same monitor, only that one's recovery is reported. */
