@@ -50,6 +50,7 @@ create table api_keys (
   subject text,
   contact_owner_id uuid,
   contact_id uuid,
+  person_name text,
   foreign key (contact_owner_id, contact_id) references contacts(customer_id, id) on delete set null,
   check (scope = 'read' or (scope = 'operator') = (customer_id is null))
 );
@@ -361,6 +362,7 @@ create table escalations (
   acknowledged_by text,
   held boolean,
   is_live boolean not null default true,
+  acknowledged_contact_id uuid,
   primary key (subject_id, owner_id)
 );
 create index escalations_live on escalations (owner_id) where is_live;

@@ -37,6 +37,7 @@ export type Tables = {
     subject: string | null
     contact_owner_id: string | null
     contact_id: string | null
+    person_name: string | null
   }
   assignments: {
     customer_id: string
@@ -233,6 +234,7 @@ export type Tables = {
     acknowledged_by: string | null
     held: boolean | null
     is_live: boolean
+    acknowledged_contact_id: string | null
   }
   finding_reviews: {
     customer_id: string

@@ -1,14 +1,13 @@
 import { Type } from 'typebox'
 import { Incident } from '../../contract/incidents/incidents.ts'
 import { IncidentId, query } from '../../contract/schemas.ts'
-import { acknowledge } from '../../flow/alerting/acknowledge.ts'
 import { audit } from '../../manage/actor.ts'
 import { found } from '../../manage/errors.ts'
 import { findIncidents } from '../../store/incidents/incidents.ts'
 import { groupMax } from '../../store/notifications/phone-links.ts'
-import { rightsOf } from '../access/auth.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
+import { acknowledgeAs } from './acknowledge.ts'
 import { showIncident } from './incident-view.ts'
 
 const schema = {
@@ -32,14 +31,7 @@ export function registerIncidentGroups(app: ApiServer, context: ApiContext): voi
       const read = () => findIncidents(tx.sql, identity.customer_id, ids)
       const known = new Map((await read()).map((incident) => [incident.id, incident]))
       for (const incident of ids.map((id) => found(known.get(id), 'incident')))
-        if (
-          await acknowledge(
-            tx,
-            incident,
-            identity.name,
-            rightsOf(identity) === 'operator' ? 'team' : 'customer',
-          )
-        )
+        if (await acknowledgeAs(tx, incident, identity))
           await audit(tx, identity, 'incident.acknowledge', incident)
       return { data: (await read()).map(showIncident) }
     }),

@@ -15,7 +15,6 @@ import {
   Time,
   Truth,
 } from '../../contract/schemas.ts'
-import { acknowledge } from '../../flow/alerting/acknowledge.ts'
 import { endIncidentByHand } from '../../flow/incidents/incident.ts'
 import { audit, type Tx } from '../../manage/actor.ts'
 import { found } from '../../manage/errors.ts'
@@ -28,10 +27,11 @@ import {
   listIncidents,
   type ReadIncident,
 } from '../../store/incidents/incidents.ts'
-import { type Identity, rightsOf } from '../access/auth.ts'
+import type { Identity } from '../access/auth.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
 import { limitOf, pageOf, readIdCursor } from '../cursor.ts'
+import { acknowledgeAs } from './acknowledge.ts'
 import { showIncident } from './incident-view.ts'
 
 const IncidentQuery = query({
@@ -140,8 +140,7 @@ function addChanges(app: ApiServer, context: ApiContext): void {
     'Stops the escalation and cancels alerts that no gateway has accepted yet. Safe to repeat. ' +
       "Where a policy of the operator's team runs too, an operator's key stops only that, and a " +
       "customer's key only the customer's.",
-    (tx, incident, identity) =>
-      acknowledge(tx, incident, identity.name, rightsOf(identity) === 'operator' ? 'team' : 'customer'),
+    acknowledgeAs,
   )
   add(
     'resolve',

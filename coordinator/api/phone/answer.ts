@@ -83,7 +83,7 @@ async function acknowledgeByLink(context: ApiContext, sql: Sql, link: PhoneLink)
     return await acknowledge(
       tx,
       named,
-      who,
+      { by: who, contact_id: link.contact_id },
       link.is_team ? 'team' : link.is_operator ? 'operator' : 'customer',
     )
   }

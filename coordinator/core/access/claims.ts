@@ -4,8 +4,13 @@ import type { Membership } from './role-rules.ts'
 export type Claims = Record<string, unknown>
 export type ArrivedClaims = { id_token: Claims; userinfo?: Claims; access_token?: Claims }
 
-/** `subject`: the issuer and its id for the person. Unlike a name or an address, it never changes. */
-export type Person = Membership & { subject: string; name: string }
+export type Person = Membership & {
+  /** The issuer and its id for the person. Unlike a name or an address, it never changes. */
+  subject: string
+  /** For logs: the person's name with their account. */
+  name: string
+  person_name: string | null
+}
 
 const nameLengthMax = 100
 
@@ -29,6 +34,7 @@ export function personOf(arrived: ArrivedClaims, groupsClaim: string): Person {
   return {
     subject: `${id_token.iss} ${id_token.sub}`,
     name: printable(name ? `${name} (${account})` : account),
+    person_name: name ? printable(name) : null,
     address,
     ...(isGoogle(id_token.iss) && { hostedDomain: text('hd', [id_token]) ?? null }),
     groups: groupsOf(arrived, groupsClaim) ?? [],

@@ -10,8 +10,8 @@ import { alertKindOf, believesDown, countsAsSent, has, mayHaveArrived, retryMs }
 import type { Line, Outcome } from './outcome.ts'
 import type { Escalated } from './steps.ts'
 
-/** `contact_name` is missing if the destination has been removed or disabled. */
-export type Addressee = Destination & { contact_name?: string }
+/** `contact_id` is missing if the destination has been removed or disabled. */
+export type Addressee = Destination & { contact_id?: string }
 
 /** A notification that the destination should get, but not before `due_ms`. */
 export type Owed = { line: Line; due_ms: number }
@@ -34,7 +34,7 @@ export function owedNotifications(
     position = {},
   ) => {
     const againMs = retryMs(subject, entries, kind)
-    if (!supportsAlert(to.channel, { type }) || (againMs > 0 && to.contact_name === undefined)) return
+    if (!supportsAlert(to.channel, { type }) || (againMs > 0 && to.contact_id === undefined)) return
     owed.push({ line: { subject, kind, ...position }, due_ms: Math.max(fromMs, againMs) })
   }
   const kind = alertKindOf(subject)
@@ -72,8 +72,8 @@ function isAcknowledgementDue(
   const { acknowledged, end } = subject
   if (acknowledged === null || has(entries, 'acknowledged', () => true)) return false
   if (!isSystem(to.channel) && end !== null) return false
-  // The team member who acknowledged needs no notification. SSO appends the account to the name in brackets.
-  if (input.is_team && `${acknowledged.by} (`.startsWith(`${to.contact_name} (`)) return false
+  // The team member who acknowledged needs no notification.
+  if (input.is_team && acknowledged.contact_id === to.contact_id) return false
   const knewBefore = (entry: Entry) => mayHaveArrived(entry) && entry.written_ms <= acknowledged.at_ms
   return has(entries, 'down', knewBefore) && !has(entries, 'resolved')
 }

@@ -80,7 +80,9 @@ export type Progress = {
   unreached?: Unreached | undefined
 }
 
-export type Acknowledgement = { at_ms: number; by: string }
+/** `by` is a name to show. `contact_id`: the team's contact who acknowledged, if that is known. */
+export type Acknowledger = { by: string; contact_id: string | null }
+export type Acknowledgement = Acknowledger & { at_ms: number }
 
 export type Incident = {
   status: 'down' | 'unconfirmed'
@@ -93,7 +95,7 @@ export type Incident = {
   /** While unconfirmed: since when a quorum of locations has been failing. */
   corroborated_ms: number | null
   /** While unconfirmed: the operator's acknowledgement. */
-  put_off: Acknowledgement | null
+  put_off: Pick<Acknowledgement, 'at_ms' | 'by'> | null
   /** The monitor's status now. Null if it is paused or deleted. */
   monitor_status: MonitorStatus | null
 }

@@ -42,14 +42,12 @@ export function planAlerts(input: RunInput): Plan {
     .toSorted(
       (a, b) => Number(b.progress.last !== undefined) - Number(a.progress.last !== undefined) || byAge(a, b),
     )
-  const names = new Map(
-    [...input.contacts.values()].flatMap(({ methods }) =>
-      methods.flatMap(({ address, contact_name, is_disabled }) =>
-        is_disabled ? [] : [[address, contact_name] as const],
-      ),
+  const contactIds = new Map(
+    [...input.contacts.values()].flatMap(({ id, methods }) =>
+      methods.flatMap(({ address, is_disabled }) => (is_disabled ? [] : [[address, id] as const])),
     ),
   )
-  for (const group of groupsOf(subjects)) planGroup(context, group, names)
+  for (const group of groupsOf(subjects)) planGroup(context, group, contactIds)
   followUpUnconfirmed(
     context,
     subjects.filter(isIncident).filter(({ was_unconfirmed }) => was_unconfirmed),
@@ -64,8 +62,12 @@ export function planAlerts(input: RunInput): Plan {
 
 const isIncident = (subject: Subject): subject is IncidentSubject => subject.incident !== null
 
-/** `names`: the contact name of each enabled destination, by address. */
-function planGroup(context: Context, group: readonly Subject[], names: ReadonlyMap<string, string>): void {
+/** `contactIds`: the contact of each enabled destination, by address. */
+function planGroup(
+  context: Context,
+  group: readonly Subject[],
+  contactIds: ReadonlyMap<string, string>,
+): void {
   const { out } = context
   const byMonitor = Map.groupBy(group.toSorted(byAge), ({ monitor_id }) => monitor_id)
   continueSeries(out, [...byMonitor.values()])
@@ -79,7 +81,7 @@ function planGroup(context: Context, group: readonly Subject[], names: ReadonlyM
         : reportUndelivered(context, escalate(context, subject, leaders))
     return { ...escalated, steady_ms: steadyMs(subject, ofMonitor) }
   })
-  notifyGroup(context, members, names)
+  notifyGroup(context, members, contactIds)
   const open = new Map(group.flatMap((one) => (one.end === null ? [[one.id, one] as const] : [])))
   for (const member of members) updateProgress(context, member, open)
   // A monitor's later outages show what has become of an earlier one, so they must not finish before it.
@@ -92,19 +94,19 @@ function planGroup(context: Context, group: readonly Subject[], names: ReadonlyM
 function notifyGroup(
   context: Context,
   members: readonly Omit<Member, 'entries'>[],
-  names: ReadonlyMap<string, string>,
+  contactIds: ReadonlyMap<string, string>,
 ): void {
   const addressees = new Map<string, Addressee>()
   const logs = members.map(({ subject, due }) => {
     const log = subject.log.filter(({ recipient }) => recipient !== 'operator')
     for (const { recipient, contact_method_id, channel, address } of [...log, ...due.values()]) {
-      const contact_name = names.get(address)
+      const contact_id = contactIds.get(address)
       addressees.set(address, {
         recipient,
         contact_method_id,
         channel,
         address,
-        ...(contact_name !== undefined && { contact_name }),
+        ...(contact_id !== undefined && { contact_id }),
       })
     }
     return Map.groupBy(log, ({ address }) => address)

@@ -1,5 +1,6 @@
 /** Acknowledging an incident stops one owner's escalation. The alerting engine does the rest. */
 import { teamId } from '../../core/access/team.ts'
+import type { Acknowledger } from '../../core/alerting/inputs.ts'
 import { acknowledgeEscalation, findEscalation, readOwners } from '../../store/alerting/escalations.ts'
 import { lockOwner, reviewSubjects } from '../../store/alerting/reviews.ts'
 import { announce } from '../../store/db/announce.ts'
@@ -20,27 +21,27 @@ type Named = Key & { kind: 'down' | 'unconfirmed' }
 export async function acknowledge(
   tx: Transaction,
   incident: Named,
-  by: string,
+  who: Acknowledger,
   as: 'customer' | 'operator' | 'team',
 ): Promise<boolean> {
   const { customer_id, id, monitor_id, kind } = incident
   const owners = as === 'team' ? await readOwners(tx.sql, monitor_id) : undefined
   if (owners?.team && (kind === 'down' || (await findEscalation(tx.sql, teamId, id))?.progress.last)) {
-    const isNew = await stop(tx, incident, teamId, by)
+    const isNew = await stop(tx, incident, teamId, who)
     // The customer is not alerted and so cannot acknowledge. Record `operator`, to hide the team's names from
     // customers.
-    if (isNew && !owners.own) await stop(tx, incident, customer_id, 'operator')
+    if (isNew && !owners.own) await stop(tx, incident, customer_id, { by: 'operator', contact_id: null })
     return isNew
   }
   return as !== 'customer' && kind === 'unconfirmed'
-    ? await postponeCustomerAlert(tx, incident, by)
-    : await stop(tx, incident, customer_id, by)
+    ? await postponeCustomerAlert(tx, incident, who.by)
+    : await stop(tx, incident, customer_id, who)
 }
 
-async function stop(tx: Transaction, incident: Key, ownerId: string, by: string): Promise<boolean> {
+async function stop(tx: Transaction, incident: Key, ownerId: string, who: Acknowledger): Promise<boolean> {
   await lockOwner(tx.sql, ownerId)
-  if (!(await acknowledgeEscalation(tx.sql, ownerId, incident.id, by))) return false
-  await note(tx, incident, ownerId === teamId ? null : by)
+  if (!(await acknowledgeEscalation(tx.sql, ownerId, incident.id, who))) return false
+  await note(tx, incident, ownerId === teamId ? null : who.by)
   return true
 }
 

@@ -3,7 +3,7 @@ import { targetIdsOf } from '../../core/alerting/escalation.ts'
 import { withTheirGroups } from '../../core/alerting/groups.ts'
 import { maintenanceLookbackMs, maintenanceStatus } from '../../core/alerting/holds.ts'
 import type { RunInput, Subject } from '../../core/alerting/inputs.ts'
-import { maintenanceGraceMs } from '../../core/monitors/maintenance.ts'
+import { acknowledgementOf, incidentFactsOf } from '../../core/alerting/stored-subject.ts'
 import { byCoverage } from '../../core/monitors/maintenance-coverage.ts'
 import { isMailArriving } from '../../core/warnings/kind.ts'
 import { alertOf } from '../../core/warnings/notify.ts'
@@ -78,7 +78,7 @@ export async function loadReview(
     warningIds.length === 0 ? [] : findWarnings(sql, null, warningIds),
   ])
   const fromMs = rows.reduce(
-    (ms, { end, since_ms }) => (end === null ? ms : Math.min(ms, since_ms)),
+    (ms, row) => (row.is_warning || row.resolved_ms === null ? ms : Math.min(ms, row.since_ms)),
     now_ms - maintenanceLookbackMs,
   )
   const methodIds = [...log.values()].flatMap((entries) =>
@@ -100,17 +100,28 @@ export async function loadReview(
   const policyOf = new Map(policies.map((policy) => [policy.id, policy]))
   const warningOf = new Map(warnings.map((warning) => [warning.id, warning]))
   const subjects = rows.flatMap((row): Subject[] => {
-    const { id, incident, policy_id, customer, times, progress } = row
+    const { id, progress } = row
     const common = {
-      ...row,
+      id,
+      customer: { id: row.customer_id, name: row.customer_name },
+      monitor_id: row.monitor_id,
+      monitor_name: row.monitor_name,
+      mail_system_id: row.mail_system_id,
+      mail_system_name: row.mail_system_name,
+      server: row.server,
+      server_name: row.server_name,
+      is_warning: row.is_warning,
+      was_unconfirmed: row.was_unconfirmed,
       ...maintenanceOf(monitorOf(row)),
       log: log.get(id) ?? [],
       progress: { ...progress, missed_edit: undefined },
-      is_edited: edited.has(customer.id) || progress.missed_edit === true,
-      policy: policyOf.get(policy_id ?? '') ?? null,
+      is_new: row.held === null,
+      is_edited: edited.has(row.customer_id) || progress.missed_edit === true,
+      policy: policyOf.get(row.policy_id ?? '') ?? null,
+      has_team: row.has_team,
     }
-    if (incident !== null)
-      return [{ ...common, incident, warning: null, grace_ms: maintenanceGraceMs(times) }]
+    if (!row.is_warning)
+      return [{ ...common, ...incidentFactsOf(row), warning: null, acknowledged: acknowledgementOf(row) }]
     const warning = warningOf.get(id)
     if (warning === undefined) return []
     // The team gets a warning only if the customer has no policy.
@@ -128,7 +139,7 @@ export async function loadReview(
   return { now_ms, is_team, subjects, ...people, ...safeguards, shownAcknowledged: new Set(shown) }
 }
 
-const monitorOf = ({ customer, monitor_id }: SubjectRow) => ({ customer_id: customer.id, id: monitor_id })
+const monitorOf = ({ customer_id, monitor_id }: SubjectRow) => ({ customer_id, id: monitor_id })
 
 function asWarning(warning: WarningRow) {
   const { monitor_id, monitor_name: name, now_ms, since_ms, opened_ms, closed_ms } = warning
@@ -149,6 +160,6 @@ function asWarning(warning: WarningRow) {
       closed_ms === null
         ? null
         : { at_ms: closed_ms, recovered_ms: closed_ms, by: 'resolved' as const, votes: [] },
-    acknowledged: answeredMs === null ? null : { at_ms: answeredMs, by: '' },
+    acknowledged: answeredMs === null ? null : { at_ms: answeredMs, by: '', contact_id: null },
   }
 }

@@ -36,13 +36,13 @@ import { makeApiKey } from './api-keys.ts'
  */
 export async function admitPerson(
   tx: Tx,
-  { subject, name }: Person,
+  { subject, name, person_name }: Person,
   { scope, customer }: Role,
 ): Promise<{ id: string; revoked: string[] } | null> {
   const [customer_id, other] = customer === null ? [null] : await findCustomerIds(tx.sql, customer)
   if (customer_id === undefined || other !== undefined) return null
   const { id: newId, secret_hash } = makeApiKey(tx.runtime)
-  const key = { id: newId, subject, scope, customer_id, name, secret_hash }
+  const key = { id: newId, subject, scope, customer_id, name, person_name, secret_hash }
   await lockPerson(tx.sql, subject)
   const revoked = await revokeOtherRoles(tx.sql, key)
   const id = await putPersonKey(tx.sql, key)

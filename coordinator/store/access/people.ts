@@ -6,7 +6,8 @@ import type { Tables } from '../tables.ts'
 import { hasOpenInvitation } from './accounts.ts'
 
 type PersonKey = Pick<Tables['api_keys'], 'id' | 'scope' | 'customer_id' | 'secret_hash'> &
-  Narrowed<Tables['api_keys'], { subject: string; name: string }>
+  Narrowed<Tables['api_keys'], { subject: string; name: string }> &
+  Partial<Pick<Tables['api_keys'], 'person_name'>>
 
 /** Held until the transaction ends. */
 export async function lockPerson(sql: Sql, subject: string): Promise<void> {
@@ -26,7 +27,8 @@ export async function revokeOtherRoles(sql: Sql, key: PersonKey): Promise<string
 export async function putPersonKey(sql: Sql, key: PersonKey): Promise<string> {
   const rows = await sql<Pick<Tables['api_keys'], 'id'>[]>`
     insert into api_keys ${sql({ ...key })}
-    on conflict (subject) where revoked_at is null do update set name = excluded.name
+    on conflict (subject) where revoked_at is null
+    do update set name = excluded.name, person_name = excluded.person_name
     returning id`
   return only(rows).id
 }
@@ -79,6 +81,16 @@ export async function setContact(
     update api_keys
     set contact_id = ${contact?.id ?? null}, contact_owner_id = ${contact?.customer_id ?? null}
     where id = ${id}`
+}
+
+/** The team's contact that the key's holder has chosen as their own, or else the only one of their name. */
+export async function findTeamContactOf(sql: Sql, keyId: string): Promise<string | null> {
+  const rows = await sql<{ id: string }[]>`
+    select c.id from api_keys k join contacts c on c.customer_id = ${teamId} and case
+      when k.contact_owner_id = ${teamId} then c.id = k.contact_id
+      else c.name = coalesce(k.person_name, k.name) end
+    where k.id = ${keyId} limit 2`
+  return rows.length === 1 ? only(rows).id : null
 }
 
 /** A new role at the identity provider means a new key. It keeps the contact, if the role may see that. */

@@ -1,7 +1,7 @@
 /** Escalation state for each subject and owner. Changing it requires the owner's lock (reviews.ts). */
 import { storable } from '../../../common/storable.ts'
 import { teamId } from '../../core/access/team.ts'
-import type { Progress } from '../../core/alerting/inputs.ts'
+import type { Acknowledger, Progress } from '../../core/alerting/inputs.ts'
 import type { UnreachedIncident } from '../../core/alerting/unreached.ts'
 import type { UnreachedAlert } from '../../core/notifications/alert.ts'
 import { fullNameOf } from '../../core/notifications/summary.ts'
@@ -55,7 +55,8 @@ export async function saveEscalations(sql: Sql, ownerId: string, rows: Escalatio
     saved as (
       update escalations e set progress = r.progress, is_live = r.wake_ms is not null,
         acknowledged_at = case when r.is_acknowledged then acknowledged_at end,
-        acknowledged_by = case when r.is_acknowledged then acknowledged_by end
+        acknowledged_by = case when r.is_acknowledged then acknowledged_by end,
+        acknowledged_contact_id = case when r.is_acknowledged then acknowledged_contact_id end
       from looked r
       where e.subject_id = r.id and e.owner_id = ${ownerId} and (e.progress <> r.progress
         or e.is_live <> (r.wake_ms is not null) or acknowledged_at is not null and not r.is_acknowledged))
@@ -74,15 +75,17 @@ export async function acknowledgeEscalation(
   sql: Sql,
   ownerId: string,
   id: string,
-  by: string,
+  { by, contact_id }: Acknowledger,
 ): Promise<boolean> {
   const { count } = await sql`
     insert into escalations as e (customer_id, subject_id, owner_id, monitor_id, acknowledged_at,
-      acknowledged_by)
-    select customer_id, id, ${ownerId}, monitor_id, clock_timestamp(), ${by} from incidents
-    where id = ${id} and resolved_at is null
+      acknowledged_by, acknowledged_contact_id)
+    select customer_id, id, ${ownerId}, monitor_id, clock_timestamp(), ${by}, ${contact_id}
+    from incidents where id = ${id} and resolved_at is null
     on conflict (subject_id, owner_id) do update
-    set acknowledged_at = excluded.acknowledged_at, acknowledged_by = ${by} where e.acknowledged_at is null`
+    set acknowledged_at = excluded.acknowledged_at, acknowledged_by = ${by},
+      acknowledged_contact_id = ${contact_id}
+    where e.acknowledged_at is null`
   if (count > 0 && ownerId !== teamId)
     await sql`update incidents set acknowledged_at = now(), acknowledged_by = ${by} where id = ${id}`
   return count > 0

@@ -1,12 +1,11 @@
 /** Reads the inputs for one run of the alerting engine, in a fixed number of statements. */
 import type { Groupable } from '../../core/alerting/groups.ts'
-import type { Contact, Entry, Incident, Policy, Subject } from '../../core/alerting/inputs.ts'
+import type { Contact, Entry, Policy, Progress } from '../../core/alerting/inputs.ts'
+import type { StoredAcknowledgement, StoredIncident } from '../../core/alerting/stored-subject.ts'
 import { closings } from '../../core/notifications/alert.ts'
 import { teamPolicyOf } from '../access/team.ts'
-import type { Part, Sql } from '../db/connection.ts'
+import type { Sql } from '../db/connection.ts'
 import { disabledReason } from '../notifications/destinations.ts'
-
-const ms = (sql: Sql, time: Part) => sql`floor(extract(epoch from ${time}) * 1000)`
 
 const groupable = (sql: Sql) => sql`
   e.subject_id as id, e.monitor_id, m.mail_system_id, i.server, i.server_name, i.id is null as is_warning,
@@ -27,51 +26,47 @@ export const listLive = (sql: Sql, ownerId: string, ids: readonly string[], limi
 const policyIdOf = (sql: Sql) =>
   sql`case when e.owner_id = e.customer_id then m.escalation_policy_id else ${teamPolicyOf(sql)} end`
 
-type Loaded = 'policy' | 'windows' | 'maintenance' | 'grace_ms' | 'is_edited' | 'log' | 'incident' | 'warning'
-export type SubjectRow = Omit<Subject, Loaded> & {
-  incident: Incident | null
-  policy_id: string | null
-  held: boolean | null
-  has_own_policy: boolean
-  shows_acknowledged: boolean
-  times: { open_period_s: number; slow_s: number; timeout_s: number }
-}
+type EscalationRow = Groupable &
+  StoredAcknowledgement & {
+    customer_id: string
+    customer_name: string
+    monitor_name: string
+    mail_system_name: string | null
+    progress: Progress
+    /** Null until the engine has looked at it. */
+    held: boolean | null
+    policy_id: string | null
+    has_team: boolean
+    has_own_policy: boolean
+    shows_acknowledged: boolean
+  }
 
-/** For a warning, the caller must add the fields that come from its `findings` row. */
+/** The facts of a warning are in its `findings` row. */
+export type SubjectRow = EscalationRow & ({ is_warning: true } | ({ is_warning: false } & StoredIncident))
+
 export function readSubjects(sql: Sql, ownerId: string, ids: readonly string[]): Promise<SubjectRow[]> {
-  const acknowledgement = (at: Part, by: Part) =>
-    sql`case when ${at} is not null then jsonb_build_object('at_ms', ${ms(sql, at)}, 'by', ${by}) end`
   const endings = ['resolved', ...Object.keys(closings)]
   return sql<SubjectRow[]>`
-    select ${groupable(sql)}, m.name as monitor_name, e.progress, e.held, e.held is null as is_new,
-      jsonb_build_object('id', c.id, 'name', c.name) as customer,
+    select ${groupable(sql)}, e.customer_id, c.name as customer_name, m.name as monitor_name,
       (select name from mail_systems where customer_id = m.customer_id and id = m.mail_system_id)
         as mail_system_name,
-      jsonb_build_object('open_period_s', m.open_period_s, 'slow_s', m.slow_s, 'timeout_s', m.timeout_s)
-        as times,
+      e.progress, e.held, e.acknowledged_at as acknowledged_ms, e.acknowledged_by, e.acknowledged_contact_id,
       ${policyIdOf(sql)} as policy_id, ${teamPolicyOf(sql)} is not null as has_team,
       m.escalation_policy_id is not null as has_own_policy,
-      ${acknowledgement(sql`e.acknowledged_at`, sql`e.acknowledged_by`)} as acknowledged,
-      i.acknowledged_at is not null as shows_acknowledged, i.since_at as since_ms, i.opened_at as opened_ms,
-      (i.kind = 'down' or i.witnessed_at is not null) and s.state #>> '{incident,well_since_ms}' is null
-        as is_failing,
-      case when i.resolved_at is not null then (
-        select jsonb_build_object('at_ms', ${ms(sql, sql`i.resolved_at`)}, 'by', coalesce(type, 'resolved'),
-          'delay', detail->'delay', 'votes', coalesce(detail->'votes', '[]'), 'recovered_ms', ${ms(
-            sql,
-            sql`coalesce((detail->>'ended_at')::timestamptz, case when not i.closed then i.first_pass_at end,
-              i.resolved_at)`,
-          )})
-        from (select) one left join incident_events v
-          on v.customer_id = i.customer_id and v.incident_id = i.id and v.type = any(${endings}::text[])
-        limit 1) end as end,
-      case when i.id is not null then jsonb_build_object('status', i.kind, 'code', i.code,
-        'cause', i.cause->>'text', 'votes', i.vantages, 'monitor_kind', m.kind, 'flapping', i.flapping,
-        'down_ms', ${ms(sql, sql`i.down_at`)}, 'corroborated_ms', ${ms(sql, sql`i.witnessed_at`)},
-        'put_off', ${acknowledgement(sql`i.put_off_at`, sql`coalesce(i.acknowledged_by, 'the operator')`)},
-        'monitor_status', case when m.pause is null then s.decision end) end as incident
+      i.kind as status, i.code, i.cause, i.vantages as votes, i.flapping, i.closed,
+      i.since_at as since_ms, i.opened_at as opened_ms, i.down_at as down_ms,
+      i.witnessed_at as corroborated_ms, i.put_off_at as put_off_ms, i.first_pass_at as first_pass_ms,
+      i.resolved_at as resolved_ms, ending.type as ending, ending.detail as ending_detail,
+      i.acknowledged_at is not null as shows_acknowledged, i.acknowledged_by as shown_by,
+      m.kind as monitor_kind, m.pause is not null as is_paused, m.open_period_s, m.slow_s, m.timeout_s,
+      s.decision as monitor_status, s.state #>> '{incident,well_since_ms}' is not null as is_recovering
     from ${joined(sql)} join customers c on c.id = e.customer_id
     left join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
+    left join lateral (
+      select type, detail from incident_events
+      where i.resolved_at is not null and customer_id = i.customer_id and incident_id = i.id
+        and type = any(${endings}::text[])
+      limit 1) ending on true
     where e.owner_id = ${ownerId} and e.subject_id = any(${ids}::uuid[])`
 }
 

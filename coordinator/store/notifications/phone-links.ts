@@ -15,6 +15,7 @@ export type PhoneLink = Pick<Tables['pages'], 'address'> &
     monitor_id: string
     /** The contact's name, or `operator`. */
     who: string
+    contact_id: string | null
     is_operator: boolean
     is_team: boolean
     /** The incident's escalation has come to this destination, which may therefore stop it. */
@@ -75,7 +76,7 @@ async function findRecipient(sql: Sql, ofNotification: Part): Promise<PhoneLink 
   const [row] = await sql<PhoneLink[]>`
     select i.customer_id, p.id as page_id, i.id as incident_id, i.monitor_id, p.kind, p.channel, p.address,
       p.customer_id = ${teamId} as is_team,
-      coalesce(c.name, 'operator') as who, p.recipient = 'operator' as is_operator,
+      coalesce(c.name, 'operator') as who, c.id as contact_id, p.recipient = 'operator' as is_operator,
       exists (select from escalations e
         where e.subject_id = i.id and e.owner_id = p.customer_id and ${hasAsked(sql, sql`p.address`)})
         as is_due

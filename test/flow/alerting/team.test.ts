@@ -51,6 +51,27 @@ test('both policies run, and each acknowledgement stops only its own', async () 
   expect((await team.sentAfter(0)).map(({ to }) => to).sort()).toEqual([alicesPhone, annsPhone, bensPhone])
 })
 
+test.each([
+  ['a key of her name', { name: 'Ann' }, false, []],
+  ['single sign-on', { name: 'ann@example.org, that is Ann', person_name: 'Ann' }, false, []],
+  ['an account of another name that is linked to her contact', { name: 'A. Lee' }, true, []],
+  ["somebody else's key", { name: 'Ben' }, false, ['acknowledged']],
+])('Ann is told of an acknowledgement unless it is her own: %s', async (_, names, isLinked, kinds) => {
+  const methods = [{ kind: 'ntfy', address: 'https://ntfy.example/ann' }]
+  await team.must('PATCH', `contacts/${team.ann.id}`, { methods })
+  const { id: keyId, key } = await team.must('POST', 'api-keys', { scope: 'operator' })
+  const link = isLinked ? { contact_id: team.ann.id, contact_owner_id: teamId } : {}
+  await api.admin`update api_keys set ${api.admin({ ...names, ...link })} where id = ${keyId}`
+  const monitor = await team.watch('a')
+  const id = await fail(monitor)
+  await monitor.judge()
+  await api.admin`update pages set state = 'accepted', accepted_at = now()`
+  await api.as(key)('POST', `/v1/incidents/${id}/acknowledge`, {})
+  await monitor.judge()
+  const told = await api.admin`select kind from pages where customer_id = ${teamId} order by id`
+  expect(told.map(({ kind }) => kind)).toEqual(['down', ...kinds])
+})
+
 test('a customer sees that the team was alerted, and nothing of the team', async () => {
   const monitor = await team.watch('a')
   const id = await fail(monitor)

@@ -6,6 +6,8 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { silentLogger as logger } from '../../../common/log.ts'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
+import { teamId } from '../../../coordinator/core/access/team.ts'
+import { findTeamContactOf } from '../../../coordinator/store/access/people.ts'
 import { openDatabase } from '../../../coordinator/store/db/database.ts'
 import { migrationsFolder } from '../../../coordinator/store/db/migrate.ts'
 import { findIncidents } from '../../../coordinator/store/incidents/incidents.ts'
@@ -170,4 +172,38 @@ test.each([
       ? { resolved_at: null, acknowledged_at: null }
       : { resolved_at: expect.any(Number) },
   ])
+})
+
+test('holds and acknowledgements that 0.4 stored as text become facts', async () => {
+  const { address, admin, drop } = await databaseOfRelease(70)
+  onTestFinished(drop)
+  const id = newId()
+  const until = '2026-11-23T04:00:00.000Z'
+  const holds = ['mass outage', JSON.stringify({ window_id: id, until }), '{}']
+  await admin.unsafe(`
+    insert into service_levels (id, name, vantages, quorum, period_min_s, mode, channels, sms_per_day)
+    values ('${id}', 'old', 3, 2, 60, 'seed', '{sms}', 100);
+    insert into customers (id, name, service_level_id) values ('${id}', 'Acme', '${id}'), ('${teamId}', 'Team', '${id}');
+    insert into monitors (customer_id, id, name, kind, target, period_s, timeout_s, slow_s, retest_wait_s,
+      hard_confirm_s, open_period_s, accept_echo, vantages, quorum, mode, epoch_at)
+    values ('${id}', '${id}', 'Mail', 'roundtrip', '{"address":"scout@acme.example"}', 300, 600, 120, 30, 180,
+      300, false, 3, 2, 'seed', now());
+    insert into contacts (customer_id, id, name) values ('${teamId}', '${id}', 'Ann Lee');
+    insert into api_keys (id, scope, secret_hash, subject, name)
+    values ('${id}', 'operator', '${'0'.repeat(64)}', 'https://id.example 1', 'Ann Lee (ann@example.org)')`)
+  for (const [index, by] of ['Ann Lee (ann@example.org)', 'Ann Lee', 'Ann Leeds'].entries())
+    await admin`
+      insert into escalations (customer_id, subject_id, owner_id, monitor_id, acknowledged_at, acknowledged_by,
+        progress)
+      values (${id}, ${newId()}, ${teamId}, ${id}, ${index}, ${by}, ${admin.json({ hold: holds[index] })})`
+
+  await (await openDatabase({ address, logger, runtime })).close()
+  expect(
+    await admin`select progress, acknowledged_contact_id from escalations order by acknowledged_at`,
+  ).toEqual([
+    { progress: { logged_hold: { kind: 'mass_outage' } }, acknowledged_contact_id: id },
+    { progress: { logged_hold: { kind: 'maintenance', window_id: id, until } }, acknowledged_contact_id: id },
+    { progress: { logged_hold: { kind: 'maintenance' } }, acknowledged_contact_id: null },
+  ])
+  expect(await findTeamContactOf(admin, id)).toBe(id)
 })

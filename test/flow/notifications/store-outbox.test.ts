@@ -179,6 +179,7 @@ describe('links', () => {
       address: '+61400000001',
       channel: 'sms',
       who: 'Alice',
+      contact_id: expect.any(String),
       is_operator: false,
       is_team: false,
       is_due: false,

@@ -246,7 +246,7 @@ class Player {
       opened_ms: from,
       policy: policy === undefined ? null : versionAt(policy.versions, now).value,
       end: to <= now ? { at_ms: to, recovered_ms: to, by: 'resolved', votes: [] } : null,
-      acknowledged: answeredMs <= now ? { at_ms: answeredMs, by: 'somebody' } : null,
+      acknowledged: answeredMs <= now ? { at_ms: answeredMs, by: 'somebody', contact_id: null } : null,
       incident: {
         status: 'down',
         code: id,

@@ -250,7 +250,12 @@ export class AlertStory {
     else {
       const kind = (await readIncident(tx.sql, monitor.customer_id, incident_id))?.kind ?? 'down'
       const rights = what === 'put_off' ? 'operator' : this.#setting.is_team ? 'team' : 'customer'
-      await acknowledge(tx, { ...monitor, id: incident_id, kind }, 'a person', rights)
+      await acknowledge(
+        tx,
+        { ...monitor, id: incident_id, kind },
+        { by: 'a person', contact_id: null },
+        rights,
+      )
     }
     return incident_id
   }

@@ -378,7 +378,9 @@ export class WatchedMonitor {
       monitor_id: this.id,
       kind: kind as 'down' | 'unconfirmed',
     }
-    const isNew = await inTransaction(this.context, (tx) => acknowledge(tx, incident, by, as))
+    const isNew = await inTransaction(this.context, (tx) =>
+      acknowledge(tx, incident, { by, contact_id: null }, as),
+    )
     await reviewAlerts(this.context)
     return isNew
   }

@@ -1,0 +1,15 @@
+import { acknowledge } from '../../flow/alerting/acknowledge.ts'
+import type { Transaction } from '../../flow/context.ts'
+import { findTeamContactOf } from '../../store/access/people.ts'
+import { type Identity, rightsOf } from '../access/auth.ts'
+
+/** An operator acknowledges for the team, and anybody else for the customer. False if nothing changed. */
+export async function acknowledgeAs(
+  tx: Transaction,
+  incident: Parameters<typeof acknowledge>[1],
+  identity: Identity,
+): Promise<boolean> {
+  const isTeam = rightsOf(identity) === 'operator'
+  const contact_id = isTeam ? await findTeamContactOf(tx.sql, identity.key_id) : null
+  return await acknowledge(tx, incident, { by: identity.name, contact_id }, isTeam ? 'team' : 'customer')
+}

@@ -1,0 +1,100 @@
+/** Turns what is stored about an incident or warning into the facts that the alerting engine works with. */
+import type { Kind } from '../../../common/monitor-types/kinds.ts'
+import type { MonitorStatus, VoteView } from '../evaluation/evidence.ts'
+import type { Delay } from '../incidents/delay.ts'
+import { maintenanceGraceMs } from '../monitors/maintenance.ts'
+import type { Ending } from '../notifications/alert.ts'
+import type { Acknowledgement, Incident, IncidentSubject, Subject } from './inputs.ts'
+
+export type StoredAcknowledgement = {
+  acknowledged_ms: number | null
+  acknowledged_by: string | null
+  acknowledged_contact_id: string | null
+}
+
+export type StoredIncident = {
+  status: Incident['status']
+  code: string
+  cause: { text: string }
+  votes: VoteView[]
+  flapping: boolean
+  since_ms: number
+  opened_ms: number
+  down_ms: number | null
+  corroborated_ms: number | null
+  /** When the operator acknowledged it while it was unconfirmed. */
+  put_off_ms: number | null
+  /** Whom the incident shows as having acknowledged it. */
+  shown_by: string | null
+  first_pass_ms: number | null
+  resolved_ms: number | null
+  /** It ended without a recovery. */
+  closed: boolean
+  /** The log event that ended it. Null while it is open. */
+  ending: Ending | null
+  ending_detail: { ended_at?: string; votes?: VoteView[]; delay?: Delay | null } | null
+  monitor_kind: Kind
+  is_paused: boolean
+  monitor_status: MonitorStatus | null
+  /** It has recovered, and the evaluation has yet to resolve it (`well_since_ms`). */
+  is_recovering: boolean
+  open_period_s: number
+  slow_s: number
+  timeout_s: number
+}
+
+export const acknowledgementOf = (stored: StoredAcknowledgement): Acknowledgement | null =>
+  stored.acknowledged_ms === null
+    ? null
+    : {
+        at_ms: stored.acknowledged_ms,
+        by: stored.acknowledged_by ?? '',
+        contact_id: stored.acknowledged_contact_id,
+      }
+
+type IncidentFacts = Pick<
+  IncidentSubject,
+  'incident' | 'since_ms' | 'opened_ms' | 'is_failing' | 'end' | 'grace_ms'
+>
+
+export function incidentFactsOf(stored: StoredIncident): IncidentFacts {
+  const { status, corroborated_ms, put_off_ms } = stored
+  return {
+    since_ms: stored.since_ms,
+    opened_ms: stored.opened_ms,
+    is_failing: (status === 'down' || corroborated_ms !== null) && !stored.is_recovering,
+    end: endOf(stored),
+    grace_ms: maintenanceGraceMs(stored),
+    incident: {
+      status,
+      code: stored.code,
+      cause: stored.cause.text,
+      votes: stored.votes,
+      monitor_kind: stored.monitor_kind,
+      flapping: stored.flapping,
+      down_ms: stored.down_ms,
+      corroborated_ms,
+      put_off: put_off_ms === null ? null : { at_ms: put_off_ms, by: stored.shown_by ?? 'the operator' },
+      monitor_status: stored.is_paused ? null : stored.monitor_status,
+    },
+  }
+}
+
+function endOf({
+  resolved_ms,
+  first_pass_ms,
+  closed,
+  ending,
+  ending_detail,
+}: StoredIncident): Subject['end'] {
+  if (resolved_ms === null) return null
+  const { ended_at, votes = [], delay = null } = ending_detail ?? {}
+  const passedMs = closed ? null : first_pass_ms
+  return {
+    at_ms: resolved_ms,
+    recovered_ms: ended_at ? Date.parse(ended_at) : (passedMs ?? resolved_ms),
+    by: ending ?? 'resolved',
+    votes,
+    delay,
+  }
+}
