@@ -70,6 +70,7 @@ export function registerMailSystems(app: ApiServer, context: RouteContext): void
     changeMailSystem,
   )
   const removed =
-    'Its monitors are kept and tested as before, but alert separately. Delete them first to remove them.'
+    'Its monitors are kept and tested as before. They alert separately, unless they share a server. ' +
+    'Delete them first to remove them.'
   routes.remove({ summary: 'Delete a mail system', description: removed }, removeMailSystem)
 }

@@ -90,7 +90,7 @@ const settings = {
     default: null,
     schema: field(
       Type.Union([PolicyId, Type.Null()]),
-      'The escalation policy that decides who is alerted; null to alert nobody',
+      "The customer's escalation policy; null for none. A team policy alerts either way",
       '01a10b2a-50ee-76b1-af03-675a1600a35a',
     ),
   },

@@ -82,7 +82,7 @@ export const Monitor = Type.Object({
   ...monitorSettings,
   team_policy_id,
   alerts_team: field(Type.Boolean(), "Whether a policy of the operator's team applies to it", false),
-  escalation_policy_id: field(orNull(PolicyId), 'The escalation policy; null if nobody is alerted'),
+  escalation_policy_id: field(orNull(PolicyId), "The customer's escalation policy; null if it has none"),
   mail_system_id: field(orNull(SystemId), 'The mail system it belongs to; null if none', null),
   mail_system_name: field(orNull(Text), 'The name of that mail system', null),
   group: field(
