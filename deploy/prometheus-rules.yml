@@ -32,6 +32,13 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "An SMS could not be sent. See last_error in GET /v1/pages."
+      - alert: MailscoutNotificationGivenUp
+        # SMS have the rule above. This is only a warning, because a customer's dead webhook counts too.
+        expr: max by (channel) (mailscout_notifications{state="failed", channel!="sms"}) > 0
+        for: 0m
+        labels: { severity: warning }
+        annotations:
+          summary: "A notification by {{ $labels.channel }} could not be sent. See last_error in GET /v1/pages."
       - alert: MailscoutProbeGone
         expr: sum(mailscout_probe_sessions) < quantile_over_time(0.9, sum(mailscout_probe_sessions)[1d:5m])
         for: 5m
