@@ -222,6 +222,7 @@ create table customers (
   report_due_at timestamptz,
   check ((deleted_at is null) = (service_level_id is not null))
 );
+comment on column customers.sms_exceeded_at is 'Unused: see notice_keys';
 create index customers_by_name on customers (name collate "C", id);
 create index customers_report_due on customers (report_due_at nulls first) where report_recipients <> '{}';
 create trigger remove_status_pages after update of deleted_at on customers
@@ -327,6 +328,7 @@ create table domains (
   unique (customer_id, name),
   check ((customer_id is null) <> (probe_id is null))
 );
+comment on column domains.alerted_at is 'Unused: see notice_keys';
 create index domains_due on domains (due_at);
 alter table domains enable row level security, force row level security;
 create policy customer on domains using (customer_matches(customer_id));
@@ -795,6 +797,14 @@ create policy customer on monitors using (customer_matches(customer_id))
   with check (customer_matches(customer_id));
 grant select, insert, update, delete on monitors to mailscout_app;
 
+create table notice_keys (
+  type text not null,
+  subject_id uuid not null,
+  quiet_until timestamptz not null,
+  primary key (type, subject_id)
+);
+grant select, insert, update, delete on notice_keys to mailscout_app;
+
 create table overdues (
   customer_id uuid not null,
   test_id uuid not null,
@@ -1011,6 +1021,7 @@ create table probes (
   relay_capped_at timestamptz,
   relay_capped jsonb
 );
+comment on column probes.rejection_alert_at is 'Unused: see notice_keys';
 grant select, insert, update, delete on probes to mailscout_app;
 
 create table reference_answers (

@@ -495,6 +495,11 @@ export type Tables = {
     follow_up: boolean
     overdue_s: number
   }
+  notice_keys: {
+    type: string
+    subject_id: string
+    quiet_until: number
+  }
   overdues: {
     customer_id: string
     test_id: string

@@ -16,8 +16,11 @@ export const sendsWarnings = (setting: WarningChannels, channel: ChannelKind): b
   setting === 'all_channels' || (setting === 'free_channels' && !isPaid(channel))
 
 /** A severe warning can escalate like an outage. It opens no incident, so it does not affect uptime. */
-export const isSevere = ({ kind, urgency, closed_ms }: Warning): boolean =>
+const isSevere = ({ kind, urgency, closed_ms }: Warning): boolean =>
   (kindOf(kind).isSevere || (kind in deliverabilityKinds && urgency !== 'normal')) && closed_ms === null
+
+export const escalatesBy = (policy: { escalate_warnings: boolean } | null, warning: Warning): boolean =>
+  policy?.escalate_warnings === true && isSevere(warning)
 
 /** Recheck every five minutes, because a maintenance window can be ended early. */
 const afterMaintenanceMs = ({ ends_ms }: Maintenance, nowMs: number): number =>

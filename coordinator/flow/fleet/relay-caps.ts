@@ -1,13 +1,8 @@
-/** Notifies the operator when a probe skips tests at its relay's cap, once for as long as that lasts. */
-import { dayMs } from '../../../common/durations.ts'
 import { relayCapOf } from '../../../common/wire/relay-cap.ts'
 import { noteCapped } from '../../store/fleet/relay-caps.ts'
 import type { AdmittedResult } from '../../store/history/compact-form.ts'
 import { type DatabaseContext, inTransaction } from '../context.ts'
-import { writeNotices } from '../notifications/write-notifications.ts'
-
-/** After this long without a skipped test, the next one is reported again. */
-const quietMs = dayMs
+import { notifyOperatorOnce } from '../notifications/notify-once.ts'
 
 export async function noteRelayCaps(
   context: DatabaseContext,
@@ -20,7 +15,8 @@ export async function noteRelayCaps(
   })
   if (capped === undefined) return
   await inTransaction(context, async (tx) => {
-    const news = await noteCapped(tx.sql, probeId, capped, quietMs)
-    if (news !== undefined) await writeNotices(tx, null, { type: 'relay_capped', ...news })
+    const names = await noteCapped(tx.sql, probeId, capped)
+    if (names === undefined) return
+    await notifyOperatorOnce(tx, probeId, { type: 'relay_capped', ...names, per_hour: capped.per_hour })
   })
 }

@@ -48,7 +48,10 @@ export function buildNotification(
   }
 }
 
-/** For notifications that do not come from the alerting engine. The caller must prevent duplicates. */
+/**
+ * For notifications that do not come from the alerting engine. It writes on every call: use notify-once.ts,
+ * unless the caller follows what each destination was sent, or has just changed a state under a lock.
+ */
 export async function writeNotifications(
   tx: Transaction,
   scope: NotificationScope,
@@ -67,7 +70,7 @@ export const writeNotices = (
   tx: Transaction,
   customer_id: string | null,
   alert: Notice,
-  to: readonly Destination[] = operatorsOf(tx),
+  to: readonly Destination[],
 ): Promise<void> => writeNotifications(tx, { customer_id, id: null }, { kind: alert.type, alert }, to)
 
 /** For problems on our side, or when it is unknown whether a customer's mail works. */

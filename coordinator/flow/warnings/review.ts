@@ -6,6 +6,7 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import { uuidv7 } from '../../../common/runtime.ts'
+import { escalatesBy } from '../../core/warnings/notify.ts'
 import { reconcile, reviewTimes } from '../../core/warnings/reconcile.ts'
 import type { Warning } from '../../core/warnings/warning.ts'
 import type { Sql } from '../../store/db/connection.ts'
@@ -66,13 +67,13 @@ async function review(context: DatabaseContext, sql: Sql, monitor: ReviewedMonit
   const times = evidence === null ? [] : reviewTimes(warnings, evidence)
   const changed = []
   for (const reconciled of warnings) {
-    const { wait_ms, ...sent } = await notifyOf(context, sql, monitor, reconciled)
-    if (wait_ms !== undefined) times.push(wait_ms)
-    const warning = { ...reconciled, ...sent }
+    const warning = { ...reconciled, escalates: escalatesBy(monitor.policy, reconciled) }
     const before = known.find(({ id }) => id === warning.id)
-    if (isDeepStrictEqual(before, warning)) continue
-    await saveWarning(sql, { ...warning, customer_id, monitor_id })
-    changed.push({ customer_id, monitor_id, id: warning.id })
+    const needsSaving = !isDeepStrictEqual(before, warning)
+    if (needsSaving) await saveWarning(sql, { ...warning, customer_id, monitor_id })
+    const { is_changed, wait_ms } = await notifyOf({ ...context, sql }, monitor, warning)
+    if (wait_ms !== undefined) times.push(wait_ms)
+    if (needsSaving || is_changed) changed.push({ customer_id, monitor_id, id: warning.id })
     if (before?.closed_ms !== warning.closed_ms)
       context.logger.info(
         { monitor: monitor_id, finding: warning.id, kind: warning.kind },

@@ -33,6 +33,7 @@ const expiryConditions = (sql: Sql): Record<string, Part> => ({
   findings: sql`closed_at < now() - interval '90 days'`,
   escalations: sql`not exists (select from incidents where id = t.subject_id)
     and not exists (select from findings where customer_id = t.customer_id and id = t.subject_id)`,
+  notice_keys: sql`quiet_until < now()`,
   sms_replies: sql`received_at < now() - interval '30 days'`,
   sms_tests: sql`channel <> 'sms' and created_at < now() - interval '2 days'`,
   destination_states: sql`disabled_reason is null and (held_until is null or held_until < now())

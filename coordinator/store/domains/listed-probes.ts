@@ -1,15 +1,8 @@
-import type { Part, Sql } from '../db/connection.ts'
+import type { Sql } from '../db/connection.ts'
 import type { Tables } from '../tables.ts'
 import { isBad, sendingAddresses } from './schedule.ts'
 
-export type ListedProbe = Pick<Tables['probes'], 'id' | 'name'> & { listings: string }
-
-const columns = (sql: Sql): Part => sql`p.id, p.name, (
-  select string_agg(tally#>>'{problem,seen,detail}', ' ') from jsonb_array_elements(d.tallies) tally)
-  as listings`
-
-const isListed = (sql: Sql): Part =>
-  sql`p.id = d.probe_id and p.retired_at is null and ${isBad(sql, sql`d.summary`)}`
+export type ListedProbe = Pick<Tables['probes'], 'id' | 'name'> & { domain_id: string; listings: string }
 
 export async function addProbeChecks(sql: Sql): Promise<void> {
   await sql`
@@ -20,11 +13,10 @@ export async function addProbeChecks(sql: Sql): Promise<void> {
 }
 
 export const listListedProbes = (sql: Sql): Promise<ListedProbe[]> =>
-  sql<ListedProbe[]>`select ${columns(sql)} from domains d, probes p where ${isListed(sql)} order by p.name`
-
-/** The blocklisted probes that have not been reported to the operator within the last day. */
-export const claimListedProbes = (sql: Sql): Promise<ListedProbe[]> =>
   sql<ListedProbe[]>`
-    update domains d set alerted_at = now() from probes p
-    where ${isListed(sql)} and coalesce(d.alerted_at < now() - interval '1 day', true)
-    returning ${columns(sql)}`
+    select p.id, p.name, d.id as domain_id, (
+      select string_agg(tally#>>'{problem,seen,detail}', ' ') from jsonb_array_elements(d.tallies) tally)
+      as listings
+    from domains d join probes p on p.id = d.probe_id
+    where p.retired_at is null and ${isBad(sql, sql`d.summary`)}
+    order by p.name`

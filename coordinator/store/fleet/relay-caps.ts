@@ -2,6 +2,7 @@
 import { relayPerHourDefault } from '../../../common/wire/relay-cap.ts'
 import type { RelayLoad } from '../../core/quotas/relay-cap.ts'
 import type { Sql } from '../db/connection.ts'
+import type { Tables } from '../tables.ts'
 import { relayOf } from './probes.ts'
 
 /** Null `customerIds`: all customers. An unassigned monitor may go to any probe, so it counts for each. */
@@ -26,24 +27,17 @@ export const listRelayLoads = (
       and ${customerIds === null ? sql`true` : sql`c.id = any(${customerIds}::uuid[])`}
     order by p.name, c.name`
 
-export type Capped = { name: string; customer_name: string; per_hour: number }
-
-/** Returns the probe if it had not been capped for `quietMs`. */
+/** Returns the names of the probe and the customer. */
 export async function noteCapped(
   sql: Sql,
   probeId: string,
   { customer_id, per_hour }: { customer_id: string; per_hour: number },
-  quietMs: number,
-): Promise<Capped | undefined> {
-  const [row] = await sql<(Capped & { is_new: boolean })[]>`
-    with before as (select id, relay_capped_at from probes where id = ${probeId} for no key update)
-    update probes p set relay_capped_at = now(),
-      relay_capped = ${sql.json({ customer_id, per_hour })}
-    from before where p.id = before.id
-    returning name, ${per_hour}::int as per_hour,
-      coalesce((select name from customers where id = ${customer_id}), '') as customer_name,
-      coalesce(before.relay_capped_at < now() - ${quietMs} * interval '1 ms', true) as is_new`
-  return row?.is_new ? { name: row.name, customer_name: row.customer_name, per_hour } : undefined
+) {
+  const [names] = await sql<(Pick<Tables['probes'], 'name'> & { customer_name: string })[]>`
+    update probes set relay_capped_at = now(), relay_capped = ${sql.json({ customer_id, per_hour })}
+    where id = ${probeId}
+    returning name, coalesce((select name from customers where id = ${customer_id}), '') as customer_name`
+  return names
 }
 
 /** The probes that have skipped a test because of the cap within `withinMs`. */

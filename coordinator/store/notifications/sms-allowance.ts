@@ -24,31 +24,15 @@ export function listSmsOverages(sql: Sql): Promise<SmsOverage[]> {
     order by p.sms - l.sms_per_day desc, c.id`
 }
 
-/** The operator's notification is attached to the incident of the customer's newest notification. */
-export type NewSmsOverage = SmsOverage & { incident_id: string; code: string }
-
-/** Returns the overages to report to the operator and marks them reported, at most once in 24 hours each. */
-export async function claimSmsOverages(sql: Sql): Promise<NewSmsOverage[]> {
-  const overages = await listSmsOverages(sql)
-  if (overages.length === 0) return []
-  const rows = await sql<Pick<NewSmsOverage, 'customer_id' | 'incident_id' | 'code'>[]>`
-    with claimed as (
-      update customers set sms_exceeded_at = now()
-      where id = any(${overages.map(({ customer_id }) => customer_id)}::uuid[])
-        and (sms_exceeded_at is null or sms_exceeded_at <= ${aDayAgo(sql)})
-      returning id)
-    select claimed.id as customer_id, newest.incident_id, newest.code
-    from claimed
-    cross join lateral (
-      select i.id as incident_id, i.code
-      from pages p
-      join incidents i on i.customer_id = p.customer_id and i.id = p.incident_id
-      where p.customer_id = claimed.id and p.accepted_at > ${aDayAgo(sql)} and p.recipient <> 'operator'
-      order by p.accepted_at desc limit 1) newest`
-  return overages.flatMap((overage) => {
-    const claimed = rows.find(({ customer_id }) => customer_id === overage.customer_id)
-    return claimed === undefined ? [] : [{ ...overage, ...claimed }]
-  })
+/** The incident of the customer's newest notification in the last 24 hours. */
+export async function findLastNotifiedIncident(sql: Sql, customerId: string) {
+  const [incident] = await sql<Pick<Tables['incidents'], 'customer_id' | 'id' | 'code'>[]>`
+    select i.customer_id, i.id, i.code
+    from pages p
+    join incidents i on i.customer_id = p.customer_id and i.id = p.incident_id
+    where p.customer_id = ${customerId} and p.accepted_at > ${aDayAgo(sql)} and p.recipient <> 'operator'
+    order by p.accepted_at desc limit 1`
+  return incident
 }
 
 /** How many test SMS the customer may still send today. Notifications and tests share the allowance. */

@@ -1,7 +1,6 @@
 /** Upgrades with incidents and notifications that released versions left in progress. */
 
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { silentLogger as logger } from '../../../common/log.ts'
@@ -13,19 +12,10 @@ import { migrationsFolder } from '../../../coordinator/store/db/migrate.ts'
 import { findIncidents } from '../../../coordinator/store/incidents/incidents.ts'
 import { sendingThrough, testSettings } from '../../support/coordinator/settings.ts'
 import { clockedDatabase } from '../../support/database/clock.ts'
-import { emptyDatabase, freshDatabase } from '../../support/database/database.ts'
+import { freshDatabase } from '../../support/database/database.ts'
+import { databaseOfRelease } from '../../support/database/released.ts'
 import { sendNextNotification } from '../../support/notifications/sending.ts'
 import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
-
-async function databaseOfRelease(lastMigration: number) {
-  const migrations = mkdtempSync(join(tmpdir(), 'mailscout-released-'))
-  onTestFinished(() => rmSync(migrations, { recursive: true }))
-  for (const name of readdirSync(migrationsFolder).sort().slice(0, lastMigration))
-    cpSync(join(migrationsFolder, name), join(migrations, name))
-  const empty = await emptyDatabase()
-  await (await openDatabase({ address: empty.address, logger, runtime, migrations })).close()
-  return empty
-}
 
 test('incidents that were open in 0.3 continue from their steps, with nothing repeated or lost', async () => {
   const rows = readFileSync(join(import.meta.dirname, 'released-0.3.sql'), 'utf8')

@@ -55,7 +55,7 @@ test('the operator is notified once a day, and the alerts are still sent', async
   ])
   expect(await listSmsOverages(own.admin)).toMatchObject([{ name: 'Example', sms: 2, sms_per_day: 1 }])
 
-  await own.admin`update customers set sms_exceeded_at = now() - interval '25 hours'`
+  await own.admin`update notice_keys set quiet_until = quiet_until - interval '25 hours'`
   await reviewSmsAllowances(monitor.context)
   expect(await sendAll()).toHaveLength(1)
   await own.admin`update pages set accepted_at = accepted_at - interval '25 hours'`
