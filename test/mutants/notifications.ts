@@ -6,6 +6,17 @@ const votes = 'test/flow/incidents/evaluate-votes.test.ts'
 
 export const commitMutants: Mutant[] = [
   {
+    name: 'notice-repeated',
+    file: 'coordinator/flow/notifications/notify-once.ts',
+    find: 'if (!(await claimNotice(tx.sql, key))) return false',
+    replace: 'await claimNotice(tx.sql, key)',
+    why: 'A notice is written only by the transaction that has claimed its key.',
+    caughtBy: {
+      file: 'test/flow/notifications/notify-once.test.ts',
+      test: 'of several coordinators one notifies, and a transaction that fails does not count',
+    },
+  },
+  {
     name: 'page-before-commit',
     file: 'coordinator/flow/incidents/evaluate.ts',
     find: 'await applyEffects(tx, monitor, evaluation)',
