@@ -3,6 +3,7 @@
  * range of spots. A change therefore affects one bucket, and only that bucket is read and signed again.
  */
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
+import { KeyedLimiter } from '../../common/keyed-limiter.ts'
 import { assignmentsPerChunkMax, frameBytesMax } from '../../common/limits.ts'
 import { type Assignment, type TestPlan, withoutFollowUps } from '../../common/wire/assignment.ts'
 import { sha256 } from '../../common/wire/keys.ts'
@@ -11,13 +12,17 @@ import { seal } from '../../common/wire/seal.ts'
 import type { Spots } from '../store/db/announce.ts'
 import { countAssignments, markBuckets, readBuckets } from '../store/fleet/assignment-buckets.ts'
 import type { Bucket, HubContext, Session } from './context.ts'
-import { runSerially } from './run-serially.ts'
 
 const spots = 2 ** 16
 /** Half a chunk's capacity, because buckets fill unevenly. A bucket that overflows gets a second chunk. */
 const assignmentsPerBucket = assignmentsPerChunkMax / 2
 /** Small, so that other work can run in between. */
 const bucketsAtOnce = 4
+/**
+ * One query at a time. After a restart all probes request their assignments at once, which would use up the
+ * database connections.
+ */
+const refills = new KeyedLimiter<HubContext>({ runningPerKeyMax: 1 })
 
 /** A power of two, so that growth rarely moves assignments. */
 const bucketsFor = (assignments: number): number =>
@@ -62,9 +67,7 @@ async function refill(
       buckets[bucket / width] = { size, mark, chunks: await sign(context, session, assignments) }
     }
   }
-  // One query at a time. After a restart all probes request their assignments at once, which would use up the
-  // database connections.
-  while (indexes.length > 0) await runSerially(context, refillNext)
+  while (indexes.length > 0) await refills.run(context, refillNext)
   return buckets
 }
 

@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { errorMessage } from '../../common/errors.ts'
+import { KeyedLimiter } from '../../common/keyed-limiter.ts'
 import { jobStartMsMax, manifestValidMs } from '../../common/limits.ts'
 import { wireVersion } from '../../common/wire/frames.ts'
 import { sha256 } from '../../common/wire/keys.ts'
@@ -16,15 +17,16 @@ import {
 } from '../store/fleet/probe-link.ts'
 import { chunksOn, currentBuckets, hashesOn, planFor } from './assignment-chunks.ts'
 import type { HubContext, Session } from './context.ts'
-import { runSerially } from './run-serially.ts'
+
+/** A session's manifests are built in order, because each reuses the previous buckets. */
+const manifests = new KeyedLimiter<Session>({ runningPerKeyMax: 1 })
 
 /**
  * Sends the manifest: a new version if the assignments have changed, otherwise the same version with a later
  * expiry. With `changed`, only those spots are checked, and nothing is sent unless the version is new.
  */
 export function sendManifest(context: HubContext, session: Session, changed?: Spots): Promise<void> {
-  // Build manifests in order, because each reuses the previous buckets.
-  return runSerially(session, () => makeManifest(context, session, changed))
+  return manifests.run(session, () => makeManifest(context, session, changed))
 }
 
 async function makeManifest(

@@ -33,6 +33,5 @@ export type Session = {
   takenUntilMore: number
   /** During a backlog of jobs: the monotonic time of the next query for each customer's first jobs. */
   nextFairReadMs?: number
-  checkReports?: { waiting: number }
   cancelNextTurn?: () => void
 }

@@ -3,6 +3,7 @@
 import { blocklistOf } from '../../common/deliverability/blocklists.ts'
 import { minuteMs } from '../../common/durations.ts'
 import { errorMessage } from '../../common/errors.ts'
+import { KeyedLimiter } from '../../common/keyed-limiter.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { open, seal } from '../../common/wire/seal.ts'
 import { withoutFalseListing } from '../core/domains/older-listings.ts'
@@ -10,10 +11,10 @@ import { takeDomainReport, takeSample } from '../flow/domains/take-reports.ts'
 import { takeRequests } from '../store/domains/schedule.ts'
 import type { HubContext, Session } from './context.ts'
 import { signedBy } from './handshake.ts'
-import { runSerially } from './run-serially.ts'
 
 const requestValidMs = 5 * minuteMs
-const reportsWaitingMax = 1000
+/** A session may have 1,000 reports that are not stored yet. */
+const reports = new KeyedLimiter<Session>({ runningPerKeyMax: 1, waitingPerKeyMax: 999 })
 
 export async function sendDomainChecks(context: HubContext, session: Session): Promise<void> {
   const { database, keys, runtime, settings } = context
@@ -44,21 +45,14 @@ type CheckFrame = Extract<ProbeFrame, { type: 'domain_checked' | 'sample' }>
  * session. The next check replaces a dropped report.
  */
 export function receiveCheckFrame(context: HubContext, session: Session, frame: CheckFrame): void {
-  const { probe } = session
-  const drop = (reason: string) =>
-    context.logger.warn({ probe: probe.id, reason }, 'a deliverability report was dropped')
-  session.checkReports ??= { waiting: 0 }
-  const queue = session.checkReports
-  if (queue.waiting >= reportsWaitingMax) {
-    drop('too many are waiting')
-    return
-  }
-  queue.waiting += 1
-  void runSerially(queue, () => store(context, session, frame))
-    .catch((error: unknown) => drop(errorMessage(error)))
-    .finally(() => {
-      queue.waiting -= 1
-    })
+  reports
+    .run(session, () => store(context, session, frame))
+    .catch((error: unknown) =>
+      context.logger.warn(
+        { probe: session.probe.id, reason: errorMessage(error) },
+        'a deliverability report was dropped',
+      ),
+    )
 }
 
 async function store(

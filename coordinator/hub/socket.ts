@@ -4,12 +4,12 @@
  */
 import { type RawData, WebSocket } from 'ws'
 import { errorMessage, isMailscoutError } from '../../common/errors.ts'
+import { KeyedLimiter } from '../../common/keyed-limiter.ts'
 import { type CoordinatorFrame, readProbeFrame, wireVersion, writeFrame } from '../../common/wire/frames.ts'
 import { sendManifest } from './assignments.ts'
 import { closeCodes } from './close-codes.ts'
 import type { LinkContext, Session } from './context.ts'
 import type { Challenged } from './handshake.ts'
-import { runSerially } from './run-serially.ts'
 import { type Connection, receive } from './session.ts'
 
 /**
@@ -17,6 +17,7 @@ import { type Connection, receive } from './session.ts'
  * other is closed.
  */
 const framesQueuedMax = 200
+const frames = new KeyedLimiter<ProbeSocket>({ runningPerKeyMax: 1 })
 
 /** The open connections. `sessions` is keyed by probe id, and `unauthenticated` are not yet authenticated. */
 export type Open = {
@@ -98,7 +99,7 @@ export class ProbeSocket extends WebSocket implements Connection {
     if (isFull) this.pause()
     // Skip the queued frames of an unauthenticated connection that has been closed.
     const shouldHandle = () => this.session !== null || this.readyState === this.OPEN
-    void runSerially(this, async () => {
+    void frames.run(this, async () => {
       try {
         if (shouldHandle()) await receive(this.#open.context, this, readProbeFrame(data.toString()))
       } catch (error) {

@@ -10,7 +10,7 @@ import type { CoordinatorConfig } from '../config.ts'
 import type { HeavyWork, Task, Turn } from '../flow/heavy-work.ts'
 import type { SetupFacts } from '../flow/monitors/installation.ts'
 import type { ResultMessage, TaskMessage, WorkerSettings } from './messages.ts'
-import { FairQueue } from './queue.ts'
+import { WorkerQueue } from './queue.ts'
 
 export const heavyTasks = new Counter({
   name: 'mailscout_heavy_tasks_total',
@@ -39,13 +39,13 @@ const submissionsMax = 5
 
 export class WorkerPool implements HeavyWork {
   readonly #options: PoolOptions
-  readonly #queue: FairQueue
+  readonly #queue: WorkerQueue
   readonly #processes: Tinypool
   #isStopped = false
 
   constructor(options: PoolOptions) {
     this.#options = options
-    this.#queue = new FairQueue(options.workers, options.runtime)
+    this.#queue = new WorkerQueue(options.workers, options.runtime)
     this.#processes = new Tinypool({
       filename: join(import.meta.dirname, './worker.ts'),
       runtime: 'child_process',

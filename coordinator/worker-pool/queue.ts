@@ -1,6 +1,7 @@
 /**
  * Hands out workers to owners in round-robin order. An owner gets a second worker only if its first is slow
- * and another stays free, so one owner never makes another wait.
+ * and another stays free, so one owner never makes another wait. That rule needs timers, which
+ * common/keyed-limiter.ts does not have.
  */
 import { MailscoutError } from '../../common/errors.ts'
 import type { Runtime } from '../../common/runtime.ts'
@@ -15,7 +16,7 @@ export const queueLimits = {
 type Waiter = { start: () => void; isOverdue: boolean }
 type Line = { running: number; waiting: Set<Waiter> }
 
-export class FairQueue {
+export class WorkerQueue {
   /** Ordered with the least recently served owner first. */
   readonly #lines = new Map<string, Line>()
   readonly #runtime: Runtime

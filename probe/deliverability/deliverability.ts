@@ -6,6 +6,7 @@
  */
 
 import { hash } from 'node:crypto'
+import { KeyedLimiter } from '../../common/keyed-limiter.ts'
 import type { Logger } from '../../common/log.ts'
 import { domainOf, isDomain } from '../../common/mail/headers.ts'
 import { readMessage } from '../../common/mail/message.ts'
@@ -18,17 +19,17 @@ import type {
 } from '../../common/wire/deliverability.ts'
 import type { ReturnedMail } from '../inbox/inbox.ts'
 import type { MonitorOrder } from '../runner/test-order.ts'
-import { FairQueue } from './fair-queue.ts'
 import { readProviderHeaders } from './provider-headers.ts'
 import { Sampling } from './sampling.ts'
 import { selectorsOf } from './selectors.ts'
 import type { ThreadSettings } from './tasks.ts'
 import { ThreadHost } from './thread-host.ts'
 
-/** Enough for 30 domains a second that take 3 s each. */
-const domainLimits = { runningMax: 128, runningPerCustomerMax: 96, waitingMax: 1000 }
+/** Enough for 30 domains a second that take 3 s each. No customer can use the whole capacity. */
+const domainLimits = { runningMax: 128, runningPerKeyMax: 96, waitingMax: 1000 }
 /** Fewer may wait, because each holds a whole message. */
-const messageLimits = { runningMax: 64, runningPerCustomerMax: 48, waitingMax: 200 }
+const messageLimits = { runningMax: 64, runningPerKeyMax: 48, waitingMax: 200 }
+const drop = () => undefined
 
 export type DeliverabilityOptions = {
   runtime: Runtime
@@ -45,8 +46,8 @@ export class Deliverability {
   readonly #policy: AddressPolicy
   readonly #thread: ThreadHost
   readonly #sampling = new Sampling()
-  readonly #domains = new FairQueue(domainLimits)
-  readonly #messages = new FairQueue(messageLimits)
+  readonly #domains = new KeyedLimiter(domainLimits)
+  readonly #messages = new KeyedLimiter(messageLimits)
   readonly #checking = new Set<string>()
   readonly #counts = { domains: 0, messages: 0, dropped: 0 }
 
@@ -62,8 +63,10 @@ export class Deliverability {
     if (customerId !== null) this.#sampling.request(customerId, domain)
     if (this.#checking.has(id)) return undefined
     this.#checking.add(id)
-    const report = await this.#domains.run(customerId ?? 'operator', () =>
-      this.#thread.run('domain', { request, port25Blocked: this.#options.port25Blocked() }),
+    const report = await this.#domains.run(
+      customerId ?? 'operator',
+      () => this.#thread.run('domain', { request, port25Blocked: this.#options.port25Blocked() }),
+      drop,
     )
     this.#checking.delete(id)
     this.#counts[report === undefined ? 'dropped' : 'domains'] += 1
@@ -91,8 +94,10 @@ export class Deliverability {
     if (customerId === undefined || !isDomain(domain) || !takesSamples()) return
     const seen = { monitorId: plan.monitor_id, customerId, domain, sender: this.#senderOf(mail) }
     if (!this.#sampling.shouldSample(seen, runtime.monotonicMs())) return
-    const sample = await this.#messages.run(customerId, () =>
-      this.#thread.run('message', { monitor_id: plan.monitor_id, test_id: id, domain, mail }),
+    const sample = await this.#messages.run(
+      customerId,
+      () => this.#thread.run('message', { monitor_id: plan.monitor_id, test_id: id, domain, mail }),
+      drop,
     )
     this.#counts[sample === undefined ? 'dropped' : 'messages'] += 1
     if (sample !== undefined) await reportSample(sample)

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
-import { FairQueue, queueLimits } from '../../coordinator/worker-pool/queue.ts'
+import { queueLimits, WorkerQueue } from '../../coordinator/worker-pool/queue.ts'
 import { FakeRuntime } from '../support/fake-runtime.ts'
 
 function setUp(workers: number) {
   const runtime = new FakeRuntime()
-  const queue = new FairQueue(workers, runtime)
+  const queue = new WorkerQueue(workers, runtime)
   const started = [] as string[]
   const refused = [] as string[]
   const ends = new Map<string, () => void>()

@@ -2,6 +2,8 @@
  * A cache of rendered status pages. A page is reloaded only while it has visitors, and at most once per
  * `refreshMs`. A customer's pages are loaded one at a time, with a pause between them.
  */
+
+import { KeyedLimiter } from '../../../common/keyed-limiter.ts'
 import { type Runtime, sleep } from '../../../common/runtime.ts'
 
 export const refreshMs = 15_000
@@ -29,8 +31,8 @@ export class Copies<Files> {
   readonly #entries = new Map<string, Entry<Files>>()
   readonly #runtime: Runtime
   readonly #read: (id: string) => Promise<Copy<Files> | null>
-  /** The queue of reads for each customer. */
-  readonly #queues = new Map<string, Promise<void>>()
+  /** Keyed by customer. */
+  readonly #reads = new KeyedLimiter({ runningPerKeyMax: 1 })
   #bytes = 0
 
   /** `read` returns null for a page that must no longer be shown. If it throws, the old copy is kept. */
@@ -79,7 +81,7 @@ export class Copies<Files> {
     entry.awaited = new Promise((release) => {
       const cancel = this.#runtime.setTimer(waitMsMax, release)
       const enqueue = () => {
-        const queue = (this.#queues.get(customerId) ?? Promise.resolve()).then(async () => {
+        void this.#reads.run(customerId, async () => {
           const startedMs = this.#runtime.monotonicMs()
           await this.#fill(id, entry, startedMs)
           if (entry.isOutdated) enqueue()
@@ -90,9 +92,7 @@ export class Copies<Files> {
           }
           const restMs = Math.min(this.#ageOf(startedMs), restMsMax)
           if (restMs > 0) await sleep(this.#runtime, restMs)
-          if (this.#queues.get(customerId) === queue) this.#queues.delete(customerId)
         })
-        this.#queues.set(customerId, queue)
       }
       enqueue()
     })

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
+import { KeyedLimiter } from '../../../common/keyed-limiter.ts'
+import { checkLimits } from '../../../coordinator/api/access/passwords/checker.ts'
 import { commonPasswords } from '../../../coordinator/api/access/passwords/common-list.ts'
-import { PasswordQueue } from '../../../coordinator/api/access/passwords/queue.ts'
 import { passwordError } from '../../../coordinator/core/access/passwords.ts'
 import { scheduleAfter, stepsAfter } from '../../../coordinator/core/access/removal.ts'
 import type { OnCallSchedule } from '../../../coordinator/core/on-call/shifts.ts'
@@ -35,7 +36,7 @@ test.each([
 )
 
 test('a flood of sign-ins runs one at a time, is cut off, and hardly delays a known browser', async () => {
-  const queue = new PasswordQueue()
+  const queue = new KeyedLimiter(checkLimits)
   const done: string[] = []
   let running = 0
   const check = (lane: string) =>

@@ -1,7 +1,6 @@
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { hourMs } from '../../../common/durations.ts'
-import { FairQueue } from '../../../probe/deliverability/fair-queue.ts'
 import { Sampling } from '../../../probe/deliverability/sampling.ts'
 import type { Reply } from '../../../probe/deliverability/tasks.ts'
 import { hangMs, idleMs, restartMs, ThreadHost } from '../../../probe/deliverability/thread-host.ts'
@@ -55,34 +54,6 @@ describe('the deliverability thread', () => {
     thread.stop()
     expect(await Promise.all([hanging, run('fine')])).toEqual([undefined, undefined])
     expect([thread.starts, runtime.timerCount]).toEqual([1, 0])
-  })
-})
-
-describe('the queue of checks', () => {
-  const limits = { runningMax: 4, runningPerCustomerMax: 3, waitingMax: 10 }
-  const never = () => new Promise<string>(() => {})
-
-  it('serves others at once while one customer has 10,000 that never end', async () => {
-    const queue = new FairQueue(limits)
-    const ofHog = Array.from({ length: 10_000 }, () => queue.run('hog', never))
-    const others = ['a', 'a', 'b', 'c'].map((customer) => queue.run(customer, async () => customer))
-    expect(await Promise.all(others)).toEqual(['a', 'a', 'b', 'c'])
-    expect(new Set(await Promise.all(ofHog.slice(13)))).toEqual(new Set([undefined]))
-  })
-
-  it('gives free capacity to the customer with the fewest running checks', async () => {
-    const queue = new FairQueue(limits)
-    const started: string[] = []
-    const first = Promise.withResolvers<string>()
-    void queue.run('a', () => first.promise)
-    for (const customer of ['a', 'b', 'b', 'a', 'b', 'c'])
-      void queue.run(customer, () => {
-        started.push(customer)
-        return never()
-      })
-    first.resolve('')
-    await new FakeRuntime().advanceAsync(0)
-    expect(started).toEqual(['a', 'b', 'b', 'c'])
   })
 })
 

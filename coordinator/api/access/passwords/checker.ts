@@ -1,6 +1,7 @@
 /** Hashes and verifies passwords, within the limits on attempts. See docs/decisions/0007-accounts.md. */
 import { argon2, createHmac } from 'node:crypto'
 import { promisify } from 'node:util'
+import { KeyedLimiter } from '../../../../common/keyed-limiter.ts'
 import type { Runtime } from '../../../../common/runtime.ts'
 import { attemptLimits, normalizePassword, passwordError } from '../../../core/access/passwords.ts'
 import { wrongPassword } from '../../../manage/access/accounts.ts'
@@ -13,12 +14,16 @@ import { RateLimited } from '../../problem.ts'
 import { TokenBuckets } from '../../rate-limit.ts'
 import { sameHash } from '../auth.ts'
 import { commonPasswords } from './common-list.ts'
-import { PasswordQueue, tooManySignIns } from './queue.ts'
 
 /** `memory` is in KiB. Stored hashes record these, but only hashes with the same values are accepted. */
 const cost = { memory: 19_456, passes: 2, parallelism: 1 }
 /** Per client or known browser, whatever the address. It keeps one of them from filling the queue. */
 const requestRate = { burst: 30, perSecond: 1 }
+/**
+ * One check at a time, so that a flood of sign-ins takes one of Node's four pool threads, one database
+ * connection and the memory of one hash. Lanes take turns, so a full one delays others by one check.
+ */
+export const checkLimits = { runningMax: 1, waitingPerKeyMax: 40 }
 
 type Limit = keyof typeof attemptLimits
 /** `proof`: the cookie from an earlier sign-in with this address, or empty. */
@@ -26,11 +31,13 @@ type Attempt = { email: string; password: string; code: string; client: string; 
 
 const versionOf = (account: AccountRow): string => `${account.id}_${account.password_version}`
 const laneOf = ({ customer_id }: Pick<AccountRow, 'customer_id'>): string => customer_id ?? 'operator'
+const tooManySignIns = (retryAfterS: number) =>
+  new RateLimited('Too many sign-ins: try again in a few seconds', retryAfterS)
 
 export class PasswordChecker {
   readonly #database: Database
   readonly #runtime: Runtime
-  readonly #queue = new PasswordQueue()
+  readonly #queue = new KeyedLimiter(checkLimits)
   readonly #requests = new TokenBuckets(requestRate)
   #seed: string | undefined
 
@@ -47,12 +54,12 @@ export class PasswordChecker {
   ): Promise<string> {
     const error = passwordError(password, owner.email, await commonPasswords())
     if (error !== undefined) throw fieldError(field, error)
-    return await this.#queue.run(laneOf(owner), () => this.#hash(owner.email, password))
+    return await this.#inTurn(laneOf(owner), () => this.#hash(owner.email, password))
   }
 
   /** Throws unless this is the password of the person who is signed in. */
   confirm(account: AccountRow, sessionId: string, password: string): Promise<void> {
-    return this.#queue.run(laneOf(account), async () => {
+    return this.#inTurn(laneOf(account), async () => {
       await this.#require('session', sessionId)
       if (!sameHash(await this.#hash(account.email, password), account.password_hash ?? ''))
         throw fieldError('password', 'is wrong')
@@ -65,7 +72,7 @@ export class PasswordChecker {
     const [lane = '', version = ''] = attempt.proof.split('.')
     const isProven = sameHash(attempt.proof, await this.#proof(lane, version, attempt.email))
     this.limitRate(isProven ? version : attempt.client)
-    const { account, isKnown } = await this.#queue.run(isProven ? lane : 'unknown', () =>
+    const { account, isKnown } = await this.#inTurn(isProven ? lane : 'unknown', () =>
       this.#find(attempt, isProven ? version : null),
     )
     if (!isKnown && attempt.code !== '') await this.#require('code', versionOf(account))
@@ -82,6 +89,12 @@ export class PasswordChecker {
   limitRate(caller: string): void {
     const allowed = this.#requests.take(caller, this.#runtime.monotonicMs())
     if (!allowed.taken) throw tooManySignIns(allowed.retryAfterS)
+  }
+
+  #inTurn<T>(lane: string, check: () => Promise<T>): Promise<T> {
+    return this.#queue.run(lane, check, () => {
+      throw tooManySignIns(5)
+    })
   }
 
   /** Runs the same statements and one hash, whether the address has no account, one or several. */
