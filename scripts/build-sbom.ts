@@ -1,4 +1,4 @@
-/** The bill of materials, in CycloneDX. `npm sbom` cannot tell what we ship from what only builds it. */
+/** The bill of materials, in CycloneDX. It follows the imports, so it lists only what is really shipped. */
 import { globSync } from 'node:fs'
 import { version } from '../coordinator/version.ts'
 import { locked, packagesOf, root, serverFiles } from './build-dependencies.ts'

@@ -3,6 +3,7 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { basename } from 'node:path'
+import { hideDependencies, showDependencies } from './manifest.mjs'
 
 const { npm_command, npm_config_global, npm_config_location } = process.env
 const isFromGit = basename(process.cwd()).startsWith('git-clone')
@@ -20,8 +21,11 @@ if (isFromGit && (npm_config_global === 'true' || npm_config_location === 'globa
 if (isFromGit || npm_command === 'pack' || npm_command === 'publish') {
   // Standard output is for the name of the packed file.
   const run = (program, ...words) => execFileSync(program, words, { stdio: ['ignore', 2, 2] })
+  // An earlier run may have been interrupted before `postpack`.
+  showDependencies()
   if (!existsSync('node_modules/vite'))
     run('npm', 'ci', '--global=false', '--prefix=.', '--include=dev', '--ignore-scripts', '--loglevel=error')
   // The pinned Node is first on the PATH.
   run('node', 'scripts/build-package.ts')
+  hideDependencies()
 }

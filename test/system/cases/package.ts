@@ -68,6 +68,10 @@ describe('the package', () => {
     assert.deepEqual(resolved.sort(), ['@embedded-postgres', `node-linux-${process.arch}`])
   })
 
+  test("packing leaves the checkout's manifest as it was", () => {
+    assert.ok(JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')).dependencies.fastify)
+  })
+
   test('an ordinary user runs what root has installed without scripts, and loses no history', async () => {
     assert.equal(await box.run('installed-package.sh', {}), expected)
   })
