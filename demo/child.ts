@@ -1,5 +1,5 @@
 /** One process of the demo. Its log goes to a file, and its plain-text output also to the terminal. */
-import { type ChildProcess, spawn } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { createWriteStream } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -9,8 +9,6 @@ export type Child = {
   /** Resolves once a log line contains `text`. Rejects if the process exits first. */
   ready(text: string): Promise<void>
   lastLines(): string
-  /** Resolves with the signal or exit status when the process exits for the first time. */
-  ended: Promise<string>
   stoppedOnPurpose(): boolean
   stop(): Promise<void>
   restart(): void
@@ -24,6 +22,10 @@ export type ChildOptions = {
   logFile: string
   /** Receives the process's plain-text output. */
   show?: (line: string) => void
+  /** Receives every other line: the log, and standard error. */
+  onLog?: (line: string) => void
+  /** Receives the signal or exit status whenever the process exits without being asked to. */
+  onExit?: (how: string) => void
 }
 
 const killAfterMs = 15_000
@@ -37,18 +39,15 @@ export function startChild({
   logFile,
   name,
   show = console.log,
+  onLog,
+  onExit,
 }: ChildOptions): Child {
   const log = createWriteStream(logFile, { flags: 'a', mode: 0o600 })
   const watchers = new Set<(line: string) => void>()
   const last: string[] = []
-  let isStoppedOnPurpose = false
-  let resolveEnded: (how: string) => void = () => {}
-  const ended = new Promise<string>((resolve) => {
-    resolveEnded = resolve
-  })
-  let child = launch()
+  let current = launch()
 
-  function launch(): ChildProcess {
+  function launch() {
     // Use a separate process group, so that Ctrl-C reaches only the demo, which stops its children in order.
     const started = spawn(process.execPath, ['--import', leash, ...args], {
       cwd: root,
@@ -64,33 +63,38 @@ export function startChild({
         if (last.length > linesKept) last.shift()
         for (const watch of watchers) watch(line)
         if (!line.startsWith('{') && stream === started.stdout) show(line)
+        else onLog?.(line)
       })
     }
     // Use `close` rather than `exit`, because only then has all output been read.
-    started.on('close', (code, signal) => resolveEnded(signal ?? `exit status ${code}`))
-    return started
+    const ended = new Promise<string>((resolve) => {
+      started.on('close', (code, signal) => resolve(signal ?? `exit status ${code}`))
+    })
+    const run = { child: started, ended, isStoppedOnPurpose: false }
+    void ended.then((how) => {
+      if (!run.isStoppedOnPurpose) onExit?.(how)
+    })
+    return run
   }
 
   return {
     logFile,
-    ended,
     lastLines: () => last.join('\n'),
-    stoppedOnPurpose: () => isStoppedOnPurpose,
+    stoppedOnPurpose: () => current.isStoppedOnPurpose,
     async ready(text) {
-      const lines: string[] = []
       await new Promise<void>((resolve, reject) => {
         const watch = (line: string) => {
-          lines.push(line)
           if (!line.includes(text)) return
           watchers.delete(watch)
           resolve()
         }
         watchers.add(watch)
-        void ended.then((how) => reject(new Error(`${name} exited (${how})`)))
+        void current.ended.then((how) => reject(new Error(`${name} exited (${how})`)))
       })
     },
     async stop() {
-      isStoppedOnPurpose = true
+      const { child } = current
+      current.isStoppedOnPurpose = true
       if (child.exitCode !== null || child.signalCode !== null) return
       const exited = new Promise<void>((resolve) => child.once('exit', () => resolve()))
       child.kill('SIGTERM')
@@ -99,8 +103,7 @@ export function startChild({
       clearTimeout(hard)
     },
     restart() {
-      isStoppedOnPurpose = false
-      child = launch()
+      current = launch()
     },
   }
 }

@@ -7,7 +7,7 @@ import { commandLine } from '../coordinator/store/embedded/processes.ts'
  */
 export async function runningDemo(pidFile: string): Promise<number | undefined> {
   const pid = Number(await readFile(pidFile, 'utf8').catch(() => ''))
-  return pid > 0 && (await commandLine(pid)).includes('demo/main.ts') ? pid : undefined
+  return pid > 0 && /\b(demo|dev)\/main\.[jt]s/.test(await commandLine(pid)) ? pid : undefined
 }
 
 /** The commands to show to the user, for an installed package or a source checkout. */

@@ -14,7 +14,7 @@ export const returnAddress = (region: DemoRegion): string => `rt@${returnDomain(
 type Named = { id: string; name: string }
 type Probe = Named & { state: string }
 
-async function findOrCreate<T extends Named>(
+export async function findOrCreate<T extends Named>(
   api: Api,
   path: string,
   name: string,

@@ -7,11 +7,13 @@ const command = process.argv[2] ?? ''
 const dataDir = resolve(process.env.DATA_DIR ?? join(import.meta.dirname, '..', 'data'))
 
 if (command !== 'break' && command !== 'mend') throw new Error('expected break or mend')
-const pid = await runningDemo(join(dataDir, 'trial.pid'))
-if (pid === undefined) {
-  console.error(`No demo is running with the data in ${dataDir}: start one with ${commands.start}.`)
-  process.exitCode = 1
-} else {
-  writeFileSync(join(dataDir, 'trial.order'), command)
+// `npm run dev` keeps its data in a subfolder.
+for (const folder of [dataDir, join(dataDir, 'dev')]) {
+  const pid = await runningDemo(join(folder, 'trial.pid'))
+  if (pid === undefined) continue
+  writeFileSync(join(folder, 'trial.order'), command)
   process.kill(pid, 'SIGUSR2')
+  process.exit()
 }
+console.error(`No demo is running with the data in ${dataDir}: start one with ${commands.start}.`)
+process.exitCode = 1

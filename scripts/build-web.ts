@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { gzipSync } from 'node:zlib'
 import { build } from 'vite'
 
-const root = fileURLToPath(new URL('../coordinator/web', import.meta.url))
+export const webSources = fileURLToPath(new URL('../coordinator/web', import.meta.url))
 export const webDirectory = fileURLToPath(new URL('../dist/web', import.meta.url))
 
 /**
@@ -14,7 +14,7 @@ export const webDirectory = fileURLToPath(new URL('../dist/web', import.meta.url
  */
 export async function buildWeb(outDir: string = webDirectory): Promise<void> {
   await build({
-    root,
+    root: webSources,
     base: './',
     configFile: false,
     logLevel: 'warn',

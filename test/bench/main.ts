@@ -9,6 +9,7 @@ import { benchBytesPerResult } from './bytes-per-result.ts'
 import { benchConnectionMemory } from './connection-memory.ts'
 import { benchDashboardQueries } from './dashboard-queries.ts'
 import { benchDecisionToGateway } from './decision-to-gateway.ts'
+import { benchDevLoop } from './dev-loop.ts'
 import { benchGrowth } from './growth.ts'
 import { benchIngest } from './ingest.ts'
 import { benchMassOutage } from './mass-outage.ts'
@@ -40,6 +41,7 @@ const benches: Record<string, Bench> = {
   'mass-outage': benchMassOutage,
   'status-page': benchStatusPage,
   'worst-customer': benchWorstCustomer,
+  'dev-loop': benchDevLoop,
   ...serviceBenches,
 }
 

@@ -79,7 +79,7 @@ const allowedFolders: Record<string, string[]> = {
   responder: ['common'],
   demo: parts,
   bin: [...parts, 'demo'],
-  scripts: parts,
+  scripts: [...parts, 'demo'],
 }
 
 test('a top-level folder imports only those that it may, and none imports the tests', () => {
@@ -215,9 +215,9 @@ test('objects and declarations are written out, because a spread literal hides e
   expect(linesWith(/\.\.\.\{|\b(const|let) \[.*\] = \[(?!\.\.\.)[^\]]*,.*\]$/, () => false)).toEqual([])
 })
 
-test('SQL appears only in coordinator/store, and in the script that describes its schema', () => {
+test('SQL appears only in coordinator/store, and in the scripts for its schema and sample history', () => {
   const statement = /\bsql(<[^`]*>)?`/
-  const allowed = (file: string) => /^(coordinator\/store|scripts\/schema)\//.test(file)
+  const allowed = (file: string) => /^(coordinator\/store|scripts\/(schema|dev))\//.test(file)
   expect(linesWith(statement, allowed)).toEqual([])
 })
 

@@ -1,0 +1,42 @@
+/** Serves the dashboard from its sources, and passes every other request to the coordinator. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import prefresh from '@prefresh/vite'
+import { createServer, type ViteDevServer } from 'vite'
+import { webSources } from '../build-web.ts'
+
+type Addresses = { port: number; host: string; coordinatorPort: number }
+
+/** Vite's own paths start with `/@` or `/node_modules/`. */
+function isDashboard(url: string): boolean {
+  const { pathname } = new URL(url, 'http://localhost')
+  return (
+    /^\/(@|node_modules\/|$)/.test(pathname) ||
+    (pathname.includes('.') && existsSync(join(webSources, pathname)))
+  )
+}
+
+export async function startDashboard({ port, host, coordinatorPort }: Addresses): Promise<ViteDevServer> {
+  const server = await createServer({
+    root: webSources,
+    configFile: false,
+    logLevel: 'warn',
+    clearScreen: false,
+    // Replaces a saved component without reloading the page, so that forms keep their input.
+    plugins: [await prefresh()],
+    // The plugin does not read this from tsconfig.json.
+    oxc: { jsx: { runtime: 'automatic' } },
+    server: {
+      port,
+      host,
+      strictPort: true,
+      proxy: {
+        '/': {
+          target: `http://127.0.0.1:${coordinatorPort}`,
+          bypass: ({ url = '/' }) => (isDashboard(url) ? url : undefined),
+        },
+      },
+    },
+  })
+  return await server.listen()
+}

@@ -1,0 +1,33 @@
+import { expect, onTestFailed, onTestFinished, test } from 'vitest'
+import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
+import { answersAt, component, healthRoute, startDevCopy } from '../support/coordinator/dev-copy.ts'
+
+test.skipIf(chromiumPath === undefined)(
+  'npm run dev has sample history, follows every edit, and survives a broken one',
+  { timeout: 180_000 },
+  async () => {
+    const dev = await startDevCopy()
+    onTestFinished(dev.stop)
+    onTestFailed(() => console.log(dev.output()))
+    const browser = await launchChromium(chromiumPath ?? '')
+    onTestFinished(() => browser.close())
+    const page = await browser.newPage()
+    await page.goto(dev.dashboard)
+    await page.getByRole('link', { name: 'Sample history' }).first().click()
+    await page.getByText('2 outages').waitFor()
+
+    await page.evaluate('window.isSamePage = true')
+    dev.edit(component, '<h1>', '<h1>Edited: ')
+    await page.getByRole('heading', { name: 'Edited: Sample history' }).waitFor()
+
+    dev.edit(healthRoute, "'/healthz',", "'/healthz-1',,")
+    await expect
+      .poll(dev.output)
+      .toMatch(/operations\.ts[\s\S]*coordinator starts again with your next change/)
+    await page.getByText('Live', { exact: true }).waitFor({ state: 'hidden' })
+    dev.edit(healthRoute, "'/healthz-1',,", "'/healthz-2',")
+    await expect.poll(() => answersAt(dev.address, '/healthz-2'), { timeout: 60_000 }).toBe(true)
+    await page.getByText('Live', { exact: true }).waitFor()
+    expect(await page.evaluate('window.isSamePage')).toBe(true)
+  },
+)
