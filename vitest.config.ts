@@ -44,7 +44,9 @@ const slowFlows = [
 export default defineConfig({
   test: {
     maxWorkers: 2,
-    reporters: ['default', ciReporter],
+    // A passing run prints only its totals. `--reporter=default` lists the files with their times.
+    reporters: ['minimal', ciReporter],
+    silent: 'passed-only',
     // The coordinator's process ignores this error too, but tests run coordinators without its handler.
     onUnhandledError: (error) => !isUnhandledDriverError(error),
     // Node runs the sources directly, as in production. That is also faster than Vite's transformed code.
