@@ -1,11 +1,13 @@
 /** The Fastify setup shared by the coordinator and its worker processes. */
 import type { Socket } from 'node:net'
+import fastJsonStringify from 'fast-json-stringify'
 import Fastify, {
   type FastifyReply,
   type FastifyRequest,
   type FastifyServerOptions,
   LogController,
 } from 'fastify'
+import type { TSchema } from 'typebox'
 import { uuidv7 } from '../../common/runtime.ts'
 import type { DatabaseContext } from '../flow/context.ts'
 import { takeJsonOnly } from './body.ts'
@@ -23,11 +25,21 @@ const keepAliveMs = 72_000
 
 export function createFramework(context: DatabaseContext): ApiServer {
   const app: ApiServer = Fastify(frameworkOptions(context)).withTypeProvider()
-  app.setValidatorCompiler(validatorCompiler)
+  app.setValidatorCompiler<TSchema>((route) => onFirstUse(() => validatorCompiler(route)))
+  app.setSerializerCompiler<object>(({ schema }) => onFirstUse(() => fastJsonStringify(schema)))
   app.setErrorHandler(handleError)
   takeJsonOnly(app, bodyBytesMax)
   limitRequestSize(app)
   return app
+}
+
+/** Compiling every route's schemas in advance would be a large part of the time that a start takes. */
+function onFirstUse<Result>(compile: () => (value: unknown) => Result): (value: unknown) => Result {
+  let compiled: ((value: unknown) => Result) | undefined
+  return (value) => {
+    compiled ??= compile()
+    return compiled(value)
+  }
 }
 
 function frameworkOptions({ logger, runtime }: DatabaseContext): FastifyServerOptions {

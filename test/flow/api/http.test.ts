@@ -1,12 +1,15 @@
 /**
  * General HTTP behavior: problem responses, headers, methods, limits, the OpenAPI document and the dashboard.
  */
+
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import fastJsonStringify from 'fast-json-stringify'
+import { Compile } from 'typebox/compile'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 
 let api: TestApi
 let webRoot: string
@@ -144,6 +147,20 @@ test('an unbuilt dashboard explains what to do', async () => {
     body: expect.stringContaining('npm run build'),
   })
   await bare.stop()
+})
+
+test('every schema compiles, which the server finds out only on first use', async () => {
+  const { body } = await api.as('')('GET', '/openapi.json')
+  const schemas: Json[] = []
+  JSON.stringify(body.paths, (name, value) => {
+    if (name === 'application/json') schemas.push(value.schema)
+    return value
+  })
+  expect(schemas.length).toBeGreaterThan(200)
+  for (const schema of schemas) {
+    fastJsonStringify(schema)
+    Compile(schema)
+  }
 })
 
 test('the reference is OpenAPI 3.1 and has every route', async () => {
