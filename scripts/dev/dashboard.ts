@@ -1,5 +1,7 @@
 /** Serves the dashboard from its sources, and passes every other request to the coordinator. */
+import { once } from 'node:events'
 import { existsSync } from 'node:fs'
+import { createServer as createHttpServer } from 'node:http'
 import { join } from 'node:path'
 import prefresh from '@prefresh/vite'
 import { createServer, type ViteDevServer } from 'vite'
@@ -17,7 +19,9 @@ function isDashboard(url: string): boolean {
 }
 
 export async function startDashboard({ port, host, coordinatorPort }: Addresses): Promise<ViteDevServer> {
-  const server = await createServer({
+  // With its own server, Vite would end this process on SIGTERM, before the database has been stopped.
+  const server = createHttpServer()
+  const vite = await createServer({
     root: webSources,
     configFile: false,
     logLevel: 'warn',
@@ -27,9 +31,8 @@ export async function startDashboard({ port, host, coordinatorPort }: Addresses)
     // The plugin does not read this from tsconfig.json.
     oxc: { jsx: { runtime: 'automatic' } },
     server: {
-      port,
-      host,
-      strictPort: true,
+      middlewareMode: true,
+      ws: { server },
       proxy: {
         '/': {
           target: `http://127.0.0.1:${coordinatorPort}`,
@@ -38,5 +41,6 @@ export async function startDashboard({ port, host, coordinatorPort }: Addresses)
       },
     },
   })
-  return await server.listen()
+  await once(server.on('request', vite.middlewares).listen(port, host), 'listening')
+  return vite
 }

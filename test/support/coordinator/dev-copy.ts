@@ -1,7 +1,7 @@
 /** `npm run dev` in a copy of the sources, so that a test or benchmark can edit them. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freePort } from '../../../demo/free-port.ts'
 import { openFolder } from '../damage.ts'
@@ -34,7 +34,9 @@ export async function startDevCopy() {
     async stop(): Promise<void> {
       child.kill()
       await exited
+      const isDatabaseLeft = existsSync(join(root, 'data/dev/coordinator/postgres/data/postmaster.pid'))
       rmSync(root, { recursive: true })
+      if (isDatabaseLeft) throw new Error('npm run dev has left its database running')
     },
   }
 }
