@@ -218,11 +218,12 @@ async function openInbox(inbox: Inbox): Promise<void> {
 }
 
 function healthOf(tester: Tester, inbox: Inbox, coordination: Coordination): Health {
-  const { ok, detail } = inbox.state()
+  const { ok, source, detail } = inbox.state()
   return {
     version,
     inbox_ok: ok,
     inbox_detail: detail.slice(0, 200),
+    inbox_source: source,
     spool_depth: coordination.spool.depth(),
     ...tester.health(),
     abilities: tester.abilities(),

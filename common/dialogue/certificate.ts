@@ -75,6 +75,18 @@ export function readCertificate(
     : { ...certificate, problem: problemOf(certificate, hostNames(peer), refused) }
 }
 
+const unknownAuthorityCodes = [
+  'DEPTH_ZERO_SELF_SIGNED_CERT',
+  'SELF_SIGNED_CERT_IN_CHAIN',
+  'UNABLE_TO_GET_ISSUER_CERT',
+  'UNABLE_TO_GET_ISSUER_CERT_LOCALLY',
+  'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
+]
+
+/** Whether trusting a private CA could make the certificate valid. */
+export const isUnknownAuthority = (socket: TLSSocket): boolean =>
+  unknownAuthorityCodes.includes(String(socket.authorizationError))
+
 function problemOf(
   { subject, issuer, valid_from, valid_until }: Certificate,
   names: readonly string[],

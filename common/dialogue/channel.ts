@@ -14,9 +14,9 @@ import {
 import { errorMessage } from '../errors.ts'
 import { printable } from '../printable.ts'
 import type { Runtime } from '../runtime.ts'
-import { reportTls, type TlsReport } from './certificate.ts'
-import { DialogueError } from './failure.ts'
-import { tlsProblem } from './tls-problem.ts'
+import { isUnknownAuthority, reportTls, type TlsReport } from './certificate.ts'
+import { DialogueError, socketReason } from './failure.ts'
+import { isNotTls, tlsProblem } from './tls-problem.ts'
 
 export type Protocol<Reply> = {
   createParser: () => ReplyParser<Reply>
@@ -138,6 +138,7 @@ export class Channel<Reply> {
           new DialogueError(
             'connection',
             `${address} port ${port} did not answer within ${Math.round(connectMs / 1000)} s.`,
+            { reasonCode: 'timed_out' },
           ),
         ),
       )
@@ -198,8 +199,9 @@ export class Channel<Reply> {
     this.#tls = reportTls(secure, options.host, this.#runtime.wallMs(), shown)
     if (options.verify && !this.#tls.authorized) {
       const problem = this.#tls.certificate?.problem ?? 'cannot be read'
+      const reasonCode = isUnknownAuthority(secure) ? 'unknown_authority' : undefined
       // Keep the connection open to quit properly, because fail2ban counts clients that just disconnect.
-      throw new DialogueError('tls', `The certificate of the server ${problem}.`)
+      throw new DialogueError('tls', `The certificate of the server ${problem}.`, { reasonCode })
     }
     if (secure.getProtocol() === 'TLSv1.3') await this.#ticketOr(ticket, options.ticketMs)
   }
@@ -275,10 +277,12 @@ export class Channel<Reply> {
     const cause = this.#socketError
     if (this.#handshake !== undefined) {
       const problem = cause ? tlsProblem(cause, this.#handshake.isLegacy) : 'the server closed the connection'
-      return new DialogueError('tls', `TLS failed: ${problem}.`, { cause })
+      const reasonCode = cause && isNotTls(cause) ? 'not_tls' : undefined
+      return new DialogueError('tls', `TLS failed: ${problem}.`, { reasonCode, cause })
     }
     if (cause === undefined) return new DialogueError('connection', 'The server closed the connection.')
     return new DialogueError('connection', `The connection failed: ${printable(errorMessage(cause))}.`, {
+      reasonCode: socketReason(cause),
       cause,
     })
   }

@@ -1,5 +1,7 @@
 /** Describes a failed session with a server: its stage, its category and the server's response. */
+
 import { type ErrorCode, MailscoutError } from '../errors.ts'
+import type { ReasonCode } from '../reason-codes.ts'
 import type { TlsReport } from './certificate.ts'
 import { type Credentials, redactor } from './credentials.ts'
 
@@ -67,17 +69,32 @@ const codes: Record<FailureCategory, ErrorCode> = {
 export class DialogueError extends Error {
   readonly category: FailureCategory
   readonly reply: ServerResponse | undefined
+  readonly reasonCode: ReasonCode | undefined
 
   constructor(
     category: FailureCategory,
     message: string,
-    details: { reply?: ServerResponse; cause?: unknown } = {},
+    details: { reply?: ServerResponse; reasonCode?: ReasonCode | undefined; cause?: unknown } = {},
   ) {
     super(message, { cause: details.cause })
     this.category = category
     this.reply = details.reply
+    this.reasonCode = details.reasonCode
   }
 }
+
+const socketReasons: Record<string, ReasonCode> = {
+  ECONNREFUSED: 'connection_refused',
+  ECONNRESET: 'connection_reset',
+  EHOSTUNREACH: 'no_route',
+  EHOSTDOWN: 'no_route',
+  ENETUNREACH: 'no_route',
+  ENETDOWN: 'no_route',
+  ETIMEDOUT: 'timed_out',
+}
+
+export const socketReason = ({ code = '' }: NodeJS.ErrnoException): ReasonCode | undefined =>
+  socketReasons[code]
 
 /**
  * `offered` lists the login capabilities that the server announces, verbatim. `refusal` is its response to
@@ -98,12 +115,21 @@ export function noLoginMethod(
   return new DialogueError('unsupported', message, reply && { reply })
 }
 
-export type Attempt = { host: string; address: string; port: number; outcome: string }
-
-export const neverConnected = ({ outcome }: Attempt): boolean => /^(connect|not tried):/.test(outcome)
+export type Attempt = {
+  host: string
+  address: string
+  port: number
+  /** How it ended, for people. */
+  outcome: string
+  connected: boolean
+  reasonCode?: ReasonCode | undefined
+  /** Of all attempts, this is the one that the `DialogueFailure` describes. */
+  isReported?: true
+}
 
 type Details = {
   reply?: ServerResponse | undefined
+  reasonCode?: ReasonCode | undefined
   stages?: readonly StageTime[]
   acceptedUnknown?: boolean
   attempts?: readonly Attempt[]
@@ -116,6 +142,7 @@ export class DialogueFailure extends MailscoutError {
   readonly stage: string
   readonly category: FailureCategory
   readonly reply: ServerResponse | undefined
+  readonly reasonCode: ReasonCode | undefined
   /** Every stage that was begun; the last one is the one that failed, timed up to the failure. */
   readonly stages: readonly StageTime[]
   /** The final dot was sent but got no response, so the server may have accepted the message. */
@@ -130,6 +157,7 @@ export class DialogueFailure extends MailscoutError {
     this.stage = stage
     this.category = category
     this.reply = details.reply
+    this.reasonCode = details.reasonCode
     this.stages = details.stages ?? []
     this.acceptedUnknown = details.acceptedUnknown ?? false
     this.attempts = details.attempts ?? []
@@ -139,8 +167,8 @@ export class DialogueFailure extends MailscoutError {
 
   /** The same failure with the attempts that led to it, and what all of them reached. */
   withAttempts(attempts: readonly Attempt[], reached: readonly Reached[]): DialogueFailure {
-    const { reply, stages, acceptedUnknown, tls, cause } = this
-    const details = { reply, stages, acceptedUnknown, attempts, reached, tls, cause }
+    const { reply, reasonCode, stages, acceptedUnknown, tls, cause } = this
+    const details = { reply, reasonCode, stages, acceptedUnknown, attempts, reached, tls, cause }
     return new DialogueFailure(this.category, this.stage, this.message, details)
   }
 }

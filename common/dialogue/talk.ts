@@ -173,9 +173,8 @@ export class Talk<Reply> {
 
   #notReady(limitMs: number): void {
     const category = this.#stage === 'tls' ? 'tls' : 'connection'
-    this.channel.giveUp(
-      new DialogueError(category, `The server was not ready within ${Math.round(limitMs / 1000)} s.`),
-    )
+    const message = `The server was not ready within ${Math.round(limitMs / 1000)} s.`
+    this.channel.giveUp(new DialogueError(category, message, { reasonCode: 'timed_out' }))
   }
 
   #timeOut(deadlineMs: number): void {
@@ -184,14 +183,15 @@ export class Talk<Reply> {
       ? `The timeout is too short: the server began its greeting, but had not finished it after ${time}. ` +
         'Filters such as postscreen make new clients wait. Raise the timeout, or allowlist this client.'
       : `The server did not finish within ${time}.`
-    this.channel.giveUp(new DialogueError('deadline', message))
+    const reasonCode = this.channel.isInGreeting ? 'greeting_unfinished' : 'timed_out'
+    this.channel.giveUp(new DialogueError('deadline', message, { reasonCode }))
   }
 
   #failure(error: unknown): unknown {
     const details = { ...this.report, acceptedUnknown: this.acceptedUnknown, cause: error }
     if (error instanceof DialogueError) {
-      const { reply, cause } = error
-      return new DialogueFailure(error.category, this.#stage, error.message, { ...details, reply, cause })
+      const { category, message, reply, reasonCode, cause } = error
+      return new DialogueFailure(category, this.#stage, message, { ...details, reply, reasonCode, cause })
     }
     if (isMailscoutError(error)) return error
     return new DialogueFailure(

@@ -17,7 +17,11 @@ const outdated: readonly [RegExp, string][] = [
   ],
 ]
 
-export const notTls = 'the server did not answer in TLS'
+const searchText = (error: Error): string =>
+  `${codeOf(error)} ${error.message}`.toLowerCase().replaceAll('_', ' ')
+
+export const isNotTls = (error: Error): boolean =>
+  /wrong version number|packet length too long/.test(searchText(error))
 
 /**
  * Returns the end of a sentence, without a full stop, or undefined if this is not a known TLS error. `option`
@@ -25,9 +29,8 @@ export const notTls = 'the server did not answer in TLS'
  */
 export function explainTls(error: unknown, isLegacy = false, option = 'legacy_tls'): string | undefined {
   if (!(error instanceof Error)) return undefined
-  const errorText = `${codeOf(error)} ${error.message}`.toLowerCase().replaceAll('_', ' ')
-  if (/wrong version number|packet length too long/.test(errorText)) return notTls
-  const problem = outdated.find(([reason]) => reason.test(errorText))?.[1]
+  if (isNotTls(error)) return 'the server did not answer in TLS'
+  const problem = outdated.find(([reason]) => reason.test(searchText(error)))?.[1]
   if (problem === undefined) return undefined
   return isLegacy
     ? `the server has no TLS version, cipher or key that is accepted even with ${option}`

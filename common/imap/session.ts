@@ -75,7 +75,9 @@ export class ImapSession {
       await talk.during('starttls', async () => {
         // PREAUTH rules out STARTTLS too, so a proxy could use it to keep the session in plain text.
         if (!this.offers('STARTTLS') || this.#isPreauthenticated())
-          throw new DialogueError('tls', 'The server does not offer STARTTLS, which is required here.')
+          throw new DialogueError('tls', 'The server does not offer STARTTLS, which is required here.', {
+            reasonCode: 'tls_not_offered',
+          })
         await this.command('STARTTLS')
       })
       await talk.secure(verify)

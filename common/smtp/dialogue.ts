@@ -180,7 +180,9 @@ export class SmtpDialogue {
   async #startTls(offered: Capabilities): Promise<boolean> {
     const mustHave = this.#options.tls === 'required'
     if (!offered.starttls)
-      throw new DialogueError('tls', 'The server does not offer STARTTLS, which is required here.')
+      throw new DialogueError('tls', 'The server does not offer STARTTLS, which is required here.', {
+        reasonCode: 'tls_not_offered',
+      })
     const reply = await this.#ask('STARTTLS')
     if (Math.floor(reply.code / 100) === 2) return true
     if (reply.code === 421) this.#mustBe(2, reply)

@@ -62,27 +62,30 @@ export async function tryHosts<T>(
   )
   const attempts: Attempt[] = []
   const reached = new Set<Reached>()
-  let mostRelevant: DialogueFailure | undefined
+  let mostRelevant: { error: DialogueFailure; attempt: Attempt } | undefined
   for (let route = routes.shift(); route !== undefined; route = routes.shift()) {
     const { host, address, tls } = route
     const verdict = options.admit?.(address, port)
     if (verdict?.allowed === false) {
-      attempts.push({ host, address, port, outcome: `not tried: ${verdict.reason}` })
+      attempts.push({ host, address, port, outcome: `not tried: ${verdict.reason}`, connected: false })
       continue
     }
     const leftMs = endMs - runtime.monotonicMs()
     if (leftMs <= 0 && mostRelevant !== undefined) break
     try {
       const result = await attempt({ host, address, tls, ...timesFor(tls, leftMs, routes.length) })
-      attempts.push({ host, address, port, outcome: 'accepted' })
+      attempts.push({ host, address, port, outcome: 'accepted', connected: true })
       notePort25?.(address, 'answered')
       return { ...result, host, address, port, attempts }
     } catch (error) {
       if (!(error instanceof DialogueFailure)) throw error
-      attempts.push({ host, address, port, outcome: `${error.stage}: ${error.message}` })
-      if (error.stage !== 'connect') notePort25?.(address, 'answered')
+      const { stage, message, reasonCode } = error
+      const connected = stage !== 'connect'
+      const failed: Attempt = { host, address, port, outcome: `${stage}: ${message}`, connected, reasonCode }
+      attempts.push(failed)
+      if (connected) notePort25?.(address, 'answered')
       else if (timedOut(error)) notePort25?.(address, 'timed_out')
-      for (const stage of error.reached) reached.add(stage)
+      for (const reach of error.reached) reached.add(reach)
       if (options.tls === 'opportunistic' && isAboutTls(route, error)) {
         const inPlainText = tls === 'never'
         if (inPlainText) options.brokenTls?.delete(address, port)
@@ -92,11 +95,15 @@ export async function tryHosts<T>(
         // The TLS failure is more informative than the server's demand for TLS, so do not record the latter.
         if (inPlainText) continue
       }
-      if (mostRelevant === undefined || weight(error) > weight(mostRelevant)) mostRelevant = error
+      if (mostRelevant === undefined || weight(error) > weight(mostRelevant.error))
+        mostRelevant = { error, attempt: failed }
       if (isFinal(error)) break
     }
   }
-  if (mostRelevant !== undefined) throw mostRelevant.withAttempts(attempts, [...reached])
+  if (mostRelevant !== undefined) {
+    mostRelevant.attempt.isReported = true
+    throw mostRelevant.error.withAttempts(attempts, [...reached])
+  }
   const reasons = attempts.map(({ outcome }) => outcome).join('; ')
   throw new MailscoutError(
     'TARGET_FORBIDDEN',

@@ -30,6 +30,10 @@ export const capabilities = [
   'service_routes',
   // `network_ok` in a result's detail.
   'control_lookup',
+  // `reason_code` and `relay_per_hour` in a result's detail.
+  'reason_codes',
+  // `inbox_source` in a health report.
+  'inbox_source',
 ] as const
 export type Capability = (typeof capabilities)[number]
 export type Capabilities = readonly Capability[]

@@ -1,6 +1,8 @@
 /** What a probe reports about its tests and about itself. */
+
 import { type Static, Type } from 'typebox'
 import { responseCharsMax } from '../limits.ts'
+import type { ReasonCode } from '../reason-codes.ts'
 import { Hops } from './hops.ts'
 import {
   DurationMs,
@@ -70,6 +72,8 @@ export type Certificate = Static<typeof Certificate>
 /** The `stage` of a test that counts as not run because the probe's control look-up failed. */
 export const ownNetworkStage = 'own_network'
 
+const RelayPerHour = Type.Integer({ minimum: 1, maximum: 1_000_000 })
+
 export const ResultDetail = strict({
   /** The mail server's response, verbatim. */
   server_words: Type.Optional(Text),
@@ -85,6 +89,10 @@ export const ResultDetail = strict({
   dsn_words: Type.Optional(Text),
   /** A human-readable explanation of the outcome. */
   reason: Type.Optional(Text),
+  /** Not an enumeration, so that a new code needs no new capability. Capability `reason_codes`. */
+  reason_code: Type.Optional(Type.Unsafe<ReasonCode>(Type.String({ maxLength: 40 }))),
+  /** With the code `relay_cap`: the cap. Capability `reason_codes`. */
+  relay_per_hour: Type.Optional(RelayPerHour),
   clock_suspect: Type.Optional(Type.Boolean()),
   /** When the responder received the first copy, if the delivery was repeated. */
   first_stamp_at: Type.Optional(TimeMs),
@@ -244,10 +252,19 @@ export const Sending = strict({
 })
 export type Sending = Static<typeof Sending>
 
+/** Where a probe receives replies: its own SMTP listener, or a mailbox elsewhere. */
+export const InboxSource = Type.Union([
+  strict({ kind: Type.Literal('listener') }),
+  strict({ kind: Type.Literal('mailbox'), host: Type.String({ maxLength: 255 }) }),
+])
+export type InboxSource = Static<typeof InboxSource>
+
 export const Health = strict({
   version: Type.String({ maxLength: 40 }),
   inbox_ok: Type.Boolean(),
   inbox_detail: Type.String({ maxLength: 200 }),
+  /** Null if it has no inbox that works. Capability `inbox_source`. */
+  inbox_source: Type.Optional(nullable(InboxSource)),
   spool_depth: Type.Integer({ minimum: 0 }),
   tests_running: Type.Integer({ minimum: 0 }),
   clock_offset_ms: nullable(Type.Number({ minimum: -1e12, maximum: 1e12 })),
@@ -257,6 +274,6 @@ export const Health = strict({
   /** Capability `deliverability`. */
   sending: Type.Optional(Sending),
   /** How many messages an hour it relays for one customer. Capability `relay_cap`. */
-  relay_per_hour: Type.Optional(Type.Integer({ minimum: 1, maximum: 1_000_000 })),
+  relay_per_hour: Type.Optional(RelayPerHour),
 })
 export type Health = Static<typeof Health>

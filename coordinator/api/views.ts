@@ -11,6 +11,7 @@ import type { Legs } from '../core/history/legs.ts'
 import { diagnose } from '../core/incidents/diagnosis.ts'
 import { quotaWarnings } from '../core/monitors/setting-warnings.ts'
 import { probeExcesses, probeVolume } from '../core/quotas/probe-quota.ts'
+import { inboxSourceOf } from '../core/text/released-wording.ts'
 import type { ProbeRow } from '../store/fleet/probes.ts'
 import type { ResultRow } from '../store/history/results.ts'
 import type { NotificationRow } from '../store/notifications/notifications.ts'
@@ -83,7 +84,7 @@ function showQuotas({ health, ...row }: ProbeRow): Pick<Probe, 'messages_per_day
   const probe = {
     ...row,
     relay: health?.abilities?.relay ?? null,
-    inbox_detail: health?.inbox_detail ?? null,
+    inbox_source: inboxSourceOf(health),
   }
   return {
     messages_per_day: probeVolume(probe),

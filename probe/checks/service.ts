@@ -4,12 +4,7 @@
  */
 
 import type { TlsReport } from '../../common/dialogue/certificate.ts'
-import {
-  type Attempt,
-  DialogueFailure,
-  neverConnected,
-  type StageTime,
-} from '../../common/dialogue/failure.ts'
+import { type Attempt, DialogueFailure, type StageTime } from '../../common/dialogue/failure.ts'
 import type { ServiceKind } from '../../common/monitor-types/kinds.ts'
 import type { TargetOf } from '../../common/wire/assignment.ts'
 import type { ResultDetail } from '../../common/wire/results.ts'
@@ -55,9 +50,9 @@ function failed(error: unknown): Omit<ServiceResult, 'ms'> {
 }
 
 function whyNoConnection({ attempts, cause }: DialogueFailure): ServiceResult['noConnection'] {
-  if (!attempts.every(neverConnected)) return undefined
+  if (attempts.some(({ connected }) => connected)) return undefined
   // A refusal by any address shows that packets get through.
-  if (attempts.some(({ outcome }) => outcome.includes('ECONNREFUSED'))) return 'refused'
+  if (attempts.some(({ reasonCode }) => reasonCode === 'connection_refused')) return 'refused'
   const code = (cause as NodeJS.ErrnoException | undefined)?.code
   return code === undefined || code === 'ETIMEDOUT' ? 'timeout' : 'no_route'
 }

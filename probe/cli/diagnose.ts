@@ -1,7 +1,5 @@
 /** Turns the result of one service check into a Nagios status and a plain diagnosis. Pure. */
 import { warnFromMs } from '../../common/certificate-warning.ts'
-import { neverConnected } from '../../common/dialogue/failure.ts'
-import { notTls } from '../../common/dialogue/tls-problem.ts'
 import { calendarDay } from '../../common/durations.ts'
 import type { LimitExcess, Outcome } from '../../common/wire/results.ts'
 import { exceededLimits, type Limits } from '../checks/limits.ts'
@@ -60,14 +58,14 @@ function describeFailure({ target: { port } }: Service, result: ServiceResult): 
   return [lead, detail.reason].filter((part) => part !== undefined).join(' ')
 }
 
-function advice({ target }: Service, { detail: { stage, reason = '', server_words }, tls }: ServiceResult) {
-  if (stage === 'tls' && /self-signed|unknown authority/.test(reason))
+function advice({ target }: Service, { detail: { stage, reason_code }, tls }: ServiceResult) {
+  if (reason_code === 'unknown_authority')
     return ['To trust a private CA, add ca=FILE. To check it anyway, add verify_tls=false.']
   if (stage === 'tls' && tls?.authorized === false) return ['To check it anyway, add verify_tls=false.']
-  if (stage === 'tls' && target.tls === 'implicit' && reason.includes(notTls))
+  if (reason_code === 'not_tls' && target.tls === 'implicit')
     return ['The port seems to begin in plain text: try STARTTLS.']
-  if (stage === 'starttls' && reason.includes('does not offer')) return ['To check it anyway, add tls=none.']
-  if (stage === 'banner' && target.tls !== 'implicit' && !server_words && reason.includes(' within '))
+  if (reason_code === 'tls_not_offered') return ['To check it anyway, add tls=none.']
+  if (reason_code === 'timed_out' && stage === 'banner' && target.tls !== 'implicit')
     return ['If the port expects TLS from the start, add tls=implicit.']
   return []
 }
@@ -98,7 +96,7 @@ function expiryWarnings(name: string, tls: ServiceResult['tls'], nowMs: number):
 function warnings({ ms, tls, attempts }: ServiceResult, { slowMs, nowMs }: DiagnosisContext): string[] {
   const found = expiryWarnings('certificate', tls, nowMs)
   // Ignore failed connections, because this machine may simply lack IPv4 or IPv6.
-  const earlier = attempts.slice(0, -1).find((attempt) => !neverConnected(attempt))
+  const earlier = attempts.slice(0, -1).find(({ connected }) => connected)
   if (earlier !== undefined) {
     const how = tls === undefined ? ', without TLS' : ''
     found.push(`Only a later attempt worked${how}. ${earlier.address} failed at ${earlier.outcome}`)

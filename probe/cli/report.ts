@@ -94,7 +94,7 @@ function describe(service: Service, result: BothResults, context: DiagnosisConte
     certificate: certificateOf(result),
     second_certificate: secondCertificate && { key_type: second.detail.key_type, ...secondCertificate },
     measures,
-    attempts,
+    attempts: attempts.map(({ host, address, port, outcome }) => ({ host, address, port, outcome })),
   }
 }
 

@@ -34,6 +34,6 @@ export function createInbox({ config, runtime, logger }: Options, store: Store, 
 const noInbox = (sinceWallMs: number): Inbox => ({
   start: async () => {},
   stop: async () => {},
-  state: () => ({ ok: true, detail: 'no inbox: service checks only', sinceWallMs }),
+  state: () => ({ ok: true, source: null, detail: 'no inbox: service checks only', sinceWallMs }),
   counters: () => ({}),
 })

@@ -2,11 +2,13 @@
  * Reads replies from a mailbox at a mail provider. IDLE announces new mail, and polling finds what IDLE
  * missed or what was filed as spam.
  */
+
 import type { ExistsEvent, ImapFlow } from 'imapflow'
 import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import type { AccessToken, AccessTokens } from '../../common/oauth.ts'
 import { type Instant, instantNow, type Runtime, sleep } from '../../common/runtime.ts'
+import type { InboxSource } from '../../common/wire/results.ts'
 import { backoffMs, createClient, type ImapAccount, imapMessage, supports, within } from './imap-client.ts'
 import { folderCounters, ImapFolder } from './imap-folder.ts'
 import { JunkFolder, type JunkFolderOptions } from './imap-junk.ts'
@@ -65,7 +67,7 @@ class ImapInbox implements Inbox {
     this.#options = options
     this.#folder = this.#folderAt(options.mailbox, false)
     this.#junk = new JunkFolder({ ...options, folderAt: (name) => this.#folderAt(name, true) })
-    this.#state = { ok: false, detail: 'not started', sinceWallMs: options.runtime.wallMs() }
+    this.#state = { ok: false, source: null, detail: 'not started', sinceWallMs: options.runtime.wallMs() }
   }
 
   async start(): Promise<void> {
@@ -81,7 +83,7 @@ class ImapInbox implements Inbox {
       client.close()
     }
     await this.#running
-    this.#setState(false, 'stopped')
+    this.#setState(null, 'stopped')
   }
 
   state(): InboxState {
@@ -102,7 +104,7 @@ class ImapInbox implements Inbox {
       if (signal.aborted) return
       if (error === 'renewed') continue
       const detail = imapMessage(error ?? new Error('the server closed the connection'))
-      this.#setState(false, detail)
+      this.#setState(null, detail)
       failures = this.#counters.connects > okBefore ? 1 : failures + 1
       if (this.#counters.connects === okBefore) this.#counters.connects_failed += 1
       const pauseMs = backoffMs(failures, error, runtime)
@@ -171,7 +173,8 @@ class ImapInbox implements Inbox {
       const complete = await this.#within(roundMsMax, client, this.#folder.collect(client, announced))
       this.#polling = false
       if (round === 0) this.#counters.connects += 1
-      this.#setState(true, `reading ${mailbox} at ${host}${canIdle ? '' : ' (polling: no IDLE)'}`)
+      const detail = `reading ${mailbox} at ${host}${canIdle ? '' : ' (polling: no IDLE)'}`
+      this.#setState({ kind: 'mailbox', host }, detail)
       if (!complete) continue
       junkVisited = !junkVisited && (await this.#within(roundMsMax, client, this.#junk.visit(client)))
       if (junkVisited) continue
@@ -227,7 +230,7 @@ class ImapInbox implements Inbox {
     return within(this.#options.runtime, ms, client, work)
   }
 
-  #setState(ok: boolean, detail: string): void {
-    this.#state = inboxStateAfter(this.#state, ok, detail, this.#options.runtime.wallMs())
+  #setState(source: InboxSource | null, detail: string): void {
+    this.#state = inboxStateAfter(this.#state, source, detail, this.#options.runtime.wallMs())
   }
 }

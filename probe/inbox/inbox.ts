@@ -1,4 +1,5 @@
 /** Where returned mail arrives: our own SMTP listener (`smtp.ts`) or a mailbox elsewhere (`imap.ts`). */
+import type { InboxSource } from '../../common/wire/results.ts'
 
 /** The SMTP session that brought a message to our own listener. */
 export type InboundConnection = {
@@ -34,6 +35,8 @@ export type OnMail = (mail: ReturnedMail) => Promise<'recorded' | 'not_ours'>
 
 export type InboxState = {
   ok: boolean
+  /** Null if no mail can arrive. */
+  source: InboxSource | null
   /** Human-readable: where the inbox listens, or what is wrong. */
   detail: string
   /** When `ok` last changed. */
@@ -52,7 +55,13 @@ export type Inbox = {
 /** A reply is about 10 KiB. A bounce may be larger. */
 export const rawBytesMax = 256 * 1024
 
-/** Keeps `sinceWallMs` while only the detail changes. */
-export function inboxStateAfter(before: InboxState, ok: boolean, detail: string, wallMs: number): InboxState {
-  return { ok, detail, sinceWallMs: before.ok === ok ? before.sinceWallMs : wallMs }
+/** `source` is null if the inbox does not work. Keeps `sinceWallMs` while only the detail changes. */
+export function inboxStateAfter(
+  before: InboxState,
+  source: InboxSource | null,
+  detail: string,
+  wallMs: number,
+): InboxState {
+  const ok = source !== null
+  return { ok, source, detail, sinceWallMs: before.ok === ok ? before.sinceWallMs : wallMs }
 }

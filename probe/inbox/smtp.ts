@@ -1,4 +1,5 @@
 /** The probe's own SMTP listener for replies. It accepts mail only for its return address and postmaster. */
+
 import type { AddressInfo } from 'node:net'
 import { domainToASCII } from 'node:url'
 import type { SMTPServer, SMTPServerOptions } from 'smtp-server'
@@ -8,6 +9,7 @@ import { domainOf } from '../../common/mail/headers.ts'
 import { headerValue, readMessage } from '../../common/mail/message.ts'
 import { printable } from '../../common/printable.ts'
 import type { Runtime } from '../../common/runtime.ts'
+import type { InboxSource } from '../../common/wire/results.ts'
 import { type CertificateSource, readCertificate, renewCertificate } from './certificate.ts'
 import { type Inbox, type InboxState, inboxStateAfter, type OnMail, rawBytesMax } from './inbox.ts'
 import { openedAtMs, PromptServer } from './prompt-server.ts'
@@ -51,12 +53,12 @@ export function createSmtpInbox(options: SmtpInboxOptions): SmtpInbox {
     refused_recipients: 0,
     refused_connections: 0,
   }
-  let state: InboxState = { ok: false, detail: 'not started', sinceWallMs: runtime.wallMs() }
+  let state: InboxState = { ok: false, source: null, detail: 'not started', sinceWallMs: runtime.wallMs() }
   let server: PromptServer | undefined
   let stopRenewing = (): void => {}
 
-  const setState = (ok: boolean, detail: string): void => {
-    state = inboxStateAfter(state, ok, detail, runtime.wallMs())
+  const setState = (source: InboxSource | null, detail: string): void => {
+    state = inboxStateAfter(state, source, detail, runtime.wallMs())
   }
 
   return {
@@ -64,17 +66,17 @@ export function createSmtpInbox(options: SmtpInboxOptions): SmtpInbox {
       server = new PromptServer(handlers(options, counters), runtime)
       server.on('error', (error) => logger.debug({ error: errorMessage(error) }, 'a sender disconnected'))
       await listening(server, options)
-      server.server.on('error', (error) => setState(false, `the listener failed: ${error.message}`))
+      server.server.on('error', (error) => setState(null, `the listener failed: ${error.message}`))
       stopRenewing = renewCertificate(server, options.tls, options)
       const { address, port } = server.server.address() as AddressInfo
-      setState(true, `listening on ${address} port ${port}`)
+      setState({ kind: 'listener' }, `listening on ${address} port ${port}`)
       logger.info({ host: address, port }, 'the SMTP inbox is listening')
     },
     async stop() {
       const stopping = server
       server = undefined
       stopRenewing()
-      setState(false, 'stopped')
+      setState(null, 'stopped')
       if (stopping !== undefined) await new Promise<void>((resolve) => stopping.close(resolve))
     },
     state: () => state,

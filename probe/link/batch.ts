@@ -73,6 +73,7 @@ const detailOfCapability: Partial<Record<Capability, readonly (keyof ResultDetai
   follow_ups: ['short_timeout_s'],
   service_routes: ['key_type'],
   control_lookup: ['network_ok'],
+  reason_codes: ['reason_code', 'relay_per_hour'],
 }
 
 export function withDetailFor<T extends { detail: ResultDetail }>(shared: Capabilities, report: T): T {
@@ -87,12 +88,13 @@ export function withDetailFor<T extends { detail: ResultDetail }>(shared: Capabi
 
 export const healthFor = (
   { capabilities }: Receiver,
-  { abilities, sending, relay_per_hour, ...health }: Health,
+  { abilities, sending, relay_per_hour, inbox_source, ...health }: Health,
 ): Health => ({
   ...health,
   ...(abilities !== undefined && capabilities.includes('abilities') && { abilities }),
   ...(sending !== undefined && capabilities.includes('deliverability') && { sending }),
   ...(relay_per_hour !== undefined && capabilities.includes('relay_cap') && { relay_per_hour }),
+  ...(inbox_source !== undefined && capabilities.includes('inbox_source') && { inbox_source }),
 })
 
 const asOf01 = ({ results, controls, routes, ...body }: SortedRecords['body']): SortedRecords['body'] => ({

@@ -1,10 +1,12 @@
 /** Converts the error of a failed attempt to an outcome and its evidence. */
+
 import { isIP } from 'node:net'
 import type { TlsReport } from '../../common/dialogue/certificate.ts'
 import { DialogueFailure, formatResponse, responseIn } from '../../common/dialogue/failure.ts'
 import { loginAdvice } from '../../common/dialogue/login-advice.ts'
 import { errorMessage, isMailscoutError } from '../../common/errors.ts'
 import { responseCharsMax } from '../../common/limits.ts'
+import type { ReasonCode } from '../../common/reason-codes.ts'
 import type { Tried } from '../../common/smtp/try-hosts.ts'
 import type { Reach, ResultDetail } from '../../common/wire/results.ts'
 import { isAboutUs } from './refusal.ts'
@@ -75,21 +77,26 @@ function failureBeforeDialogue(error: unknown): Failure {
 }
 
 export function detailOf(error: DialogueFailure): ResultDetail {
-  const expectedOutcome = `${error.stage}: ${error.message}`
-  const at = error.attempts.find(({ outcome }) => outcome === expectedOutcome) ?? error.attempts.at(-1)
+  const at = error.attempts.find(({ isReported }) => isReported) ?? error.attempts.at(-1)
   const others = error.attempts
     .filter((attempt) => attempt !== at)
     .map(({ host, address, outcome }) => `${host} [${address}] ${outcome}`)
   const reason = [error.message, ...(others.length === 0 ? [] : [`Also tried: ${others.join('; ')}`])].join(
     ' ',
   )
+  const reason_code = reasonCodeOf(error)
   return {
     reason: bounded(reason),
+    ...(reason_code && { reason_code }),
     stage: error.stage,
     ...(error.reply === undefined ? {} : { server_words: bounded(formatResponse(error.reply)) }),
     ...(at === undefined ? {} : serverAt({ ...at, tls: error.tls })),
   }
 }
+
+/** Without a code, the coordinator would take `unreachable` for an older probe's, and read its sentence. */
+const reasonCodeOf = (error: DialogueFailure): ReasonCode | undefined =>
+  error.reasonCode ?? (evaluationOf(error).outcome === 'unreachable' ? 'session_failed' : undefined)
 
 export function serverAt(server: {
   host: string

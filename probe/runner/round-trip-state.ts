@@ -113,7 +113,7 @@ export type TestEvent =
   /** The process has restarted. */
   | { kind: 'resume'; sameBoot: boolean }
   /** Ends the test as not run. */
-  | { kind: 'refuse'; reason: string }
+  | { kind: 'refuse'; refusal: Refusal }
 
 export type TestEffect =
   /** Make attempt number `attempt`, which must end within `budgetMs`. */
@@ -142,5 +142,8 @@ export type TestReason =
   | 'resumed'
   | 'ended'
   | 'nothing_to_do'
+
+/** Why the probe does not run a test. It becomes the result's detail. */
+export type Refusal = { reason: string } & Pick<ResultDetail, 'reason_code' | 'relay_per_hour'>
 
 export type Step = { state: RoundTrip; effects: TestEffect[]; reason: TestReason }

@@ -7,6 +7,7 @@
  * clock. A server that defers the message therefore counts as slow, and the stages show where the time went.
  */
 
+import type { ResultDetail } from '../../common/wire/results.ts'
 import { followUpMarkOf, shortDeadlineOf } from '../schedule/follow-up.ts'
 import { bothArrived } from './directions.ts'
 import { needsLookup } from './network-failure.ts'
@@ -112,11 +113,7 @@ export function step(state: RoundTrip, event: TestEvent, now: Instant): Step {
     case 'timer':
       return timer(state, now)
     case 'refuse':
-      return end(
-        { ...state, attempts: 0 },
-        { outcome: 'not_run', hard: false, detail: { reason: event.reason } },
-        now,
-      )
+      return end({ ...state, attempts: 0 }, { outcome: 'not_run', hard: false, detail: event.refusal }, now)
   }
 }
 
@@ -294,7 +291,10 @@ function endAtDeadline(state: RoundTrip, now: Instant): Step {
       now,
     )
   }
-  const stillSending = { reason: 'The first delivery attempt was still in progress when the test timed out.' }
+  const stillSending: ResultDetail = {
+    reason: 'The first delivery attempt was still in progress when the test timed out.',
+    reason_code: 'timed_out',
+  }
   const { outcome, detail } = state.failure ?? { outcome: 'unreachable', detail: stillSending }
   const silent = state.failure?.silent
   return end(

@@ -2,9 +2,9 @@
 
 import { isRelayable, isReturnAddress } from '../../common/wire/abilities.ts'
 import type { Reference } from '../../common/wire/assignment.ts'
-import { relayCapReason } from '../../common/wire/relay-cap.ts'
 import { Allowance } from '../relay/allowance.ts'
 import type { RelayConfig } from '../relay/setting.ts'
+import type { Refusal } from './round-trip-state.ts'
 import {
   isMailOrder,
   type MonitorOrder,
@@ -15,7 +15,7 @@ import {
 
 export type Routing = {
   /** Returns the order as it should be run, with a reason if it cannot be. */
-  test(order: MonitorOrder, nowMs: number): { order: MonitorOrder; refusal?: string }
+  test(order: MonitorOrder, nowMs: number): { order: MonitorOrder; refusal?: Refusal }
   control(order: SelfCheckOrder): SelfCheckOrder
   /** Where self-checks are sent, given the coordinator's reference servers. */
   references(given: readonly Reference[]): readonly Reference[]
@@ -37,10 +37,18 @@ const withoutMail: Routing = {
   ...direct,
   test: (order) =>
     isMailOrder(order)
-      ? { order, refusal: 'This probe has no return address, so it runs service checks only.' }
+      ? { order, refusal: { reason: 'This probe has no return address, so it runs service checks only.' } }
       : { order },
   references: () => [],
 }
+
+const atRelayCap = (perHour: number): Refusal => ({
+  reason:
+    `This customer has used its ${perHour} relayed messages an hour. Use longer intervals, or raise ` +
+    'MAILSCOUT_RELAY_PER_HOUR on the probe.',
+  reason_code: 'relay_cap',
+  relay_per_hour: perHour,
+})
 
 /**
  * Self-checks go to the probe's own return address, so they pass through the same relay and inbox as a test.
@@ -53,7 +61,7 @@ function relayed({ host: relay, perHour }: RelayConfig, returnAddress: string): 
       if (!isMailOrder(order) || !isRelayable(order.plan.target)) return { order }
       const isRoutine = order.cause === 'slot' || order.cause === 'open'
       if (allowance.take(shareKeyOf(order), { isRoutine }, nowMs)) return { order: { ...order, relay } }
-      return { order, refusal: relayCapReason(perHour) }
+      return { order, refusal: atRelayCap(perHour) }
     },
     control: (order) => ({ ...order, relay }),
     references: () => [{ address: returnAddress }],

@@ -16,7 +16,7 @@ import { Heap } from '../schedule/heap.ts'
 import { type AfterCommit, type Store, storeRetryMs } from '../store.ts'
 import type { Journal } from './journal.ts'
 import { begin, nextWakeAt, step } from './round-trip.ts'
-import type { Instant, RoundTripRules, Step, TestEffect, TestEvent } from './round-trip-state.ts'
+import type { Instant, Refusal, RoundTripRules, Step, TestEffect, TestEvent } from './round-trip-state.ts'
 import type { Runner } from './runner.ts'
 import {
   isMailboxOrder,
@@ -94,7 +94,7 @@ export class RunningTests {
     const displaced = places.displacedBy(shareKeyOf(order))
     if (displaced === undefined) return false
     const reason = 'The probe was at capacity and dropped this test for a customer with fewer tests running.'
-    this.dispatch(displaced, { kind: 'refuse', reason })
+    this.dispatch(displaced, { kind: 'refuse', refusal: { reason } })
     return true
   }
 
@@ -120,7 +120,7 @@ export class RunningTests {
    */
   begin(
     order: TestOrder,
-    options: { refusal?: string | undefined; alongside?: (afterCommit: AfterCommit) => void } = {},
+    options: { refusal?: Refusal | undefined; alongside?: (afterCommit: AfterCommit) => void } = {},
   ): boolean {
     return this.beginAll([{ order, alongside: options.alongside }], () => options.refusal) === 1
   }
@@ -130,7 +130,7 @@ export class RunningTests {
    * is then called for each test whose slot was free, after the earlier ones have been added. Returns the
    * number of those tests.
    */
-  beginAll<T extends Due>(due: readonly T[], refusalOf: (one: T) => string | undefined): number {
+  beginAll<T extends Due>(due: readonly T[], refusalOf: (one: T) => Refusal | undefined): number {
     if (due.length === 0) return 0
     const { store, journal, onChange } = this.#options
     const firsts = due.map((one) => ({ one, first: begin(this.#rulesOf(one.order), this.#now()) }))
@@ -145,7 +145,7 @@ export class RunningTests {
       const refusal = refusalOf(one)
       const test = this.#add({ order: one.order, state: first.state })
       if (refusal === undefined) this.#perform(test, first.effects)
-      else this.dispatch(one.order.id, { kind: 'refuse', reason: refusal })
+      else this.dispatch(one.order.id, { kind: 'refuse', refusal })
     }
     onChange()
     return began.length

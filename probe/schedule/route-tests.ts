@@ -36,7 +36,8 @@ export async function testRoutes(
       const order = routeOrder(newId(), job, route)
       const isFull = refusal === undefined && !tests.makeRoom(order, routeTestsMax)
       const full = isFull ? `This probe is already running ${routeTestsMax} per-MX checks.` : undefined
-      tests.begin(order, { refusal: refusal ?? full })
+      const reason = refusal ?? full
+      tests.begin(order, { refusal: reason === undefined ? undefined : { reason } })
     }
   } catch (error) {
     logger.info({ monitor: plan.monitor_id }, `per-MX checks skipped: ${errorMessage(error)}`)

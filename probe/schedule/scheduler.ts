@@ -9,7 +9,7 @@ import type { Logger } from '../../common/log.ts'
 import { instantNow, type Runtime, uuidv7 } from '../../common/runtime.ts'
 import type { AssignmentSet } from '../link/assignments.ts'
 import type { Journal } from '../runner/journal.ts'
-import type { Instant } from '../runner/round-trip-state.ts'
+import type { Instant, Refusal } from '../runner/round-trip-state.ts'
 import type { Routing } from '../runner/routing.ts'
 import type { RunningTests } from '../runner/running-tests.ts'
 import { type MonitorOrder, sequenceOrder, slotOrder } from '../runner/test-order.ts'
@@ -92,7 +92,7 @@ export class Scheduler {
    * Starts a test, or reports it as not run with the reason in `refusal`. A test that cannot be recorded is
    * skipped, because its slot will have passed by the time the disk is repaired.
    */
-  begin(order: MonitorOrder, refusal?: string): void {
+  begin(order: MonitorOrder, refusal?: Refusal): void {
     try {
       this.#begin(order, { refusal })
     } catch (error) {
@@ -211,7 +211,7 @@ export class Scheduler {
   /** Propagates errors from the store. */
   #begin(
     given: MonitorOrder,
-    options: { refusal?: string | undefined; alongside?: (afterCommit: AfterCommit) => void },
+    options: { refusal?: Refusal | undefined; alongside?: (afterCommit: AfterCommit) => void },
   ): void {
     if (!this.#running) return
     const { order, refusal: unrouted } = this.#options.routing.test(given, this.#now().monotonicMs)
@@ -219,17 +219,18 @@ export class Scheduler {
     if (this.#options.tests.begin(order, { ...options, refusal })) this.#count(refusal)
   }
 
-  #count(refusal: string | undefined): void {
+  #count(refusal: Refusal | undefined): void {
     if (refusal === undefined) this.#started += 1
     else this.#refused += 1
   }
 
   /** Makes room for this test. Returns the reason if it cannot. */
-  #makeRoom(order: MonitorOrder): string | undefined {
+  #makeRoom(order: MonitorOrder): Refusal | undefined {
     const { tests, testsMax } = this.#options
     if (tests.testsOf(order.plan.monitor_id) >= testsOfMonitorMax)
-      return `This probe is already running ${testsOfMonitorMax} tests of this monitor.`
-    return tests.makeRoom(order, testsMax) ? undefined : `This probe is already running ${testsMax} tests.`
+      return { reason: `This probe is already running ${testsOfMonitorMax} tests of this monitor.` }
+    if (tests.makeRoom(order, testsMax)) return undefined
+    return { reason: `This probe is already running ${testsMax} tests.` }
   }
 
   #prune(): void {

@@ -183,7 +183,7 @@ export class Tester {
   startJob(job: Job, startBeforeMs = Number.POSITIVE_INFINITY): void {
     const { runtime } = this.#options
     const isLate = runtime.wallMs() >= startBeforeMs
-    const refusal = isLate ? 'The test request arrived after its start deadline.' : undefined
+    const refusal = isLate ? { reason: 'The test request arrived after its start deadline.' } : undefined
     if (job.cause === 'routes') {
       // A late route check is dropped without a report, because the next one is due in an hour.
       if (!isLate) this.#testRoutes(job)

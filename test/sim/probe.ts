@@ -136,7 +136,7 @@ export class SimProbe {
     const process = this.#process
     process?.life.live(() => {
       process.life.pass('job taken')
-      this.#begin(process, jobOrder(this.#newId(), job), tooLate ? { refusal: 'too late' } : {})
+      this.#begin(process, jobOrder(this.#newId(), job), tooLate ? { refusal: { reason: 'too late' } } : {})
     })
   }
 

@@ -165,7 +165,9 @@ test('common/mail is pure: it imports nothing but itself, common/errors and node
 test('the core has no I/O: it imports itself, pure parts of common, a hash and the numbering plans', () => {
   const allowed = (target: string) =>
     target.startsWith('coordinator/core/') ||
-    /^common\/(certificate-warning|domains|durations|follow-up|limits|timetable|errors)\.ts/.test(target) ||
+    /^common\/(certificate-warning|domains|durations|follow-up|limits|reason-codes|timetable|errors)\.ts/.test(
+      target,
+    ) ||
     /^common\/wire\/(abilities|assignment|deliverability|discovery|knows|relay-cap|results)\.ts/.test(
       target,
     ) ||

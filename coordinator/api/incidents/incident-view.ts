@@ -4,6 +4,7 @@ import type { Incident } from '../../contract/incidents/incidents.ts'
 import { everyTestFailed } from '../../core/evaluation/every-test-failed.ts'
 import type { VoteView } from '../../core/evaluation/evidence.ts'
 import { outageBounds } from '../../core/history/availability.ts'
+import { publicCause } from '../../core/incidents/cause.ts'
 import type { ReadIncident } from '../../store/incidents/incidents.ts'
 import { isoOrNull } from '../views.ts'
 
@@ -63,8 +64,7 @@ export const showIncident = (row: ReadIncident): Static<typeof Incident> => ({
   opened_at: isoTime(row.opened_at),
   acknowledged_at: isoOrNull(row.acknowledged_at),
   resolved_at: isoOrNull(row.resolved_at),
-  // Incidents from before the first release have no failure stage (`place`).
-  cause: { ...row.cause, place: row.cause.place ?? null },
+  cause: publicCause(row.cause),
   vantages: row.vantages.map(showLocation),
   every_test_failed: row.kind === 'unconfirmed' && everyTestFailed(row.vantages),
 })

@@ -1,5 +1,6 @@
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { MonitorStatus, VoteView } from '../evaluation/evidence.ts'
+import type { Cause } from '../incidents/cause.ts'
 import type { Delay } from '../incidents/delay.ts'
 import type { Maintenance, MaintenanceWindow } from '../monitors/maintenance.ts'
 import type { Ending, NotificationKind, WarningAlert } from '../notifications/alert.ts'
@@ -87,7 +88,7 @@ export type Acknowledgement = Acknowledger & { at_ms: number }
 export type Incident = {
   status: 'down' | 'unconfirmed'
   code: string
-  cause: string
+  cause: Cause
   votes: VoteView[]
   monitor_kind: Kind
   flapping: boolean

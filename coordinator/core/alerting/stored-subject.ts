@@ -1,6 +1,8 @@
 /** Turns what is stored about an incident or warning into the facts that the alerting engine works with. */
+
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { MonitorStatus, VoteView } from '../evaluation/evidence.ts'
+import type { Cause } from '../incidents/cause.ts'
 import type { Delay } from '../incidents/delay.ts'
 import { maintenanceGraceMs } from '../monitors/maintenance.ts'
 import type { Ending } from '../notifications/alert.ts'
@@ -15,7 +17,7 @@ export type StoredAcknowledgement = {
 export type StoredIncident = {
   status: Incident['status']
   code: string
-  cause: { text: string }
+  cause: Cause
   votes: VoteView[]
   flapping: boolean
   since_ms: number
@@ -68,7 +70,7 @@ export function incidentFactsOf(stored: StoredIncident): IncidentFacts {
     incident: {
       status,
       code: stored.code,
-      cause: stored.cause.text,
+      cause: stored.cause,
       votes: stored.votes,
       monitor_kind: stored.monitor_kind,
       flapping: stored.flapping,

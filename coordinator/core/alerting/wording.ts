@@ -2,7 +2,8 @@
 
 import type { VoteView } from '../evaluation/evidence.ts'
 import { sawFailure } from '../evaluation/votes.ts'
-import { withoutDoubt } from '../incidents/cause.ts'
+import { causeFactsOf, withoutDoubt } from '../incidents/cause.ts'
+import { causeText } from '../incidents/cause-text.ts'
 import { nameWithin } from '../monitors/mail-system.ts'
 import type { Alert, IncidentAlert, NotificationFacts, SummaryAlert } from '../notifications/alert.ts'
 import { listOf } from '../notifications/summary.ts'
@@ -21,7 +22,7 @@ export function factsOf(
   return {
     monitor_name,
     code,
-    cause,
+    cause: cause.text,
     since_ms,
     flapping,
     is_service: incident.monitor_kind !== 'roundtrip',
@@ -49,7 +50,7 @@ function incidentAlert(subject: IncidentSubject, kind: Line['kind'], nowMs: numb
     return { type: kind, ...facts, by: acknowledged.by, acknowledged_ms: acknowledged.at_ms }
   if (incident.status === 'unconfirmed') {
     const failing_regions = regionsOf(incident.votes.filter(sawFailure))
-    return { type: 'maybe_down', ...facts, cause: withoutDoubt(facts.cause), failing_regions }
+    return { type: 'maybe_down', ...facts, cause: causeText(withoutDoubt(incident.cause)), failing_regions }
   }
   if (!incident.flapping) return { type: 'down', ...facts }
   return { type: 'down', ...facts, up_from_ms: nowMs + steadyAfterMs }
@@ -111,8 +112,12 @@ export function alertAbout(input: RunInput, { subject, kind }: Line, contents?: 
     up: list(oncePerMonitor(over.filter(({ end }) => end?.by === 'resolved'))),
     closed: list(over.filter(({ end }) => end?.by !== 'resolved')),
     ...(kind === 'resolved' && stillDown[0]?.incident
-      ? { reason: stillDown[0].incident.cause, code: stillDown[0].incident.code }
-      : { reason: alone.cause, code: alone.code }),
+      ? { reason: stillDown[0].incident.cause.text, code: stillDown[0].incident.code }
+      : {
+          reason: alone.cause,
+          reason_facts: (alone.type === 'maybe_down' ? withoutDoubt : causeFactsOf)(subject.incident.cause),
+          code: alone.code,
+        }),
     since_ms: all.reduce((ms, { since_ms }) => Math.min(ms, since_ms), subject.since_ms),
     ...(named.every(({ incident }) => incident?.flapping) && { flapping: true }),
     ...(delay && { delay }),

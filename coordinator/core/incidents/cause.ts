@@ -1,13 +1,35 @@
-import { withLoginAdvice } from '../../../common/dialogue/login-advice.ts'
-import { formatDuration } from '../../../common/durations.ts'
-import { relayCapOf } from '../../../common/wire/relay-cap.ts'
-import { type Outcome, ownNetworkStage } from '../../../common/wire/results.ts'
+/** Chooses the evidence that explains an incident, and reduces it to the facts of a cause. */
+import { type Outcome, ownNetworkStage, type ResultDetail } from '../../../common/wire/results.ts'
 import type { VoteView } from '../evaluation/evidence.ts'
-import { hasTimedOut, whyNotConnected } from './connection-failure.ts'
+import { releasedCauseFacts } from '../text/released-wording.ts'
+import type { CauseCode, CauseFacts, Doubt } from './cause-facts.ts'
+import { causeText, hasSentence } from './cause-text.ts'
 import { type Diagnosis, diagnose, type FailureStage, type TestEvidence } from './diagnosis.ts'
 
-/** `place` is the failure stage, or null if no result shows it. */
-export type Cause = { outcome: Outcome | 'no_data'; place: FailureStage | null; text: string }
+export type Cause = {
+  outcome: Outcome | 'no_data'
+  /** The failure stage, or null if no result shows it. */
+  place: FailureStage | null
+  /** Written from `facts`, for people only. */
+  text: string
+  /** Absent in rows of versions up to 0.4. Read it with `causeFactsOf`. */
+  facts?: CauseFacts
+}
+
+export const causeFactsOf = ({ facts, text }: Cause): CauseFacts =>
+  facts !== undefined && hasSentence(facts) ? facts : releasedCauseFacts(text)
+
+/** For messages that state the doubt themselves. */
+export const withoutDoubt = (cause: Cause): CauseFacts => ({ ...causeFactsOf(cause), doubt: undefined })
+
+export const isRelayCap = (cause: Cause): boolean => causeFactsOf(cause).code === 'relay_cap'
+
+/** As the API and the incident log show it. Incidents from before the first release have no `place`. */
+export const publicCause = ({ outcome, place, text }: Cause): Omit<Cause, 'facts'> => ({
+  outcome,
+  place: place ?? null,
+  text,
+})
 
 /**
  * The failing votes with the most frequent outcome; the first outcome wins a tie. If no failure counts yet,
@@ -41,21 +63,27 @@ export function describeCause(
     diagnosed.find(
       ({ diagnosis }) => diagnosis?.evidence !== 'nothing' && diagnosis?.evidence !== 'relayed',
     ) ?? diagnosed[0]
-  if (best === undefined) return { outcome: 'no_data', place: null, text: noDataText(passing) }
+  if (best === undefined)
+    return worded(
+      'no_data',
+      null,
+      passing.length === 0 ? { code: 'no_results' } : { code: 'too_few_passing', passing },
+    )
   const { vote, outcome, test, diagnosis } = best
-  if (diagnosis === null) return { outcome, place: null, text: 'mail returns' }
-  const { direction } = test.detail
-  const seen = (direction === undefined ? '' : directionText[direction]) + sentence(diagnosis, test, timeoutS)
+  if (diagnosis === null) return worded(outcome, null, { code: 'mail_returns' })
+  const facts = factsOf(diagnosis, test, timeoutS)
   if (vote.vote !== 'abstain' && vote.reason !== 'awaiting_proof')
-    return { outcome, place: diagnosis.place, text: seen }
-  const why = diagnosis.place === 'our_side' ? undefined : whyNotCounted[vote.reason]
-  return { outcome, place: 'our_side', text: why === undefined ? seen : `${why}: ${seen}` }
+    return worded(outcome, diagnosis.place, facts)
+  const doubt = diagnosis.place === 'our_side' ? undefined : doubts[vote.reason]
+  return worded(outcome, 'our_side', { ...facts, doubt })
 }
 
-const relayCapped = 'tests skipped at the relay cap'
-export const isRelayCap = (cause: string): boolean => cause.startsWith(relayCapped)
-
-const directionText = { incoming: 'incoming: ', outgoing: 'outgoing: ', both: 'both directions: ' }
+const worded = (outcome: Cause['outcome'], place: Cause['place'], facts: CauseFacts): Cause => ({
+  outcome,
+  place,
+  text: causeText(facts),
+  facts,
+})
 
 /** A policy rejection is blamed on the server only if all regions are rejected. */
 const asVoted = ({ vote }: VoteView, diagnosis: Diagnosis | null): Diagnosis | null =>
@@ -63,98 +91,47 @@ const asVoted = ({ vote }: VoteView, diagnosis: Diagnosis | null): Diagnosis | n
     ? { ...diagnosis, evidence: 'refuses_all', place: 'refused' }
     : diagnosis
 
-const noDataText = (passing: readonly string[]): string =>
-  passing.length === 0
-    ? 'no results from any probe'
-    : `only ${passing.join(', ')} reporting, too few for a quorum: add a location`
-
-/**
- * Why a probe's vote does not count. It prefixes the cause, so that the reader sees at once that the problem
- * may be on our side.
- */
-const whyNotCounted: Partial<Record<VoteView['reason'], string>> = {
-  probe_unproven: 'probe not verified',
+const doubts: Partial<Record<VoteView['reason'], Doubt>> = {
+  probe_unproven: 'not_verified',
   // The self-check can still be pending at the confirmation deadline, because each new test gets another
   // minute for it.
-  awaiting_proof: 'probe not verified',
-  fails_widely: 'probe may be faulty',
-  never_passed_greylisting: 'probe may be greylisted',
-  responder_not_updated: 'responder may not know probe',
+  awaiting_proof: 'not_verified',
+  fails_widely: 'may_be_faulty',
+  never_passed_greylisting: 'may_be_greylisted',
+  responder_not_updated: 'unknown_to_responder',
 }
 
-/** Causes are stored, so an open incident may still have the wording of an earlier version. */
-const earlierDoubts = ['our probe unproven', 'our probe fails widely', 'our probe perhaps greylisted']
-
-/** Removes the prefix from `whyNotCounted`, for messages that state the doubt themselves. */
-export function withoutDoubt(text: string): string {
-  const doubt = [...Object.values(whyNotCounted), ...earlierDoubts].find((why) => text.startsWith(`${why}: `))
-  return doubt === undefined ? text : text.slice(doubt.length + 2)
-}
-
-/** The order is event, server response, host, so that truncation removes the host name first. */
-function sentence(
+function factsOf(
   { evidence, words }: Diagnosis,
   { service, detail, late }: TestEvidence,
   timeoutS: number,
-): string {
-  const isOutgoing = detail.direction === 'outgoing'
-  const inMailbox = service === 'mailbox'
+): CauseFacts {
+  const code = evidence === 'not_run' ? whyNotRun(detail) : evidence
+  const in_mailbox = service === 'mailbox'
   // In a mailbox check, the message may be rejected before it reaches the mailbox.
-  const what = inMailbox && (detail.port === undefined || isOutgoing) ? 'mail' : (service ?? 'mail')
-  const response = words === null ? '' : `: ${withLoginAdvice(words)}`
-  // A bounce does not come from the server that the probe contacted.
-  const by = detail.mx === undefined || detail.dsn_words !== undefined ? '' : ` (${detail.mx})`
-  const awaited = isOutgoing ? 'received' : inMailbox ? 'found' : 'back'
-  const notBack = `not ${awaited} in ${formatDuration((detail.short_timeout_s ?? timeoutS) * 1000)}`
-  const after = late === null ? '' : `, after ${formatDuration(late.rtt_ms)}`
-  switch (evidence) {
-    case 'not_run':
-      if (detail.stage === 'oauth') return detail.reason ?? 'no OAuth access token'
-      if (detail.stage === ownNetworkStage) return 'our probe has no working DNS or uplink'
-      if (relayCapOf(detail) !== null) return `${relayCapped} of ${relayCapOf(detail)} messages an hour`
-      if (detail.stage?.startsWith('relay_')) return `our relay failed (${detail.relay})`
-      return 'our probe could not run the test'
-    case 'blocked':
-      return `our probe is blocked${response}${by}`
-    case 'refuses_all':
-      return `all our locations are rejected${response}${by}`
-    case 'late_on_the_way_back':
-      return `reply delayed on its way back${after}${response}`
-    case 'late':
-      return `mail came back late${after}${response}`
-    case 'no_route':
-      return `no mail server found in DNS${response}`
-    case 'no_connection':
-      if (!brokeOff(detail.stage)) return whyNotConnected(detail)
-      return `${hasTimedOut(detail) ? 'timed out' : 'connection lost'} at ${detail.stage}${response}${by}`
-    case 'no_tls':
-      if (detail.certificate?.problem !== undefined) return `certificate ${detail.certificate.problem}${by}`
-      return `no TLS${response}${by}`
-    case 'no_login':
-      return `login failed${response}${by}`
-    case 'over_limit':
-      return detail.reason ?? 'mailbox over limit'
-    case 'refused':
-      return `${detail.stage === 'auth' ? 'no usable login method' : `${what} rejected`}${response}${by}`
-    case 'deferred':
-      return `${detail.stage === 'auth' ? 'login failed' : `${what} deferred`}${response}${by}`
-    case 'unstamped':
-      return 'mail came back, but not through the responder'
-    case 'responder_failed':
-      return `responder failed${response}`
-    case 'bounced_after_delay':
-    case 'bounced':
-      return `mail bounced${response}`
-    case 'delayed':
-      return `mail delayed${response}`
-    case 'unanswered':
-      return `no response to DATA, mail ${notBack}${by}`
-    case 'relayed':
-      return `mail delayed or lost, ${notBack} (sent via ${detail.relay})`
-    case 'nothing':
-      return `mail accepted, ${notBack}${response}${by}`
+  const isAboutMessage = in_mailbox && (detail.port === undefined || detail.direction === 'outgoing')
+  return {
+    code,
+    direction: detail.direction,
+    service: isAboutMessage ? undefined : (service ?? undefined),
+    stage: detail.stage,
+    reason_code: detail.reason_code,
+    host: detail.mx,
+    response: words ?? undefined,
+    is_bounce: detail.dsn_words !== undefined,
+    reason: code === 'no_token' || code === 'over_limit' ? detail.reason : undefined,
+    certificate_problem: detail.certificate?.problem,
+    relay: detail.relay,
+    relay_per_hour: detail.relay_per_hour,
+    in_mailbox,
+    timeout_s: detail.short_timeout_s ?? timeoutS,
+    late_ms: late?.rtt_ms,
   }
 }
 
-/** The connection was established, and broke during the dialogue. */
-const brokeOff = (stage: string | undefined): boolean => stage !== undefined && stage !== 'connect'
+function whyNotRun({ stage, reason_code }: ResultDetail): CauseCode {
+  if (stage === 'oauth') return 'no_token'
+  if (stage === ownNetworkStage) return 'own_network'
+  if (reason_code === 'relay_cap') return 'relay_cap'
+  return stage?.startsWith('relay_') ? 'relay_failed' : 'not_run'
+}

@@ -1,5 +1,6 @@
 /** The contents of notifications as typed facts. The outbox stores them, and each channel renders them. */
 
+import type { CauseFacts } from '../incidents/cause-facts.ts'
 import type { Delay } from '../incidents/delay.ts'
 import type { Urgency } from '../monitors/certificates.ts'
 import type { SystemFacts } from '../monitors/mail-system.ts'
@@ -87,6 +88,8 @@ export type SummaryAlert = OfCustomer & {
   closed: Monitors
   /** `reason` and `code` are those of one of the incidents. */
   reason: string
+  /** For a shorter wording of `reason`. Absent in a recovery, and in rows of versions up to 0.4. */
+  reason_facts?: CauseFacts
   code: string
   since_ms: number
   by?: string

@@ -1,4 +1,5 @@
 /** Whether a probe's tests exceed the limits of the accounts that it sends and receives through. */
+import type { InboxSource } from '../../../common/wire/results.ts'
 import type { Excess } from './monitor-quota.ts'
 import { type Account, isAtGoogle, quotasOf } from './providers.ts'
 import { count, dayS, exceeded, fittingPeriodS, interval } from './volume.ts'
@@ -11,19 +12,18 @@ export type ProbeMail = {
   name: string
   return_address: string | null
   relay: string | null
-  inbox_detail: string | null
+  inbox_source: InboxSource | null
 }
 /** `load`: null if the probe has neither a relay nor a return mailbox. */
 export type LoadedProbe = ProbeMail & { load: ProbeLoad | null }
 
 /**
- * Probes name the host of their return mailbox only in their health report (probe/inbox/imap.ts). While the
- * mailbox cannot be read, it is assumed to be the relay's account. Undefined if the probe has its own
- * listener.
+ * Undefined if the probe has its own listener. While a mailbox cannot be read, its host is unknown, and it is
+ * assumed to be the relay's account.
  */
-function returnMailboxOf({ return_address, relay, inbox_detail }: ProbeMail): Account | undefined {
-  const detail = inbox_detail ?? ''
-  const host = /^reading .* at (\S+)/.exec(detail)?.[1] ?? (detail.startsWith('listening ') ? null : relay)
+function returnMailboxOf({ return_address, relay, inbox_source }: ProbeMail): Account | undefined {
+  if (inbox_source?.kind === 'listener') return undefined
+  const host = inbox_source?.host ?? relay
   return host === null ? undefined : { address: return_address ?? '', hosts: [host] }
 }
 

@@ -1,6 +1,8 @@
+import { causeText } from '../incidents/cause-text.ts'
 import { delayText } from '../incidents/delay.ts'
 import type { Alert, Monitors, SummaryAlert } from '../notifications/alert.ts'
 import { fullNameOf, headlineOf, unreachedSubject } from '../notifications/summary.ts'
+import { releasedCauseFacts } from '../text/released-wording.ts'
 import { smsExceededText } from './allowance.ts'
 import { causeOf, codeOf, compose, nameOf, type Piece } from './fit-text.ts'
 import { selfAlertText, selfRecoveryText } from './self-alert-text.ts'
@@ -119,7 +121,7 @@ function summaryText(alert: SummaryAlert, linkRoom: number): string {
   ]
   if (own.count + still_down.count === 0)
     return compose([...text, allOrNothing(delay ? `. ${delayText(delay)}` : '')])
-  const withoutPlace = reason.replace(` to ${place}`, '').replace(` by ${place}`, '')
+  const withoutPlace = causeText(alert.reason_facts ?? releasedCauseFacts(reason), place)
   const cause = of === 'resolved' ? [] : [allOrNothing(`. Cause: ${withoutPlace}`)]
   return compose([...text, ...cause, codeOf(alert)], linkRoom)
 }

@@ -1,4 +1,4 @@
-import { relayCapOf } from '../../../common/wire/relay-cap.ts'
+import { withReasonCode } from '../../core/text/released-wording.ts'
 import { noteCapped } from '../../store/fleet/relay-caps.ts'
 import type { AdmittedResult } from '../../store/history/compact-form.ts'
 import { type DatabaseContext, inTransaction } from '../context.ts'
@@ -10,8 +10,8 @@ export async function noteRelayCaps(
   results: readonly AdmittedResult[],
 ): Promise<void> {
   const [capped] = results.flatMap(({ outcome, detail, customer_id }) => {
-    const per_hour = outcome === 'not_run' ? relayCapOf(detail) : null
-    return per_hour === null ? [] : { customer_id, per_hour }
+    const per_hour = outcome === 'not_run' ? withReasonCode(outcome, detail).relay_per_hour : undefined
+    return per_hour === undefined ? [] : { customer_id, per_hour }
   })
   if (capped === undefined) return
   await inTransaction(context, async (tx) => {

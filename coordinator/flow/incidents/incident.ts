@@ -9,6 +9,7 @@ import { uuidv7 } from '../../../common/runtime.ts'
 import { isFlapping } from '../../core/alerting/flapping.ts'
 import { resolveByHand } from '../../core/evaluation/evaluate.ts'
 import type { Effect, MonitorState, VoteView } from '../../core/evaluation/evidence.ts'
+import { publicCause } from '../../core/incidents/cause.ts'
 import type { Ending } from '../../core/notifications/alert.ts'
 import { openEscalations, reviewSubjects } from '../../store/alerting/reviews.ts'
 import { announce } from '../../store/db/announce.ts'
@@ -81,7 +82,7 @@ async function writeIncident(
     vantages: votes,
   }
   await insertIncident(tx.sql, end === undefined ? row : { ...row, end })
-  const detail = { kind, code, cause, votes, ...(flapping ? { flapping } : {}) }
+  const detail = { kind, code, cause: publicCause(cause), votes, ...(flapping ? { flapping } : {}) }
   await logIncidentEvent(tx, { customer_id, id }, now_ms, 'opened', detail)
   await openEscalations(tx.sql, id)
   await announce(tx.sql, 'live', { kind: 'incident', customer_id, id })
@@ -101,7 +102,7 @@ export async function confirmOpenIncident(
   const flapping = await flaps(tx, monitor)
   await confirmIncident(tx.sql, { customer_id, id: incidentId, ...times, flapping, cause, vantages: votes })
   await logIncidentEvent(tx, { customer_id, id: incidentId }, monitor.now_ms, 'confirmed', {
-    cause,
+    cause: publicCause(cause),
     votes,
   })
   await noteChange(tx, customer_id, incidentId)

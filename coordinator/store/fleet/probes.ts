@@ -1,7 +1,9 @@
 /** Creates, lists and retires probes for the operator. Enrollment and sessions are in probe-link.ts. */
+
 import { noReturnDomain } from '../../../common/wire/abilities.ts'
 import type { Health } from '../../../common/wire/results.ts'
 import type { LoadedProbe, ProbeLoad } from '../../core/quotas/probe-quota.ts'
+import { inboxSourceOf, releasedMailboxDetail } from '../../core/text/released-wording.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { olderThan, only, type Paging } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
@@ -41,7 +43,9 @@ export const relayOf = (sql: Sql): Part => sql`p.health#>>'{abilities,relay}'`
  * third-party account, because one with its own mail server may have a hundred thousand monitors.
  */
 const loadOf = (sql: Sql, exceptMonitorIds: readonly string[] = [], withUnassigned = false): Part => sql`
-  case when probes.health#>>'{abilities,relay}' is not null or probes.health->>'inbox_detail' like 'reading %'
+  case when probes.health#>>'{abilities,relay}' is not null
+    or probes.health#>>'{inbox_source,kind}' = 'mailbox'
+    or probes.health->>'inbox_detail' like ${releasedMailboxDetail}
   then (
     select jsonb_build_object(
       'relay', jsonb_build_object(
@@ -73,12 +77,13 @@ export async function listLoadedProbes(
   sql: Sql,
   exceptMonitorIds: readonly string[] = [],
 ): Promise<(LoadedProbe & { id: string })[]> {
-  return await sql<(LoadedProbe & { id: string })[]>`
-    select id, name, return_address, health#>>'{abilities,relay}' as relay,
-      health->>'inbox_detail' as inbox_detail, ${loadOf(sql, exceptMonitorIds, true)} as load
+  const rows = await sql<(Omit<LoadedProbe, 'inbox_source'> & { id: string; health: Health | null })[]>`
+    select id, name, return_address, health#>>'{abilities,relay}' as relay, health,
+      ${loadOf(sql, exceptMonitorIds, true)} as load
     from probes
     where retired_at is null and return_address is not null
     order by region, name`
+  return rows.map(({ health, ...probe }) => ({ ...probe, inbox_source: inboxSourceOf(health) }))
 }
 
 const columns = (sql: Sql) => sql`

@@ -1,7 +1,9 @@
 /** Reads results for display, each with its late return if there was one. */
+
 import type { Outcome, ResultDetail, Stage } from '../../../common/wire/results.ts'
 import { expiredCertificate } from '../../core/fleet/probe-health.ts'
 import type { TestEvidence } from '../../core/incidents/diagnosis.ts'
+import { withReasonCode } from '../../core/text/released-wording.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
@@ -111,7 +113,7 @@ export async function readTestEvidence(
   return new Map(
     rows.map(({ id, late_rtt_ms, ...test }) => {
       const late = late_rtt_ms === null ? null : { rtt_ms: late_rtt_ms, legs: null }
-      return [id, { ...test, late }]
+      return [id, { ...test, detail: withReasonCode(test.outcome, test.detail), late }]
     }),
   )
 }

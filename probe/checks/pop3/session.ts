@@ -57,6 +57,7 @@ export class Pop3Session {
         const reply = await this.#send('STLS')
         if (isOk(reply)) return
         throw new DialogueError('tls', `The server does not offer TLS (STLS), which is required here.`, {
+          reasonCode: 'tls_not_offered',
           reply: { text: this.#response(reply) },
         })
       })

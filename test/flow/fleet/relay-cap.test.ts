@@ -1,5 +1,4 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { relayCapReason } from '../../../common/wire/relay-cap.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
@@ -9,7 +8,9 @@ beforeEach(async () => {
 })
 afterEach(() => api?.stop())
 
-const capped = { outcome: 'not_run', cause: 'open', tookS: 0, detail: { reason: relayCapReason(6) } } as const
+const byCode = { reason: 'Lorem ipsum.', reason_code: 'relay_cap', relay_per_hour: 6 } as const
+const asReleased = { reason: 'This customer has used its 6 relayed messages an hour. Use longer intervals.' }
+const capped = { outcome: 'not_run', cause: 'open', tookS: 0, detail: byCode } as const
 
 async function behindRelay(): Promise<WatchedMonitor> {
   const monitor = await WatchedMonitor.create(api, { regions: ['eu'] })
@@ -35,20 +36,23 @@ test('an outage is confirmed although the tests between its failures are skipped
   expect(await monitor.incidents()).toMatchObject([{ kind: 'down' }])
 })
 
-test('a monitor that flaps at the cap causes one alert, which names the cap', async () => {
+test.each([
+  ['a code', byCode],
+  ['the sentence of 0.4', asReleased],
+])('a monitor that flaps at the cap causes one alert, which names the cap: %s', async (_, detail) => {
   const monitor = await behindRelay()
   expect(await readinessItem()).toBeUndefined()
   await api.admin`update assignments set assigned_at = now() - interval '1 day'`
   await api.admin`update monitor_states set state = state || '{"decision_since_ms": 0}'`
-  await monitor.report('eu', [{ ...capped, agoS: 100 }])
+  await monitor.report('eu', [{ ...capped, detail, agoS: 100 }])
   await monitor.judge()
   await monitor.report('eu', [
     { outcome: 'ok', agoS: 50, cause: 'open' },
-    { ...capped, agoS: 10 },
+    { ...capped, detail, agoS: 10 },
   ])
   await monitor.judge()
   expect(await monitor.incidents()).toMatchObject([
-    { kind: 'unconfirmed', cause: { text: 'tests skipped at the relay cap of 6 messages an hour' } },
+    { kind: 'unconfirmed', cause: { facts: { code: 'relay_cap', relay_per_hour: 6 } } },
   ])
   expect(await api.admin`select facts from pages`).toMatchObject([
     { facts: { type: 'relay_capped', customer_name: 'Example', per_hour: 6 } },

@@ -250,7 +250,7 @@ class Player {
       incident: {
         status: 'down',
         code: id,
-        cause: 'no connection',
+        cause: { outcome: 'unreachable', place: 'connection', text: 'no connection' },
         votes: [],
         monitor_kind: 'smtp',
         flapping: this.#flapping.has(id),

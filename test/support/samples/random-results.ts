@@ -85,6 +85,8 @@ function randomDetail(random: Random): ResultDetail {
     dsn_status: text(),
     dsn_words: text(),
     reason: text(),
+    reason_code: 'relay_cap',
+    relay_per_hour: 60,
     clock_suspect: random.chance(0.5),
     first_stamp_at: random.whole(0, timeMsMax),
     via: 'imap',

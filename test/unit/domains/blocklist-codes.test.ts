@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { blocklistOf } from '../../../common/deliverability/blocklists.ts'
 import { matchesPatterns, patternError } from '../../../common/deliverability/code-patterns.ts'
-import { withoutFalseListing } from '../../../coordinator/core/domains/older-listings.ts'
+import { withoutFalseListing } from '../../../coordinator/core/text/released-wording.ts'
 
 test.each(['127.0.0.[2;4]', '127.0.0.[2, 4]', ' 127.0.0.2;127.0.0.4 ', '127.0.0.2,\u00a0127.0.0.[4..9],'])(
   '%j matches the codes 2 and 4',

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { Outcome } from '../../../common/wire/results.ts'
 import type { VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
-import { leadingFailures, withoutDoubt } from '../../../coordinator/core/incidents/cause.ts'
+import { leadingFailures } from '../../../coordinator/core/incidents/cause.ts'
 
 describe('the reported cause', () => {
   const vote = (of: VoteView['vote'], outcome: Outcome | null): VoteView => ({
@@ -30,16 +30,4 @@ describe('the reported cause', () => {
   ])('%s', (_, votes, outcome) => {
     expect(leadingFailures(votes)[0]?.outcome ?? undefined).toBe(outcome)
   })
-})
-
-test.each([
-  'probe not verified: ',
-  'probe may be faulty: ',
-  'probe may be greylisted: ',
-  'our probe unproven: ',
-  'our probe fails widely: ',
-  'our probe perhaps greylisted: ',
-  '',
-])('the uncertainty prefix is stripped from a cause stored by this or an earlier version: %j', (doubt) => {
-  expect(withoutDoubt(`${doubt}mail rejected: 550 no`)).toBe('mail rejected: 550 no')
 })

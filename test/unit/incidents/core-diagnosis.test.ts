@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { outcomes, type ResultDetail } from '../../../common/wire/results.ts'
 import type { VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
-import { describeCause } from '../../../coordinator/core/incidents/cause.ts'
+import { describeCause, publicCause } from '../../../coordinator/core/incidents/cause.ts'
 import {
   diagnose,
   type EvidenceKind,
@@ -364,11 +364,13 @@ describe('the failure stage', () => {
   })
 })
 
+const shownCause = (...given: Parameters<typeof describeCause>) => publicCause(describeCause(...given))
+
 describe('the cause of an incident', () => {
   it.each(cases)('%s', (_, evidence, place, given, text) => {
     const test = testOf(given)
     const vote = voteOf(test, evidence === 'blocked' ? { vote: 'abstain', reason: 'sender_blocked' } : {})
-    expect(describeCause([vote], new Map([['t1', test]]), 600)).toEqual({
+    expect(shownCause([vote], new Map([['t1', test]]), 600)).toEqual({
       outcome: test.outcome,
       place,
       text,
@@ -380,7 +382,7 @@ describe('the cause of an incident', () => {
       outcome: 'blocked',
       detail: { server_words: '554 5.7.1 blocked', mx: 'mx.example' },
     })
-    expect(describeCause([voteOf(test)], new Map([['t1', test]]), 600)).toEqual({
+    expect(shownCause([voteOf(test)], new Map([['t1', test]]), 600)).toEqual({
       outcome: 'blocked',
       place: 'refused',
       text: 'all our locations are rejected: 554 5.7.1 blocked (mx.example)',
@@ -395,7 +397,7 @@ describe('the cause of an incident', () => {
       ['t2', delayed],
     ])
     const votes = [voteOf(lost), voteOf(delayed, { probe_id: 'p2', test_id: 't2' })]
-    expect(describeCause(votes, evidence, 600)).toMatchObject({
+    expect(shownCause(votes, evidence, 600)).toMatchObject({
       place: 'deferred',
       text: 'mail delayed: 452 full',
     })
@@ -410,7 +412,7 @@ describe('the cause of an incident', () => {
     (reason, ours) => {
       for (const [, , place, given, seen] of cases) {
         const test = testOf(given)
-        const told = describeCause([voteOf(test, { vote: 'abstain', reason })], new Map([['t1', test]]), 600)
+        const told = shownCause([voteOf(test, { vote: 'abstain', reason })], new Map([['t1', test]]), 600)
         expect(told).toEqual({
           outcome: test.outcome,
           place: 'our_side',
@@ -423,7 +425,7 @@ describe('the cause of an incident', () => {
   it('is on our side if the probe has no self-check when the confirmation round times out', () => {
     const test = testOf({ outcome: 'unreachable', detail: { stage: 'connect', mx: 'mx.example' } })
     const votes = [voteOf(test, { vote: 'missing', reason: 'awaiting_proof' })]
-    expect(describeCause(votes, new Map([['t1', test]]), 600)).toEqual({
+    expect(shownCause(votes, new Map([['t1', test]]), 600)).toEqual({
       outcome: 'unreachable',
       place: 'our_side',
       text: 'probe not verified: no connection to mx.example',
@@ -431,16 +433,16 @@ describe('the cause of an incident', () => {
   })
 
   it('is unknown without a result, and generic if its test is no longer stored', () => {
-    expect(describeCause([], new Map(), 600)).toEqual({
+    expect(shownCause([], new Map(), 600)).toEqual({
       outcome: 'no_data',
       place: null,
       text: 'no results from any probe',
     })
-    expect(describeCause([], new Map(), 600, ['eu'])).toMatchObject({
+    expect(shownCause([], new Map(), 600, ['eu'])).toMatchObject({
       outcome: 'no_data',
       text: 'only eu reporting, too few for a quorum: add a location',
     })
-    expect(describeCause([voteOf(testOf({ outcome: 'refused' }))], new Map(), 600)).toEqual({
+    expect(shownCause([voteOf(testOf({ outcome: 'refused' }))], new Map(), 600)).toEqual({
       outcome: 'refused',
       place: 'refused',
       text: 'mail rejected',

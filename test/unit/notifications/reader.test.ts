@@ -1,6 +1,5 @@
-/** What an alert says about time, place and a failed connection. */
+/** What an alert says about time and place. */
 import { expect, test } from 'vitest'
-import { whyNotConnected } from '../../../coordinator/core/incidents/connection-failure.ts'
 import type { Alert } from '../../../coordinator/core/notifications/alert.ts'
 import { describeAlert, wholeText } from '../../../coordinator/core/notifications/message.ts'
 import { inTimeZone } from '../../../coordinator/core/notifications/reader.ts'
@@ -65,14 +64,3 @@ test.each(alerts)('$type fits one SMS with a long zone, name and cause', (stored
   for (const sent of [text, addLink(text, link), addLink(markRepeat(text), link)])
     expect(sent.length, sent).toBeLessThanOrEqual(160)
 })
-
-test.each([
-  ['The connection failed: connect ECONNREFUSED 192.0.2.1:25.', 'connection refused by'],
-  ['The connection failed: connect EHOSTUNREACH 192.0.2.1:25.', 'no route to'],
-  ['192.0.2.1 port 25 did not answer within 30 s. Also tried: mx2 ECONNREFUSED', 'timed out connecting to'],
-  ['The server did not finish within 9.5 s.', 'timed out connecting to'],
-  // As probes of 0.1 and 0.2 put it.
-  ['The mail was not accepted within 60 s.', 'timed out connecting to'],
-  ['The server was not done within 9.5 s.', 'timed out connecting to'],
-  ['The connection failed: connect EMFILE.', 'no connection to'],
-])('"%s" is "%s"', (reason, text) => expect(whyNotConnected({ reason, mx: 'mx1' })).toBe(`${text} mx1`))

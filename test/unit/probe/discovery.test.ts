@@ -38,7 +38,11 @@ async function discoverIn({ mx, srv = {}, web = {}, servers = {} }: World, subje
       tried.push(`${host}:${port}`)
       const state = servers[`${host}:${port}`] ?? 'refused'
       // A public address, which is only classified.
-      const common = { ms: 5, stages: [], attempts: [{ host, port, address: '11.0.0.1', outcome: state }] }
+      const common = {
+        ms: 5,
+        stages: [],
+        attempts: [{ host, port, address: '11.0.0.1', outcome: state, connected: state === 'ok' }],
+      }
       return state === 'ok'
         ? { ...common, outcome: 'ok', detail: { server_words: 'ready' } }
         : { ...common, outcome: 'unreachable', detail: {}, noConnection: state }

@@ -1,0 +1,20 @@
+/**
+ * Why a test did not pass, where its outcome and stage do not say enough. Decisions read this code, never the
+ * sentence in `reason`. A code may be added at any time, because a reader ignores those it does not know.
+ */
+export type ReasonCode =
+  | 'connection_refused'
+  | 'connection_reset'
+  | 'no_route'
+  | 'timed_out'
+  /** The time ran out after the server had begun its greeting. */
+  | 'greeting_unfinished'
+  /** The session broke off in a way that has no code of its own. */
+  | 'session_failed'
+  | 'tls_not_offered'
+  /** The server responded to the handshake in plain text. */
+  | 'not_tls'
+  /** The certificate is self-signed, or its issuer is not trusted. */
+  | 'unknown_authority'
+  /** The customer has used up its relayed messages. `relay_per_hour` has the cap. */
+  | 'relay_cap'

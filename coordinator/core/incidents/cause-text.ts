@@ -1,0 +1,95 @@
+/** Writes the sentence for a cause. Nothing reads facts back out of it. */
+import { withLoginAdvice } from '../../../common/dialogue/login-advice.ts'
+import { formatDuration } from '../../../common/durations.ts'
+import type { ReasonCode } from '../../../common/reason-codes.ts'
+import type { CauseCode, CauseFacts, Doubt } from './cause-facts.ts'
+
+/** `knownHost`: a server that the surrounding text has already named. */
+export function causeText(facts: CauseFacts, knownHost?: string): string {
+  const { code, doubt, direction } = facts
+  const prefixes = [doubt && doubts[doubt], direction && directions[direction]]
+  return [...prefixes.filter((prefix) => prefix !== undefined), sentences[code](facts, knownHost)].join(': ')
+}
+
+/** During a rolling upgrade, a newer coordinator may have stored a code that this one cannot word. */
+export const hasSentence = ({ code }: CauseFacts): boolean => Object.hasOwn(sentences, code)
+
+/** A doubt comes first, so that the reader sees at once that the problem may be on our side. */
+const doubts: Record<Doubt, string> = {
+  not_verified: 'probe not verified',
+  may_be_faulty: 'probe may be faulty',
+  may_be_greylisted: 'probe may be greylisted',
+  unknown_to_responder: 'responder may not know probe',
+}
+
+const directions = { incoming: 'incoming', outgoing: 'outgoing', both: 'both directions' }
+
+/** The order is event, server response, host, so that truncation removes the host name first. */
+const sentences: Record<CauseCode, (facts: CauseFacts, knownHost?: string) => string> = {
+  no_results: () => 'no results from any probe',
+  too_few_passing: ({ passing = [] }) =>
+    `only ${passing.join(', ')} reporting, too few for a quorum: add a location`,
+  mail_returns: () => 'mail returns',
+  verbatim: ({ reason = '' }) => reason,
+  no_token: ({ reason }) => reason ?? 'no OAuth access token',
+  own_network: () => 'our probe has no working DNS or uplink',
+  relay_cap: ({ relay_per_hour }) => `tests skipped at the relay cap of ${relay_per_hour} messages an hour`,
+  relay_failed: ({ relay }) => `our relay failed (${relay})`,
+  not_run: () => 'our probe could not run the test',
+  blocked: (facts) => `our probe is blocked${responseBy(facts)}`,
+  refuses_all: (facts) => `all our locations are rejected${responseBy(facts)}`,
+  late_on_the_way_back: (facts) => `reply delayed on its way back${after(facts)}${response(facts)}`,
+  late: (facts) => `mail came back late${after(facts)}${response(facts)}`,
+  no_route: (facts) => `no mail server found in DNS${response(facts)}`,
+  no_connection: (facts, knownHost) =>
+    facts.stage === undefined || facts.stage === 'connect' ? notConnected(facts, knownHost) : brokeOff(facts),
+  no_tls: (facts) =>
+    facts.certificate_problem === undefined
+      ? `no TLS${responseBy(facts)}`
+      : `certificate ${facts.certificate_problem}${by(facts)}`,
+  no_login: (facts) => `login failed${responseBy(facts)}`,
+  over_limit: ({ reason }) => reason ?? 'mailbox over limit',
+  refused: (facts) =>
+    `${facts.stage === 'auth' ? 'no usable login method' : `${what(facts)} rejected`}${responseBy(facts)}`,
+  deferred: (facts) =>
+    `${facts.stage === 'auth' ? 'login failed' : `${what(facts)} deferred`}${responseBy(facts)}`,
+  unstamped: () => 'mail came back, but not through the responder',
+  responder_failed: (facts) => `responder failed${response(facts)}`,
+  bounced_after_delay: (facts) => `mail bounced${response(facts)}`,
+  bounced: (facts) => `mail bounced${response(facts)}`,
+  delayed: (facts) => `mail delayed${response(facts)}`,
+  unanswered: (facts) => `no response to DATA, mail ${notBack(facts)}${by(facts)}`,
+  relayed: (facts) => `mail delayed or lost, ${notBack(facts)} (sent via ${facts.relay})`,
+  nothing: (facts) => `mail accepted, ${notBack(facts)}${responseBy(facts)}`,
+}
+
+const what = ({ service }: CauseFacts): string => service ?? 'mail'
+const response = (facts: CauseFacts): string =>
+  facts.response === undefined ? '' : `: ${withLoginAdvice(facts.response)}`
+const by = ({ host, is_bounce }: CauseFacts): string => (host === undefined || is_bounce ? '' : ` (${host})`)
+const responseBy = (facts: CauseFacts): string => response(facts) + by(facts)
+const after = ({ late_ms }: CauseFacts): string =>
+  late_ms === undefined ? '' : `, after ${formatDuration(late_ms)}`
+
+function notBack({ direction, in_mailbox, timeout_s = 0 }: CauseFacts): string {
+  const awaited = direction === 'outgoing' ? 'received' : in_mailbox ? 'found' : 'back'
+  return `not ${awaited} in ${formatDuration(timeout_s * 1000)}`
+}
+
+const connectionFailures: Partial<Record<ReasonCode, [event: string, preposition: string]>> = {
+  connection_refused: ['connection refused', 'by'],
+  connection_reset: ['connection reset', 'by'],
+  no_route: ['no route', 'to'],
+  timed_out: ['timed out connecting', 'to'],
+}
+
+function notConnected({ reason_code = 'session_failed', host }: CauseFacts, knownHost?: string): string {
+  const [event, preposition] = connectionFailures[reason_code] ?? ['no connection', 'to']
+  if (host !== undefined && host === knownHost) return event
+  return `${event} ${preposition} ${host ?? 'the mail server'}`
+}
+
+function brokeOff(facts: CauseFacts): string {
+  const hasTimedOut = facts.reason_code === 'timed_out' || facts.reason_code === 'greeting_unfinished'
+  return `${hasTimedOut ? 'timed out' : 'connection lost'} at ${facts.stage}${responseBy(facts)}`
+}
