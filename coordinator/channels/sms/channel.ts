@@ -1,10 +1,11 @@
 /** SMS, through the gateways in their order. The text is in core/sms, the providers are in `gateways`. */
 import { usableGateways } from '../../core/notifications/receipts.ts'
 import { hasTooManyDoubts } from '../../core/notifications/retries.ts'
-import { smsText } from '../../core/sms/alert-text.ts'
+import { addLink, markRepeat } from '../../core/sms/additions.ts'
+import { composeSms } from '../../core/sms/alert-text.ts'
+import type { SmsText } from '../../core/sms/fit-text.ts'
 import { readPhone } from '../../core/sms/phone-numbers.ts'
 import { linkedTestSmsText } from '../../core/sms/test-sms.ts'
-import { addLink, markRepeat } from '../../core/sms/text.ts'
 import type { Channel, Field, OutgoingMessage, SendOptions, Sent } from '../channel.ts'
 import { type Attempt, type Delivery, rotateGateways, sendThrough, unknownLast } from './gateways/failover.ts'
 import type { Gateway, Sms } from './gateways/gateway.ts'
@@ -60,7 +61,7 @@ export const sms: Channel = {
     const last = repeats ? await tryAll(unknownLast(gateways, first.gateway)) : first
     if (last.outcome === 'accepted') {
       const { links = true } = gateways.find(({ name }) => name === last.gateway) ?? {}
-      return { ...last, said: last.said ?? '', attempts, text: textOf(outgoing, links, isRepeat()) }
+      return { ...last, said: last.said ?? '', attempts, text: textOf(outgoing, links, isRepeat()).text }
     }
     const before = queued_by.map((name) => `${name}: queued there by an earlier attempt, but not sent`)
     const said = [
@@ -76,10 +77,10 @@ export const sms: Channel = {
 }
 
 /** The text without the link, which is never stored. */
-function textOf({ alert, link }: OutgoingMessage, withLink: boolean, isRepeat: boolean): string {
+function textOf({ alert, link }: OutgoingMessage, withLink: boolean, isRepeat: boolean): SmsText {
   // Reserve room for the longest token, so that every attempt has the same text.
   const room = withLink && link !== null ? link.lastIndexOf('/') + 15 : 0
-  const written = smsText(alert, room)
+  const written = composeSms(alert, room)
   return isRepeat ? markRepeat(written) : written
 }
 
@@ -94,7 +95,11 @@ function smsOf(
   const { id: reference, link, alert } = outgoing
   const plain = textOf(outgoing, links, isRepeat)
   const text =
-    link === null || !links ? plain : alert.type === 'test' ? linkedTestSmsText(link) : addLink(plain, link)
+    link === null || !links
+      ? plain.text
+      : alert.type === 'test'
+        ? linkedTestSmsText(link)
+        : addLink(plain, link)
   return urls && callbacks?.givesReceipts(urls.publicUrl)
     ? { to, text, reference, receiptUrl: urls.receipt(name, reference) }
     : { to, text, reference }

@@ -1,4 +1,5 @@
 /** Renders the speech of a call as TwiML. */
+import { detailLabels } from '../../core/notifications/detail-labels.ts'
 import { cutTo, type Detail } from '../../core/notifications/message.ts'
 import type { OutgoingMessage } from '../channel.ts'
 
@@ -6,16 +7,16 @@ export const acknowledgeKey = '1'
 
 /** A listener cannot skim, so the other details are left to the written channels. */
 const spokenLabels = [
-  'Customer',
-  'Status',
-  'Warning',
-  'Monitors',
-  'Still down',
-  'Also down',
-  'Cause',
-  'Failing from',
-  'Acknowledged',
-  'What to do',
+  detailLabels.customer,
+  detailLabels.status,
+  detailLabels.warning,
+  detailLabels.monitors,
+  detailLabels.still_down,
+  detailLabels.also_down,
+  detailLabels.cause,
+  detailLabels.failing_from,
+  detailLabels.acknowledged,
+  detailLabels.advice,
 ]
 const sentenceLengthMax = 200
 /** Twilio accepts 4,000 characters of TwiML, which must hold the text twice, its markup and a URL. */
@@ -60,7 +61,7 @@ function readingOf(title: string, details: readonly Detail[]): string {
   const sentences = ['This is Mailscout', headline, ...facts].map((text) =>
     escapeXml(cutTo(text, sentenceLengthMax)),
   )
-  const code = details.find(([label]) => label === 'Code')?.[1]
+  const code = details.find(([label]) => label === detailLabels.code)?.[1]
   const ending = code === undefined ? [] : [`The code is: ${[...code].map(spell).join(', ')}`]
   return fitting([...sentences, ...ending])
     .map((text) => text.replace(/\.?$/, '.'))
@@ -70,7 +71,7 @@ function readingOf(title: string, details: readonly Detail[]): string {
 /** Short location names such as `us` are spelled out, not read as words. */
 function sentenceOf([label, value]: Detail): string {
   const letters = (name: string) => [...name.toUpperCase()].join(' ')
-  return `${label}: ${label === 'Failing from' ? value.replace(/\b[a-z]{2}\b/g, letters) : value}`
+  return `${label}: ${label === detailLabels.failing_from ? value.replace(/\b[a-z]{2}\b/g, letters) : value}`
 }
 
 const spell = (character: string): string =>

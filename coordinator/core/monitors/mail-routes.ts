@@ -115,6 +115,7 @@ export type SeenRoute = MailRoute & {
 export function routeWarning(
   { mx, family, since_ms, region, outcome, words, is_service }: SeenRoute,
   arrives: boolean,
+  timeZone?: string,
 ): string {
   const otherwise = is_service
     ? 'the service still works for other clients'
@@ -123,7 +124,7 @@ export function routeWarning(
   const route = `${mx} over ${family === 'ipv6' ? 'IPv6' : 'IPv4'}`
   const failure = is_service ? 'has been failing' : (failureTexts[outcome] ?? 'has not accepted mail')
   const lastTry = `last tried from ${region}${responseSuffix(words)}`
-  return `${route} ${failure} since ${shortTime(since_ms)}, ${lastTry}${rest}`
+  return `${route} ${failure} since ${shortTime(since_ms, timeZone)}, ${lastTry}${rest}`
 }
 
 /** Outcomes in which the server accepted the message, but no proper reply came back. */

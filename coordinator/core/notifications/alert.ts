@@ -6,6 +6,7 @@ import type { Urgency } from '../monitors/certificates.ts'
 import type { SystemFacts } from '../monitors/mail-system.ts'
 import type { FaultKind } from '../operations/fault-kinds.ts'
 import type { Problem } from '../operations/self-monitoring.ts'
+import type { WarningSource } from '../warnings/warning-text.ts'
 import type { ChannelKind } from './channels.ts'
 
 /** `alert` is urgent enough to wake somebody up. */
@@ -66,6 +67,8 @@ export type WarningAlert = OfCustomer & {
   monitor_name: string
   urgency: Urgency
   text: string
+  /** What `text` was written from, if it names a time. Absent in rows of versions up to 0.4. */
+  source?: WarningSource
   since_ms: number
   /** The warning escalates through the policy's steps, as urgently as an outage. */
   escalates?: true

@@ -1,4 +1,5 @@
 /** Renders an alert as plain text, for the channels that have more room than an SMS. */
+
 import { formatDuration } from '../../../common/durations.ts'
 import { delayText } from '../incidents/delay.ts'
 import { faultAdvice } from '../operations/fault-kinds.ts'
@@ -12,13 +13,15 @@ import {
   type SummaryAlert,
   type Zoned,
 } from './alert.ts'
+import { type DetailName, detailLabels } from './detail-labels.ts'
 import { shortTime } from './short-time.ts'
 import { headlineOf, unreachedSubject } from './summary.ts'
 
 export type Detail = readonly [label: string, value: string]
 export type Message = { level: Level; title: string; details: Detail[] }
 
-type Draft = [Level, string, Record<string, string | null | undefined>]
+type Values = { [Name in DetailName]?: string | null | undefined }
+type Draft = [Level, string, Values]
 
 const valueLengthMax = 500
 /** A warning ends with what to change, which must not be cut off. */
@@ -31,9 +34,12 @@ export const cutTo = (text: string, length: number): string =>
 /** `customer` is null if the alert is not about a customer. */
 export function describeAlert(alert: Alert, customer: string | null): Message {
   const [level, title, facts] = draftOf(alert)
-  const details = Object.entries({ Customer: customer, ...facts }).flatMap(([label, value]): Detail[] =>
-    value ? [[label, cutTo(tidy(value), label === 'Warning' ? warningLengthMax : valueLengthMax)]] : [],
-  )
+  const values: Values = { customer, ...facts }
+  const details = (Object.keys(values) as DetailName[]).flatMap((name): Detail[] => {
+    const value = values[name]
+    const lengthMax = name === 'warning' ? warningLengthMax : valueLengthMax
+    return value ? [[detailLabels[name], cutTo(tidy(value), lengthMax)]] : []
+  })
   return { level, title: tidy(title), details }
 }
 
@@ -51,24 +57,23 @@ function draftOf(alert: Alert): Draft {
         alert.escalates ? 'alert' : 'warning',
         `WARNING: ${alert.monitor_name}`,
         {
-          Warning: alert.text,
+          warning: alert.text,
           ...since(alert),
-          Escalation: alert.escalates && 'To stop it, acknowledge the warning in the dashboard.',
+          escalation: alert.escalates && 'To stop it, acknowledge the warning in the dashboard.',
         },
       ]
     case 'summary':
       return summaryDraft(alert)
     case 'warning_cleared':
-      return ['recovery', `CLEARED: ${alert.monitor_name}`, { 'No longer applies': alert.text }]
+      return ['recovery', `CLEARED: ${alert.monitor_name}`, { cleared: alert.text }]
     case 'destination_disabled':
       return [
         'warning',
         `DESTINATION DISABLED: ${alert.channel} of ${alert.owner}`,
         {
-          Address: alert.address,
-          Response: alert.reason,
-          'What to do':
-            'It gets no alerts. Enter a new address, or send it a test message to enable it again.',
+          address: alert.address,
+          response: alert.reason,
+          advice: 'It gets no alerts. Enter a new address, or send it a test message to enable it again.',
         },
       ]
     case 'destination_failing':
@@ -76,9 +81,9 @@ function draftOf(alert: Alert): Draft {
         'warning',
         `DESTINATION FAILING: ${alert.channel} of ${alert.owner}`,
         {
-          Address: alert.address,
-          Response: alert.reason,
-          'What to do': 'Alerts do not reach it. Fix the cause, and send it a test message.',
+          address: alert.address,
+          response: alert.reason,
+          advice: 'Alerts do not reach it. Fix the cause, and send it a test message.',
         },
       ]
     case 'unreached':
@@ -86,29 +91,29 @@ function draftOf(alert: Alert): Draft {
         alert.is_urgent ? 'alert' : 'warning',
         `NOT REACHED: ${unreachedSubject(alert)}`,
         {
-          Cause: alert.incidents
+          cause: alert.incidents
             .map(({ name, reason }) => (alert.count === 1 ? reason : `${name} (${reason})`))
             .join(', '),
-          'What to do': 'Fix the contacts or the schedule. The alerts are then sent at once.',
+          advice: 'Fix the contacts or the schedule. The alerts are then sent at once.',
         },
       ]
     case 'unreached_over':
-      return ['info', 'NOT REACHED OVER', { Status: 'No alert is waiting for somebody any more.' }]
+      return ['info', 'NOT REACHED OVER', { status: 'No alert is waiting for somebody any more.' }]
     case 'fault':
       return [
         'warning',
         `MAILSCOUT FAULT: ${alert.name}`,
-        { Cause: alert.text, ...since(alert), 'What to do': faultAdvice[alert.fault_kind] },
+        { cause: alert.text, ...since(alert), advice: faultAdvice[alert.fault_kind] },
       ]
     case 'fault_over':
-      return ['recovery', `MAILSCOUT FAULT OVER: ${alert.name}`, { 'No longer applies': alert.text }]
+      return ['recovery', `MAILSCOUT FAULT OVER: ${alert.name}`, { cleared: alert.text }]
     case 'probe_rejected':
       return [
         'warning',
         `PROBE REJECTED: ${alert.name}`,
         {
-          Cause: `${alert.rejected_by} domains reject its mail`,
-          'What to do': 'Check blocklists, reverse DNS and SPF.',
+          cause: `${alert.rejected_by} domains reject its mail`,
+          advice: 'Check blocklists, reverse DNS and SPF.',
         },
       ]
     case 'relay_capped':
@@ -116,8 +121,8 @@ function draftOf(alert: Alert): Draft {
         'warning',
         `RELAY CAP: ${alert.name}`,
         {
-          Cause: `Tests of ${alert.customer_name} are skipped at ${alert.per_hour} relayed messages an hour`,
-          'What to do': 'Use longer intervals, or raise MAILSCOUT_RELAY_PER_HOUR on the probe.',
+          cause: `Tests of ${alert.customer_name} are skipped at ${alert.per_hour} relayed messages an hour`,
+          advice: 'Use longer intervals, or raise MAILSCOUT_RELAY_PER_HOUR on the probe.',
         },
       ]
     case 'probe_listed':
@@ -125,8 +130,8 @@ function draftOf(alert: Alert): Draft {
         'warning',
         `PROBE LISTED: ${alert.name}`,
         {
-          Cause: alert.listings,
-          'What to do': "Servers that use the list reject its tests. Ask for removal on the list's website.",
+          cause: alert.listings,
+          advice: "Servers that use the list reject its tests. Ask for removal on the list's website.",
         },
       ]
     case 'fleet':
@@ -134,25 +139,25 @@ function draftOf(alert: Alert): Draft {
         'alert',
         `MASS OUTAGE: ${alert.failing}${alert.watched ? ` of ${alert.watched}` : ''} mail domains failing`,
         {
-          'Customer alerts held until': shortTime(alert.until_ms, alert.time_zone),
-          'What to do': checkProbes,
-          Code: alert.code,
+          held_until: shortTime(alert.until_ms, alert.time_zone),
+          advice: checkProbes,
+          code: alert.code,
         },
       ]
     case 'blind':
       return [
         'alert',
         `MONITORING OUTAGE: ${alert.unjudged} or more monitors have unknown status`,
-        { Cause: 'too few healthy probes', 'What to do': checkProbes, Code: alert.code },
+        { cause: 'too few healthy probes', advice: checkProbes, code: alert.code },
       ]
     case 'blind_over':
       return [
         'recovery',
         'MONITORING HAS RESUMED',
         {
-          Duration: formatDuration(alert.over_ms - alert.since_ms),
-          'Monitors still unknown': alert.unjudged === 0 ? null : String(alert.unjudged),
-          Code: alert.code,
+          duration: formatDuration(alert.over_ms - alert.since_ms),
+          still_unknown: alert.unjudged === 0 ? null : String(alert.unjudged),
+          code: alert.code,
         },
       ]
     case 'sms_exceeded':
@@ -160,21 +165,21 @@ function draftOf(alert: Alert): Draft {
         'warning',
         `SMS LIMIT: ${alert.name}`,
         {
-          'SMS in 24 hours': String(alert.sms),
-          Limit: `${alert.sms_per_day} on ${alert.service_level}. Alerts are still sent.`,
+          sms_sent: String(alert.sms),
+          limit: `${alert.sms_per_day} on ${alert.service_level}. Alerts are still sent.`,
         },
       ]
     case 'self_down':
       return [
         'alert',
         `MAILSCOUT DOWN: ${alert.host}`,
-        { Cause: `${causeOfProblem(alert.problem)}. It cannot send alerts.`, ...since(alert) },
+        { cause: `${causeOfProblem(alert.problem)}. It cannot send alerts.`, ...since(alert) },
       ]
     case 'self_up':
       return [
         'recovery',
         `MAILSCOUT UP: ${alert.host}`,
-        { Status: 'It can send alerts again.', Duration: formatDuration(alert.until_ms - alert.since_ms) },
+        { status: 'It can send alerts again.', duration: formatDuration(alert.until_ms - alert.since_ms) },
       ]
     case 'text':
       return ['alert', alert.text, {}]
@@ -183,8 +188,8 @@ function draftOf(alert: Alert): Draft {
         'info',
         'TEST: Mailscout',
         {
-          Status: 'Nothing is wrong. Alerts about e-mail outages will arrive here.',
-          Reason: alert.is_monthly && 'This is the monthly test of this destination.',
+          status: 'Nothing is wrong. Alerts about e-mail outages will arrive here.',
+          reason: alert.is_monthly && 'This is the monthly test of this destination.',
         },
       ]
     default: {
@@ -193,72 +198,68 @@ function draftOf(alert: Alert): Draft {
       return [
         level,
         `${word}: ${alert.monitor_name}`,
-        { ...facts, 'Mail system': alert.system?.name, 'Also down': others, Code: alert.code },
+        { ...facts, mail_system: alert.system?.name, also_down: others, code: alert.code },
       ]
     }
   }
 }
 
-const since = ({ since_ms, time_zone }: { since_ms: number } & Zoned) => ({
-  Since: shortTime(since_ms, time_zone),
+const since = ({ since_ms, time_zone }: { since_ms: number } & Zoned): Values => ({
+  since: shortTime(since_ms, time_zone),
 })
 
 function summaryDraft(alert: SummaryAlert): Draft {
   const { named, still_down, up, closed, reason, code, by } = alert
   const { level, word, subject } = headlineOf(alert)
-  const lists = {
-    Monitors: named.text,
-    'Still down': still_down.text,
-    Recovered: up.text,
-    Delay: alert.delay && delayText(alert.delay),
-    Closed: closed.text,
+  const lists: Values = {
+    monitors: named.text,
+    still_down: still_down.text,
+    recovered: up.text,
+    delay: alert.delay && delayText(alert.delay),
+    closed: closed.text,
   }
-  const trouble = named.count + still_down.count === 0 ? {} : { Cause: reason, ...since(alert), Code: code }
-  return [level, `${word}: ${subject}`, { ...lists, 'Acknowledged by': by, ...trouble }]
+  const trouble: Values = named.count + still_down.count === 0 ? {} : { cause: reason, ...since(alert), code }
+  return [level, `${word}: ${subject}`, { ...lists, acknowledged_by: by, ...trouble }]
 }
 
 function incidentDraft(alert: IncidentAlert): Draft {
   const listed = (regions: string[]) => (alert.has_one_location ? null : regions.join(', '))
   const passing = listed(alert.passing_regions)
-  const seen = {
-    Cause: alert.cause,
-    'Failing from': listed(alert.failing_regions),
-    'Passing from': passing,
+  const seen: Values = {
+    cause: alert.cause,
+    failing_from: listed(alert.failing_regions),
+    passing_from: passing,
   }
   const trouble = { ...seen, ...since(alert) }
-  const lasted = (untilMs: number) => ({ Duration: formatDuration(untilMs - alert.since_ms) })
+  const lasted = (untilMs: number): Values => ({ duration: formatDuration(untilMs - alert.since_ms) })
   switch (alert.type) {
     case 'down': {
       const next =
         alert.flapping && alert.up_from_ms !== undefined ? shortTime(alert.up_from_ms, alert.time_zone) : null
-      return [
-        'alert',
-        alert.flapping ? 'UNSTABLE' : 'DOWN',
-        { ...trouble, 'No recovery notification before': next },
-      ]
+      return ['alert', alert.flapping ? 'UNSTABLE' : 'DOWN', { ...trouble, no_recovery_before: next }]
     }
     case 'maybe_down':
-      return ['alert', 'MAYBE DOWN', { Status: 'Tests fail, but the outage is not confirmed.', ...trouble }]
+      return ['alert', 'MAYBE DOWN', { status: 'Tests fail, but the outage is not confirmed.', ...trouble }]
     case 'unconfirmed':
-      return ['alert', 'UNCONFIRMED', { Status: 'Too few healthy probes.', ...trouble }]
+      return ['alert', 'UNCONFIRMED', { status: 'Too few healthy probes.', ...trouble }]
     case 'not_watched':
       return [
         'warning',
         'NOT WATCHED',
         {
-          Status: 'We cannot tell whether mail works, and are working on it.',
-          'More monitors affected': alert.others > 0 ? String(alert.others) : null,
+          status: 'We cannot tell whether mail works, and are working on it.',
+          more_monitors: alert.others > 0 ? String(alert.others) : null,
           ...since(alert),
         },
       ]
     case 'acknowledged':
-      return ['info', 'ACKNOWLEDGED', { By: alert.by, ...trouble }]
+      return ['info', 'ACKNOWLEDGED', { by: alert.by, ...trouble }]
     case 'reminder':
       return [
         'alert',
         'STILL DOWN',
         {
-          Acknowledged: `by ${alert.by} at ${shortTime(alert.acknowledged_ms, alert.time_zone)}`,
+          acknowledged: `by ${alert.by} at ${shortTime(alert.acknowledged_ms, alert.time_zone)}`,
           ...trouble,
         },
       ]
@@ -268,31 +269,31 @@ function incidentDraft(alert: IncidentAlert): Draft {
           'warning',
           'SLOW',
           {
-            Status: `${delayText(alert.delay)}. While that lasts, lost mail takes longer to detect.`,
+            status: `${delayText(alert.delay)}. While that lasts, lost mail takes longer to detect.`,
             ...since(alert),
-            'Passing from': passing,
+            passing_from: passing,
           },
         ]
       return [
         'recovery',
         'UP',
         {
-          Since: shortTime(alert.resolved_ms, alert.time_zone),
+          since: shortTime(alert.resolved_ms, alert.time_zone),
           ...lasted(alert.resolved_ms),
-          'Cause was': alert.cause,
-          Delay: alert.delay && delayText(alert.delay),
-          'Passing from': passing,
+          past_cause: alert.cause,
+          delay: alert.delay && delayText(alert.delay),
+          passing_from: passing,
         },
       ]
     case 'confirmed_ok':
-      return ['recovery', 'CONFIRMED OK', { Status: 'Enough probes are reporting, and tests pass.' }]
+      return ['recovery', 'CONFIRMED OK', { status: 'Enough probes are reporting, and tests pass.' }]
     case 'closed':
-      return ['info', 'CLOSED', { Reason: closings[alert.by], ...lasted(alert.resolved_ms) }]
+      return ['info', 'CLOSED', { reason: closings[alert.by], ...lasted(alert.resolved_ms) }]
     case 'past':
       return [
         'warning',
         'WAS DOWN',
-        { Status: 'The outage was over before you could be alerted.', ...trouble, ...lasted(alert.ended_ms) },
+        { status: 'The outage was over before you could be alerted.', ...trouble, ...lasted(alert.ended_ms) },
       ]
   }
 }

@@ -1,8 +1,9 @@
 /** Adapts an alert to whoever reads it. */
 import { ownCustomerId } from '../operations/built-in.ts'
+import { releasedWarningIn } from '../text/released-wording.ts'
+import { warningText } from '../warnings/warning-text.ts'
 import type { Alert } from './alert.ts'
 import type { ChannelKind } from './channels.ts'
-import { shortTime } from './short-time.ts'
 
 /** Programs parse what these channels carry. */
 const inUtc: readonly ChannelKind[] = ['webhook', 'pagerduty']
@@ -10,8 +11,7 @@ const inUtc: readonly ChannelKind[] = ['webhook', 'pagerduty']
 export function inTimeZone(alert: Alert, channel: ChannelKind, time_zone: string | null): Alert {
   if (time_zone === null || inUtc.includes(channel)) return alert
   if (!('finding_id' in alert)) return { ...alert, time_zone }
-  // A warning is stored as a finished sentence, which may say when it began.
-  const text = alert.text.replace(shortTime(alert.since_ms), shortTime(alert.since_ms, time_zone))
+  const text = alert.source ? warningText(alert.source, time_zone) : releasedWarningIn(time_zone, alert)
   return { ...alert, text, time_zone }
 }
 

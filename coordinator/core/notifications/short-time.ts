@@ -6,18 +6,31 @@ const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', '
 
 /** `03:12 UTC 24 Nov`, `04:12 CET 24 Nov` or `08:57 UTC+5:45 24 Nov`. */
 export function shortTime(wallMs: number, timeZone = 'UTC'): string {
+  const { time, zone, date } = partsOf(wallMs, timeZone)
+  return `${time} ${zone} ${date}`
+}
+
+/** `04:12 CET` */
+export function clockTime(wallMs: number, timeZone: string): string {
+  const { time, zone } = partsOf(wallMs, timeZone)
+  return `${time} ${zone}`
+}
+
+/** `04:12`, for a text that has already named the zone. */
+export const hourAndMinute = (wallMs: number, timeZone = 'UTC'): string => partsOf(wallMs, timeZone).time
+
+function partsOf(wallMs: number, timeZone: string): { time: string; zone: string; date: string } {
   // A zone that this version of Node does not know must not hold up an alert.
   const isLocal = timeZone !== 'UTC' && isTimeZone(timeZone)
   const aheadMs = isLocal ? offsetMs(timeZone, wallMs) : 0
   const local = isoTime(wallMs + aheadMs)
   const [, month, day] = local.slice(0, 10).split('-')
-  const zone = isLocal ? labelOf(timeZone, wallMs, aheadMs) : 'UTC'
-  return `${local.slice(11, 16)} ${zone} ${Number(day)} ${months[Number(month) - 1]}`
+  return {
+    time: local.slice(11, 16),
+    zone: isLocal ? labelOf(timeZone, wallMs, aheadMs) : 'UTC',
+    date: `${Number(day)} ${months[Number(month) - 1]}`,
+  }
 }
-
-/** `04:12 CET` */
-export const clockTime = (wallMs: number, timeZone: string): string =>
-  shortTime(wallMs, timeZone).split(' ', 2).join(' ')
 
 /** Each locale has abbreviations only for its own part of the world. */
 const locales = ['en-US', 'en-GB', 'en-AU', 'en-IN', 'en-ZA']

@@ -2,9 +2,9 @@ import { causeText } from '../incidents/cause-text.ts'
 import { delayText } from '../incidents/delay.ts'
 import type { Alert, Monitors, SummaryAlert } from '../notifications/alert.ts'
 import { fullNameOf, headlineOf, unreachedSubject } from '../notifications/summary.ts'
-import { releasedCauseFacts } from '../text/released-wording.ts'
+import { releasedCauseFacts, releasedSms } from '../text/released-wording.ts'
 import { smsExceededText } from './allowance.ts'
-import { causeOf, codeOf, compose, nameOf, type Piece } from './fit-text.ts'
+import { causeOf, codeOf, compose, nameOf, type Piece, type SmsText } from './fit-text.ts'
 import { selfAlertText, selfRecoveryText } from './self-alert-text.ts'
 import { allOrNothing, listed } from './system-text.ts'
 import { monthlyTestSmsText, testSmsText } from './test-sms.ts'
@@ -25,8 +25,10 @@ import {
 
 const named = (monitor_name: string) => nameOf({ monitor_name })
 
+export const smsText = (alert: Alert, linkRoom = 0): string => composeSms(alert, linkRoom).text
+
 /** `linkRoom`: how much to leave free if the alert has a link. */
-export function smsText(given: Alert, linkRoom = 0): string {
+export function composeSms(given: Alert, linkRoom = 0): SmsText {
   const alert = 'monitor_name' in given ? { ...given, monitor_name: fullNameOf(given) } : given
   switch (alert.type) {
     case 'summary':
@@ -36,7 +38,7 @@ export function smsText(given: Alert, linkRoom = 0): string {
       return compose(['NOT REACHED ', named(unreachedSubject(alert)), ': ', causeOf({ cause })])
     }
     case 'unreached_over':
-      return 'NOT REACHED OVER: no alert is waiting for somebody any more'
+      return compose(['NOT REACHED OVER: no alert is waiting for somebody any more'])
     case 'down':
       return downText(alert, linkRoom)
     case 'maybe_down':
@@ -99,13 +101,13 @@ export function smsText(given: Alert, linkRoom = 0): string {
     case 'self_up':
       return selfRecoveryText(alert.host, alert.since_ms, alert.until_ms)
     case 'text':
-      return alert.text
+      return releasedSms(alert.text)
     case 'test':
-      return alert.is_monthly ? monthlyTestSmsText : testSmsText
+      return compose([alert.is_monthly ? monthlyTestSmsText : testSmsText])
   }
 }
 
-function summaryText(alert: SummaryAlert, linkRoom: number): string {
+function summaryText(alert: SummaryAlert, linkRoom: number): SmsText {
   const { word, subject } = headlineOf(alert)
   const { of, place, named: own, still_down, up, closed, reason, delay } = alert
   const [main, ...rest] = [own, still_down, up, closed].filter(({ count }) => count > 0)

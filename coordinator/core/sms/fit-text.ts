@@ -13,11 +13,18 @@ import { shortenName, shortestName } from './short-name.ts'
 export type Piece = {
   text: string
   brief?: string
+  /** A finished SMS is cut only between its first `time` and its `code` (additions.ts). */
+  role?: 'time' | 'code'
   keeps?: readonly [number, number]
   shorten?: (text: string, room: number, alphabet: Alphabet) => string
 }
 
+/** An SMS, and how many characters at each end must survive when something is added to it. */
+export type SmsText = { text: string; headLength: number; tailLength: number; markLength: number }
+
 export const fixed = (text: string, brief = text): Piece => ({ text, brief })
+/** A piece that ends with a time. */
+export const timed = (text: string, brief = text): Piece => ({ text, brief, role: 'time' })
 export function nameOf({ monitor_name }: { monitor_name: string }): Piece {
   const text = tidy(monitor_name)
   return { text, keeps: [Math.min(shortestName(text).length, 60), 50], shorten: shortenName }
@@ -42,7 +49,7 @@ export const labeledList = (lead: string, who: string): Piece => ({
   keeps: [0, 13],
   shorten: cutList,
 })
-export const codeOf = ({ code }: { code: string }): Piece => fixed(`. Code ${code}`)
+export const codeOf = ({ code }: { code: string }): Piece => ({ text: `. Code ${code}`, role: 'code' })
 
 /** ` (eu-central, us-ea..)` */
 function cutList(text: string, room: number, alphabet: Alphabet): string {
@@ -52,7 +59,7 @@ function cutList(text: string, room: number, alphabet: Alphabet): string {
 }
 
 /** `linkRoom`: how much to leave free for a link, if the facts allow it. */
-export function compose(parts: readonly (Piece | string)[], linkRoom = 0): string {
+export function compose(parts: readonly (Piece | string)[], linkRoom = 0): SmsText {
   const pieces = parts.map((part) => (typeof part === 'string' ? fixed(part) : part))
   const alphabet = alphabetFor(pieces.map(({ text }) => text))
   const written = pieces.map((piece): WrittenPiece => {
@@ -61,17 +68,23 @@ export function compose(parts: readonly (Piece | string)[], linkRoom = 0): strin
   })
   const least = allocate(written, alphabet, 0).reduce((sum, size) => sum + size, 0)
   const room = least <= alphabet.max - linkRoom ? alphabet.max - linkRoom : alphabet.max
-  const whole = written.map(({ text }) => text).join('')
-  return alphabet.size(whole) <= room ? whole : cut(written, alphabet, room)
+  const whole = written.map(({ text }) => text)
+  const texts = alphabet.size(whole.join('')) <= room ? whole : cut(written, alphabet, room)
+  const head = texts.slice(0, pieces.findIndex(({ role }) => role === 'time') + 1)
+  const tail = pieces.at(-1)?.role === 'code' ? texts.slice(-1) : []
+  return {
+    text: texts.join(''),
+    headLength: head.join('').length,
+    tailLength: tail.join('').length,
+    markLength: 0,
+  }
 }
 
 type WrittenPiece = Piece & { brief: string }
 
-const cut = (pieces: readonly WrittenPiece[], alphabet: Alphabet, room: number): string => {
+const cut = (pieces: readonly WrittenPiece[], alphabet: Alphabet, room: number): string[] => {
   const sizes = allocate(pieces, alphabet, room)
-  return pieces
-    .map(({ brief, shorten = cutEnd }, index) => shorten(brief, sizes[index] ?? 0, alphabet))
-    .join('')
+  return pieces.map(({ brief, shorten = cutEnd }, index) => shorten(brief, sizes[index] ?? 0, alphabet))
 }
 
 /** The size of each piece. Every piece gets its minimum first, and then earlier pieces take precedence. */

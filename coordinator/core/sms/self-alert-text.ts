@@ -2,7 +2,7 @@
 import { formatDuration } from '../../../common/durations.ts'
 import { shortTime } from '../notifications/short-time.ts'
 import type { Problem } from '../operations/self-monitoring.ts'
-import { compose, nameOf } from './fit-text.ts'
+import { compose, nameOf, type SmsText, timed } from './fit-text.ts'
 
 const causes: Record<Exclude<Problem['kind'], 'stalled'>, string> = {
   unavailable: 'its database is unavailable',
@@ -16,12 +16,14 @@ const causes: Record<Exclude<Problem['kind'], 'stalled'>, string> = {
 export const causeOfProblem = (problem: Problem): string =>
   problem.kind === 'stalled' ? `its ${problem.worker} worker is stalled` : causes[problem.kind]
 
-export function selfAlertText(host: string, problem: Problem, sinceMs: number): string {
-  const what = ` since ${shortTime(sinceMs)}: ${causeOfProblem(problem)}. It cannot send alerts`
-  return compose(['MAILSCOUT DOWN ', nameOf({ monitor_name: host }), what])
+export function selfAlertText(host: string, problem: Problem, sinceMs: number): SmsText {
+  const when = timed(` since ${shortTime(sinceMs)}`)
+  const what = `: ${causeOfProblem(problem)}. It cannot send alerts`
+  return compose(['MAILSCOUT DOWN ', nameOf({ monitor_name: host }), when, what])
 }
 
-export function selfRecoveryText(host: string, sinceMs: number, untilMs: number): string {
-  const what = ` since ${shortTime(untilMs)}, after ${formatDuration(untilMs - sinceMs)}`
-  return compose(['MAILSCOUT UP ', nameOf({ monitor_name: host }), what, ': it can send alerts again'])
+export function selfRecoveryText(host: string, sinceMs: number, untilMs: number): SmsText {
+  const when = timed(` since ${shortTime(untilMs)}`)
+  const what = `, after ${formatDuration(untilMs - sinceMs)}`
+  return compose(['MAILSCOUT UP ', nameOf({ monitor_name: host }), when, what, ': it can send alerts again'])
 }

@@ -8,17 +8,26 @@
 import { formatDuration } from '../../../common/durations.ts'
 import { delayText } from '../incidents/delay.ts'
 import { closings, type NotificationFacts, type Zoned } from '../notifications/alert.ts'
-import { shortTime } from '../notifications/short-time.ts'
-import { causeOf, codeOf, compose, fixed, labeledList, nameOf, type Piece } from './fit-text.ts'
-import { alphabetFor, cutEnd } from './room.ts'
+import { hourAndMinute, shortTime } from '../notifications/short-time.ts'
+import {
+  causeOf,
+  codeOf,
+  compose,
+  fixed,
+  labeledList,
+  nameOf,
+  type Piece,
+  type SmsText,
+  timed,
+} from './fit-text.ts'
 import { allOrNothing, areOthersUp, othersNow, partOf, stillOthers, systemName } from './system-text.ts'
 
 /** ` since 03:12 UTC 24 Nov` */
 const since = ({ since_ms, time_zone }: { since_ms: number } & Zoned): Piece =>
-  fixed(` since ${shortTime(since_ms, time_zone)}`, ` ${shortTime(since_ms, time_zone)}`)
+  timed(` since ${shortTime(since_ms, time_zone)}`, ` ${shortTime(since_ms, time_zone)}`)
 
 /** `linkRoom`: how much to leave free for a link, here and below. */
-export function downText(facts: NotificationFacts, linkRoom = 0): string {
+export function downText(facts: NotificationFacts, linkRoom = 0): SmsText {
   const state = facts.flapping ? 'UNSTABLE ' : 'DOWN '
   const { system } = facts
   const name = system ? systemName(system) : nameOf(facts)
@@ -32,7 +41,7 @@ export function downText(facts: NotificationFacts, linkRoom = 0): string {
 /** Says that the recovery notification of a flapping monitor will be delayed. */
 function nextUpHint({ flapping, up_from_ms, time_zone }: NotificationFacts): Piece {
   if (!flapping || up_from_ms === undefined) return fixed('')
-  const time = shortTime(up_from_ms, time_zone).slice(0, 'hh:mm'.length)
+  const time = hourAndMinute(up_from_ms, time_zone)
   return fixed(`, down again, no UP before ${time}`, `, down, no UP before ${time}`)
 }
 
@@ -44,36 +53,37 @@ function agreeingRegions(facts: NotificationFacts): Piece {
   return locations(facts, '. Seen by: ', regions(facts.failing_regions) + passing)
 }
 
-export function resolvedText(facts: NotificationFacts & { resolved_ms: number }): string {
+export function resolvedText(facts: NotificationFacts & { resolved_ms: number }): SmsText {
   const { system, passing_regions, delay } = facts
   const late = delay === undefined ? '' : `. ${delayText(delay)}`
   if (delay?.state === 'ongoing') return compose(['SLOW ', nameOf(facts), since(facts), late, codeOf(facts)])
-  const when = ` since ${shortTime(facts.resolved_ms, facts.time_zone)}, after ${lasted(facts)}`
+  const when = [timed(` since ${shortTime(facts.resolved_ms, facts.time_zone)}`), `, after ${lasted(facts)}`]
   const back = locations(
     facts,
     facts.is_service ? '. OK from: ' : '. Mail OK from: ',
     regions(passing_regions),
   )
-  if (!system) return compose(['UP ', nameOf(facts), when, allOrNothing(late), back, codeOf(facts)])
+  if (!system) return compose(['UP ', nameOf(facts), ...when, allOrNothing(late), back, codeOf(facts)])
   const name = areOthersUp(system) ? systemName(system) : nameOf(facts)
   const who = passing_regions.length === 0 ? [] : [back]
-  return compose(['UP ', name, when, ...stillOthers(system), allOrNothing(late), ...who, codeOf(facts)])
+  return compose(['UP ', name, ...when, ...stillOthers(system), allOrNothing(late), ...who, codeOf(facts)])
 }
 
-export function stillOpenText(facts: NotificationFacts & { by: string }): string {
+export function stillOpenText(facts: NotificationFacts & { by: string }): SmsText {
   const who = labeledList('. Acknowledged by ', facts.by)
   return compose(['STILL DOWN ', nameOf(facts), since(facts), ': ', causeOf(facts), who, codeOf(facts)])
 }
 
 /** The outage was over before the recipient could be alerted. */
-export function pastText(facts: NotificationFacts & { ended_ms: number }): string {
+export function pastText(facts: NotificationFacts & { ended_ms: number }): SmsText {
   const { since_ms, ended_ms, time_zone } = facts
-  const when = ` ${shortTime(since_ms, time_zone)} for ${formatDuration(ended_ms - since_ms)}`
+  const length = ` for ${formatDuration(ended_ms - since_ms)}`
   const who = locations(facts, '. Seen by: ', regions(facts.failing_regions))
   return compose([
     'WAS DOWN ',
     nameOf(facts),
-    fixed(`${when}, reported late: `, `${when}: `),
+    timed(` ${shortTime(since_ms, time_zone)}`),
+    fixed(`${length}, reported late: `, `${length}: `),
     causeOf(facts),
     who,
     codeOf(facts),
@@ -86,19 +96,16 @@ export function massOutageText(
   untilMs: number,
   code: string,
   linkRoom = 0,
-): string {
+): SmsText {
   const share = watched === 0 ? '' : ` of ${watched}`
   const what = `FLEET ${failing}${share} mail domains failing at once`
   const when = shortTime(untilMs, time_zone)
-  const next = fixed(
-    `. Customer alerts held until ${when}. Check the probes`,
-    `, alerts held until ${when}. Check probes`,
-  )
-  return compose([what, next, codeOf({ code })], linkRoom)
+  const held = timed(`. Customer alerts held until ${when}`, `, alerts held until ${when}`)
+  return compose([what, held, fixed('. Check the probes', '. Check probes'), codeOf({ code })], linkRoom)
 }
 
 /** To the operator: many monitors cannot be evaluated. */
-export function monitoringOutageText(unevaluated: number, code: string, linkRoom = 0): string {
+export function monitoringOutageText(unevaluated: number, code: string, linkRoom = 0): SmsText {
   const what = `BLIND ${unevaluated} or more monitors have unknown status: too few healthy probes`
   const advice = '. Check the probes and reference servers'
   return compose([fixed(`${what}${advice}`, what), codeOf({ code })], linkRoom)
@@ -112,11 +119,12 @@ export function monitoringOutageOverText(
     over_ms: number
     unjudged: number
   },
-): string {
+): SmsText {
   const { since_ms, over_ms, unjudged, time_zone } = outage
   const left = unjudged === 0 ? 'monitoring has resumed' : `monitoring has resumed, ${unjudged} still unknown`
   return compose([
-    `BLIND OVER at ${shortTime(over_ms, time_zone)}, after ${formatDuration(over_ms - since_ms)}: ${left}`,
+    timed(`BLIND OVER at ${shortTime(over_ms, time_zone)}`),
+    `, after ${formatDuration(over_ms - since_ms)}: ${left}`,
     codeOf(outage),
   ])
 }
@@ -125,19 +133,19 @@ export function monitoringOutageOverText(
 export function closedText(
   facts: NotificationFacts & { resolved_ms: number },
   by: keyof typeof closings,
-): string {
-  const when = ` at ${shortTime(facts.resolved_ms, facts.time_zone)}, after ${lasted(facts)}: `
-  return compose(['CLOSED ', nameOf(facts), when, closings[by], codeOf(facts)])
+): SmsText {
+  const when = timed(` at ${shortTime(facts.resolved_ms, facts.time_zone)}`)
+  return compose(['CLOSED ', nameOf(facts), when, `, after ${lasted(facts)}: `, closings[by], codeOf(facts)])
 }
 
 /** To the operator: it is unknown whether the customer's mail works. */
-export function unconfirmedText(facts: NotificationFacts, linkRoom = 0): string {
+export function unconfirmedText(facts: NotificationFacts, linkRoom = 0): SmsText {
   const why = fixed(', too few healthy probes: ', ': ')
   return compose(['UNCONFIRMED ', nameOf(facts), since(facts), why, causeOf(facts), codeOf(facts)], linkRoom)
 }
 
 /** To the customer: tests fail, but the outage could not be confirmed. */
-export function maybeDownText(facts: NotificationFacts, linkRoom = 0): string {
+export function maybeDownText(facts: NotificationFacts, linkRoom = 0): SmsText {
   const seenBy = locations(facts, '. Seen by: ', regions(facts.failing_regions))
   return compose(
     [
@@ -157,7 +165,7 @@ export function maybeDownText(facts: NotificationFacts, linkRoom = 0): string {
 export function notWatchedText(
   facts: Pick<NotificationFacts, 'monitor_name' | 'since_ms' | 'code' | 'time_zone'> & { others: number },
   linkRoom = 0,
-): string {
+): SmsText {
   const more = facts.others > 0 ? ` and ${facts.others} more` : ''
   const what = fixed(
     'we cannot tell whether mail works. We are working on it',
@@ -166,41 +174,19 @@ export function notWatchedText(
   return compose(['NOT WATCHED ', nameOf(facts), more, since(facts), ': ', what, codeOf(facts)], linkRoom)
 }
 
-export function unconfirmedResolvedText(facts: NotificationFacts & { resolved_ms: number }): string {
+export function unconfirmedResolvedText(facts: NotificationFacts & { resolved_ms: number }): SmsText {
   const what = facts.is_service ? 'the service is up' : 'mail is working'
-  const when = ` at ${shortTime(facts.resolved_ms, facts.time_zone)}: enough probes are reporting, ${what}`
-  return compose(['CONFIRMED OK ', nameOf(facts), when, codeOf(facts)])
+  const when = timed(` at ${shortTime(facts.resolved_ms, facts.time_zone)}`)
+  return compose([
+    'CONFIRMED OK ',
+    nameOf(facts),
+    when,
+    `: enough probes are reporting, ${what}`,
+    codeOf(facts),
+  ])
 }
 
 const lasted = (facts: NotificationFacts & { resolved_ms: number }): string =>
   formatDuration(facts.resolved_ms - facts.since_ms)
 
 const regions = (names: string[]): string => (names.length === 0 ? 'none' : names.join(', '))
-
-const repeatMark = '(repeat) '
-
-/** Marks an SMS that may have been delivered before. A duplicate is better than a lost alert. */
-export function markRepeat(text: string): string {
-  if (text.startsWith(repeatMark)) return text
-  const marked = `${repeatMark}${text}`
-  return cutTail(marked, 0) ?? marked
-}
-
-/** Adds the link if the text was written with room for one. */
-export function addLink(text: string, link: string): string {
-  const linked = ` ${link}`
-  const { size, max } = alphabetFor([text])
-  const isMarkAtMost =
-    size(text) + linked.length - max <= (text.startsWith(repeatMark) ? repeatMark.length : 0)
-  const rest = isMarkAtMost ? cutTail(text, linked.length) : null
-  return rest === null ? text : `${rest}${linked}`
-}
-
-/** Frees `room` by truncating the text before the code. Null if that would cut the facts. */
-function cutTail(text: string, room: number): string | null {
-  const alphabet = alphabetFor([text])
-  const [, facts = '', rest = '', code = ''] =
-    /^(.*?\d\d:\d\d [A-Z]{3}\S* \d+ \w+|)(.*?)(\. Code \w+|)$/.exec(text) ?? []
-  const left = alphabet.max - room - alphabet.size(facts + code)
-  return left < 0 ? null : `${facts}${cutEnd(rest, left, alphabet)}${code}`
-}

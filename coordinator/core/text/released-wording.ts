@@ -10,6 +10,8 @@ import type { ReasonCode } from '../../../common/reason-codes.ts'
 import type { Blocklist, CheckResult } from '../../../common/wire/deliverability.ts'
 import type { Health, InboxSource, Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { CauseFacts, Doubt } from '../incidents/cause-facts.ts'
+import { shortTime } from '../notifications/short-time.ts'
+import type { SmsText } from '../sms/fit-text.ts'
 
 const connectionReasons: readonly [RegExp, ReasonCode][] = [
   [/\bECONNREFUSED\b/, 'connection_refused'],
@@ -96,4 +98,18 @@ export function releasedCauseFacts(text: string): CauseFacts {
   const reason_code = connectionEvents[event]
   if (reason_code === undefined) return { code: 'verbatim', doubt, reason: rest }
   return { code: 'no_connection', doubt, direction: directions[direction], reason_code, host }
+}
+
+/** A queued warning's text, with the time at which it began changed from UTC to this zone. */
+export function releasedWarningIn(timeZone: string, warning: { text: string; since_ms: number }): string {
+  const [, day, month, , time = ''] = new Date(warning.since_ms).toUTCString().split(' ')
+  const inUtc = `${time.slice(0, 5)} UTC ${Number(day)} ${month}`
+  return warning.text.replace(inUtc, shortTime(warning.since_ms, timeZone))
+}
+
+/** An SMS that was queued before version 0.3. */
+export function releasedSms(text: string): SmsText {
+  const [, head = '', tail = ''] = /^(.*?\d\d:\d\d [A-Z]{3}\S* \d+ \w+|).*?(\. Code \w+|)$/.exec(text) ?? []
+  const mark = /^\(repeat\) /.exec(text)?.[0] ?? ''
+  return { text, headLength: head.length, tailLength: tail.length, markLength: mark.length }
 }

@@ -15,6 +15,8 @@ export type Situation = {
   now_ms: number
   /** The monitor is up, though perhaps slow. */
   mail_arrives: boolean
+  /** The reader's zone, by default UTC. */
+  time_zone?: string
 }
 
 /** What is known about one monitor's present target. */
@@ -43,6 +45,8 @@ export type Kind<Facts> = {
   isOver(facts: Facts, evidence: WarningEvidence): boolean
   /** What was observed, and what to do. */
   describe(facts: Facts, situation: Situation): string
+  /** `describe` names a time, so a notification keeps the facts, to be worded in its reader's zone. */
+  namesTime?: true
   /** Left out by a kind that no probe observes. */
   notices?(facts: Facts, situation: Situation): LocalNotice[]
   /** True if this new result calls for a review. It runs for every result, so it must be cheap. */

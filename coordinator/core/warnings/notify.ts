@@ -6,7 +6,8 @@ import type { Situation } from './kind.ts'
 import { deliverabilityKinds } from './kinds/deliverability.ts'
 import { kindOf } from './kinds.ts'
 import { flappingMs } from './reconcile.ts'
-import { type CloseReason, textOf, type Warning } from './warning.ts'
+import { situationOf, type Warning } from './warning.ts'
+import { type WarningSource, warningText } from './warning-text.ts'
 
 /** The values of an escalation policy's `warnings`. */
 export const warningChannels = ['free_channels', 'all_channels', 'none'] as const
@@ -41,20 +42,13 @@ export function nextStep(warning: Warning, maintenance: Maintenance | null, nowM
   return { action: closed_ms === null ? 'send_opening' : 'send_clearing' }
 }
 
-/** These start the text, so that nobody mistakes the message for a fix even if an SMS cuts off the rest. */
-const reasons: Record<CloseReason, string> = {
-  cleared: '',
-  unobserved: '(no test could check it for a week) ',
-  monitor_paused: '(the monitor was paused) ',
-  monitor_deleted: '(the monitor was deleted) ',
-  target_changed: '(the target was changed) ',
-}
-
 export function alertOf(
   warning: Warning,
   monitor: { monitor_id: string; name: string },
   situation: Situation,
 ): WarningAlert {
+  const { kind, facts, close_reason } = warning
+  const source: WarningSource = { kind, facts, close_reason, situation: situationOf(warning, situation) }
   return {
     type: warning.closed_ms === null ? 'warning' : 'warning_cleared',
     finding_id: warning.id,
@@ -62,7 +56,8 @@ export function alertOf(
     monitor_id: monitor.monitor_id,
     monitor_name: monitor.name,
     urgency: warning.urgency,
-    text: `${reasons[warning.close_reason ?? 'cleared']}${textOf(warning, situation)}`,
+    text: warningText(source),
+    ...(kindOf(kind).namesTime && { source }),
     since_ms: warning.since_ms,
   }
 }

@@ -32,8 +32,11 @@ export type Warning = Condition<object> & {
 }
 
 /** A closed warning keeps the text that it had when it closed. */
-export const textOf = ({ kind, facts, closed_ms }: Warning, situation: Situation): string =>
-  kindOf(kind).describe(facts, closed_ms === null ? situation : { now_ms: closed_ms, mail_arrives: false })
+export const situationOf = ({ closed_ms }: Warning, { now_ms, mail_arrives }: Situation): Situation =>
+  closed_ms === null ? { now_ms, mail_arrives } : { now_ms: closed_ms, mail_arrives: false }
+
+export const textOf = (warning: Warning, situation: Situation): string =>
+  kindOf(warning.kind).describe(warning.facts, situationOf(warning, situation))
 
 /** One for each location or server that shows the condition. */
 export const noticesOf = ({ kind, facts }: Warning, situation: Situation): LocalNotice[] =>

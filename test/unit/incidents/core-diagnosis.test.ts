@@ -1,4 +1,5 @@
 /** Diagnosing where a message failed: the evidence, the failure stage, and the table in the docs. */
+
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
@@ -14,6 +15,7 @@ import {
   type TestEvidence,
 } from '../../../coordinator/core/incidents/diagnosis.ts'
 import type { NotificationFacts } from '../../../coordinator/core/notifications/alert.ts'
+import type { SmsText } from '../../../coordinator/core/sms/fit-text.ts'
 import { septets } from '../../../coordinator/core/sms/gsm7.ts'
 import { downText, pastText, unconfirmedText } from '../../../coordinator/core/sms/text.ts'
 
@@ -475,7 +477,7 @@ describe('the cause in an SMS', () => {
     names.flatMap((monitor_name) => splits.map((split) => ({ mx, monitor_name, ...split }))),
   )
   const anHour = 3_600_000
-  const texts: [string, number, (facts: NotificationFacts) => string, Partial<VoteView>][] = [
+  const texts: [string, number, (facts: NotificationFacts) => SmsText, Partial<VoteView>][] = [
     ['DOWN', 10, downText, {}],
     ['UNSTABLE', 6, (facts) => downText({ ...facts, flapping: true }), {}],
     [
@@ -499,7 +501,7 @@ describe('the cause in an SMS', () => {
         for (const { mx, ...facts } of settings) {
           const test = testOf({ ...given, detail: { ...given.detail, mx } })
           const { text } = describeCause([voteOf(test, changes)], new Map([['t1', test]]), 600)
-          const sms = write({ ...facts, cause: text, code: 'K7QX', since_ms: 0, flapping: false })
+          const sms = write({ ...facts, cause: text, code: 'K7QX', since_ms: 0, flapping: false }).text
           expect(sms, name).toContain(words.slice(0, least))
           expect(sms.startsWith(`${word} `)).toBe(true)
           expect(sms).toMatch(/\. Code K7QX$/)
@@ -521,6 +523,7 @@ describe('the cause in an SMS', () => {
     const smsOf = (server_words: string) => {
       const test = testOf({ outcome: 'refused', detail: { server_words, mx: 'mx.example' } })
       return downText({ ...facts, cause: describeCause([voteOf(test)], new Map([['t1', test]]), 600).text })
+        .text
     }
     expect(smsOf('550 5.1.1 no such user')).toBe(
       'DOWN Acme since 00:00 UTC 1 Jan: mail rejected: 550 5.1.1 no such user (mx.example). Seen by: eu. Code K7QX',

@@ -45,7 +45,7 @@ describe('an SMS about a monitor of a mail system', () => {
 
   test('names the mail system, the failing monitor, and the status of the others', () => {
     const others = [failing('imap'), member('pop3'), member('roundtrip', { decision: 'suspected' })]
-    expect(downText({ ...facts, system: among(...others) })).toBe(
+    expect(downText({ ...facts, system: among(...others) }).text).toBe(
       'DOWN Acme mail since 03:12 UTC 24 Nov: SMTP: no connection to mx.acme.example; IMAP down; round trip ' +
         'unknown; POP3 up. Seen by: eu, us. Code K7QX',
     )
@@ -53,7 +53,7 @@ describe('an SMS about a monitor of a mail system', () => {
 
   test('calls no monitor healthy that has not passed a test since the outage began', () => {
     const system = among(member('imap', { passed_ms: nowMs - 11 * minuteMs }), member('pop3'))
-    expect(downText({ ...facts, system })).toContain('; IMAP unknown; POP3 up')
+    expect(downText({ ...facts, system }).text).toContain('; IMAP unknown; POP3 up')
   })
 
   test.each([
@@ -61,23 +61,23 @@ describe('an SMS about a monitor of a mail system', () => {
     [500, 'up'],
   ])('calls what passed %i s ago %s: a server takes a minute to shut down', (passedS, status) => {
     const system = among(member('imap', { passed_ms: nowMs - passedS * 1000 }))
-    expect(downText({ ...facts, system })).toContain(`; IMAP ${status}`)
+    expect(downText({ ...facts, system }).text).toContain(`; IMAP ${status}`)
   })
 
   test('omits monitors that have never passed', () => {
-    const text = downText({ ...facts, system: among(member('imap', { decision: 'pending' })) })
+    const text = downText({ ...facts, system: among(member('imap', { decision: 'pending' })) }).text
     expect(text).toContain(': SMTP: no connection to mx.acme.example. Seen by')
   })
 
   test('tells several monitors of one kind apart by their names', () => {
     const system = among(member('smtp', { monitor_id: 'second', name: 'Acme mail submission' }))
-    expect(downText({ ...facts, system })).toContain(
+    expect(downText({ ...facts, system }).text).toContain(
       ': smtp: no connection to mx.acme.example; submission up',
     )
   })
 
   test('does not repeat the name of the service', () => {
-    expect(downText({ ...facts, system: among(), cause: 'SMTP rejected: 554 no' })).toContain(
+    expect(downText({ ...facts, system: among(), cause: 'SMTP rejected: 554 no' }).text).toContain(
       ': SMTP: rejected: 554 no.',
     )
   })
@@ -85,10 +85,10 @@ describe('an SMS about a monitor of a mail system', () => {
   test('reports the mail system as recovered only if all its monitors are healthy', () => {
     const untested = member('imap', { passed_ms: null })
     const system = systemFacts('Acme mail', member('smtp'), [member('smtp'), untested])
-    expect(resolvedText({ ...facts, system })).toBe(
+    expect(resolvedText({ ...facts, system }).text).toBe(
       'UP Acme mail since 03:40 UTC 24 Nov, after 28 min. Code K7QX',
     )
-    expect(resolvedText({ ...facts, system: among(failing('imap'), member('pop3')) })).toBe(
+    expect(resolvedText({ ...facts, system: among(failing('imap'), member('pop3')) }).text).toBe(
       'UP Acme mail smtp since 03:40 UTC 24 Nov, after 28 min; IMAP still down. Code K7QX',
     )
   })
@@ -97,7 +97,7 @@ describe('an SMS about a monitor of a mail system', () => {
     const others = Array.from({ length: 8 }, (_, index) =>
       failingNamed(`Acme mail server number ${index} in Melbourne`),
     )
-    const text = downText({ ...facts, system: among(...others) }, 50)
+    const text = downText({ ...facts, system: among(...others) }, 50).text
     expect(text).toContain('; 8 more down')
     expect(text).toMatch(/^DOWN Acme mail 03:12 UTC 24 Nov: .*smtp: no connection to .*Code K7QX$/)
     expect(septets(text)).toBeLessThanOrEqual(110)

@@ -1,7 +1,9 @@
 /** Shortened names must still let a recipient with several monitors tell them apart at a glance. */
+
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { NotificationFacts } from '../../../coordinator/core/notifications/alert.ts'
+import type { SmsText } from '../../../coordinator/core/sms/fit-text.ts'
 import { shortenName } from '../../../coordinator/core/sms/short-name.ts'
 import {
   downText,
@@ -77,7 +79,7 @@ describe('two names that differ', () => {
   }
   const names = [...new Set(fc.sample(realistic, { seed: 7, numRuns: 400 }))]
 
-  test.each<[string, (facts: NotificationFacts, linkRoom: number) => string]>([
+  test.each<[string, (facts: NotificationFacts, linkRoom: number) => SmsText]>([
     ['DOWN', downText],
     ['UNSTABLE', (told, linkRoom) => downText({ ...told, flapping: true, up_from_ms: 0 }, linkRoom)],
     ['MAYBE DOWN', maybeDownText],
@@ -87,7 +89,7 @@ describe('two names that differ', () => {
   ])('stay different in %s, with any server response and with a link', (_, write) => {
     for (const linkRoom of [0, 51]) {
       const texts = new Set(
-        names.map((monitor_name) => write({ ...facts, monitor_name, flapping: false }, linkRoom)),
+        names.map((monitor_name) => write({ ...facts, monitor_name, flapping: false }, linkRoom).text),
       )
       expect(texts.size).toBe(names.length)
     }

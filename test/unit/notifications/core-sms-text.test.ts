@@ -2,12 +2,12 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { NotificationFacts } from '../../../coordinator/core/notifications/alert.ts'
 import { shortTime } from '../../../coordinator/core/notifications/short-time.ts'
+import { addLink, markRepeat } from '../../../coordinator/core/sms/additions.ts'
+import type { SmsText } from '../../../coordinator/core/sms/fit-text.ts'
 import { septets, toGsm7 } from '../../../coordinator/core/sms/gsm7.ts'
 import {
-  addLink,
   closedText,
   downText,
-  markRepeat,
   massOutageText,
   maybeDownText,
   monitoringOutageOverText,
@@ -33,43 +33,43 @@ const facts: NotificationFacts & { resolved_ms: number } = {
 describe('the text of an SMS alert', () => {
   test.each([
     [
-      downText(facts),
+      downText(facts).text,
       'DOWN Mail of Example since 03:12 UTC 24 Nov: mail accepted, not back in 10 min. Seen by: eu, us; ap ok. Code K7QX',
     ],
     [
-      resolvedText(facts),
+      resolvedText(facts).text,
       'UP Mail of Example since 04:02 UTC 24 Nov, after 50 min 30 s. Mail OK from: ap. Code K7QX',
     ],
     [
-      closedText(facts, 'resolved_by_hand'),
+      closedText(facts, 'resolved_by_hand').text,
       'CLOSED Mail of Example at 04:02 UTC 24 Nov, after 50 min 30 s: resolved manually. Code K7QX',
     ],
     [
-      closedText(facts, 'monitor_deleted'),
+      closedText(facts, 'monitor_deleted').text,
       'CLOSED Mail of Example at 04:02 UTC 24 Nov, after 50 min 30 s: no longer monitored. Code K7QX',
     ],
     [
-      closedText(facts, 'target_changed'),
+      closedText(facts, 'target_changed').text,
       'CLOSED Mail of Example at 04:02 UTC 24 Nov, after 50 min 30 s: the target was changed. Code K7QX',
     ],
     [
-      unconfirmedText(facts),
+      unconfirmedText(facts).text,
       'UNCONFIRMED Mail of Example since 03:12 UTC 24 Nov, too few healthy probes: mail accepted, not back in 10 min. Code K7QX',
     ],
     [
-      downText({ ...facts, flapping: true, up_from_ms: Date.UTC(2026, 10, 24, 4, 12) }),
+      downText({ ...facts, flapping: true, up_from_ms: Date.UTC(2026, 10, 24, 4, 12) }).text,
       'UNSTABLE Mail of Example since 03:12 UTC 24 Nov, down again, no UP before 04:12: mail accepted, not back in 10 min. Seen by: eu, us; ap ok. Code K7QX',
     ],
     [
-      pastText({ ...facts, ended_ms: facts.resolved_ms }),
+      pastText({ ...facts, ended_ms: facts.resolved_ms }).text,
       'WAS DOWN Mail of Example 03:12 UTC 24 Nov for 50 min 30 s, reported late: mail accepted, not back in 10 min. Seen by: eu, us. Code K7QX',
     ],
     [
-      massOutageText({ failing: 12, watched: 40 }, facts.since_ms, 'K7QX'),
+      massOutageText({ failing: 12, watched: 40 }, facts.since_ms, 'K7QX').text,
       'FLEET 12 of 40 mail domains failing at once. Customer alerts held until 03:12 UTC 24 Nov. Check the probes. Code K7QX',
     ],
     [
-      monitoringOutageText(500, 'K7QX'),
+      monitoringOutageText(500, 'K7QX').text,
       'BLIND 500 or more monitors have unknown status: too few healthy probes. Check the probes and reference servers. Code K7QX',
     ],
     [
@@ -78,7 +78,7 @@ describe('the text of an SMS alert', () => {
         since_ms: facts.since_ms,
         over_ms: facts.resolved_ms,
         unjudged: 4,
-      }),
+      }).text,
       'BLIND OVER at 04:02 UTC 24 Nov, after 50 min 30 s: monitoring has resumed, 4 still unknown. Code K7QX',
     ],
     [
@@ -87,23 +87,23 @@ describe('the text of an SMS alert', () => {
         since_ms: facts.since_ms,
         over_ms: facts.resolved_ms,
         unjudged: 0,
-      }),
+      }).text,
       'BLIND OVER at 04:02 UTC 24 Nov, after 50 min 30 s: monitoring has resumed. Code K7QX',
     ],
     [
-      maybeDownText(facts),
+      maybeDownText(facts).text,
       'MAYBE DOWN Mail of Example since 03:12 UTC 24 Nov, not confirmed: mail accepted, not back in 10 min. Seen by: eu, us. Code K7QX',
     ],
     [
-      notWatchedText({ ...facts, others: 0 }),
+      notWatchedText({ ...facts, others: 0 }).text,
       'NOT WATCHED Mail of Example since 03:12 UTC 24 Nov: we cannot tell whether mail works. We are working on it. Code K7QX',
     ],
     [
-      notWatchedText({ ...facts, others: 12 }),
+      notWatchedText({ ...facts, others: 12 }).text,
       'NOT WATCHED Mail of Example and 12 more since 03:12 UTC 24 Nov: we cannot tell whether mail works. We are working on it. Code K7QX',
     ],
     [
-      unconfirmedResolvedText(facts),
+      unconfirmedResolvedText(facts).text,
       'CONFIRMED OK Mail of Example at 04:02 UTC 24 Nov: enough probes are reporting, mail is working. Code K7QX',
     ],
   ])('%s', (text, expected) => {
@@ -120,7 +120,7 @@ describe('the text of an SMS alert', () => {
     passing_regions: fc.array(fc.string({ maxLength: 30 }), { maxLength: 50 }),
     flapping: fc.constant(false),
   })
-  const texts: [string, string, (drawn: typeof facts, linkRoom?: number) => string, 'since' | 'end'][] = [
+  const texts: [string, string, (drawn: typeof facts, linkRoom?: number) => SmsText, 'since' | 'end'][] = [
     ['down', 'DOWN ', downText, 'since'],
     [
       'unstable',
@@ -150,17 +150,23 @@ describe('the text of an SMS alert', () => {
           const link = 'l'.repeat(linkSize - 1)
           const plain = write(drawn, linkSize)
           const marked = markRepeat(markRepeat(plain))
-          for (const text of [write(drawn), plain, marked, addLink(plain, link), addLink(marked, link)]) {
+          for (const text of [
+            write(drawn).text,
+            plain.text,
+            marked.text,
+            addLink(plain, link),
+            addLink(marked, link),
+          ]) {
             // One SMS in the GSM alphabet, or three in Unicode.
-            expect(septets(plain) === null ? text.length : septets(text)).toBeLessThanOrEqual(
-              septets(plain) === null ? 201 : 160,
+            expect(septets(plain.text) === null ? text.length : septets(text)).toBeLessThanOrEqual(
+              septets(plain.text) === null ? 201 : 160,
             )
             expect(text.isWellFormed()).toBe(true)
             expect(text).toContain(state)
             expect(text).toContain(shortTime(time === 'since' ? drawn.since_ms : drawn.resolved_ms))
             expect(text).toMatch(/\. Code K7QX( l+)?$/)
           }
-          expect(marked.startsWith('(repeat) ')).toBe(true)
+          expect(marked.text.startsWith('(repeat) ')).toBe(true)
         }),
       )
     },
@@ -171,7 +177,7 @@ describe('the text of an SMS alert', () => {
       ...facts,
       monitor_name: 'x'.repeat(200),
       failing_regions: Array.from({ length: 20 }, (_, n) => `region-${n}`),
-    })
+    }).text
     expect(text).toContain('mail accepted, not back in 10 min')
     expect(text).toContain('(region-0..)')
   })
@@ -182,7 +188,7 @@ describe('an SMTP response in an SMS', () => {
     downText(
       { ...facts, monitor_name: 'Acme', passing_regions: [], cause: `mail rejected: ${response}` },
       linkRoom,
-    )
+    ).text
 
   test.each([
     ['550 5.7.1 <scout@customer.test>: Relay access denied', '550 5.7.1 Relay access denied'],
@@ -242,9 +248,9 @@ describe('a link', () => {
   test.each([
     ['is left out where facts would go for it', downText(ordinary, 110), 'l'.repeat(109)],
     ['is left out of a text that was written without room for it', downText(ordinary), link],
-  ])('%s', (_, text, long) => {
-    expect(text).toContain('not back in 10 min: 250 2.0.0 Ok')
-    expect(addLink(text, long)).toBe(text)
+  ])('%s', (_, sms, long) => {
+    expect(sms.text).toContain('not back in 10 min: 250 2.0.0 Ok')
+    expect(addLink(sms, long)).toBe(sms.text)
   })
 })
 
@@ -253,7 +259,7 @@ describe('a text in another script', () => {
     ['Acme – “Zürich”…', 'DOWN Acme - "Zürich"... since 03:12'],
     ['Łódź\u00a0№\u00a02', 'DOWN Lodz No 2 since 03:12'],
   ])('is transliterated where the GSM alphabet has similar characters: %j', (monitor_name, begins) => {
-    const text = downText({ ...facts, monitor_name })
+    const text = downText({ ...facts, monitor_name }).text
     expect(text.startsWith(begins)).toBe(true)
     expect(septets(text)).not.toBeNull()
   })
@@ -262,7 +268,7 @@ describe('a text in another script', () => {
     'is sent unchanged if there are no similar characters: %s',
     (monitor_name) => {
       const cause = 'mail rejected: 550 5.1.1 no such user – “scout”'
-      expect(downText({ ...facts, monitor_name, cause })).toBe(
+      expect(downText({ ...facts, monitor_name, cause }).text).toBe(
         `DOWN ${monitor_name} since 03:12 UTC 24 Nov: ${cause}. Seen by: eu, us; ap ok. Code K7QX`,
       )
     },

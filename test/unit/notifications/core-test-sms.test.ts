@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
+import { markRepeat } from '../../../coordinator/core/sms/additions.ts'
 import { smsExceededText } from '../../../coordinator/core/sms/allowance.ts'
 import { septets } from '../../../coordinator/core/sms/gsm7.ts'
 import { testSmsText } from '../../../coordinator/core/sms/test-sms.ts'
-import { markRepeat } from '../../../coordinator/core/sms/text.ts'
 
 test('test texts fit into one SMS, even with long names and a repeat marker', () => {
   expect(septets(testSmsText)).toBeLessThanOrEqual(160)
@@ -13,5 +13,5 @@ test('test texts fit into one SMS, even with long names and a repeat marker', ()
     sms_per_day: 99_999,
     code: 'K7QX',
   })
-  expect(markRepeat(text)).toMatch(/Code K7QX$/)
+  expect(markRepeat(text).text).toMatch(/Code K7QX$/)
 })

@@ -1,11 +1,14 @@
 /** What an alert says about time and place. */
+
 import { expect, test } from 'vitest'
 import type { Alert } from '../../../coordinator/core/notifications/alert.ts'
 import { describeAlert, wholeText } from '../../../coordinator/core/notifications/message.ts'
 import { inTimeZone } from '../../../coordinator/core/notifications/reader.ts'
 import { shortTime } from '../../../coordinator/core/notifications/short-time.ts'
-import { smsText } from '../../../coordinator/core/sms/alert-text.ts'
-import { addLink, markRepeat } from '../../../coordinator/core/sms/text.ts'
+import { addLink, markRepeat } from '../../../coordinator/core/sms/additions.ts'
+import { composeSms, smsText } from '../../../coordinator/core/sms/alert-text.ts'
+import { alertOf } from '../../../coordinator/core/warnings/notify.ts'
+import type { Warning } from '../../../coordinator/core/warnings/warning.ts'
 
 const since_ms = Date.UTC(2026, 10, 24, 3, 12)
 const later = since_ms + 3_030_000
@@ -46,7 +49,7 @@ const alerts: Alert[] = [
   { ...facts, type: 'confirmed_ok', resolved_ms: later, is_service: true },
   { ...facts, type: 'closed', resolved_ms: later, by: 'target_changed' },
   { ...facts, type: 'past', ended_ms: later },
-  { ...facts, ...warning, type: 'warning', text: `mx2 fails since ${shortTime(since_ms)}` },
+  { ...facts, ...warning, type: 'warning', text: 'mx2 fails since 03:12 UTC 24 Nov' },
   { type: 'fleet', code: 'K7QX', failing: 50, watched: 60, until_ms: later },
   { type: 'blind_over', code: 'K7QX', since_ms, over_ms: later, unjudged: 0 },
 ]
@@ -60,7 +63,27 @@ test.each(alerts)('$type has local times, and does not name the only location', 
 test.each(alerts)('$type fits one SMS with a long zone, name and cause', (stored) => {
   const long = { ...stored, monitor_name: '1234567890'.repeat(10), cause: 'mail rejected '.repeat(20) }
   const link = 'https://scout.hosting.example/a/k3J9wQ2vXb7R'
-  const text = smsText(inTimeZone(long, 'sms', 'Pacific/Marquesas'), link.length + 1)
-  for (const sent of [text, addLink(text, link), addLink(markRepeat(text), link)])
+  const sms = composeSms(inTimeZone(long, 'sms', 'Pacific/Marquesas'), link.length + 1)
+  for (const sent of [sms.text, addLink(sms, link), addLink(markRepeat(sms), link)])
     expect(sent.length, sent).toBeLessThanOrEqual(160)
+})
+
+test("a warning is worded anew in its reader's zone, whatever text was stored", () => {
+  const route = { mx: 'mx2', family: 'ipv4', since_ms, region: 'eu', outcome: 'refused', words: null }
+  const open: Partial<Warning> = { kind: 'route_failing', facts: route, since_ms, closed_ms: null }
+  const stored = alertOf(
+    open as Warning,
+    { monitor_id: 'm', name: 'Acme' },
+    { now_ms: later, mail_arrives: true },
+  )
+  expect(inTimeZone({ ...stored, text: 'Lorem ipsum' }, 'email', 'Europe/Berlin')).toMatchObject({
+    text: stored.text.replace(shortTime(since_ms), shortTime(since_ms, 'Europe/Berlin')),
+  })
+})
+
+test('an SMS that version 0.2 queued keeps its time and code when it is marked as a repeat', () => {
+  const text = `DOWN Acme since 03:12 UTC 24 Nov: ${'x'.repeat(115)}. Code K7QX`
+  const marked = markRepeat(composeSms({ type: 'text', text })).text
+  expect(marked).toHaveLength(160)
+  expect(marked).toMatch(/DOWN Acme since 03:12 UTC 24 Nov: x+\.\.\. Code K7QX$/)
 })

@@ -27,7 +27,8 @@ export const routeFailing: Kind<SeenRoute & { probe_id: string }> = {
     return route === undefined ? mail_arrives : statusOf(route, now_ms) === 'ok'
   },
 
-  describe: (route, { mail_arrives }) => routeWarning(route, mail_arrives),
+  describe: (route, { mail_arrives, time_zone }) => routeWarning(route, mail_arrives, time_zone),
+  namesTime: true,
   notices: (route, { mail_arrives }) => [{ ...route, text: routeWarning(route, mail_arrives) }],
   changesAt: ({ routes }) =>
     routes.flatMap(({ failing_since_ms, spoke_ms }) =>
