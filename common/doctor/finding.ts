@@ -15,6 +15,7 @@ export const remark = (found: string, advice?: string): Finding => ({
   ...(advice === undefined ? {} : { advice }),
 })
 
+/** Never reword these: `doctor` reads them in the output of an installed responder of any version. */
 const marks: Record<Finding['kind'], string> = { ok: 'ok   ', fault: 'FAULT', note: 'note ' }
 
 export const findingLines = ({ kind, found, advice }: Finding): string =>

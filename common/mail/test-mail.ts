@@ -30,6 +30,7 @@ export function buildTestMail(mail: TestMail): string {
     header('Date', mailDate(mail.dateMs)),
     header('From', `Mailscout <${mail.from}>`),
     header('To', mail.to),
+    // Released responders and probes recognize a test message by these words.
     header('Subject', mail.subject ?? `Mailscout test ${shortTestId(mail.tid)}`),
     header('Message-ID', mail.messageId),
     header('Auto-Submitted', 'auto-generated'),

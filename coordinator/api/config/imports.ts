@@ -3,11 +3,13 @@ import { isoTime } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import { Import, ImportLayout, ImportQuery, LayoutQuery, NewImport } from '../../contract/config/imports.ts'
 import { query } from '../../contract/schemas.ts'
+import { nouns } from '../../core/config/entries.ts'
 import { withoutRepeats } from '../../core/imports/duplicates.ts'
 import { columnTitle, examplesOf, findLayout, layoutProblem } from '../../core/imports/layout.ts'
 import { importBytesMax, importState } from '../../core/imports/rows.ts'
 import type { Sheet } from '../../core/imports/sheet.ts'
 import { readTable } from '../../core/imports/table.ts'
+import { releasedCreation } from '../../core/text/released-wording.ts'
 import { fieldError } from '../../manage/errors.ts'
 import { createImport, readImport, removeImport, startImport } from '../../manage/imports/imports.ts'
 import { change } from '../change.ts'
@@ -140,8 +142,9 @@ function showImport({ rows, ...record }: Awaited<ReturnType<typeof readImport>>)
       ...row,
       ...outcome,
       warnings,
-      // Rows that 0.3 stored have no details.
-      details: outcome.created.map((label, index) => ({ label, settings: details?.[index]?.settings ?? '' })),
+      details:
+        details?.map(({ list, label, settings }) => ({ type: nouns[list], label, settings })) ??
+        outcome.created.map(releasedCreation),
     })),
     created_at: isoTime(created_at),
   }

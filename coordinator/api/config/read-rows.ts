@@ -11,7 +11,7 @@ import { query } from '../../contract/schemas.ts'
 import { nameKey } from '../../core/config/entries.ts'
 import type { Cells, Column } from '../../core/imports/columns.ts'
 import { markDuplicates } from '../../core/imports/duplicates.ts'
-import { namedAfter, shortened } from '../../core/imports/monitor-names.ts'
+import { namedAfter, type ServerCheck, shortened } from '../../core/imports/monitor-names.ts'
 import { customerSettings, noOutcome, type RowMonitor, type RowRequest } from '../../core/imports/rows.ts'
 import type { Table } from '../../core/imports/table.ts'
 import { countries } from '../../core/sms/phone-numbers.ts'
@@ -169,7 +169,8 @@ function readMonitors(cells: Cells): Pick<RowRequest, 'monitors' | 'discover'> {
   const domain = subject?.slice(subject.lastIndexOf('@') + 1)
   if (cells.host !== undefined) {
     const checks = serviceChecks(cells, services)
-    return { monitors: [...monitors, ...(domain ? namedAfter(domain, checks, true) : checks)] }
+    const named = domain ? namedAfter(domain, checks, true) : checks.map((check) => check.monitor)
+    return { monitors: [...monitors, ...named] }
   }
   if (cells.port !== undefined) throw new RowError('The port needs a host.')
   if (domain === undefined) throw new RowError('The row has no domain, address or host.')
@@ -185,7 +186,7 @@ function roundTrip(address: string | undefined): RowMonitor {
   return monitor(`Round trip ${inUnicode(address.split('@')[1] ?? '')}`, 'roundtrip', { address })
 }
 
-function serviceChecks(cells: Cells, asked: readonly string[]): RowMonitor[] {
+function serviceChecks(cells: Cells, asked: readonly string[]): ServerCheck[] {
   // Spreadsheets may save a whole number as 25.0.
   const typedPort = cells.port?.replace(/[.,]0{1,2}$/, '')
   const server = valid(checkServer({ host: cells.host, ...(typedPort && { port: typedPort }) }))
@@ -194,5 +195,8 @@ function serviceChecks(cells: Cells, asked: readonly string[]): RowMonitor[] {
     throw new RowError('A port fits only one monitor type: use one row for each type.')
   const kinds = asked.length > 0 ? asked : [(port && serviceOnPort(port)) || 'smtp']
   const endpoint = `${inUnicode(host)}${port === undefined ? '' : `:${port}`}`
-  return kinds.map((kind) => monitor(`${kind.toUpperCase()} ${endpoint}`, kind, server))
+  return kinds.map((kind) => {
+    const title = kind.toUpperCase()
+    return { monitor: monitor(`${title} ${endpoint}`, kind, server), title, server: endpoint }
+  })
 }

@@ -113,7 +113,7 @@ function showDiscovery(row: DiscoveryRow, fleet: readonly FleetProbe[]): Discove
     state: row.is_running ? 'running' : failure === null ? 'done' : 'failed',
     failure,
     provider: report?.provider ?? null,
-    proposals: proposals.map((proposal) => ({
+    proposals: proposals.map(({ name_parts: _, ...proposal }) => ({
       ...proposal,
       monitor: {
         ...owner,

@@ -79,6 +79,7 @@ const Row = Type.Object({
   created: sentences('What it has created, or will create', 'customer Acme', 'monitor MX mx.acme.example'),
   details: Type.Array(
     Type.Object({
+      type: field(Text, 'What it is, such as `customer`, `contact` or `monitor`', 'contact'),
       label: field(Text, 'An entry of `created`', 'contact Ann'),
       settings: field(Text, 'What is stored for it', 'SMS +61412345678'),
     }),

@@ -16,6 +16,8 @@ export const adviceCodes = [
 export type Proposal = {
   role: (typeof proposalRoles)[number]
   monitor: { name: string; kind: Kind; target: object }
+  /** For the check of one server: the two parts of the monitor's name. */
+  name_parts?: { title: string; server: string }
   recommended: boolean
   status: (typeof proposalStatuses)[number]
   detail: string

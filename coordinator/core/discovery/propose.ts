@@ -54,10 +54,12 @@ function proposeService(
 ): Proposal {
   const { role, host, port, state, sources } = service
   const hasTwin = all.some((other) => other.role === role && other.host === host && other.port !== port)
+  const server = hasTwin ? `${host}:${port}` : host
   return {
     role,
+    name_parts: { title: titles[role], server: inUnicode(server) },
     monitor: {
-      name: nameOf(titles[role], hasTwin ? `${host}:${port}` : host),
+      name: nameOf(titles[role], server),
       kind: role === 'mx' || role === 'submission' ? 'smtp' : role,
       target: serverOf(service),
     },

@@ -4,7 +4,7 @@ import { discoveriesPerProbeMax } from '../../../common/limits.ts'
 import type { ServiceKind } from '../../../common/monitor-types/kinds.ts'
 import type { Discoverer } from '../discovery/admission.ts'
 import type { Advice, Proposal } from '../discovery/proposal.ts'
-import type { RowMonitor } from './rows.ts'
+import type { ServerCheck } from './monitor-names.ts'
 
 /** Leaves capacity for users who add a monitor during the import. */
 export const importDiscoveriesPerProbe = discoveriesPerProbeMax - 2
@@ -21,7 +21,7 @@ export function freeDiscoverySlots(probes: readonly Discoverer[]): string[] {
 export function chooseProposals(
   { proposals, advice }: { proposals: readonly Proposal[]; advice: readonly Advice[] },
   types: readonly ServiceKind[],
-): { monitors: RowMonitor[]; left_out: string[] } {
+): { checks: ServerCheck[]; left_out: string[] } {
   const asked = proposals.filter(
     ({ monitor }) => types.length === 0 || types.some((one) => one === monitor.kind),
   )
@@ -42,7 +42,7 @@ export function chooseProposals(
     ['no_mx', 'port_25_blocked', 'private_address'].includes(code),
   )
   return {
-    monitors: chosen.map(({ monitor }) => monitor),
+    checks: chosen.flatMap(({ monitor, name_parts }) => (name_parts ? { monitor, ...name_parts } : [])),
     left_out: [...obstacles.map(({ text }) => text), ...missing, ...others],
   }
 }

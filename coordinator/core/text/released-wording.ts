@@ -113,3 +113,9 @@ export function releasedSms(text: string): SmsText {
   const mark = /^\(repeat\) /.exec(text)?.[0] ?? ''
   return { text, headLength: head.length, tailLength: tail.length, markLength: mark.length }
 }
+
+/** An import row that 0.3 stored has only a label for each thing that it creates. */
+export function releasedCreation(label: string): { type: string; label: string; settings: string } {
+  const type = /^(escalation policy|mail system|\S*)/.exec(label)?.[0] ?? ''
+  return { type, label, settings: '' }
+}

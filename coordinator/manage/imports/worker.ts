@@ -95,11 +95,8 @@ async function takeReports(sql: Sql): Promise<boolean> {
       else await advanceRow(sql, row, { state: 'queued', outcome, request: again })
       continue
     }
-    const { monitors: found, left_out } = chooseProposals(
-      propose({ subject, probe_id, report }, fleet),
-      types,
-    )
-    const monitors = [...request.monitors, ...namedAfter(subject, found)]
+    const { checks, left_out } = chooseProposals(propose({ subject, probe_id, report }, fleet), types)
+    const monitors = [...request.monitors, ...namedAfter(subject, checks)]
     if (monitors.length === 0)
       await fail(sql, row, 'No working mail server was found: check the domain, or give the host.', left_out)
     else

@@ -23,18 +23,20 @@ export type ChartData = {
   points: Point[]
 }
 
-export type Window = { label: string; name: string; lengthS: number }
+/** `range` names it in the page's address. */
+export type Window = { range: string; label: string; name: string; lengthS: number }
 export const windows: readonly Window[] = [
-  { label: '15 min', name: 'the last 15 minutes', lengthS: 900 },
-  { label: '1 h', name: 'the last hour', lengthS: 3600 },
-  { label: '6 h', name: 'the last 6 hours', lengthS: 21_600 },
-  { label: '24 h', name: 'the last 24 hours', lengthS: 86_400 },
+  { range: '15min', label: '15 min', name: 'the last 15 minutes', lengthS: 900 },
+  { range: '1h', label: '1 h', name: 'the last hour', lengthS: 3600 },
+  { range: '6h', label: '6 h', name: 'the last 6 hours', lengthS: 21_600 },
+  { range: '24h', label: '24 h', name: 'the last 24 hours', lengthS: 86_400 },
   ...[7, 30, 90].map((days) => ({
+    range: `${days}d`,
     label: `${days} d`,
     name: `the last ${days} days`,
     lengthS: days * 86_400,
   })),
-  { label: '1 y', name: 'the last year', lengthS: 365 * 86_400 },
+  { range: '1y', label: '1 y', name: 'the last year', lengthS: 365 * 86_400 },
 ]
 
 /** Windows up to this length show individual tests. Longer ones show percentiles. */

@@ -67,7 +67,11 @@ test('a cell may list several addresses, and a contact person without any is onl
 })
 
 test("a provider's servers in the same role are told apart", () => {
-  const mx = (host: string) => ({ name: `MX ${host}`, kind: 'smtp' as const, target: { host } })
+  const mx = (host: string) => ({
+    monitor: { name: host, kind: 'smtp' as const, target: { host } },
+    title: 'MX',
+    server: host,
+  })
   const named = namedAfter('xn--bcher-kva.example', [mx('a.example'), mx('b.example')])
   expect(named.map(({ name }) => name)).toEqual([
     'MX bücher.example (a.example)',

@@ -12,6 +12,7 @@ import { causeText } from '../../../coordinator/core/incidents/cause-text.ts'
 import {
   inboxSourceOf,
   releasedCauseFacts,
+  releasedCreation,
   withReasonCode,
 } from '../../../coordinator/core/text/released-wording.ts'
 
@@ -101,3 +102,9 @@ describe('a stored cause', () => {
     expect(causeText(causeFactsOf(cause))).toBe('mail was eaten')
   })
 })
+
+test.each([
+  ['customer Acme', 'customer'],
+  ['escalation policy Acme', 'escalation policy'],
+  ['monitor MX acme.example', 'monitor'],
+])('the import label "%s" is a %s', (label, type) => expect(releasedCreation(label).type).toBe(type))

@@ -41,7 +41,7 @@ export function Progress({ id }: { id: string }) {
 }
 
 const countCreated = (rows: readonly Row[], what: string): string =>
-  several(rows.flatMap(({ created }) => created).filter((one) => one.startsWith(`${what} `)).length, what)
+  several(rows.flatMap(({ details }) => details).filter(({ type }) => type === what).length, what)
 
 function Summary({ shown, path, reload }: { shown: Import; path: string; reload: () => void }) {
   const { api } = useSession()

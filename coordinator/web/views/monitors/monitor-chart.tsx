@@ -8,7 +8,6 @@ import {
   incidentSpans,
   seriesOf,
   testsShownS,
-  type Window,
   windowFor,
   windows,
   xRange,
@@ -38,15 +37,13 @@ const scales = [
   { value: 'log', label: 'Log' },
 ] as const
 
-const rangeOf = ({ label }: Window): string => label.replace(' ', '')
-
 export function MonitorChart({ monitor, incidents }: Props) {
   const { route, setParams, zone } = useSession()
   const [scale, setScale] = useState<YScale>('linear')
   const lengthS =
-    windows.find((one) => rangeOf(one) === route.params.range)?.lengthS ?? windowFor(monitor.period_s)
+    windows.find((one) => one.range === route.params.range)?.lengthS ?? windowFor(monitor.period_s)
   const choose = (chosenS: number) =>
-    setParams({ range: windows.filter((one) => one.lengthS === chosenS).map(rangeOf)[0] })
+    setParams({ range: windows.find((one) => one.lengthS === chosenS)?.range })
   const isLong = lengthS > testsShownS
   const history = useHistory(monitor, lengthS)
   const untested = history[0].state === 'ready' ? history[0].value.untested : undefined
