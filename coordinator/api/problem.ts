@@ -77,8 +77,12 @@ const isBusy = (error: unknown): boolean =>
 export function problemOf(error: unknown, requestId: string): Problem {
   if (error instanceof RequestError) return describeProblem(error.code, error.message, error.errors)
   if (isMailscoutError(error) && (statuses[error.code] ?? 500) < 500) {
-    const errors = error.field === undefined ? undefined : [{ field: error.field, message: error.message }]
-    return describeProblem(error.code, error.message, errors)
+    const { code, field, message } = error
+    return describeProblem(
+      code,
+      message,
+      field === undefined ? undefined : [{ field, message, code: 'request_refused' }],
+    )
   }
   if (isMailscoutError(error, 'NOT_READY') || isMailscoutError(error, 'RESOURCE_LIMIT'))
     return describeProblem(error.code, error.message)

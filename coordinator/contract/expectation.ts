@@ -54,11 +54,21 @@ export function expectation(node: Node): string {
   const like = `like ${JSON.stringify(exampleOf(node))}`
   if (node.enum !== undefined) return expects === undefined ? alternatives(node.enum) : `${expects}, ${like}`
   if (type === 'boolean') return 'true or false'
-  if (type === 'integer') return `a whole number from ${node.minimum} to ${node.maximum}, ${like}`
+  if (type === 'integer') return wholeNumber(node)
   if (type === 'object') return `an object ${like}`
   if (type === 'array')
     return `a list of ${minItems} to ${maxItems}${node.uniqueItems ? ' different' : ''} entries, ${like}`
   return `${expects}${examples === undefined ? '' : `, like ${examples[0]}`}`
+}
+
+export const wholeNumber = (node: Node): string => `a whole number ${range(node, String)}`
+
+/** `from 1 to 60, like 20` */
+export function range(
+  { minimum = 0, maximum = 0, examples, default: usual }: Node,
+  write: (value: number) => string,
+): string {
+  return `from ${write(minimum)} to ${write(maximum)}, like ${write(Number(examples?.[0] ?? usual ?? minimum))}`
 }
 
 const alternatives = (values: readonly unknown[]): string =>

@@ -1,5 +1,6 @@
 import { type Static, type TSchema, Type } from 'typebox'
 import { teamId } from '../core/access/team.ts'
+import type { FieldError } from '../core/text/field-errors.ts'
 import { readDuration } from './typed-numbers.ts'
 
 /**
@@ -182,6 +183,27 @@ export const OwnedListQuery = query({ ...pagingQuery, customer_id: OwnerFilter }
 export const ListQuery = query(pagingQuery)
 
 const tooShort = 'has too few digits: it should look like +61412345678'
+const FieldErrorSchema = Type.Unsafe<FieldError>(
+  Type.Object({
+    field: field(Text, 'The path of the field, such as `methods.0.address`', 'methods.0.address'),
+    message: field(Text, 'The error message, written to follow the field name', tooShort),
+    code: Type.Optional(
+      field(
+        Text,
+        'Names some errors, so that a client can word them itself. `request_refused`: the message is a ' +
+          'sentence about the whole request. More may be added',
+        'not_below_timeout',
+      ),
+    ),
+    params: Type.Optional(field(Detail, 'The values that belong to `code`', { limit_s: 600 })),
+    allowable_addresses: Type.Optional(
+      field(Type.Array(Text), 'For a private URL: what to add to `destination_networks` to allow it', [
+        '192.168.1.5',
+      ]),
+    ),
+  }),
+)
+
 /** The format of every error response (RFC 9457). The example is a new contact whose number lacks a digit. */
 export const ProblemSchema = Type.Object({
   type: field(Text, 'The error code as a URN', 'urn:mailscout:problem:REQUEST_INVALID'),
@@ -190,18 +212,7 @@ export const ProblemSchema = Type.Object({
   code: field(Text, 'A stable, machine-readable error code', 'REQUEST_INVALID'),
   detail: field(Text, 'What is wrong and how to fix it', `methods.0.address ${tooShort}`),
   errors: Type.Optional(
-    Type.Array(
-      Type.Object({
-        field: field(Text, 'The path of the field, such as `methods.0.address`', 'methods.0.address'),
-        message: field(Text, 'The error message, written to follow the field name', tooShort),
-        allowable_addresses: Type.Optional(
-          field(Type.Array(Text), 'For a private URL: what to add to `destination_networks` to allow it', [
-            '192.168.1.5',
-          ]),
-        ),
-      }),
-      { description: 'The invalid fields, if the request failed validation' },
-    ),
+    Type.Array(FieldErrorSchema, { description: 'The invalid fields, if the request failed validation' }),
   ),
 })
 

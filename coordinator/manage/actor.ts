@@ -13,6 +13,7 @@ import type { ReadSecretKeys } from '../keys/secret-keys.ts'
 import type { CoordinatorKeys } from '../keys/signing-keys.ts'
 import { insertAudit } from '../store/access/audit-log.ts'
 import type { Sql } from '../store/db/connection.ts'
+import { fieldError } from './errors.ts'
 
 export type ManageContext = DatabaseContext & {
   keys: Pick<CoordinatorKeys, 'rootX' | 'rootKid'>
@@ -51,7 +52,7 @@ export function customerOf({ customer_id: own }: Actor, named: string | undefine
     throw new MailscoutError('FORBIDDEN', 'This key belongs to another customer: omit customer_id', { field })
   const customerId = own ?? named
   if (customerId !== undefined) return customerId
-  throw new MailscoutError('REQUEST_INVALID', "customer_id is required with an operator's key", { field })
+  throw fieldError(field, "is required with an operator's key")
 }
 
 /** `action` is `KIND.VERB`, and the log names the object as `KIND ID`. `detail` must hold no secret. */

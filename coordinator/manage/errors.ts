@@ -1,7 +1,8 @@
 import { type ErrorCode, MailscoutError } from '../../common/errors.ts'
+import type { FieldError } from '../core/text/field-errors.ts'
 import { isDuplicate } from '../store/db/errors.ts'
 
-export type FieldError = { field: string; message: string; allowable_addresses?: string[] }
+export type { FieldError }
 
 export class RequestError extends MailscoutError {
   readonly errors: FieldError[]

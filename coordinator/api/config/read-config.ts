@@ -1,4 +1,5 @@
 /** Parses a request into the desired configuration. Entries are validated separately, to find all errors. */
+
 import { MailscoutError } from '../../../common/errors.ts'
 import { NewCustomer } from '../../contract/access/customers.ts'
 import { entrySchemas, NamedContact } from '../../contract/config/config.ts'
@@ -6,7 +7,6 @@ import { unknownName } from '../../contract/expectation.ts'
 import {
   type Desired,
   type Entry,
-  type FieldError,
   type Fields,
   type List,
   type Lists,
@@ -18,6 +18,7 @@ import {
 } from '../../core/config/entries.ts'
 import { configEntriesMax } from '../../core/config/limits.ts'
 import { withApiNames } from '../../core/config/references.ts'
+import type { FieldError } from '../../core/text/field-errors.ts'
 import { refuseIfMany } from '../../manage/config/many-errors.ts'
 import { fieldError } from '../../manage/errors.ts'
 import { partChecker } from './file-route.ts'

@@ -1,4 +1,5 @@
 /** How the coordinator reaches other servers by HTTP, and which addresses a customer's URL may lead to. */
+
 import { isIP } from 'node:net'
 import { hostOf, noProxies, type Proxies, portOf } from '../../../common/http/proxies.ts'
 import { isLocalhost, localAddresses, resolveHost } from '../../../common/http/resolve.ts'
@@ -9,6 +10,7 @@ import {
   mailPorts,
   unmapped,
 } from '../../../common/smtp/address-policy.ts'
+import { notPublic, type PrivateAddress } from '../../core/text/field-errors.ts'
 
 export type Network = {
   readonly proxies: Proxies
@@ -28,13 +30,18 @@ export function addressError(address: string, port: number, { targets }: Network
     return `${address} is ${found.name}, which MAILSCOUT_ALLOW_TARGETS cannot allow`
   const remedy =
     'it can be allowed under Settings > Private networks for alerts, or with MAILSCOUT_ALLOW_TARGETS'
-  if (found.kind === 'private') return `${address} is not a public address (${found.name}); ${remedy}`
+  if (found.kind === 'private') return `${notPublic({ address, range: found.name })}; ${remedy}`
   // Self-hosted services use any port, but HTTP sent to a mail server would get the coordinator blocklisted.
   return mailPorts.has(port) ? `port ${port} is a mail port; ${remedy}` : null
 }
 
-/** `allowable`: the addresses whose listing would lift the refusal. Empty if that should not be offered. */
-export type Refusal = { reason: string; allowable: string[] }
+export type Refusal = {
+  reason: string
+  /** The addresses whose listing would lift the refusal. Empty if that should not be offered. */
+  allowable: string[]
+  /** What `reason` is about, if that is a private address. */
+  private?: PrivateAddress | undefined
+}
 
 /** Why a URL whose host has these addresses may not be requested, or null if it may. */
 export function refusalOf(url: URL, addresses: readonly string[], network: Network): Refusal | null {
@@ -44,13 +51,18 @@ export function refusalOf(url: URL, addresses: readonly string[], network: Netwo
   })
   const [first] = refused
   if (first === undefined) return null
+  const found = classifyAddress(first.address, network.targets)
+  const refusal = {
+    reason: first.reason,
+    private: found.kind === 'private' ? { address: first.address, range: found.name } : undefined,
+  }
   // `localhost` has an IPv4 and an IPv6 address. Allowing either one is enough for the name to work.
   if (isLocalhost(hostOf(url)))
-    return refused.length < addresses.length ? null : { reason: first.reason, allowable: [first.address] }
+    return refused.length < addresses.length ? null : { ...refusal, allowable: [first.address] }
   const lasting = refused.find(({ address }) => classifyAddress(address, network.targets).kind !== 'private')
   if (lasting !== undefined) return { reason: lasting.reason, allowable: [] }
   // A policy sees ::ffff:10.0.0.1 as 10.0.0.1, so listing the former would change nothing.
-  return { reason: first.reason, allowable: [...new Set(refused.map(({ address }) => unmapped(address)))] }
+  return { ...refusal, allowable: [...new Set(refused.map(({ address }) => unmapped(address)))] }
 }
 
 /** Checks the host without DNS, when a URL is saved. The address is checked again on sending. */

@@ -55,8 +55,6 @@ export type Desired = {
 /** `owner`: a customer or the team; null for service levels and customers. References are ids. */
 export type Stored = { list: List; owner: string | null; id: string; name: string; fields: Fields }
 
-export type FieldError = { field: string; message: string }
-
 /** Names that differ only in case, spacing or the width of letters are the same name. */
 export const nameKey = (name: string): string =>
   name.normalize('NFKC').trim().replace(/\s+/g, ' ').toLowerCase()

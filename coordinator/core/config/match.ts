@@ -2,11 +2,12 @@
  * Matches entries to stored objects, by name within their owner and list. Names need not be unique, so an
  * entry may give an id instead. An ambiguous name is an error.
  */
+
 import { teamId } from '../access/team.ts'
+import { ambiguousName, type FieldError } from '../text/field-errors.ts'
 import {
   type Desired,
   type Entry,
-  type FieldError,
   type List,
   type Lists,
   nameField,
@@ -72,26 +73,26 @@ function matchList(
   const errors: FieldError[] = []
   for (const entry of entries) {
     const { id, name, path } = entry
-    const error = (message: string) =>
-      errors.push({ field: `${path}.${id ? 'id' : nameField(list)}`, message })
+    const field = `${path}.${id ? 'id' : nameField(list)}`
+    const error = (message: string) => errors.push({ field, message })
     const found = id === undefined ? (byName.get(nameKey(name)) ?? []) : [byId.get(id) ?? []].flat()
     const [before] = found
     const key = id === undefined ? `name ${nameKey(name)}` : `id ${id}`
     if (seen.has(key)) error(`is the same as that of an earlier ${noun}: each needs its own`)
     else if (id !== undefined && before === undefined)
       error(`is not the id of a stored ${noun} here: remove it, and use a name that no other ${noun} has`)
-    else if (found.length > 1)
-      error(
-        `is ambiguous: more than one stored ${noun} is named "${name}". Rename one, or give the id ` +
-          `(${found
-            .map((one) => one.id)
-            .slice(0, 5)
-            .join(', ')})`,
-      )
+    else if (found.length > 1) errors.push(ambiguity(field, noun, name, found))
     else
       matches.push({ list, owner, entry, id: before?.id ?? `new ${list} ${path}`, ...(before && { before }) })
     seen.add(key)
     for (const one of found) matchedIds.add(one.id)
   }
   return { matches, errors, unlisted: stored.filter(({ id }) => !matchedIds.has(id)) }
+}
+
+function ambiguity(field: string, noun: string, name: string, found: readonly Stored[]): FieldError {
+  const params = { noun, name }
+  const ids = found.slice(0, 5).map(({ id }) => id)
+  const message = `${ambiguousName(params)}. Rename one, or give the id (${ids.join(', ')})`
+  return { field, message, code: 'ambiguous_name', params }
 }

@@ -215,10 +215,7 @@ function readSmsGateways(
     throw fieldError(`sms_gateways.${tooLong}.sender`, 'must be a number, or a name of up to 11 characters')
   if (errors.length === 0) return settings
   throw new RequestError(
-    errors.map((error) => {
-      const [, index, path, message = ''] = /^\[(\d+)\](\S*) (.*)$/s.exec(error) ?? []
-      return { field: `sms_gateways.${index}${path}`, message }
-    }),
+    errors.map(({ index, path, message }) => ({ field: `sms_gateways.${index}${path}`, message })),
   )
 }
 

@@ -1,8 +1,9 @@
 /** Makes the stored configuration match a desired one. Used by both `mailscout apply` and imports. */
 
 import { teamId } from '../../core/access/team.ts'
-import type { Desired, FieldError, Stored } from '../../core/config/entries.ts'
+import type { Desired, Stored } from '../../core/config/entries.ts'
 import { isPlaceholder, matchEntries } from '../../core/config/match.ts'
+import type { FieldError } from '../../core/text/field-errors.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Actor, Tx } from '../actor.ts'
 import { RequestError } from '../errors.ts'

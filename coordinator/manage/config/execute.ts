@@ -2,12 +2,14 @@
  * Runs the steps of a plan through the same functions as the API. The long part comes first and takes no lock
  * that results, evaluation or escalation wait for. The steps that take such locks come last, and are short.
  */
+
 import { isMailscoutError } from '../../../common/errors.ts'
 import { customerLimits, excessText, grownExcess, type Limited } from '../../core/access/customer-limits.ts'
 import { teamId } from '../../core/access/team.ts'
-import { type FieldError, type List, nouns, ownedLists } from '../../core/config/entries.ts'
+import { type List, nouns, ownedLists } from '../../core/config/entries.ts'
 import { isPlaceholder } from '../../core/config/match.ts'
 import { mapReferences } from '../../core/config/references.ts'
+import type { FieldError } from '../../core/text/field-errors.ts'
 import { readExcess } from '../../store/access/customer-limits.ts'
 import { updateCustomer } from '../../store/access/customers.ts'
 import { findServiceLevelByName } from '../../store/access/service-levels.ts'

@@ -1,5 +1,5 @@
-import type { FieldError } from '../../core/config/entries.ts'
 import { configErrorsMax } from '../../core/config/limits.ts'
+import type { FieldError } from '../../core/text/field-errors.ts'
 import { RequestError } from '../errors.ts'
 
 /** Call this while collecting errors, so that rejecting a request costs less than carrying it out. */

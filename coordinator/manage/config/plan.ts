@@ -1,14 +1,16 @@
 /** Computes the steps that turn the stored configuration into the desired one. No I/O. */
+
 import { isDeepStrictEqual } from 'node:util'
 import { teamId } from '../../core/access/team.ts'
 import type { Difference } from '../../core/config/differences.ts'
 import { Directory } from '../../core/config/directory.ts'
-import { type FieldError, type Fields, type List, nameKey, type Stored } from '../../core/config/entries.ts'
+import { type Fields, type List, nameKey, type Stored } from '../../core/config/entries.ts'
 import { configErrorsMax } from '../../core/config/limits.ts'
 import type { Match, Matching } from '../../core/config/match.ts'
 import { currentOverrides } from '../../core/config/overrides.ts'
 import { mapReferences, withWrittenNames, writtenPath } from '../../core/config/references.ts'
 import type { Country } from '../../core/sms/phone-numbers.ts'
+import type { FieldError } from '../../core/text/field-errors.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
 import type { Actor } from '../actor.ts'
 import { fieldError, RequestError } from '../errors.ts'
@@ -107,7 +109,7 @@ export const newLinkNotes = (steps: readonly Step[]): string[] =>
     .map(({ name, customer }) => `The status page "${name}" of ${customer} gets a new link.`)
 
 export const errorsAt = (path: string, errors: readonly FieldError[]): FieldError[] =>
-  errors.map(({ field, message }) => ({ field: `${path}.${writtenPath(field)}`, message }))
+  errors.map((error) => ({ ...error, field: `${path}.${writtenPath(error.field)}` }))
 
 /** Keyed by name. Null if the level's entry is invalid. */
 type Levels = Map<string, Fields | null>

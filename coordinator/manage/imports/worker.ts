@@ -9,6 +9,7 @@ import { propose } from '../../core/discovery/propose.ts'
 import { chooseProposals, freeDiscoverySlots } from '../../core/imports/discovered.ts'
 import { namedAfter } from '../../core/imports/monitor-names.ts'
 import type { RowOutcome } from '../../core/imports/rows.ts'
+import { ambiguousName } from '../../core/text/field-errors.ts'
 import type { DatabaseContext } from '../../flow/context.ts'
 import type { HeavyWork } from '../../flow/heavy-work.ts'
 import { startWorker, type Worker } from '../../flow/worker.ts'
@@ -178,8 +179,12 @@ export async function applyRow(context: ManageContext, row: DueRow): Promise<boo
 }
 
 /** Rewords an error for an import row, which has columns instead of a configuration file's fields and ids. */
-function asText({ field, message }: FieldError): string {
-  const [owner = '', ...path] = field.split('.').filter((part) => !/^\d+$|^(target|methods)$/.test(part))
+function asText(error: FieldError): string {
+  const [owner = '', ...path] = error.field
+    .split('.')
+    .filter((part) => !/^\d+$|^(target|methods)$/.test(part))
   const what = [owner.replace(/s$/, ''), ...path].join(' ').replace('customer service_level', 'service level')
-  return `The ${what} ${message.replace(/, or give the id .*/, ' first')}.`
+  const message =
+    error.code === 'ambiguous_name' ? `${ambiguousName(error.params)}. Rename one first` : error.message
+  return `The ${what} ${message}.`
 }

@@ -102,10 +102,11 @@ async function prepareMembers(
   const errors: RequestError[] = []
   const members = await withPresets(tx, customer_id, membersOf(request, mail_system_id))
   for (const [index, member] of members.entries()) {
-    const place = ({ field, message }: FieldError): FieldError => {
+    const place = (error: FieldError): FieldError => {
+      const { field } = error
       const [name = ''] = field.split('.')
       const isShared = name in common && !(name in (asked[index] ?? {}))
-      return { field: isShared ? field : `monitors.${index}.${field}`, message }
+      return { ...error, field: isShared ? field : `monitors.${index}.${field}` }
     }
     try {
       prepared.push(await prepareMonitor(tx, customer_id, member))

@@ -5,6 +5,7 @@ import { completeTarget } from '../../contract/monitors/complete-target.ts'
 import { type MonitorSettings, planSettings } from '../../contract/monitors/monitor-settings.ts'
 import { completeTiming, openPeriodDefaultS, type Timing } from '../../contract/monitors/monitor-timing.ts'
 import type { Mode } from '../../core/evaluation/evaluate.ts'
+import { limitError } from '../../core/text/field-errors.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
 import type { FieldError } from '../errors.ts'
 import { targetErrors } from './target-rules.ts'
@@ -39,11 +40,10 @@ export function timingErrors(monitor: Timing): FieldError[] {
   const errors: FieldError[] = []
   const error = (field: string, message: string) => errors.push({ field, message })
   if (monitor.slow_s >= monitor.timeout_s)
-    error('slow_s', `must be less than timeout_s (${monitor.timeout_s})`)
+    errors.push(limitError('slow_s', { code: 'not_below_timeout', params: { limit_s: monitor.timeout_s } }))
   if (monitor.open_period_s > monitor.period_s)
-    error(
-      'open_period_s',
-      `must be at most period_s (${monitor.period_s}): tests must not be less frequent during an incident`,
+    errors.push(
+      limitError('open_period_s', { code: 'above_interval', params: { limit_s: monitor.period_s } }),
     )
   if (monitor.quorum > monitor.vantages)
     error('quorum', `must be at most vantages (${monitor.vantages}), the number of locations`)
@@ -60,9 +60,12 @@ export function beyondLevel(monitor: Timing, level: ServiceLevel): FieldError[] 
   const errors: FieldError[] = []
   const error = (field: string, message: string) =>
     errors.push({ field, message: `${message} in the service level ${level.name}` })
-  if (monitor.period_s < level.period_min_s) error('period_s', `must be at least ${level.period_min_s}`)
-  if (monitor.open_period_s < openPeriodMinS(level))
-    error('open_period_s', `must be at least ${openPeriodMinS(level)}`)
+  const atLeast = (field: 'period_s' | 'open_period_s', limit_s: number) => {
+    const params = { limit_s, service_level: level.name }
+    if (monitor[field] < limit_s) errors.push(limitError(field, { code: 'below_service_level', params }))
+  }
+  atLeast('period_s', level.period_min_s)
+  atLeast('open_period_s', openPeriodMinS(level))
   if (monitor.vantages > level.vantages) error('vantages', `must be at most ${level.vantages}`)
   const granted = modesGranted(level)
   if (!granted.includes(monitor.mode)) error('mode', `must be ${granted.join(' or ')}`)

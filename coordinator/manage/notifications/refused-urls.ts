@@ -1,14 +1,19 @@
 /** Reports a URL that leads to an address which is not allowed, as an error of its field. */
+
 import { readUrl } from '../../channels/fields.ts'
 import { type Network, type Refusal, resolvedRefusal } from '../../channels/http/network.ts'
 import { isMasked } from '../../channels/stored-destination.ts'
+import { unusableUrl } from '../../core/text/field-errors.ts'
 import { type FieldError, RequestError } from '../errors.ts'
 
-export const refusalError = (field: string, { reason, allowable }: Refusal): FieldError => ({
-  field,
-  message: `cannot be used: ${reason}`,
-  ...(allowable.length > 0 && { allowable_addresses: allowable }),
-})
+export function refusalError(field: string, refusal: Refusal): FieldError {
+  const error = {
+    field,
+    message: unusableUrl(refusal.reason),
+    ...(refusal.allowable.length > 0 && { allowable_addresses: refusal.allowable }),
+  }
+  return refusal.private ? { ...error, code: 'private_address', params: refusal.private } : error
+}
 
 /** Looks up the hosts of newly entered URLs. Call it outside a transaction, because DNS may be slow. */
 export async function checkHostNames(

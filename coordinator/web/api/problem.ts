@@ -1,11 +1,12 @@
 /** Turns an API error response (RFC 9457) into a sentence for the user. */
+import type { FieldError } from '../../core/text/field-errors.ts'
 
 export type Problem = {
   status: number
   code: string | null
   title: string | null
   detail: string | null
-  errors: { field: string; message: string; allowable_addresses?: string[] }[]
+  errors: FieldError[]
 }
 
 /** A request that the API rejected, or that never reached it (`status` 0). `message` can be shown as is. */
@@ -41,9 +42,7 @@ export function readProblem(status: number, body: unknown): Problem {
     detail: text(fields.detail),
     errors: errors.flatMap((entry: Record<string, unknown> | null) => {
       const message = text(entry?.message)
-      const addresses = entry?.allowable_addresses
-      const allowable = Array.isArray(addresses) && { allowable_addresses: addresses.map(String) }
-      return message === null ? [] : [{ field: text(entry?.field) ?? '', message, ...allowable }]
+      return message === null ? [] : [{ ...entry, field: text(entry?.field) ?? '', message }]
     }),
   }
 }

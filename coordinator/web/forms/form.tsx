@@ -1,8 +1,10 @@
 /** A form for one API request. The request's schema provides the validation rules. */
+
 import { type ComponentChildren, createContext } from 'preact'
 import { useContext, useEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { Node } from '../../contract/expectation.ts'
-import { ApiError, errorSentence, type Problem } from '../api/problem.ts'
+import { notPublic, unusableUrl } from '../../core/text/field-errors.ts'
+import { ApiError, errorSentence } from '../api/problem.ts'
 import type { Forms } from '../api/resources.ts'
 import { browser } from '../browser.ts'
 import { Loaded } from '../parts/panel.tsx'
@@ -15,7 +17,7 @@ type FormState = {
   forms: Forms
   schema: Node
   values: Values
-  errors: Readonly<Problem['errors']>
+  errors: readonly FieldError[]
   set(field: string, value: unknown): void
   /** Omits a field that no longer applies. It is not sent at all, not even as cleared. */
   drop(field: string): void
@@ -98,9 +100,8 @@ function Ready<T>({
     try {
       await onDone(await (sendInstead?.(body) ?? api.send<T>(method, path, body, idempotencyKey)))
     } catch (error) {
-      // Field errors start in lower case. Any other message is a full sentence about the whole request.
       const ofFields =
-        error instanceof ApiError ? error.errors.filter(({ message }) => /^[a-z]/.test(message)) : []
+        error instanceof ApiError ? error.errors.filter(({ code }) => code !== 'request_refused') : []
       showErrors(
         me.scope === 'operator' ? ofFields.map(withoutRemedy) : ofFields,
         ofFields.length > 0 ? '' : errorSentence(error),
@@ -131,8 +132,8 @@ function Ready<T>({
 }
 
 /** The API's message ends by pointing to the settings, for which the form has a button (`AllowAddress`). */
-const withoutRemedy = (error: Problem['errors'][number]): FieldError =>
-  error.allowable_addresses ? { ...error, message: error.message.replace(/; .*/, '') } : error
+const withoutRemedy = (error: FieldError): FieldError =>
+  error.code === 'private_address' ? { ...error, message: unusableUrl(notPublic(error.params)) } : error
 
 /** Shows each error at its field and focuses the first. Errors without a field appear below the form. */
 function useFormErrors() {

@@ -1,8 +1,9 @@
 /** Form labels for API fields. The API's messages are reworded to use the same labels. */
+
+import { type FieldError, isLimit, limitMessage } from '../../core/text/field-errors.ts'
 import { modeNames, tlsText } from '../text/kinds.ts'
 import { humanise } from '../text/verdicts.ts'
 import { duration } from './typed.ts'
-import type { FieldError } from './values.ts'
 
 const labels: Record<string, string> = {
   period_s: 'Interval',
@@ -76,11 +77,7 @@ const withLabels = (text: string): string =>
 /** Drops "in seconds", because the API uses seconds but a form accepts any unit. */
 export const hintOf = (description = ''): string => withLabels(description).replace(', in seconds', '')
 
-export function fieldErrorSentence({ field, message }: FieldError, label = labelOf(field)): string {
-  const reworded = isDuration(field)
-    ? message
-        .replace('a whole number', 'a duration with a unit,')
-        .replace(/(?<=from |to |like |least |\()\d+/g, (s) => duration.write(Number(s)))
-    : message
-  return `${label} ${withLabels(reworded.replace(`${field} is `, 'is '))}.`
+export function fieldErrorSentence(error: FieldError, label = labelOf(error.field)): string {
+  const message = isLimit(error) ? limitMessage(error, duration.write) : error.message
+  return `${label} ${withLabels(message)}.`
 }

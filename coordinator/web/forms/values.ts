@@ -1,8 +1,12 @@
 /** A form's values and their validation against the API's schema. Fields have their API names. Pure. */
-import { type Node, withoutNull, wrong } from '../../contract/expectation.ts'
+
+import { type Node, range, wholeNumber, withoutNull } from '../../contract/expectation.ts'
+import type { FieldError } from '../../core/text/field-errors.ts'
+import { isDuration } from './labels.ts'
+import { duration } from './typed.ts'
 
 export type Values = Record<string, unknown>
-export type FieldError = { field: string; message: string }
+export type { FieldError }
 
 export const valueAt = (values: unknown, field: string): unknown =>
   field.split('.').reduce((inner, name) => (inner as Values | null | undefined)?.[name], values)
@@ -45,15 +49,19 @@ export const changes = (before: Values, after: Values): Values =>
       .map((name) => [name, after[name] ?? null]),
   )
 
+/** The API asks for a number of seconds, but a form takes any unit. */
+const anyDuration = (node: Node): string => `a duration with a unit, ${range(node, duration.write)}`
+
 /** Strings are validated by the coordinator, because it normalizes user input first. */
 export function errorsOf(node: Node, value: unknown, path: string[] = []): FieldError[] {
   const { type, items, properties = {}, required = [], minimum = 0, maximum = 0 } = withoutNull(node)
-  const error = (message: string) => [{ field: path.join('.'), message }]
+  const field = path.join('.')
+  const error = (message: string) => [{ field, message }]
   if (value === null) return node.anyOf === undefined ? error('must not be empty') : []
   if (type === 'integer')
     return Number.isInteger(value) && Number(value) >= minimum && Number(value) <= maximum
       ? []
-      : error(wrong(withoutNull(node), null))
+      : error(`must be ${(isDuration(field) ? anyDuration : wholeNumber)(withoutNull(node))}`)
   if (items !== undefined)
     return (value as unknown[]).flatMap((item, n) => errorsOf(items, item, [...path, String(n)]))
   return Object.entries(properties).flatMap(([name, inner]) => {

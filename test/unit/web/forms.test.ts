@@ -1,9 +1,11 @@
 /** How forms parse user input, and times in the viewer's zone. */
+
 import fc from 'fast-check'
 import { afterEach, expect, test, vi } from 'vitest'
 import { nodeOf } from '../../../coordinator/contract/expectation.ts'
 import { monitorSettings } from '../../../coordinator/contract/monitors/monitor-settings.ts'
 import { partial } from '../../../coordinator/contract/schemas.ts'
+import { limitError } from '../../../coordinator/core/text/field-errors.ts'
 import { timeLabels, timeTicks } from '../../../coordinator/web/charts/ticks.ts'
 import { fieldErrorSentence, hintOf } from '../../../coordinator/web/forms/labels.ts'
 import { count, dateAndTime, duration } from '../../../coordinator/web/forms/typed.ts'
@@ -87,4 +89,10 @@ test('days begin at midnight on both sides of a clock change', () => {
   expect(timeLabels(timeTicks(toS - 5 * 86_400, toS, 5), toS * 1000)).toEqual(
     [24, 25, 26, 27, 28].map((day) => `${day} Oct`),
   )
+})
+
+test('a limit in seconds is written as a duration, whatever the message says', () => {
+  const error = limitError('slow_s', { code: 'not_below_timeout', params: { limit_s: 600 } })
+  expect(error.message).toContain('600')
+  expect(fieldErrorSentence({ ...error, message: 'Lorem ipsum' })).toContain('10 min')
 })

@@ -8,7 +8,7 @@ import { Value } from 'typebox/value'
 import { errorMessage } from '../../../../common/errors.ts'
 import { coerceString, parseJson } from '../../../../common/json.ts'
 import type { Gateway } from './gateway.ts'
-import type { GatewayContext, Kind } from './kind.ts'
+import type { GatewayContext, Kind, SettingError } from './kind.ts'
 import { kinds } from './kinds.ts'
 
 type KindName = keyof typeof kinds
@@ -50,21 +50,31 @@ export function parseGateways(text: string): GatewaySettings[] {
     throw new Error(`must be a JSON array of 1 to ${gatewaysMax} gateways, e.g. [{"kind":"console"}]`)
   }
   const { settings, errors } = readGateways(value)
-  if (errors.length > 0) throw new Error(`has ${errors.length} error(s): ${errors.join('; ')}`)
+  const listed = errors.map(({ index, path, message }) => `[${index}]${path} ${message}`)
+  if (errors.length > 0) throw new Error(`has ${errors.length} error(s): ${listed.join('; ')}`)
   return settings
 }
 
-/** Each error starts with its path, like `[0].url must …`. Any error makes the settings invalid. */
-export function readGateways(value: readonly unknown[]): { settings: GatewaySettings[]; errors: string[] } {
+type GatewayError = SettingError & { index: number }
+
+/** Any error makes the settings invalid. */
+export function readGateways(value: readonly unknown[]): {
+  settings: GatewaySettings[]
+  errors: GatewayError[]
+} {
   const items = value
     .map(tidied)
     .map((item) => (isKind(item?.kind) ? (typed(item, gatewaySchemas[item.kind] as Shape) as Item) : item))
-  const errors = items.flatMap((item, index) => itemErrors(item).map((error) => `[${index}]${error}`))
+  const errors = items.flatMap((item, index) => itemErrors(item).map((error) => ({ ...error, index })))
   const settings = items.map((item) => ({ ...item, name: item?.name ?? item?.kind })) as GatewaySettings[]
   settings.forEach(({ name }, index) => {
     const first = settings.findIndex((other) => other.name === name)
     if (name !== undefined && first < index)
-      errors.push(`[${index}].name must differ from the name of [${first}] (the default name is the kind)`)
+      errors.push({
+        index,
+        path: '.name',
+        message: `must differ from the name of [${first}] (the default name is the kind)`,
+      })
   })
   return { settings, errors }
 }
@@ -100,11 +110,11 @@ function tidied(item: unknown): Item {
   )
 }
 
-function itemErrors(item: Item): string[] {
+function itemErrors(item: Item): SettingError[] {
   const kind = item?.kind
   if (!isKind(kind)) {
     const given = typeof kind === 'string' ? `, not ${JSON.stringify(kind.slice(0, 40))}` : ''
-    return [`.kind must be one of ${Object.keys(kinds).join(', ')}${given}`]
+    return [{ path: '.kind', message: `must be one of ${Object.keys(kinds).join(', ')}${given}` }]
   }
   const { errorsOf } = kindNamed(kind)
   const all = fieldsOf(kind)
@@ -112,21 +122,25 @@ function itemErrors(item: Item): string[] {
   // An unknown field causes two errors.
   const distinct = found.filter(({ keyword }) => keyword !== 'boolean')
   const errors = distinct.map((error) => describeError(error, all))
-  return errors.length > 0 ? [...new Set(errors)] : (errorsOf?.(item as never) ?? [])
+  const once = new Map(errors.map((error) => [JSON.stringify(error), error]))
+  return errors.length > 0 ? [...once.values()] : (errorsOf?.(item as never) ?? [])
 }
 
 type SchemaError = ReturnType<typeof Value.Errors>[number]
 
 /** For a pattern mismatch, uses the field's description instead of quoting the pattern. */
-function describeError({ instancePath, keyword, message, params }: SchemaError, fields: TProperties): string {
+function describeError(
+  { instancePath, keyword, message, params }: SchemaError,
+  fields: TProperties,
+): SettingError {
   const path = instancePath.replaceAll('/', '.')
   const rule = (fields[path.slice(1)] as { description?: string } | undefined)?.description
-  if (keyword === 'pattern' && rule !== undefined) return `${path} ${rule}`
+  if (keyword === 'pattern' && rule !== undefined) return { path, message: rule }
   if (keyword === 'additionalProperties') {
     const names = (params as { additionalProperties?: string[] }).additionalProperties ?? []
-    return `${path} has unknown fields: ${names.join(', ')}`
+    return { path, message: `has unknown fields: ${names.join(', ')}` }
   }
-  return `${path} ${message}`
+  return { path, message }
 }
 
 export function createGateways(

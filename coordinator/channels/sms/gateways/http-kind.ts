@@ -1,4 +1,5 @@
 /** Base for gateways that send with one HTTP request. Each builds the request and parses the response. */
+
 import type { TProperties } from 'typebox'
 import { isMailscoutError } from '../../../../common/errors.ts'
 import { brokenLoginError, hasBrokenLogin } from '../../../../common/url-login.ts'
@@ -8,7 +9,7 @@ import type { HttpRequest } from '../../http/request.ts'
 import { withoutSecrets } from '../../http/secrets.ts'
 import { conclude, type Verdict } from '../../http/verdict.ts'
 import type { Callbacks, Gateway, Sms } from './gateway.ts'
-import type { KindOf, SettingsOf } from './kind.ts'
+import type { KindOf, SettingError, SettingsOf } from './kind.ts'
 
 type Parts<P extends TProperties> = Pick<KindOf<P>, 'fields' | 'errorsOf'> & {
   request: (settings: SettingsOf<P>, sms: Sms) => HttpRequest
@@ -53,9 +54,9 @@ export const httpKind = <P extends TProperties>({
   },
 })
 
-function urlErrors(settings: object): string[] {
+function urlErrors(settings: object): SettingError[] {
   const url = 'url' in settings ? String(settings.url) : 'http://default'
-  if (hasBrokenLogin(url, { pathMayHaveAt: true })) return [`.url ${brokenLoginError}`]
+  if (hasBrokenLogin(url, { pathMayHaveAt: true })) return [{ path: '.url', message: brokenLoginError }]
   if (URL.canParse(url) && /^https?:\/\/[^/?#]+[^?#]*$/.test(url)) return []
-  return ['.url must be an http:// or https:// address without a query']
+  return [{ path: '.url', message: 'must be an http:// or https:// address without a query' }]
 }

@@ -9,7 +9,7 @@ import { outcomeOf, type Verdict } from '../../http/verdict.ts'
 import type { Sms } from './gateway.ts'
 import { httpKind } from './http-kind.ts'
 import { queuedByKannel } from './kannel.ts'
-import type { SettingsOf } from './kind.ts'
+import type { SettingError, SettingsOf } from './kind.ts'
 import {
   escapeForContentType,
   escapeForHeader,
@@ -89,44 +89,55 @@ function read(answer: Answer, { success, provider_id }: Settings): Verdict {
   return { outcome: 'accepted', providerId: match?.[1] ?? match?.[0] }
 }
 
-function templateErrors({ url, headers = {}, body, method, success, provider_id }: Settings): string[] {
+function templateErrors({ url, headers = {}, body, method, success, provider_id }: Settings): SettingError[] {
   const bodyText = typeof body === 'string' ? body : JSON.stringify(body ?? '')
-  const errors: string[] = []
-  if (hasBrokenLogin(url, { pathMayHaveAt: true })) errors.push(`.url ${brokenLoginError}`)
+  const errors: SettingError[] = []
+  if (hasBrokenLogin(url, { pathMayHaveAt: true })) errors.push({ path: '.url', message: brokenLoginError })
   else if (!(URL.canParse(url) && /^https?:\/\/[^/{}]+(\/|\?|$)/.test(url))) {
-    errors.push('.url must be an http:// or https:// address, with placeholders only after the host')
+    errors.push({
+      path: '.url',
+      message: 'must be an http:// or https:// address, with placeholders only after the host',
+    })
   }
   const inHeaders = Object.entries(headers).map(([name, text]): [string, string] => [`headers.${name}`, text])
   for (const [where, template] of [['url', url], ...inHeaders, ['body', bodyText]] as const) {
     for (const name of unknownPlaceholders(template))
-      errors.push(`.${where} has an unknown placeholder {${name}}; available: ${placeholders}`)
+      errors.push({
+        path: `.${where}`,
+        message: `has an unknown placeholder {${name}}; available: ${placeholders}`,
+      })
   }
   if (!mentions(url + bodyText, 'to') && !mentions(url + bodyText, 'digits')) {
-    errors.push('.url or .body must contain {to} or {digits}')
+    errors.push({ path: '.url', message: 'or .body must contain {to} or {digits}' })
   }
-  if (!mentions(url + bodyText, 'text')) errors.push('.url or .body must contain {text}')
-  if (body !== undefined && method === 'GET') errors.push('.body needs the method POST or PUT')
+  if (!mentions(url + bodyText, 'text'))
+    errors.push({ path: '.url', message: 'or .body must contain {text}' })
+  if (body !== undefined && method === 'GET')
+    errors.push({ path: '.body', message: 'needs the method POST or PUT' })
   if (typeof body === 'string') errors.push(...contentTypeErrors(headers))
   for (const [where, pattern] of Object.entries({ 'success.body': success?.body, provider_id })) {
-    if (pattern !== undefined && !isPattern(pattern)) errors.push(`.${where} is not a regular expression`)
+    if (pattern !== undefined && !isPattern(pattern))
+      errors.push({ path: `.${where}`, message: 'is not a regular expression' })
   }
   return [...errors, ...headerErrors(headers)]
 }
 
-function headerErrors(headers: Record<string, string>): string[] {
-  return Object.entries(headers).flatMap(([name, text]) => [
-    ...(mentions(text, 'text')
-      ? [`.headers.${name} must not contain {text}: the message text cannot go in a header`]
-      : []),
-    ...(/[^\x20-\x7e]/.test(text) ? [`.headers.${name} must be printable ASCII`] : []),
-  ])
+function headerErrors(headers: Record<string, string>): SettingError[] {
+  const errors: SettingError[] = []
+  for (const [name, text] of Object.entries(headers)) {
+    const path = `.headers.${name}`
+    if (mentions(text, 'text'))
+      errors.push({ path, message: 'must not contain {text}: the message text cannot go in a header' })
+    if (/[^\x20-\x7e]/.test(text)) errors.push({ path, message: 'must be printable ASCII' })
+  }
+  return errors
 }
 
-function contentTypeErrors(headers: Record<string, string>): string[] {
+function contentTypeErrors(headers: Record<string, string>): SettingError[] {
   const type = Object.entries(headers).find(([name]) => name.toLowerCase() === 'content-type')?.[1] ?? ''
   if (escapeForContentType(type) !== undefined) return []
   const types = 'application/x-www-form-urlencoded, application/json, text/xml or text/plain'
-  return [`.headers must give the content-type of .body: ${types}`]
+  return [{ path: '.headers', message: `must give the content-type of .body: ${types}` }]
 }
 
 function isPattern(pattern: string): boolean {

@@ -21,14 +21,14 @@ export type KindOf<P extends TProperties> = {
   /** Its settings, apart from `name`, `kind` and `links`. */
   fields: P
   /** Errors that the schemas in `fields` cannot detect, like `.url must …`. They quote no values. */
-  errorsOf?: (settings: SettingsOf<P>) => string[]
+  errorsOf?: (settings: SettingsOf<P>) => SettingError[]
   create: (settings: SettingsOf<P>, surroundings: GatewayContext) => Gateway
 }
 
 /** A kind with untyped settings, which the caller must validate first. */
 export type Kind = {
   fields: TProperties
-  errorsOf?: (settings: never) => string[]
+  errorsOf?: (settings: never) => SettingError[]
   create: (settings: never, surroundings: GatewayContext) => Gateway
 }
 
@@ -49,3 +49,6 @@ export const Receipts = Type.Optional(Type.Boolean())
 
 /** The sender of SMS if the provider requires one and the operator has set none. */
 export const senderDefault = 'Mailscout'
+
+/** `path` is relative to the gateway, like `.url`, and empty for the gateway as a whole. */
+export type SettingError = { path: string; message: string }
