@@ -64,11 +64,10 @@ export function expectation(node: Node): string {
 export const wholeNumber = (node: Node): string => `a whole number ${range(node, String)}`
 
 /** `from 1 to 60, like 20` */
-export function range(
-  { minimum = 0, maximum = 0, examples, default: usual }: Node,
-  write: (value: number) => string,
-): string {
-  return `from ${write(minimum)} to ${write(maximum)}, like ${write(Number(examples?.[0] ?? usual ?? minimum))}`
+export function range(node: Node, write: (value: number) => string): string {
+  const { minimum = 0, maximum = 0 } = node
+  const example = Number(node.examples?.[0] ?? node.default ?? minimum)
+  return `from ${write(minimum)} to ${write(maximum)}, like ${write(example)}`
 }
 
 const alternatives = (values: readonly unknown[]): string =>

@@ -31,7 +31,8 @@ describe('from results to an incident', () => {
     await monitor.judge()
     const [incident] = await monitor.incidents()
     expect(incident).toMatchObject({ kind: 'down', resolved_at: null, since_at: monitor.startMs - 1230_000 })
-    expect(incident?.cause).toEqual({
+    expect(incident?.cause).toMatchObject({
+      facts: { code: 'nothing', timeout_s: 600 },
       outcome: 'timeout',
       place: 'accepted_then_lost',
       text: 'mail accepted, not back in 10 min',

@@ -122,6 +122,14 @@ test("a relay's load is shown, and the monitor that would exceed its limit gets 
   expect(await steps('postfix')).toContain('--envelope-from ADDRESS')
   expect(await steps('imail')).toContain('"envelope_from": "ADDRESS"')
   expect(await steps('microsoft365')).not.toContain('envelope')
+
+  // Version 0.4 names its mailbox in a sentence, as above. Later ones have a field, and any sentence will do.
+  const mailboxOnly = {
+    inbox_detail: 'Lorem ipsum',
+    inbox_source: { kind: 'mailbox', host: 'imap.gmail.com' },
+  }
+  await api.admin`update probes set health = (health - 'abilities') || ${api.admin.json(mailboxOnly)}`
+  expect((await shown()).messages_per_day).toEqual({ relay: null, return_mailbox: 720 })
 })
 
 test('legacy TLS causes a warning wherever the target allows it', async () => {

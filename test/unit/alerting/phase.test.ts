@@ -51,7 +51,7 @@ const outage = (changes: Partial<Omit<Subject, 'incident' | 'warning'>>): Subjec
   incident: {
     status: 'down',
     code: 'K7QX',
-    cause: 'no connection',
+    cause: { outcome: 'unreachable', place: 'connection', text: 'no connection' },
     votes: [],
     monitor_kind: 'smtp',
     flapping: false,

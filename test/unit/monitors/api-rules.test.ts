@@ -74,7 +74,12 @@ describe('defaults', () => {
       completeMonitor({ ...request, period_s: 3600, open_period_s }, level)
     expect(beyondLevel(monitor(shortest_s), level)).toEqual([])
     expect(beyondLevel(monitor(shortest_s - 1), level)).toEqual([
-      { field: 'open_period_s', message: `must be at least ${shortest_s} in the service level standard` },
+      {
+        field: 'open_period_s',
+        message: `must be at least ${shortest_s} in the service level standard`,
+        code: 'below_service_level',
+        params: { limit_s: shortest_s, service_level: 'standard' },
+      },
     ])
   })
 
