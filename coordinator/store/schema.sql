@@ -365,6 +365,7 @@ create table escalations (
   held boolean,
   is_live boolean not null default true,
   acknowledged_contact_id uuid,
+  acknowledged_by_unnamed_key boolean not null default false,
   primary key (subject_id, owner_id)
 );
 create index escalations_live on escalations (owner_id) where is_live;

@@ -235,6 +235,7 @@ export type Tables = {
     held: boolean | null
     is_live: boolean
     acknowledged_contact_id: string | null
+    acknowledged_by_unnamed_key: boolean
   }
   finding_reviews: {
     customer_id: string

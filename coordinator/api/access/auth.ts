@@ -25,7 +25,12 @@ import { findSession } from '../../store/access/sessions.ts'
 import type { Database } from '../../store/db/database.ts'
 import { readCookie } from './session-cookie.ts'
 
-export type Identity = Actor & { bySession: boolean; session?: { id: string; must_enrol: boolean } }
+export type Identity = Actor & {
+  bySession: boolean
+  session?: { id: string; must_enrol: boolean }
+  /** The caller is an API key without a name, so `name` is made from its id. */
+  isUnnamedKey?: boolean
+}
 
 /** The access that a route requires: any key, a key with write access, or an operator key. */
 export type Needs = 'read' | 'write' | 'operator'
@@ -102,7 +107,8 @@ async function ofKey(database: Database, key: string): Promise<Identity> {
   const id = /^msk_([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})_[A-Za-z0-9_-]{43}$/.exec(key)?.[1]
   const used = await findKeyAndRecordUse(database, [configuredKeyId, id ?? configuredKeyId], hashKey(key))
   if (used === undefined) throw unauthenticated('This API key is unknown or revoked')
-  return { ...used, name: used.name ?? `${used.scope} key ${used.key_id}`, bySession: false }
+  const name = used.name ?? `${used.scope} key ${used.key_id}`
+  return { ...used, name, bySession: false, isUnnamedKey: used.name === null }
 }
 
 async function ofSession(database: Database, token: string): Promise<Identity> {

@@ -11,5 +11,6 @@ export async function acknowledgeAs(
 ): Promise<boolean> {
   const isTeam = rightsOf(identity) === 'operator'
   const contact_id = isTeam ? await findTeamContactOf(tx.sql, identity.key_id) : null
-  return await acknowledge(tx, incident, { by: identity.name, contact_id }, isTeam ? 'team' : 'customer')
+  const who = { by: identity.name, contact_id, is_unnamed_key: identity.isUnnamedKey === true }
+  return await acknowledge(tx, incident, who, isTeam ? 'team' : 'customer')
 }

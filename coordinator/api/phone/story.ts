@@ -1,8 +1,9 @@
 /** A snapshot of all the data that the alert page shows. */
 
 import { fullNameOf } from '../../core/notifications/summary.ts'
-import { findNextCall, type NextCall } from '../../flow/alerting/next-call.ts'
+import { findNextCall, type NextCall, ownerOf } from '../../flow/alerting/next-call.ts'
 import { timeZoneOf } from '../../store/access/customers.ts'
+import { findEscalation } from '../../store/alerting/escalations.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { readIncident } from '../../store/incidents/incident-log.ts'
@@ -25,6 +26,7 @@ export type Story = {
   group: GroupMember[]
   /** When the operator acknowledged an unconfirmed incident, which delays the customer's alert. */
   put_off_ms: number | null
+  acknowledged_by_unnamed_key: boolean
   now_ms: number
   time_zone: string
 }
@@ -44,6 +46,7 @@ export async function readStory(sql: Sql, link: PhoneLink): Promise<Story | null
   const incident = await findIncident(sql, link.is_team ? null : customer_id, incident_id)
   const row = await readIncident(sql, customer_id, incident_id)
   if (incident === undefined || row === null) return null
+  const escalation = await findEscalation(sql, ownerOf(link), incident_id)
   const isOfMany = link.kind === 'fleet' || link.kind === 'blind'
   return {
     link,
@@ -52,6 +55,7 @@ export async function readStory(sql: Sql, link: PhoneLink): Promise<Story | null
     next: await findNextCall(sql, link),
     events: await listShownEvents(sql, link),
     put_off_ms: row.put_off_at,
+    acknowledged_by_unnamed_key: escalation?.acknowledged_by_unnamed_key ?? false,
     time_zone: isOfMany ? 'UTC' : await timeZoneOf(sql, customer_id),
     now_ms: await databaseNowMs(sql),
   }

@@ -98,9 +98,6 @@ function fleetFacts(story: Story): string[] {
   ]
 }
 
-/** Matches the actor that is stored instead of a name when an unnamed API key acknowledges. */
-const byKey = /^(operator|customer|read) key /
-
 function acknowledgementOf(story: Story): string | null {
   const { link, incident, events } = story
   const noted = events.find(({ type }) => type === 'fleet_acknowledged')
@@ -115,7 +112,7 @@ function acknowledgementOf(story: Story): string | null {
   const by = incident.acknowledged_by ?? ''
   const took = `acknowledged this at ${time(incident.acknowledged_at, story)}. Nobody else will be alerted.`
   if (by === link.who) return `You ${took} You will be notified when it is resolved.`
-  if (byKey.test(by)) return `Someone ${took} This was done on the dashboard.`
+  if (story.acknowledged_by_unnamed_key) return `Someone ${took} This was done on the dashboard.`
   return `${by === 'operator' ? 'The operator' : by} ${took}`
 }
 

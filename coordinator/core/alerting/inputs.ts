@@ -81,8 +81,13 @@ export type Progress = {
   unreached?: Unreached | undefined
 }
 
-/** `by` is a name to show. `contact_id`: the team's contact who acknowledged, if that is known. */
-export type Acknowledger = { by: string; contact_id: string | null }
+export type Acknowledger = {
+  /** For display only. */
+  by: string
+  /** The team's contact who acknowledged, if that is known. */
+  contact_id: string | null
+  is_unnamed_key?: boolean
+}
 export type Acknowledgement = Acknowledger & { at_ms: number }
 
 export type Incident = {

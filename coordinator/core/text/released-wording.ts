@@ -1,6 +1,6 @@
 /**
  * Translates what versions up to 0.4 said only in a sentence into codes. Their probes still send such text,
- * and stored rows still hold it. No other module may read a fact out of Mailscout's own wording.
+ * and stored rows still hold it. Only migrations may also read a fact out of Mailscout's own wording.
  *
  * The patterns are frozen: they describe released text, and do not follow when a sentence is reworded.
  */

@@ -17,7 +17,7 @@ import { readPeople } from './people.ts'
 /** `due_ms`: when the step is due by itself. `held`: the escalation is on hold for maintenance. */
 export type NextCall = StepCursor & { names: string[]; held: boolean }
 
-const ownerOf = ({ is_team, customer_id }: PhoneLink): string => (is_team ? teamId : customer_id)
+export const ownerOf = ({ is_team, customer_id }: PhoneLink): string => (is_team ? teamId : customer_id)
 
 /** The next step that alerts a destination other than the link's, or null if there is none. */
 export async function findNextCall(sql: Sql, link: PhoneLink): Promise<NextCall | null> {

@@ -7,13 +7,17 @@ import type { UnreachedAlert } from '../../core/notifications/alert.ts'
 import { fullNameOf } from '../../core/notifications/summary.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
+import type { Tables } from '../tables.ts'
 
-export type Escalation = { progress: Progress; held: boolean | null; is_acknowledged: boolean }
+export type Escalation = Pick<Tables['escalations'], 'held' | 'acknowledged_by_unnamed_key'> & {
+  progress: Progress
+  is_acknowledged: boolean
+}
 
 export async function findEscalation(sql: Sql, ownerId: string, id: string): Promise<Escalation | undefined> {
   const [row] = await sql<Escalation[]>`
-    select progress, held, acknowledged_at is not null as is_acknowledged from escalations
-    where subject_id = ${id} and owner_id = ${ownerId}`
+    select progress, held, acknowledged_at is not null as is_acknowledged, acknowledged_by_unnamed_key
+    from escalations where subject_id = ${id} and owner_id = ${ownerId}`
   return row
 }
 
@@ -56,7 +60,8 @@ export async function saveEscalations(sql: Sql, ownerId: string, rows: Escalatio
       update escalations e set progress = r.progress, is_live = r.wake_ms is not null,
         acknowledged_at = case when r.is_acknowledged then acknowledged_at end,
         acknowledged_by = case when r.is_acknowledged then acknowledged_by end,
-        acknowledged_contact_id = case when r.is_acknowledged then acknowledged_contact_id end
+        acknowledged_contact_id = case when r.is_acknowledged then acknowledged_contact_id end,
+        acknowledged_by_unnamed_key = r.is_acknowledged and acknowledged_by_unnamed_key
       from looked r
       where e.subject_id = r.id and e.owner_id = ${ownerId} and (e.progress <> r.progress
         or e.is_live <> (r.wake_ms is not null) or acknowledged_at is not null and not r.is_acknowledged))
@@ -75,16 +80,16 @@ export async function acknowledgeEscalation(
   sql: Sql,
   ownerId: string,
   id: string,
-  { by, contact_id }: Acknowledger,
+  { by, contact_id, is_unnamed_key = false }: Acknowledger,
 ): Promise<boolean> {
   const { count } = await sql`
     insert into escalations as e (customer_id, subject_id, owner_id, monitor_id, acknowledged_at,
-      acknowledged_by, acknowledged_contact_id)
-    select customer_id, id, ${ownerId}, monitor_id, clock_timestamp(), ${by}, ${contact_id}
+      acknowledged_by, acknowledged_contact_id, acknowledged_by_unnamed_key)
+    select customer_id, id, ${ownerId}, monitor_id, clock_timestamp(), ${by}, ${contact_id}, ${is_unnamed_key}
     from incidents where id = ${id} and resolved_at is null
     on conflict (subject_id, owner_id) do update
     set acknowledged_at = excluded.acknowledged_at, acknowledged_by = ${by},
-      acknowledged_contact_id = ${contact_id}
+      acknowledged_contact_id = ${contact_id}, acknowledged_by_unnamed_key = ${is_unnamed_key}
     where e.acknowledged_at is null`
   if (count > 0 && ownerId !== teamId)
     await sql`update incidents set acknowledged_at = now(), acknowledged_by = ${by} where id = ${id}`

@@ -15,3 +15,8 @@ alter table escalations add column acknowledged_contact_id uuid;
 update escalations e set acknowledged_contact_id = c.id from contacts c
 where e.is_live and e.owner_id <> e.customer_id and c.customer_id = e.owner_id
   and starts_with(e.acknowledged_by || ' (', c.name || ' (');
+
+-- `acknowledged_by` then is no name to show to people, but "SCOPE key ID".
+alter table escalations add column acknowledged_by_unnamed_key boolean not null default false;
+update escalations set acknowledged_by_unnamed_key = true
+where acknowledged_by ~ '^(operator|customer|read) key ';

@@ -181,7 +181,7 @@ test('holds and acknowledgements that 0.4 stored as text become facts', async ()
     insert into contacts (customer_id, id, name) values ('${teamId}', '${id}', 'Ann Lee');
     insert into api_keys (id, scope, secret_hash, subject, name)
     values ('${id}', 'operator', '${'0'.repeat(64)}', 'https://id.example 1', 'Ann Lee (ann@example.org)')`)
-  for (const [index, by] of ['Ann Lee (ann@example.org)', 'Ann Lee', 'Ann Leeds'].entries())
+  for (const [index, by] of ['Ann Lee (ann@example.org)', 'Ann Lee', `operator key ${id}`].entries())
     await admin`
       insert into escalations (customer_id, subject_id, owner_id, monitor_id, acknowledged_at, acknowledged_by,
         progress)
@@ -195,5 +195,7 @@ test('holds and acknowledgements that 0.4 stored as text become facts', async ()
     { progress: { logged_hold: { kind: 'maintenance', window_id: id, until } }, acknowledged_contact_id: id },
     { progress: { logged_hold: { kind: 'maintenance' } }, acknowledged_contact_id: null },
   ])
+  const byKey = await admin`select acknowledged_by from escalations where acknowledged_by_unnamed_key`
+  expect(byKey).toEqual([{ acknowledged_by: `operator key ${id}` }])
   expect(await findTeamContactOf(admin, id)).toBe(id)
 })
