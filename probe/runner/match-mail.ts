@@ -40,7 +40,7 @@ type Arrived = Pick<ReturnedMail, 'receivedAtWallMs' | 'receivedAtMonotonicMs' |
 
 export type Arrival =
   | { tid: string; event: TestEvent }
-  | { tid: string | undefined; fate: 'auto_reply' | 'foreign' }
+  | { tid: string | undefined; outcome: 'auto_reply' | 'foreign' }
 
 /** Classifies a message and extracts its test id. Pure. */
 export function readArrival(mail: ReturnedMail, trusted: { rootX: string; probeX: string }): Arrival {
@@ -55,16 +55,16 @@ export function readArrival(mail: ReturnedMail, trusted: { rootX: string; probeX
       }
     case 'bounce':
     case 'delayed': {
-      if (inbound.tid === undefined) return { tid: undefined, fate: 'foreign' }
+      if (inbound.tid === undefined) return { tid: undefined, outcome: 'foreign' }
       const detail = reportDetail(inbound)
       if (inbound.kind === 'delayed') return { tid: inbound.tid, event: { kind: 'delayed', detail } }
       const blocked = isAboutUs(detail.dsn_status, detail.dsn_words ?? '')
       return { tid: inbound.tid, event: { kind: 'bounce', blocked, detail } }
     }
     case 'auto_reply':
-      return { tid: inbound.tid, fate: 'auto_reply' }
+      return { tid: inbound.tid, outcome: 'auto_reply' }
     case 'foreign':
-      return { tid: undefined, fate: 'foreign' }
+      return { tid: undefined, outcome: 'foreign' }
   }
 }
 
@@ -76,7 +76,7 @@ export type MatcherOptions = {
   tests: Pick<RunningTests, 'underWay' | 'take'>
   lateCopies: LateCopies
   trusted: { rootX: string; probeX: string }
-  onOutcome: (fate: MailOutcome) => void
+  onOutcome: (outcome: MailOutcome) => void
   onRecord: () => void
   /** Called once a message from the customer's server has been recorded for this test. Must not throw. */
   onReply?: ((order: MonitorOrder, mail: ReturnedMail) => void) | undefined
@@ -88,8 +88,8 @@ export function createMatcher(options: MatcherOptions): OnMail {
   const { journal, tests, trusted, onOutcome, logger } = options
   return async (mail) => {
     const arrival = readArrival(mail, trusted)
-    if ('fate' in arrival) {
-      onOutcome(arrival.fate)
+    if ('outcome' in arrival) {
+      onOutcome(arrival.outcome)
       // An out-of-office reply to one of our tests has no effect, but we should delete it.
       return arrival.tid === undefined ? 'not_ours' : 'recorded'
     }

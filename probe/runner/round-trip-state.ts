@@ -64,6 +64,7 @@ export type Ending = {
 }
 
 export type RoundTrip = {
+  /** Probes store this state in their journal, so the field keeps its released name. */
   readonly course: RoundTripRules
   readonly phase: 'sending' | 'waiting' | 'out' | 'held' | 'over'
   readonly startedAt: Instant

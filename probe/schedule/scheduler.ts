@@ -25,7 +25,7 @@ export type SchedulerOptions = {
   journal: Pick<Journal, 'prune' | 'freeFutureSlots'>
   tests: RunningTests
   sequences: Sequences
-  controls: SelfCheckRounds
+  selfChecks: SelfCheckRounds
   routing: Routing
   /** The limit on concurrent tests, shared fairly among customers. Any beyond it are reported as not run. */
   testsMax: number
@@ -103,10 +103,10 @@ export class Scheduler {
   /** Sets the timer for whatever is due next. Call it when that may have changed. */
   sleep(): void {
     if (!this.#running) return
-    const { tests, sequences, controls, runtime } = this.#options
+    const { tests, sequences, selfChecks, runtime } = this.#options
     const { wallMs, monotonicMs } = this.#now()
     const slotAtMs = this.#timetable.nextWakeAt()
-    const wakes = [tests.nextWakeAt(), sequences.nextWakeAt(), controls.nextWakeAt()]
+    const wakes = [tests.nextWakeAt(), sequences.nextWakeAt(), selfChecks.nextWakeAt()]
     const delays = wakes.filter((wake) => wake !== null).map((wake) => wake - monotonicMs)
     if (slotAtMs !== null) delays.push(slotAtMs - wallMs)
     const delayMs = Math.max(0, Math.min(sleepMsMax, ...delays))
@@ -119,11 +119,11 @@ export class Scheduler {
   }
 
   #takeAssignments(): void {
-    const { assignments: orders, controls, routing, runtime } = this.#options
+    const { assignments: orders, selfChecks, routing, runtime } = this.#options
     const { assignments, references } = orders.current()
     this.#timetable.replace(assignments, runtime.wallMs())
     const idle = routing.controlsWhenIdle && assignments.length === 0
-    controls.setReferences(routing.references(references), { idle })
+    selfChecks.setReferences(routing.references(references), { idle })
     this.#work()
   }
 
@@ -190,19 +190,19 @@ export class Scheduler {
   }
 
   #startSelfChecks(): void {
-    const { controls, tests, routing } = this.#options
+    const { selfChecks, tests, routing } = this.#options
     const { monotonicMs } = this.#now()
-    for (let turn = controls.next(monotonicMs); turn !== undefined; turn = controls.next(monotonicMs)) {
+    for (let turn = selfChecks.next(monotonicMs); turn !== undefined; turn = selfChecks.next(monotonicMs)) {
       const { references, timeoutMs } = turn
       const assignments = references.map((reference) => ({ id: this.#newId(), reference }))
       const ids = assignments.map(({ id }) => id)
-      controls.started(ids, turn, monotonicMs)
+      selfChecks.started(ids, turn, monotonicMs)
       for (const order of assignments) {
         try {
           tests.begin(routing.control({ kind: 'control', ...order, timeoutMs }))
         } catch (error) {
           this.#logUnwritten(error)
-          controls.ended(order.id, false)
+          selfChecks.ended(order.id, false)
         }
       }
     }

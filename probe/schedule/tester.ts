@@ -64,7 +64,7 @@ export class Tester {
   readonly #options: TesterOptions
   readonly #access: MailAccess
   readonly #sequences: Sequences
-  readonly #controls = new SelfCheckRounds()
+  readonly #selfChecks = new SelfCheckRounds()
   readonly #lookups: ControlLookups
   readonly #lateCopies = new LateCopies()
   readonly #clock: Clock
@@ -102,7 +102,7 @@ export class Tester {
       onEnd: (test, afterCommit) => this.#ended(test, afterCommit),
       onControlWanted: (sinceMs, testTimeoutMs, test) => {
         if (routing.grantsControl(test, assignments.current().references, runtime.monotonicMs()))
-          this.#controls.request(sinceMs, testTimeoutMs)
+          this.#selfChecks.request(sinceMs, testTimeoutMs)
       },
       controlLookups: {
         areWanted: () => assignments.current().references.length === 0,
@@ -119,14 +119,14 @@ export class Tester {
     })
     const tests = this.#tests
     const sequences = this.#sequences
-    const controls = this.#controls
+    const selfChecks = this.#selfChecks
     this.#scheduler = new Scheduler({
       runtime,
       assignments,
       journal,
       tests,
       sequences,
-      controls,
+      selfChecks,
       routing,
       testsMax,
       logger,
@@ -149,8 +149,8 @@ export class Tester {
       spool,
       tests,
       trusted: { rootX: identity.rootX, probeX: identity.keyPair.x },
-      onOutcome: (fate) => {
-        this.#mails[fate] = (this.#mails[fate] ?? 0) + 1
+      onOutcome: (outcome) => {
+        this.#mails[outcome] = (this.#mails[outcome] ?? 0) + 1
       },
       onRecord,
       onReply: options.onReply,
@@ -237,7 +237,7 @@ export class Tester {
   /** Handles the end of a test, which may lead to a re-test or another self-check. */
   #ended({ order, state }: RunningTest, afterCommit: AfterCommit): void {
     const { ending, startedAt } = state
-    if (order.kind === 'control') afterCommit(() => this.#controls.ended(order.id, state.back !== null))
+    if (order.kind === 'control') afterCommit(() => this.#selfChecks.ended(order.id, state.back !== null))
     if (isRelayed(order)) afterCommit(() => this.#relayedEnded({ order, state }))
     if (ending === null || order.kind === 'control') return
     const { id, plan } = order

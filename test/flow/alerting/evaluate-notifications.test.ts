@@ -181,7 +181,7 @@ describe('too few healthy locations', () => {
     const [{ id } = {}] = await monitor.incidents()
     await monitor.acknowledge(String(id), 'operator', 'operator')
     await monitor.report('us', [{ outcome: 'timeout', agoS: 600, ...(await monitor.job('us')) }])
-    await monitor.judge()
+    await monitor.evaluate()
     expect(await monitor.incidents()).toMatchObject([{ id, kind: 'down', acknowledged_at: null }])
     expect(await monitor.pages()).toMatchObject([
       { kind: 'unconfirmed' },
@@ -194,7 +194,7 @@ describe('too few healthy locations', () => {
     await own.admin`update pages set state = 'accepted' where kind = 'unconfirmed'`
     await monitor.report('us', [{ outcome: 'ok', agoS: 5, ...(await monitor.job('us')) }])
     await monitor.report('eu', [{ outcome: 'ok', agoS: 5, cause: 'open' }])
-    await monitor.judge()
+    await monitor.evaluate()
     expect(await monitor.incidents()).toMatchObject([
       { kind: 'unconfirmed', resolved_at: expect.any(Number) },
     ])
@@ -510,18 +510,18 @@ describe('the end of an incident', () => {
     const sound = gateway('sound', 'accepts')
     await send(sending(sound))
     await inTransaction(monitor.context, (tx) => endIncidentByHand(tx, incident, 'resolved_by_hand'))
-    await monitor.judge()
+    await monitor.evaluate()
     await send(sending(sound))
     expect(sound.sent[1]).toMatch(/CLOSED Mail of Example at .* resolved manually\. Code \w{4}$/)
     expect(await monitor.incidents()).toMatchObject([{ closed: true }])
     // Only tests that started after the manual resolution count.
     await monitor.report('us', [{ outcome: 'timeout', agoS: 500, cause: 'open' }])
-    await monitor.judge()
+    await monitor.evaluate()
     expect((await monitor.state()).state.suspicion).toBeNull()
     await monitor.report('us', [{ outcome: 'timeout', agoS: -60, tookS: 0, cause: 'open' }], {
       controls: [monitor.selfCheck(-61)],
     })
-    await monitor.judge()
+    await monitor.evaluate()
     expect((await monitor.state()).state.suspicion).not.toBeNull()
   })
 })

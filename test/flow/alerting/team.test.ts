@@ -64,10 +64,10 @@ test.each([
   await api.admin`update api_keys set ${api.admin({ ...names, ...link })} where id = ${keyId}`
   const monitor = await team.watch('a')
   const id = await fail(monitor)
-  await monitor.judge()
+  await monitor.evaluate()
   await api.admin`update pages set state = 'accepted', accepted_at = now()`
   await api.as(key)('POST', `/v1/incidents/${id}/acknowledge`, {})
-  await monitor.judge()
+  await monitor.evaluate()
   const told = await api.admin`select kind from pages where customer_id = ${teamId} order by id`
   expect(told.map(({ kind }) => kind)).toEqual(['down', ...kinds])
 })

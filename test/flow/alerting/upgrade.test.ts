@@ -153,9 +153,9 @@ test.each([
   // This migration changes only rows, so it can run again.
   const migration = readdirSync(migrationsFolder).find((name) => name.endsWith('-flapping.sql')) ?? ''
   await own.admin.unsafe(readFileSync(join(migrationsFolder, migration), 'utf8'))
-  await monitor.judge()
+  await monitor.evaluate()
   await monitor.passTime(900)
-  await monitor.judge()
+  await monitor.evaluate()
   expect((await monitor.pages()).map(({ kind }) => kind)).toEqual(kinds)
   expect(await monitor.incidents()).toMatchObject([
     lastEvent === 'fails_again'

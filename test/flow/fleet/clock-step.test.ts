@@ -29,7 +29,7 @@ async function setClockBack(monitor: WatchedMonitor): Promise<void> {
   await monitor.passTime(-3600)
   await Promise.all([followClock(monitor.context), followClock(monitor.context)])
   await assignNext(monitor.context)
-  await monitor.judge()
+  await monitor.evaluate()
 }
 
 test('the schedule goes on, the escalation does not wait an hour, and the incident can end', async () => {
@@ -53,7 +53,7 @@ test('the schedule goes on, the escalation does not wait an hour, and the incide
 
   for (const region of ['eu', 'us'])
     await monitor.report(region, [{ outcome: 'ok', agoS: -60, tookS: 0, ...(await monitor.job(region)) }])
-  await monitor.judge()
+  await monitor.evaluate()
   expect((await monitor.state()).decision).toBe('up')
   const [incident] = await monitor.incidents()
   expect(incident?.last_fail_at).toBeLessThan(nowMs)

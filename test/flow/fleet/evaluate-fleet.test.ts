@@ -86,7 +86,7 @@ describe('a mass outage', () => {
     }
     for (const monitor of monitors) {
       await monitor.report('us', [{ outcome: 'timeout', agoS: 600, ...(await monitor.job('us')) }])
-      await monitor.judge()
+      await monitor.evaluate()
       expect(await monitor.incidents()).toMatchObject([{ kind: 'down' }])
     }
     const kinds = await Promise.all(
@@ -162,7 +162,7 @@ describe('monitors that cannot be evaluated', () => {
     for (const monitor of monitors) {
       for (const region of ['eu', 'us', 'ap'])
         await monitor.report(region, [{ outcome: 'ok', agoS: 5, cause: 'open' }])
-      await monitor.judge()
+      await monitor.evaluate()
       expect(await monitor.state()).toMatchObject({ decision: 'up', state: { incident: null } })
     }
     expect(await tell(last)).toEqual([
@@ -219,13 +219,13 @@ describe('a probe that fails for many monitors', () => {
     expect(shown.map((row) => row && showProbe(row).fails_widely)).toEqual([true, false])
     await watched?.report('eu', [{ outcome: 'timeout', agoS: 1230 }])
     await watched?.report('eu', [{ outcome: 'timeout', agoS: 600, cause: 'retest', attempt: 2 }])
-    await watched?.judge()
+    await watched?.evaluate()
     expect(await watched?.askedRegions()).toEqual([])
     expect(await watched?.state()).toMatchObject({ decision: 'up', state: { suspicion: null } })
     // Nor do its failures form a quorum with those of another probe.
     await watched?.report('us', [{ outcome: 'timeout', agoS: 1230 }])
     await watched?.report('us', [{ outcome: 'timeout', agoS: 600, cause: 'retest', attempt: 2 }])
-    await watched?.judge()
+    await watched?.evaluate()
     expect(await watched?.incidents()).toEqual([])
   })
 
@@ -280,7 +280,7 @@ describe('an outage that ended before it was reported', () => {
         { controls },
       )
     }
-    await monitor.judge()
+    await monitor.evaluate()
   }
 
   test('at many mail systems is reported to the operator at once, and to every customer by the end of the hold', async () => {
@@ -350,7 +350,7 @@ describe('an outage that ended before it was reported', () => {
     expect(await sendNextNotification(sendingThrough(monitor.context, [gateway]))).toBe(true)
     expect(sent).toEqual([notifications[0]?.text])
     await monitor.report('eu', [{ outcome: 'ok', agoS: 5, cause: 'open' }])
-    await monitor.judge()
+    await monitor.evaluate()
     expect(await monitor.incidents()).toHaveLength(1)
   })
 })

@@ -41,7 +41,7 @@ test('lost messages of two new locations count only once the working one fails t
   await take('tests')
   for (const region of ['us', 'ap'])
     await monitor.report(region, [{ ...lost(1400), ...(await monitor.job(region)) }])
-  await monitor.judge()
+  await monitor.evaluate()
   expect(await shown()).toMatchObject({
     decision: 'up',
     verdicts: [{ reason: 'responder_not_updated' }, { verdict: 'pass' }, { reason: 'responder_not_updated' }],
@@ -49,9 +49,9 @@ test('lost messages of two new locations count only once the working one fails t
   expect(await loadFailures(monitor.sql, 3600_000)).toEqual([])
 
   await monitor.report('eu', [lost(700)])
-  await monitor.judge()
+  await monitor.evaluate()
   await monitor.report('us', [{ ...lost(650), ...(await monitor.job('us')) }])
-  await monitor.judge()
+  await monitor.evaluate()
   expect(await monitor.incidents()).toMatchObject([{ kind: 'down', since_at: monitor.startMs - 700_000 }])
 })
 
@@ -100,7 +100,7 @@ test('the steps lead from updating the responder, via a test from each location,
   expect(await take('tests')).toEqual([monitor.id])
   await monitor.report('us', [{ outcome: 'ok', agoS: 20, ...(await monitor.job('us')) }])
   await monitor.report('ap', [{ ...lost(600), ...(await monitor.job('ap')) }])
-  await monitor.judge()
+  await monitor.evaluate()
   expect(await steps()).toMatchObject([
     { missing_domains: ['ap.probe.example'], waiting_for: [{ last_outcome: 'timeout' }], vantages: null },
   ])
@@ -110,7 +110,7 @@ test('the steps lead from updating the responder, via a test from each location,
   expect(await steps()).toMatchObject([{ missing_domains: [], waiting_for: [], vantages: 3 }])
   expect(await take('quorum')).toEqual([monitor.id])
   await assign()
-  await monitor.judge()
+  await monitor.evaluate()
   const { decision, quorum, verdicts } = await shown()
   expect([decision, quorum, verdicts.map(({ region }: Json) => region)]).toEqual([
     'up',

@@ -32,7 +32,7 @@ test('an outage is confirmed although the tests between its failures are skipped
     { outcome: 'timeout', agoS: 600, cause: 'retest' },
     { ...capped, agoS: 300 },
   ])
-  await monitor.judge()
+  await monitor.evaluate()
   expect(await monitor.incidents()).toMatchObject([{ kind: 'down' }])
 })
 
@@ -45,12 +45,12 @@ test.each([
   await api.admin`update assignments set assigned_at = now() - interval '1 day'`
   await api.admin`update monitor_states set state = state || '{"decision_since_ms": 0}'`
   await monitor.report('eu', [{ ...capped, detail, agoS: 100 }])
-  await monitor.judge()
+  await monitor.evaluate()
   await monitor.report('eu', [
     { outcome: 'ok', agoS: 50, cause: 'open' },
     { ...capped, detail, agoS: 10 },
   ])
-  await monitor.judge()
+  await monitor.evaluate()
   expect(await monitor.incidents()).toMatchObject([
     { kind: 'unconfirmed', cause: { facts: { code: 'relay_cap', relay_per_hour: 6 } } },
   ])

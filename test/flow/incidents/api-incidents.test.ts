@@ -360,7 +360,7 @@ test('a new outage alerts after an acknowledged one, and the third within an hou
           [{ outcome, agoS: -inS - index, tookS: 0, cause, attempt: index + 1 }],
           proved,
         )
-    await monitor.judge()
+    await monitor.evaluate()
     await deliver()
   }
   await monitor.goDown()

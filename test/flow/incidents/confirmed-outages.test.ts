@@ -39,7 +39,7 @@ const selfCheck = (monitor: WatchedMonitor, agoS: number, reached: Reach[]): Par
 })
 
 async function statusOf(monitor: WatchedMonitor): Promise<string> {
-  await monitor.judge()
+  await monitor.evaluate()
   return (await monitor.state()).decision
 }
 
@@ -68,7 +68,7 @@ test('a rejection that has now lasted long enough is confirmed as soon as the se
   const monitor = await WatchedMonitor.create(api, { settings: { ...imapAt('acme'), hard_confirm_s: 200 } })
   for (const region of regions)
     await monitor.report(region, outage({ outcome: 'dns' }), selfCheck(monitor, 200, ['lookup', 'ehlo']))
-  await monitor.judge()
+  await monitor.evaluate()
   expect((await monitor.state()).awaiting_proof).toHaveLength(3)
   for (const region of regions) await monitor.report(region, [], selfCheck(monitor, 0, ['lookup', 'ehlo']))
   expect(await statusOf(monitor)).toBe('down')

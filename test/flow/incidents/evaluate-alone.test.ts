@@ -30,7 +30,7 @@ async function tell(
   told: Omit<ResultSpec, 'tookS'> & { tookS?: number },
 ) {
   await monitor.report(region, [{ tookS: 1, cause: 'open', ...told }], { controls: [] })
-  await monitor.judge()
+  await monitor.evaluate()
 }
 
 const reason = 'The connection failed: connect ECONNREFUSED 192.0.2.1:25.'

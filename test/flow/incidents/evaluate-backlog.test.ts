@@ -32,14 +32,14 @@ async function afterBacklog(
   for (let sent = 0; sent < minutes; sent += resultsPerBatchMax) {
     for (const { region, results } of spools) {
       await monitor.report(region, results.slice(sent, sent + resultsPerBatchMax), { controls: [] })
-      if (evaluateEachBatch) await monitor.judge()
+      if (evaluateEachBatch) await monitor.evaluate()
     }
   }
   if (wasStalled)
     await own.admin`
       update monitor_states set late_since = null, judge_at = ${monitor.startMs - minutes * 60_000}
       where monitor_id = ${monitor.id}`
-  await monitor.judge()
+  await monitor.evaluate()
   const minuteOf = (atMs: unknown) => Math.floor((Number(atMs) - monitor.startMs) / 60_000 + minutes)
   expect((await monitor.state()).decision).toBe('up')
   return (await monitor.incidents()).map(({ since_at, first_pass_at }) =>

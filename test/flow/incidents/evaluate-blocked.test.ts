@@ -34,7 +34,7 @@ const other = (outcome: ResultSpec['outcome'], agoS: number): ResultSpec => ({
 
 async function tell(region: string, ...told: ResultSpec[]): Promise<void> {
   await monitor.report(region, told)
-  await monitor.judge()
+  await monitor.evaluate()
 }
 
 async function notices() {
@@ -51,7 +51,7 @@ describe('locations without usable results', () => {
   }
   const evaluated = async (): Promise<string> => {
     await api.admin`update monitor_states set judge_at = now() where monitor_id = ${monitor.id}`
-    await monitor.judge()
+    await monitor.evaluate()
     return `${(await monitor.state()).decision}, ${(await monitor.pages()).length} pages`
   }
   test('count as silent after no test has passed for two intervals, the timeout and a minute, and not before', async () => {

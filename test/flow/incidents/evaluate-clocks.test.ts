@@ -61,7 +61,7 @@ test('an offset that NTP reports is not replaced by an estimate', async () => {
 test("a job's test is not dated before the job was created", async () => {
   const monitor = await WatchedMonitor.create(own, { regions: ['eu', 'us'] })
   await monitor.report('eu', [{ outcome: 'timeout', agoS: 1230 }])
-  await monitor.judge()
+  await monitor.evaluate()
   const job = await monitor.job('us')
   await monitor.sql`update jobs set created_at = now() - interval '10 seconds' where id = ${job.job_id}`
   // Its clock is behind by no more than a batch may take to arrive.

@@ -39,10 +39,10 @@ async function goDown(): Promise<void> {
     },
   ])
   await monitor.report('eu', [lostOf({ agoS: 1230 })])
-  await monitor.judge()
+  await monitor.evaluate()
   await monitor.report('eu', [lostOf({ cause: 'retest', attempt: 2 })])
   for (const region of ['us', 'ap']) await monitor.report(region, [lostOf(await monitor.job(region))])
-  await monitor.judge()
+  await monitor.evaluate()
 }
 
 const incident = async (): Promise<Row> => (await monitor.incidents())[0] ?? {}
@@ -67,7 +67,7 @@ async function returned(region: string, changes: Partial<LateReturn> = {}): Prom
 
 async function tell(region: string, lates: LateReturn[]): Promise<void> {
   await monitor.report(region, [], { lates })
-  await monitor.judge()
+  await monitor.evaluate()
 }
 
 const lines = () => own.admin<{ detail: Row }[]>`
@@ -120,13 +120,13 @@ describe('a late reply to a test behind an open incident', () => {
     await tell('us', [await returned('us')])
     await own.admin`update monitor_states set judge_at = now(), returned_late = true
       where monitor_id = ${monitor.id}`
-    await monitor.judge()
+    await monitor.evaluate()
     expect((await lines()).map(({ detail }) => detail.region)).toEqual(['eu', 'us'])
   })
 
   test('that arrived before the incident opened is in its cause from the start', async () => {
     await monitor.report('eu', [lostOf({ agoS: 1230 })])
-    await monitor.judge()
+    await monitor.evaluate()
     const retest = monitor.result(lostOf({ cause: 'retest', attempt: 2 }))
     const late = {
       monitor_id: monitor.id,
@@ -136,7 +136,7 @@ describe('a late reply to a test behind an open incident', () => {
     }
     await monitor.report('eu', [retest], { lates: [{ ...late, stamp_at: retest.started_at + 300 }] })
     await monitor.report('us', [lostOf(await monitor.job('us'))])
-    await monitor.judge()
+    await monitor.evaluate()
     expect((await incident()).cause).toMatchObject({ place: 'returned_late' })
   })
 })

@@ -33,7 +33,7 @@ const tell = (region: string, seen: Seen, ...agosS: number[]) =>
     agosS.map((agoS) => ({ ...seen, agoS, tookS: 1, cause: 'open' })),
   )
 async function decision(): Promise<string> {
-  await monitor.judge()
+  await monitor.evaluate()
   return (await monitor.state()).decision
 }
 const verdicts = async () =>

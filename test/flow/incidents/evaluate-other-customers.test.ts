@@ -56,7 +56,7 @@ async function decisionAfter(
     await tell(monitor, region, { outcome: 'ok', agoS: 400 })
     for (const agoS of [250, 20]) await tell(monitor, region, { ...how, agoS })
   }
-  await monitor.judge()
+  await monitor.evaluate()
   return (await monitor.state()).decision
 }
 
@@ -82,7 +82,7 @@ test('a server that has been down since yesterday casts no doubt on the probes, 
   await api.admin`update monitor_states set state = state || ${api.admin.json({ incident })}
     where monitor_id = ${other.id}`
   await api.admin`update monitor_states set judge_at = now() where monitor_id = ${monitor.id}`
-  await monitor.judge()
+  await monitor.evaluate()
   expect((await monitor.state()).decision).toBe('down')
 })
 

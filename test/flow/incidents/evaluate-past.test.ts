@@ -47,7 +47,7 @@ async function tellByTurns(
       await monitor.report(region, [result], {
         controls: [agoS - 110, agoS - 560].map((ago) => monitor.selfCheck(ago)),
       })
-      await monitor.judge()
+      await monitor.evaluate()
     }
   }
 }
@@ -62,7 +62,7 @@ async function waitForNoMore(monitor: WatchedMonitor): Promise<void> {
     update monitor_states
     set judge_at = now(), state = jsonb_set(state, '{late,seen_ms}', to_jsonb(${Date.now() - 700_000}::int8))
     where monitor_id = ${monitor.id} and state->'late' <> 'null'`
-  await monitor.judge()
+  await monitor.evaluate()
 }
 
 /** Minutes since the first test of the offline period, 7 h ago. */
@@ -80,7 +80,7 @@ describe('a past outage, reported one result at a time while another region stay
       // ap always passes but cannot outvote the others: two of three regions lose every message for five
       // hours.
       await monitor.report('ap', spooled(monitor, '.....................', 13))
-      await monitor.judge()
+      await monitor.evaluate()
       await tellByTurns(
         monitor,
         ['eu', spooled(monitor, 'xxxxxxxxxxxxxxx......', 0)],
@@ -101,7 +101,7 @@ describe('a past outage, reported one result at a time while another region stay
       settings: { quorum: 1, mode: 'fast' },
     })
     await monitor.report('us', spooled(monitor, '.....................', 13))
-    await monitor.judge()
+    await monitor.evaluate()
     await tellByTurns(monitor, ['eu', spooled(monitor, 'xxxxxxxxxxxxxxx......', 0)])
     expect(await kinds(monitor)).toEqual(['past'])
     expect(await count(monitor, 'opened')).toBe(1)
@@ -110,7 +110,7 @@ describe('a past outage, reported one result at a time while another region stay
   test('is two outages if one test passed in between', async () => {
     const monitor = await WatchedMonitor.create(own, { settings: { mode: 'fast' } })
     await monitor.report('ap', spooled(monitor, '.....................', 13))
-    await monitor.judge()
+    await monitor.evaluate()
     await tellByTurns(
       monitor,
       ['eu', spooled(monitor, 'xxxxx.xxxxxxxxx......', 0)],
@@ -131,7 +131,7 @@ describe('a past outage, reported one result at a time while another region stay
       settings: { quorum: 1, mode: 'fast' },
     })
     await monitor.report('us', spooled(monitor, '.....................', 13))
-    await monitor.judge()
+    await monitor.evaluate()
     // The link breaks again after each result.
     for (const result of spooled(monitor, 'x.x.x.x.x.x.x.x.x....', 0)) {
       await tellByTurns(monitor, ['eu', [result]])
@@ -159,7 +159,7 @@ describe('several outages in one offline period', () => {
       await monitor.report(region, spooled(monitor, 'xxx.....xxx..........', phaseMin), {
         controls: controlsOf(monitor),
       })
-    await monitor.judge()
+    await monitor.evaluate()
     expect(await kinds(monitor)).toEqual(['past', 'past'])
     const times = (await monitor.incidents()).map(({ since_at, last_fail_at, first_pass_at }) =>
       [since_at, last_fail_at, first_pass_at].map((atMs) => Math.round(minuteOf(monitor, atMs))),
@@ -175,7 +175,7 @@ describe('several outages in one offline period', () => {
     const monitor = await WatchedMonitor.create(own)
     const tell = async (region: string, fates: string, phaseMin: number) => {
       await monitor.report(region, spooled(monitor, fates, phaseMin), { controls: controlsOf(monitor) })
-      await monitor.judge()
+      await monitor.evaluate()
     }
     await tell('eu', 'xxx...........xxxxxxx', 0)
     await tell('us', 'xxx...xxx.....xxxxxxx', 6)
@@ -213,7 +213,7 @@ describe('the incident of an outage that ended before it was reported', () => {
     await monitor.report('eu', spooled(monitor, 'xxxxxxxxxxxxxxxxxxxxx', 0), {
       controls: controlsOf(monitor),
     })
-    await monitor.judge()
+    await monitor.evaluate()
     const [past] = await monitor.incidents()
     expect(await kinds(monitor)).toEqual(['past'])
     expect(minuteOf(monitor, past?.since_at)).toBeCloseTo(0)

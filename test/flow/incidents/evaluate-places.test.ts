@@ -70,7 +70,7 @@ async function watchedFor(hours: number): Promise<WatchedMonitor> {
     })
     await monitor.report(region, runs)
   }
-  await monitor.judge()
+  await monitor.evaluate()
   return monitor
 }
 
@@ -112,10 +112,10 @@ async function toldOf(monitor: WatchedMonitor) {
 test.each(cases)('%s', async (place, seen, text) => {
   const monitor = await watchedFor(3)
   await tell(monitor, 'eu', seen, { agoS: 1600, cause: 'open' })
-  await monitor.judge()
+  await monitor.evaluate()
   await tell(monitor, 'us', seen, { agoS: 900, ...(await monitor.job('us')) })
   await tell(monitor, 'eu', seen, { agoS: 900, cause: 'retest', attempt: 2 })
-  await monitor.judge()
+  await monitor.evaluate()
   const sms = expect.stringMatching(/^DOWN Acme since \d\d:\d\d UTC .*\. Seen by: eu, us\. Code \w{4}$/)
   const told = await toldOf(monitor)
   expect(told).toEqual({ kind: 'down', outcome: seen.outcome, place, text, sms })

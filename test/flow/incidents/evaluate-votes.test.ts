@@ -19,16 +19,16 @@ describe('from results to an incident', () => {
   test('a lost message starts a confirmation; two locations that agree open one incident with its alert, in one transaction', async () => {
     const monitor = await WatchedMonitor.create(own)
     await monitor.report('eu', [lostAtSlot])
-    await monitor.judge()
+    await monitor.evaluate()
     expect(await monitor.askedRegions()).toEqual(['ap', 'us'])
     expect((await monitor.state()).decision).toBe('suspected')
 
     await monitor.report('us', [{ outcome: 'timeout', agoS: 600, ...(await monitor.job('us')) }])
-    await monitor.judge()
+    await monitor.evaluate()
     expect(await monitor.incidents()).toEqual([])
 
     await monitor.report('eu', [lostRetest])
-    await monitor.judge()
+    await monitor.evaluate()
     const [incident] = await monitor.incidents()
     expect(incident).toMatchObject({ kind: 'down', resolved_at: null, since_at: monitor.startMs - 1230_000 })
     expect(incident?.cause).toMatchObject({
@@ -55,7 +55,7 @@ describe('from results to an incident', () => {
     await monitor.report('eu', [{ outcome: 'ok', agoS: 4000, cause: 'open' }])
     await monitor.report('us', [{ outcome: 'ok', agoS: 3900, cause: 'open' }])
     await monitor.sql`update monitor_states set judge_at = now() where monitor_id = ${monitor.id}`
-    await monitor.judge()
+    await monitor.evaluate()
     expect(await monitor.incidents()).toMatchObject([{ kind: 'unconfirmed' }])
     await monitor.goDown()
     const [incident] = await monitor.incidents()
@@ -77,7 +77,7 @@ describe('from results to an incident', () => {
     const before = [await monitor.events(), await monitor.pages(), await monitor.askedRegions()]
     for (let i = 0; i < 3; i++) {
       await own.database.system`update monitor_states set judge_at = now() where monitor_id = ${monitor.id}`
-      expect(await monitor.judge()).toBe(1)
+      expect(await monitor.evaluate()).toBe(1)
     }
     expect([await monitor.events(), await monitor.pages(), await monitor.askedRegions()]).toEqual(before)
     expect(await monitor.incidents()).toHaveLength(1)
@@ -94,7 +94,7 @@ describe('from results to an incident', () => {
     expect([await monitor.incidents(), await monitor.pages()]).toEqual([[], []])
     await own.admin`drop function full_disk cascade`
     await monitor.passTime(60)
-    await monitor.judge()
+    await monitor.evaluate()
     expect(await monitor.pages()).toMatchObject([{ kind: 'down', step: 0 }])
   })
 
@@ -120,7 +120,7 @@ describe('from results to an incident', () => {
       where monitor_id = ${poisoned.id}`
     await monitor.report('eu', [lostAtSlot])
     await expect(evaluateNext(monitor.context)).rejects.toThrow()
-    await monitor.judge()
+    await monitor.evaluate()
     expect((await monitor.state()).decision).toBe('suspected')
     expect((await poisoned.state()).judge_at).toBeGreaterThan(Date.now() + 30_000)
     await own.admin`update monitor_states set judge_at = null where monitor_id = ${poisoned.id}`
@@ -145,9 +145,9 @@ describe('marking for evaluation', () => {
   test('passing results do not trigger the evaluation of a quiet monitor, but other results do', async () => {
     const monitor = await WatchedMonitor.create(own)
     await monitor.report('eu', [{ outcome: 'ok', agoS: 1230 }])
-    expect(await monitor.judge()).toBe(0)
+    expect(await monitor.evaluate()).toBe(0)
     await monitor.report('eu', [{ outcome: 'slow', agoS: 1230, tookS: 200 }])
-    expect(await monitor.judge()).toBe(1)
+    expect(await monitor.evaluate()).toBe(1)
   })
 
   test('an evaluation waits for a batch that is about to commit, even if its monitor is already due', async () => {
@@ -172,13 +172,13 @@ describe('marking for evaluation', () => {
     const monitor = await WatchedMonitor.create(own)
     const now = { agoS: 600, tookS: 599.5 }
     await monitor.report('eu', [{ outcome: 'timeout', ...now }], { controls: [] })
-    await monitor.judge()
+    await monitor.evaluate()
     expect((await monitor.state()).awaiting_proof).toEqual([monitor.probe('eu').id])
     await monitor.report('eu', [], { controls: [monitor.selfCheck(700)] })
-    await monitor.judge()
+    await monitor.evaluate()
     expect((await monitor.state()).awaiting_proof).toEqual([monitor.probe('eu').id])
     await monitor.report('eu', [], { controls: [monitor.selfCheck(60)] })
-    await monitor.judge()
+    await monitor.evaluate()
     expect((await monitor.state()).awaiting_proof).toEqual([])
   })
 
@@ -202,12 +202,12 @@ describe('marking for evaluation', () => {
           controls: [],
         },
       )
-      await monitor.judge()
+      await monitor.evaluate()
     }
     await monitor.report('eu', [{ outcome: 'timeout', agoS: 600, tookS: 599.5, cause: 'open' }], {
       controls: [],
     })
-    await monitor.judge()
+    await monitor.evaluate()
     await prove(neighbour)
     expect((await monitor.state()).awaiting_proof).toEqual([eu.id])
     await prove(elsewhere)
@@ -220,9 +220,9 @@ describe('rejected and duplicate records', () => {
     const monitor = await WatchedMonitor.create(own)
     const result = monitor.result(lostAtSlot)
     await monitor.report('eu', [result, result])
-    await monitor.judge()
+    await monitor.evaluate()
     await monitor.report('eu', [result])
-    await monitor.judge()
+    await monitor.evaluate()
     const [{ count } = { count: 0 }] = await own.admin<
       { count: number }[]
     >`select count(*) from results where monitor_id = ${monitor.id}`
@@ -282,14 +282,14 @@ describe('clock differences', () => {
   test('a probe whose clock is known to be behind has its votes counted', async () => {
     const monitor = await WatchedMonitor.create(own)
     await monitor.report('eu', [lostAtSlot])
-    await monitor.judge()
+    await monitor.evaluate()
     // By its own clock, which is an hour behind, it tested long before the confirmation began.
     const behind = { clock_offset_ms: 3_600_000, outcome: 'timeout', agoS: 600 + 3600 } as const
     await monitor.report('us', [{ ...behind, ...(await monitor.job('us')) }], {
       controls: [monitor.selfCheck(0)],
     })
     await monitor.report('eu', [lostRetest])
-    await monitor.judge()
+    await monitor.evaluate()
     expect((await monitor.state()).decision).toBe('down')
   })
 
@@ -297,7 +297,7 @@ describe('clock differences', () => {
     const monitor = await WatchedMonitor.create(own)
     // By its own clock, which is 500 s ahead, the test in its report ends in 500 s.
     await monitor.report('eu', [{ outcome: 'timeout', agoS: 600 - 500, tookS: 600, cause: 'open' }])
-    await monitor.judge()
+    await monitor.evaluate()
     const [{ since } = { since: 0 }] = await own.admin<{ since: number }[]>`
       select (state->'suspicion'->>'since_ms')::float8 as since from monitor_states
       where monitor_id = ${monitor.id}`

@@ -25,7 +25,7 @@ const unanswered = {
 test('one location needs no re-test after an unanswered follow-up, and the alert has the short timeout', async () => {
   const monitor = await quick()
   await monitor.report('eu', [unanswered])
-  await monitor.judge()
+  await monitor.evaluate()
   expect(await monitor.incidents()).toMatchObject([
     { kind: 'down', cause: { text: 'mail accepted, not back in 3 min' } },
   ])
@@ -40,7 +40,7 @@ test('a reply to the follow-up outweighs the message that was lost before it', a
       lost,
     ]),
   ).toEqual([])
-  await monitor.judge()
+  await monitor.evaluate()
   expect([(await monitor.state()).decision, await monitor.askedRegions()]).toEqual(['up', []])
 })
 
@@ -52,7 +52,7 @@ test('an overdue message starts a confirmation at the other locations, whose fol
   await monitor.report('eu', [], {
     overdues: [{ test_id: newId(), monitor_id: monitor.id, started_at, at: started_at + 30_000 }],
   })
-  await monitor.judge()
+  await monitor.evaluate()
   expect((await monitor.askedRegions()).toSorted()).toEqual(['ap', 'us'])
   expect(await readJobsToSend(api.admin, monitor.probe('us').id)).toMatchObject([{ plan: { overdue_s: 30 } }])
   expect(
@@ -73,7 +73,7 @@ test.each<[string, Partial<ResultSpec>, number]>([
     'eu',
     [400, 200].map((agoS) => ({ outcome: 'slow', cause: 'open', agoS, ...reply })),
   )
-  await monitor.judge()
+  await monitor.evaluate()
   const { body } = await api.operator('GET', `/v1/monitors/${monitor.id}`)
   expect(body).toMatchObject({ overdue_s, generation: overdue_s === 30 ? 1 : 2 })
 })
@@ -97,10 +97,10 @@ test('a service check that fails starts the Quick round trips of its mail system
   await api.admin`update monitors set mail_system_id = ${body.id}`
   const failure = { outcome: 'unreachable', cause: 'open', agoS: 2, tookS: 1 } as const
   for (const check of checks) await check.report('eu', [failure], { controls: [] })
-  await mail.judge()
+  await mail.evaluate()
   expect(await mail.askedRegions(), "the failure may be the probe's own").toEqual([])
   await mail.report('eu', [])
-  await mail.judge()
+  await mail.evaluate()
   expect([(await mail.askedRegions()).toSorted(), await classic.askedRegions()]).toEqual([
     ['ap', 'eu', 'us'],
     [],

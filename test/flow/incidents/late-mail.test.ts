@@ -16,7 +16,7 @@ async function delayed() {
   const overdue = monitor.result({ outcome: 'timeout', cause: 'open', agoS: 181, tookS: 180, detail })
   /** Evaluates the monitor, and delivers the messages that are due. */
   const news = async () => {
-    await monitor.judge()
+    await monitor.evaluate()
     await reviewAlerts(monitor.context)
     const sent = await api.admin`
       update pages set state = 'accepted', accepted_at = now()
@@ -67,7 +67,7 @@ test('while all mail is four minutes late, the recovery says SLOW, and UP follow
   await monitor.passTime(3600)
   expect(await news()).toBe('')
   await passTwice(monitor, 'ok', 1000, 60)
-  await monitor.judge()
+  await monitor.evaluate()
   await monitor.passTime(300)
   expect(await news()).toMatch(/^UP /)
   await monitor.passTime(300)

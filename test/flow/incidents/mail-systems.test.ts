@@ -63,7 +63,7 @@ async function fail(monitor: WatchedMonitor): Promise<string> {
 /** Reports a passing test that began `agoS` before the scenario. Its outages began 20 minutes before it. */
 async function pass(monitor: WatchedMonitor, agoS = 900): Promise<void> {
   await monitor.report('ap', [{ outcome: 'ok', agoS, cause: 'open' }])
-  await monitor.judge()
+  await monitor.evaluate()
 }
 
 /** An outage that begins now, after all that has happened so far. */

@@ -37,7 +37,7 @@ test('an expiring certificate is one warning for all regions, until it is renewe
   const monitor = await watch()
   await monitor.report('eu', [{ outcome: 'ok', agoS: 100, detail: withCertificate(2.5) }])
   await monitor.report('us', [{ outcome: 'slow', agoS: 90, detail: withCertificate(2.5) }])
-  await monitor.judge()
+  await monitor.evaluate()
   expect(await shown(monitor)).toMatchObject({
     decision: 'up',
     notices: [{ kind: 'certificate_expires', urgency: 'high', text: expect.stringContaining('in 2 days') }],

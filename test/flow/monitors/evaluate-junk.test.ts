@@ -39,7 +39,7 @@ const counted = async () =>
 test('a reply in the spam folder is a pass, with a warning that says what to do', async () => {
   await monitor.report('eu', [asJunk(300)])
   await monitor.report('us', [returned(200)])
-  await monitor.judge()
+  await monitor.evaluate()
   expect(await notices()).toEqual([
     {
       kind: 'filed_as_junk',

@@ -129,7 +129,7 @@ describe('a route check', () => {
       'while a question is open',
       async () => {
         await monitor.report('eu', [{ outcome: 'timeout', agoS: 1230 }])
-        await monitor.judge()
+        await monitor.evaluate()
       },
     ],
     ['in an incident', () => monitor.goDown()],
@@ -304,10 +304,10 @@ describe('a route test never votes', () => {
         ),
       ).toEqual([])
     expect(await traces()).toEqual(none)
-    expect(await monitor.judge()).toBe(0)
+    expect(await monitor.evaluate()).toBe(0)
     expect(await monitor.state()).toEqual(before)
     await monitor.sql`update monitor_states set judge_at = now() where monitor_id = ${monitor.id}`
-    await monitor.judge()
+    await monitor.evaluate()
     expect(await monitor.state()).toMatchObject({
       decision: 'up',
       state: { suspicion: null, incident: null, blocked: {} },
@@ -331,7 +331,7 @@ describe('a route test never votes', () => {
     await insertJob(monitor.sql, { ...given, probe_id: monitor.probe('eu').id, cause: 'routes' })
     const routes = [routeTest(given.id, { outcome: 'ok' })]
     expect(await monitor.report('eu', [], { routes, controls: [] })).toEqual([])
-    await monitor.judge()
+    await monitor.evaluate()
     expect(await traces()).toEqual(none)
     expect((await monitor.state()).decision).toBe('pending')
     expect((await shown()).routes).toMatchObject([{ standing: 'ok' }])
@@ -342,7 +342,7 @@ describe('a route test never votes', () => {
     await monitor.goDown()
     const routes = [routeTest(order?.id ?? '', { outcome: 'ok', agoS: 0 })]
     await monitor.report(order?.region ?? '', [], { routes, controls: [] })
-    await monitor.judge()
+    await monitor.evaluate()
     expect((await monitor.state()).decision).toBe('down')
   })
 

@@ -42,7 +42,7 @@ async function moveTo(target: object, stored = target): Promise<void> {
 async function answer(told: Record<string, ResultSpec>): Promise<void> {
   for (const [region, result] of Object.entries(told))
     await monitor.report(region, [{ ...result, ...(await monitor.job(region)) }])
-  await monitor.judge()
+  await monitor.evaluate()
 }
 
 const askAgain = () => api.operator('POST', `/v1/monitors/${monitor.id}/test`, {})
@@ -78,7 +78,7 @@ describe('a monitor whose target changes', () => {
 
   test('shows and counts no test of the old target, however late it is reported', async () => {
     await monitor.report('us', [{ outcome: 'timeout', agoS: 1230 }])
-    await monitor.judge()
+    await monitor.evaluate()
     const asked = await monitor.job('eu')
     expect((await monitor.state()).decision).toBe('suspected')
     await moveTo(elsewhere)
@@ -87,7 +87,7 @@ describe('a monitor whose target changes', () => {
     )
     await monitor.report('ap', [{ outcome: 'ok', agoS: 1230 }])
     await monitor.report('eu', [{ ...back, ...asked }])
-    await monitor.judge()
+    await monitor.evaluate()
     expect(await shown()).toMatchObject({ decision: 'pending' })
     const { data } = (await api.operator('GET', `/v1/monitors/${monitor.id}/results`)).body
     expect(data).toHaveLength(3)
@@ -125,7 +125,7 @@ describe('a monitor whose target changes', () => {
 
   test('a job for the old target is not given to the probe any more', async () => {
     await monitor.report('us', [{ outcome: 'timeout', agoS: 1230 }])
-    await monitor.judge()
+    await monitor.evaluate()
     const { job_id } = await monitor.job('eu')
     const waiting = () => readJobsToSend(api.database.system, monitor.probe('eu').id)
     expect(await waiting()).toMatchObject([

@@ -245,15 +245,15 @@ test('a window for other monitors suppresses nothing', async () => {
 test('too few healthy locations in maintenance: the operator is alerted once it has ended', async () => {
   const { monitor, end } = await inMaintenance({ regions: ['eu', 'us'] })
   await monitor.report('eu', [{ outcome: 'timeout', agoS: 1260 }])
-  await monitor.judge()
+  await monitor.evaluate()
   await monitor.report('eu', [{ outcome: 'timeout', agoS: 600, cause: 'retest', attempt: 2 }])
-  await monitor.judge()
+  await monitor.evaluate()
   await own.admin`
     update monitor_states
     set state = jsonb_set(state, '{suspicion,deadline_ms}', to_jsonb(${Date.now() - 1000}::int8)),
       judge_at = now()
     where monitor_id = ${monitor.id}`
-  await monitor.judge()
+  await monitor.evaluate()
   expect(await monitor.incidents()).toMatchObject([{ kind: 'unconfirmed' }])
   expect(await monitor.escalations()).toMatchObject([{ held: true }])
   expect(await kinds(monitor)).toEqual([])
@@ -282,7 +282,7 @@ describe('an outage that is reported after it has ended', () => {
       ])
       await monitor.report(region, [...outages, back(2)], { controls })
     }
-    await monitor.judge()
+    await monitor.evaluate()
   }
   /** Adds a window for the monitor's customer between these minutes ago, created long before. */
   const announce = async (
@@ -397,11 +397,11 @@ describe('the end of an outage', () => {
       { outcome: 'ok', agoS: -60, tookS: 0, cause: 'open' },
       { outcome: 'timeout', agoS: -120, tookS: 0, cause: 'open' },
     ])
-    await monitor.judge()
+    await monitor.evaluate()
     const told = { tookS: 0, cause: 'open' } as const
     for (const region of ['eu', 'us', 'ap'])
       await monitor.report(region, [{ outcome: 'ok', agoS: region === 'us' ? -185 : -190, ...told }])
-    await monitor.judge()
+    await monitor.evaluate()
     const [incident] = await monitor.incidents()
     expect(incident).toMatchObject({ resolved_at: expect.any(Number) })
     expect(Number(incident?.last_fail_at)).toBe(monitor.startMs + 120_000)

@@ -30,7 +30,7 @@ const jobs = () => readJobsToSend(api.admin, monitor.probe('us').id)
 async function act(verb: string, body = {}, what = `monitors/${monitor.id}`) {
   const answer = await api.operator('POST', `/v1/${what}/${verb}`, body)
   while (await assignNext(monitor.context));
-  await monitor.judge()
+  await monitor.evaluate()
   return answer.body
 }
 
@@ -61,7 +61,7 @@ test('failures during a pause never alert anybody, but failures after it do', as
         { outcome: 'timeout', agoS: 600, cause: 'retest', attempt: 2 },
       ]),
     ).toEqual([])
-  await monitor.judge()
+  await monitor.evaluate()
   await act('resume')
   expect([await monitor.incidents(), (await monitor.state()).decision]).toEqual([[], 'up'])
   expect(await jobs()).toMatchObject([{ cause: 'test_now' }])

@@ -34,7 +34,7 @@ async function watch(options: Parameters<typeof WatchedMonitor.create>[1] = {}, 
   await api.admin`update probes set connected_at = now() - interval '1 day'`
   let count = 0
   const settle = async () => {
-    await monitor.judge()
+    await monitor.evaluate()
     await api.admin`update loss_states set due_at = now() where monitor_id = ${monitor.id} and due_at is not null`
     await monitor.reviewFindings('forced')
   }

@@ -41,7 +41,7 @@ describe('a warning', () => {
     for (const region of ['eu', 'us'])
       await monitor.report(region, [{ outcome: 'blocked', agoS: 300, tookS: 1, cause: 'open' }])
     await monitor.report('ap', [{ outcome: 'ok', agoS: 200, cause: 'open' }])
-    await monitor.judge()
+    await monitor.evaluate()
     await monitor.reviewFindings()
     const { body } = await api.operator('GET', `/v1/findings?monitor_id=${monitor.id}`)
     expect(body.data).toMatchObject([

@@ -90,7 +90,7 @@ export class Story {
       if (probe.planned) this.#at(startMs + probe.phase * 1000, () => this.#runSlot(probe))
     }
     this.#at(startMs, () => this.#heartbeat(true))
-    this.judge()
+    this.evaluate()
   }
 
   /** Advances to this second. */
@@ -107,7 +107,7 @@ export class Story {
       if (event !== undefined && event.ms <= nextMs) {
         this.#events = this.#events.filter((other) => other !== event)
         event.run()
-      } else this.judge()
+      } else this.evaluate()
     }
     this.#nowMs = endMs
     return this
@@ -145,7 +145,7 @@ export class Story {
     }
   }
 
-  judge(): void {
+  evaluate(): void {
     if (!this.#coordinating(this.#nowMs)) return
     const before = this.state
     const evidence = this.evidence()
@@ -175,7 +175,7 @@ export class Story {
     const before = this.state
     this.state = resolveByHand(before, this.#nowMs)
     this.#noteChange(before, () => [this.state])
-    this.judge()
+    this.evaluate()
   }
 
   /** An evaluation may make several transitions at one moment. Only the last is reported. */
@@ -242,13 +242,13 @@ export class Story {
   /** Every 5 s: records what is online, and delivers queued results. */
   #heartbeat(wasCoordinating: boolean): void {
     const coordinating = this.#coordinating(this.#nowMs)
-    if (coordinating && !wasCoordinating) this.judge()
+    if (coordinating && !wasCoordinating) this.evaluate()
     for (const probe of wasCoordinating ? this.#probes.filter(this.#linked) : []) {
       if (this.#nowMs - probe.lastSeenMs > heartbeatMs) probe.connectedMs = this.#nowMs
       probe.lastSeenMs = this.#nowMs
       // A batch is evaluated once, with all its results.
       const troubled = probe.spool.splice(0).filter((deliver) => deliver())
-      if (troubled.length > 0) this.judge()
+      if (troubled.length > 0) this.evaluate()
     }
     this.#at(this.#nowMs + heartbeatMs, () => this.#heartbeat(coordinating))
   }
@@ -341,7 +341,7 @@ export class Story {
   /** `deliver` returns whether the record requires an evaluation of the monitor. */
   #report(probe: Probe, deliver: () => boolean): void {
     if (this.#linked(probe) && probe.spool.length === 0) {
-      if (deliver()) this.judge()
+      if (deliver()) this.evaluate()
     } else probe.spool.push(deliver)
   }
 }

@@ -244,7 +244,7 @@ export class WatchedMonitor {
   }
 
   /** Evaluates until nothing is due, runs the alerting engine, and returns the number of evaluations. */
-  async judge(): Promise<number> {
+  async evaluate(): Promise<number> {
     let count = 0
     while (count < 50 && (await evaluateNext(this.context))) count += 1
     await reviewAlerts(this.context)
@@ -282,11 +282,11 @@ export class WatchedMonitor {
     const [first = '', ...others] = regions
     const lost = { outcome: 'timeout', detail } as const
     await this.report(first, [{ ...lost, agoS: sinceS }])
-    await this.judge()
+    await this.evaluate()
     await this.report(first, [{ ...lost, agoS: 600, cause: 'retest', attempt: 2 }])
     for (const region of others)
       await this.report(region, [{ ...lost, agoS: 600, ...(await this.job(region)) }])
-    await this.judge()
+    await this.evaluate()
     const [incident] = await this.incidents()
     return String(incident?.id)
   }
@@ -298,10 +298,10 @@ export class WatchedMonitor {
     const lost = { outcome: 'timeout', agoS: -200, tookS: 0 } as const
     const proved = { controls: [this.selfCheck(-300)] }
     await this.report('eu', [{ ...lost, cause: 'open' }], proved)
-    await this.judge()
+    await this.evaluate()
     await this.report('eu', [{ ...lost, agoS: -201, cause: 'retest', attempt: 2 }], proved)
     await this.report('us', [{ ...lost, ...(await this.job('us')) }], proved)
-    await this.judge()
+    await this.evaluate()
   }
 
   /** One region loses two messages, and no other reports before the deadline. `meanwhile` runs in between. */
@@ -309,22 +309,22 @@ export class WatchedMonitor {
     const [first = ''] = this.#probes.keys()
     // Long enough ago for two timeouts and the wait between them.
     await this.report(first, [{ outcome: 'timeout', agoS: sinceS + 30 }])
-    await this.judge()
+    await this.evaluate()
     await this.report(first, [{ outcome: 'timeout', agoS: 600, cause: 'retest', attempt: 2 }])
-    await this.judge()
+    await this.evaluate()
     await meanwhile()
     await this.sql`
       update monitor_states set state = jsonb_set(state, '{suspicion,deadline_ms}',
         to_jsonb(${Date.now() - 1000}::int8)), judge_at = now()
       where monitor_id = ${this.id}`
-    await this.judge()
+    await this.evaluate()
   }
 
   /** Reports passing tests from all locations, after the incident has opened. */
   async recover(regions = [...this.#probes.keys()]): Promise<void> {
     for (const region of regions)
       await this.report(region, [{ outcome: 'ok', agoS: -60, tookS: 0, cause: 'open' }])
-    await this.judge()
+    await this.evaluate()
   }
 
   async state(): Promise<{
