@@ -24,18 +24,25 @@ const last = { sequence: { groupOrder: 1 } }
 
 /** These take longest, mostly waiting for real processes and timers. */
 const slowFlows = [
+  'test/flow/access/fair-queues.test.ts',
   'test/flow/alerting/{evaluate-notifications,team,transcripts}.test.ts',
   'test/flow/notifications/self-monitoring.test.ts',
   'test/flow/api/worker-pool.test.ts',
+  'test/flow/bin/commands.test.ts',
   'test/flow/common/slow-dns.test.ts',
   'test/flow/db/{backup,change-version,coordinator-start,dial-hosts,dial-tls,embedded,pgbouncer,replica}.test.ts',
-  'test/flow/db/connection-limit.test.ts',
+  'test/flow/db/{connection-limit,daily-backup-priority,reconnect}.test.ts',
   'test/flow/fleet/{evaluate-fleet,serve}.test.ts',
+  'test/flow/incidents/{confirmed-outages,evaluate-backlog,evaluate-other-customers,evaluate-past}.test.ts',
+  'test/flow/incidents/mail-systems.test.ts',
   'test/flow/monitors/{logins,oauth,pauses,presets}.test.ts',
-  'test/flow/probe/{inbox-imap,mailbox,process,round-trip}.test.ts',
+  'test/flow/probe/{checks,inbox-imap,mailbox,process,relay,round-trip,routes}.test.ts',
   'test/flow/recovery/*.test.ts',
-  'test/flow/responder/{agent-imap,install,sh}.test.ts',
+  'test/flow/responder/{agent-imap,imail,install,pipe,sh}.test.ts',
 ]
+
+/** It sweeps over every start time of an outage, as the simulator does. */
+const slowScenarios = ['test/scenarios/evaluation-bound.test.ts']
 
 /**
  * `npm test` runs `pure` and `flow`, and `npm run test:slow` the others. PostgreSQL is started only when a
@@ -56,13 +63,22 @@ export default defineConfig({
         test: {
           name: 'pure',
           include: ['test/{unit,scenarios}/**/*.test.ts'],
+          exclude: slowScenarios,
           testTimeout: 20_000,
           ...shared,
         },
       },
       { test: { name: 'flow', include: ['test/flow/**/*.test.ts'], exclude: slowFlows, ...withDatabase } },
       { test: { name: 'slow-flow', include: slowFlows, ...withDatabase } },
-      { test: { name: 'sim', include: ['test/sim/**/*.test.ts'], testTimeout: 20_000, ...shared, ...last } },
+      {
+        test: {
+          name: 'sim',
+          include: ['test/sim/**/*.test.ts', ...slowScenarios],
+          testTimeout: 20_000,
+          ...shared,
+          ...last,
+        },
+      },
       { test: { name: 'browser', include: ['test/e2e/**/*.test.ts'], ...withDatabase, ...last } },
     ],
   },
