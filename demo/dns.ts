@@ -14,13 +14,12 @@ import { dnsQueryMsMax } from '../common/limits.ts'
 import { systemRuntime as runtime } from '../common/runtime.ts'
 import { demoDomains } from './setup.ts'
 
-const { customer } = demoDomains
-const zone: Answer[] = [
-  { name: customer, type: 'MX', data: { preference: 10, exchange: `mx.${customer}` } },
-  { name: customer, type: 'TXT', data: 'v=spf1 mx -all' },
-  { name: `mx.${customer}`, type: 'A', data: '192.0.2.25' },
-  { name: `_dmarc.${customer}`, type: 'TXT', data: 'v=DMARC1; p=quarantine' },
-]
+const zone = [demoDomains.customer, demoDomains.sample].flatMap((domain): Answer[] => [
+  { name: domain, type: 'MX', data: { preference: 10, exchange: `mx.${domain}` } },
+  { name: domain, type: 'TXT', data: 'v=spf1 mx -all' },
+  { name: `mx.${domain}`, type: 'A', data: '192.0.2.25' },
+  { name: `_dmarc.${domain}`, type: 'TXT', data: 'v=DMARC1; p=quarantine' },
+])
 const serverFailure = 2
 const nameError = 3
 

@@ -7,7 +7,11 @@ import type { Api } from './api.ts'
 export const demoRegions = ['eu', 'us', 'ap'] as const
 export type DemoRegion = (typeof demoRegions)[number]
 
-export const demoDomains = { customer: 'customer.example', reference: 'reference.example' }
+export const demoDomains = {
+  customer: 'customer.example',
+  reference: 'reference.example',
+  sample: 'sample.example',
+}
 const returnDomain = (region: DemoRegion): string => `${region}.probe.example`
 export const returnAddress = (region: DemoRegion): string => `rt@${returnDomain(region)}`
 

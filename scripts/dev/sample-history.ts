@@ -23,7 +23,7 @@ type Outage = { code: string; agoMs: number; lastsMs: number; cause: Cause } & P
 
 const historyMs = 30 * dayMs
 const intervalMs = 20 * minuteMs
-const server = { mx: `mx.${demoDomains.customer}`, address: '192.0.2.25' }
+const server = { mx: `mx.${demoDomains.sample}`, address: '192.0.2.25' }
 
 const outages: Outage[] = [
   {
@@ -58,7 +58,7 @@ export async function addSampleHistory({ api, state, monitorId }: Started, addre
     escalation_policy_id,
     kind: 'roundtrip',
     // The reference server answers it, so `trial:break` causes only the demo's own incident.
-    target: { address: `history@${demoDomains.customer}`, host: '127.0.0.1', port: state.ports.reference },
+    target: { address: `scout@${demoDomains.sample}`, host: '127.0.0.1', port: state.ports.reference },
     period_s: intervalMs / 1000,
   })
   const { data: probes } = await api.get<{ data: Probe[] }>('/v1/probes')

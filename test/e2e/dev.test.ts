@@ -20,14 +20,27 @@ test.skipIf(chromiumPath === undefined)(
     dev.edit(component, '<h1>', '<h1>Edited: ')
     await page.getByRole('heading', { name: 'Edited: Sample history' }).waitFor()
 
+    // The dashboard notices a restart by the end of its event stream.
+    const stream = await fetch(`${dev.address}/v1/stream`, {
+      headers: { authorization: `Bearer ${dev.key}` },
+    })
+    let hasEnded = false
+    void stream
+      .text()
+      .catch(() => {})
+      .then(() => {
+        hasEnded = true
+      })
     dev.edit(healthRoute, "'/healthz',", "'/healthz-1',,")
     await expect
       .poll(dev.output)
       .toMatch(/operations\.ts[\s\S]*coordinator starts again with your next change/)
+    await expect.poll(() => hasEnded).toBe(true)
     await page.getByText('Live', { exact: true }).waitFor({ state: 'hidden' })
     dev.edit(healthRoute, "'/healthz-1',,", "'/healthz-2',")
     await expect.poll(() => answersAt(dev.address, '/healthz-2'), { timeout: 60_000 }).toBe(true)
     await page.getByText('Live', { exact: true }).waitFor()
     expect(await page.evaluate('window.isSamePage')).toBe(true)
+    expect(dev.output()).not.toContain('ECONNREFUSED')
   },
 )

@@ -19,10 +19,12 @@ export async function startDevCopy() {
   const child = spawn(process.execPath, [join(root, 'scripts/dev/main.ts')], { env })
   const exited = once(child, 'exit')
   const output = await untilRunning(child)
+  const [dashboard = '', key = ''] = /http:\S+#key=(\S+)/.exec(output()) ?? []
   return {
     output,
     address: `http://localhost:${PORT}`,
-    dashboard: /http:\S+#key=\S+/.exec(output())?.[0] ?? '',
+    dashboard,
+    key,
     /** Saves by renaming, as many editors do. */
     edit(file: string, from: string, to: string): void {
       const path = join(root, file)
