@@ -7,7 +7,6 @@ import Fastify, {
   type FastifyServerOptions,
   LogController,
 } from 'fastify'
-import type { TSchema } from 'typebox'
 import { uuidv7 } from '../../common/runtime.ts'
 import type { DatabaseContext } from '../flow/context.ts'
 import { takeJsonOnly } from './body.ts'
@@ -25,20 +24,20 @@ const keepAliveMs = 72_000
 
 export function createFramework(context: DatabaseContext): ApiServer {
   const app: ApiServer = Fastify(frameworkOptions(context)).withTypeProvider()
-  app.setValidatorCompiler<TSchema>((route) => onFirstUse(() => validatorCompiler(route)))
-  app.setSerializerCompiler<object>(({ schema }) => onFirstUse(() => fastJsonStringify(schema)))
+  app.setValidatorCompiler(validatorCompiler)
+  app.setSerializerCompiler(serializerCompiler)
   app.setErrorHandler(handleError)
   takeJsonOnly(app, bodyBytesMax)
   limitRequestSize(app)
   return app
 }
 
-/** Compiling every route's schemas in advance would be a large part of the time that a start takes. */
-function onFirstUse<Result>(compile: () => (value: unknown) => Result): (value: unknown) => Result {
-  let compiled: ((value: unknown) => Result) | undefined
+/** Fastify's own serializer, but compiled on first use like the validators. */
+function serializerCompiler({ schema }: { schema: object }): (value: unknown) => string {
+  let serialize: ((value: unknown) => string) | undefined
   return (value) => {
-    compiled ??= compile()
-    return compiled(value)
+    serialize ??= fastJsonStringify(schema)
+    return serialize(value)
   }
 }
 

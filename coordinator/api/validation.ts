@@ -1,7 +1,7 @@
 /** Validates requests by their route schemas, after `normalizeInput`. It adds and removes no fields. */
 import type { FastifySchemaCompiler } from 'fastify'
 import type { TSchema } from 'typebox'
-import { Compile } from 'typebox/compile'
+import { Compile, type Validator } from 'typebox/compile'
 import { Settings } from 'typebox/system'
 import { Value } from 'typebox/value'
 import { isStorable } from '../../common/storable.ts'
@@ -15,9 +15,11 @@ Settings.Set({ maxErrors: errorsMax })
 
 type SchemaError = { keyword: string; schemaPath: string; instancePath: string; params: object }
 
+/** Compiles on first use, because all schemas together would take a large part of a start. */
 export const validatorCompiler: FastifySchemaCompiler<TSchema> = ({ schema, httpPart }) => {
-  const validator = Compile(schema)
+  let validator: Validator | undefined
   return (value: unknown) => {
+    validator ??= Compile(schema)
     // Treat a missing body as empty, so that the errors name the missing fields.
     const normalized = normalizeInput(nodeOf(schema), value ?? {})
     const candidate = httpPart === 'body' ? normalized : Value.Convert(schema, normalized)

@@ -22,11 +22,10 @@ export type Checked<T> = { value: T; errors?: undefined } | { value?: undefined;
 
 /** Normalizes and validates one part of a file exactly as if it were a request body. */
 export function partChecker<T>(schema: TSchema): (part: unknown) => Checked<T> {
-  let validate: ReturnType<typeof validatorCompiler> | undefined
+  const validate = validatorCompiler({ schema, httpPart: 'body', method: 'POST', url: '' })
   return (part) => {
     const tooLarge = sizeError(part, 'body')
     if (tooLarge !== undefined) return { errors: [tooLarge] }
-    validate ??= validatorCompiler({ schema, httpPart: 'body', method: 'POST', url: '' })
     const { value, error } = validate(part) as { value: T; error?: RequestError }
     return error === undefined ? { value } : { errors: error.errors }
   }
