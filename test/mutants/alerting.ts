@@ -39,8 +39,8 @@ export const alertingMutants: Mutant[] = [
     [
       'no-catching-up',
       'alerting/due',
-      '&& method && !isAlerted',
-      '&& method && askedMs > 0 && !isAlerted',
+      "'escalating' && method &&",
+      "'escalating' && method && askedMs > 0 &&",
       'Whoever has become due without a step is alerted.',
     ],
     [

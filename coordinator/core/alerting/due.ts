@@ -39,8 +39,8 @@ export function owedNotifications(
   }
   const kind = alertKindOf(subject)
   const askedMs = progress.asked?.[to.address] ?? 0
-  const isAlerted = has(entries, kind, (entry) => countsAsSent(entry) && entry.written_ms >= askedMs)
-  if (phase === 'escalating' && method && !isAlerted)
+  const isSentSinceAsked = (entry: Entry) => countsAsSent(entry) && entry.written_ms >= askedMs
+  if (phase === 'escalating' && method && !has(entries, kind, isSentSinceAsked))
     owe(kind, 'down', 0, { step: method.step, round: method.round })
   if (incident === null) return owed
   if (end !== null && method && !has(entries, 'down', mayHaveArrived) && !has(entries, 'past'))

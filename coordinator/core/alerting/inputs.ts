@@ -84,7 +84,7 @@ export type Progress = {
 export type Acknowledger = {
   /** For display only. */
   by: string
-  /** The team's contact who acknowledged, if that is known. */
+  /** The contact who acknowledged, if that is known. */
   contact_id: string | null
   is_unnamed_key?: boolean
 }
