@@ -35,7 +35,7 @@ export type DemoOptions = {
 }
 
 /** `program`: the top-level folder of its code. */
-export type Part = { name: string; program: 'coordinator' | 'probe' | 'responder'; child: Child }
+export type Part = { name: string; program: keyof typeof programs; child: Child }
 
 export type CoordinatorSettings = { PORT: string; HOST: string; PUBLIC_URL: string; DATABASE_URL?: string }
 
@@ -49,11 +49,11 @@ export type Started = {
 }
 
 const root = join(import.meta.dirname, '..')
-/** Written out, because the package's build changes the extension of such paths. */
-const mainFiles = {
-  coordinator: 'coordinator/main.ts',
-  probe: 'probe/main.ts',
-  responder: 'responder/main.ts',
+/** The paths are written out, because the package's build changes their extension. */
+export const programs = {
+  coordinator: { main: 'coordinator/main.ts', readyLine: 'coordinator ready' },
+  probe: { main: 'probe/main.ts', readyLine: 'probe ready' },
+  responder: { main: 'responder/main.ts', readyLine: 'listening' },
 }
 
 const tell = (sentence: string): void => console.log(`  ${sentence}`)
@@ -106,7 +106,7 @@ export class Demo {
       MAILSCOUT_OPERATOR_PHONE: '+61400000001',
       MAILSCOUT_TRIAL: 'on',
       MAILSCOUT_ALLOW_TARGETS: `127.0.0.0/8,::1,${process.env.MAILSCOUT_ALLOW_TARGETS ?? ''}`,
-    }).ready('coordinator ready')
+    })
     const api = createApi(`http://127.0.0.1:${settings.PORT}`, state.operatorKey, null)
     if (saved === undefined) {
       // If the file was lost, the monitor still tests the old port.
@@ -151,9 +151,7 @@ export class Demo {
         const path = join(dataDir, `${system}.json`)
         writeFileSync(path, JSON.stringify({ ...responder, state_dir: join(dataDir, system) }, null, 2))
         const args = ['sink', '--listen', `127.0.0.1:${ports[system]}`]
-        const child = this.#run(system, 'responder', args, { MAILSCOUT_RESPONDER_CONFIG: path })
-        await child.ready('listening')
-        return child
+        return await this.#run(system, 'responder', args, { MAILSCOUT_RESPONDER_CONFIG: path })
       }),
     )
   }
@@ -179,15 +177,21 @@ export class Demo {
       MAILSCOUT_ALLOW_TARGETS: '127.0.0.0/8',
       MAILSCOUT_NTP: 'off',
       ...(token === null ? {} : { MAILSCOUT_ENROLMENT_TOKEN: token }),
-    }).ready('probe ready')
+    })
     return true
   }
 
-  #run(name: string, program: Part['program'], args: string[], environment: Record<string, string>): Child {
+  /** Resolves once the process is ready. */
+  async #run(
+    name: string,
+    program: Part['program'],
+    args: string[],
+    environment: Record<string, string>,
+  ): Promise<Child> {
     const { dataDir, onExit, onLog } = this.#options
     const child: Child = startChild({
       name,
-      args: [mainFiles[program], ...args],
+      args: [programs[program].main, ...args],
       environment,
       root,
       logFile: join(dataDir, 'logs', `${name}.log`),
@@ -197,6 +201,7 @@ export class Demo {
       },
     })
     this.parts.push({ name, program, child })
+    await child.ready(programs[program].readyLine)
     return child
   }
 

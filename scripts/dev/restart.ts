@@ -1,20 +1,19 @@
 /** Restarts the demo's processes when their source changes. */
 import { join, relative } from 'node:path'
 import type { FSWatcher } from 'vite'
-import type { Part } from '../../demo/demo.ts'
+import { type Part, programs } from '../../demo/demo.ts'
 import { buildResponder } from '../build-responder.ts'
 
 /** An editor or a formatter writes several times, and a checkout changes many files. */
 const settleMs = 50
 
-const readyLines = { coordinator: 'coordinator ready', probe: 'probe ready', responder: 'listening' }
-const programs = ['coordinator', 'probe', 'responder'] as const
+const folders = Object.keys(programs) as Part['program'][]
 
 /** `path` is relative to the checkout. Vite takes care of the dashboard's own files. */
 function programsUsing(path: string): readonly Part['program'][] {
   const isSource = /\/[^./][^/]*\.(ts|sql|css|sh|json)$/.test(path)
   if (!isSource || path.startsWith('coordinator/web/')) return []
-  return programs.filter((program) => path.startsWith('common/') || path.startsWith(`${program}/`))
+  return folders.filter((program) => path.startsWith('common/') || path.startsWith(`${program}/`))
 }
 
 /**
@@ -39,7 +38,7 @@ export function restartOnChange(
     await Promise.all(due.map(restart))
   }
 
-  watcher.add(['common', ...programs].map((folder) => join(root, folder)))
+  watcher.add(['common', ...folders].map((folder) => join(root, folder)))
   watcher.on('all', (_, path) => {
     for (const program of programsUsing(relative(root, path))) changed.add(program)
     clearTimeout(timer)
@@ -59,7 +58,7 @@ async function restart({ name, program, child }: Part): Promise<void> {
   const fromMs = performance.now()
   await child.stop()
   child.restart()
-  child.ready(readyLines[program]).then(
+  child.ready(programs[program].readyLine).then(
     () => console.log(`  ${name} restarted in ${((performance.now() - fromMs) / 1000).toFixed(1)} s`),
     () => console.log(`  ${name} starts again with your next change`),
   )
