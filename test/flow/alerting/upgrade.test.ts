@@ -17,6 +17,16 @@ import { databaseOfRelease } from '../../support/database/released.ts'
 import { sendNextNotification } from '../../support/notifications/sending.ts'
 import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
+/** SQL that every release accepts. All rows get the same id. */
+const customerWithMonitor = (id: string) => `
+  insert into service_levels (id, name, vantages, quorum, period_min_s, mode, channels, sms_per_day)
+  values ('${id}', 'old', 3, 2, 60, 'seed', '{sms}', 100);
+  insert into customers (id, name, service_level_id) values ('${id}', 'Acme', '${id}');
+  insert into monitors (customer_id, id, name, kind, target, period_s, timeout_s, slow_s, retest_wait_s,
+    hard_confirm_s, open_period_s, accept_echo, vantages, quorum, mode, epoch_at)
+  values ('${id}', '${id}', 'Mail', 'roundtrip', '{"address":"scout@acme.example"}', 300, 600, 120, 30, 180,
+    300, false, 3, 2, 'seed', now());`
+
 test('incidents that were open in 0.3 continue from their steps, with nothing repeated or lost', async () => {
   const rows = readFileSync(join(import.meta.dirname, 'released-0.3.sql'), 'utf8')
   const [storedAt = ''] = /[\d-]+T[\d:.]+Z/.exec(rows) ?? []
@@ -85,13 +95,7 @@ test('an SMS that 0.2 had queued or was sending, as a bare text, goes out with i
   const id = newId()
   const claimed = newId()
   await admin.unsafe(`
-    insert into service_levels (id, name, vantages, quorum, period_min_s, mode, channels, sms_per_day)
-    values ('${id}', 'old', 3, 2, 60, 'seed', '{sms}', 100);
-    insert into customers (id, name, service_level_id) values ('${id}', 'Acme', '${id}');
-    insert into monitors (customer_id, id, name, kind, target, period_s, timeout_s, slow_s, retest_wait_s,
-      hard_confirm_s, open_period_s, accept_echo, vantages, quorum, mode, epoch_at)
-    values ('${id}', '${id}', 'Mail', 'roundtrip', '{"address":"scout@acme.example"}', 300, 600, 120, 30, 180,
-      300, false, 3, 2, 'seed', now());
+    ${customerWithMonitor(id)}
     insert into incidents (customer_id, id, monitor_id, code, kind, since_at, opened_at, cause, vantages)
     values ('${id}', '${id}', '${id}', 'K7QX', 'down', now(), now(), '{}', '[]');
     insert into pages (customer_id, id, incident_id, kind, step, round, recipient, address, text, due_at, state,
@@ -171,13 +175,8 @@ test('holds and acknowledgements that 0.4 stored as text become facts', async ()
   const until = '2026-11-23T04:00:00.000Z'
   const holds = ['mass outage', JSON.stringify({ window_id: id, until }), '{}']
   await admin.unsafe(`
-    insert into service_levels (id, name, vantages, quorum, period_min_s, mode, channels, sms_per_day)
-    values ('${id}', 'old', 3, 2, 60, 'seed', '{sms}', 100);
-    insert into customers (id, name, service_level_id) values ('${id}', 'Acme', '${id}'), ('${teamId}', 'Team', '${id}');
-    insert into monitors (customer_id, id, name, kind, target, period_s, timeout_s, slow_s, retest_wait_s,
-      hard_confirm_s, open_period_s, accept_echo, vantages, quorum, mode, epoch_at)
-    values ('${id}', '${id}', 'Mail', 'roundtrip', '{"address":"scout@acme.example"}', 300, 600, 120, 30, 180,
-      300, false, 3, 2, 'seed', now());
+    ${customerWithMonitor(id)}
+    insert into customers (id, name, service_level_id) values ('${teamId}', 'Team', '${id}');
     insert into contacts (customer_id, id, name) values ('${teamId}', '${id}', 'Ann Lee');
     insert into api_keys (id, scope, secret_hash, subject, name)
     values ('${id}', 'operator', '${'0'.repeat(64)}', 'https://id.example 1', 'Ann Lee (ann@example.org)')`)
