@@ -15,6 +15,7 @@ import { dirname, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { version } from '../coordinator/version.ts'
 import { requireLocked, root } from './build-dependencies.ts'
+import { withIncludes } from './includes.ts'
 
 type Package = {
   name: string
@@ -70,15 +71,11 @@ function writeControlFiles(tree: string, { name, architecture, files }: Package)
       `Maintainer: ${maintainer}\nInstalled-Size: ${sizeKb}\n`,
   )
   const sources = readdirSync(join(debian, name))
-  for (const file of sources) appendFileSync(join(folder, file), withIncludes(join(debian, name, file)))
+  // A script cannot read shared code while it purges, because the package's files are gone by then.
+  for (const file of sources)
+    appendFileSync(join(folder, file), withIncludes(join(debian, name, file), debian))
   return sources.filter((file) => maintainerScripts.includes(file)).map((file) => `DEBIAN/${file}`)
 }
-
-/** A script cannot read shared code while it purges, because the package's files are gone by then. */
-const withIncludes = (path: string): string =>
-  readFileSync(path, 'utf8').replace(/^#INCLUDE (.+)\n/gm, (_, file) =>
-    readFileSync(join(debian, file), 'utf8'),
-  )
 
 function changelog(name: string): string {
   const seconds = Number(process.env.SOURCE_DATE_EPOCH) || Date.now() / 1000
@@ -106,7 +103,7 @@ const ofServer = [
 ]
 const ofResponder = {
   'usr/share/mailscout-responder/mailscout-responder.sh': 'responder/responder.sh',
-  'usr/share/mailscout-responder/install.sh': 'coordinator/api/downloads/install.sh',
+  'usr/share/mailscout-responder/install.sh': 'dist/lib/dist/install.sh',
   'usr/sbin/mailscout-responder-setup': 'deploy/debian/mailscout-responder-setup',
 }
 

@@ -1,10 +1,14 @@
-/** Builds dist/mailscout-responder.cjs: the responder as a single file that needs only Node 18 or later. */
-import { chmodSync, readFileSync } from 'node:fs'
+/** Builds the responder as a single file that needs only Node 18 or later, and install.sh beside it. */
+import { chmodSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
+import { withIncludes } from './includes.ts'
 
 const inRoot = (path: string): string => fileURLToPath(new URL(`../${path}`, import.meta.url))
 export const responderBundle = inRoot('dist/mailscout-responder.cjs')
+
+export const installerText = (): string => withIncludes(inRoot('responder/install/main.sh'))
 
 export async function buildResponder(outFile: string = responderBundle): Promise<string> {
   const { version } = JSON.parse(readFileSync(inRoot('package.json'), 'utf8')) as { version: string }
@@ -23,6 +27,7 @@ export async function buildResponder(outFile: string = responderBundle): Promise
     logLevel: 'warning',
   })
   chmodSync(outFile, 0o755)
+  writeFileSync(join(dirname(outFile), 'install.sh'), installerText())
   return outFile
 }
 

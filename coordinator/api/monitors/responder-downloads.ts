@@ -8,8 +8,8 @@ import {
   eventSinkScriptName,
   programName,
   readDownload,
+  scriptBeside,
   scriptName,
-  scriptPath,
   shProgramName,
   shProgramPath,
 } from './responder-files.ts'
@@ -17,7 +17,11 @@ import {
 export function registerResponderFiles(app: ApiServer, context: Pick<ApiContext, 'responderPath'>): void {
   const program = { name: programName, path: context.responderPath, what: 'the responder' }
   const forSh = { name: shProgramName, path: shProgramPath, what: 'the shell version of the responder' }
-  const script = { name: scriptName, path: scriptPath, what: 'the script that installs the responder' }
+  const script = {
+    name: scriptName,
+    path: scriptBeside(program.path),
+    what: 'the script that installs the responder',
+  }
   const eventSink = [
     { name: eventSinkName, what: 'the event sink for Exchange 2000 and 2003' },
     { name: eventSinkScriptName, what: 'the script that installs the event sink' },

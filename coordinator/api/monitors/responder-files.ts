@@ -1,7 +1,7 @@
 /** The files that a mail administrator downloads: the single-file responder and its install scripts. */
 import { createHash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 
 export type Download = { content: Buffer; sha256: Buffer }
 
@@ -12,7 +12,8 @@ export const scriptName = 'install.sh'
 export const eventSinkName = 'event-sink.vbs'
 export const eventSinkScriptName = 'install-event-sink.vbs'
 export const downloadPath = (name: string): string => join(import.meta.dirname, '../downloads', name)
-export const scriptPath = downloadPath(scriptName)
+/** The build puts the script beside the program. */
+export const scriptBeside = (programPath: string): string => join(dirname(programPath), scriptName)
 
 /** Reads the file on every call, because a build may replace it. Returns undefined if it does not exist. */
 export async function readDownload(path: string): Promise<Download | undefined> {

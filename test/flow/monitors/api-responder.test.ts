@@ -4,8 +4,13 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
-import { downloadPath, scriptPath, shProgramPath } from '../../../coordinator/api/monitors/responder-files.ts'
+import {
+  downloadPath,
+  scriptBeside,
+  shProgramPath,
+} from '../../../coordinator/api/monitors/responder-files.ts'
 import { readAccounts } from '../../../responder/agent/accounts.ts'
+import { installerText } from '../../../scripts/build-responder.ts'
 import { startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
 import { addProbe } from '../../support/samples/records.ts'
 
@@ -17,6 +22,7 @@ const hashOf = (text: string | Buffer) => createHash('sha256').update(text).dige
 let api: TestApi
 let monitorId: string
 beforeAll(async () => {
+  writeFileSync(scriptBeside(responderPath), installerText())
   api = await startTestApi({ responderPath })
   await addProbe(api.admin, 'eu')
   const acme = await api.customer('Acme')
@@ -36,7 +42,7 @@ const guideFor = async (system: string) =>
 test.each([
   ['mailscout-responder.cjs', () => program],
   ['mailscout-responder.sh', () => readFileSync(shProgramPath, 'utf8')],
-  ['install.sh', () => readFileSync(scriptPath, 'utf8')],
+  ['install.sh', installerText],
   ['event-sink.vbs', () => readFileSync(downloadPath('event-sink.vbs'), 'utf8')],
   ['install-event-sink.vbs', () => readFileSync(downloadPath('install-event-sink.vbs'), 'utf8')],
 ])('%s is downloaded without a key, with its hash', async (name, content) => {

@@ -23,7 +23,7 @@ import { dirname, join, relative } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { readReturnedMail } from '../../../common/mail/inbound-mail.ts'
-import { scriptPath } from '../../../coordinator/api/monitors/responder-files.ts'
+import { scriptBeside } from '../../../coordinator/api/monitors/responder-files.ts'
 import { buildResponder } from '../../../scripts/build-responder.ts'
 import { makeTestMail, makeToken, probe, root, target } from '../../support/responder/mails.ts'
 
@@ -31,6 +31,7 @@ const folder = mkdtempSync(join(tmpdir(), 'responder-install-'))
 const server = join(folder, 'server')
 const tools = join(folder, 'tools')
 const bundle = join(folder, 'mailscout-responder.cjs')
+const scriptPath = scriptBeside(bundle)
 const command = join(server, 'usr/local/bin/mailscout-responder')
 const configFile = 'etc/mailscout/responder.json'
 const forwardFile = 'home/scout/.forward'

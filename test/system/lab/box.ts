@@ -7,8 +7,6 @@ import { recipientHash } from '../../../common/mail/token.ts'
 import {
   programName,
   readDownload,
-  scriptName,
-  scriptPath,
   shProgramName,
   shProgramPath,
 } from '../../../coordinator/api/monitors/responder-files.ts'
@@ -38,7 +36,6 @@ export class Box {
   async page(system: Parameters<typeof responderGuide>[0], address: string) {
     const downloads = join(this.folder, 'responder')
     const program = await buildResponder(join(downloads, programName))
-    cpSync(scriptPath, join(downloads, scriptName))
     cpSync(shProgramPath, join(downloads, shProgramName))
     const hashOf = async (path: string) => (await readDownload(path))?.sha256.toString('hex')
     const { install, steps } = responderGuide(system, {
