@@ -5,7 +5,6 @@
  *
  * To lose nothing on shutdown, it stops the inbox, then the tests, and then sends the last results.
  */
-import { createHash } from 'node:crypto'
 import { constants, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { requireAccess } from '../common/data-files.ts'
@@ -13,7 +12,6 @@ import { errorMessage, isMailscoutError, MailscoutError } from '../common/errors
 import { tryLock } from '../common/folder-lock.ts'
 import type { Logger } from '../common/log.ts'
 import { type Runtime, sleep } from '../common/runtime.ts'
-import { isReturnAddress, noReturnDomain } from '../common/wire/abilities.ts'
 import type { Health } from '../common/wire/results.ts'
 import type { ProbeConfig } from './config.ts'
 import { Deliverability } from './deliverability/deliverability.ts'
@@ -21,8 +19,7 @@ import { runDiscovery } from './discovery/discoverer.ts'
 import { createInbox } from './inbox/create-inbox.ts'
 import type { Inbox } from './inbox/inbox.ts'
 import { type Coordination, createCoordination } from './link/coordination.ts'
-import { enrol } from './link/enrol.ts'
-import { type Identity, loadIdentity, loadProbeKey, newTokenAdvice } from './link/identity.ts'
+import { identify } from './link/identify.ts'
 import { serveLocalStatus } from './local-status.ts'
 import { createTester, type Tester } from './schedule/tester.ts'
 import { OwnSending } from './sending/sending.ts'
@@ -161,50 +158,6 @@ async function startParts(options: ProbeOptions): Promise<RunningProbe> {
     },
   }
 }
-
-/** Loads the identity from disk, or enrolls with the token. The token is ignored once an identity exists. */
-async function identify({ config, runtime, logger, signal }: ProbeOptions): Promise<Identity> {
-  const { dataDir, coordinators, enrolmentToken: token } = config
-  const keyPair = loadProbeKey(dataDir)
-  const returnAddress = config.returnAddress ?? placeholderAddress(keyPair.kid)
-  const identity = loadIdentity(dataDir, keyPair)
-  if (identity !== undefined) {
-    if (identity.returnAddress === returnAddress) return identity
-    throw new MailscoutError(
-      'CONFIG_INVALID',
-      `MAILSCOUT_RETURN_ADDRESS is ${config.returnAddress ?? 'missing'}, but this probe was enrolled with ` +
-        `${isReturnAddress(identity.returnAddress) ? identity.returnAddress : 'none'}: change it back, or ` +
-        'create a new probe and start it with its own DATA_DIR',
-    )
-  }
-  if (token === undefined) {
-    throw new MailscoutError(
-      'CONFIG_INVALID',
-      `MAILSCOUT_ENROLMENT_TOKEN is missing: this probe is not enrolled yet (there is no identity.json in ` +
-        `${dataDir}). Create the probe (in the dashboard, or by POST /v1/probes) and set its token. ` +
-        `If it has lost that file, ${newTokenAdvice}`,
-    )
-  }
-  logger.info({ key: keyPair.kid, coordinators }, 'enrolling')
-  const enrolled = await enrol({
-    runtime,
-    coordinators,
-    proxies: config.proxies,
-    token,
-    keyPair,
-    returnAddress,
-    dataDir,
-    version,
-    logger,
-    signal,
-  })
-  logger.info({ probe: enrolled.probeId }, 'enrolled')
-  return enrolled
-}
-
-/** Uses a unique domain, because probes that share a return domain count as one location. */
-const placeholderAddress = (keyId: string): string =>
-  `probe@${createHash('sha256').update(keyId).digest('hex').slice(0, 16)}.${noReturnDomain}`
 
 async function openInbox(inbox: Inbox): Promise<void> {
   try {
