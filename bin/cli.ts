@@ -124,6 +124,11 @@ mailscout doctor probe ADDRESS …  also tests other probes' inboxes from here`,
     help: databaseUrl,
     ...ofCoordinator,
   },
+  'replace-root-key': {
+    summary: 'replaces a leaked or lost root key; stop the coordinators first',
+    help: `${databaseUrl}\n\nRead ${manual('docs/guides/root-key.md')} first.`,
+    ...ofCoordinator,
+  },
 }
 
 const overview = `mailscout ${version}: monitors e-mail and alerts you when it stops working

@@ -1,7 +1,7 @@
 /**
  * The composition root: starts the parts of one coordinator in order, and stops them in reverse.
  *
- *   watchdog ─► keys ─► database ─► settings ─► heartbeat ─► operator's key, service levels ─► workers
+ *   watchdog ─► database ─► keys ─► settings ─► heartbeat ─► operator's key, service levels ─► workers
  *   ─► API ─► probe link ─► built-in probe
  */
 
@@ -24,8 +24,9 @@ import { type Problem, stalledWorker } from './core/operations/self-monitoring.t
 import type { DatabaseContext } from './flow/context.ts'
 import { followClock } from './flow/fleet/clock-step.ts'
 import { logUnreadableSecrets } from './flow/monitors/secrets.ts'
+import { requireInstalledRootKey } from './keys/root-key-check.ts'
 import { secretKeysFrom } from './keys/secret-keys.ts'
-import { type CoordinatorKeys, loadCoordinatorKeys } from './keys/signing-keys.ts'
+import { findCoordinatorKeys, loadCoordinatorKeys } from './keys/signing-keys.ts'
 import { setUpFirstStart } from './manage/access/first-start.ts'
 import { createStartupLink } from './manage/access/sign-in-links.ts'
 import type { ManageContext } from './manage/actor.ts'
@@ -148,12 +149,13 @@ async function startWhenDatabaseWorks(
 ): Promise<Started> {
   const { config, runtime, logger } = options
   const hasRunBefore = existsSync(join(config.dataDir, 'keys'))
-  const keys = loadCoordinatorKeys(config.dataDir, runtime)
+  // A damaged key is reported at once, even if the database is down.
+  findCoordinatorKeys(config.dataDir, runtime)
   const source = await startDatabaseSource(options)
   if (source.isNew && hasRunBefore) logger.warn(emptyDatabaseWarning(config.dataDir))
   for (;;) {
     try {
-      const started = await startOnce(options, settings, keys, source)
+      const started = await startOnce(options, settings, source)
       return { ...started, stop: () => started.stop().finally(source.stop) }
     } catch (error) {
       const fatal = source.fatalErrorOf(error)
@@ -175,7 +177,6 @@ const emptyDatabaseWarning = (dataDir: string): string =>
 async function startOnce(
   options: CoordinatorOptions,
   settings: InstallationSettings,
-  keys: CoordinatorKeys,
   source: DatabaseSource,
 ): Promise<Started> {
   const { config, runtime, logger } = options
@@ -192,6 +193,9 @@ async function startOnce(
     const secretKeys = secretKeysFrom(config, runtime)
     const database = await source.open({ waitMs: databaseWaitMs })
     stops.push(() => database.close())
+    const found = findCoordinatorKeys(config.dataDir, runtime)
+    await requireInstalledRootKey(database.system, config.dataDir, found?.rootKid ?? null)
+    const keys = found ?? loadCoordinatorKeys(config.dataDir, runtime)
     const publicUrl = () => settings.publicUrl ?? config.publicUrl
     const callbackUrls = new CallbackUrls(publicUrl, keys.callbackKey)
     const context = { ...createContext(options, database, settings), callbackUrls }
@@ -237,6 +241,17 @@ export async function openCoordinatorDatabase(options: CoordinatorOptions, stops
   const database = await source.open()
   stops.push(() => database.close())
   return database
+}
+
+/** For a command that changes what the flows work on. */
+export async function openCommandContext(
+  options: CoordinatorOptions,
+  stops: Stop[],
+): Promise<DatabaseContext> {
+  const database = await openCoordinatorDatabase(options, stops)
+  const settings = createSettings(options, new GatewayReach(options.runtime))
+  await settings.load(database.system)
+  return createContext(options, database, settings)
 }
 
 const createContext = (

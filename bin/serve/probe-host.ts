@@ -43,7 +43,7 @@ export function createProbeHost(config: CoordinatorConfig, given: Environment): 
       return returnAddress === (isReturnAddress(identity.returnAddress) ? identity.returnAddress : undefined)
     },
     start(plan, enrollment, tokens) {
-      if (enrollment !== null) dropIdentity(folder, enrollment.rootX, config.logLevel)
+      if (enrollment !== null) dropIdentity(folder, enrollment.rootKids, config.logLevel)
       const environment = { ...environmentOf(plan), MAILSCOUT_ENROLMENT_TOKEN: enrollment?.token }
       // The stored account's tokens must not go to the servers that the variables name.
       return runProbe(environment, mailVariableOf(given) === null ? tokens : undefined)
@@ -53,11 +53,12 @@ export function createProbeHost(config: CoordinatorConfig, given: Environment): 
   }
 }
 
-function dropIdentity(folder: string, rootX: string, logLevel: string): void {
+function dropIdentity(folder: string, rootKids: readonly string[], logLevel: string): void {
   try {
     for (const sentence of setAsideDamagedIdentity(folder)) terminalLogger('probe', logLevel).warn(sentence)
     // Keep the keys and the queued results, unless they belong to another installation.
-    const isForeign = (usableIdentity(folder)?.rootX ?? rootX) !== rootX
+    const identity = usableIdentity(folder)
+    const isForeign = identity !== undefined && !rootKids.includes(identity.root.kid)
     rmSync(isForeign ? folder : identityPath(folder), { recursive: true, force: true })
   } catch (error) {
     // The probe then fails too, with the command that helps, and readiness shows that.

@@ -60,6 +60,15 @@ export function verify(
   return { kid: header.kid, payload: decodeJson(payloadPart) }
 }
 
+/** The `kid` that a document names, without verifying it. Undefined if the document is malformed. */
+export function signerOf(text: string): string | undefined {
+  try {
+    return readHeader(text.split('.')[0] ?? '').kid
+  } catch {
+    return undefined
+  }
+}
+
 /** RFC 7638 thumbprint of an Ed25519 public key, given as base64url of its 32 bytes. */
 export function thumbprint(x: string): string {
   return createHash('sha256').update(`{"crv":"Ed25519","kty":"OKP","x":"${x}"}`).digest('base64url')

@@ -32,6 +32,9 @@ export function keyPairFrom(privateKey: KeyObject): KeyPair {
 
 export const createKeyPair = (): KeyPair => keyPairFrom(generateKeyPairSync('ed25519').privateKey)
 
+export const pemOf = ({ privateKey }: KeyPair): string =>
+  privateKey.export({ format: 'pem', type: 'pkcs8' }).toString()
+
 /**
  * Reads the key at `path`, or generates it. A file that other users can read is rejected. So is a damaged
  * one, with `advice`.
@@ -39,7 +42,7 @@ export const createKeyPair = (): KeyPair => keyPairFrom(generateKeyPairSync('ed2
 export function loadOrCreateKeyPair(path: string, advice = 'Restore it from your backup'): KeyPair {
   if (!existsSync(path)) {
     const pair = createKeyPair()
-    writePrivateFile(path, pair.privateKey.export({ format: 'pem', type: 'pkcs8' }).toString())
+    writePrivateFile(path, pemOf(pair))
     return pair
   }
   refuseOpenFile(path)
@@ -51,7 +54,7 @@ export function loadOrCreateKeyPair(path: string, advice = 'Restore it from your
 export const isDamagedKey = (path: string): boolean =>
   existsSync(path) && parseKeyPair(readFileSync(path, 'utf8')) === undefined
 
-function parseKeyPair(pem: string): KeyPair | undefined {
+export function parseKeyPair(pem: string): KeyPair | undefined {
   try {
     return keyPairFrom(createPrivateKey(pem))
   } catch {

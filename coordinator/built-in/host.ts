@@ -16,6 +16,9 @@ export type AccountTest = {
 
 export type KnownProvider = { provider: string; smtp: MailServer; imap: MailServer }
 
+/** `rootKids`: the thumbprints of the installation's root key and of those that it replaced. */
+export type Enrollment = { token: string; rootKids: readonly string[] }
+
 export type ProbeRun = {
   /** Resolves once the probe runs tests. Stays pending if the probe exits before that. */
   ready: Promise<void>
@@ -30,7 +33,7 @@ export type ProbeHost = {
   /** Whether the probe's folder has an identity for this plan, with the keys that the coordinator knows. */
   isEnrolled(plan: ProbePlan, known: { rootX: string; probeX: string }): boolean
   /** With a token, the probe drops its identity and enrolls again. `tokens` are for OAuth. */
-  start(plan: ProbePlan, enrollment: { token: string; rootX: string } | null, tokens?: AccessTokens): ProbeRun
+  start(plan: ProbePlan, enrollment: Enrollment | null, tokens?: AccessTokens): ProbeRun
   /** Never rejects. */
   testAccount(account: MailAccount, tokens?: AccessTokens): Promise<AccountTest>
   /** Null if the address's domain is not hosted by a known provider. */

@@ -4,7 +4,8 @@ import { type ManageContext, systemActor } from '../manage/actor.ts'
 import { renewEnrollment } from '../manage/fleet/probes.ts'
 import type { InstallationSettings } from '../settings/installation-settings.ts'
 import { readBuiltInProbe } from '../store/fleet/built-in-probe.ts'
-import type { ProbeHost, ProbePlan, ProbeRun } from './host.ts'
+import { readRootKeyRecord } from '../store/fleet/root-keys.ts'
+import type { Enrollment, ProbeHost, ProbePlan, ProbeRun } from './host.ts'
 
 type Context = ManageContext & { settings: InstallationSettings }
 
@@ -71,16 +72,18 @@ export class BuiltInProbe {
     // After a failure, keep showing the reason until a start succeeds.
     if (this.#failure?.plan !== text) this.#status = { state: 'starting', problem: null }
     await this.#stopRun()
-    const enrollment = isEnrolled ? null : { token: await this.#newToken(), rootX: keys.rootX }
+    const enrollment = isEnrolled ? null : await this.#newEnrollment()
     this.#watch(this.host.start(plan, enrollment, settings.tokensOf(plan.account)), text)
   }
 
   /** Re-enrolls the existing row, so that the probe keeps its id and its history. */
-  async #newToken(): Promise<string> {
-    const { token } = await this.#context.database.system.begin((sql) =>
+  async #newEnrollment(): Promise<Enrollment> {
+    const { database, keys } = this.#context
+    const { replaced } = await readRootKeyRecord(database.system)
+    const { token } = await database.system.begin((sql) =>
       renewEnrollment({ ...this.#context, sql }, systemActor, { id: builtInProbeId, reset: true }),
     )
-    return token
+    return { token, rootKids: [keys.rootKid, ...replaced] }
   }
 
   #watch(run: ProbeRun, plan: string): void {

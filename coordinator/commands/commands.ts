@@ -3,6 +3,7 @@ import { resolve } from 'node:path'
 import { MailscoutError } from '../../common/errors.ts'
 import type { CoordinatorOptions } from '../app.ts'
 import { backUp, move, restore, upgradeDatabase } from './backup.ts'
+import { runRootKeyReplacement } from './replace-root-key.ts'
 import { runRotation } from './rotate-secrets.ts'
 import { printSignInLink } from './sign-in.ts'
 
@@ -19,10 +20,11 @@ export function readCommand(args: readonly string[]): Command | undefined {
   if (name === 'upgrade-database' && args.length <= 2 && /^\d*$/.test(file))
     return (options) => upgradeDatabase(options, file === '' ? undefined : Number(file))
   if (name === 'rotate-secrets' && args.length === 1) return runRotation
+  if (name === 'replace-root-key' && args.length === 1) return runRootKeyReplacement
   if (name === 'sign-in' && args.length === 1) return printSignInLink
   throw new MailscoutError(
     'CONFIG_INVALID',
-    `Unknown command ${args.join(' ')}. Use sign-in, rotate-secrets, backup FILE, restore FILE, move ` +
-      'or upgrade-database [VERSION]',
+    `Unknown command ${args.join(' ')}. Use sign-in, rotate-secrets, backup FILE, restore FILE, move, ` +
+      'replace-root-key or upgrade-database [VERSION]',
   )
 }

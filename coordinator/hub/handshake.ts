@@ -15,10 +15,12 @@ import {
   findEnrolment,
   findProbe,
   type LinkedProbe,
+  needsNewToken,
   noteClock,
   saveCertificate,
   saveEnrolment,
 } from '../store/fleet/probe-link.ts'
+import { isReplacedRootKey } from '../store/fleet/root-keys.ts'
 import type { HubContext } from './context.ts'
 
 type Frame<T extends ProbeFrame['type']> = Extract<ProbeFrame, { type: T }>
@@ -90,6 +92,12 @@ export async function challenge(
     throw new MailscoutError(
       'PROBE_UNKNOWN',
       'This probe is not enrolled here, or has been retired: enroll it again',
+    )
+  if (await needsNewToken(database.system, probe.id))
+    throw new MailscoutError(
+      'PROBE_UNKNOWN',
+      "The installation's root key was replaced: restart this probe with its new " +
+        'MAILSCOUT_ENROLMENT_TOKEN. Before version 0.5, also delete identity.json in its DATA_DIR',
     )
   const nonce = Buffer.from(runtime.randomBytes(24)).toString('base64url')
   const proof = await seal(
@@ -176,6 +184,9 @@ export async function currentCertificate(
   sql: Sql,
   probe: { id: string; public_key: string; return_address: string },
 ): Promise<string> {
+  // A coordinator that was cut off from the database during a replacement has not been stopped.
+  if (await isReplacedRootKey(sql, keys.rootKid))
+    throw new MailscoutError('NOT_READY', 'This coordinator still has the replaced root key: restart it')
   const held = await findCertificate(sql, probe.id)
   if (held !== null && held.not_after > runtime.wallMs() + certificateRenewMs) return held.certificate
   const issued = keys.certifyProbe({ id: probe.id, x: probe.public_key, returnAddress: probe.return_address })

@@ -15,6 +15,7 @@ import type { Runtime } from '../../common/runtime.ts'
 import { installationName, type KeyPair, loadOrCreateKeyPair } from '../../common/wire/keys.ts'
 import { seal } from '../../common/wire/seal.ts'
 import { restoreKeyAdvice } from './advice.ts'
+import { hasRootKey, signingKeyFiles } from './root-key-files.ts'
 
 export type CoordinatorKeys = {
   rootX: string
@@ -35,10 +36,17 @@ export type ProbeCertificate = { certificate: string; notBeforeMs: number; notAf
 const coordinatorCertificateMs = 90 * 24 * 3_600_000
 /** So that a probe whose clock is behind ours finds its certificate valid. */
 const backdateMs = 3_600_000
-const keyFiles = ['keys/coordinator.pem', 'keys/root.pem', 'keys/root.pub', 'keys/coordinator.crt']
+const keyFiles = signingKeyFiles.map((name) => `keys/${name}`)
 /** A compact JWS with a whole Ed25519 signature. */
 const certificatePattern = /^[\w-]+\.[\w-]+\.[\w-]{86}$/
 
+/** Null if the folder has no root key. Whether one may be created depends on the database. */
+export function findCoordinatorKeys(dataDir: string, runtime: Runtime): CoordinatorKeys | null {
+  requireAccess(dataDir, keyFiles, constants.R_OK)
+  return hasRootKey(dataDir) ? loadCoordinatorKeys(dataDir, runtime) : null
+}
+
+/** Creates the keys that are missing. */
 export function loadCoordinatorKeys(dataDir: string, runtime: Runtime): CoordinatorKeys {
   const folder = join(dataDir, 'keys')
   // Without access, a key would look missing.

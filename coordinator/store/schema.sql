@@ -1020,7 +1020,8 @@ create table probes (
   counts_by_customer jsonb not null default '{}',
   capabilities text[] not null default '{}',
   relay_capped_at timestamptz,
-  relay_capped jsonb
+  relay_capped jsonb,
+  needs_new_token boolean not null default false
 );
 comment on column probes.rejection_alert_at is 'Unused: see notice_keys';
 grant select, insert, update, delete on probes to mailscout_app;
@@ -1082,6 +1083,13 @@ create table rollups (
 alter table rollups enable row level security, force row level security;
 create policy customer on rollups using (customer_matches(customer_id));
 grant select, insert, update, delete on rollups to mailscout_app;
+
+create table root_keys (
+  thumbprint text primary key,
+  is_current boolean not null
+);
+create unique index root_keys_current on root_keys (is_current) where is_current;
+grant select, insert, update, delete on root_keys to mailscout_app;
 
 create table route_surveys (
   customer_id uuid not null,

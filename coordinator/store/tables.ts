@@ -638,6 +638,7 @@ export type Tables = {
     capabilities: string[]
     relay_capped_at: number | null
     relay_capped: unknown
+    needs_new_token: boolean
   }
   reference_answers: {
     reference: string
@@ -677,6 +678,10 @@ export type Tables = {
     histograms: unknown
     covered: string | null
     slowest: unknown
+  }
+  root_keys: {
+    thumbprint: string
+    is_current: boolean
   }
   route_surveys: {
     customer_id: string

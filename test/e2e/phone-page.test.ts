@@ -7,6 +7,8 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { systemRuntime } from '../../common/runtime.ts'
+import { loadCoordinatorKeys } from '../../coordinator/keys/signing-keys.ts'
 import { freePort } from '../../demo/free-port.ts'
 import { putBobOnCall } from '../support/alerting/phone-links.ts'
 import { chromiumPath, launchChromium, noChromium } from '../support/browser/chromium.ts'
@@ -28,6 +30,8 @@ describe.skipIf(chromiumPath === undefined)('the link in an SMS', () => {
     own = await freshDatabase()
     relay = await DatabaseRelay.before(own.address, null)
     dataDir = await mkdtemp(join(tmpdir(), 'mailscout-phone-'))
+    // The sample's probes are enrolled before the first start, which then creates no root key.
+    loadCoordinatorKeys(dataDir, systemRuntime)
     browser = await launchChromium(chromiumPath ?? '')
   })
   afterAll(async () => {

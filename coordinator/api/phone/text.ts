@@ -183,4 +183,5 @@ const endings: Record<string, string> = {
   monitor_deleted: 'No longer monitored since',
   monitor_paused: 'Monitoring was paused at',
   target_changed: 'The target was changed at',
+  root_key_replaced: 'The root key was replaced at',
 }

@@ -180,3 +180,4 @@ export type IncidentEventType =
   | 'monitor_deleted'
   | 'monitor_paused'
   | 'target_changed'
+  | 'root_key_replaced'

@@ -16,7 +16,8 @@ export const Notice = Type.Object({
       'provider gives no access token for the login, so nothing is tested. `dnssec`, `mx`, `spf`, `dkim`, ' +
       '`dmarc`, `mta_sts`, `dane`, `blocklisted`, `reverse_dns`, `outgoing_tls`: a deliverability check of ' +
       "the monitor's domain fails (see `/domains`). `mail_loss`: the server keeps losing some of the " +
-      'messages that it accepts',
+      'messages that it accepts. `responder_outdated`: the root key was replaced, and the responder has ' +
+      'not replied under the new one',
     'route_failing',
   ),
   urgency: field(

@@ -209,7 +209,18 @@ export const resumed = (state: MonitorState, nowMs: number): MonitorState => ({
   ...state,
   settled_all_ms: nowMs,
   decision_since_ms: nowMs,
-  reason: state.watched ? 'resumed' : 'no_return_yet',
+  reason: state.watched ? 'resumed' : pendingReason(state),
+})
+
+const pendingReason = ({ awaited_root_key }: MonitorState): MonitorState['reason'] =>
+  awaited_root_key === undefined ? 'no_return_yet' : 'root_key_replaced'
+
+/** A round trip after the root key was replaced by `key`. Rejected probes stay rejected. */
+export const awaitingResponder = (state: MonitorState, key: string, nowMs: number): MonitorState => ({
+  ...initialMonitorState(nowMs),
+  reason: isPaused(state) ? 'paused' : 'root_key_replaced',
+  blocked: state.blocked,
+  awaited_root_key: { key, since_ms: nowMs },
 })
 
 /** Nobody is alerted before the first passing test, which also proves that we may send mail to the target. */
@@ -224,8 +235,12 @@ function evaluatePending(state: MonitorState, { evidence, nowMs }: Moment): Eval
       Math.min(tests[0]?.started_ms ?? passMs, passMs),
     ]),
   )
+  const { awaited_root_key, ...passed } = state
+  // Until it replied, the responder may have had the old key. Messages that it ignored then time out later.
+  if (awaited_root_key !== undefined)
+    passed.settled_all_ms = Math.max(...passes.map(({ finished_ms }) => finished_ms))
   return {
-    state: withStatus({ ...state, watched: true, settled }, 'up', 'first_return', nowMs),
+    state: withStatus({ ...passed, watched: true, settled }, 'up', 'first_return', nowMs),
     effects: [],
     wake_ms: nowMs,
     votes: [],

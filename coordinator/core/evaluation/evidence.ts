@@ -114,7 +114,11 @@ export type MonitorState = {
   login_retries?: Record<string, LoginRetry>
   /** Set when failures have arrived late and more may follow (past-outage.ts). */
   late: DelayedResults | null
+  /** The root key was replaced by this one, and no test has passed since. */
+  awaited_root_key?: AwaitedRootKey
 }
+
+export type AwaitedRootKey = { key: string; since_ms: number }
 
 export type DelayedResults = {
   seen_ms: number
@@ -130,6 +134,7 @@ export type DelayedResults = {
 
 export type EvaluationReason =
   | 'no_return_yet'
+  | 'root_key_replaced'
   | 'first_return'
   | 'all_well'
   | 'mail_is_slow'

@@ -45,6 +45,7 @@ export const closings = {
   monitor_deleted: 'no longer monitored',
   monitor_paused: 'monitoring is paused',
   target_changed: 'the target was changed',
+  root_key_replaced: 'the root key was replaced',
 }
 
 export type Ending = 'resolved' | keyof typeof closings

@@ -20,6 +20,8 @@ export type ProbeFact = Named & {
   /** Null: it has reported none. */
   abilities: { relay: string | null; relay_problem: string | null; port_25: string } | null
   state: 'pending' | 'connected' | 'lost'
+  /** It enrolled under a root key that has been replaced since. */
+  needs_new_token: boolean
   inbox_ok: boolean
   inbox_detail: string
   /** How many mail systems reject it as a sender and, if any do, how many monitors it tests. */
@@ -60,6 +62,8 @@ export type ReadinessFacts = {
   gateways: readonly GatewayName[]
   references: readonly { address: string; domain: string }[]
   root_key: string
+  /** The round trips that have had no reply since the root key was replaced. */
+  outdated_responders: Some<Named>
   relay_loads: readonly RelayLoad[]
   /** Where tests were recently skipped at the relay cap. */
   relay_capped: readonly Omit<RelayLoad, 'per_day'>[]

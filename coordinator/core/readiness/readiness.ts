@@ -22,6 +22,7 @@ import { rejectedProbes } from './rejected-probes.ts'
 import { relayCaps } from './relay-caps.ts'
 import { readReplica } from './replica.ts'
 import { returnDomains } from './return-domains.ts'
+import { newRootKey } from './root-key.ts'
 import { monitors, passwords, publicAddress, settingNames } from './setup.ts'
 import { contacts, operatorPhone, silentPolicies, smsGateways, smsPerDay } from './sms.ts'
 import { unreachedAlerts } from './unreached.ts'
@@ -32,6 +33,7 @@ const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
   unreachedAlerts,
   settingNames,
   publicAddress,
+  newRootKey,
   builtInProbe,
   independentProbes,
   offlineProbes,

@@ -1,6 +1,7 @@
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { Location, Tally } from '../domains/tally.ts'
 import type { SeenBlock } from '../evaluation/blocked.ts'
+import type { AwaitedRootKey } from '../evaluation/evidence.ts'
 import type { Loss } from '../loss/review.ts'
 import type { SeenCertificate, Urgency } from '../monitors/certificates.ts'
 import type { CheckedRoute } from '../monitors/mail-routes.ts'
@@ -29,6 +30,7 @@ export type WarningEvidence = Situation & {
   junk: readonly JunkLocation[]
   /** Set while the server keeps losing mail. */
   loss?: Loss | undefined
+  awaited_root_key?: AwaitedRootKey | null
   /** The checks of its domain and of its own messages; null if it sends no mail. */
   domain: { name: string; tallies: readonly Tally[] } | null
 }

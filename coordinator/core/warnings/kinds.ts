@@ -7,6 +7,7 @@ import { filedAsJunk } from './kinds/filed-as-junk.ts'
 import { mailLoss } from './kinds/mail-loss.ts'
 import { nearLimit } from './kinds/near-limit.ts'
 import { oauthRejected } from './kinds/oauth-rejected.ts'
+import { responderOutdated } from './kinds/responder-outdated.ts'
 import { routeFailing } from './kinds/route-failing.ts'
 import { senderBlocked } from './kinds/sender-blocked.ts'
 
@@ -19,6 +20,7 @@ const kinds = {
   certificate_expires: certificateExpires,
   near_limit: nearLimit,
   oauth_rejected: oauthRejected,
+  responder_outdated: responderOutdated,
   ...deliverabilityKinds,
 }
 

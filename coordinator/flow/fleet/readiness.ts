@@ -40,6 +40,7 @@ import {
   readProbeFacts,
 } from '../../store/fleet/readiness.ts'
 import { listCapped, listRelayLoads } from '../../store/fleet/relay-caps.ts'
+import { nameOutdatedResponders } from '../../store/fleet/root-keys.ts'
 import { listBusyMailboxes } from '../../store/monitors/volumes.ts'
 import { listFailingMethods } from '../../store/notifications/destination-failures.ts'
 import { problemsOfOperator } from '../../store/notifications/destinations.ts'
@@ -180,6 +181,7 @@ async function readFacts({
     unread: setup.unread,
     gateways: settings.gateways,
     root_key: rootKey,
+    outdated_responders: await nameOutdatedResponders(sql),
     return_domains: setup.returnDomains,
     busy_mailboxes,
     loaded_probes,

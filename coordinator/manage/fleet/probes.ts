@@ -81,7 +81,7 @@ export async function removeProbe(tx: Tx, actor: Actor, { id }: ById): Promise<P
 const lockedProbe = async (sql: Sql, id: string): Promise<ProbeRow> =>
   found(await lockProbe(sql, id), 'probe')
 
-async function newToken({ sql, runtime, keys }: Tx, id: string): Promise<Enrollment> {
+export async function newToken({ sql, runtime, keys }: Tx, id: string): Promise<Enrollment> {
   const token = writeEnrolmentToken(runtime.randomBytes(32), keys.rootKid)
   await setEnrolmentToken(sql, id, sha256(token))
   await announce(sql, 'live', { kind: 'probe', customer_id: null, id })

@@ -19,6 +19,10 @@ export async function findProbe(sql: Sql, probeId: string): Promise<LinkedProbe 
   return probe ?? null
 }
 
+export async function needsNewToken(sql: Sql, probeId: string): Promise<boolean> {
+  return (await sql`select from probes where id = ${probeId} and needs_new_token`).length > 0
+}
+
 export type EnrolmentRow = Pick<Tables['probes'], 'id' | 'name' | 'public_key'> & { expired: boolean }
 
 /** Finds and locks the probe that an enrollment token was issued for. */
@@ -35,7 +39,7 @@ export async function saveEnrolment(
 ): Promise<void> {
   await sql`
     update probes set public_key = ${probe.x}, key_id = ${probe.kid}, return_address = ${probe.returnAddress},
-      version = ${probe.version},
+      version = ${probe.version}, needs_new_token = false,
       return_address_since = case when return_address <> ${probe.returnAddress} then now()
         else return_address_since end,
       enrolled_at = coalesce(enrolled_at, now())

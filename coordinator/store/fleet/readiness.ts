@@ -36,7 +36,7 @@ export async function readProbeFacts(sql: Sql): Promise<ProbeFact[]> {
   }
   const rows = await sql<Row[]>`
     select p.id, p.name, p.region, p.asn, lower(split_part(p.return_address, '@', 2)) as return_domain,
-      p.health, p.clock_offset_ms, p.rejected_by, p.monitors_held,
+      p.health, p.clock_offset_ms, p.rejected_by, p.monitors_held, p.needs_new_token,
       case when p.enrolled_at is null then 'pending'
         when ${isConnected(sql)} then 'connected'
         else 'lost' end as state,

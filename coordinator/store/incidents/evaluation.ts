@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { JobCause } from '../../../common/wire/assignment.ts'
 import { type MonitorSettings, settingsOf } from '../../contract/monitors/monitor-settings.ts'
+import { isPaused } from '../../core/evaluation/evaluate.ts'
 import type { MonitorRules, MonitorState } from '../../core/evaluation/evidence.ts'
 import { delayedAfterMs } from '../../core/evaluation/past-outage.ts'
 import { type Due, earliestDue } from '../db/clock.ts'
@@ -101,8 +102,14 @@ export async function saveEvaluation(
     where customer_id = ${monitor.customer_id} and monitor_id = ${monitor.monitor_id}`
   if (saved.state.watched && !monitor.state.watched)
     await endPending(sql, monitor.customer_id, monitor.monitor_id)
-  if (!isDeepStrictEqual(saved.state.blocked, monitor.state.blocked)) await requestReview(sql, monitor)
+  if (!isDeepStrictEqual(shownAsWarnings(saved.state), shownAsWarnings(monitor.state)))
+    await requestReview(sql, monitor)
 }
+
+const shownAsWarnings = (state: MonitorState) => ({
+  blocked: state.blocked,
+  awaited_root_key: isPaused(state) ? undefined : state.awaited_root_key,
+})
 
 /** Retries after `delayMs`, so that an evaluation that keeps failing does not block the others. */
 export async function postponeEvaluation(sql: Sql, monitor: ClaimedMonitor, delayMs: number): Promise<void> {

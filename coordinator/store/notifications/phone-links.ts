@@ -140,6 +140,7 @@ export function listShownEvents(sql: Sql, { customer_id, incident_id }: PhoneLin
     'monitor_deleted',
     'monitor_paused',
     'target_changed',
+    'root_key_replaced',
   ]
   return sql<ShownEvent[]>`
     select type, at, detail from incident_events

@@ -2,7 +2,7 @@
 
 import { isService } from '../../../common/monitor-types/kinds.ts'
 import type { EscalationPolicy } from '../../core/alerting/escalation.ts'
-import type { MonitorState } from '../../core/evaluation/evidence.ts'
+import type { AwaitedRootKey, MonitorState } from '../../core/evaluation/evidence.ts'
 import { certificatesSeen } from '../../core/monitors/certificates.ts'
 import type { Maintenance } from '../../core/monitors/maintenance.ts'
 import { isMailArriving, type WarningEvidence } from '../../core/warnings/kind.ts'
@@ -42,6 +42,7 @@ type Row = OfMonitor &
     is_tested: boolean
     decision: string | null
     blocked: MonitorState['blocked']
+    awaited_root_key: AwaitedRootKey | null
     now_ms: number
   }
 
@@ -49,7 +50,8 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
   const monitors = await sql<Row[]>`
     select m.customer_id, m.id, m.id as monitor_id, m.name, m.kind, (m.target->>'port')::int as port,
       m.deleted_at is null and m.pause is null as is_tested, s.decision,
-      coalesce(s.state->'blocked', '{}') as blocked, clock_timestamp() as now_ms, (
+      coalesce(s.state->'blocked', '{}') as blocked, s.state->'awaited_root_key' as awaited_root_key,
+      clock_timestamp() as now_ms, (
         select jsonb_build_object('id', id, 'customer_id', customer_id, 'warnings', warnings, 'steps', steps,
           'repeat', repeat, 'escalate_warnings', escalate_warnings)
         from escalation_policies p
@@ -68,33 +70,33 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
     domainsOfMonitors(sql, monitorIds),
     lossOfMonitors(sql, monitorIds),
   ])
-  return monitors.map(
-    ({ customer_id, monitor_id, name, customer_name, policy, kind, port, is_tested, decision, now_ms }) => {
-      const latest = { tests: tests.get(monitor_id) ?? [], routes: routes.get(monitor_id) ?? [] }
-      const evidence = {
-        ...latest,
-        is_service: isService(kind),
-        certificates: certificatesSeen(latest, port),
-        blocks: blocks.get(monitor_id) ?? [],
-        junk: junk.get(monitor_id) ?? [],
-        loss: losses.get(monitor_id),
-        domain: domains.get(monitor_id) ?? null,
-        mail_arrives: isMailArriving(decision),
-        now_ms,
-      }
-      const maintenance = maintenanceOf({ customer_id, id: monitor_id })
-      return {
-        customer_id,
-        monitor_id,
-        name,
-        customer_name,
-        policy,
-        now_ms,
-        maintenance,
-        evidence: is_tested ? evidence : null,
-      }
-    },
-  )
+  return monitors.map((monitor) => {
+    const { customer_id, monitor_id, name, customer_name, policy, kind, port, is_tested, now_ms } = monitor
+    const latest = { tests: tests.get(monitor_id) ?? [], routes: routes.get(monitor_id) ?? [] }
+    const evidence = {
+      ...latest,
+      is_service: isService(kind),
+      certificates: certificatesSeen(latest, port),
+      blocks: blocks.get(monitor_id) ?? [],
+      junk: junk.get(monitor_id) ?? [],
+      loss: losses.get(monitor_id),
+      domain: domains.get(monitor_id) ?? null,
+      awaited_root_key: monitor.awaited_root_key,
+      mail_arrives: isMailArriving(monitor.decision),
+      now_ms,
+    }
+    const maintenance = maintenanceOf({ customer_id, id: monitor_id })
+    return {
+      customer_id,
+      monitor_id,
+      name,
+      customer_name,
+      policy,
+      now_ms,
+      maintenance,
+      evidence: is_tested ? evidence : null,
+    }
+  })
 }
 
 async function latestTests(sql: Sql, monitorIds: string[]) {

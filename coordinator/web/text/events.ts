@@ -70,6 +70,7 @@ const titles: Record<IncidentEventType, (detail: Detail) => KindText> = {
   monitor_deleted: (detail) => `Closed because the monitor was deleted${byWhom(detail.by)}`,
   monitor_paused: (detail) => `Closed because the monitor was paused${byWhom(detail.by)}`,
   target_changed: () => 'Closed because the monitor’s target was changed',
+  root_key_replaced: () => 'Closed because the root key was replaced',
 }
 
 const texts: Partial<Record<IncidentEventType, (detail: Detail) => string | null>> = {

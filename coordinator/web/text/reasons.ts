@@ -7,6 +7,7 @@ import { humanise } from './verdicts.ts'
 
 const decisionReasons: Record<EvaluationReason | 'flapping', KindText> = {
   no_return_yet: { mail: 'No reply received yet', service: 'No test has passed yet' },
+  root_key_replaced: 'No reply since the root key was replaced',
   first_return: { mail: 'First reply received', service: 'First test passed' },
   all_well: { mail: 'Replies arrive on time', service: 'The service responds on time' },
   mail_is_slow: { mail: 'Replies are slow', service: 'The service responds slowly' },

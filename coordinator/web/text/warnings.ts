@@ -6,6 +6,7 @@ export const warningKinds: Record<Warning['kind'], string> = {
   certificate_expires: 'Certificate expiry',
   near_limit: 'Mailbox near a limit',
   oauth_rejected: 'OAuth credentials rejected',
+  responder_outdated: 'Responder needs the new root key',
   route_failing: 'Host or address failing',
   sender_blocked: 'Probe rejected',
   filed_as_junk: 'Replies in spam folder',

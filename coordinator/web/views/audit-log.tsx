@@ -66,7 +66,7 @@ function Line({ at, actor, action, object, object_name, detail }: AuditLine) {
         {kind === 'sign_in' ? (
           object_name
         ) : ['delete', 'remove'].includes(verb) ||
-          ['sms_test', 'test_message', 'discovery', 'status_update'].includes(kind) ? (
+          ['sms_test', 'test_message', 'discovery', 'status_update', 'root_key'].includes(kind) ? (
           what
         ) : (
           <a href={href}>{what}</a>

@@ -84,6 +84,32 @@ test('the command for a damaged key takes it from a backup', async () => {
   expect(readFileSync(join(dataDir, 'keys/root.pem'))).toEqual(readFileSync(join(original, 'keys/root.pem')))
 })
 
+test.each(['keys/root.pem', 'keys'])('the command for a missing %s takes it from a backup', async (name) => {
+  const dataDir = copy()
+  rmSync(join(dataDir, name), { recursive: true })
+  const message = await failureOf(dataDir)
+  expect(message).toContain('has no root key')
+  follow(message, dataDir)
+  for (const file of ['keys/root.pem', 'keys/coordinator.pem', 'keys/secrets.key'])
+    expect(readFileSync(join(dataDir, file)), file).toEqual(readFileSync(join(original, file)))
+})
+
+test('after the root key is replaced, the built-in probe enrolls by itself and keeps its files', async () => {
+  const dataDir = copy()
+  const read = (name: string) => readFileSync(join(dataDir, name), 'utf8')
+  const before = { root: read('keys/root.pem'), probe: read('probe/keys/probe.pem') }
+  const served = await start(dataDir)
+  await expect(served.command('replace-root-key')).rejects.toThrow('Mailscout is running')
+  expect(read('keys/root.pem')).toBe(before.root)
+  await served.stop()
+
+  const printed = await served.command('replace-root-key')
+  expect(printed).not.toContain('MAILSCOUT_ENROLMENT_TOKEN')
+  await expectWorking(await start(dataDir))
+  expect(printed).toContain(`The new root key is ${JSON.parse(read('probe/identity.json')).root_x}\n`)
+  expect(read('probe/keys/probe.pem')).toBe(before.probe)
+})
+
 test('the command for a database that starts but is damaged restores a backup', async () => {
   const dataDir = copy()
   damages.zeroed(join(dataDir, 'postgres/data/base/5/pg_filenode.map'))
