@@ -24,9 +24,9 @@ import { type Problem, stalledWorker } from './core/operations/self-monitoring.t
 import type { DatabaseContext } from './flow/context.ts'
 import { followClock } from './flow/fleet/clock-step.ts'
 import { logUnreadableSecrets } from './flow/monitors/secrets.ts'
-import { requireInstalledRootKey } from './keys/root-key-check.ts'
+import { openCoordinatorKeys } from './keys/root-key-check.ts'
 import { secretKeysFrom } from './keys/secret-keys.ts'
-import { findCoordinatorKeys, loadCoordinatorKeys } from './keys/signing-keys.ts'
+import { findCoordinatorKeys } from './keys/signing-keys.ts'
 import { setUpFirstStart } from './manage/access/first-start.ts'
 import { createStartupLink } from './manage/access/sign-in-links.ts'
 import type { ManageContext } from './manage/actor.ts'
@@ -193,9 +193,7 @@ async function startOnce(
     const secretKeys = secretKeysFrom(config, runtime)
     const database = await source.open({ waitMs: databaseWaitMs })
     stops.push(() => database.close())
-    const found = findCoordinatorKeys(config.dataDir, runtime)
-    await requireInstalledRootKey(database.system, config.dataDir, found?.rootKid ?? null)
-    const keys = found ?? loadCoordinatorKeys(config.dataDir, runtime)
+    const keys = await openCoordinatorKeys(database.system, config.dataDir, runtime)
     const publicUrl = () => settings.publicUrl ?? config.publicUrl
     const callbackUrls = new CallbackUrls(publicUrl, keys.callbackKey)
     const context = { ...createContext(options, database, settings), callbackUrls }

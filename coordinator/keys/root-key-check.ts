@@ -1,10 +1,12 @@
 /** A coordinator with the wrong root key would lose its probes, and every responder would ignore it. */
 import { join } from 'node:path'
 import { MailscoutError } from '../../common/errors.ts'
+import type { Runtime } from '../../common/runtime.ts'
 import { type RootKeyProblem, rootKeyProblem } from '../core/fleet/root-key.ts'
-import type { Sql } from '../store/db/connection.ts'
-import { readRootKeyRecord } from '../store/fleet/root-keys.ts'
+import type { SqlPool } from '../store/db/connection.ts'
+import { lockRootKeys, readRootKeyRecord } from '../store/fleet/root-keys.ts'
 import { restoreKeysAdvice } from './advice.ts'
+import { type CoordinatorKeys, findCoordinatorKeys, loadCoordinatorKeys } from './signing-keys.ts'
 
 const problems: Record<RootKeyProblem, (folder: string) => string> = {
   missing: (folder) =>
@@ -15,18 +17,23 @@ const problems: Record<RootKeyProblem, (folder: string) => string> = {
     `The root key in ${folder} is not the one that belongs to this database. Check DATA_DIR.`,
 }
 
-/** `ownKid` is null if the folder has no root key. Throws KEY_UNREADABLE. */
-export async function requireInstalledRootKey(
-  sql: Sql,
+/** Creates the keys only if nothing depends on earlier ones. Throws KEY_UNREADABLE. */
+export function openCoordinatorKeys(
+  pool: SqlPool,
   dataDir: string,
-  ownKid: string | null,
-): Promise<void> {
-  const problem = rootKeyProblem(ownKid, await readRootKeyRecord(sql))
-  if (problem === null) return
-  const folder = join(dataDir, 'keys')
-  throw new MailscoutError(
-    'KEY_UNREADABLE',
-    `${problems[problem](folder)}\nIf no copy of the current key is left, make a new one with ` +
-      `"mailscout replace-root-key" (docs/guides/root-key.md).\n${restoreKeysAdvice(folder)}`,
-  )
+  runtime: Runtime,
+): Promise<CoordinatorKeys> {
+  return pool.begin(async (sql) => {
+    // Coordinators that share a new folder must not each create a key.
+    await lockRootKeys(sql)
+    const found = findCoordinatorKeys(dataDir, runtime)
+    const problem = rootKeyProblem(found?.rootKid ?? null, await readRootKeyRecord(sql))
+    if (problem === null) return found ?? loadCoordinatorKeys(dataDir, runtime)
+    const folder = join(dataDir, 'keys')
+    throw new MailscoutError(
+      'KEY_UNREADABLE',
+      `${problems[problem](folder)}\nIf no copy of the current key is left, make a new one with ` +
+        `"mailscout replace-root-key" (docs/guides/root-key.md).\n${restoreKeysAdvice(folder)}`,
+    )
+  })
 }

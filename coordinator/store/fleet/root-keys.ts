@@ -33,7 +33,7 @@ export async function saveRootKey(sql: Sql, current: string, former: readonly st
     on conflict do nothing`
 }
 
-/** Blocks a second replacement until the transaction ends. */
+/** Until the transaction ends, nobody else creates or replaces the root key. */
 export async function lockRootKeys(sql: Sql): Promise<void> {
   await sql`select pg_advisory_xact_lock(hashtext('root keys'))`
 }

@@ -10,6 +10,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { silentLogger as logger } from '../../../common/log.ts'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import { readCoordinatorConfig } from '../../../coordinator/config.ts'
+import { loadCoordinatorKeys } from '../../../coordinator/keys/signing-keys.ts'
 import { connect } from '../../../coordinator/store/db/connection.ts'
 import { openDatabase } from '../../../coordinator/store/db/database.ts'
 import { openReplica, type Replica } from '../../../coordinator/store/db/replica.ts'
@@ -151,6 +152,8 @@ test('coordinator, doctor and backup accept a URL that lists the standby first',
     DATABASE_READ_URL: url,
     MAILSCOUT_OPERATOR_KEY: 'k'.repeat(32),
   }
+  // The sample's probes are enrolled, so the first start would create no root key.
+  loadCoordinatorKeys(env.DATA_DIR, runtime)
   const program = join(import.meta.dirname, '../../../bin/cli.ts')
   const coordinator = spawn(process.execPath, [program, 'coordinator'], { env, stdio: 'ignore' })
   const exited = once(coordinator, 'exit')
