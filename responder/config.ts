@@ -15,6 +15,8 @@ import { unreadSettings, unreadText } from '../common/setting-names.ts'
 import type { TlsMode } from '../common/smtp/dialogue.ts'
 import { readMailbox, readServer, unquoted } from '../common/typed.ts'
 import { isObject, readObject, readSettingsText, refuseErrors } from './settings-file.ts'
+import { type ListRule, readList } from './settings-list.ts'
+import { addressesMax, type TestAddresses } from './test-addresses.ts'
 
 export type HostPort = { host: string; port: number }
 
@@ -25,13 +27,13 @@ export type Submission =
   /** A fixed host for each return domain and its subdomains. */
   | { kind: 'routes'; routes: ReadonlyMap<string, HostPort> }
 
-export type ResponderConfig = {
+export type ResponderConfig = TestAddresses & {
   /** Public root keys, base64url. */
   rootKeysX: readonly string[]
   /** Replies go only to addresses in these domains and their subdomains. */
   returnDomains: readonly string[]
-  /** The test addresses of this mail system. If empty, any recipient of the delivery is accepted. */
-  addresses: readonly string[]
+  /** Total replies to one probe. */
+  repliesPerHour: number
   /** The From address of replies. Defaults to the test address. */
   from: string | undefined
   /** The envelope sender of replies. Defaults to the null sender. */
@@ -42,14 +44,25 @@ export type ResponderConfig = {
   dns: readonly string[]
 }
 
+/**
+ * If a probe is stolen and a domain accepts mail for any address, this limits how much mail can be sent to
+ * the probe's own return address. It is enough for 2,500 addresses that are tested every 5 min.
+ */
+export const repliesPerHourDefault = 30_000
+const repliesPerHourMax = 10_000_000
 const configPathDefault = '/etc/mailscout/responder.json'
 const entriesMax = 100
+/** The usual form of an address. The length limits keep it within RFC 5321 and within a DNS name. */
+const plainAddress =
+  /^[a-z\d_]{1,15}(?:[.+-][a-z\d_]{1,15}){0,3}@(?:[a-z\d](?:[a-z\d-]{0,35}[a-z\d])?\.){1,4}[a-z]{2,24}$/
 const sendmailPaths = ['/usr/sbin/sendmail', '/usr/lib/sendmail']
 const tlsModes: readonly TlsMode[] = ['opportunistic', 'required', 'implicit', 'never']
 const settingNames = new Set([
   'root_keys',
   'return_domains',
   'addresses',
+  'local_parts',
+  'replies_per_hour',
   'from',
   'envelope_from',
   'submit',
@@ -97,7 +110,7 @@ export function parseResponderConfig(text: string, path = 'responder.json'): Res
   const settings = readObject(text, path)
   const errors: string[] = []
   const list = (name: string, rule: Pick<ListRule, 'isValid' | 'meaning'> & Partial<ListRule>): string[] =>
-    readList(settings[name], { name, read: unquoted, required: false, ...rule }, errors)
+    readList(settings[name], { name, read: unquoted, required: false, most: entriesMax, ...rule }, errors)
   const mailbox = (name: string, example: string): string | undefined => {
     const written = settings[name]
     const read = typeof written === 'string' ? readMailbox(written) : written
@@ -120,10 +133,18 @@ export function parseResponderConfig(text: string, path = 'responder.json'): Res
       required: true,
     }),
     addresses: list('addresses', {
-      read: readMailbox,
+      read: (text) => lower(readMailbox(text)),
       isValid: isRecipient,
+      plain: plainAddress,
       meaning: 'mail addresses, like scout@acme.example',
-    }).map(lower),
+      most: addressesMax,
+    }),
+    localParts: list('local_parts', {
+      read: (text) => lower(unquoted(text.trim())).replace(/@$/, ''),
+      isValid: (name) => typeof name === 'string' && isMailAddress(`${name}@acme.example`),
+      meaning: 'parts of an address before the @, like scout',
+    }),
+    repliesPerHour: readRepliesPerHour(settings.replies_per_hour, errors),
     from: mailbox('from', 'scout@acme.example'),
     envelopeFrom: mailbox('envelope_from', 'bounces@acme.example'),
     submission: readSubmission(settings, errors),
@@ -142,32 +163,11 @@ export function parseResponderConfig(text: string, path = 'responder.json'): Res
   return config
 }
 
-type ListRule = {
-  name: string
-  /** Normalizes an item as the user typed it. */
-  read: (text: string) => string
-  isValid: (value: unknown) => boolean
-  meaning: string
-  required: boolean
-}
-
-function readList(
-  value: unknown,
-  { name, read, isValid, meaning, required }: ListRule,
-  errors: string[],
-): string[] {
-  if (value === undefined && !required) return []
-  const items = Array.isArray(value)
-    ? value.map((item) => (typeof item === 'string' ? read(item) : item))
-    : []
-  const fits =
-    Array.isArray(value) &&
-    items.length <= entriesMax &&
-    items.every(isValid) &&
-    !(required && items.length === 0)
-  if (fits) return items as string[]
-  errors.push(`${name}: must be a list of ${required ? '1' : '0'} to ${entriesMax} ${meaning}`)
-  return []
+function readRepliesPerHour(written: unknown, errors: string[]): number {
+  const value = coerceString(written, 'integer') ?? repliesPerHourDefault
+  if (!Number.isInteger(value) || Number(value) < 1 || Number(value) > repliesPerHourMax)
+    errors.push(`replies_per_hour: must be a number from 1 to ${repliesPerHourMax}`)
+  return Number(value)
 }
 
 function optional(

@@ -21,14 +21,14 @@ import {
 import { buildReturnedMail, type ReturnedMail, returnMessageId } from '../common/mail/returned-mail.ts'
 import { findStamp } from '../common/mail/stamp.ts'
 import {
-  recipientHash,
   returnDomainPinned,
   type TimedToken,
   timeliness,
   type VerifiedToken,
   verifyToken,
 } from '../common/mail/token.ts'
-import type { ResponderConfig } from './config.ts'
+import { type ResponderConfig, repliesPerHourDefault } from './config.ts'
+import { findTestAddress } from './test-addresses.ts'
 
 /** The envelope of the message, as far as it is known. */
 export type Delivery = { sender?: string; recipients: readonly string[] }
@@ -39,9 +39,9 @@ export type Memory = {
   firstStamp(tid: string, stampMs: number): number
   /**
    * Counts a reply against this budget, and returns the hour's total including this one. The budget's name
-   * may be used as a file name.
+   * may be used as a file name. Counting may stop once the total is above `limit`.
    */
-  countAnswer(budget: string, nowMs: number): number
+  countAnswer(budget: string, nowMs: number, limit: number): number
 }
 
 export type IgnoreReason =
@@ -60,6 +60,8 @@ export type Decision =
       to: string
       /** The envelope sender; the empty string is the null sender. */
       from: string
+      /** The test address, in lower case. */
+      recipient: string
       tid: string
       probeId: string
       repeated: boolean
@@ -79,12 +81,7 @@ export type DecisionStep =
 
 /** Replies to one probe for one tested address, so that monitors do not use up each other's budget. */
 export const answersPerHourMax = 600
-/**
- * Total replies to one probe. If a probe is stolen and a domain accepts mail for any address, this limits how
- * much mail can be sent to the probe's own return address. A legitimate probe needs no more, even if all its
- * 10,000 monitors, each tested every 20 min, use this responder.
- */
-export const probeAnswersPerHourMax = 30_000
+/** Of those that a message names. A test message has one recipient, so this only bounds a hostile one. */
 const recipientsMax = 50
 /** Headers in which delivery agents record the recipient. The sender's own To and Cc come last. */
 const recipientHeaders = ['delivered-to', 'x-original-to', 'envelope-to', 'x-envelope-to', 'to', 'cc']
@@ -98,7 +95,7 @@ export type DecisionInput = {
   readAtMs?: number
   /** A new id for the reply's Message-ID. */
   answerId: string
-  config: Pick<ResponderConfig, 'rootKeysX' | 'returnDomains' | 'addresses' | 'from' | 'envelopeFrom'>
+  config: Omit<ResponderConfig, 'submission' | 'stateDir' | 'dns'>
   memory: Memory
   version: string
 }
@@ -136,16 +133,15 @@ export function* decisionSteps(input: DecisionInput): Generator<DecisionStep, De
   // A gateway may have dropped the headers that mark our own reply, but its timestamp is still in the body.
   if (findStamp(message, texts(message), tid) !== undefined)
     return { action: 'ignore', reason: 'own_answer', tid }
-  const named = recipientsNamed(message, delivery, config.addresses)
+  const named = recipientsNamed(message, delivery)
   yield { check: 'recipient', named }
-  // The address that the token was minted for.
-  const recipient = named.find((address) => recipientHash(address) === token.rcpt)
+  const recipient = findTestAddress(token.rcpt, named, config)
   if (recipient === undefined) return { action: 'ignore', reason: 'other_recipient', tid }
   yield { check: 'return_domain', returnAddress: token.ret }
   if (!returnDomainPinned(token.ret, config.returnDomains))
     return { action: 'ignore', reason: 'return_domain_not_pinned', tid }
   yield { check: 'budget' }
-  const stamping = stampFor(verified, receivedAtMs, memory)
+  const stamping = stampFor(verified, receivedAtMs, memory, config.repliesPerHour)
   if (stamping === undefined) return { action: 'ignore', reason: 'over_budget', tid }
 
   const from = config.from ?? recipient
@@ -167,6 +163,7 @@ export function* decisionSteps(input: DecisionInput): Generator<DecisionStep, De
     mail,
     to: token.ret,
     from: envelopeFrom,
+    recipient: recipient.toLowerCase(),
     tid,
     probeId: certificate.sub,
     repeated,
@@ -186,12 +183,17 @@ export type Genuine = TimedToken & {
  * Checks the budget, the first timestamp and the token's validity period. Returns undefined if the probe has
  * used up its budget, but never because of a clock.
  */
-export function stampFor(genuine: Genuine, receivedAtMs: number, memory: Memory): Stamping | undefined {
+export function stampFor(
+  genuine: Genuine,
+  receivedAtMs: number,
+  memory: Memory,
+  repliesPerHour = repliesPerHourDefault,
+): Stamping | undefined {
   const { certificate, token } = genuine
+  const isUsedUp = (budget: string, limit: number) => memory.countAnswer(budget, receivedAtMs, limit) > limit
   // Check the probe's total first. Once that is used up, further addresses create no new counters.
-  if (memory.countAnswer(certificate.sub, receivedAtMs) > probeAnswersPerHourMax) return undefined
-  if (memory.countAnswer(`${certificate.sub}.${token.rcpt}`, receivedAtMs) > answersPerHourMax)
-    return undefined
+  if (isUsedUp(certificate.sub, repliesPerHour)) return undefined
+  if (isUsedUp(`${certificate.sub}.${token.rcpt}`, answersPerHourMax)) return undefined
   const firstMs = memory.firstStamp(token.tid, receivedAtMs)
   return {
     stampMs: receivedAtMs,
@@ -218,17 +220,8 @@ export function firstGenuine(
   return { refusal }
 }
 
-/**
- * The addresses that a token may be minted for. If `addresses` is configured, only these count, so that a
- * test message intercepted on its way to another customer gets no reply here. Otherwise any address in the
- * envelope or the headers is accepted: aliases rewrite the envelope, and anyone who can read the token could
- * forge the reply anyway.
- */
-function recipientsNamed(message: Message, delivery: Delivery, addresses: readonly string[]): string[] {
-  const named =
-    addresses.length > 0
-      ? addresses
-      : [...delivery.recipients, ...recipientHeaders.flatMap((name) => addressesIn(message, name))]
+function recipientsNamed(message: Message, delivery: Delivery): string[] {
+  const named = [...delivery.recipients, ...recipientHeaders.flatMap((name) => addressesIn(message, name))]
   return named.filter(isRecipient).slice(0, recipientsMax)
 }
 

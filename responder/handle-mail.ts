@@ -26,7 +26,7 @@ export async function respond(
   // Count budgets by the current time, because a message may have waited long or have a forged arrival time.
   const memory: Memory = {
     firstStamp: (test, stampMs) => kept.firstStamp(test, stampMs),
-    countAnswer: (budget) => kept.countAnswer(budget, runtime.wallMs()),
+    countAnswer: (budget, _, limit) => kept.countAnswer(budget, runtime.wallMs(), limit),
   }
   let tid: string | undefined
   try {
@@ -39,8 +39,8 @@ export async function respond(
     }
     const { mail: answer, from, to } = decision
     await submit({ mail: answer, from, to }, submitMsMax)
-    const { probeId, repeated, clockSuspect } = decision
-    journal({ msg: 'answered', tid, probe_id: probeId, repeated, clock_suspect: clockSuspect })
+    const { recipient, probeId, repeated, clockSuspect } = decision
+    journal({ msg: 'answered', tid, recipient, probe_id: probeId, repeated, clock_suspect: clockSuspect })
     return decision.action
   } catch (error) {
     journal({ msg: 'not sent', tid, error: errorMessage(error) })

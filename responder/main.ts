@@ -11,14 +11,15 @@ const receivedAtMs = runtime.wallMs()
 const usage = `mailscout-responder ${responderVersion}: replies to signed Mailscout test messages
 
   mailscout-responder [pipe]                            reads a message from stdin; exit status 0 or 75
-  mailscout-responder sink --listen HOST:PORT           runs as an SMTP and LMTP server
+  mailscout-responder sink --listen HOST:PORT|PATH      runs as an SMTP and LMTP server
   mailscout-responder agent [FILE] [--once]             reads the mailboxes listed in agent.json or FILE;
                                                         --once: checks once, exit status 1 on error
   mailscout-responder drop-folder FOLDER [--utc-offset +01:00]
                                                         replies to messages saved in a folder
   mailscout-responder imail [SERVER] [FROM] FILE        runs as an IMail program alias
   mailscout-responder explain < MAIL                    shows why a message gets a reply or not; sends nothing
-  mailscout-responder doctor [USER] [--send]            checks this mail host and suggests fixes;
+  mailscout-responder check-settings                    reads the configuration; exit status 78 on error
+  mailscout-responder doctor [USER] [--send [ADDRESS]]  checks this mail host and suggests fixes;
                                                         --send: also sends a message to the test address
 
 Configuration: /etc/mailscout/responder.json, or the file set in MAILSCOUT_RESPONDER_CONFIG.
@@ -32,6 +33,7 @@ else if (mode === 'agent') void agent(options)
 else if (mode === 'drop-folder') void dropFolder(options)
 else if (mode === 'imail') void imail(options)
 else if (mode === 'explain' && options.length === 0) void explain()
+else if (mode === 'check-settings') void checkSettings()
 else if (mode === 'doctor') void doctor(options)
 // A typo in an alias also ends up here. Any status other than 75 would bounce messages until someone notices.
 else end(mode === '--help' || mode === '--version' ? 0 : 75, usage)
@@ -106,6 +108,16 @@ async function explain(): Promise<void> {
     process.stdout.write(text, () => process.exit(status))
   } catch (error) {
     end(75, `mailscout-responder: ${errorMessage(error)}\n`)
+  }
+}
+
+async function checkSettings(): Promise<void> {
+  try {
+    const { readResponderConfig } = await import('./config.ts')
+    readResponderConfig(process.env)
+    process.exit(0)
+  } catch (error) {
+    end(78, `${errorMessage(error)}\n`)
   }
 }
 

@@ -20,7 +20,7 @@ import {
 import { join } from 'node:path'
 import { dayMs, hourMs } from '../common/durations.ts'
 import { homeFolder } from '../common/host/user.ts'
-import { type Memory, probeAnswersPerHourMax } from './decide.ts'
+import type { Memory } from './decide.ts'
 
 /** A mail server gives up on a message after some days. By then the test has long been evaluated. */
 const rememberMs = 3 * dayMs
@@ -55,8 +55,8 @@ export function createDiskMemory(stateDir: string | undefined): Memory {
   return {
     firstStamp: (tid, stampMs) =>
       failOpen(stateDir, (directory) => claimStamp(join(directory, 'seen'), tid, stampMs)) ?? stampMs,
-    countAnswer: (budget, nowMs) =>
-      failOpen(stateDir, (directory) => count(join(directory, 'budget'), budget, nowMs)) ?? 1,
+    countAnswer: (budget, nowMs, limit) =>
+      failOpen(stateDir, (directory) => count(join(directory, 'budget'), budget, nowMs, limit)) ?? 1,
   }
 }
 
@@ -68,6 +68,17 @@ export function createReadingMemory(stateDir: string | undefined): Memory {
     countAnswer: (budget, nowMs) =>
       failOpen(stateDir, (directory) => sizeOf(join(directory, 'budget', hourOf(nowMs), budget)) + 1) ?? 1,
   }
+}
+
+/** The most replies that one probe got in this hour or the last. */
+export function busiestHour(stateDir: string, nowMs: number): number {
+  const counts = [nowMs - hourMs, nowMs].flatMap((atMs) => {
+    const folder = join(stateDir, 'budget', hourOf(atMs))
+    // The budgets of single addresses have a dot in their name.
+    const probes = failOpen(folder, (path) => readdirSync(path).filter((name) => !name.includes('.')))
+    return (probes ?? []).map((name) => sizeOf(join(folder, name)))
+  })
+  return Math.max(0, ...counts)
 }
 
 export type AnsweredTests = { has(tid: string): boolean; add(tid: string, nowMs: number): void }
@@ -126,7 +137,7 @@ function readText(path: string): string {
   }
 }
 
-function count(budgetDir: string, budget: string, nowMs: number): number {
+function count(budgetDir: string, budget: string, nowMs: number, limit: number): number {
   const hour = hourOf(nowMs)
   makeFolder(
     budgetDir,
@@ -135,7 +146,7 @@ function count(budgetDir: string, budget: string, nowMs: number): number {
   )
   const path = join(budgetDir, hour, budget)
   // Unlike rewriting a number, appending one byte loses no update between processes.
-  if (sizeOf(path) <= probeAnswersPerHourMax) appendFileSync(path, '.', { mode: 0o600 })
+  if (sizeOf(path) <= limit) appendFileSync(path, '.', { mode: 0o600 })
   return sizeOf(path)
 }
 

@@ -3,11 +3,14 @@
 # It needs awk, sendmail and OpenSSL 3. The status is 0, or 75 for "again later", so that no mail bounces.
 #
 #   mail → tokens → loop guard → signatures → recipient → return domain → budget → first stamp → answer
+# shellcheck disable=SC1003,SC2018,SC2019,SC2086 # All text is ASCII, and lists are split on purpose.
 set -fu
 export LC_ALL=C PATH="${PATH:-/usr/bin:/bin}:/usr/local/bin"
 umask 077
-case ${1-pipe} in
+mode=${1-pipe}
+case $mode in
   pipe) ;;
+  check-settings) exec </dev/null ;;
   --version) echo 'mailscout-responder sh' && exit 0 ;;
   *) echo "mailscout-responder: only the Node.js version supports $1" >&2 && exit 75 ;;
 esac
@@ -32,6 +35,7 @@ note() {
 finish() { note "$@"; status=0; exit; }
 ignore() { finish ignored ",\"reason\":\"$1\""; }
 later() {
+  [ "$mode" = pipe ] || { status=78 && echo "$*" >&3 && exit; }
   words=$(printf '%.500s' "$*" | tr -c ' -~' '[ *]' | tr -d '"\\')
   note 'not sent' ",\"error\":\"$words\""
   echo "4.3.0 mailscout-responder: $words" >&3
@@ -95,47 +99,73 @@ facts=$(tr -d '\000\r' | awk "$decode"'
     if (found) print tokens "\n" loop "\n" plain(sender, 500) "\n" subject "\n" plain(named, 1000) "\n."
   }') || later 'the message cannot be read: is awk installed?'
 # Most mail in the mailbox of a person is not ours, and ends here.
-[ -n "$facts" ] || finish
+[ -n "$facts" ] || [ "$mode" != pipe ] || finish
 { read -r tokens; read -r loop; read -r sender; read -r subject; read -r named; } <<END
 $facts
 END
 
-# ---- the settings: of responder.json, those that are texts or lists of texts -----------------------------
+# ---- the settings: of responder.json, those that are numbers, texts or lists of texts --------------------
 
 config=${MAILSCOUT_RESPONDER_CONFIG:-/etc/mailscout/responder.json}
 [ -r "$config" ] || later "The configuration $config cannot be read"
-root_keys='' return_domains='' addresses='' from='' envelope_from=''
+# settings [WORDS]: lines of NAME VALUE. With WORDS, only those addresses, because the shell reads slowly.
+settings() {
+  tr -d '\000\r\n' <"$config" | WORDS=${1-} awk -F '"' '/}[ \t]*$/ {
+    if (match($0, /"envelope_from"[ \t:]*"[^"]*/) && split(substr($0, RSTART, RLENGTH), words, "\""))
+      wanted[tolower(words[4])] = 1
+    for (at = split(ENVIRON["WORDS"], words, " "); at > 0; at--) is_few = wanted[words[at]] = 1
+    for (at = 2; at < NF; at += 2) {
+      if (index($(at + 1), ":")) {
+        name = $at
+        if (match($(at + 1), /:[ \t]*[^ \t[]+/)) print name, substr($(at + 1), RSTART + 1, RLENGTH - 1)
+      } else if (name != "addresses") print name, (name ~ /domains|parts|envelope/ ? tolower($at) : $at)
+      else if (!listed++ || !is_few || tolower($at) in wanted) print name, tolower($at)
+    }
+    if (listed > 50000) print "too_many", listed
+  }'
+}
+root_keys='' return_domains='' addresses='' local_parts='' from='' envelope_from='' replies_per_hour=30000
 sendmail=/usr/sbin/sendmail state_dir=/var/lib/mailscout-responder
 while read -r name value; do
   case $name in
     root_keys) root_keys="$root_keys $value" ;;
     return_domains) return_domains="$return_domains ${value%.}" ;;
     addresses) addresses="$addresses $value" ;;
+    local_parts) local_parts="$local_parts ${value%@}" ;;
+    replies_per_hour) replies_per_hour=${value%%[,\}]*} ;;
     from) from=$value ;;
     envelope_from) envelope_from=$value ;;
     sendmail) sendmail=$value ;;
     state_dir) state_dir=$value ;;
+    too_many) later "$config: addresses must be a list of at most 50000; it has $value" ;;
     ?*) later "$config: the sh version has no setting $name" ;;
   esac
 done <<END
-$(tr -d '\000\r\n' <"$config" | awk -F '"' '/}[ \t]*$/ {
-  for (at = 2; at < NF; at += 2) {
-    if ($(at + 1) ~ /:[ \t]*[{]/) print $at
-    if ($(at + 1) ~ /:/) name = $at
-    else print name, (name ~ /domains|addresses|envelope/ ? tolower($at) : $at)
-  }
-}')
+$(settings "@ $named")
 END
 [ -n "$root_keys" ] && [ -n "$return_domains" ] || later "$config needs JSON with root_keys, return_domains"
+for domain in $return_domains; do
+  case $domain in *?.?*) ;; *) later "$config: $domain is not a domain with at least two labels" ;; esac
+done
+[ "$replies_per_hour" -gt 0 ] || later "$config: replies_per_hour must be a number"
+# Without any list, every address is a test address.
+is_test_address() {
+  case "$addresses$local_parts " in ' ' | *" $1 "* | *" ${1%@*} "*) ;; *) false ;; esac
+}
+[ -z "$envelope_from" ] || ! is_test_address "$envelope_from" ||
+  later "$config: envelope_from requires addresses and must not be one of them"
+if [ "$mode" != pipe ]; then
+  for key in $root_keys; do
+    [ ${#key} -eq 43 ] || later "$config: a root key has 43 characters, not $key"
+  done
+  finish
+fi
 for folder in "$state_dir" "${HOME:-/dev/null}/.mailscout-responder"; do
   if { [ -d "$folder" ] || mkdir -p "$folder"; } && [ -w "$folder" ]; then state=$folder && break; fi
 done
 
 [ -z "$loop" ] || ignore "$loop"
 if [ -n "$envelope_from" ]; then
-  case "${addresses:- $envelope_from} " in
-    *" $envelope_from "*) later "$config: envelope_from requires addresses and must not be one of them" ;;
-  esac
   # Servers on the way may have wrapped it, by BATV or SRS.
   case $sender in
     *[\<=]"$envelope_from>"* | *"=${envelope_from#*@}=${envelope_from%@*}@"*) ignore own_answer ;;
@@ -205,18 +235,27 @@ if [ $early -ge "$7" ] && [ $late -le "$8" ] && [ $early -ge "$9" ] && [ $late -
 
 # ---- for whom it was made, and where the answer may go ---------------------------------------------------
 
-recipient='' pinned=''
-for address in ${addresses:-$named}; do
-  case $address in ?*@?*) ;; *) continue ;; esac
-  hash=$(printf %s "$address" | openssl dgst -sha256) || later 'openssl has failed'
-  if [ "${hash##* }" = "$recipient_hash" ]; then recipient=$address && break; fi
-done
+# tested: of the addresses on standard input, the one with the hash of the token. One openssl hashes 500.
+tested() (
+  cd "$work" && awk -v hash="$recipient_hash" '
+    function hash_all(   command, line) {
+      for (command = "openssl dgst -sha256 -r" files; (command | getline line) > 0; hashed++)
+        if (index(line, hash " ") == 1) found = address[substr(line, 67)]
+      close(command); files = ""
+    }
+    /.@./ { name = "a" count++ % 500; address[name] = $NF; printf "%s", $NF >name; close(name) }
+    /.@./ { files = files " " name; if (count % 500 == 0) hash_all(); if (found != "") exit }
+    END { if (files != "") hash_all(); print found; exit hashed < count }'
+)
+recipient=$(printf '%s\n' $named | tested) || later 'openssl has failed'
+if [ -z "$recipient" ] || ! is_test_address "$recipient"; then
+  # A gateway may have rewritten every recipient that the message shows.
+  recipient=$(settings | grep '^addresses ' | tested) || later 'openssl has failed'
+fi
 [ -n "$recipient" ] || ignore other_recipient
+pinned=''
 return_domain=$(printf %s "${to##*@}" | tr A-Z a-z)
-for domain in $return_domains; do
-  case $domain in *?.?*) ;; *) later "$config: $domain is not a domain with at least two labels" ;; esac
-  case .$return_domain in *".$domain") pinned=yes ;; esac
-done
+for domain in $return_domains; do case .$return_domain in *".$domain") pinned=yes ;; esac; done
 [ -n "$pinned" ] || ignore return_domain_not_pinned
 
 # ---- the memory: where it fails, the mail is answered all the same ---------------------------------------
@@ -229,7 +268,7 @@ spend() {
 }
 if [ -n "$state" ]; then
   [ -d "$today" ] || { mkdir -p "$today" && find "$state/sh" -name '*-??-??' -mtime +2 -exec rm -rf {} +; }
-  spend "$probe" 30000
+  spend "$probe" "$replies_per_hour"
   spend "$probe.$recipient_hash" 600
   shelf=seen.${tid#"${tid%??}"}
   first=$(set +f; awk -v tid="$tid" '$1 == tid && /Z$/ { print $2; exit }' "$state"/sh/*/"$shelf")
@@ -247,4 +286,4 @@ said=$(printf '%s\n' "Date: $date" "From: $from" "To: $to" \
   '-----BEGIN MAILSCOUT STAMP-----' $stamp '-----END MAILSCOUT STAMP-----' '' \
   '-----BEGIN MAILSCOUT TOKEN-----' $folded '-----END MAILSCOUT TOKEN-----' |
   "$sendmail" -i -f "${envelope_from:-<>}" -- "$to" 2>&1 3>&-) || later "$sendmail rejected the reply: $said"
-finish answered
+finish answered ",\"recipient\":\"$recipient\""

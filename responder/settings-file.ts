@@ -5,7 +5,8 @@ import { decodeJson } from '../common/encoding.ts'
 import { errorMessage, MailscoutError } from '../common/errors.ts'
 import { parseJson } from '../common/json.ts'
 
-const configBytesMax = 64 * 1024
+/** Room for the longest list of addresses. */
+const configMiBMax = 16
 
 export function readSettingsText(path: string): string {
   let bytes: Uint8Array
@@ -27,14 +28,14 @@ export function readSettingsText(path: string): string {
 export function readObject(text: string, path: string): Record<string, unknown> {
   let value: unknown
   try {
-    value = text.length > configBytesMax ? undefined : parseJson(text)
+    value = text.length > configMiBMax * 1024 * 1024 ? undefined : parseJson(text)
   } catch (error) {
     throw new MailscoutError('CONFIG_INVALID', `${path} is not JSON: ${errorMessage(error)}`)
   }
   if (isObject(value)) return value
   throw new MailscoutError(
     'CONFIG_INVALID',
-    `${path} must contain one JSON object of at most ${configBytesMax / 1024} KiB.`,
+    `${path} must contain one JSON object of at most ${configMiBMax} MiB.`,
   )
 }
 

@@ -6,27 +6,39 @@ import { domainOf } from './headers.ts'
 import { returnDomainPinned } from './token.ts'
 
 /** The settings that determine whether an address is acceptable. */
-type Settings = { addresses: readonly string[]; from: string | undefined; returnDomains: readonly string[] }
+type Settings = {
+  addresses: readonly string[]
+  localParts?: readonly string[]
+  from: string | undefined
+  returnDomains: readonly string[]
+}
 
 /** Why this address cannot be the envelope sender, to complete "SETTING: …"; undefined if it can. */
 export function envelopeSenderError(
   address: string,
-  { addresses, from, returnDomains }: Settings,
+  { addresses, localParts = [], from, returnDomains }: Settings,
 ): string | undefined {
-  if (addresses.length === 0) return 'requires "addresses", to tell it from the test addresses'
+  if (addresses.length === 0 && localParts.length === 0)
+    return 'requires "addresses", to tell it from the test addresses'
   const written = address.toLowerCase()
   // Mail for scout+bounces@acme.example is delivered to scout@acme.example.
   const mailboxes = [written, written.replace(/\+[^@]*/, '')]
-  if (mailboxes.some((mailbox) => addresses.includes(mailbox)))
+  if (
+    mailboxes.some(
+      (mailbox) => addresses.includes(mailbox) || localParts.includes(mailbox.split('@')[0] ?? ''),
+    )
+  )
     return (
       'must not be a test address: bounces of replies go to it and would reach the responder. Use a ' +
       'mailbox that a person reads'
     )
-  const own = [...addresses, ...(from === undefined ? [] : [from])].map(domainOf)
-  const isOwn = own.some((domain) => areRelated(domain, domainOf(address)))
+  const own = [...addresses, ...(from === undefined ? [] : [from])]
+  // Only the mail server knows the domains of a local part.
+  const isOwn = localParts.length > 0 || own.some((other) => areRelated(domainOf(other), domainOf(address)))
+  const example = domainOf(own[0] ?? 'scout@acme.example')
   return isOwn && !returnDomainPinned(address, returnDomains)
     ? undefined
-    : `must be in your own domain, like bounces@${own[0]}: bounces of replies go to it`
+    : `must be in your own domain, like bounces@${example}: bounces of replies go to it`
 }
 
 /** Whether the domains are equal, or one is a subdomain of the other. */

@@ -93,7 +93,7 @@ export class Agent {
     if (!answered.has(disposition.tid)) {
       const action = await respond(
         { raw, delivery: { recipients: [] }, receivedAtMs, readAtMs },
-        { ...this.#options, config: { ...config, addresses: [address] }, journal },
+        { ...this.#options, config: { ...config, addresses: [address], localParts: [] }, journal },
       )
       if (action === 'ignore') return 'nothing'
       answered.add(disposition.tid, readAtMs)

@@ -9,8 +9,8 @@ import {
   type DecisionStep,
   decisionSteps,
   type IgnoreReason,
-  probeAnswersPerHourMax,
 } from '../decide.ts'
+import { describeTestAddresses, shortList, type TestAddresses } from '../test-addresses.ts'
 
 /** `answered`: whether the responder would reply to this message. */
 export type Explanation = { answered: boolean; findings: readonly Finding[] }
@@ -73,7 +73,14 @@ function refused(decision: Refusal, step: DecisionStep | undefined, { config }: 
     case 'not_genuine':
       return notGenuine(decision.detail)
     case 'other_recipient':
-      return otherRecipient(step?.check === 'recipient' ? step.named : [], config.addresses.length > 0)
+      return otherRecipient(step?.check === 'recipient' ? step.named : [], config)
+    case 'over_budget':
+      return failed(
+        `The probe has reached its reply limit: ${answersPerHourMax} an hour per test address, ` +
+          `${config.repliesPerHour} in total.`,
+        'If this server has thousands of test addresses, raise "replies_per_hour" in responder.json. ' +
+          'Otherwise tell your monitoring provider: a normal probe does not send this many.',
+      )
     case 'return_domain_not_pinned':
       return failed(
         `The reply would go to ${step?.check === 'return_domain' ? step.returnAddress : 'an address'}, ` +
@@ -92,6 +99,7 @@ type PlainReason = Exclude<
   | 'too_many_hops'
   | 'not_genuine'
   | 'other_recipient'
+  | 'over_budget'
   | 'return_domain_not_pinned'
 >
 
@@ -109,11 +117,6 @@ const plainRefusals: Record<PlainReason, readonly [string, string]> = {
     'It carries no Mailscout token, so it is not a test message.',
     'If it is one, the token was removed in transit: look for a filter that rewrites mail. Save the ' +
       'message with all its headers.',
-  ],
-  over_budget: [
-    `The probe has reached its reply limit: ${answersPerHourMax} an hour per test address, ` +
-      `${probeAnswersPerHourMax} in total.`,
-    'Wait for the next hour and tell your monitoring provider: a normal probe does not send this many.',
   ],
 }
 
@@ -146,14 +149,11 @@ function notGenuine(code: string | undefined): Finding {
   }
 }
 
-const namedMax = 5
-
-function otherRecipient(named: readonly string[], configured: boolean): Finding {
-  const more = named.length > namedMax ? ` and ${named.length - namedMax} more` : ''
-  const list = named.length === 0 ? 'none' : `${named.slice(0, namedMax).join(', ')}${more}`
-  return configured
+function otherRecipient(named: readonly string[], settings: TestAddresses): Finding {
+  const list = shortList(named) || 'none'
+  return settings.addresses.length + settings.localParts.length > 0
     ? failed(
-        `It was sent to an address that is not in "addresses" (${list}).`,
+        `It was sent to an address that is not in "addresses" (${describeTestAddresses(settings)}).`,
         'If the monitor tests another address of yours, add that to "addresses" in responder.json.',
       )
     : failed(

@@ -11,10 +11,12 @@ import { userName } from '../../common/host/user.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { type ResponderConfig, readResponderConfig, responderConfigPath } from '../config.ts'
 import { journalPath } from '../journal.ts'
-import { stateDirs } from '../memory.ts'
+import { busiestHour, stateDirs } from '../memory.ts'
+import { describeTestAddresses } from '../test-addresses.ts'
 import { reachSubmission } from './reach.ts'
 
 const nodeMajorMin = 18
+const nearLimit = 0.8
 
 export async function selfCheck(environment: Environment, runtime: Runtime): Promise<Finding[]> {
   const node = nodeFinding(process.versions.node, environment)
@@ -25,11 +27,13 @@ export async function selfCheck(environment: Environment, runtime: Runtime): Pro
   } catch (error) {
     return [node, failed(errorMessage(error), configAdvice(errorMessage(error), path))]
   }
-  const addresses = config.addresses.join(', ') || 'any address that the message was signed for'
+  const directories = stateDirs(config.stateDir)
+  const replies = Math.max(...directories.map((directory) => busiestHour(directory, runtime.wallMs())))
   return [
     node,
-    passed(`${path} is valid. The responder replies to tests of ${addresses}.`),
-    ...stateFindings(stateDirs(config.stateDir)),
+    passed(`${path} is valid. The responder replies to tests of ${describeTestAddresses(config)}.`),
+    ...stateFindings(directories),
+    ...limitFindings(replies, config.repliesPerHour, path),
     ...(await reachSubmission(config, runtime)),
   ]
 }
@@ -39,6 +43,15 @@ function nodeFinding(version: string, { PATH = 'not set' }: Environment): Findin
   return Number.parseInt(version, 10) >= nodeMajorMin
     ? passed(found)
     : failed(found, `Install Node ${nodeMajorMin} or later.`)
+}
+
+/** `replies`: the most that one probe got in a recent hour. */
+export function limitFindings(replies: number, limit: number, path: string): Finding[] {
+  if (replies < nearLimit * limit) return []
+  const advice = `Raise "replies_per_hour" in ${path}, or run install.sh again after adding domains.`
+  return replies > limit
+    ? [failed(`A probe has reached the limit of ${limit} replies an hour, so tests got no reply.`, advice)]
+    : [remark(`A probe got ${replies} replies in one hour, near the limit of ${limit}.`, advice)]
 }
 
 function configAdvice(message: string, path: string): string {

@@ -13,6 +13,8 @@ import type { Submit } from '../submit.ts'
 import { readPlainFile } from './read-plain-file.ts'
 
 export type TripParts = {
+  /** Defaults to the first of `addresses`. */
+  to?: string | undefined
   config: Pick<ResponderConfig, 'addresses' | 'from' | 'envelopeFrom' | 'submission'>
   /** Every journal in which the responder may log the message. */
   journals: readonly string[]
@@ -28,9 +30,9 @@ const noToken = 'trial.of.doctor~trial.of.doctor'
 
 export async function makeTrip(parts: TripParts): Promise<Finding> {
   const { config, journals, submit, runtime, waitMsMax = 30_000 } = parts
-  const [to] = config.addresses
+  const to = parts.to ?? config.addresses[0]
   if (to === undefined)
-    return failed('There is no test address to send to.', 'Set "addresses" in responder.json.')
+    return failed('There is no test address to send to.', 'Name one: doctor --send scout@acme.example')
   if (config.submission.kind === 'routes')
     return remark(
       'Replies are sent through "routes", which only lead to the probes, so this test cannot be run.',

@@ -3,9 +3,9 @@ import { once } from 'node:events'
 import { parseHostPort } from '../../common/config.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { openService, type ServiceOptions } from '../service.ts'
-import { startSink } from './sink.ts'
+import { type Listen, startSink } from './sink.ts'
 
-export type SinkOptions = { listen: { host: string; port: number } }
+export type SinkOptions = { listen: Listen }
 
 /** Parses the command-line arguments after `sink`. */
 export function readSinkOptions(args: readonly string[]): SinkOptions | { error: string } {
@@ -13,7 +13,8 @@ export function readSinkOptions(args: readonly string[]): SinkOptions | { error:
   // it.
   const [flag, address, ...rest] = args.filter((word) => word !== '--lmtp')
   if (flag !== '--listen' || address === undefined || rest.length > 0)
-    return { error: 'sink needs --listen HOST:PORT' }
+    return { error: 'sink needs --listen HOST:PORT, or the path of a socket' }
+  if (address.startsWith('/')) return { listen: { path: address } }
   try {
     return { listen: parseHostPort(address) }
   } catch (error) {

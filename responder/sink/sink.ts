@@ -2,20 +2,25 @@
  * The responder as a small standalone mail server: connections → sessions → decide → submit → 250, or 451 so
  * that the message stays in the sender's queue.
  */
+import { once } from 'node:events'
 import { createServer, type Server, type Socket } from 'node:net'
 import { hostname } from 'node:os'
 import { errorMessage } from '../../common/errors.ts'
 import { mailDate } from '../../common/mail/headers.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import type { ResponderConfig } from '../config.ts'
+import type { HostPort, ResponderConfig } from '../config.ts'
 import type { Memory } from '../decide.ts'
 import { respond } from '../handle-mail.ts'
 import type { Journal } from '../journal.ts'
 import type { Submit } from '../submit.ts'
+import { isTestAddress } from '../test-addresses.ts'
 import { type ReceivedMail, type SessionOptions, SmtpSession } from './smtp-session.ts'
 
-export type SinkParts = {
-  listen: { host: string; port: number }
+/** `path` is a Unix socket, which only the mail server of this host reaches. */
+export type Listen = HostPort | { path: string }
+
+export type SinkParts<Address extends Listen = Listen> = {
+  listen: Address
   config: ResponderConfig
   memory: Memory
   submit: Submit
@@ -23,8 +28,8 @@ export type SinkParts = {
   runtime: Runtime
 }
 
-export type Sink = {
-  address: { host: string; port: number }
+export type Sink<Address extends Listen = HostPort> = {
+  address: Address
   /** Stops accepting messages and gives open sessions at most 10 s to end. Resolves when all are closed. */
   close(): Promise<void>
 }
@@ -38,7 +43,7 @@ const lingerMsMax = 2000
 const submitMsMax = 20_000
 
 /** Rejects if it cannot listen on the address. */
-export async function startSink(parts: SinkParts): Promise<Sink> {
+export async function startSink<Address extends Listen>(parts: SinkParts<Address>): Promise<Sink<Address>> {
   const sessions = new Set<Connection>()
   const options = sessionOptions(parts)
   const server = createServer((socket) => {
@@ -66,23 +71,19 @@ export async function startSink(parts: SinkParts): Promise<Sink> {
   }
 }
 
-function sessionOptions({ config }: SinkParts): SessionOptions {
-  const known = new Set(config.addresses)
-  const accepts = (recipient: string) => known.size === 0 || known.has(recipient.toLowerCase())
-  return { hostName: hostname() || 'localhost', accepts }
+function sessionOptions({ config, listen }: SinkParts): SessionOptions {
+  const hostName = hostname() || 'localhost'
+  // The mail server has accepted the message already, so a refusal would bounce it.
+  if ('path' in listen) return { hostName, accepts: () => true, sizeBytesMax: 2 ** 32 }
+  return { hostName, accepts: (recipient) => isTestAddress(recipient, config) }
 }
 
-function listening(
-  server: Server,
-  { host, port }: { host: string; port: number },
-): Promise<{ host: string; port: number }> {
-  return new Promise((resolve, reject) => {
-    server.once('error', reject)
-    server.listen(port, host, () => {
-      const bound = server.address()
-      resolve({ host, port: typeof bound === 'object' && bound !== null ? bound.port : port })
-    })
-  })
+async function listening<Address extends Listen>(server: Server, listen: Address): Promise<Address> {
+  // The permissions of a socket's folder decide who may connect.
+  server.listen('path' in listen ? { ...listen, readableAll: true, writableAll: true } : listen)
+  await once(server, 'listening')
+  const bound = server.address()
+  return typeof bound === 'object' && bound !== null ? { ...listen, port: bound.port } : listen
 }
 
 class Connection {
@@ -150,7 +151,7 @@ class Connection {
   async #verdict(mail: ReceivedMail): Promise<string> {
     const { runtime } = this.#parts
     const { sender, recipients } = mail
-    const remoteAddress = this.#socket.remoteAddress ?? 'unknown'
+    const remoteAddress = this.#socket.remoteAddress ?? '127.0.0.1'
     const receivedAtMs = runtime.wallMs()
     const raw = Buffer.concat([traceHeader(mail, { remoteAddress, receivedAtMs }), mail.raw])
     try {

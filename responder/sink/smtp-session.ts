@@ -14,7 +14,12 @@ export type ReceivedMail = {
   raw: Buffer
 }
 export type Step = { reply: string; mail?: ReceivedMail; close: boolean }
-export type SessionOptions = { hostName: string; accepts(recipient: string): boolean }
+export type SessionOptions = {
+  hostName: string
+  accepts(recipient: string): boolean
+  /** Default: `sizeBytesMax`. */
+  sizeBytesMax?: number
+}
 
 /** The advertised size limit. Only the beginning of a large message is kept. */
 export const sizeBytesMax = 10 * 1024 * 1024
@@ -32,6 +37,7 @@ type Incoming = { kept: Buffer[]; keptBytes: number; bytes: number }
 
 export class SmtpSession {
   readonly #options: SessionOptions
+  readonly #sizeBytesMax: number
   #input: Buffer = Buffer.alloc(0)
   #heloName: string | undefined
   #lmtp = false
@@ -46,6 +52,7 @@ export class SmtpSession {
 
   constructor(options: SessionOptions) {
     this.#options = options
+    this.#sizeBytesMax = options.sizeBytesMax ?? sizeBytesMax
   }
 
   greeting(): string {
@@ -141,7 +148,7 @@ export class SmtpSession {
     return [
       `250-${hostName}`,
       '250-PIPELINING',
-      `250-SIZE ${sizeBytesMax}`,
+      `250-SIZE ${this.#sizeBytesMax}`,
       '250-8BITMIME',
       '250 ENHANCEDSTATUSCODES',
     ].join('\r\n')
@@ -157,7 +164,7 @@ export class SmtpSession {
     if (!parameters.every((word) => /^(SIZE=\d{1,12}|BODY=(7BIT|8BITMIME))$/i.test(word)))
       return '555 5.5.4 Unknown parameter'
     const size = parameters.find((word) => /^SIZE=/i.test(word))?.slice('SIZE='.length) ?? '0'
-    if (Number(size) > sizeBytesMax) return '552 5.3.4 Too large'
+    if (Number(size) > this.#sizeBytesMax) return '552 5.3.4 Too large'
     this.#transaction = { sender, recipients: [] }
     return '250 2.1.0 Ok'
   }
@@ -193,7 +200,7 @@ export class SmtpSession {
       const ready = Math.max(0, this.#input.length - (endOfData.length - 1))
       keep(incoming, this.#input.subarray(0, ready))
       this.#input = this.#input.subarray(ready)
-      return incoming.bytes > 2 * sizeBytesMax ? this.#end('552 5.3.4 Too large') : false
+      return incoming.bytes > 2 * this.#sizeBytesMax ? this.#end('552 5.3.4 Too large') : false
     }
     keep(incoming, this.#input.subarray(0, end + 2))
     this.#input = this.#input.subarray(end + endOfData.length)
@@ -207,7 +214,7 @@ export class SmtpSession {
     this.#transaction = undefined
     this.#mails++
     this.#awaiting = transaction
-    if (incoming.bytes > sizeBytesMax) {
+    if (incoming.bytes > this.#sizeBytesMax) {
       this.#awaiting = undefined
       for (const _ of this.#lmtp ? transaction.recipients : ['once']) this.#say('552 5.3.4 Too large')
       return

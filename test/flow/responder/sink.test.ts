@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { readReturnedMail } from '../../../common/mail/inbound-mail.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { submitMail } from '../../../common/smtp/submit.ts'
-import { parseResponderConfig } from '../../../responder/config.ts'
+import { type HostPort, parseResponderConfig } from '../../../responder/config.ts'
 import { createDiskMemory } from '../../../responder/memory.ts'
 import { type SinkParts, startSink } from '../../../responder/sink/sink.ts'
 import { createSubmit } from '../../../responder/submit.ts'
@@ -22,7 +22,7 @@ import { acceptingScript, type Step, scriptServer } from '../../support/servers/
 
 type Entry = Record<string, unknown>
 
-async function startTestSink(returnPort: number, changes: Partial<SinkParts> = {}) {
+async function startTestSink(returnPort: number, changes: Partial<SinkParts<HostPort>> = {}) {
   const submit = { routes: { 'probe.example': `127.0.0.1:${returnPort}` } }
   const config = parseResponderConfig(
     JSON.stringify({ root_keys: [root.x], return_domains: ['probe.example'], submit }),

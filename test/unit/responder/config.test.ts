@@ -13,6 +13,8 @@ describe('responder.json', () => {
   test('needs keys and domains only', () => {
     expect(parse({})).toEqual({
       rootKeysX: [root.x],
+      localParts: [],
+      repliesPerHour: 30_000,
       returnDomains: ['probe.example'],
       addresses: [],
       from: undefined,

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { findingLines } from '../../../common/doctor/finding.ts'
+import { repliesPerHourDefault } from '../../../responder/config.ts'
 import { type Decision, type DecisionInput, decide, type Memory } from '../../../responder/decide.ts'
 import { explain } from '../../../responder/doctor/explain.ts'
 import {
@@ -18,6 +19,8 @@ import {
 const fresh: Memory = { firstStamp: (_, stampMs) => stampMs, countAnswer: () => 1 }
 const config = {
   rootKeysX: [root.x],
+  localParts: [],
+  repliesPerHour: repliesPerHourDefault,
   returnDomains: ['probe.example'],
   addresses: [target],
   from: undefined,
@@ -140,7 +143,7 @@ describe('the deciding check says what it found and what to do', () => {
       { memory: { ...fresh, countAnswer: () => 601 } },
       7,
       /600 an hour/,
-      /next hour/,
+      /replies_per_hour/,
     ],
   ])('%s', (_, mail, changes, passes, found, advice) => {
     const question = ask(mail, changes)

@@ -3,9 +3,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { recipientHash } from '../../../common/mail/token.ts'
-import { probeAnswersPerHourMax } from '../../../responder/decide.ts'
+import { repliesPerHourDefault } from '../../../responder/config.ts'
 import { createFileJournal } from '../../../responder/journal.ts'
-import { createDiskMemory, createReadingMemory, openStateDir } from '../../../responder/memory.ts'
+import {
+  busiestHour,
+  createDiskMemory,
+  createReadingMemory,
+  openStateDir,
+} from '../../../responder/memory.ts'
 import { nowMs, probeId, target, tid } from '../../support/responder/mails.ts'
 
 let directory: string
@@ -41,33 +46,48 @@ test('a clock that was years ahead leaves nothing behind', () => {
 
 test('replies are counted per budget and hour, across processes', () => {
   const memory = createDiskMemory(directory)
-  for (let n = 1; n <= 601; n++) expect(memory.countAnswer(probeId, nowMs)).toBe(n)
-  expect(createDiskMemory(directory).countAnswer(probeId, nowMs)).toBe(602)
-  expect(memory.countAnswer(`${probeId}.${recipientHash(target)}`, nowMs)).toBe(1)
-  expect(memory.countAnswer(probeId, nowMs + 3_600_000)).toBe(1)
-  memory.countAnswer(probeId, nowMs + 3 * 3_600_000)
+  for (let n = 1; n <= 601; n++) expect(memory.countAnswer(probeId, nowMs, repliesPerHourDefault)).toBe(n)
+  expect(createDiskMemory(directory).countAnswer(probeId, nowMs, repliesPerHourDefault)).toBe(602)
+  expect(memory.countAnswer(`${probeId}.${recipientHash(target)}`, nowMs, repliesPerHourDefault)).toBe(1)
+  expect(memory.countAnswer(probeId, nowMs + 3_600_000, repliesPerHourDefault)).toBe(1)
+  memory.countAnswer(probeId, nowMs + 3 * 3_600_000, repliesPerHourDefault)
   expect(readdirSync(join(directory, 'budget'))).toEqual(['2026-11-23T18'])
+})
+
+test('a higher limit is counted up to, and the doctor sees the busiest probe of the last hour', () => {
+  const memory = createDiskMemory(directory)
+  memory.countAnswer(`${probeId}.${recipientHash(target)}`, nowMs, 600)
+  appendFileSync(join(directory, 'budget/2026-11-23T15', probeId), '.'.repeat(40_000))
+  expect(memory.countAnswer(probeId, nowMs, 120_000)).toBe(40_001)
+  expect([0, 1, 2].map((hours) => busiestHour(directory, nowMs + hours * 3_600_000))).toEqual([
+    40_001, 40_001, 0,
+  ])
 })
 
 test('read-only access sees the same state, and writes nothing', () => {
   const reading = createReadingMemory(directory)
-  expect([reading.firstStamp(tid, nowMs), reading.countAnswer(probeId, nowMs)]).toEqual([nowMs, 1])
+  expect([
+    reading.firstStamp(tid, nowMs),
+    reading.countAnswer(probeId, nowMs, repliesPerHourDefault),
+  ]).toEqual([nowMs, 1])
   expect(readdirSync(directory)).toEqual([])
   const memory = createDiskMemory(directory)
   memory.firstStamp(tid, nowMs)
-  memory.countAnswer(probeId, nowMs)
+  memory.countAnswer(probeId, nowMs, repliesPerHourDefault)
   for (let n = 0; n < 2; n++) {
     expect(reading.firstStamp(tid, nowMs + 5)).toBe(nowMs)
-    expect(reading.countAnswer(probeId, nowMs + 5)).toBe(2)
+    expect(reading.countAnswer(probeId, nowMs + 5, repliesPerHourDefault)).toBe(2)
   }
-  expect(createReadingMemory(undefined).countAnswer(probeId, nowMs)).toBe(1)
+  expect(createReadingMemory(undefined).countAnswer(probeId, nowMs, repliesPerHourDefault)).toBe(1)
 })
 
 test('the file of a spent budget stops growing', () => {
   const file = join(directory, 'budget', '2026-11-23T15', probeId)
-  createDiskMemory(directory).countAnswer(probeId, nowMs)
-  writeFileSync(file, '.'.repeat(probeAnswersPerHourMax + 1))
-  expect(createDiskMemory(directory).countAnswer(probeId, nowMs)).toBe(probeAnswersPerHourMax + 1)
+  createDiskMemory(directory).countAnswer(probeId, nowMs, repliesPerHourDefault)
+  writeFileSync(file, '.'.repeat(repliesPerHourDefault + 1))
+  expect(createDiskMemory(directory).countAnswer(probeId, nowMs, repliesPerHourDefault)).toBe(
+    repliesPerHourDefault + 1,
+  )
 })
 
 test('tests share files, so that many of them do not use up the inodes of the disk', () => {
@@ -101,7 +121,7 @@ test.each<[string, () => string | undefined]>([
   const memory = createDiskMemory(stateDir())
   expect(memory.firstStamp(tid, nowMs)).toBe(nowMs)
   expect(memory.firstStamp(tid, nowMs + 1)).toBe(nowMs + 1)
-  expect(memory.countAnswer(probeId, nowMs)).toBe(1)
+  expect(memory.countAnswer(probeId, nowMs, repliesPerHourDefault)).toBe(1)
 })
 
 test('an unreadable timestamp is treated as missing', () => {

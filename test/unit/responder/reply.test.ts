@@ -3,13 +3,13 @@ import { describe, expect, test } from 'vitest'
 import { readReturnedMail } from '../../../common/mail/inbound-mail.ts'
 import { headerValue, readMessage } from '../../../common/mail/message.ts'
 import { recipientHash } from '../../../common/mail/token.ts'
+import { repliesPerHourDefault } from '../../../responder/config.ts'
 import {
   answersPerHourMax,
   type Decision,
   type DecisionInput,
   decide,
   type Memory,
-  probeAnswersPerHourMax,
   stampFor,
 } from '../../../responder/decide.ts'
 import {
@@ -47,6 +47,8 @@ class MapMemory implements Memory {
 
 const config = {
   rootKeysX: [root.x],
+  localParts: [],
+  repliesPerHour: repliesPerHourDefault,
   returnDomains: ['probe.example'],
   addresses: [],
   from: undefined,
@@ -204,10 +206,8 @@ describe('the budget of a probe', () => {
 
   test('limits the replies to, and the state for, a stolen probe at a catch-all domain', () => {
     const memory = new MapMemory()
-    expect(answered(probeAnswersPerHourMax + 1000, (n) => `address-${n}`, memory)).toBe(
-      probeAnswersPerHourMax,
-    )
-    expect(memory.answers.size).toBe(probeAnswersPerHourMax + 1)
+    expect(answered(repliesPerHourDefault + 1000, (n) => `address-${n}`, memory)).toBe(repliesPerHourDefault)
+    expect(memory.answers.size).toBe(repliesPerHourDefault + 1)
   })
 })
 

@@ -41,7 +41,13 @@ test('no responder answers the message, even if it gains a sender in transit', a
     delivery: { sender: 'root@customer.example', recipients: [target] },
     receivedAtMs: nowMs,
     answerId: '019ab0c0-1111-7000-8000-000000000001',
-    config: { ...config, rootKeysX: [root.x], returnDomains: ['probe.example'] },
+    config: {
+      ...config,
+      rootKeysX: [root.x],
+      returnDomains: ['probe.example'],
+      localParts: [],
+      repliesPerHour: 1,
+    },
     memory: { firstStamp: (_, stampMs) => stampMs, countAnswer: () => 1 },
     version: '0.1.0',
   })
