@@ -38,7 +38,7 @@ const slowFlows = [
   'test/flow/monitors/{logins,oauth,pauses,presets}.test.ts',
   'test/flow/probe/{checks,inbox-imap,mailbox,process,relay,round-trip,routes}.test.ts',
   'test/flow/recovery/*.test.ts',
-  'test/flow/responder/{agent-imap,imail,install,pipe,sh}.test.ts',
+  'test/flow/responder/{agent-imap,imail,install,install-lists,pipe,sh}.test.ts',
 ]
 
 /** It sweeps over every start time of an outage, as the simulator does. */

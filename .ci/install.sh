@@ -10,6 +10,11 @@ if ! command -v chromium >/dev/null; then
   exit 1
 fi
 
+if ! command -v shellcheck >/dev/null && [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
+  apt-get update -qq
+  apt-get -o DPkg::Lock::Timeout=600 install -y -qq --no-install-recommends shellcheck >/dev/null
+fi
+
 # The tests' database: conda-forge's build where it can be had, else the copy from npm.
 postgresql=/opt/mailscout-postgresql
 if command -v micromamba >/dev/null && [ "$(id -u)" = 0 ]; then

@@ -10,6 +10,7 @@ import { journalPath } from '../journal.ts'
 import { stateDirs } from '../memory.ts'
 import { createSubmit } from '../submit.ts'
 import { examine, type ProcessResult, type Section } from './doctor.ts'
+import { domainSections } from './domains.ts'
 import { type HostFiles, type Pipe, readUsers, type User } from './mail-host.ts'
 import { readPlainFile } from './read-plain-file.ts'
 import { selfCheck } from './self-check.ts'
@@ -25,7 +26,8 @@ export async function runDoctor(
   args: readonly string[],
   { environment, runtime, program }: DoctorOptions,
 ): Promise<{ text: string; status: 0 | 1 | 64 }> {
-  const [asked, ...rest] = args.filter((word) => word !== '--send')
+  const to = args.find((word) => word.includes('@'))
+  const [asked, ...rest] = args.filter((word) => word !== '--send' && word !== to)
   if (rest.length > 0) return { text: 'doctor takes one user at most\n', status: 64 }
   const here = async () => (await selfCheck(environment, runtime)).map(findingLines).join('')
   if (asked === '--here') return ended(await here())
@@ -44,13 +46,18 @@ export async function runDoctor(
     sections[0]?.findings.push(
       remark('MAILSCOUT_RESPONDER_CONFIG is set in your shell. Mail servers do not pass it to a pipe.'),
     )
-  if (args.includes('--send')) sections.push(await tripSection(environment, runtime))
+  sections.push(...domainSections(process.getuid?.()))
+  if (args.includes('--send')) sections.push(await tripSection(to, environment, runtime))
   const text = sections.map(sectionText).join('\n')
   const last = 'No problems found. Now press "Test now" on the dashboard.'
   return ended(text, /^FAULT/m.test(text) ? 'Fix the first problem: it may cause the others.' : last)
 }
 
-async function tripSection(environment: Environment, runtime: Runtime): Promise<Section> {
+async function tripSection(
+  to: string | undefined,
+  environment: Environment,
+  runtime: Runtime,
+): Promise<Section> {
   const title = 'End-to-end test'
   const config = tried(() => readResponderConfig(environment))
   if (config === undefined) return { title, findings: [remark('Not sent: the configuration has an error.')] }
@@ -59,7 +66,7 @@ async function tripSection(environment: Environment, runtime: Runtime): Promise<
   const folders = new Set([...homes].flatMap((home) => stateDirs(config.stateDir, home)))
   const journals = [...folders].map(journalPath)
   const submit = createSubmit(config, runtime)
-  return { title, findings: [await makeTrip({ config, journals, submit, runtime })] }
+  return { title, findings: [await makeTrip({ to, config, journals, submit, runtime })] }
 }
 
 const ended = (text: string, last?: string): { text: string; status: 0 | 1 } => ({

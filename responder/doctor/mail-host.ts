@@ -98,6 +98,7 @@ export function findPipes(files: HostFiles, server: MailServer | undefined): Pip
     ...own,
     ...aliasFiles.flatMap((path) => pipesIn(files, path, aliasUser)),
     ...transportsOf(files, users),
+    ...installedRunners(files, users),
   ]
 }
 
@@ -140,4 +141,15 @@ function transportsOf(files: HostFiles, users: readonly User[]): Pipe[] {
       user: users.find((user) => user.name === name),
     }),
   )
+}
+
+/** The transport for Exim and the service that install.sh writes. Each names its user and its command. */
+function installedRunners(files: HostFiles, users: readonly User[]): Pipe[] {
+  const paths = ['/etc/mailscout/exim/transport', '/etc/systemd/system/mailscout-responder-sink.service']
+  return paths.flatMap((file) => {
+    const text = files.read(file) ?? ''
+    const command = /^\s*(?:command|ExecStart)\s*=\s*(\S+)/m.exec(text)?.[1]
+    const name = /^\s*user\s*=\s*(\S+)/im.exec(text)?.[1]
+    return command === undefined ? [] : [{ file, command, user: users.find((user) => user.name === name) }]
+  })
 }

@@ -1,15 +1,15 @@
-# Procmail and maildrop.
+# ---- procmail and maildrop -------------------------------------------------------------------------------
 
 # Other mail never meets the responder. The subject is for gateways that drop our header.
 procmail_rules() {
   printf '%s\n' ':0' '* ^(X-Mailscout-Token:|Subject:.*Mailscout test)' '{' '  :0 wc' "  | $command" '' \
     '  :0 e' '  { EXITCODE=75 HOST }' '}'
-  [ "$keep_copies" = yes ] || printf '%s\n' ':0' '* ^X-Mailscout-Token:' /dev/null
+  [ "$copies" = --keep-copies ] || printf '%s\n' ':0' '* ^X-Mailscout-Token:' /dev/null
 }
 maildrop_rules() {
   printf '%s\n' 'if (/^X-Mailscout-Token:/ || /^Subject:.*Mailscout test/)' '{' '  SHELL=/bin/sh' \
     "  cc \"|$command || exit 75\"" '  if ($EXITCODE != 0)' '    exit' '}'
-  [ "$keep_copies" = yes ] || printf '%s\n' 'if (/^X-Mailscout-Token:/)' '  exit'
+  [ "$copies" = --keep-copies ] || printf '%s\n' 'if (/^X-Mailscout-Token:/)' '  exit'
 }
 
 # set_rules FILE [RULES]: puts ours before those of the user, or takes them out.
@@ -22,7 +22,7 @@ set_rules() {
   )
   case $new in
     "$old") ;;
-    '') do_it "remove $home/$1" in_home "rm $1" ;;
-    *) do_it "write $1 of $user" write_home "$1" 600 "$new" ;;
+    '') do_it "remove $home/$1" set_home_file "$1" 600 ;;
+    *) do_it "write $1 of $user" set_home_file "$1" 600 "$new" ;;
   esac
 }

@@ -1,4 +1,4 @@
-# The program and its configuration.
+# ---- the program -----------------------------------------------------------------------------------------
 
 # Why this Node.js will not do; nothing if it will.
 node_fault() {
@@ -48,43 +48,6 @@ fetch_program() {
   "$node" "$work/program" --version | grep -q '^mailscout-responder' || fail 'this is not the responder'
 }
 
-# Also of a file that Windows has saved.
-settings() { [ ! -f "$config" ] || LC_ALL=C tr -d '\000\r' <"$config" | LC_ALL=C sed '1s/^[^ -~]*//'; }
-
-# The settings that are there, with ours added. A trial under another folder must not remember in /var/lib.
-merged_config() {
-  settings | awk -v keys="$root_keys" -v domains="$return_domains" -v address="$address" \
-    -v state="${prefix:+$state}" -v sender="$envelope_from" '
-    function add(name, value) {
-      if (!index(text, "\"" name "\"")) sub(/[{]/, "{\n  \"" name "\": " value (text ~ /:/ ? "," : ""), text)
-    }
-    function extend(name, values,   items, count, at, list, before) {
-      add(name, "[]")
-      count = split(values, items, /[ ,]+/)
-      for (at = 1; at <= count; at++) {
-        if (!match(text, "\"" name "\"[ \t\n]*:[ \t\n]*[[]([ \t\n,]*\"[^\"]*\")*")) exit 1
-        list = substr(text, RSTART, RLENGTH); before = substr(text, 1, RSTART + RLENGTH - 1)
-        if (items[at] != "" && !index(list, "\"" items[at] "\""))
-          text = before (list ~ /"$/ ? ", " : "") "\"" items[at] "\"" substr(text, RSTART + RLENGTH)
-      }
-    }
-    { text = text $0 "\n" }
-    END {
-      if (NR == 0) text = "{\n}\n"
-      if (text !~ /^[ \t\n]*[{].*[}][ \t\n]*$/) exit 1
-      if (state != "") add("state_dir", "\"" state "\"")
-      # Settings without any address mean all whose mail comes here.
-      if (NR == 0 || sender != "" || text ~ /"addresses"[ \t\n:]*[[][ \t\n]*"/) extend("addresses", address)
-      if (sender != "") {
-        add("envelope_from", "\"\"")
-        sub(/"envelope_from"[ \t\n:]*"[^"]*"/, "\"envelope_from\": \"" sender "\"", text)
-      }
-      extend("return_domains", domains)
-      extend("root_keys", keys)
-      printf "%s", text
-    }'
-}
-
 # What the mail server runs.
 launcher() {
   limit=''
@@ -97,48 +60,19 @@ flags='$flags'
 program='$program'
 state='$state'
 limit='$limit'
+domains='$library/domains'
 END
-  if [ -n "$prefix" ]; then say "export MAILSCOUT_RESPONDER_CONFIG='$config'"; fi
-  cat <<'END'
-case ${1-pipe} in
-  pipe) ;;
-  *) exec "$node" "$program" "$@" ;;
-esac
-
-# For a mail on standard input the status is 0, or 75 for "again later", whatever becomes of Node.
-# The shell itself must say nothing either, as it does of a program that was killed.
-exec 3>&2 2>/dev/null
-words=$($limit "$node" $flags "$program" 2>&1 3>&-)
-status=$?
-[ $status -ne 0 ] || exit 0
-
-for folder in "$state" "${HOME:-/nonexistent}/.mailscout-responder"; do
-  [ -w "$folder" ] || continue
-  log=$folder/pipe.log
-  [ ! -f "$log" ] || [ "$(wc -c <"$log")" -lt 1000000 ] || mv -f "$log" "$log.1"
-  printf '%s status %s: %s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$status" "$words" >>"$log"
-  break
-done
-
-if [ $status -ne 75 ]; then
-  # Node did not start, or crashed. Mail of others must not wait for it: in the end it would bounce. A mail is
-  # of others if all of it is still here to be read, from its first header on, and it does not name us.
-  LC_ALL=C awk '
-    NR == 1 && !/^(From |[!-9;-~]+:)/ { ours = 1 }
-    tolower($0) ~ /mailscout/ { ours = 1 }
-    END { exit NR == 0 || ours }' && exit 0
-  words="4.3.0 mailscout-responder: $node does not run the program, see pipe.log in $state"
-fi
-# Postfix reads a status at the beginning. Node may have put a warning before it.
-case $words in *'4.3.0 '*) words="4.3.0 ${words#*4.3.0 }" ;; esac
-printf '%s\n' "$words" >&3
-exit 75
-END
+  if [ -n "$prefix" ]; then
+    say "export MAILSCOUT_RESPONDER_CONFIG=\"\${MAILSCOUT_RESPONDER_CONFIG:-$config}\""
+  fi
+  cat <<'END_OF_PROGRAM'
+#INCLUDE programs/launcher.sh
+END_OF_PROGRAM
 }
 
-make_state() {
-  mkdir -p "$state"
-  chmod 700 "$state"
-  chown "$user" "$state"
-  label "$state"
+install_program() {
+  put "$program" 755 <"$work/program"
+  launcher >"$work/launcher"
+  put "$command" 755 <"$work/launcher"
+  install_for_smrsh
 }

@@ -1,4 +1,4 @@
-# Sieve of Dovecot.
+# ---- Sieve of Dovecot ------------------------------------------------------------------------------------
 
 dovecot_folder=$prefix/etc/dovecot
 if [ ! -d "$dovecot_folder" ] && [ -d "$prefix/usr/local/etc/dovecot" ]; then
@@ -18,32 +18,18 @@ check_dovecot() {
     2.[234].*) ;;
     *) fail 'Sieve needs Dovecot 2.2 to 2.4: use the mailbox agent, or install for the mail server instead' ;;
   esac
-  has sievec && doveconf -n | grep -Eq 'mail_plugins.*[= ]sieve|^ *sieve = yes' ||
+  { has sievec && doveconf -n | grep -Eq 'mail_plugins.*[= ]sieve|^ *sieve = yes'; } ||
     fail 'Sieve is not in use: install dovecot-sieve, and add sieve to mail_plugins of lmtp or lda'
-  user=$(doveadm user -f uid "$address" 2>/dev/null || doveadm user -f uid "$name") ||
-    fail "Dovecot does not know $address: create its mailbox first"
+  while read -r address; do
+    user=$(doveadm user -f uid "$address" 2>/dev/null || doveadm user -f uid "${address%%[+@]*}") ||
+      fail "Dovecot does not know $address: create its mailbox first"
+  done <"$work/addresses"
 }
 
 sieve_program() {
   printf '%s\n' '#!/bin/sh' "command='$command'" "state='$state'"
   cat <<'END'
-# Sieve never tries again. So a test mail that cannot be answered waits here for the next that can.
-exec >/dev/null 2>&1
-export PATH=/usr/bin:/bin
-[ -w "$state" ] || state=$HOME/.mailscout-responder
-waiting=$state/waiting
-mail=$(head -c 262144; cat >/dev/null)
-mkdir -p "$waiting" && find "$waiting" -type f -mtime +0 -exec rm {} +
-if printf '%s\n' "$mail" | "$command"; then
-  for name in $(ls -t "$waiting" | head -n 5); do
-    mv "$waiting/$name" "$waiting/.$name" || continue
-    "$command" <"$waiting/.$name" || exec mv "$waiting/.$name" "$waiting/$name"
-    rm "$waiting/.$name"
-  done
-else
-  # If this fails too, Sieve leaves the mail in the mailbox.
-  [ "$(ls "$waiting" | wc -l)" -lt 500 ] && printf '%s\n' "$mail" >"$waiting/$(date +%s).$$"
-fi
+#INCLUDE programs/sieve.sh
 END
 }
 
@@ -80,6 +66,9 @@ END
 }
 
 install_sieve() {
+  check_dovecot
+  use_state
+  undo_by quietly dovecot reload
   programs=$(dovecot_setting sieve_pipe_bin_dir)
   programs=${programs:-$sieve_scripts/bin}
   sieve_program | put "$programs/mailscout-sieve" 755
@@ -90,11 +79,21 @@ install_sieve() {
   [ "$dry_run" = yes ] || doveconf -n | grep -Fq "$sieve_scripts" ||
     fail "Dovecot does not read $sieve_settings: add \"!include $sieve_settings\" to dovecot.conf," \
       'and run this again'
+  reload dovecot
+  while read -r address; do
+    script=$sieve_scripts/$address
+    back_up "$script.svbin"
+    sieve_script "$address" | put "$script.sieve" 644
+    do_it 'compile the script' sievec -c "$dovecot_folder/dovecot.conf" "$script.sieve"
+  done <"$work/addresses"
+}
+
+sieve_script() {
   copy=''
-  if [ "$keep_copies" = yes ]; then copy=':copy '; fi
-  put "$sieve_scripts/$address.sieve" 644 <<END
+  if [ "$copies" = --keep-copies ]; then copy=':copy '; fi
+  cat <<END
 require ["vnd.dovecot.pipe", "copy"];
-if address :is "to" "$address" {
+if address :is "to" "$1" {
   if exists "X-Mailscout-Token" {
     pipe $copy"mailscout-sieve";
   } elsif header :contains "subject" "Mailscout test" {
@@ -102,8 +101,6 @@ if address :is "to" "$address" {
   }
 }
 END
-  reload dovecot
-  do_it 'compile the script' sievec -c "$dovecot_folder/dovecot.conf" "$sieve_scripts/$address.sieve"
 }
 
 remove_sieve() {

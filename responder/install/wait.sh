@@ -1,22 +1,49 @@
-# The first mail.
+# ---- the first test message ------------------------------------------------------------------------------
 
-# The program notes each mail that carries a token.
-noted() { cat "$state/responder.log" "$home/.mailscout-responder/responder.log" 2>/dev/null || true; }
+started=$(date -u +%Y-%m-%dT%H:%M:%S)
 
-await_mail() {
-  before=$(noted | wc -l)
-  say "waiting up to $wait_s s for a test message: press \"Test now\" on the dashboard"
-  while [ "$wait_s" -gt 0 ]; do
-    last=$(noted | tail -n "+$((before + 1))" | tail -n 1)
-    case $last in
-      *'"answered"'*)
-        say 'a test message arrived and the reply was sent: the monitor will change from pending to up'
-        return
-        ;;
-      ?*) fail "a test message arrived but got no reply: $last" ;;
-    esac
+# What the responder has logged since this run began.
+logged() {
+  { say "$state" && sed 's#$#/.mailscout-responder#' "$work/homes"; } | sort -u | while read -r folder; do
+    for log in "$folder/responder.log.1" "$folder/responder.log"; do [ ! -f "$log" ] || cat "$log"; done
+  done | awk -F '"' -v started="$started" '$4 >= started'
+}
+
+# The addresses and local parts that were asked for, and have not had a reply.
+untested() {
+  sed -n '/"msg":"answered"/s/.*"recipient":"\([^"]*\)".*/\1/p' "$work/log" >"$work/tested"
+  # Old responders do not log the address. With only one, it is known all the same.
+  if grep -v '"recipient":' "$work/log" | grep -q '"msg":"answered"'; then
+    [ "$(setting addresses | count)" != 1 ] || setting addresses >>"$work/tested"
+  fi
+  except "$work/tested" <"$work/addresses"
+  sed 's/@.*//' "$work/tested" >"$work/tested-names"
+  except "$work/tested-names" <"$work/local-parts" | sed 's/$/@ at any domain/'
+}
+
+await_tests() {
+  say "waiting up to $wait_s s for a test message to $(targets)"
+  refusal='' reason=''
+  while :; do
+    logged >"$work/log"
+    untested >"$work/untested"
+    [ -s "$work/untested" ] || break
+    # It may be for another address, so it is no reason to give up.
+    refusal=$(grep -E '"msg":"(ignored|not sent)"' "$work/log" | tail -n 1)
+    latest=$(say "$refusal" | sed -n -e 's/.*"reason":"\([^"]*\)".*/\1/p' -e 's/.*"error":"\([^"]*\)".*/\1/p')
+    [ "$latest" = "$reason" ] || say "a message got no reply: $latest. Still waiting"
+    reason=$latest
+    [ "$wait_s" -gt 0 ] || give_up
     sleep 1
     wait_s=$((wait_s - 1))
   done
-  fail "no test message arrived. Check the mail server's log for mail to $address"
+  if [ -s "$work/local-parts" ]; then tested=$(tail -n 1 "$work/tested"); else tested=$(targets); fi
+  say "a test message arrived and the reply was sent, for $tested: the monitor will change from pending to up"
+}
+
+give_up() {
+  say 'The responder stays installed, but has answered no test of:' >&2
+  sed 's/^/  /' "$work/untested" >&2
+  [ -z "$refusal" ] || fail "a test message arrived but got no reply: $refusal"
+  fail "no test message arrived. Check the mail server's log for mail to that address"
 }

@@ -1,134 +1,44 @@
-/**
- * install.sh on a fake mail server: it works below MAILSCOUT_PREFIX, and the tools of the mail server and the
- * user database are stubs. The installed responder is run as the mail server would run it.
- */
-import { execFile, spawnSync } from 'node:child_process'
+/** install.sh for one address, on each kind of mail server. */
+import { execFile } from 'node:child_process'
 import { once } from 'node:events'
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { tmpdir } from 'node:os'
-import { dirname, join, relative } from 'node:path'
+import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { readReturnedMail } from '../../../common/mail/inbound-mail.ts'
-import { scriptBeside } from '../../../coordinator/api/monitors/responder-files.ts'
-import { buildResponder } from '../../../scripts/build-responder.ts'
+import {
+  addUser,
+  beServer,
+  bundle,
+  command,
+  configFile,
+  deliver,
+  done,
+  everything,
+  eximLine,
+  folder,
+  forwardFile,
+  install,
+  installed,
+  letter,
+  path,
+  pipeLine,
+  read,
+  run,
+  script,
+  scriptPath,
+  server,
+  settings,
+  tool,
+  tools,
+  useFakeServer,
+  write,
+} from '../../support/responder/fake-server.ts'
 import { makeTestMail, makeToken, probe, root, target } from '../../support/responder/mails.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'responder-install-'))
-const server = join(folder, 'server')
-const tools = join(folder, 'tools')
-const bundle = join(folder, 'mailscout-responder.cjs')
-const scriptPath = scriptBeside(bundle)
-const command = join(server, 'usr/local/bin/mailscout-responder')
-const configFile = 'etc/mailscout/responder.json'
-const forwardFile = 'home/scout/.forward'
-const pipeLine = `"|${command} || exit 75"`
-const eximLine = `"|/bin/sh -c '${command} 2>/dev/null || exit 75'"`
-
-/** The PATH that the mail server gives to the programs it runs. */
-const path = [tools, dirname(process.execPath), '/usr/bin', '/bin'].join(':')
-const run = (file: string, args: string[], input = '', env: Record<string, string> = {}) => {
-  const { status, stdout, stderr } = spawnSync(file, args, {
-    input,
-    encoding: 'utf8',
-    env: { PATH: path, HOME: join(server, 'home/scout'), ...env },
-  })
-  return { status, stdout, stderr }
-}
-
-const write = (name: string, text: string) => {
-  mkdirSync(dirname(join(server, name)), { recursive: true })
-  writeFileSync(join(server, name), text)
-}
-const read = (name: string) => readFileSync(join(server, name), 'utf8')
-
-const tool = (name: string, script: string) => {
-  writeFileSync(join(tools, name), `#!/bin/sh\n${script}\n`)
-  chmodSync(join(tools, name), 0o755)
-}
-
-/** Every file with its content. */
-const everything = () =>
-  Object.fromEntries(
-    readdirSync(server, { recursive: true, withFileTypes: true })
-      .filter((entry) => !entry.isDirectory())
-      .map((entry) => join(entry.parentPath, entry.name))
-      .map((file) => [relative(server, file), readFileSync(file, 'utf8')]),
-  )
-
-const settings = ['--address', target, '--root-keys', root.x, '--return-domains', 'probe.example']
-const script = (...options: string[]) =>
-  run('/bin/sh', [scriptPath, ...options], '', { MAILSCOUT_PREFIX: server })
-const install = (...options: string[]) => script('--program', bundle, ...settings, ...options)
-const installed = (...options: string[]) => {
-  const { status, stdout, stderr } = install(...options)
-  expect({ status, stderr }).toEqual({ status: 0, stderr: '' })
-  return stdout
-}
-
-/** Runs the pipe of the .forward. Exim splits the arguments itself; the others use a shell. */
-function deliver(mail: string, forward = forwardFile) {
-  const line = /"\|(.*)"/.exec(read(forward))?.[1] ?? ''
-  return run('/bin/sh', ['-c', /^\/bin\/sh -c '(.*)'$/.exec(line)?.[1] ?? line], mail)
-}
-const letter = 'From: a@b.example\nSubject: hello\n\nHello!\n'
-const done = { status: 0, stdout: '', stderr: '' }
-
-beforeAll(() => buildResponder(bundle))
-afterAll(() => rmSync(folder, { recursive: true, force: true }))
-
-beforeEach(() => {
-  rmSync(server, { recursive: true, force: true })
-  rmSync(tools, { recursive: true, force: true })
-  mkdirSync(tools)
-  write('etc/passwd', 'root:x:0:0:root:/root:/bin/bash\n')
-  write('etc/shells', '/bin/sh\n')
-  write('etc/aliases', 'postmaster: root\n')
-  // The replies go to a file.
-  write(configFile, JSON.stringify({ sendmail: join(tools, 'answers'), addresses: ['old@customer.example'] }))
-  tool('answers', `cat >${join(server, 'answer')}`)
-  tool('sendmail', 'exit 1')
-  tool('su', 'shift 3; exec /bin/sh "$@"')
-  tool('chown', '')
-  tool('newaliases', `echo renewed >>${join(server, 'newaliases')}`)
-  tool(
-    'useradd',
-    `[ "$1 $3 $4 $6" = "--prefix --create-home --shell --comment" ] || exit 1
-mkdir -p "$2/home/$8" && echo "$8:x:1001:1001:$7:$2/home/$8:$5" >>"$2/etc/passwd"`,
-  )
-  tool(
-    'postconf',
-    `case "$*" in
-      *allow_mail_to_commands) echo alias, forward ;;
-      *alias_maps) echo hash:/etc/aliases ;;
-      *mydestination) echo localhost, customer.example ;;
-    esac`,
-  )
-})
-
-const addUser = (shell = '/bin/sh') => {
-  mkdirSync(join(server, 'home/scout'), { recursive: true })
-  write('etc/passwd', `scout:x:1000:1000:Scout:${join(server, 'home/scout')}:${shell}\n`)
-}
-/** Exim and others provide their own sendmail. */
-const beServer = (program: string) => {
-  rmSync(join(tools, 'sendmail'))
-  tool(program, 'exit 1')
-  symlinkSync(join(tools, program), join(tools, 'sendmail'))
-}
+useFakeServer()
 
 describe('after the installation', () => {
   test.each([
@@ -433,7 +343,7 @@ describe('on other systems', () => {
     tool('sievec', '')
     doveconf('')
     expect(install('--system', 'sieve').stderr).toContain('Dovecot does not read')
-    doveconf(`cat ${join(server, settingsFile)};`)
+    doveconf(`cat ${join(server, settingsFile)} 2>/dev/null;`)
     installed('--system', 'sieve')
     expect(read(settingsFile)).toContain('sieve_script mailscout {\n  type = before')
     expect(read(settingsFile)).not.toContain('plugin {')

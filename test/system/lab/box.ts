@@ -62,10 +62,13 @@ export class Box {
   }
 
   /** Returns what the script has written into the file `story`; throws with the end of its `log`. */
-  async run(script: string, { words = [] as readonly string[], systemd = false }): Promise<string> {
+  async run(
+    script: string,
+    { words = [] as readonly string[], systemd = false, shared = [] as readonly string[] },
+  ): Promise<string> {
     const folder = this.folder
     const read = (name: string) => readFileSync(join(folder, name), 'utf8')
-    cpSync(join(inside, script), join(folder, script))
+    for (const name of [script, ...shared]) cpSync(join(inside, name), join(folder, name))
     await promisify(execFile)(
       'sh',
       [join(inside, 'box.sh'), folder, join(folder, script), folder, this.#node, ...words],

@@ -1,0 +1,70 @@
+# ---- uninstalling: what leads mail to the responder goes first -------------------------------------------
+
+run_uninstall() {
+  setting addresses | lower >"$work/installed"
+  setting local_parts | lower >"$work/installed-names"
+  if has_targets && ! answers_any; then
+    { except "$work/installed" <"$work/addresses" && except "$work/installed-names" <"$work/local-parts"; } |
+      sed 's/^/note: not installed for /'
+  fi
+  except "$work/addresses" <"$work/installed" >"$work/left"
+  except "$work/local-parts" <"$work/installed-names" >"$work/left-names"
+  # Empty lists would mean any address.
+  if has_targets && { answers_any || [ -s "$work/left" ] || [ -s "$work/left-names" ]; }; then
+    remove_targets
+  else
+    remove_everything
+  fi
+  keep_changes
+}
+
+remove_from_user() {
+  user=$1 home=$(user_field "$1" 6)
+  remove_forward
+  set_rules .procmailrc
+  set_rules .mailfilter
+}
+
+# Of the addresses on standard input, the names that a user or an alias has.
+local_names() {
+  { cut -d : -f 1 "$prefix/etc/passwd" "$aliases" && getent passwd | cut -d : -f 1; } | lower >"$work/users"
+  names | among "$work/users"
+}
+
+remove_targets() {
+  if [ -d "$postfix_lists" ]; then remove_from_postfix; fi
+  for list in addresses local-parts; do shorten_list "$exim_lists/$list"; done
+  if [ -d "$sieve_scripts" ]; then
+    while read -r address; do
+      remove "$sieve_scripts/$address.sieve" "$sieve_scripts/$address.svbin"
+    done <"$work/addresses"
+  fi
+  # A user's pipe serves that name at every local domain.
+  cat "$work/left" "$work/left-names" | names >"$work/needed"
+  for name in $(local_names <"$work/addresses" | except "$work/needed"); do
+    remove_alias "$name"
+    remove_from_user "$name"
+  done
+  undo_by restart_services
+  set_list addresses <"$work/left"
+  set_list local_parts <"$work/left-names"
+  put "$config" <"$work/config"
+  restart_services
+  say 'the responder stays installed for the other addresses'
+}
+
+remove_everything() {
+  remove_alias
+  if [ -d "$postfix_lists" ]; then
+    back_up_postfix
+    remove_postfix
+  fi
+  if [ -d "$exim_lists" ]; then remove_exim; fi
+  if [ -f "$sieve_settings" ]; then remove_sieve; fi
+  remove_service
+  for name in $(local_names <"$work/installed") "$alias_user"; do remove_from_user "$name"; done
+  for folder in $smrsh_folders /usr/local/bin; do remove "$prefix$folder/mailscout-responder"; done
+  remove "$library"
+  [ "$keep_data" = yes ] || remove "$config" "$state"
+  [ "$dry_run" = yes ] || rmdir "${config%/*}" 2>/dev/null || true
+}

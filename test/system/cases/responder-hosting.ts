@@ -1,0 +1,98 @@
+/** One installation for every domain of a real Postfix or Exim, and what it must leave to others. */
+import assert from 'node:assert/strict'
+import { describe, test } from 'node:test'
+import { root } from '../../support/responder/mails.ts'
+import { Box, genuineMail } from '../lab/box.ts'
+import { useLab } from '../lab/current.ts'
+
+const answered = (address: string, letterTo = 'nobody', testTo = 'nobody') =>
+  `${address}: 1 replies, 0 bounces; test to ${testTo}, letter to ${letterTo}`
+const leftTo = (address: string, mailbox: string) =>
+  `${address}: 0 replies, 0 bounces; test to ${mailbox}, letter to ${mailbox}`
+
+const onPostfix = `a foreign address in a list: status 1, 0 changes
+a run that fails at its end: status 1, 0 changes, 0 users
+installed: status 0
+again: status 0, 0 changes
+${answered('scout@acme.test')}
+${answered('scout@plain.test')}
+${answered('scout@filed.test')}
+${answered('scout@named.test')}
+${answered('scout@caught.test', 'owner')}
+${answered('scout@matched.test', 'owner')}
+${answered('scout@boxed.test', 'boxed')}
+${answered('scout@parked.test')}
+${leftTo('scout@real.test', 'real')}
+${leftTo('scout@aliased.test', 'owner')}
+scout@foreign.test: rejected
+other@plain.test: rejected
+our own letter to scout@foreign.test goes to outside
+note   The domains in regexp:/etc/postfix/patterns cannot be listed.
+ok     7 of 10 test addresses are delivered to the responder.
+note   These 3 would get no reply:
+         scout@aliased.test: an alias has this name
+         scout@parked.test: leads to another domain, and is answered only if that one is
+         scout@real.test: a mailbox has this name
+-- later, without the installer
+${answered('scout@later.test')}
+${answered('scout@filed-later.test')}
+${leftTo('scout@named.test', 'named')}
+${leftTo('scout@caught.test', 'info')}
+${leftTo('scout@acme.test', 'scout')}
+-- listed addresses
+status 0, warned of copies for: scout@real.test
+${answered('scout@real.test', 'real', 'real')}
+${answered('probe@plain.test')}
+${answered('probe@boxed.test', 'boxed')}
+${answered('scout@real.test', 'real')}
+${answered('scout@acme.test', 'scout')}
+probe@plain.test: rejected
+${answered('probe@boxed.test', 'boxed')}
+scout@plain.test: rejected
+-- 20,000 from a file
+status 0: installed for 20000 addresses; "replies_per_hour": 1200180
+${answered('scout@many9999.test')}
+with another table: FAULT  Postfix has other lookup table
+after a run without options: ok     20003 of 20003 test addresses are delivered to the responder.
+uninstalled: status 0, 0 traces
+`
+
+const onExim = `a foreign address in a list: status 1, 0 changes
+installed: status 0
+again: status 0, 0 changes
+${answered('scout@acme.test')}
+${answered('scout@plain.test')}
+${answered('scout@caught.test', 'owner')}
+${answered('scout@real.test', 'real')}
+scout@foreign.test: rejected
+other@plain.test: rejected
+${answered('scout@later.test')}
+ok     5 of 5 test addresses are delivered to the responder.
+the doctor finds 0 faults
+${answered('probe@plain.test')}
+probe@plain.test: rejected
+${answered('scout@plain.test')}
+uninstalled: status 0, 0 changes
+`
+
+const scenarios = [
+  ['Postfix', 'hosting-postfix.sh', 'cjs', onPostfix],
+  ['Postfix, without Node.js', 'hosting-postfix.sh', 'sh', onPostfix],
+  ['Exim, configured in one file', 'hosting-exim.sh', 'false', onExim, 'exim4-daemon-light'],
+  ['Exim, configured in many files', 'hosting-exim.sh', 'true', onExim, 'exim4-daemon-light'],
+] as const
+
+describe('the responder on a hosting server', { concurrency: 2 }, () => {
+  for (const [name, script, variant, expected, ...packages] of scenarios)
+    test(name, async () => {
+      const box = new Box(useLab(), `hosting-${variant}`)
+      if (packages.length > 0) box.download(packages)
+      await box.page('postfix', 'scout@acme.test')
+      const addresses = expected.match(/^\S+@\S+(?=:)/gm) ?? []
+      box.write({
+        key: root.x,
+        ...Object.fromEntries(addresses.map((to) => [`genuine-${to}`, genuineMail(to)])),
+      })
+      assert.equal(await box.run(script, { words: [variant], shared: ['hosting.sh'] }), expected)
+    })
+})
