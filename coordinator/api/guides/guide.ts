@@ -22,18 +22,34 @@ export type GuideInput = {
   platform?: 'linux' | 'windows'
   /** Whether a probe reads its replies from a mailbox at Google. */
   repliesToGoogle?: boolean
+  /** The monitor's interval, in seconds. The installer waits long enough for a scheduled test. */
+  periodS?: number
+  /** Set to answer this local part at every domain of the server, instead of `config.addresses`. */
+  localPart?: string | undefined
 }
+
+/** The whole installation as one line to paste, with what must be known before running it. */
+export type OneLine = { command: string; debian_command: string; cautions: string[] }
 
 export type Guide = {
   /** Shell commands for the mail server, or null if the installation is manual. */
   install: string | null
   files: GuideFile[]
   steps: string[]
+  one_line?: OneLine
 }
 
 export const configPath = '/etc/mailscout/responder.json'
 export const programPath = '/usr/local/bin/mailscout-responder'
-export const lastStep = 'Press "Test now". The monitor stays "pending" until the first reply arrives.'
+export const lastStep =
+  'The next test shows whether it works. A new monitor is "pending" until its first reply.'
+
+/** The content of responder.json. */
+export function settingsOf({ config, localPart }: GuideInput) {
+  if (localPart === undefined) return config
+  const { addresses: _, ...rest } = config
+  return { ...rest, local_parts: [localPart] }
+}
 
 /**
  * For the null sender, SPF is checked against the server's HELO name, and many servers add no DKIM signature.
@@ -52,10 +68,10 @@ export function senderSteps(
 }
 
 /** `more` holds additional settings for this delivery method. */
-export const configFile = ({ config }: GuideInput, more: object = {}): GuideFile => ({
+export const configFile = (input: GuideInput, more: object = {}): GuideFile => ({
   path: configPath,
   mode: '0644',
-  content: `${JSON.stringify({ ...config, ...more }, null, 2)}\n`,
+  content: `${JSON.stringify({ ...settingsOf(input), ...more }, null, 2)}\n`,
 })
 
 /** `runAs` is the unit's line that sets the user. */

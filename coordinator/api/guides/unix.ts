@@ -33,20 +33,40 @@ export type PipeSystem = keyof typeof remarks
 /** These filters need `--system`, because the script would detect the mail server in front of them. */
 const filters: readonly PipeSystem[] = ['sieve', 'procmail', 'maildrop']
 
+const everyDomainRemark = (localPart: string): string =>
+  `The responder answers ${localPart}@ at every domain that this server hosts, now or later, so a further ` +
+  'domain needs only its monitor. A real mailbox or alias of that name keeps its mail.'
+
+/** The command of the Debian package `mailscout-responder`, which takes the script's options. */
+const packagedScriptName = 'mailscout-responder-setup'
+const waitSMin = 600
+/** For the test message to arrive, once its test has started. */
+const deliveryS = 120
+
 export function pipeGuide(system: PipeSystem, input: GuideInput): Guide {
-  const [user = 'scout'] = input.address.split('@')
+  const { address, from, localPart } = input
+  const [user = 'scout'] = address.split('@')
   const forward = { path: `/home/${user}/.forward`, mode: '0644', content: `${forwardLine(system)}\n` }
+  const usesForward = localPart === undefined && !filters.includes(system)
+  const download = `curl -fsSLO ${from}/${scriptName}`
+  const settings = settingOptions(system, input)
+  const options = [...programOptions(input), ...settings]
   return {
-    install: installCommands(system, input),
-    files: [configFile(input), ...(filters.includes(system) ? [] : [forward])],
+    install: `${download}\nsh ${scriptName} ${options.join(' \\\n  ')}\n`,
+    one_line: {
+      command: `${download} && sh ${scriptName} ${options.join(' ')}`,
+      debian_command: `${packagedScriptName} ${settings.join(' ')}`,
+      cautions: senderSteps(input, 'give a mailbox for bounces (--envelope-from)'),
+    },
+    files: [configFile(input), ...(usesForward ? [forward] : [])],
     steps: [
       'The mail server needs curl and either Node.js 18 or later, or OpenSSL 3.',
-      `Run the commands under "install" there as root. ${scriptName} writes the files shown and creates ` +
-        'a user for the test address if needed. Use --dry-run to preview the changes, --keep-copies to ' +
-        'keep test messages in the mailbox, and --uninstall to undo the installation.',
+      `Run the command there as root. ${scriptName} writes the files shown and creates a user for the ` +
+        'test address if needed. Use --dry-run to preview the changes, --keep-copies to keep test ' +
+        'messages in the mailbox, and --uninstall to undo the installation.',
       `It downloads the program from ${programSource(input)}. If the mail server cannot reach that URL, ` +
         `copy both files to it and use --program ${programName} instead of --from.`,
-      remarks[system],
+      localPart === undefined ? remarks[system] : everyDomainRemark(localPart),
       'Replies are sent through the local sendmail program, like other outgoing mail.',
       ...senderSteps(input, `run ${scriptName} with --envelope-from ADDRESS`),
       lastStep,
@@ -54,22 +74,23 @@ export function pipeGuide(system: PipeSystem, input: GuideInput): Guide {
   }
 }
 
-function installCommands(
+/** The Debian package brings the program, and needs none of these. */
+const programOptions = ({ from, sha256, shSha256 }: GuideInput): string[] => [
+  `--from ${from}`,
+  ...(sha256 === undefined ? [] : [`--sha256 ${[sha256, shSha256].filter(Boolean).join(',')}`]),
+]
+
+const settingOptions = (
   system: PipeSystem,
-  { from, sha256, shSha256, address, config }: GuideInput,
-): string {
-  const options = [
-    `--from ${from}`,
-    ...(filters.includes(system) ? [`--system ${system}`] : []),
-    ...(sha256 === undefined ? [] : [`--sha256 ${[sha256, shSha256].filter(Boolean).join(',')}`]),
-    `--address ${quoted(address)}`,
-    ...(config.envelope_from === undefined ? [] : [`--envelope-from ${quoted(config.envelope_from)}`]),
-    `--root-keys ${config.root_keys.join(',')}`,
-    `--return-domains ${config.return_domains.join(',')}`,
-    '--wait 600',
-  ]
-  return `curl -fsSLO ${from}/${scriptName}\nsh ${scriptName} ${options.join(' \\\n  ')}\n`
-}
+  { address, localPart, config, periodS = 0 }: GuideInput,
+): string[] => [
+  ...(filters.includes(system) ? [`--system ${system}`] : []),
+  localPart === undefined ? `--address ${quoted(address)}` : `--local-part ${quoted(localPart)}`,
+  ...(config.envelope_from === undefined ? [] : [`--envelope-from ${quoted(config.envelope_from)}`]),
+  `--root-keys ${config.root_keys.join(',')}`,
+  `--return-domains ${config.return_domains.join(',')}`,
+  `--wait ${Math.max(waitSMin, periodS + deliveryS)}`,
+]
 
 /**
  * Without `|| exit 75`, a missing program would cause a bounce. Exim does not start a shell itself, and

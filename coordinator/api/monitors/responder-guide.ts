@@ -10,7 +10,7 @@ import {
   mailuGuide,
   microsoft365Guide,
 } from '../guides/agent.ts'
-import type { Guide, GuideInput, ResponderConfig } from '../guides/guide.ts'
+import { type Guide, type GuideInput, settingsOf } from '../guides/guide.ts'
 import { sinkGuide } from '../guides/sink.ts'
 import { pipeGuide } from '../guides/unix.ts'
 import { eventSinkGuide, imailGuide } from '../guides/windows.ts'
@@ -35,10 +35,7 @@ const guides = {
   sink: sinkGuide,
 } satisfies Record<ResponderSystem, (input: GuideInput) => Guide>
 
-export type ResponderGuide = { system: ResponderSystem; config: ResponderConfig } & Guide
-
-export const responderGuide = (system: ResponderSystem, input: GuideInput): ResponderGuide => ({
-  system,
-  config: input.config,
-  ...guides[system](input),
-})
+export function responderGuide(system: ResponderSystem, input: GuideInput) {
+  const guide: Guide = guides[system](input)
+  return { system, config: settingsOf(input), ...guide, one_line: guide.one_line ?? null }
+}

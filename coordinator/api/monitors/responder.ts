@@ -3,8 +3,9 @@ import { MailscoutError } from '../../../common/errors.ts'
 import { envelopeSenderError } from '../../../common/mail/envelope-sender.ts'
 import { isMailAddress } from '../../../common/mail/headers.ts'
 import { isOfKind } from '../../../common/wire/assignment.ts'
-import { EnvelopeFrom, Guide, Platform, System } from '../../contract/monitors/responder.ts'
+import { EnvelopeFrom, EveryDomain, Guide, Platform, System } from '../../contract/monitors/responder.ts'
 import { ById, field, query } from '../../contract/schemas.ts'
+import { everyDomainOf } from '../../core/monitors/every-domain.ts'
 import { receivesAtGoogle } from '../../core/quotas/probe-quota.ts'
 import { domainsToPin } from '../../core/readiness/return-domains.ts'
 import { fieldError } from '../../manage/errors.ts'
@@ -20,6 +21,7 @@ const GuideQuery = query({
   system: Type.Optional(field(System, 'The server type. Default: `postfix`')),
   platform: Type.Optional(Platform),
   envelope_from: Type.Optional(EnvelopeFrom),
+  every_domain: Type.Optional(EveryDomain),
 })
 
 export function registerResponder(app: ApiServer, context: ApiContext): void {
@@ -54,7 +56,7 @@ export function registerResponder(app: ApiServer, context: ApiContext): void {
       // Without this list, the responder would also reply to an intercepted test message for another address.
       const domain = address.split('@')[1]?.toLowerCase() ?? ''
       const addresses = await read(context, whose, (sql) => targetAddresses(sql, monitor.customer_id, domain))
-      const { envelope_from } = request.query
+      const { system = 'postfix', envelope_from, every_domain } = request.query
       const config = {
         root_keys: [context.keys.rootX],
         return_domains,
@@ -63,9 +65,11 @@ export function registerResponder(app: ApiServer, context: ApiContext): void {
       }
       checkEnvelopeSender(config)
       const program = await readDownload(context.responderPath)
-      return responderGuide(request.query.system ?? 'postfix', {
+      return responderGuide(system, {
         address,
         config,
+        localPart: every_domain ? localPartFor(system, address) : undefined,
+        periodS: monitor.period_s,
         platform: request.query.platform ?? 'linux',
         repliesToGoogle: (await listLoadedProbes(context.database.system)).some(receivesAtGoogle),
         from: `${context.setup.publicUrl}/responder`,
@@ -74,6 +78,12 @@ export function registerResponder(app: ApiServer, context: ApiContext): void {
       })
     },
   )
+}
+
+function localPartFor(system: string, address: string): string {
+  const found = everyDomainOf(system, address)
+  if ('error' in found) throw fieldError('every_domain', found.error)
+  return found.localPart
 }
 
 /** A responder with such a sender would reject its configuration, and reply to nothing. */

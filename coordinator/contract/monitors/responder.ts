@@ -1,6 +1,6 @@
 import { Type } from 'typebox'
 import { readMailbox } from '../../../common/typed.ts'
-import { field, oneOf, orNull, Text } from '../schemas.ts'
+import { field, oneOf, orNull, Text, Truth } from '../schemas.ts'
 
 export const responderSystems = [
   ...['postfix', 'exim', 'sendmail', 'opensmtpd', 'sieve', 'procmail', 'maildrop'],
@@ -31,6 +31,12 @@ export const EnvelopeFrom = Type.String({
     'bounces. Default: the null sender, with which SPF and DKIM often cannot be checked',
   examples: ['bounces@acme.example'],
 })
+export const EveryDomain = field(
+  Truth,
+  "Answer the test address's local part at every domain that the server hosts, now or later. Only for " +
+    '`postfix` and `exim`. Default: only the test address',
+  false,
+)
 const texts = (description: string, ...example: string[]) =>
   Type.Array(Text, { description, examples: [example] })
 
@@ -40,7 +46,13 @@ const config = {
     '11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo',
   ),
   return_domains: texts('The domains that replies may be sent to', 'eu.probe.example', 'us.probe.example'),
-  addresses: texts('The test addresses that the responder handles', 'scout@acme.example'),
+  addresses: Type.Optional(
+    texts(
+      'The test addresses that the responder handles. Absent only with `every_domain`',
+      'scout@acme.example',
+    ),
+  ),
+  local_parts: Type.Optional(texts('With `every_domain`: the local part that it handles', 'scout')),
   envelope_from: Type.Optional(
     field(Text, 'The envelope sender of replies, if one was given', 'bounces@acme.example'),
   ),
@@ -49,6 +61,19 @@ const File = Type.Object({
   path: field(Text, 'The path to install it at', '/home/scout/.forward'),
   mode: field(Text, 'Its permissions, in octal', '0644'),
   content: field(Text, 'Its content', '"|/usr/local/bin/mailscout-responder || exit 75"\n'),
+})
+const OneLine = Type.Object({
+  command: field(
+    Text,
+    'The commands of `install` on one line',
+    'curl -fsSLO https://mailscout.example/responder/install.sh && sh install.sh …',
+  ),
+  debian_command: field(
+    Text,
+    'The same for a server that has the Debian package `mailscout-responder`',
+    'mailscout-responder-setup --address scout@acme.example …',
+  ),
+  cautions: Type.Array(Text, { description: 'What to consider before running either', examples: [[]] }),
 })
 export const Guide = Type.Object({
   system: System,
@@ -60,10 +85,13 @@ export const Guide = Type.Object({
     'curl -fsSLO https://mailscout.example/responder/install.sh\n' +
       'sh install.sh --from https://mailscout.example/responder --address scout@acme.example …\n',
   ),
+  one_line: Type.Union([OneLine, Type.Null()], {
+    description: 'The whole installation as one command; null if it takes further `steps`',
+  }),
   files: Type.Array(File, { description: 'The files of the finished installation' }),
   steps: texts(
     'The installation steps, in order. In each step, any lines after the first are commands',
     'Install Node.js 18 or later on the mail server; nothing else is needed.',
-    'Press "Test now": the first returned mail ends the state "pending".',
+    'The next test shows whether it works. A new monitor is "pending" until its first reply.',
   ),
 })

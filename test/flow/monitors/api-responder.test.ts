@@ -113,13 +113,50 @@ sh install.sh --from ${from} \\
   --address 'o'\\''neil@acme.example' \\
   --root-keys ${api.installation.root.x} \\
   --return-domains eu.probe.example \\
-  --wait 600
+  --wait 1320
 `)
     expect(steps.join('\n')).toContain(
       `${from}/mailscout-responder.cjs (SHA-256 ${hashOf(program).toString('hex')})`,
     )
     expect(files.at(-1).content).toMatch(/\|\| exit 75'?"\n$/)
   },
+)
+
+test('the one line has the same options, and the Debian package those that it needs', async () => {
+  const { install, one_line } = await guideFor('sieve')
+  expect(one_line.command).toBe(install.replaceAll('\\\n  ', '').trim().replace('\n', ' && '))
+  expect(one_line.debian_command).toBe(
+    `mailscout-responder-setup --system sieve --address 'o'\\''neil@acme.example' ` +
+      `--root-keys ${api.installation.root.x} --return-domains eu.probe.example --wait 1320`,
+  )
+  expect((await guideFor('mailcow')).one_line).toBeNull()
+})
+
+test.each(['postfix', 'exim'])('on %s, one installation can answer at every domain', async (system) => {
+  const host = await api.customer(`Host with ${system}`)
+  const monitor = { name: 'Mail', kind: 'roundtrip', target: { address: 'Scout@host.example' } }
+  const { id } = (await host.ask('POST', '/v1/monitors', monitor)).body
+  const guide = async (every: boolean) =>
+    (await host.ask('GET', `/v1/monitors/${id}/responder?system=${system}&every_domain=${every}`)).body
+  const { config, files, install, one_line } = await guide(true)
+  expect(config).toEqual({
+    root_keys: [api.installation.root.x],
+    return_domains: ['eu.probe.example'],
+    local_parts: ['scout'],
+  })
+  expect(files.map(({ content }: { content: string }) => JSON.parse(content))).toEqual([config])
+  for (const command of [install, one_line.command, one_line.debian_command])
+    expect(command.match(/--(local-part|address) \S+/g)).toEqual(['--local-part scout'])
+  expect((await guide(false)).config).toHaveProperty('addresses')
+})
+
+test.each([
+  ['sendmail', 'only with Postfix and Exim'],
+  ['postfix', 'only letters, digits'],
+])("every domain is refused for o'neil on %s", async (system, message) =>
+  expect((await guideFor(`${system}&every_domain=true`)).errors).toMatchObject([
+    { field: 'every_domain', message: expect.stringContaining(message) },
+  ]),
 )
 
 test('the guide for the sink has commands that write its files', async () => {
