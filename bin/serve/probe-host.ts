@@ -6,6 +6,7 @@ import type { Environment } from '../../common/config.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { isSystemError } from '../../common/host/failure.ts'
 import { domainOf } from '../../common/mail/headers.ts'
+import { providerOf } from '../../common/mail-providers.ts'
 import type { AccessTokens } from '../../common/oauth.ts'
 import { createResolver } from '../../common/smtp/mx.ts'
 import { terminalLogger } from '../../common/terminal-log.ts'
@@ -19,7 +20,6 @@ import type {
 } from '../../coordinator/built-in/host.ts'
 import type { CoordinatorConfig } from '../../coordinator/config.ts'
 import { readProbeConfig } from '../../probe/config.ts'
-import { providerOf } from '../../probe/discovery/providers.ts'
 import { setAsideDamagedIdentity, usableIdentity } from '../../probe/link/damaged-identity.ts'
 import { identityPath } from '../../probe/link/identity.ts'
 import { mailVariableOf, probeEnvironment, probeFolder } from './probe-environment.ts'
@@ -109,7 +109,7 @@ async function findProvider(domain: string, dnsServers: readonly string[]): Prom
   const provider = preferred && providerOf(preferred.exchange.toLowerCase())
   const [smtp, imap] = (['submission', 'imap'] as const).map((role) => {
     const { host, port, tls } = provider?.endpoints?.find((one) => one.role === role) ?? {}
-    return host && port && (tls === 'implicit' || tls === 'starttls') ? { host, port, tls } : undefined
+    return host && port && tls ? { host, port, tls } : undefined
   })
   return provider && smtp && imap ? { provider: provider.name, smtp, imap } : null
 }

@@ -1,8 +1,8 @@
 /** Decides which servers to try for a domain, from what the domain publishes. Pure. */
 import type { SrvRecord } from 'node:dns'
+import type { Provider } from '../../common/mail-providers.ts'
 import { isHostName, mailHostsMax, smtpPort } from '../../common/smtp/mx.ts'
 import { type ClientRole, type ClientService, clientServices, type Endpoint, isPort } from './endpoints.ts'
-import type { Provider } from './providers.ts'
 
 /** `implicit_mx`: the domain has no MX record, so mail goes to its own address (RFC 5321 §5.1). */
 export type Source = 'mx' | 'implicit_mx' | 'srv' | 'autoconfig' | 'provider' | 'guess'

@@ -3,13 +3,13 @@
 import { isNegativeAnswer } from '../../common/dns/resolver.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { domainOf } from '../../common/mail/headers.ts'
+import { providerOf } from '../../common/mail-providers.ts'
 import { type MailResolver, mailExchanges, type SrvResolver } from '../../common/smtp/mx.ts'
 import type { Service, ServiceResult } from '../checks/service.ts'
 import { findAutoconfig, type HttpGet } from './autoconfig.ts'
 import { candidatesOf } from './candidates.ts'
 import { clientServices, serviceAt } from './endpoints.ts'
 import { chooseProposals, type Proposal } from './proposals.ts'
-import { providerOf } from './providers.ts'
 
 /** `get` and `check` apply the time limits and the address policy. See network.ts. */
 export type DiscoveryNetwork = {

@@ -1,6 +1,7 @@
 /** Recognizes large providers by a domain's MX hosts. */
-import { isWithin } from '../../common/domains.ts'
-import type { Endpoint } from './endpoints.ts'
+import { isWithin } from './domains.ts'
+
+type Endpoint = { role: 'submission' | 'imap'; host: string; port: number; tls: 'implicit' | 'starttls' }
 
 export type Provider = {
   name: string
