@@ -34,6 +34,8 @@ export const capabilities = [
   'reason_codes',
   // `inbox_source` in a health report.
   'inbox_source',
+  // `greeting` of a discovered service.
+  'greetings',
 ] as const
 export type Capability = (typeof capabilities)[number]
 export type Capabilities = readonly Capability[]

@@ -25,6 +25,8 @@ const DiscoveredService = strict({
   state: literals('ok', 'untrusted', 'timeout', 'refused', 'private', 'failed'),
   ms: DurationMs,
   reason: Type.Optional(Sentence),
+  /** Of a server that passed the check. Needs the capability `greetings`. */
+  greeting: Type.Optional(Sentence),
 })
 export type DiscoveredService = Static<typeof DiscoveredService>
 

@@ -20,7 +20,7 @@ import type { TokenBuckets } from './rate-limit.ts'
 import { readAs } from './read-as.ts'
 
 /** The setup in the coordinator's main process, which can also control the built-in probe. */
-export type Setup = SetupFacts & { builtIn?: { readonly host: ProbeHost } }
+export type Setup = SetupFacts & { builtIn?: { readonly host: ProbeHost; review(): Promise<void> } }
 
 /** The part of the context that is available in a worker process. */
 export type RouteContext = TaskContext & { backing: ReadInstallation; heavyWork: HeavyWork }

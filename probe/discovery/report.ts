@@ -23,9 +23,19 @@ export function reportOf(
 function serviceOf(proposal: Proposal, privateHosts: ReadonlyMap<string, string>): DiscoveredService {
   const { role, sources, target, result } = proposal
   const { host, port, tls } = target as Pick<DiscoveredService, 'host' | 'port' | 'tls'>
-  const { reason } = result.detail
+  const { reason, server_words } = result.detail
   const state = stateOf(proposal, privateHosts.has(host))
-  return { role, host, port, tls, sources, state, ms: Math.round(result.ms), ...(reason && { reason }) }
+  return {
+    role,
+    host,
+    port,
+    tls,
+    sources,
+    state,
+    ms: Math.round(result.ms),
+    ...(reason && { reason }),
+    ...(state === 'ok' && server_words && { greeting: server_words }),
+  }
 }
 
 function stateOf({ result }: Proposal, isPrivate: boolean): DiscoveredService['state'] {

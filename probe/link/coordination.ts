@@ -113,6 +113,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     discover: (request, signal) => started().discover(request, signal),
     // By the time a discovery ends, the session may be one with an older coordinator.
     send: (report) => shared.includes('discovery') && link.send(report),
+    capabilities: () => shared,
     logger,
   })
   const takesSamples = () => link.isOpen() && shared.includes('deliverability')

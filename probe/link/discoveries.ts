@@ -6,6 +6,7 @@ import { errorMessage } from '../../common/errors.ts'
 import { discoveriesPerProbeMax } from '../../common/limits.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
+import type { Capabilities } from '../../common/wire/capabilities.ts'
 import { type DiscoveryReport, type DiscoveryRequest, discoveryMsMax } from '../../common/wire/discovery.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { open, seal } from '../../common/wire/seal.ts'
@@ -21,6 +22,7 @@ export type DiscoveriesOptions = {
   keys: Pick<CoordinatorKeys, 'trustedAt'>
   discover: Discover
   send: (frame: ProbeFrame) => void
+  capabilities: () => Capabilities
   logger: Logger
 }
 
@@ -62,12 +64,19 @@ export class Discoveries {
     if (!running.signal.aborted) await this.#answer(report)
   }
 
-  async #answer(body: DiscoveryReport): Promise<void> {
-    const { runtime, identity, send } = this.#options
+  async #answer(found: DiscoveryReport): Promise<void> {
+    const { runtime, identity, send, capabilities } = this.#options
+    const body = reportFor(capabilities(), found)
     const report = await seal('discovery_report', body, toCoordinator(identity, runtime.wallMs()))
     send({ v: wireVersion, type: 'discovered', report })
   }
 }
+
+/** An older coordinator rejects a report with fields that it does not know. */
+export const reportFor = (capabilities: Capabilities, report: DiscoveryReport): DiscoveryReport =>
+  capabilities.includes('greetings')
+    ? report
+    : { ...report, services: report.services.map(({ greeting: _, ...service }) => service) }
 
 const refused = (id: string, refusal: string): DiscoveryReport => ({
   id,

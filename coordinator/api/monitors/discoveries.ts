@@ -5,8 +5,10 @@ import { sleep, uuidv7 } from '../../../common/runtime.ts'
 import { Discovery, NewDiscovery } from '../../contract/monitors/discoveries.ts'
 import { ById } from '../../contract/schemas.ts'
 import { admitDiscovery } from '../../core/discovery/admission.ts'
-import { type FleetProbe, propose } from '../../core/discovery/propose.ts'
+import { deliveryTestOf, type FleetProbe, propose } from '../../core/discovery/propose.ts'
+import { softwareOf } from '../../core/discovery/software.ts'
 import { restartTolerance } from '../../core/monitors/restart-tolerance.ts'
+import { builtInProbeId } from '../../core/operations/built-in.ts'
 import { requireCustomer } from '../../manage/access/known-customer.ts'
 import { type Actor, audit, customerOf, type Tx } from '../../manage/actor.ts'
 import { fieldError, found } from '../../manage/errors.ts'
@@ -40,7 +42,7 @@ export function registerDiscoveries(app: ApiServer, context: ApiContext): void {
     },
     // Use the system connection, because a probe's limit counts the discoveries of all customers.
     async (request, reply) => {
-      await awaitBuiltInProbe(context)
+      await awaitBuiltInProbe(context, request.body.probe_id)
       return change(context, { request, reply: reply.code(202), whose: null }, async (tx) =>
         showDiscovery(await startDiscovery(tx, request.identity, request.body), []),
       )
@@ -69,12 +71,19 @@ export function registerDiscoveries(app: ApiServer, context: ApiContext): void {
 
 const restartMsMax = 10_000
 
-/** Waits for the built-in probe, which restarts when its account is saved. Users add a monitor next. */
-async function awaitBuiltInProbe({ setup, database, runtime }: ApiContext): Promise<void> {
+/**
+ * The built-in probe restarts when its account or its networks are saved, and users look up a domain next.
+ * The review ends its old run, which would still refuse a network that was just allowed.
+ */
+async function awaitBuiltInProbe({ setup, database, runtime }: ApiContext, probeId?: string): Promise<void> {
+  if (setup.builtIn === undefined || (probeId ?? builtInProbeId) !== builtInProbeId) return
+  const { builtIn } = setup
   const untilMs = runtime.monotonicMs() + restartMsMax
-  const isComing = () => ['starting', 'running'].includes(setup.builtIn?.status.state ?? '')
-  while (isComing() && runtime.monotonicMs() < untilMs && !(await hasDiscoverer(database.system)))
-    await sleep(runtime, 250)
+  await builtIn.review()
+  const isComing = async () =>
+    builtIn.status.state === 'starting' ||
+    (builtIn.status.state === 'running' && !(await hasDiscoverer(database.system, probeId)))
+  while (runtime.monotonicMs() < untilMs && (await isComing())) await sleep(runtime, 250)
 }
 
 async function startDiscovery(tx: Tx, actor: Actor, input: Static<typeof NewDiscovery>) {
@@ -113,6 +122,9 @@ function showDiscovery(row: DiscoveryRow, fleet: readonly FleetProbe[]): Discove
     state: row.is_running ? 'running' : failure === null ? 'done' : 'failed',
     failure,
     provider: report?.provider ?? null,
+    software: softwareOf(report?.services ?? []),
+    delivery_test: report && deliveryTestOf(report, proposals),
+    private_addresses: report?.private_addresses ?? [],
     proposals: proposals.map(({ name_parts: _, ...proposal }) => ({
       ...proposal,
       monitor: {

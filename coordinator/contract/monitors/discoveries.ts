@@ -2,7 +2,8 @@
 import { type Static, Type } from 'typebox'
 import { mailboxError, readMailbox } from '../../../common/typed.ts'
 import { discoverySources } from '../../../common/wire/discovery.ts'
-import { adviceCodes, proposalRoles, proposalStatuses } from '../../core/discovery/proposal.ts'
+import { adviceCodes, proposalNeeds, proposalRoles, proposalStatuses } from '../../core/discovery/proposal.ts'
+import { knownSoftware } from '../../core/discovery/software.ts'
 import { CustomerId, field, Id, Int, oneOf, orNull, ProbeId, query, Text, Time, Truth } from '../schemas.ts'
 import { monitorSettings } from './monitor-settings.ts'
 import { readPastedHost } from './pasted-host.ts'
@@ -15,7 +16,7 @@ const Subject = Type.String({
   // The last label must contain a letter, which rules out IP addresses.
   pattern: `^(${localPart}@)?(${label}\\.)+(?=[0-9-]*[a-z])${label}$`,
   expects: 'a domain or a mail address',
-  description: 'A domain, or a mail address to also get a mailbox check and the user name for logins',
+  description: 'A domain, or a mail address to also get complete mailbox checks and the user name for logins',
   examples: ['anna@acme.example'],
   read: readSubject,
   findError: (subject: string) =>
@@ -74,10 +75,17 @@ const Proposal = Type.Object({
     oneOf(...proposalStatuses),
     'What the probe found. `untrusted`: it answers with a certificate that is not trusted. `private`: the ' +
       'probe may not connect to its address. `untested`: it needs a password or a responder. ' +
-      '`unavailable`: no probe can run it, or it needs an OAuth login',
+      '`unavailable`: it lacks what `needs` lists',
     'ok',
   ),
-  detail: field(Text, 'The same as a sentence', 'Answered in 48 ms.'),
+  needs: Type.Array(oneOf(...proposalNeeds), {
+    description:
+      'What an `unavailable` proposal lacks. `mail_account`: a probe that can send test messages and ' +
+      'receive replies. `address`: an existing mailbox, in place of the address and user in `monitor`. ' +
+      '`oauth`: an OAuth login in `target.mailbox.auth`',
+    examples: [[]],
+  }),
+  detail: field(Text, 'The status as a sentence', 'Answered in 48 ms.'),
   sources: Type.Array(oneOf(...discoverySources), {
     description:
       'Where the server was learned. `guess`: it has a usual name, but the domain does not publish it',
@@ -99,6 +107,21 @@ export const Discovery = Type.Object({
   state: field(oneOf('running', 'done', 'failed'), 'Read it again until it is no longer `running`', 'done'),
   failure: field(orNull(Text), 'Why it failed; otherwise null', null),
   provider: field(orNull(Text), 'The mail provider, if it is a well-known one', null),
+  software: field(
+    Type.Union([oneOf(...knownSoftware), Type.Null()]),
+    "The `system` for the responder's installation steps, if the provider or a server's greeting shows it",
+    'postfix',
+  ),
+  delivery_test: field(
+    Type.Union([oneOf('roundtrip', 'mailbox'), Type.Null()]),
+    'The `role` of the best end-to-end test: a mailbox check at a known provider, otherwise a round trip. ' +
+      'Null if it is not among the proposals',
+    'roundtrip',
+  ),
+  private_addresses: Type.Array(Text, {
+    description: 'The addresses of servers that the probe may not connect to, because they are private',
+    examples: [[]],
+  }),
   proposals: Type.Array(Proposal, { description: 'The monitors that could be created; empty until `done`' }),
   advice: Type.Array(Advice, { description: 'What limits the proposals', examples: [[]] }),
   created_at: field(Time, 'When it was requested', '2026-10-05T08:30:41.502Z'),

@@ -3,6 +3,7 @@ import type { DiscoveredService } from '../../../common/wire/discovery.ts'
 
 export const proposalRoles = ['mx', 'submission', 'imap', 'pop3', 'roundtrip', 'mailbox', 'two_way'] as const
 export const proposalStatuses = ['ok', 'untrusted', 'failed', 'private', 'untested', 'unavailable'] as const
+export const proposalNeeds = ['mail_account', 'address', 'oauth'] as const
 export const adviceCodes = [
   'no_mx',
   'port_25_blocked',
@@ -20,6 +21,8 @@ export type Proposal = {
   name_parts?: { title: string; server: string }
   recommended: boolean
   status: (typeof proposalStatuses)[number]
+  /** What would make an `unavailable` proposal available. */
+  needs: (typeof proposalNeeds)[number][]
   detail: string
   sources: DiscoveredService['sources']
   logins: { field: string; host: string; port: number; verified: boolean }[]

@@ -4,6 +4,7 @@ import type { DiscoveredService, DiscoveryReport } from '../../../common/wire/di
 import { isAtGoogle, isAtMicrosoft } from '../quotas/providers.ts'
 import { inUnicode } from '../text/international-domains.ts'
 import type { Advice, Proposal } from './proposal.ts'
+import { isHosted } from './software.ts'
 
 /** The abilities of an active probe. */
 export type FleetProbe = { id: string; returns_mail: boolean; has_relay: boolean; port_25_blocked: boolean }
@@ -21,12 +22,29 @@ export function propose(
   const services = report.services.map((service) => proposeService(service, report.services, isBlocked))
   const messages = report.mx_problem === undefined ? proposeMessages(subject, report.services) : []
   const obstacle = whyNoMessages(fleet)
-  const unavailable = obstacle && { status: 'unavailable' as const, detail: obstacle }
+  const inFleet = (proposal: Proposal) =>
+    obstacle === undefined ? proposal : lacking(proposal, 'mail_account', obstacle)
   return {
-    proposals: [...services, ...messages.map((proposal) => ({ ...proposal, ...unavailable }))],
+    proposals: [...services, ...messages.map(inFleet)],
     advice: advise(report, fleet, isBlocked),
   }
 }
+
+/** The one end-to-end test to lead with. At a provider, nobody can install the responder on the server. */
+export function deliveryTestOf(
+  { services }: DiscoveryReport,
+  proposals: readonly Proposal[],
+): 'roundtrip' | 'mailbox' | null {
+  const role = isHosted(services) ? 'mailbox' : 'roundtrip'
+  return proposals.some((proposal) => proposal.role === role) ? role : null
+}
+
+const lacking = (proposal: Proposal, need: Proposal['needs'][number], detail: string): Proposal => ({
+  ...proposal,
+  status: 'unavailable',
+  needs: [...proposal.needs, need],
+  detail,
+})
 
 /** One MX that is down is no sign of a blocked port, unless other ports work and no MX answers. */
 function seemsBlocked({ services }: DiscoveryReport, isKnownBlocked: boolean): boolean {
@@ -65,6 +83,7 @@ function proposeService(
     },
     recommended: state === 'ok' && (role === 'mx' || isFirstChoice(service, all)),
     status: state === 'timeout' || state === 'refused' ? 'failed' : state,
+    needs: [],
     detail: withUnicodeNames(describe(service, isBlocked)),
     sources,
     logins: takesPassword(service) && !needsOAuth(service) ? [loginAt('target.auth', service)] : [],
@@ -127,51 +146,60 @@ function describe({ state, port, ms, reason = '' }: DiscoveredService, isBlocked
   }
 }
 
-/** None of these is recommended, so that no message goes to an address that the user did not choose. */
+/** None of these is `recommended`, so that no script sends to an address that the user did not choose. */
 function proposeMessages(subject: string, services: readonly DiscoveredService[]): Proposal[] {
   const domain = subject.slice(subject.lastIndexOf('@') + 1)
-  const untested = { recommended: false, status: 'untested' as const }
+  const testAddress = `scout@${domain}`
   const roundTrip: Proposal = {
-    ...untested,
     role: 'roundtrip',
-    monitor: {
-      name: nameOf('Round trip', domain),
-      kind: 'roundtrip',
-      target: { address: `scout@${domain}` },
-    },
+    monitor: { name: nameOf('Round trip', domain), kind: 'roundtrip', target: { address: testAddress } },
+    recommended: false,
+    status: 'untested',
+    needs: [],
     detail: 'Sends a test message and waits for the reply. Needs the responder on the mail server.',
     sources: [],
     logins: [],
   }
+  if (subject.includes('@')) return [roundTrip, ...proposeMailboxChecks(subject, subject, services)]
+  const withoutAddress = proposeMailboxChecks(subject, testAddress, services)
+    .filter(({ role }) => role === 'mailbox')
+    .map((proposal) => lacking(proposal, 'address', 'Needs the address of a mailbox.'))
+  return [roundTrip, ...withoutAddress]
+}
+
+function proposeMailboxChecks(
+  subject: string,
+  address: string,
+  services: readonly DiscoveredService[],
+): Proposal[] {
   const reader = bestOf(services.filter(takesPassword), 'imap', 'pop3')
-  if (reader === undefined || !subject.includes('@')) return [roundTrip]
-  const mailbox = { protocol: reader.role, ...serverOf(reader), auth: { user: subject } }
+  if (reader === undefined) return []
+  const mailbox = { protocol: reader.role, ...serverOf(reader), auth: { user: address } }
   const delivery: Proposal = {
-    ...untested,
     role: 'mailbox',
-    monitor: { name: nameOf('Delivery to', subject), kind: 'mailbox', target: { address: subject, mailbox } },
+    monitor: { name: nameOf('Delivery to', subject), kind: 'mailbox', target: { address, mailbox } },
+    recommended: false,
+    status: 'untested',
+    needs: [],
     detail: 'Sends a test message, finds it in the mailbox and deletes it. Needs the password.',
     sources: reader.sources,
     logins: [loginAt('target.mailbox.auth', reader)],
   }
-  if (needsOAuth(reader)) {
-    const detail = 'Needs an OAuth login, so add this monitor by hand.'
-    return [roundTrip, { ...delivery, status: 'unavailable', detail, logins: [] }]
-  }
+  if (needsOAuth(reader)) return [lacking({ ...delivery, logins: [] }, 'oauth', 'Needs an OAuth login.')]
   const sender = bestOf(services.filter(takesPassword), 'submission')
-  if (sender === undefined || needsOAuth(sender)) return [roundTrip, delivery]
+  if (sender === undefined || needsOAuth(sender)) return [delivery]
   const twoWay: Proposal = {
     ...delivery,
     role: 'two_way',
     monitor: {
       name: nameOf('Mail to and from', subject),
       kind: 'mailbox',
-      target: { address: subject, mailbox, submission: serverOf(sender) },
+      target: { address, mailbox, submission: serverOf(sender) },
     },
     detail: 'Tests delivery in the same way, and also sends a message from the account. Needs the password.',
     logins: [...delivery.logins, loginAt('target.mailbox.auth', sender)],
   }
-  return [roundTrip, delivery, twoWay]
+  return [delivery, twoWay]
 }
 
 function whyNoMessages(fleet: readonly FleetProbe[]): string | undefined {
@@ -209,7 +237,7 @@ function advise(report: DiscoveryReport, fleet: readonly FleetProbe[], isBlocked
     advice.push({
       code: 'oauth_required',
       text:
-        'At Microsoft, IMAP and POP3 logins need OAuth: a password does not work. The checks proposed here ' +
+        'At Microsoft, IMAP and POP3 logins need OAuth: a password does not work. The service checks ' +
         'stop before the login.',
     })
   if (report.services.some(needsAppPassword))

@@ -22,9 +22,9 @@ export function chooseProposals(
   { proposals, advice }: { proposals: readonly Proposal[]; advice: readonly Advice[] },
   types: readonly ServiceKind[],
 ): { checks: ServerCheck[]; left_out: string[] } {
-  const asked = proposals.filter(
-    ({ monitor }) => types.length === 0 || types.some((one) => one === monitor.kind),
-  )
+  const asked = proposals
+    .filter(({ needs }) => !needs.includes('address'))
+    .filter(({ monitor }) => types.length === 0 || types.some((one) => one === monitor.kind))
   const chosen = asked.filter(({ recommended }) => recommended)
   const missing: string[] = []
   for (const type of types.filter((type) => !chosen.some(({ monitor }) => monitor.kind === type))) {

@@ -51,8 +51,11 @@ export async function lockDiscoveryLoad(
   return { load: only(load), probes }
 }
 
-export const hasDiscoverer = async (sql: Sql): Promise<boolean> =>
-  (await sql`select from probes p where ${canDiscover(sql)} limit 1`).length > 0
+/** Whether this probe, or else any, can run a discovery. */
+export async function hasDiscoverer(sql: Sql, probeId: string | undefined): Promise<boolean> {
+  const isWanted = probeId === undefined ? sql`true` : sql`id = ${probeId}`
+  return (await sql`select from probes p where ${canDiscover(sql)} and ${isWanted} limit 1`).length > 0
+}
 
 export async function insertDiscovery(
   sql: Sql,

@@ -98,7 +98,19 @@ test('an address as typed becomes monitors that can be created, and nobody else 
   const other = await api.customer('Other')
   const started = await acme.ask('POST', '/v1/discoveries', { subject: ' Anna <anna@Bücher.example> ' })
   expect(started).toMatchObject({ status: 202, body: { state: 'running', subject: `anna@${domain}` } })
-  const { id, proposals, advice } = await ended(acme.ask, started.body.id)
+  const { id, proposals, advice, ...found } = await ended(acme.ask, started.body.id)
+  expect(found).toMatchObject({
+    delivery_test: 'roundtrip',
+    private_addresses: ['127.0.0.2'],
+    software: null,
+  })
+  expect(proposals.map(({ needs }: Json) => needs.join())).toEqual([
+    '',
+    '',
+    '',
+    'mail_account',
+    'mail_account',
+  ])
   expect(proposals.map(({ monitor, status }: Json) => `${monitor.name}: ${status}`)).toEqual([
     'MX mx.bücher.example: private',
     'Submission mail.bücher.example: failed',
