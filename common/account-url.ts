@@ -11,7 +11,7 @@ import { google, oauthPreset } from './oauth-presets.ts'
 import { readCertificates } from './pem.ts'
 
 const oauthOptions = ['client_id', 'client_secret', 'refresh_token', 'tenant', 'token_url', 'scope'] as const
-export const accountOptions = [...oauthOptions, 'ca_file', 'legacy_tls'] as const
+export const accountOptions = [...oauthOptions, 'ca', 'ca_file', 'legacy_tls'] as const
 type AccountOptions = Partial<Record<(typeof accountOptions)[number], string>>
 
 export type AccountLogin<OAuth = OAuthClient> = { user: string } & (
@@ -38,11 +38,21 @@ export function loginOf(
   return user === '' || password === '' ? undefined : { user, password }
 }
 
-export function tlsChoicesOf({ ca_file, legacy_tls = 'false' }: AccountOptions): TlsChoices {
+export function tlsChoicesOf({ ca, ca_file, legacy_tls = 'false' }: AccountOptions): TlsChoices {
   if (!/^(true|false)$/i.test(legacy_tls)) throw new Error('must have true or false as its legacy_tls=')
+  if (ca !== undefined && ca_file !== undefined) throw new Error('must have either ca= or ca_file=, not both')
   return {
+    ...(ca !== undefined && { ca: readCaText(ca) }),
     ...(ca_file !== undefined && { ca: readCaFile(ca_file) }),
     ...(/^true$/i.test(legacy_tls) && { legacy_tls: true }),
+  }
+}
+
+function readCaText(text: string): string {
+  try {
+    return readCertificates(text)
+  } catch {
+    throw new Error('must have a certificate in PEM format as its ca=')
   }
 }
 

@@ -33,14 +33,15 @@ export function probeEnvironment(place: Place, given: Environment, plan: ProbePl
 }
 
 /** With OAuth the password is a placeholder, which the probe's thread replaces with access tokens. */
-function accountVariables({ address, user, password = 'oauth', smtp, imap }: MailAccount): Environment {
+function accountVariables({ address, user, password = 'oauth', smtp, imap, ca }: MailAccount): Environment {
+  const options = ca === undefined ? '' : `?ca=${encodeURIComponent(ca)}`
   const login = `${encodeURIComponent(user)}:${encodeURIComponent(password)}`
   const url = (protocol: string, { host, port, tls }: MailAccount['smtp']) =>
     `${protocol}${tls === 'implicit' ? 's' : ''}://${login}@${inUrl(host)}:${port}`
   return {
     MAILSCOUT_RETURN_ADDRESS: address,
-    MAILSCOUT_INBOX: `${url('imap', imap)}/INBOX`,
-    MAILSCOUT_RELAY: url('smtp', smtp),
+    MAILSCOUT_INBOX: `${url('imap', imap)}/INBOX${options}`,
+    MAILSCOUT_RELAY: url('smtp', smtp) + options,
   }
 }
 

@@ -83,9 +83,8 @@ const unknownAuthorityCodes = [
   'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
 ]
 
-/** Whether trusting a private CA could make the certificate valid. */
-export const isUnknownAuthority = (socket: TLSSocket): boolean =>
-  unknownAuthorityCodes.includes(String(socket.authorizationError))
+/** Whether trusting a private CA could make the certificate valid, by the code of Node's error. */
+export const isUnknownAuthority = (code: unknown): boolean => unknownAuthorityCodes.includes(String(code))
 
 function problemOf(
   { subject, issuer, valid_from, valid_until }: Certificate,

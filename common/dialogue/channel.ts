@@ -199,7 +199,7 @@ export class Channel<Reply> {
     this.#tls = reportTls(secure, options.host, this.#runtime.wallMs(), shown)
     if (options.verify && !this.#tls.authorized) {
       const problem = this.#tls.certificate?.problem ?? 'cannot be read'
-      const reasonCode = isUnknownAuthority(secure) ? 'unknown_authority' : undefined
+      const reasonCode = isUnknownAuthority(secure.authorizationError) ? 'unknown_authority' : undefined
       // Keep the connection open to quit properly, because fail2ban counts clients that just disconnect.
       throw new DialogueError('tls', `The certificate of the server ${problem}.`, { reasonCode })
     }

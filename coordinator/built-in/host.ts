@@ -11,7 +11,7 @@ export type ProbePlan = { account: MailAccount | null; networks: readonly string
 
 export type AccountTest = {
   ok: boolean
-  steps: { name: 'mailbox' | 'relay' | 'delivery'; ok: boolean; detail: string }[]
+  steps: { name: 'mailbox' | 'relay' | 'delivery'; ok: boolean; detail: string; reason_code?: string }[]
 }
 
 export type KnownProvider = { provider: string; smtp: MailServer; imap: MailServer }

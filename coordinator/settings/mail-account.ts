@@ -8,4 +8,6 @@ export type MailAccount = AccountSecret & {
   user: string
   smtp: MailServer
   imap: MailServer
+  /** A private CA that is trusted for both servers, as PEM. */
+  ca?: string
 }

@@ -3,6 +3,7 @@ import type { Credentials } from '../../common/dialogue/credentials.ts'
 import { DialogueFailure, formatResponse, type StageTime } from '../../common/dialogue/failure.ts'
 import { withLoginAdvice } from '../../common/dialogue/login-advice.ts'
 import { errorMessage } from '../../common/errors.ts'
+import type { ReasonCode } from '../../common/reason-codes.ts'
 import { type Instant, instantNow, type Runtime } from '../../common/runtime.ts'
 import { machineName, submitMail } from '../../common/smtp/submit.ts'
 import type { Stage } from '../../common/wire/results.ts'
@@ -15,7 +16,13 @@ export type RelayMessage = { from: string; to: string; text: string; envelopeId?
 export type Submission = { stages: Stage[]; response: string } & (
   | { ok: true; at: Instant }
   /** `smtpStage`: where the session ended, in more detail than `stage`. */
-  | { ok: false; stage: string; smtpStage?: string; code?: number | undefined }
+  | {
+      ok: false
+      stage: string
+      smtpStage?: string
+      code?: number | undefined
+      reasonCode?: ReasonCode | undefined
+    }
 )
 
 export type SubmitHow = {
@@ -62,13 +69,19 @@ export async function submitToRelay(
     const response = formatResponse(reply).slice(0, textCharsMax)
     return { ok: true, at: instantNow(runtime), stages: relayStages(stages), response }
   } catch (error) {
-    const { stage = 'connect', stages = [], reply } = error instanceof DialogueFailure ? error : {}
+    const {
+      stage = 'connect',
+      stages = [],
+      reply,
+      reasonCode,
+    } = error instanceof DialogueFailure ? error : {}
     return {
       ok: false,
       stages: relayStages(stages),
       stage: relayStage(stage),
       smtpStage: stage,
       code: reply?.code,
+      reasonCode,
       response: (reply?.code === undefined
         ? errorMessage(error)
         : withLoginAdvice(formatResponse(reply))

@@ -1,22 +1,43 @@
 /** Tests a mail account before a probe relies on it: the mailbox, the relay, and delivery between them. */
 
 import type { ImapFlow } from 'imapflow'
+import { isUnknownAuthority } from '../../common/dialogue/certificate.ts'
 import { credentialsOf } from '../../common/dialogue/credentials.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { domainOf, header, mailDate } from '../../common/mail/headers.ts'
 import type { AccessTokens } from '../../common/oauth.ts'
+import type { ReasonCode } from '../../common/reason-codes.ts'
 import { type Runtime, sleep, uuidv7 } from '../../common/runtime.ts'
 import type { ProbeConfig } from '../config.ts'
 import { createClient, imapMessage, within } from '../inbox/imap-client.ts'
 import { deleteMessages } from '../inbox/imap-delete.ts'
 import { submitToRelay } from './submit.ts'
 
-export type AccountStep = { name: 'mailbox' | 'relay' | 'delivery'; ok: boolean; detail: string }
+export type AccountStep = {
+  name: 'mailbox' | 'relay' | 'delivery'
+  ok: boolean
+  detail: string
+  reason_code?: ReasonCode
+}
 export type AccountTest = { ok: boolean; steps: AccountStep[] }
 
 const stepMsMax = 15_000
 const deliveryMsMax = 30_000
 const lookEveryMs = 500
+
+class StepError extends Error {
+  readonly reasonCode: ReasonCode | undefined
+
+  constructor(message: string, reasonCode: ReasonCode | undefined) {
+    super(message)
+    this.reasonCode = reasonCode
+  }
+}
+
+function failed(name: AccountStep['name'], error: unknown): AccountStep {
+  const reason_code = error instanceof StepError ? error.reasonCode : undefined
+  return { name, ok: false, detail: errorMessage(error), ...(reason_code && { reason_code }) }
+}
 
 /** `tokens` are for an account with OAuth. Never rejects, and stops at the first step that fails. */
 export async function tryAccount(
@@ -28,7 +49,7 @@ export async function tryAccount(
   const step = async (name: AccountStep['name'], work: () => Promise<string>) => {
     if (steps.some(({ ok }) => !ok)) return
     const passed = (detail: string) => ({ name, ok: true, detail })
-    steps.push(await work().then(passed, (error) => ({ name, ok: false, detail: errorMessage(error) })))
+    steps.push(await work().then(passed, (error) => failed(name, error)))
   }
   if (inbox?.kind !== 'imap' || relay === undefined || returnAddress === undefined)
     return { ok: false, steps: [{ name: 'mailbox', ok: false, detail: 'A mailbox and a relay are needed.' }] }
@@ -39,12 +60,18 @@ export async function tryAccount(
     tokens?.forget()
     token = (await tokens?.current())?.text
   } catch (error) {
-    return { ok: false, steps: [{ name: 'mailbox', ok: false, detail: errorMessage(error) }] }
+    return { ok: false, steps: [failed('mailbox', error)] }
   }
   const client = createClient(inbox, token)
   client.on('error', () => {})
   const imap = <T>(work: Promise<T>): Promise<T> =>
-    within(runtime, stepMsMax, client, work).catch((error: unknown) => {
+    within(runtime, stepMsMax, client, work).catch((error: NodeJS.ErrnoException) => {
+      // Node's own message recommends a command-line option.
+      if (isUnknownAuthority(error.code))
+        throw new StepError(
+          `${inbox.host}: its certificate is from an unknown authority.`,
+          'unknown_authority',
+        )
       throw new Error(`${inbox.host}: ${imapMessage(error)}`)
     })
   const id = uuidv7(runtime)
@@ -59,8 +86,8 @@ export async function tryAccount(
     const credentials = async () =>
       relay.login && credentialsOf(relay.login, token ?? relay.login.password ?? '')
     const how = { runtime, credentials, budgetMs: stepMsMax, signal: new AbortController().signal }
-    const { ok, response } = await submitToRelay(relay, message, how)
-    if (!ok) throw new Error(`${relay.host}: ${response}`)
+    const sent = await submitToRelay(relay, message, how)
+    if (!sent.ok) throw new StepError(`${relay.host}: ${sent.response}`, sent.reasonCode)
     return `${relay.host} accepted a message to ${returnAddress}.`
   })
   await step('delivery', async () => {

@@ -2,7 +2,7 @@
 import type { Static } from 'typebox'
 import { Settings, SettingsChange } from '../../contract/access/settings.ts'
 import { builtInProbeId } from '../../core/operations/built-in.ts'
-import { showAccount } from '../../manage/access/account-login.ts'
+import { showAccount, showMailAccount } from '../../manage/access/account-login.ts'
 import { changeSettings, readStored, type SavedSettings, variables } from '../../manage/access/settings.ts'
 import type { Tx } from '../../manage/actor.ts'
 import { checkHostNames } from '../../manage/notifications/refused-urls.ts'
@@ -35,7 +35,7 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
       heartbeat_url: maskedUrl(environment.heartbeat_url ?? stored.heartbeat_url),
       monitored_networks: stored.monitored_networks ?? [],
       destination_networks: environment.destination_networks ?? stored.destination_networks,
-      mail_account: stored.mail_account && showAccount(stored.mail_account),
+      mail_account: stored.mail_account && showMailAccount(stored.mail_account),
       built_in_probe: builtIn === undefined ? null : { id: builtInProbeId, ...builtIn.status },
       sms_gateways: (environment.sms_gateways ?? stored.sms_gateways).map(withMasks),
       smtp: smtp && showAccount(smtp),

@@ -4,6 +4,7 @@ import { HostName } from '../../../common/wire/schema.ts'
 import { line, mailbox, port, secret } from '../access/setting-fields.ts'
 import { oauthLogins } from '../monitors/login.ts'
 import { readPastedHost } from '../monitors/pasted-host.ts'
+import { tlsOptions } from '../monitors/tls-options.ts'
 import { field, oneOf, orNull, query, Text, Truth } from '../schemas.ts'
 
 /** A port pasted with the host is used unless `port` is also given. */
@@ -52,6 +53,8 @@ export const MailAccount = query({
   ...oauthLogins,
   smtp,
   imap,
+  // With its line breaks, because the settings must be accepted as they were read.
+  ca: Type.Optional(Type.With(tlsOptions.ca, { verbatim: true })),
 })
 
 export const AccountTest = Type.Object({
@@ -66,6 +69,9 @@ export const AccountTest = Type.Object({
       ),
       ok: field(Truth, 'Whether it passed', true),
       detail: field(Text, 'What happened', 'logged in to imap.example.net'),
+      reason_code: Type.Optional(
+        field(Text, 'Why it failed, if known. With `unknown_authority`, `ca` may help', 'unknown_authority'),
+      ),
     }),
     { description: 'The steps that were tried, in order' },
   ),

@@ -3,6 +3,7 @@ import type { TlsChoices } from '../../../common/dialogue/tls-options.ts'
 import type { AccountSecret } from '../../channels/email/account.ts'
 import { isMasked, mask } from '../../channels/stored-destination.ts'
 import type { Login } from '../../contract/monitors/login.ts'
+import type { MailAccount } from '../../settings/mail-account.ts'
 import { fieldError, RequestError } from '../errors.ts'
 import { secretField, showOAuth, takeOAuth } from '../monitors/oauth-login.ts'
 
@@ -36,8 +37,13 @@ export function readAccountSecret(typed: Login, { path, host, stored, isSameHost
   throw error(secretField(grant), 'must be entered again, because the host, user or client has changed')
 }
 
-/** As for a monitor, OAuth secrets are left out. The TLS options exist only in the environment. */
+/** As for a monitor, OAuth secrets are left out. The API has no TLS options for the account for alerts. */
 export function showAccount<A extends AccountSecret & TlsChoices>(account: A) {
   const { password, oauth, ca: _, legacy_tls: __, ...rest } = account
   return { ...rest, ...(password && { password: mask }), ...(oauth && showOAuth(oauth)) }
 }
+
+export const showMailAccount = (account: MailAccount) => ({
+  ...showAccount(account),
+  ...(account.ca !== undefined && { ca: account.ca }),
+})

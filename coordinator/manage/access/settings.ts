@@ -37,7 +37,7 @@ import { fieldError, RequestError } from '../errors.ts'
 import { isOwnMachine } from '../monitors/oauth-login.ts'
 import { enableChanged, type ReadDestination, readDestinations } from '../notifications/destinations.ts'
 import { refusalError } from '../notifications/refused-urls.ts'
-import { readAccountSecret, showAccount } from './account-login.ts'
+import { readAccountSecret, showAccount, showMailAccount } from './account-login.ts'
 
 type Change = Static<typeof SettingsChange>
 /** Includes newly generated signing secrets. */
@@ -67,7 +67,7 @@ export async function changeSettings(
 ): Promise<SavedSettings> {
   await lockSettings(tx.sql)
   const before = await readStored(tx)
-  const shown = before.mail_account && showAccount(before.mail_account)
+  const shown = before.mail_account && showMailAccount(before.mail_account)
   if (change.mail_account !== undefined && !isDeepStrictEqual(change.mail_account, shown))
     throw fieldError('mail_account', 'must be tested first: use PUT or DELETE /v1/settings/mail-account')
   const changed = readChange(tx, withoutLocked(change, environment), before)

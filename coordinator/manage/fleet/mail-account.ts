@@ -1,5 +1,6 @@
 /** Reading and storing the built-in probe's mail account. */
 import type { Static } from 'typebox'
+import { errorMessage } from '../../../common/errors.ts'
 import type { MailAccount as Typed } from '../../contract/fleet/mail-account.ts'
 import type { MailAccount, MailServer } from '../../settings/mail-account.ts'
 import { sealSetting } from '../../settings/stored.ts'
@@ -9,6 +10,7 @@ import { readAccountSecret } from '../access/account-login.ts'
 import { afterAccountChanges, readStored } from '../access/settings.ts'
 import { type Actor, audit, type Tx } from '../actor.ts'
 import { fieldError } from '../errors.ts'
+import { readCa } from '../monitors/pem.ts'
 
 type TypedAccount = Static<typeof Typed>
 
@@ -17,9 +19,22 @@ export function readMailAccount(typed: TypedAccount, stored: MailAccount | null)
   const { address, user = address } = typed
   const smtp = completeServer('smtp', typed.smtp, { implicit: 465, starttls: 587 }, 'starttls')
   const imap = completeServer('imap', typed.imap, { implicit: 993, starttls: 143 }, 'implicit')
-  const isSameHost = smtp.host === stored?.smtp.host && imap.host === stored.imap.host
+  const ca = typed.ca === undefined ? undefined : readAccountCa(typed.ca)
+  // With another CA, the same name can be another server.
+  const isSameHost =
+    smtp.host === stored?.smtp.host &&
+    imap.host === stored.imap.host &&
+    (ca === undefined || ca === stored.ca)
   const secret = readAccountSecret({ ...typed, user }, { path: '', host: smtp.host, stored, isSameHost })
-  return { address, user, ...secret, smtp, imap }
+  return { address, user, ...secret, smtp, imap, ...(ca !== undefined && { ca }) }
+}
+
+function readAccountCa(pasted: string): string {
+  try {
+    return readCa(pasted)
+  } catch (error) {
+    throw fieldError('ca', errorMessage(error))
+  }
 }
 
 function completeServer(

@@ -1,6 +1,7 @@
 /** The decisions behind `mailscout serve`: what people type, the probe's settings, and readiness. */
 import { describe, expect, test } from 'vitest'
 import { probeEnvironment } from '../../../bin/serve/probe-environment.ts'
+import { systemRuntime } from '../../../common/runtime.ts'
 import { plainLine } from '../../../common/terminal-log.ts'
 import { builtInProbeId } from '../../../coordinator/core/operations/built-in.ts'
 import type { ProbeFact, ReadinessFacts } from '../../../coordinator/core/readiness/facts.ts'
@@ -8,6 +9,7 @@ import { evaluateReadiness } from '../../../coordinator/core/readiness/readiness
 import { readMailAccount } from '../../../coordinator/manage/fleet/mail-account.ts'
 import { readPublicUrl } from '../../../coordinator/settings/public-url.ts'
 import { readProbeConfig } from '../../../probe/config.ts'
+import { selfSigned } from '../../../probe/inbox/self-signed.ts'
 import { probeFact, readyFacts } from '../../support/samples/readiness-samples.ts'
 
 test.each([
@@ -57,6 +59,18 @@ describe('the mail account', () => {
     const masked = { ...typed, password: '********' }
     expect(readMailAccount(masked, account).password).toBe(typed.password)
     expect(() => readMailAccount({ ...masked, imap: { host: 'other.example' } }, account)).toThrow('again')
+  })
+
+  test('gives its private CA to both servers, and keeps no password for a new one', () => {
+    const { cert } = selfSigned('mail.example', systemRuntime)
+    const withCa = readMailAccount({ ...typed, ca: cert }, null)
+    const environment = probeEnvironment(place, {}, { account: withCa, networks: [] })
+    const ca = expect.stringContaining('BEGIN CERTIFICATE')
+    expect(readProbeConfig(environment)).toMatchObject({ inbox: { ca }, relay: { ca } })
+    const masked = { ...typed, password: '********', ca: cert }
+    expect(readMailAccount(masked, withCa).password).toBe(typed.password)
+    expect(() => readMailAccount(masked, account)).toThrow('again')
+    expect(() => readMailAccount({ ...typed, ca: 'pem' }, null)).toThrow('ca must be a complete certificate')
   })
 })
 
