@@ -1,0 +1,151 @@
+/** The form that tests and saves the built-in probe's mail account, in the settings and in "Add monitors". */
+import type { ComponentChildren } from 'preact'
+import { useEffect, useRef, useState } from 'preact/hooks'
+import type { AccountTest, MailProvider, Settings } from '../../api/resources.ts'
+import { Field, Group } from '../../forms/fields.tsx'
+import { Form, useForm } from '../../forms/form.tsx'
+import { TextArea } from '../../forms/text-area.tsx'
+import { valueAt } from '../../forms/values.ts'
+import { withQuery } from '../../links.ts'
+import { StateShape } from '../../parts/mark.tsx'
+import { useDebounced } from '../../state/hooks.ts'
+import { useSession } from '../../state/session.tsx'
+import { LoginMethod } from '../monitors/login-fields.tsx'
+
+export const mailAccountRequest = '/settings/mail-account'
+
+type Props = { account: Settings['mail_account']; beside: ComponentChildren; onSaved: () => void }
+
+export function MailAccountForm({ account, beside, onSaved }: Props) {
+  const { api, reload } = useSession()
+  const [outcome, setOutcome] = useState<AccountTest | 'testing' | null>(null)
+  const [asksForCa, setAsksForCa] = useState(account?.ca !== undefined)
+  const testAndSave = async (values: object): Promise<AccountTest> => {
+    setOutcome('testing')
+    try {
+      const test = await api.sendSlow<AccountTest>('POST', `${mailAccountRequest}/test`, values)
+      return test.ok ? await api.sendSlow<AccountTest>('PUT', mailAccountRequest, values) : test
+    } finally {
+      setOutcome(null)
+    }
+  }
+  const onDone = (test: AccountTest) => {
+    setOutcome(test)
+    if (test.steps.some(({ reason_code }) => reason_code === 'unknown_authority')) setAsksForCa(true)
+    if (!test.ok) return
+    reload()
+    onSaved()
+  }
+  const isSaved = typeof outcome === 'object' && outcome?.ok
+  return (
+    <>
+      {!isSaved && (
+        <Form<AccountTest>
+          request={`PUT ${mailAccountRequest}`}
+          // Leave the user name empty if it equals the address, so that it changes with the address.
+          initial={
+            account ? { ...account, user: account.user === account.address ? null : account.user } : {}
+          }
+          send={testAndSave}
+          submit="Test and save"
+          onDone={onDone}
+          beside={beside}
+        >
+          <Fields isNew={account === null} />
+          {asksForCa && (
+            <TextArea
+              name="ca"
+              hint="Paste the certificate of the servers’ CA, or their own if it is self-signed (PEM)"
+            />
+          )}
+        </Form>
+      )}
+      <div role="status" class="stack">
+        {outcome === 'testing' ? (
+          <p class="waiting">Logging in and sending a test message. This can take a minute…</p>
+        ) : (
+          outcome && <Steps test={outcome} />
+        )}
+      </div>
+    </>
+  )
+}
+
+function Fields({ isNew }: { isNew: boolean }) {
+  const provider = useProvider()
+  const hint = isNew ? 'Many providers require an app password' : 'Enter it again if you change a server'
+  const known = provider === null ? '' : `Filled in for ${provider}`
+  return (
+    <>
+      <Field name="address" label="E-mail address" hint="Replies to test messages arrive here" />
+      <LoginMethod prefix="" password={{ hint }} />
+      <Field name="smtp.host" label="SMTP server" hint={known} />
+      <Field name="imap.host" label="IMAP server" hint={known} />
+      <details class="disclose field-wide">
+        <summary>Ports, encryption and user name</summary>
+        <Group title="Optional">
+          <Field name="smtp.port" label="SMTP port" hint="Default: 587" />
+          <Field name="smtp.tls" label="SMTP encryption" none="Default (by port)" hint="" />
+          <Field name="imap.port" label="IMAP port" hint="Default: 993" />
+          <Field name="imap.tls" label="IMAP encryption" none="Default (by port)" hint="" />
+          <Field name="user" label="User name" hint="Default: the address" />
+        </Group>
+      </details>
+    </>
+  )
+}
+
+/** Fills in a known provider's servers without overwriting user input. Returns the provider's name. */
+function useProvider(): string | null {
+  const { api } = useSession()
+  const form = useForm()
+  const latest = useRef(form)
+  latest.current = form
+  const [filled, setFilled] = useState<MailProvider | null>(null)
+  const address = useDebounced(String(form.values.address ?? ''), 400)
+  const hostsOf = (values: unknown) => ['smtp.host', 'imap.host'].map((name) => valueAt(values, name)).join()
+  useEffect(() => {
+    if (!/@.+\../.test(address)) return
+    let isCurrent = true
+    const fill = (found: MailProvider) => {
+      const { values, set } = latest.current
+      if (!isCurrent || ![hostsOf({}), hostsOf(filled)].includes(hostsOf(values))) return
+      if (found.provider === null && filled === null) return
+      set('smtp', found.smtp ?? undefined)
+      set('imap', found.imap ?? undefined)
+      setFilled(found.provider === null ? null : found)
+    }
+    // If the lookup fails, the user fills in the fields.
+    api.get<MailProvider>(withQuery(`${mailAccountRequest}/provider`, { address })).then(fill, () => {})
+    return () => {
+      isCurrent = false
+    }
+  }, [address])
+  return hostsOf(filled) === hostsOf(form.values) ? (filled?.provider ?? null) : null
+}
+
+const stepNames = { mailbox: 'IMAP', relay: 'SMTP', delivery: 'Delivery' }
+
+function Steps({ test: { ok, steps } }: { test: AccountTest }) {
+  return (
+    <>
+      <p class={`strong tone-${ok ? 'good' : 'bad'}`}>
+        {ok ? 'The account works and is saved.' : 'The test failed, and nothing was saved.'}
+      </p>
+      <dl class="facts">
+        {steps.map(({ name, ok, detail }) => (
+          <div key={name}>
+            <dt>
+              <span class={`mark tone-${ok ? 'good' : 'bad'}`}>
+                <StateShape shape={ok ? 'check' : 'cross'} />
+                {stepNames[name]}
+                <span class="hidden"> {ok ? 'passed' : 'failed'}</span>
+              </span>
+            </dt>
+            <dd>{detail}</dd>
+          </div>
+        ))}
+      </dl>
+    </>
+  )
+}
