@@ -5,6 +5,7 @@ import { AccountPage } from './account/account-page.tsx'
 import { PeoplePage } from './account/people-page.tsx'
 import { MoreFeatures } from './navigation/more-features.tsx'
 import { mayOpen } from './navigation/sections.ts'
+import { lazy } from './parts/lazy.tsx'
 import { LoadingPage } from './parts/loading-page.tsx'
 import { Page } from './parts/page.tsx'
 import { GroupPage } from './path/group-page.tsx'
@@ -16,9 +17,7 @@ import { FirstRun } from './setup/first-run.tsx'
 import { ImportPage } from './setup/import/page.tsx'
 import { mailSystems } from './setup/mail-systems.tsx'
 import { maintenanceWindows } from './setup/maintenance-windows.tsx'
-import { AddMonitor } from './setup/monitors/add-monitor.tsx'
 import { Finish } from './setup/monitors/finish.tsx'
-import { FirstMail } from './setup/monitors/first-mail.tsx'
 import { MonitorSettings } from './setup/monitors/monitor-settings.tsx'
 import { WhoIsAlerted } from './setup/monitors/who-is-alerted.tsx'
 import { policies } from './setup/policies.tsx'
@@ -40,6 +39,9 @@ import { NotificationsPage } from './views/notifications.tsx'
 import { Overview } from './views/overview.tsx'
 import { ReportsPage } from './views/reports.tsx'
 import { WarningList } from './views/warning-list.tsx'
+
+const AddMonitor = lazy('the page', async () => (await import('./setup/monitors/add-monitor.tsx')).AddMonitor)
+const FirstMail = lazy('the page', async () => (await import('./setup/monitors/first-mail.tsx')).FirstMail)
 
 const ofCollection = <T extends { id: string }>(of: Collection<T>) =>
   [of.path, () => <CollectionPages of={of} />] as const

@@ -116,11 +116,12 @@ export const journey: Steps = {
     await ann.press('Next')
     await ann.see('From ap, eu, us: Could not connect to the mail server.')
     await ann.look('add-monitor-4')
+    await ann.open('Files that it writes')
     world.mailSystem = await site.startResponder(
       'customer',
       JSON.parse(await ann.copy('/etc/mailscout/responder.json')),
     )
-    await ann.press('Test now')
+    await ann.press('Copy install')
     await ann.see('The first test passed')
     await ann.press('Overview')
     await ann.see('Acme mail is up')

@@ -160,6 +160,8 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await see('never tested')
     await follow('Setup')
     await page.getByText('Installation steps').click()
+    await see('Run this as root')
+    await page.getByText('What the command does').click()
     await see('.forward')
     const offered = await page.evaluate<string[]>(
       '[...document.querySelectorAll(".guide option")].map((one) => one.value)',

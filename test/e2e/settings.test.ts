@@ -194,6 +194,11 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
         target: { address: 'scout@acme.example' },
       }
       await open(`monitors/${(await served.ask('POST', '/v1/monitors', monitor)).body.id}/install`)
+      await see('which other machines cannot reach')
+      await field('Public URL').fill('https://scout.example')
+      await button('Save the public URL').click()
+      await see('--from https://scout.example/responder')
+      await page.getByText('Mailbox for bounces', { exact: true }).click()
       const mailbox = field('Mailbox for bounces (optional)')
       await mailbox.fill('scout+bounces@acme.example')
       await mailbox.press('Enter')

@@ -1,10 +1,18 @@
 import { useRef, useState } from 'preact/hooks'
 import { browser } from '../browser.ts'
 
-export function CopyBlock({ text, label }: { text: string; label: string }) {
+type Props = {
+  text: string
+  label: string
+  /** Called for the button, and for text that is copied by hand. */
+  onCopy?: () => void
+}
+
+export function CopyBlock({ text, label, onCopy }: Props) {
   const block = useRef<HTMLPreElement>(null)
   const [buttonText, setButtonText] = useState('Copy')
   const copy = async () => {
+    onCopy?.()
     const done = await writeClipboard(text, block.current)
     setButtonText(done ? 'Copied' : 'Selected: press Ctrl+C')
     browser.setTimer(2500, () => setButtonText('Copy'))
@@ -19,7 +27,9 @@ export function CopyBlock({ text, label }: { text: string; label: string }) {
         </button>
       </div>
       <section class="copy-text" aria-label={label}>
-        <pre ref={block}>{text}</pre>
+        <pre ref={block} onCopy={() => onCopy?.()}>
+          {text}
+        </pre>
       </section>
     </div>
   )

@@ -42,7 +42,7 @@ function soFar({ so_far, detail }: TestUnderWay, kind: Kind): string {
     case 'sent':
       return kind === 'mailbox'
         ? 'The server accepted the message, but it is not in the mailbox yet.'
-        : 'The server accepted the message, but has not replied. Install the responder, then test again.'
+        : 'The server accepted the message, but there is no reply yet.'
     case 'deferred':
       return `Deferred by the server; the probe will retry: ${explanation({ outcome: so_far, detail })}`
     default:

@@ -16,15 +16,17 @@ export function Created({ ids }: { ids: readonly string[] }) {
   const roundTrips = ids.filter(isWaiting).flatMap((id) => {
     const monitor = monitors.get(id)
     // The instructions include the probes' domains, so locations must be assigned first.
-    return monitor?.kind === 'roundtrip' && monitor.verdicts.length > 0 ? [id] : []
+    return monitor?.kind === 'roundtrip' && monitor.verdicts.length > 0 ? [monitor] : []
   })
+  const whatToDo =
+    roundTrips.length > 0 ? 'Install the responder as shown below.' : 'You can leave this page.'
   return (
     <Step at="First tests">
       <Progress done={done} title={done ? 'All first tests passed' : 'Waiting for the first tests…'}>
         <p>
           {done
             ? 'These monitors now alert when they fail.'
-            : 'A monitor starts alerting once a test has passed. You can leave this page.'}
+            : `A monitor starts alerting once a test has passed. ${whatToDo}`}
         </p>
         <p class="actions">
           <a
@@ -35,6 +37,11 @@ export function Created({ ids }: { ids: readonly string[] }) {
           </a>
         </p>
       </Progress>
+      {roundTrips.map((monitor) => (
+        <Panel key={monitor.id} title="Install the responder">
+          <Guide monitor={monitor} />
+        </Panel>
+      ))}
       <Panel title="New monitors">
         <ul class="rows">
           {ids.map((id) => (
@@ -42,11 +49,6 @@ export function Created({ ids }: { ids: readonly string[] }) {
           ))}
         </ul>
       </Panel>
-      {roundTrips.map((id) => (
-        <Panel key={id} title="Install the responder">
-          <Guide monitorId={id} />
-        </Panel>
-      ))}
     </Step>
   )
 }

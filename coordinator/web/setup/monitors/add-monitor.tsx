@@ -11,7 +11,7 @@ import { Form } from '../../forms/form.tsx'
 import { monitorHref, withQuery } from '../../links.ts'
 import { Select } from '../../parts/select.tsx'
 import { useSession } from '../../state/session.tsx'
-import { SystemSelect } from '../../views/monitors/responder-guide.tsx'
+import { SystemSelect } from '../../views/monitors/responder-systems.tsx'
 import { ChooseCustomer } from '../choose-customer.tsx'
 import { Choose } from '../discovery/choose.tsx'
 import { Created } from '../discovery/created.tsx'
@@ -24,8 +24,7 @@ import { TargetFields } from './target-fields.tsx'
 export function AddMonitor() {
   const { action, params } = useSession().route
   const kind = kinds.find((one) => one === params.kind) ?? 'roundtrip'
-  if (action === 'choose' && params.discovery)
-    return <Choose key={params.discovery} discoveryId={params.discovery} />
+  if (action === 'choose' && params.discovery) return <Choose discoveryId={params.discovery} />
   if (action === 'created' && params.monitors) return <Created ids={params.monitors.split(',')} />
   if (action === 'address' && params.customer) return <Address kind={kind} customerId={params.customer} />
   return action === 'single' ? <System kind={kind} /> : <Domain />

@@ -29,7 +29,7 @@ export function FirstMail({ monitor }: { monitor: Monitor }) {
       {/* The instructions include the probes' domains, so locations must be assigned first. */}
       {!done && kind === 'roundtrip' && verdicts.length > 0 && (
         <Panel title="Install the responder">
-          <Guide key={verdicts.length} monitorId={id} />
+          <Guide monitor={monitor} />
         </Panel>
       )}
     </Step>
@@ -40,7 +40,8 @@ export function Remedies({ monitor }: { monitor: Monitor }) {
   const { me, route } = useSession()
   return (
     <>
-      {monitor.verdicts.length > 0 && <TestNow monitor={monitor} />}
+      {/* The installation steps of a round trip request its tests. */}
+      {monitor.kind !== 'roundtrip' && monitor.verdicts.length > 0 && <TestNow monitor={monitor} />}
       {monitor.verdicts.length < monitor.quorum && me.scope === 'operator' && (
         <a class="button" href="#/probes/new">
           Add probe

@@ -17,7 +17,7 @@ export function BounceMailbox({ address, onChoose }: Props) {
       send={({ envelope_from }) => onChoose(envelope_from as string | undefined)}
       submit="Update the steps"
       onDone={() => {}}
-      beside={<p role="status">{address && `The steps below use ${address}.`}</p>}
+      beside={<p role="status">{address && `The steps now use ${address}.`}</p>}
     >
       <div class="field-wide">
         <Field

@@ -27,7 +27,7 @@ import { MaintenanceBadge, MaintenancePanel } from './maintenance.tsx'
 import { MonitorActions, SwitchToQuick } from './monitor-actions.tsx'
 import { MonitorChart } from './monitor-chart.tsx'
 import { MonitorFigures } from './monitor-figures.tsx'
-import { ResponderGuidePanel } from './responder-guide.tsx'
+import { ResponderPanel } from './responder-panel.tsx'
 import { ResultsTable } from './results-table.tsx'
 
 const tabs = [
@@ -117,7 +117,7 @@ function SetupTab({ monitor }: { monitor: Monitor }) {
   return (
     <>
       <Configuration monitor={monitor} />
-      {monitor.kind === 'roundtrip' && <ResponderGuidePanel monitorId={monitor.id} />}
+      {monitor.kind === 'roundtrip' && <ResponderPanel monitor={monitor} />}
     </>
   )
 }

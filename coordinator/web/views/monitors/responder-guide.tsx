@@ -1,99 +1,49 @@
-/** Instructions for installing the responder on the mail server. */
+/** Instructions for installing the responder on the mail server: one command, wherever that is enough. */
 
+import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
-import { isLocal } from '../../../core/readiness/commands.ts'
-import type { ResponderGuide } from '../../api/resources.ts'
+import { everyDomainOf } from '../../../core/monitors/every-domain.ts'
+import type { Monitor, ResponderGuide } from '../../api/resources.ts'
+import { valueAt } from '../../forms/values.ts'
 import { withQuery } from '../../links.ts'
 import { CopyBlock } from '../../parts/copy.tsx'
-import { Loaded, Panel } from '../../parts/panel.tsx'
+import { Loaded } from '../../parts/panel.tsx'
 import { optionsFrom, Select } from '../../parts/select.tsx'
 import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
+import { useSetupTests } from '../../state/setup-tests.ts'
 import { BounceMailbox } from './bounce-mailbox.tsx'
+import { DownloadAddress } from './download-address.tsx'
+import { SystemSelect, useSystem, usesAgent } from './responder-systems.tsx'
 
-const byAgent = {
-  microsoft365: 'Microsoft 365',
-  google: 'Google Workspace',
-  exchange: 'Exchange 2007 and later',
-  mailcow: 'mailcow',
-  mailu: 'Mailu',
-  'docker-mailserver': 'docker-mailserver',
-  mailbox: 'Other (IMAP)',
-}
-
-const families = {
-  'On a Unix mail server': {
-    postfix: 'Postfix',
-    exim: 'Exim',
-    sendmail: 'Sendmail',
-    opensmtpd: 'OpenSMTPD',
-    sieve: 'Dovecot Sieve',
-    procmail: 'procmail',
-    maildrop: 'maildrop',
-    sink: 'Other (SMTP)',
-  },
-  'With the mailbox agent': byAgent,
-  'On a Windows mail server': { imail: 'IMail', 'exchange-event-sink': 'Exchange 2000 and 2003' },
-}
-
-export function ResponderGuidePanel({ monitorId }: { monitorId: string }) {
-  const [open, setOpen] = useState(false)
-  return (
-    <Panel title="Responder">
-      <p class="quiet">
-        A small program that receives test messages at the test address, verifies them and replies with a
-        timestamp.
-      </p>
-      <details class="disclose" onToggle={(event) => setOpen(event.currentTarget.open)}>
-        <summary>Installation steps</summary>
-        {open && <Guide monitorId={monitorId} />}
-      </details>
-    </Panel>
-  )
-}
-
-const useSystem = (): string => useSession().route.params.system ?? 'postfix'
-
-export function SystemSelect() {
-  const { setParams } = useSession()
-  const system = useSystem()
-  return (
-    <label class="field">
-      Mail server software
-      <select value={system} onChange={(event) => setParams({ system: event.currentTarget.value })}>
-        {Object.entries(families).map(([family, systems]) => (
-          <optgroup key={family} label={family}>
-            {Object.entries(systems).map(([value, label]) => (
-              <option key={value} value={value}>
-                {label}
-              </option>
-            ))}
-          </optgroup>
-        ))}
-      </select>
-    </label>
-  )
-}
-
-export function Guide({ monitorId }: { monitorId: string }) {
+export function Guide({ monitor }: { monitor: Monitor }) {
   const { api, publicUrl, mayAct } = useSession()
   const system = useSystem()
   const [platform, setPlatform] = useState('linux')
   const [sender, setSender] = useState<string>()
+  const [wantsEveryDomain, setWantsEveryDomain] = useState(false)
+  const tests = useSetupTests(monitor)
+  const everyDomain = everyDomainOf(system, String(valueAt(monitor, 'target.address')))
+  const localPart = 'localPart' in everyDomain ? everyDomain.localPart : undefined
   const pathWith = (envelope_from: string | undefined) =>
-    withQuery(`/monitors/${encodeURIComponent(monitorId)}/responder`, {
+    withQuery(`/monitors/${encodeURIComponent(monitor.id)}/responder`, {
       system,
       // The agent replies from the test address, so it needs no other sender.
-      ...(system in byAgent ? { platform } : { envelope_from }),
+      ...(usesAgent(system) ? { platform } : { envelope_from }),
+      every_domain: wantsEveryDomain && localPart !== undefined ? 'true' : undefined,
     })
   const chooseSender = async (address: string | undefined) =>
     setSender((await api.get<ResponderGuide>(pathWith(address))).config.envelope_from)
   const path = pathWith(sender)
-  const loading = useLoad(() => api.get<ResponderGuide>(path), path)
+  // The command contains the public URL, and the domain of each location.
+  const loading = useLoad(
+    () => api.get<ResponderGuide>(path),
+    `${path} ${publicUrl} ${monitor.verdicts.length}`,
+  )
   return (
     <div class="guide">
       <SystemSelect />
-      {system in byAgent && (
+      {usesAgent(system) && (
         <Select
           label="The agent runs on"
           options={optionsFrom({ linux: 'Linux', windows: 'Windows' })}
@@ -101,42 +51,107 @@ export function Guide({ monitorId }: { monitorId: string }) {
           onChange={setPlatform}
         />
       )}
-      {mayAct && !(system in byAgent) && <BounceMailbox address={sender} onChoose={chooseSender} />}
-      {isLocal(publicUrl) && (
-        <p class="notice tone-warn">
-          These steps download from {publicUrl}, which other machines cannot reach. To install on another
-          host, the public URL must be changed under Settings first.
-        </p>
+      {localPart !== undefined && (
+        <label class="check">
+          <input
+            type="checkbox"
+            checked={wantsEveryDomain}
+            onChange={(event) => setWantsEveryDomain(event.currentTarget.checked)}
+          />
+          Answer {localPart}@ at every domain on this server
+        </label>
       )}
+      <DownloadAddress />
       <Loaded of={loading} what="the steps">
-        {(guide) => <Steps guide={guide} />}
-      </Loaded>{' '}
+        {(guide) => (
+          <Instructions guide={guide} onCopy={tests.hurry}>
+            {monitor.decision === 'pending' && <p class="quiet">{waitText(tests.isRepeating)}</p>}
+            {mayAct && !usesAgent(system) && (
+              <Folded title="Mailbox for bounces">
+                <BounceMailbox address={sender} onChoose={chooseSender} />
+              </Folded>
+            )}
+          </Instructions>
+        )}
+      </Loaded>
     </div>
   )
 }
 
-function Steps({ guide }: { guide: ResponderGuide }) {
+const waitText = (isRepeating: boolean): string =>
+  isRepeating
+    ? 'This page turns green by itself, usually within a minute of the installation. Until then, tests ' +
+      'fail and alert nobody.'
+    : 'This page turns green by itself with the first test after the installation.'
+
+type InstructionsProps = { guide: ResponderGuide; onCopy: () => void; children: ComponentChildren }
+
+function Instructions({ guide, onCopy, children }: InstructionsProps) {
+  const { one_line, install } = guide
+  if (one_line === null)
+    return (
+      <>
+        <Steps guide={guide} onCopy={onCopy} />
+        {install === null ? (
+          <Files guide={guide} />
+        ) : (
+          <CopyBlock text={install} label="install" onCopy={onCopy} />
+        )}
+        {children}
+        {install !== null && (
+          <Folded title="Files that it writes">
+            <Files guide={guide} />
+          </Folded>
+        )}
+      </>
+    )
   return (
     <>
-      <ol class="steps">
-        {guide.steps.map((step) => (
-          <Step key={step} step={step} />
-        ))}
-      </ol>
-      {guide.install && <CopyBlock text={guide.install} label="install" />}
-      {guide.files.map((file) => (
-        <CopyBlock key={file.path} text={file.content} label={file.path} />
+      <p class="strong">Run this as root on the mail server:</p>
+      <CopyBlock text={one_line.command} label="install" onCopy={onCopy} />
+      {one_line.cautions.map((caution) => (
+        <p key={caution} class="notice tone-warn">
+          {caution}
+        </p>
       ))}
+      {children}
+      <Folded title="Use the Debian package instead">
+        <p>
+          Install the package <code>mailscout-responder</code> from a Mailscout release or its apt repository,
+          so that apt updates it. Then run this as root:
+        </p>
+        <CopyBlock text={one_line.debian_command} label="set up the package" onCopy={onCopy} />
+      </Folded>
+      <Folded title="What the command does">
+        <Steps guide={guide} onCopy={onCopy} />
+        <Files guide={guide} />
+      </Folded>
     </>
   )
 }
 
-function Step({ step }: { step: string }) {
-  const [text, ...lines] = step.split('\n')
+const Folded = ({ title, children }: { title: string; children: ComponentChildren }) => (
+  <details class="disclose">
+    <summary>{title}</summary>
+    <div class="stack">{children}</div>
+  </details>
+)
+
+const Files = ({ guide }: { guide: ResponderGuide }) =>
+  guide.files.map((file) => <CopyBlock key={file.path} text={file.content} label={file.path} />)
+
+function Steps({ guide, onCopy }: Omit<InstructionsProps, 'children'>) {
   return (
-    <li>
-      {text}
-      {lines.length > 0 && <CopyBlock text={lines.join('\n')} label="command" />}
-    </li>
+    <ol class="steps">
+      {guide.steps.map((step) => {
+        const [text, ...lines] = step.split('\n')
+        return (
+          <li key={step}>
+            {text}
+            {lines.length > 0 && <CopyBlock text={lines.join('\n')} label="command" onCopy={onCopy} />}
+          </li>
+        )
+      })}
+    </ol>
   )
 }
