@@ -33,6 +33,7 @@ export const discoverySteps: Steps = {
     await ann.fill({ 'Domain or address': 'anna@Bücher.example' })
     await ann.press('Find services')
     await ann.see('Its certificate is not trusted')
+    await ann.field('Round trip bücher.example').press('Space')
     await ann.field('Submission mail.bücher.example').press('Space')
     await ann.see(`mail.bücher.example (${host}), port ${server.port}, certificate not verified`)
     await ann.look('discovery')

@@ -100,6 +100,7 @@ export const firstEvening: Steps<Awaited<ReturnType<typeof startHost>>> = {
     await ann.fill({ 'Domain or address': domain })
     await look(ann, 'domain')
     await ann.press('Find services')
+    await ann.press('Skip the delivery test')
     for (const service of ['IMAP', 'POP3', 'Submission']) await ann.field(`${service} ${host}`).check()
     await ann.fill({
       'User name': 'ann',

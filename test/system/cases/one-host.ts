@@ -106,6 +106,7 @@ describe('one host without port 25', { skip }, () => {
     await anna.fill({ 'Domain or address': 'anna@own.test' })
     await anna.press('Find services')
     await anna.see('hosting provider probably blocks port 25')
+    await anna.press('Skip the delivery test')
     await anna.fill({ Password: passwords.anna, 'Topic URL': world.topicUrl })
     await anna.look('proposals')
     await anna.press('Create monitors')
@@ -134,10 +135,11 @@ describe('one host without port 25', { skip }, () => {
     await anna.fill({ Password: passwords.anna })
     await anna.look('proposals-with-account')
     await anna.press('Create monitors')
+    await anna.open('What the command does')
     responderConfig = JSON.parse(await anna.copy('/etc/mailscout/responder.json'))
     installResponder(responderConfig)
     await anna.look('first-tests')
-    await anna.press('Test now')
+    await anna.press('Copy install')
     await anna.see('All first tests passed')
 
     for (const [role, name] of Object.entries(names)) {

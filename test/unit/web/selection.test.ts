@@ -2,7 +2,12 @@ import { expect, test } from 'vitest'
 import type { DiscoveredService } from '../../../common/wire/discovery.ts'
 import { propose } from '../../../coordinator/core/discovery/propose.ts'
 import type { Proposal } from '../../../coordinator/web/api/resources.ts'
-import { errorOf, monitorsOf, passwordHosts } from '../../../coordinator/web/setup/discovery/selection.ts'
+import {
+  errorOf,
+  isPreselected,
+  monitorsOf,
+  passwordHosts,
+} from '../../../coordinator/web/setup/discovery/selection.ts'
 
 const answered = { tls: 'implicit', sources: [], state: 'ok', ms: 1 } satisfies Partial<DiscoveredService>
 const services: DiscoveredService[] = [
@@ -11,7 +16,8 @@ const services: DiscoveredService[] = [
   { ...answered, role: 'pop3', host: 'plain.acme.example', port: 110, tls: 'none' },
 ]
 const report = { id: '', services, private_addresses: [], notes: [] }
-const { proposals } = propose({ subject: 'ann@acme.example', probe_id: '', report }, [])
+const fleet = [{ id: '', returns_mail: true, has_relay: false, port_25_blocked: false }]
+const { proposals } = propose({ subject: 'ann@acme.example', probe_id: '', report }, fleet)
 const tick = (...roles: string[]) => proposals.filter(({ role }) => roles.includes(role)) as Proposal[]
 const typed = { user: 'ann', password: 'secret', testAddress: 'echo@acme.example', preset: 'quick' } as const
 
@@ -35,4 +41,23 @@ test('only a mailbox check needs the password', () => {
   expect(errorOf({ ...without, ticked: tick('imap') })).toBeUndefined()
   expect(monitorsOf({ ...without, ticked: tick('imap') })[0]?.target).not.toHaveProperty('auth')
   expect(errorOf({ ...without, ticked: tick('mailbox') })).toMatch(/Enter the password/)
+})
+
+test('a private CA goes only to the servers that are not trusted, which are then verified', () => {
+  const ticked = tick('submission', 'imap', 'two_way')
+  const [submission, imap, twoWay] = monitorsOf({ ...typed, ticked, ca: 'PEM' }).map(({ target }) => target)
+  const verified = { host: 'xn--bcher-kva.example', port: 465, tls: 'implicit', ca: 'PEM' }
+  expect(submission).toEqual({ ...verified, auth: { user: 'ann', password: 'secret' } })
+  expect(imap).not.toHaveProperty('ca')
+  expect(twoWay).toHaveProperty('submission', verified)
+  expect(twoWay).not.toHaveProperty('mailbox.ca')
+  expect(passwordHosts(ticked, 'PEM').join()).not.toContain('not verified')
+})
+
+test('the delivery test is preselected unless the domain has one', () => {
+  const discovery = { proposals: proposals as Proposal[], delivery_test: 'roundtrip' } as const
+  const preselected = (kind: 'imap' | 'mailbox') =>
+    discovery.proposals.filter((one) => isPreselected(one, discovery, [{ kind }])).map(({ role }) => role)
+  expect(preselected('imap')).toEqual(['imap', 'roundtrip'])
+  expect(preselected('mailbox')).toEqual(['imap'])
 })

@@ -35,7 +35,7 @@ export function Domain() {
           <Field
             name="subject"
             label="Domain or address"
-            hint="A probe finds the mail servers. With an address, delivery to it can be tested too"
+            hint="A probe finds the mail servers, and proposes how to test them"
           />
         </Form>
       </div>

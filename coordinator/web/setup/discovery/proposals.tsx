@@ -1,95 +1,57 @@
-/** A discovery's proposals as check boxes, and its advice with links to the settings that help. */
+/** A discovery's proposals as check boxes. */
 import { useId } from 'preact/hooks'
-import { builtInProbeId } from '../../../core/operations/built-in.ts'
 import type { Discovery, Proposal } from '../../api/resources.ts'
-import { settingsHref, withQuery } from '../../links.ts'
-import { useSession } from '../../state/session.tsx'
 import { tlsText } from '../../text/kinds.ts'
-import { mailAccountPath } from '../settings/mail-account.tsx'
-import { monitoredNetworks } from '../settings/networks.tsx'
+import { isDelivery, keyOf } from './selection.ts'
 
-type Remedy = { href: string; text: string }
-
-/** The settings pages configure only the built-in probe. Other probes get their settings at startup. */
-function remedyFor(code: Discovery['advice'][number]['code'], hasBuiltIn: boolean): Remedy | undefined {
-  if (code === 'port_25_blocked' || code === 'no_return_mail')
-    return hasBuiltIn
-      ? { href: settingsHref(mailAccountPath), text: 'Set up the account for test messages' }
-      : { href: '#/probes/new', text: 'Add a probe with a relay' }
-  if (code === 'private_address' && hasBuiltIn)
-    return { href: settingsHref(monitoredNetworks.path), text: 'Allow private networks' }
-  return undefined
+/** In place of the API's sentence, which says what is lacking. That is asked for below the list. */
+const deliveryText: Partial<Record<Proposal['role'], string>> = {
+  roundtrip:
+    'Sends a test message, and a small responder on the mail server replies. You install it next.',
+  mailbox: 'Sends a test message, finds it in the mailbox and deletes it. There is nothing to install.',
+  two_way: 'Finds a test message in the mailbox, and also sends one from the account.',
 }
 
-export function AdviceList({ discovery }: { discovery: Discovery }) {
-  const { me, state, route } = useSession()
-  const byHand = {
-    href: withQuery('#/monitors/new/single', { customer: route.params.customer, kind: 'imap' }),
-    text: 'Add a monitor with OAuth by hand',
-  }
-  const hasBuiltIn = (state.probes?.get(builtInProbeId)?.state ?? 'retired') !== 'retired'
-  const minor = discovery.advice.filter(({ code }) => code === 'source_unusable')
-  return (
-    <>
-      {discovery.advice
-        .filter((advice) => !minor.includes(advice))
-        .map(({ code, text }) => {
-          const isOfLogin = code === 'oauth_required' || code === 'app_password'
-          const remedy = isOfLogin ? byHand : me.scope === 'operator' && remedyFor(code, hasBuiltIn)
-          return (
-            <p key={code} class="notice tone-warn discovered">
-              <span>
-                {text} {remedy && <a href={remedy.href}>{remedy.text}</a>}
-              </span>
-            </p>
-          )
-        })}
-      {minor.length > 0 && (
-        <details class="disclose discovered">
-          <summary>Sources that could not be used</summary>
-          <ul class="bullets quiet">
-            {minor.map(({ text }) => (
-              <li key={text}>{text}</li>
-            ))}
-          </ul>
-        </details>
-      )}
-    </>
-  )
-}
-
-type ListProps = {
+type Props = {
+  label: string
   proposals: readonly Proposal[]
+  /** The role that is marked as recommended. */
+  leading?: Discovery['delivery_test']
+  offered: readonly Proposal[]
   ticked: readonly Proposal[]
   monitored: readonly Proposal[]
-  onToggle: (proposal: Proposal) => void
+  onTick: (proposal: Proposal, isTicked: boolean) => void
 }
 
-export function ProposalList({ proposals, ticked, monitored, onToggle }: ListProps) {
+export function ProposalList({ label, proposals, leading, offered, ticked, monitored, onTick }: Props) {
   const id = useId()
   return (
-    <ul class="proposals" aria-label="Proposed monitors">
+    <ul class="proposals" aria-label={label}>
       {proposals.map((proposal, index) => {
-        const { monitor, status } = proposal
+        const { role, monitor, status, detail } = proposal
         const exists = monitored.includes(proposal)
-        const isTrouble = !exists && status !== 'ok' && status !== 'untested'
+        const isTrouble = !exists && !isDelivery(proposal) && status !== 'ok'
         return (
-          <li key={index}>
+          <li key={keyOf(proposal)}>
             <label class="check">
               <input
                 type="checkbox"
                 aria-describedby={`${id}-${index}`}
                 checked={ticked.includes(proposal)}
-                disabled={exists || status === 'unavailable'}
-                onChange={() => onToggle(proposal)}
+                disabled={!offered.includes(proposal)}
+                onChange={(event) => onTick(proposal, event.currentTarget.checked)}
               />
               {monitor.name}
             </label>
+            {role === leading && offered.includes(proposal) && (
+              <span class="badge tone-good">Recommended</span>
+            )}
             <p id={`${id}-${index}`} class="small quiet">
               {facts(proposal)}
               <span class={isTrouble ? 'tone-warn strong' : undefined}>
-                {exists ? 'Already monitored.' : proposal.detail}
+                {exists ? 'Already monitored.' : (deliveryText[role] ?? detail)}
               </span>
+              {isTrouble && status === 'untrusted' && !ticked.includes(proposal) && ' Tick it to add its CA.'}
             </p>
           </li>
         )

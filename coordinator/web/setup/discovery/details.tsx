@@ -1,0 +1,126 @@
+/** What the ticked proposals need from the user. Each part shows only while one of them needs it. */
+import { useId } from 'preact/hooks'
+import { TextInput } from '../../parts/text-input.tsx'
+import {
+  isUnverified,
+  lacksAddress,
+  needsOAuth,
+  needsPassword,
+  passwordHosts,
+  type Selection,
+  userOf,
+} from './selection.ts'
+
+type Props = { selection: Selection; onType: (typed: Partial<Selection>) => void }
+
+export function TestAddresses({ selection: { ticked, testAddress, mailboxAddress = '' }, onType }: Props) {
+  const hasRoundTrip = ticked.some(({ role }) => role === 'roundtrip')
+  if (!hasRoundTrip && !ticked.some(lacksAddress)) return null
+  return (
+    <div class="fields">
+      {hasRoundTrip && (
+        <TextInput
+          label="Test address"
+          hint="Only for the round trip. It need not exist yet"
+          value={testAddress}
+          onInput={(testAddress) => onType({ testAddress })}
+        />
+      )}
+      {ticked.some(lacksAddress) && (
+        <TextInput
+          label="Mailbox address"
+          hint="An existing mailbox, preferably one used only for monitoring"
+          value={mailboxAddress}
+          onInput={(mailboxAddress) => onType({ mailboxAddress })}
+        />
+      )}
+    </div>
+  )
+}
+
+export function Login({ selection, isAppPassword, onType }: Props & { isAppPassword: boolean }) {
+  const hosts = passwordHosts(selection.ticked, selection.ca)
+  const isRequired = selection.ticked.some(needsPassword)
+  if (hosts.length === 0) return null
+  return (
+    <fieldset class="fields group">
+      <legend>{isRequired ? 'Login' : 'Login (optional)'}</legend>
+      <TextInput
+        label="User name"
+        hint="Preferably an account used only for monitoring"
+        value={userOf(selection)}
+        onInput={(user) => onType({ user })}
+      />
+      <TextInput
+        label={isAppPassword ? 'App password' : 'Password'}
+        type="password"
+        hint={
+          isRequired
+            ? 'To find the test message in the mailbox'
+            : 'Without it, the checks stop before the login'
+        }
+        value={selection.password}
+        onInput={(password) => onType({ password })}
+      />
+      <section class="field-wide" aria-label="Servers that get the password">
+        <p>The password will be sent to these servers and no others. Enter it only if you trust them:</p>
+        <ul class="bullets password-hosts">
+          {hosts.map((host) => (
+            <li key={host}>{host}</li>
+          ))}
+        </ul>
+      </section>
+    </fieldset>
+  )
+}
+
+export function OAuthLogin({ selection: { ticked, oauth }, onType }: Props) {
+  if (oauth === undefined || !ticked.some(needsOAuth)) return null
+  const type = (change: Partial<typeof oauth>) => onType({ oauth: { ...oauth, ...change } })
+  return (
+    <fieldset class="fields group">
+      <legend>Microsoft 365 application</legend>
+      <p class="field-wide quiet">
+        Register one in the Microsoft Entra admin center with the permission IMAP.AccessAsApp, and give it
+        access to this mailbox.
+      </p>
+      <TextInput
+        label="Directory (tenant) ID"
+        hint="Or one of its domains"
+        value={oauth.tenant}
+        onInput={(tenant) => type({ tenant })}
+      />
+      <TextInput label="Client ID" value={oauth.client_id} onInput={(client_id) => type({ client_id })} />
+      <TextInput
+        label="Client secret"
+        type="password"
+        hint="Its value, not its ID"
+        value={oauth.client_secret}
+        onInput={(client_secret) => type({ client_secret })}
+      />
+    </fieldset>
+  )
+}
+
+export function PrivateCa({ selection: { ticked, ca = '' }, onType }: Props) {
+  const id = useId()
+  if (!ticked.some(isUnverified)) return null
+  return (
+    <div class="field">
+      <label for={id}>Private CA (optional)</label>
+      <textarea
+        id={id}
+        rows={3}
+        autoCapitalize="off"
+        spellcheck={false}
+        aria-describedby={`${id}-note`}
+        value={ca}
+        onInput={(event) => onType({ ca: event.currentTarget.value })}
+      />
+      <p id={`${id}-note`} class="field-hint">
+        To verify the untrusted certificates, paste that of their CA, or the server’s own if it is self-signed
+        (PEM)
+      </p>
+    </div>
+  )
+}

@@ -1,0 +1,202 @@
+/**
+ * "Add monitors" for a provider and its customers, on the real API with stored discovery reports. Set
+ * SCREENSHOTS to a folder to save the pages.
+ */
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { Browser } from 'playwright-core'
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
+import type { DiscoveredService } from '../../common/wire/discovery.ts'
+import { insertDiscovery, saveDiscoveryReport } from '../../coordinator/store/monitors/discoveries.ts'
+import { selfSigned } from '../../probe/inbox/self-signed.ts'
+import { buildWeb } from '../../scripts/build-web.ts'
+import { Person } from '../by-hand/person.ts'
+import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
+import { type Json, startTestApi, type TestApi } from '../support/coordinator/api.ts'
+import { addAssignment, addProbe, addResult } from '../support/samples/records.ts'
+
+const ports = { mx: 25, submission: 465, imap: 993 }
+const server = (role: keyof typeof ports, host: string, more = {}): DiscoveredService => ({
+  role,
+  host,
+  port: ports[role],
+  tls: role === 'mx' ? 'opportunistic' : 'implicit',
+  sources: ['srv'],
+  state: 'ok',
+  ms: 40,
+  ...more,
+})
+const exim = server('mx', 'mail.acme.example', { greeting: '220 mail.acme.example ESMTP Exim 4.96' })
+
+describe.skipIf(chromiumPath === undefined)('the wizard', () => {
+  let webRoot: string
+  let browser: Browser
+  let api: TestApi
+  let probe: Awaited<ReturnType<typeof addProbe>>
+  let acme: Awaited<ReturnType<TestApi['customer']>>
+  let ann: Person
+
+  beforeAll(async () => {
+    webRoot = await mkdtemp(join(tmpdir(), 'mailscout-web-'))
+    await buildWeb(webRoot)
+    browser = await launchChromium(chromiumPath ?? '')
+  })
+  beforeEach(async () => {
+    api = await startTestApi({ webRoot })
+    probe = await addProbe(api.admin, 'eu')
+    acme = await api.customer('Acme')
+    const { port } = new URL(await api.app.listen({ host: '127.0.0.1', port: 0 }))
+    ann = await Person.at(browser, Number(port), process.env.SCREENSHOTS)
+  })
+  afterEach(async ({ task }) => {
+    if (task.result?.state === 'fail') console.error(await ann.page.locator('body').innerText())
+    const faults = [...ann.faults]
+    await ann.page.close()
+    await api.stop()
+    expect(faults).toEqual([])
+  })
+  afterAll(async () => {
+    await browser.close()
+    await rm(webRoot, { recursive: true, force: true })
+  })
+
+  type Found = { services: DiscoveredService[]; private_addresses?: string[] }
+
+  async function open(key: string, subject: string, found: Found): Promise<void> {
+    const id = uuidv7(systemRuntime)
+    await insertDiscovery(api.admin, { id, customer_id: acme.id, probe_id: probe.id, subject })
+    await saveDiscoveryReport(api.admin, probe.id, { id, private_addresses: [], notes: [], ...found })
+    await ann.page.goto(`/#key=${key}`)
+    await ann.see(/^Live$/)
+    await ann.page.goto(`/#/monitors/new/choose?discovery=${id}`)
+    await ann.choose('Send alerts to', 'No one (dashboard only)')
+  }
+
+  const ticked = () => ann.page.locator('.proposals label:has(:checked)').allInnerTexts()
+
+  /** Returns the monitors by kind. */
+  async function create(): Promise<Record<string, Json>> {
+    await ann.press('Create monitors')
+    await ann.see('Waiting for the first tests')
+    const { data } = (await acme.ask('GET', '/v1/monitors')).body
+    return Object.fromEntries(data.map((monitor: Json) => [monitor.kind, monitor]))
+  }
+
+  async function openInstallation(): Promise<Json> {
+    await open(acme.key, 'acme.example', { services: [exim] })
+    expect(await ticked()).toEqual(['Round trip acme.example', 'MX mail.acme.example'])
+    const { roundtrip } = await create()
+    await addAssignment(api.admin, roundtrip, probe.id)
+    await ann.see('Run this as root')
+    return roundtrip
+  }
+
+  test('gives one line for the software that was seen, for one address or every domain', async () => {
+    await openInstallation()
+    expect(await ann.page.getByRole('combobox', { name: 'Mail server software' }).inputValue()).toBe('exim')
+    expect(await ann.copy('install')).toMatch(
+      /^curl .* && sh install.sh .* --address scout@acme.example .*\d$/,
+    )
+    expect(await ann.page.locator('main').innerText()).not.toMatch(/Test now|\.forward|responder-setup/)
+    await ann.field('Answer scout@ at every domain on this server').check()
+    await ann.open('Use the Debian package instead')
+    await ann.see('mailscout-responder-setup --local-part scout')
+    expect(await ann.copy('install')).not.toContain('--address')
+    await ann.open('What the command does')
+    await ann.look('wizard-every-domain')
+    await ann.choose('Mail server software', 'Sendmail')
+    await ann.see('mailscout-responder-setup --address scout@acme.example')
+  })
+
+  test('requests a test a minute while the responder is missing, and stops after half an hour', async () => {
+    const { page } = ann
+    await page.clock.install()
+    let requests = 0
+    // The API's own limit runs on the real clock.
+    await page.route('**/v1/monitors/*/test', (route) => {
+      requests += 1
+      return route.fulfill({ status: 202, json: { jobs: [] } })
+    })
+    await openInstallation()
+    const isRepeating = () => page.getByText('usually within a minute').isVisible()
+    const testedAfter = async (time: string) => {
+      const before = requests
+      await page.clock.fastForward(time)
+      await expect.poll(() => requests).toBeGreaterThan(before)
+    }
+    while (await isRepeating()) await testedAfter('01:00')
+    expect(requests).toBeGreaterThan(20)
+    expect(requests).toBeLessThanOrEqual(30)
+    await ann.press('Copy install')
+    await testedAfter('00:15')
+  })
+
+  test('does not repeat tests at a server that blocks the probe, until the command is copied', async () => {
+    await ann.page.clock.install()
+    const roundTrip = await openInstallation()
+    await addResult(api.admin, roundTrip, probe, { outcome: 'blocked', startedMs: Date.now() })
+    const jobs = () => api.admin`select from jobs where monitor_id = ${roundTrip.id}`
+    const looked = ann.page.waitForResponse(/\/results\?limit=1$/)
+    await ann.page.clock.fastForward('01:00')
+    await looked
+    await ann.press('Copy install')
+    await ann.page.clock.fastForward('00:15')
+    await expect.poll(jobs).toHaveLength(1)
+  })
+
+  test('leads with a mailbox check at Google, and asks for its address and password', async () => {
+    const services = [server('mx', 'smtp.google.com'), server('imap', 'imap.gmail.com')]
+    await open(api.operatorKey, 'acme.example', { services })
+    expect(await ticked()).toEqual(['Delivery to acme.example', 'MX smtp.google.com', 'IMAP imap.gmail.com'])
+    await ann.see('Enter the mailbox address')
+    await ann.fill({ 'Mailbox address': 'watch@acme.example', 'App password': 'secret' })
+    await ann.look('wizard-google')
+    expect((await create()).mailbox.target).toMatchObject({
+      address: 'watch@acme.example',
+      mailbox: { host: 'imap.gmail.com', auth: { user: 'watch@acme.example' } },
+    })
+  })
+
+  test('asks for the application at Microsoft 365', async () => {
+    const services = [
+      server('mx', 'acme.mail.protection.outlook.com'),
+      server('imap', 'outlook.office365.com'),
+    ]
+    await open(api.operatorKey, 'ann@acme.example', { services })
+    await ann.see('Enter the Microsoft 365 application')
+    await ann.fill({ 'Client ID': 'scout', 'Client secret': 'secret' })
+    await ann.look('wizard-microsoft')
+    expect((await create()).mailbox.target.mailbox.auth).toMatchObject({
+      user: 'ann@acme.example',
+      oauth: { tenant: 'acme.example', client_id: 'scout' },
+    })
+  })
+
+  test('takes a private CA for a server that is not trusted, after refusing other text', async () => {
+    const reason = 'The certificate of the server is self-signed.'
+    const imap = server('imap', 'mail.acme.example', { state: 'untrusted', reason })
+    await open(acme.key, 'acme.example', { services: [exim, imap] })
+    await ann.field('IMAP mail.acme.example').check()
+    await ann.fill({ 'Private CA (optional)': 'ca.pem' })
+    await ann.press('Create monitors')
+    await ann.isRefused('Private CA must be a complete certificate')
+    await ann.look('wizard-ca')
+    await ann.fill({ 'Private CA (optional)': selfSigned(imap.host, systemRuntime).cert })
+    const { target } = (await create()).imap
+    expect(target.ca).toContain('BEGIN CERTIFICATE')
+    expect(target.verify_tls).not.toBe(false)
+  })
+
+  test("tells a customer's user what only the operator can set up, and creates the rest", async () => {
+    const abilities = { return_mail: false, relay: null, relay_problem: null, port_25: 'unknown' }
+    await api.admin`update probes set health = ${api.admin.json({ abilities })}`
+    await open(acme.key, 'acme.example', { services: [exim], private_addresses: ['10.0.0.5'] })
+    await ann.see('Ask the operator to allow it.')
+    await ann.see('Ask the operator to set that up.')
+    expect(await ann.field('Round trip acme.example').isDisabled()).toBe(true)
+    await ann.look('wizard-customer')
+    expect(Object.keys(await create())).toEqual(['smtp'])
+  })
+})
