@@ -5,8 +5,8 @@ import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 
-/** About half of the time. The last two both pack the checkout, so they must share a lab. */
-const ofFirstLab = ['outages.ts', 'survival.ts', 'one-host.ts', 'package.ts']
+/** About half of the time. The last three all build in the checkout, so they must share a lab. */
+const ofFirstLab = ['outages.ts', 'survival.ts', 'one-host.ts', 'package.ts', 'wizard.ts']
 /** These use real timings, and run as separate parts of `test:all`. */
 const separate = ['quick.ts', 'defaults.ts']
 const cases = readdirSync(join(import.meta.dirname, 'cases')).filter((name) => !separate.includes(name))

@@ -5,13 +5,13 @@
  *                          │ 587, 993       └─► provider.test, the outside account
  *                          └─► own.test ◄── 25 ──┘
  */
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Push } from '../../by-hand/ntfy.ts'
 import { Person } from '../../by-hand/person.ts'
-import { launchChromium } from '../../support/browser/chromium.ts'
 import { HttpClient } from './http.ts'
 import type { Lab } from './lab.ts'
+import { launchOnLaptop } from './laptop.ts'
 import { addMailProvider } from './mail-provider.ts'
 import type { Host } from './network.ts'
 import { installPackage } from './package.ts'
@@ -47,12 +47,7 @@ export async function startOneHostWorld(lab: Lab, programs: { chromium: string; 
   await ntfy.awaitLog(/Listening on/)
   const phone = await HttpClient.to(lab.programs, push.host, 80, lab.directory)
 
-  const onLaptop = join(lab.directory, 'bin/chromium')
-  const { namespace } = lab.network.addHost({ name: 'laptop' })
-  writeFileSync(onLaptop, `#!/bin/sh\nexec ip netns exec ${namespace} ${programs.chromium} "$@"\n`, {
-    mode: 0o755,
-  })
-  const browser = await launchChromium(onLaptop)
+  const browser = await launchOnLaptop(lab, 'laptop', programs.chromium)
   const shots = join(lab.directory, 'screenshots')
   mkdirSync(shots)
   await installing
