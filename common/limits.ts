@@ -13,6 +13,8 @@ export const frameBytesMax = 1024 * 1024
 export const assignmentsPerChunkMax = 500
 /** The longest secret takes 2 KiB of a frame, once encrypted and base64-encoded in a JWS. */
 export const secretsPerFrameMax = 400
+/** Probes reject a manifest with more reference servers. */
+export const referencesMax = 20
 export const passwordCharsMax = 256
 /** Microsoft's are the longest in use, at about 3,000 characters. */
 export const accessTokenCharsMax = 12_000

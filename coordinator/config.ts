@@ -10,6 +10,7 @@ import {
   SettingsReader,
 } from '../common/config.ts'
 import { readProxies } from '../common/http/proxies.ts'
+import { referencesMax } from '../common/limits.ts'
 import { isMailAddress, isPinnableDomain } from '../common/mail/headers.ts'
 import { type UnreadSetting, unreadSettings } from '../common/setting-names.ts'
 import { createAddressPolicy, parseAllowedTargets } from '../common/smtp/address-policy.ts'
@@ -201,7 +202,10 @@ function parseReturnDomains(text: string): string[] {
  * connect to instead of the MX.
  */
 function parseReferences(text: string): Reference[] {
-  return listed(text).map((item) => {
+  const items = listed(text)
+  if (items.length > referencesMax)
+    throw new Error(`lists ${items.length} reference servers: keep at most ${referencesMax}`)
+  return items.map((item) => {
     const [mailbox = '', server] = item.split('=')
     const address = readMailbox(mailbox)
     if (!isMailAddress(address))

@@ -1,7 +1,7 @@
 /** The signed documents of the probe link. Each has its own `typ`, so none can be mistaken for another. */
 
 import { type Static, Type } from 'typebox'
-import { assignmentsPerChunkMax, resultsPerBatchMax, secretsPerFrameMax } from '../limits.ts'
+import { assignmentsPerChunkMax, referencesMax, resultsPerBatchMax, secretsPerFrameMax } from '../limits.ts'
 import { TokenAnswer, TokenRequest } from './access-token.ts'
 import { Assignment, Job, Reference } from './assignment.ts'
 import { DomainCheckReport, DomainCheckRequest, MessageSample } from './deliverability.ts'
@@ -18,7 +18,7 @@ export const Manifest = strict({
   version: Type.Integer({ minimum: 1 }),
   valid_until: TimeMs,
   page_hashes: Type.Array(Thumbprint, { maxItems: 10_000 }),
-  references: Type.Array(Reference, { maxItems: 20 }),
+  references: Type.Array(Reference, { maxItems: referencesMax }),
 })
 export type Manifest = Static<typeof Manifest>
 

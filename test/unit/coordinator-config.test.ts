@@ -91,3 +91,11 @@ test('an invalid heartbeat URL is refused without being quoted', () => {
   const read = () => readCoordinatorConfig({ MAILSCOUT_HEARTBEAT_URL: 'ftp://localhost/s3cret' })
   expect(read).toThrow(/MAILSCOUT_HEARTBEAT_URL must be an http:\/\/ or https:\/\/ address$/)
 })
+
+test('more reference servers than probes accept are refused', () => {
+  const list = (length: number) => Array.from({ length }, (_, n) => `scout@reference${n}.example`).join()
+  expect(references(list(20))).toHaveLength(20)
+  expect(() => references(list(21))).toThrow(
+    'MAILSCOUT_REFERENCES lists 21 reference servers: keep at most 20',
+  )
+})

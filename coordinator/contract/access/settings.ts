@@ -1,5 +1,6 @@
 import { Type } from 'typebox'
 import { domainCheckLimits } from '../../../common/deliverability/limits.ts'
+import { referencesMax } from '../../../common/limits.ts'
 import { countries } from '../../core/sms/phone-numbers.ts'
 import { MailAccount } from '../fleet/mail-account.ts'
 import { oauthLogins } from '../monitors/login.ts'
@@ -123,7 +124,7 @@ const settings = {
     description: 'The Twilio account for phone calls; null for none',
   }),
   references: Type.Array(Reference, {
-    maxItems: 20,
+    maxItems: referencesMax,
     description: 'The reference servers for probe self-checks',
   }),
   blocklists: Type.Array(Blocklist, {
