@@ -112,7 +112,7 @@ export async function targetAddresses(sql: Sql, customerId: string, domain: stri
     select distinct lower(target->>'address') as address from monitors
     where customer_id = ${customerId} and deleted_at is null and kind = 'roundtrip'
       and lower(split_part(target->>'address', '@', 2)) = ${domain}
-    order by address limit 100`
+    order by address`
   return rows.map((row) => row.address)
 }
 
