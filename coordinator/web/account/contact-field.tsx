@@ -9,15 +9,15 @@ import { Loaded } from '../parts/panel.tsx'
 import { useLoad } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
 
-const contactsMax = 1000
-
 /** The operator's staff choose from the team's contacts and from those for their own mail. */
 export function ContactField({ customerId }: { customerId: string | null }) {
   const { api, hasOneCustomer } = useSession()
   const owners = customerId === null ? [teamId, hasOneCustomer ? undefined : ownCustomerId] : [customerId]
   const load = async () => {
     const lists = await Promise.all(
-      owners.map((customer_id) => api.list<Contact>(withQuery('/contacts', { customer_id }), contactsMax)),
+      owners.map((customer_id) =>
+        api.list<Contact>(withQuery('/contacts', { customer_id }), Number.POSITIVE_INFINITY),
+      ),
     )
     return lists.flatMap(({ items }) => items).sort((a, b) => a.name.localeCompare(b.name))
   }

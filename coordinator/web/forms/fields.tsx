@@ -2,7 +2,8 @@
 import type { ComponentChildren } from 'preact'
 import { useId, useState } from 'preact/hooks'
 import { type Node, withoutNull } from '../../contract/expectation.ts'
-import { type Option, Options } from '../parts/select.tsx'
+import { useIsPartlyListed } from '../parts/finder.tsx'
+import { type Option, Options, unlisted } from '../parts/select.tsx'
 import { clockTimeUtc, timeOf, zoneName } from '../text/time.ts'
 import { useForm } from './form.tsx'
 import { choiceLabel, fieldErrorSentence, hintOf, isDuration, labelOf } from './labels.ts'
@@ -74,7 +75,11 @@ export function Field({ none, onChoose, ...props }: FieldProps & ChoiceProps) {
           value={String(value ?? '')}
           onChange={(event) => (onChoose ?? choose)(event.currentTarget.value)}
         >
-          <Options options={options} none={none ?? (value === undefined ? 'Choose…' : undefined)} />
+          <Options
+            options={options}
+            chosen={String(value ?? '')}
+            none={none ?? (value === undefined ? 'Choose…' : undefined)}
+          />
         </select>
       )}
       {node.format === 'date-time' && <InUtc timeMs={timeOf(value as string)} />}
@@ -125,7 +130,9 @@ function Input({ id, node, value, set, attributes }: ReturnType<typeof useField>
 /** A checkbox group. With `partly`, `options` is incomplete, so selected values outside it are kept. */
 export function Choices({ partly = false, ...props }: FieldProps & { partly?: boolean }) {
   const { label, node, options = [], value = [], set, attributes, note } = useField(props)
-  const chosen = (value as string[]).filter((one) => partly || options.some(({ id }) => id === one))
+  const keepsOthers = useIsPartlyListed() || partly
+  const chosen = (value as string[]).filter((one) => keepsOthers || options.some(({ id }) => id === one))
+  const others = chosen.filter((one) => !options.some(({ id }) => id === one)).map(unlisted)
   const toggle = (id: string) => {
     const next = chosen.includes(id) ? chosen.filter((one) => one !== id) : [...chosen, id]
     set(next.length === 0 && node.minItems ? undefined : next)
@@ -135,7 +142,7 @@ export function Choices({ partly = false, ...props }: FieldProps & { partly?: bo
     <fieldset class="field field-wide" name={options.length === 0 ? props.name : undefined}>
       <legend>{label}</legend>
       <div class="choices">
-        {options.map(({ id, name }) => (
+        {[...others, ...options].map(({ id, name }) => (
           <label key={id} class="check">
             <input
               type="checkbox"
@@ -197,7 +204,9 @@ export function Entries({ name, one, blank, ordered = false, children }: ListPro
           )}
         </Group>
       ))}
-      {entries.length !== node.maxItems && (
+      {entries.length >= (node.maxItems ?? Number.POSITIVE_INFINITY) ? (
+        <p class="field-wide field-hint">There can be no more than {node.maxItems}.</p>
+      ) : (
         <p class="field-wide">
           <button type="button" class="button" onClick={() => set([...entries, blank])}>
             Add {one}

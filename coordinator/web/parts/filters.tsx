@@ -1,19 +1,20 @@
 /** Filters whose values are kept in the URL. */
 import { teamId, teamName } from '../../core/access/team.ts'
-import type { Customer } from '../api/resources.ts'
+import type { Customers } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
+import { Finder, IsPartlyListed } from './finder.tsx'
 import { Select } from './select.tsx'
 
 export function CustomerFilter({
   customers,
   none = 'All customers',
 }: {
-  customers: readonly Customer[]
+  customers: Customers
   none?: string
 }) {
   const { route, setParams } = useSession()
   if (customers.length < 2 && !route.params.customer) return null
-  return (
+  const menu = (
     <Select
       label="Customer"
       options={route.params.customer === teamId ? [{ id: teamId, name: teamName }, ...customers] : customers}
@@ -21,6 +22,13 @@ export function CustomerFilter({
       value={route.params.customer}
       onChange={(customer) => setParams({ customer })}
     />
+  )
+  if (customers.rest === undefined) return menu
+  return (
+    <IsPartlyListed.Provider value={true}>
+      {menu}
+      <Finder rest={customers.rest} />
+    </IsPartlyListed.Provider>
   )
 }
 

@@ -1,6 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import { useId } from 'preact/hooks'
 import type { ActionState, Loading } from '../state/hooks.ts'
+import { Finder, IsPartlyListed } from './finder.tsx'
 
 type PanelProps = {
   title: string
@@ -75,9 +76,12 @@ type LoadedProps<T> = {
 /** `of` is the return value of `useLoad`. */
 export function Loaded<T>({ of: [loading, reload], what, children }: LoadedProps<T>) {
   if (loading.state === 'loading') return <Waiting what={what} />
-  return loading.state === 'failed' ? (
-    <Failure sentence={loading.sentence} onRetry={reload} />
-  ) : (
-    children(loading.value)
+  if (loading.state === 'failed') return <Failure sentence={loading.sentence} onRetry={reload} />
+  if (loading.rest === undefined) return children(loading.value)
+  return (
+    <IsPartlyListed.Provider value={true}>
+      <Finder rest={loading.rest} />
+      {children(loading.value)}
+    </IsPartlyListed.Provider>
   )
 }

@@ -27,9 +27,15 @@ export function useNow(): number {
   return wallMs + serverOffsetMs
 }
 
+/** The part of a list that was not loaded. `search` is null if it cannot be searched. */
+export type Rest = {
+  listed: number
+  search: { what: string; text: string; setText(text: string): void; outcome: string | null } | null
+}
+
 export type Loading<T> =
   | { state: 'loading' }
-  | { state: 'ready'; value: T }
+  | { state: 'ready'; value: T; rest?: Rest | undefined }
   | { state: 'failed'; sentence: string }
 
 /**

@@ -12,8 +12,6 @@ export function MaintenanceBadge({ monitor }: { monitor: Monitor }) {
   return mark === null ? null : <Badge mark={mark} />
 }
 
-const windowsShown = 20
-
 /** Current and future windows, the next one first. */
 export function MaintenancePanel({ monitor }: { monitor: Monitor }) {
   const { api, mayAct } = useSession()
@@ -22,7 +20,8 @@ export function MaintenancePanel({ monitor }: { monitor: Monitor }) {
     () =>
       api.list<MaintenanceWindow>(
         `/maintenance-windows?monitor_id=${encodeURIComponent(monitor.id)}`,
-        windowsShown,
+        // They are listed newest first, so the next one may be the last.
+        Number.POSITIVE_INFINITY,
       ),
     `${monitor.id} ${monitor.maintenance?.id ?? ''}`,
   )
