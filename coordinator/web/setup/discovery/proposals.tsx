@@ -6,8 +6,7 @@ import { isDelivery, keyOf } from './selection.ts'
 
 /** In place of the API's sentence, which says what is lacking. That is asked for below the list. */
 const deliveryText: Partial<Record<Proposal['role'], string>> = {
-  roundtrip:
-    'Sends a test message, and a small responder on the mail server replies. You install it next.',
+  roundtrip: 'Sends a test message, and a small responder on the mail server replies. You install it next.',
   mailbox: 'Sends a test message, finds it in the mailbox and deletes it. There is nothing to install.',
   two_way: 'Finds a test message in the mailbox, and also sends one from the account.',
 }
