@@ -148,7 +148,7 @@ function installedRunners(files: HostFiles, users: readonly User[]): Pipe[] {
   const paths = ['/etc/mailscout/exim/transport', '/etc/systemd/system/mailscout-responder-sink.service']
   return paths.flatMap((file) => {
     const text = files.read(file) ?? ''
-    const command = /^\s*(?:command|ExecStart)\s*=\s*(\S+)/m.exec(text)?.[1]
+    const command = /^\s*(?:command|ExecStart)\s*=.*?(\S+\/mailscout-responder)\s/m.exec(text)?.[1]
     const name = /^\s*user\s*=\s*(\S+)/im.exec(text)?.[1]
     return command === undefined ? [] : [{ file, command, user: users.find((user) => user.name === name) }]
   })

@@ -31,11 +31,14 @@ END
   printf '  %s\n' "$@"
 }
 
-# A router cannot tell a later one's mailbox from a catch-all. So the first takes only test messages.
 first_exim_routers() {
-  say '# The test address exists. Test messages go to the responder, and other mail to the routers below.'
+  say '# The test address exists.'
   exim_router mailscout_verify verify_only
-  exim_router mailscout_tests "condition = \${if def:h_X-Mailscout-Token:}"
+  say '# Test messages go to the responder, unless a mailbox or alias has the name and the address is not'
+  say '# listed. Other mail goes on to the routers below, and so to a catch-all.'
+  exim_router mailscout_tests "condition = \${if def:h_X-Mailscout-Token:}" \
+    "condition = \${lookup{\$local_part@\$domain}lsearch{$exim_lists/addresses}{yes}\\" \
+    "  {\${if !match{\${run{$library/domains verdict \$local_part@\$domain}}}{mailbox|alias}}}}"
 }
 last_exim_router() {
   say '# No mailbox, alias or catch-all wants the message, and it must not bounce to a forged sender.'
@@ -46,7 +49,12 @@ exim_transport() {
   if [ "$service" = yes ]; then
     printf '  %s\n' 'driver = lmtp' "socket = $socket"
   else
-    printf '  %s\n' 'driver = pipe' "command = $command" 'temp_errors = *' log_defer_output
+    # Exim starts every delivery at once, so in a burst all would time out. Its own limit, max_parallel, would
+    # leave them until the next queue run. So they take turns.
+    turn=''
+    if has flock; then turn="$(command -v flock) -o $home/.mailscout-turn "; fi
+    printf '  %s\n' 'driver = pipe' "command = $turn$command" 'umask = 077' \
+      'temp_errors = *' timeout_defer log_defer_output
   fi
 }
 

@@ -21,14 +21,33 @@ exim_domains() {
     done
 }
 
-# Our first router accepts the test address wherever our second takes its test messages.
+# Our first router accepts the test address wherever the domain is hosted.
 exim_verdicts() {
   cat >"$work/asked"
   [ -s "$work/asked" ] || return 0
   xargs "$(command -v exim4 || command -v exim)" -v -bv <"$work/asked" 2>/dev/null |
     awk '/router = mailscout_verify/ { print address } /^[^ ]/ { address = $1 }' >"$work/accepted"
-  among "$work/accepted" <"$work/asked" | sed 's/$/ free/'
   except "$work/accepted" <"$work/asked" | sed 's/$/ foreign/'
+  among "$lists/addresses" <"$work/accepted" | sed 's/$/ free/'
+  except "$lists/addresses" <"$work/accepted" | exim_recipients
+}
+
+# "ADDRESS VERDICT" for each address on standard input. Exim cannot say whether a router is a catch-all, so an
+# address has a mailbox or alias of its own if it is routed unlike another name at its domain.
+exim_recipients() {
+  cat >"$work/routed"
+  sed 'p; s/@/-catch-all@/' "$work/routed" | exim_command -bt 2>/dev/null | awk -v file="$work/routed" '
+    # Each answer follows a prompt. The order of mail servers in it is random.
+    sub(/^> /, "") { answers++ }
+    { gsub(/-catch-all| *[[]duplicate.*/, "") }
+    !/^ *host / { route[answers] = route[answers] $0 "\n" }
+    END {
+      for (at = 1; (getline address < file) > 0; at += 2) {
+        if (route[at] ~ /mailscout-responder/) print address, "by-alias"
+        else if (route[at] ~ /mailscout_rest/ || route[at] == route[at + 1]) print address, "free"
+        else print address, "mailbox"
+      }
+    }'
 }
 
 check_exim() {

@@ -5,6 +5,8 @@
 #   list                 the hosted domains; tables that cannot be listed are named on standard error
 #   verdicts             "ADDRESS VERDICT" for each address on standard input
 #   unanswered           of such lines, those that get no reply, with the reason
+# Only for Exim:
+#   verdict ADDRESS      prints "free" unless a mailbox or alias has this name
 # Only for Postfix:
 #   classes              "DOMAIN <CLASS>" for each hosted domain on standard input
 #   postfix-settings     the mailscout_ parameters for main.cf, given the list of local parts
@@ -37,6 +39,7 @@ case $1 in
   list) list_domains ;;
   verdicts) "${system}_verdicts" ;;
   unanswered) unanswered ;;
+  verdict) say "$2" | exim_recipients | awk '{ printf "%s", $2 }' ;;
   classes) postfix_classes ;;
   postfix-settings) postfix_settings "$2" ;;
   postfix-has) postfix_has ;;

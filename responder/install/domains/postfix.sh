@@ -91,8 +91,10 @@ sql_keys() {
       print "SELECT " column substr(query, RSTART)
     }' "${1#*:}") || return
   [ -n "$query" ] || return 0
-  { cat "${1#*:}" && printf '\n%s' "query = $query" 'result_format = %s' 'expansion_limit = 0' 'domain ='; } \
-    >"$work/query.cf"
+  {
+    awk '/^[^ \t#]/ { is_ours = /^(query|result_format|expansion_limit|domain)[ \t]*=/ } !is_ours' "${1#*:}"
+    say "query = $query"
+  } >"$work/query.cf"
   postmap -q any "${1%%:*}:$work/query.cf" 2>"$work/said" | tr ',' '\n'
   ! grep -Eq 'fatal:|error' "$work/said"
 }

@@ -63,6 +63,6 @@ report_addresses() {
   [ "$missing" -gt 0 ] || return 0
   say "note   These $missing would get no reply:"
   sed 's/^/         /' "$work/unanswered"
-  say '       → For a mailbox or user, run install.sh with --address and --drop-tests. To a virtual alias,'
-  say '         add responder@mailscout.invalid. Or test another address at that domain.'
+  say '       → Test another address there, or run install.sh with --address and --drop-tests.'
+  [ "$system" = exim ] || say '       → A virtual alias needs responder@mailscout.invalid among its recipients.'
 }

@@ -63,12 +63,17 @@ again: status 0, 0 changes
 ${answered('scout@acme.test')}
 ${answered('scout@plain.test')}
 ${answered('scout@caught.test', 'owner')}
-${answered('scout@real.test', 'real')}
+${leftTo('scout@real.test', 'real')}
+${leftTo('scout@both.test', 'real')}
 scout@foreign.test: rejected
 other@plain.test: rejected
 ${answered('scout@later.test')}
-ok     5 of 5 test addresses are delivered to the responder.
+ok     4 of 6 test addresses are delivered to the responder.
+note   These 2 would get no reply:
+         scout@both.test: a mailbox has this name
+         scout@real.test: a mailbox has this name
 the doctor finds 0 faults
+${answered('scout@real.test', 'real')}
 ${answered('probe@plain.test')}
 probe@plain.test: rejected
 ${answered('scout@plain.test')}

@@ -1,4 +1,4 @@
-# In a box: runs install.sh on Debian's Exim for addresses that reach the pipe, and for some that do not.
+# In a box: runs install.sh on Debian's Exim for addresses that reach .forward, and for some that do not.
 #
 #   exim-routes.sh FOLDER NODE
 set -eu
@@ -19,8 +19,12 @@ try() {
   sed "$3" $debian >/etc/exim4/exim4.conf
   status=0
   sh responder/install.sh --program responder/mailscout-responder.cjs --address "$2@acme.test" \
-    --root-keys "$(cat key)" --return-domains probe.test || status=$?
-  echo "$1: status $status, $(grep -qs mailscout "/home/$2/.forward" && echo a || echo no) pipe" >&3
+    --root-keys "$(cat key)" --return-domains acme.test || status=$?
+  exim4 -odi -f rt@acme.test "$2@acme.test" <"genuine-$2"
+  replies=$(cat /var/lib/mailscout-responder/responder.log /home/*/.mailscout-responder/responder.log |
+    grep -c "\"$2@acme.test\"" || true)
+  pipes=$(cat "/home/$2/.forward" | grep -c mailscout || true)
+  echo "$1: status $status, $pipes in .forward, $replies answered" >&3
 }
 
 try 'as Debian ships it' plain ''

@@ -17,6 +17,7 @@ mkdir /etc/exim4/virtual
 echo 'owner: owner@acme.test' >/etc/exim4/virtual/plain.test
 echo '*: owner@acme.test' >/etc/exim4/virtual/caught.test
 echo 'scout: real@acme.test' >/etc/exim4/virtual/real.test
+printf '%s\n' 'scout: real@acme.test' '*: owner@acme.test' >/etc/exim4/virtual/both.test
 printf '%s\n' 'MAIN_LOCAL_DOMAINS = acme.test : dsearch;/etc/exim4/virtual' 'MAIN_RELAY_NETS = 127.0.0.1' |
   tee /etc/exim4/exim4.conf.localmacros >/etc/exim4/conf.d/main/00_local
 cat >/etc/exim4/conf.d/router/350_virtual <<'END'
@@ -45,15 +46,17 @@ snapshot /etc/exim4 >installed
 install_with --local-part scout
 tell "again: status $status, $(changes installed /etc/exim4)"
 listens
-for name in acme plain caught real foreign; do try "scout@$name.test"; done
+for name in acme plain caught real both foreign; do try "scout@$name.test"; done
 try other@plain.test
 : >/etc/exim4/virtual/later.test
 try scout@later.test
-mailscout-responder domains >&3
+report
 mailscout-responder doctor >doctor || true
 cat doctor
 tell "the doctor finds $(grep -c ^FAULT doctor) faults"
 
+setup --address scout@real.test --drop-tests
+try scout@real.test
 setup --address probe@plain.test
 try probe@plain.test
 setup --uninstall --address probe@plain.test

@@ -58,7 +58,7 @@ try other@plain.test
 sendmail -f rt@acme.test scout@foreign.test <letter
 settle
 tell "our own letter to scout@foreign.test goes to $(having '^.Hello!')"
-mailscout-responder domains | grep -v '→\|^         add' >&3
+report
 
 tell '-- later, without the installer'
 add domains 'later.test ok'

@@ -61,6 +61,9 @@ try() {
   tell "$1: $replies replies, $bounces bounces; test to $(having '^X-Mailscout-Token'), letter to $(having '^.Hello!')"
 }
 
+# What the doctor says of the domains, without its advice.
+report() { mailscout-responder domains | grep -v '→' >&3; }
+
 # What a failed run or an uninstallation must leave as it was.
 snapshot() { find "$@" /etc/mailscout /usr/local/lib/mailscout /usr/local/bin -type f 2>/dev/null | sort | xargs md5sum; }
 # changes SNAPSHOT FOLDER
