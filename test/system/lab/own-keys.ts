@@ -1,10 +1,10 @@
 /**
- * An installation whose keys a case may replace: `mailscout serve` with an inbox of its own, two more probes and a
- * reference server. Its responders run on the lab's shared customer.
+ * An installation whose keys a case may replace: `mailscout serve` with an inbox of its own, two more probes
+ * and a reference server. Its responders run on the lab's shared customer.
  */
 import { randomBytes } from 'node:crypto'
-import { writeFileSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
 import { buildResponder } from '../../../scripts/build-responder.ts'
 import { Api } from './api.ts'
 import { HttpClient } from './http.ts'
@@ -85,6 +85,8 @@ export async function startOwnKeysInstallation(lab: Lab) {
     reference.start()
     await awaitPort(referenceHost.host, 25)
   }
+  /** What install.sh takes for /, because the lab's hosts share their files. */
+  const prefixOf = (user: string) => join(lab.directory, `${user}-root`)
   function configureResponder(rootKey: string, user: string): void {
     const on = lab.customer
     const config = {
@@ -92,7 +94,9 @@ export async function startOwnKeysInstallation(lab: Lab) {
       addresses: [`${user}@${on.domain}`],
       state_dir: responderState(on, user),
     }
-    const file = on.writeFor(user, 'responder.json', JSON.stringify(config), 0o644)
+    const file = join(prefixOf(user), 'etc/mailscout/responder.json')
+    mkdirSync(dirname(file), { recursive: true })
+    writeFileSync(file, JSON.stringify(config))
     on.setForward(user, `"|env MAILSCOUT_RESPONDER_CONFIG=${file} ${lab.userNode} ${bundle}"`)
   }
   await runReference(firstKey)
@@ -143,10 +147,14 @@ export async function startOwnKeysInstallation(lab: Lab) {
       const { id } = await make('monitors', settings)
       return new Watched({ api, sms: lab.sms, id, user, address, on: lab.customer, phones: [phone] })
     },
-    /** What install.sh would do, which cannot run on a lab host: it writes below /usr/local. */
     async trustOnly(rootKey: string, responder: Watched | 'reference'): Promise<void> {
-      if (responder === 'reference') await runReference(rootKey)
-      else configureResponder(rootKey, responder.user)
+      if (responder === 'reference') return await runReference(rootKey)
+      const program = ['--program', bundle, '--node', lab.userNode]
+      await mustRunInside(
+        lab.customer.host,
+        ['sh', join(lab.directory, 'install.sh'), ...program, '--root-keys', rootKey, '--replace-root-keys'],
+        { env: { MAILSCOUT_PREFIX: prefixOf(responder.user) } },
+      )
     },
     stop: () => Promise.all([serve, reference, ...remotes.values()].map((program) => program.stop(30_000))),
   }
