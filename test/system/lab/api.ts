@@ -105,6 +105,17 @@ export class Api {
     return (await this.get<{ data: T[] }>(path)).data
   }
 
+  /** Every page of a list. */
+  async all<T>(path: string): Promise<T[]> {
+    const items: T[] = []
+    for (let query = ''; ; ) {
+      const page = await this.get<{ data: T[]; next_cursor: string | null }>(`${path}?limit=500${query}`)
+      items.push(...page.data)
+      if (page.next_cursor === null) return items
+      query = `&cursor=${encodeURIComponent(page.next_cursor)}`
+    }
+  }
+
   async #must<T>(method: string, path: string, body?: unknown): Promise<T> {
     const answer = await this.call(path, { method, ...(body === undefined ? {} : { body }) })
     if (answer.status >= 300)

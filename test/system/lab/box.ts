@@ -15,6 +15,8 @@ import { buildResponder } from '../../../scripts/build-responder.ts'
 import { makeTestMail, makeToken, root } from '../../support/responder/mails.ts'
 import { apt } from './install.ts'
 import type { Lab } from './lab.ts'
+import type { Host } from './network.ts'
+import type { Program } from './processes.ts'
 
 const inside = join(import.meta.dirname, 'inside')
 const storyMsMax = 300_000
@@ -22,13 +24,16 @@ const storyMsMax = 300_000
 export const genuineMail = (to: string): string =>
   makeTestMail(makeToken({ rcpt: recipientHash(to), ret: 'rt@acme.test' }), to).replaceAll('\r', '')
 
+/** `words`: more arguments of the script. `shared`: other scripts that it reads. */
+type Scenario = { words?: readonly string[]; shared?: readonly string[]; systemd?: boolean }
+
 export class Box {
   readonly folder: string
-  readonly #node: string
+  readonly #lab: Lab
 
   constructor(lab: Lab, name: string) {
     this.folder = join(lab.directory, `box-${name}`)
-    this.#node = lab.userNode
+    this.#lab = lab
     mkdirSync(join(this.folder, 'partial'), { recursive: true })
   }
 
@@ -54,7 +59,7 @@ export class Box {
     for (const [name, content] of Object.entries(files)) writeFileSync(join(this.folder, name), content)
   }
 
-  /** The box has no network. */
+  /** The box has no way to the internet. */
   download(packages: readonly string[]): void {
     const wanted = ['install', '-y', '--download-only', '--no-install-recommends', ...packages]
     const { status, output } = apt([...wanted, '-o', `Dir::Cache::archives=${this.folder}`])
@@ -62,24 +67,37 @@ export class Box {
   }
 
   /** Returns what the script has written into the file `story`; throws with the end of its `log`. */
-  async run(
-    script: string,
-    { words = [] as readonly string[], systemd = false, shared = [] as readonly string[] },
-  ): Promise<string> {
-    const folder = this.folder
-    const read = (name: string) => readFileSync(join(folder, name), 'utf8')
-    for (const name of [script, ...shared]) cpSync(join(inside, name), join(folder, name))
-    await promisify(execFile)(
-      'sh',
-      [join(inside, 'box.sh'), folder, join(folder, script), folder, this.#node, ...words],
-      {
-        env: { ...process.env, BOX_SYSTEMD: systemd ? 'yes' : '' },
-        timeout: storyMsMax,
-        killSignal: 'SIGKILL',
-      },
-    ).catch((error: Error) => {
+  async run(script: string, scenario: Scenario): Promise<string> {
+    const read = (name: string) => readFileSync(join(this.folder, name), 'utf8')
+    const { args, env } = this.#prepare(script, scenario)
+    await promisify(execFile)('sh', args, {
+      env: { ...process.env, ...env },
+      timeout: storyMsMax,
+      killSignal: 'SIGKILL',
+    }).catch((error: Error) => {
       throw new Error(read('log').slice(-3000), { cause: error })
     })
     return read('story')
+  }
+
+  /** Starts the script with the network of a host of the lab, and does not wait for it. */
+  start(host: Host, script: string, scenario: Scenario): Program {
+    const { args, env } = this.#prepare(script, scenario)
+    cpSync(join(host.etc, 'resolv.conf'), join(this.folder, 'resolv.conf'))
+    return this.#lab.programs.start({
+      name: `box-${host.name}`,
+      at: host,
+      command: ['sh', ...args],
+      env: { ...env, BOX_NETWORK: 'shared' },
+    })
+  }
+
+  #prepare(script: string, { words = [], shared = [], systemd = false }: Scenario) {
+    const { folder } = this
+    for (const name of [script, ...shared]) cpSync(join(inside, name), join(folder, name))
+    return {
+      args: [join(inside, 'box.sh'), folder, join(folder, script), folder, this.#lab.userNode, ...words],
+      env: { BOX_SYSTEMD: systemd ? 'yes' : '' },
+    }
   }
 }

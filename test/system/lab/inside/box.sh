@@ -5,8 +5,11 @@
 #   box.sh FOLDER SCRIPT ARGUMENT …
 #
 # With BOX_SYSTEMD=yes, systemd is process 1 there and runs the script, which writes its words into a file.
+# With BOX_NETWORK=shared, it stays in the caller's network namespace.
 # BOX_ROOT names another root file system to copy.
-exec unshare --mount --net --pid --fork --uts --ipc --cgroup --kill-child sh -e -c '
+network=--net
+if [ "${BOX_NETWORK-}" = shared ]; then network=; fi
+exec unshare --mount $network --pid --fork --uts --ipc --cgroup --kill-child sh -e -c '
   folder=$1
   shift
   mount --make-rprivate /
