@@ -62,8 +62,8 @@ export function pipeGuide(system: PipeSystem, input: GuideInput): Guide {
     steps: [
       'The mail server needs curl and either Node.js 18 or later, or OpenSSL 3.',
       `Run the command there as root. ${scriptName} writes the files shown and creates a user for the ` +
-        'test address if needed. Use --dry-run to preview the changes, --keep-copies to keep test ' +
-        'messages in the mailbox, and --uninstall to undo the installation.',
+        'test address if needed. Use --dry-run to preview the changes, --keep-copies or --drop-tests ' +
+        'to keep test messages in its mailbox or not, and --uninstall to undo the installation.',
       `It downloads the program from ${programSource(input)}. If the mail server cannot reach that URL, ` +
         `copy both files to it and use --program ${programName} instead of --from.`,
       localPart === undefined ? remarks[system] : everyDomainRemark(localPart),
