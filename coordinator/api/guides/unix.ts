@@ -16,8 +16,8 @@ const remarks = {
     'If the address is in a Postfix virtual domain, the script adds a transport instead of a .forward ' +
     'file. An existing mailbox at that address keeps receiving its mail.',
   exim:
-    'In Exim, the router for .forward must allow pipes, as it does on Debian: no "forbid_pipe", and ' +
-    'pipe_transport = address_pipe. The script asks Exim whether the address reaches the pipe.',
+    'The script asks Exim whether the address reaches the pipe in .forward. If it does not, as in a ' +
+    'virtual domain, the script adds a router instead.',
   sendmail:
     'Sendmail only runs programs for users whose shell is in /etc/shells and, with smrsh, only programs ' +
     'in the smrsh directory. The script handles both.',
@@ -82,12 +82,13 @@ const programOptions = ({ from, sha256, shSha256 }: GuideInput): string[] => [
 
 const settingOptions = (
   system: PipeSystem,
-  { address, localPart, config, periodS = 0 }: GuideInput,
+  { address, localPart, config, periodS = 0, hasReplacedKey }: GuideInput,
 ): string[] => [
   ...(filters.includes(system) ? [`--system ${system}`] : []),
   localPart === undefined ? `--address ${quoted(address)}` : `--local-part ${quoted(localPart)}`,
   ...(config.envelope_from === undefined ? [] : [`--envelope-from ${quoted(config.envelope_from)}`]),
   `--root-keys ${config.root_keys.join(',')}`,
+  ...(hasReplacedKey ? ['--replace-root-keys'] : []),
   `--return-domains ${config.return_domains.join(',')}`,
   `--wait ${Math.max(waitSMin, periodS + deliveryS)}`,
 ]

@@ -69,6 +69,7 @@ export function registerResponder(app: ApiServer, context: ApiContext): void {
         address,
         config,
         localPart: every_domain ? localPartFor(system, address) : undefined,
+        hasReplacedKey: monitor.decision_reason === 'root_key_replaced',
         periodS: monitor.period_s,
         platform: request.query.platform ?? 'linux',
         repliesToGoogle: (await listLoadedProbes(context.database.system)).some(receivesAtGoogle),

@@ -93,7 +93,9 @@ describe('a leaked root key', () => {
         withinMs,
         async () => (await openWarnings(watched))[0],
       )
-      assert.ok(text.includes(`--root-keys ${newKey} --replace-root-keys`), text)
+      const { install } = await world.api.get<{ install: string }>(`/v1/monitors/${watched.id}/responder`)
+      for (const advice of [text, install])
+        assert.match(advice, new RegExp(`--root-keys ${newKey}[\\s\\\\]+--replace-root-keys`))
     }
   })
 
