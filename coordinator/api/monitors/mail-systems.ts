@@ -1,5 +1,6 @@
+import { Type } from 'typebox'
 import { MailSystem, NewSystem, SystemName } from '../../contract/monitors/mail-systems.ts'
-import { partial } from '../../contract/schemas.ts'
+import { field, Name, OwnedListQuery, partial, query } from '../../contract/schemas.ts'
 import {
   changeMailSystem,
   createMailSystem,
@@ -12,6 +13,11 @@ import { findMonitors } from '../../store/monitors/monitor-rows.ts'
 import type { ApiServer, RouteContext } from '../context.ts'
 import { resourceRoutes } from '../resource.ts'
 import { showMonitor } from './monitor-view.ts'
+
+const SystemQuery = query({
+  ...OwnedListQuery.properties,
+  name: Type.Optional(field(Name, 'Only those with exactly this name', 'acme.example')),
+})
 
 const pageMonitorsMax = 5000
 
@@ -43,9 +49,14 @@ export function registerMailSystems(app: ApiServer, context: RouteContext): void
   })
   const listed = `A page ends before \`limit\` if it would hold more than ${pageMonitorsMax} monitors.`
   routes.list(
-    { summary: 'List mail systems with their monitors', description: listed, heavy: true },
-    async (sql, whose, paging) => {
-      const systems = await listMailSystems(sql, whose, paging)
+    {
+      summary: 'List mail systems with their monitors',
+      description: listed,
+      heavy: true,
+      querystring: SystemQuery,
+    },
+    async (sql, whose, paging, { name }) => {
+      const systems = await listMailSystems(sql, whose, paging, name)
       const members = bySystem(await monitorsOfSystems(sql, systems))
       const idsPerSystem = systems
         .slice(0, paging.limit)

@@ -6,10 +6,16 @@ export type MailSystemRow = Pick<Tables['mail_systems'], 'id' | 'customer_id' | 
 
 const columns = (sql: Sql) => sql`id, customer_id, name`
 
-export async function listMailSystems(sql: Sql, whose: Whose, paging: Paging): Promise<MailSystemRow[]> {
+export async function listMailSystems(
+  sql: Sql,
+  whose: Whose,
+  paging: Paging,
+  name?: string,
+): Promise<MailSystemRow[]> {
   return sql<MailSystemRow[]>`
     select ${columns(sql)} from mail_systems
     where ${ofCustomer(sql, whose)} and ${olderThan(sql, paging)}
+      and ${name === undefined ? sql`true` : sql`name = ${name}`}
     order by id desc limit ${paging.limit + 1}`
 }
 

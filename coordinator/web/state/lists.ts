@@ -31,9 +31,10 @@ export function useAll<T extends Named>(
   const newest = loading.state === 'ready' ? loading.value.items : undefined
   const value = useMemo(() => distinct([...found, ...(newest ?? []).toSorted(byName)]), [found, newest])
   if (loading.state !== 'ready') return [loading, reload]
-  // A caller that asks for fewer, and cannot search, wants a sample and not a menu.
-  const isWhole = loading.value.complete || (search === null && itemsMax < choicesMax)
-  return [{ state: 'ready', value, rest: isWhole ? undefined : { listed: itemsMax, search } }, reload]
+  return [
+    { state: 'ready', value, rest: loading.value.complete ? undefined : { listed: itemsMax, search } },
+    reload,
+  ]
 }
 
 const nothing: never[] = []

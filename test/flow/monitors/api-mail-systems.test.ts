@@ -128,3 +128,14 @@ test("another customer's mail system cannot be seen or joined", async () => {
   })
   expect(joining).toMatchObject({ status: 400, body: { errors: [{ field: 'mail_system_id' }] } })
 })
+
+test('a mail system is found by its name, however many are newer', async () => {
+  const { ask } = await customer('Many')
+  for (const name of ['old.example', 'new.example'])
+    await ask('POST', '/v1/mail-systems', { name, monitors: [{ kind: 'smtp', target: { host } }] })
+  const { body } = await ask('GET', '/v1/mail-systems?name=old.example&limit=1')
+  expect(body).toMatchObject({
+    data: [{ name: 'old.example', monitors: [{ kind: 'smtp' }] }],
+    next_cursor: null,
+  })
+})

@@ -5,7 +5,6 @@ import type { Discovery, MailSystem, Settings } from '../../api/resources.ts'
 import { withQuery } from '../../links.ts'
 import { Failure, Loaded } from '../../parts/panel.tsx'
 import { useLoad } from '../../state/hooks.ts'
-import { useAll } from '../../state/lists.ts'
 import { useSession } from '../../state/session.tsx'
 import { ChooseCustomer } from '../choose-customer.tsx'
 import { Progress, Step } from '../steps.tsx'
@@ -76,16 +75,16 @@ function Outcome({ discovery, renewal }: { discovery: Discovery; renewal: Renewa
   )
 }
 
-/** Limits the search for the domain's existing mail system, because each is loaded with all its monitors. */
-const systemsMax = 200
 const systemNameLengthMax = 100
 
 /** The monitors of a domain form one mail system, so that one cause gives one alert. */
 function ForCustomer(props: { found: Found; customerId: string }) {
   const name = [...domainOf(props.found.discovery)].slice(0, systemNameLengthMax).join('')
+  const { api } = useSession()
+  const path = withQuery('/mail-systems', { customer_id: props.customerId, name })
   return (
-    <Loaded of={useAll<MailSystem>('/mail-systems', props.customerId, systemsMax)} what="the monitors">
-      {(systems) => <Choices {...props} name={name} system={systems.find((one) => one.name === name)} />}
+    <Loaded of={useLoad(() => api.list<MailSystem>(path, 1), path)} what="the monitors">
+      {({ items }) => <Choices {...props} name={name} system={items[0]} />}
     </Loaded>
   )
 }

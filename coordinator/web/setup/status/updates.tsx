@@ -13,13 +13,14 @@ import { useLoad, useNow } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { moment } from '../../text/time.ts'
 
-const listedMax = 100
+/** The API limits how many pages and updates there can be. */
+const all = Number.POSITIVE_INFINITY
 
 /** One panel for each status page that shows the incident's monitor. */
 export function IncidentUpdates({ incident }: { incident: Incident }) {
   const { api } = useSession()
   const path = withQuery('/status-pages', { customer_id: incident.customer_id })
-  const [loading] = useLoad(() => api.list<StatusPage>(path, listedMax), path)
+  const [loading] = useLoad(() => api.list<StatusPage>(path, all), path)
   const pages = loading.state === 'ready' ? loading.value.items : []
   return pages
     .filter(({ monitors }) => monitors.some(({ monitor_id }) => monitor_id === incident.monitor_id))
@@ -39,7 +40,7 @@ export function Updates({ page, incident_id }: { page: StatusPage; incident_id?:
   const { api, mayAct } = useSession()
   const about = { status_page_id: page.id, incident_id }
   const path = withQuery('/status-updates', about)
-  const [loading, reload] = useLoad(async () => (await api.list<StatusUpdate>(path, listedMax)).items, path)
+  const [loading, reload] = useLoad(async () => (await api.list<StatusUpdate>(path, all)).items, path)
   const [posted, setPosted] = useState(0)
   const onPosted = () => {
     setPosted(posted + 1)
