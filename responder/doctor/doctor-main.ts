@@ -49,7 +49,7 @@ export async function runDoctor(
   sections.push(...domainSections(process.getuid?.()))
   if (args.includes('--send')) sections.push(await tripSection(to, environment, runtime))
   const text = sections.map(sectionText).join('\n')
-  const last = 'No problems found. Now press "Test now" on the dashboard.'
+  const last = 'No problems found.'
   return ended(text, /^FAULT/m.test(text) ? 'Fix the first problem: it may cause the others.' : last)
 }
 
