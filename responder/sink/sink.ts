@@ -73,8 +73,7 @@ export async function startSink<Address extends Listen>(parts: SinkParts<Address
 
 function sessionOptions({ config, listen }: SinkParts): SessionOptions {
   const hostName = hostname() || 'localhost'
-  // The mail server has accepted the message already, so a refusal would bounce it.
-  if ('path' in listen) return { hostName, accepts: () => true, sizeBytesMax: 2 ** 32 }
+  if ('path' in listen) return { hostName, accepts: () => true, isLocal: true }
   return { hostName, accepts: (recipient) => isTestAddress(recipient, config) }
 }
 

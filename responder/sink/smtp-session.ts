@@ -17,8 +17,8 @@ export type Step = { reply: string; mail?: ReceivedMail; close: boolean }
 export type SessionOptions = {
   hostName: string
   accepts(recipient: string): boolean
-  /** Default: `sizeBytesMax`. */
-  sizeBytesMax?: number
+  /** The client is this host's mail server. It has accepted the message, so a refusal would bounce it. */
+  isLocal?: boolean
 }
 
 /** The advertised size limit. Only the beginning of a large message is kept. */
@@ -52,7 +52,7 @@ export class SmtpSession {
 
   constructor(options: SessionOptions) {
     this.#options = options
-    this.#sizeBytesMax = options.sizeBytesMax ?? sizeBytesMax
+    this.#sizeBytesMax = options.isLocal ? 2 ** 32 : sizeBytesMax
   }
 
   greeting(): string {
@@ -98,7 +98,8 @@ export class SmtpSession {
     const line = this.#input.toString('latin1', 0, end)
     this.#input = this.#input.subarray(end + 2)
     // Another server may treat a bare CR or LF as a line end, and what follows as a command (SMTP smuggling).
-    if (!/^[\x20-\x7e\t]*$/.test(line)) return this.#end('500 5.5.2 Only printable ASCII and CRLF')
+    const allowed = this.#options.isLocal ? /^[^\r\n]*$/ : /^[\x20-\x7e\t]*$/
+    if (!allowed.test(line)) return this.#end('500 5.5.2 Only printable ASCII and CRLF')
     const reply = this.#command(line)
     this.#say(reply)
     if (reply >= '4') this.#errors++
@@ -150,6 +151,7 @@ export class SmtpSession {
       '250-PIPELINING',
       `250-SIZE ${this.#sizeBytesMax}`,
       '250-8BITMIME',
+      ...(this.#options.isLocal ? ['250-SMTPUTF8'] : []),
       '250 ENHANCEDSTATUSCODES',
     ].join('\r\n')
   }
@@ -158,6 +160,10 @@ export class SmtpSession {
     if (this.#heloName === undefined) return '503 5.5.1 Send HELO, EHLO or LHLO first'
     if (this.#transaction !== undefined) return '503 5.5.1 Sender already given'
     if (this.#mails >= mailsMax) return '452 4.5.3 Too many messages in one session'
+    if (this.#options.isLocal) {
+      this.#transaction = { sender: /<(.*)>/.exec(argument)?.[1] ?? '', recipients: [] }
+      return '250 2.1.0 Ok'
+    }
     const [, sender, text = ''] = /^FROM: ?<([^<>\s]{0,254})>((?: \S+)*)$/i.exec(argument) ?? []
     if (sender === undefined) return '501 5.1.7 MAIL FROM:<address>'
     const parameters = text.split(' ').filter((word) => word !== '')

@@ -15,6 +15,14 @@ const codes = (step: Step) =>
     .map((line) => line.slice(0, 3))
 
 describe('an SMTP session', () => {
+  test('refuses nothing that the local mail server has accepted', () => {
+    const session = new SmtpSession({ hostName: 'mx', accepts: () => true, isLocal: true })
+    expect(hello(session).reply).toContain('250-SMTPUTF8\r\n')
+    const from = 'MAIL FROM:<"a \xc3\xa4"@b.example> SMTPUTF8 SIZE=50000000\r\n'
+    expect(codes(feed(session, `${from}RCPT TO:<a@b.example>\r\nDATA\r\n`))).toEqual(['250', '250', '354'])
+    expect(feed(session, `${'x'.repeat(25_000_000)}\r\n.\r\n`).mail?.recipients).toEqual(['a@b.example'])
+  })
+
   test('accepts a message as RFC 5321 specifies', () => {
     const session = make()
     expect(session.greeting()).toMatch(/^220 mx\.customer\.example ESMTP/)
