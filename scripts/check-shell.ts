@@ -15,7 +15,7 @@ const accepted = {
   SC2016: '$ in single quotes, for awk and other shells',
 }
 /** These are written out below a few assignments. */
-const fragments = /programs\/(launcher|sieve)\.sh$/
+const fragments = /programs\//
 
 const scripts = [
   ...globSync(`${installer}/{main.sh,domains/main.sh,programs/*}`).map((path) => ({

@@ -17,8 +17,8 @@ do_it() {
 # undo_by COMMAND…: if the run fails, these are run, the last one first.
 undo_by() {
   [ "$dry_run" = no ] || return 0
-  for word; do printf "'%s' " "$(say "$word" | sed "s/'/'\\\\''/g")"; done >>"$work/undo"
-  echo >>"$work/undo"
+  step=$(for word; do printf "'%s' " "$(say "$word" | sed "s/'/'\\\\''/g")"; done)
+  say "$step" >>"$work/undo"
 }
 
 undo_changes() {

@@ -1,6 +1,6 @@
-# ---- Exim: routers of ours before and after those of the server ------------------------------------------
+# ---- Exim: routers of ours before those of the server ----------------------------------------------------
 
-# Whether Exim's own routers reach the pipe in .forward, for every address. This sends nothing.
+# Whether Exim's own routers reach the pipe in .forward. This sends nothing.
 exim_forwards() {
   [ "$dry_run" = no ] || return 0
   route=$(exim_command -bt "$(cat "$work/addresses")" 2>&1 </dev/null || true)
@@ -31,18 +31,16 @@ END
   printf '  %s\n' "$@"
 }
 
-first_exim_routers() {
+exim_routers() {
+  verdict="\${run{$library/domains verdict \$local_part@\$domain}}"
   say '# The test address exists.'
   exim_router mailscout_verify verify_only
-  say '# Test messages go to the responder, unless a mailbox or alias has the name and the address is not'
-  say '# listed. Other mail goes on to the routers below, and so to a catch-all.'
+  say '# Test messages go to the responder, unless the address is not listed and has a recipient of its own.'
   exim_router mailscout_tests "condition = \${if def:h_X-Mailscout-Token:}" \
     "condition = \${lookup{\$local_part@\$domain}lsearch{$exim_lists/addresses}{yes}\\" \
-    "  {\${if !match{\${run{$library/domains verdict \$local_part@\$domain}}}{mailbox|alias}}}}"
-}
-last_exim_router() {
-  say '# No mailbox, alias or catch-all wants the message, and it must not bounce to a forged sender.'
-  exim_router mailscout_rest no_verify
+    "  {\${if !match{$verdict}{mailbox|own-pipe|deferred}}}}"
+  say '# So does other mail that no router below wants. It was accepted, and its sender may be forged.'
+  exim_router mailscout_rest no_verify no_address_test "condition = \${if eq{$verdict}{free}}"
 }
 exim_transport() {
   printf '%s\n' mailscout: "  user = $alias_user"
@@ -70,18 +68,16 @@ find_exim_file() {
       ;;
   esac
 }
-exim_parts='first:router/050_mailscout last:router/zzz_mailscout transport:transport/30_mailscout'
-without_includes() { grep -Fvx -e "$(include first)" -e "$(include last)" -e "$(include transport)" "$1"; }
+exim_parts='routers:router/050_mailscout transport:transport/30_mailscout'
+without_includes() { grep -Fvx -e "$(include routers)" -e "$(include transport)" "$1"; }
 include() { say ".include_if_exists $exim_lists/$1"; }
 
 with_includes() {
-  without_includes "$exim_file" | awk -v first="$(include first)" -v last="$(include last)" \
-    -v transport="$(include transport)" '
-    $1 == "begin" { if (section == "routers") print last; section = $2; found[section] }
+  without_includes "$exim_file" | awk -v routers="$(include routers)" -v transport="$(include transport)" '
     { print }
-    $1 == "begin" && section == "routers" { print first }
-    $1 == "begin" && section == "transports" { print transport }
-    END { if (section == "routers") print last; exit !("routers" in found && "transports" in found) }'
+    $1 == "begin" && $2 == "routers" { print routers; found++ }
+    $1 == "begin" && $2 == "transports" { print transport; found++ }
+    END { exit found != 2 }'
 }
 
 install_exim() {
@@ -92,8 +88,7 @@ install_exim() {
   for list in addresses local-parts; do put "$exim_lists/$list" 644 <"$work/$list.list"; done
   before=$(changes)
   exim_transport | put "$exim_lists/transport" 644
-  first_exim_routers | put "$exim_lists/first" 644
-  last_exim_router | put "$exim_lists/last" 644
+  exim_routers | put "$exim_lists/routers" 644
   if [ -z "$exim_file" ]; then
     for part in $exim_parts; do include "${part%:*}" | put "$prefix/etc/exim4/conf.d/${part#*:}" 644; done
   else

@@ -91,7 +91,7 @@ install_lists() {
 
 # Everything that can be checked first is, and what leads mail to the responder comes last.
 install_all() {
-  for file in homes keeping unanswered; do : >"$work/$file"; done
+  for file in homes keeping; do : >"$work/$file"; done
   size=$(setting addresses | count)
   if [ "$way" = lists ]; then
     "extend_${system}_lists"
@@ -122,7 +122,9 @@ run_install() {
     fail '--address, --root-keys and --return-domains are needed: the dashboard shows them for your monitor'
   fi
   [ -n "$from$given_program" ] || [ -x "$command" ] || fail 'specify the program with --from or --program'
+  : >"$work/unanswered"
   choose_way
+  [ "$way $service" != 'none yes' ] || fail '--service needs an address or a local part to apply to'
   if [ -n "$from$given_program" ]; then
     choose_form
     fetch_program

@@ -10,6 +10,9 @@ domains() { /bin/sh "$work/domains" --system "$system" "$@"; }
 
 lists_folder() { if [ "$system" = exim ]; then say "$exim_lists"; else say "$postfix_lists"; fi; }
 
+# routed NAME: the keys of the installed list.
+routed() { keys "$postfix_lists/$1" && keys "$exim_lists/$1"; }
+
 # merged_list NAME: the installed list, with the lines of standard input added or replacing their keys'.
 merged_list() {
   cat >"$work/added"
@@ -29,7 +32,7 @@ shorten_list() {
 # Sets `size` to the number of addresses that may be tested.
 measure_server() {
   size=$({ setting addresses && cat "$work/addresses"; } | lower | sort -u | count)
-  names=$({ keys "$(lists_folder)/local-parts" && cat "$work/local-parts"; } | sort -u | count)
+  names=$({ routed local-parts && cat "$work/local-parts"; } | sort -u | count)
   [ "$names" -gt 0 ] || return 0
   domains list >"$work/hosted" 2>"$work/unlisted" || fail "$(cat "$work/unlisted")"
   say "hosted domains: $(count "$work/hosted")"

@@ -88,10 +88,13 @@ read_value() {
 }
 
 # Text as Windows or a Mac has saved it, without byte-order mark.
-plain_text() { tr -d '\000' | tr '\r' '\n' | sed '1s/^[^ -~]*//'; }
+plain_text() { tr -d '\000' | tr '\r' '\n' | sed "1s/^[$(printf '\357\273\277\376\377')]\{2,3\}//"; }
 
-# Items as people write or export them, one per line.
-items() { sed -e 's/[^,;<]*<\([^<>]*\)>/ \1/g' | tr -s ',;" \t' '\n' | sed '/^$/d'; }
+# Items as people write or export them, one per line. Beside <an address>, words without an @ are a name.
+items() {
+  awk '{ has_name = gsub(/</, " <"); gsub(/[,;">]/, " ") }
+    { for (at = 1; at <= NF; at++) if (sub(/^</, "", $at) || !has_name || $at ~ /@/) print $at }'
+}
 
 # add_items FILE SOURCE. An empty list is refused: with --uninstall it would mean everything.
 add_items() {
@@ -120,6 +123,8 @@ check_options() {
   ! grep -Fxq -- "$envelope_from" "$work/addresses" ||
     fail '--envelope-from must not be the test address: use a mailbox that somebody reads'
   case $wait_s in '' | *[!0-9]*) fail "--wait takes seconds: $wait_s" ;; esac
+  [ -z "$copies" ] || [ -s "$work/addresses" ] || [ "$uninstall" = yes ] ||
+    fail "$copies applies to addresses: name them with --address or --addresses-from"
   [ "$replace_keys" = no ] || [ -n "$root_keys" ] || fail '--replace-root-keys needs --root-keys'
 }
 

@@ -14,6 +14,14 @@ if-chosen /^([^,]+),/ $1
 as-alias /^(.*)$/ <alias:$1>
 as-other /^(.*)$/ <other:$1>
 as-catch-all /^(.*)$/ <catch-all:$1>
+nothing # Keeps a list of tables valid if it has no other.
+greeting /^LHLO(.*)/ EHLO$1
+unfilter /^(.+)[.]filter[.]mailscout[.]invalid$/ $1
+END
+  put "$postfix_lists/tests" 644 <<'END'
+/^X-Mailscout-Token:/ REDIRECT responder@mailscout.invalid
+# A gateway may have dropped that header. Anybody can use this subject, so the message is delivered too.
+/^Subject:.*Mailscout test/ BCC responder@mailscout.invalid
 END
   verdict_table | put "$postfix_lists/verdict" 644
   route_table | put "$postfix_lists/route" 644
@@ -33,36 +41,35 @@ if !/<(local|mailboxes|aliases)>/
 /^([^,]*)/ $1 foreign
 endif
 
-# An alias of this name wins. One that every other name has too is a catch-all, and one to itself a mailbox.
-# The flag x selects basic expressions, which have back-references on every system.
-/^([^,]*),.*<alias:[^>]*responder@mailscout[.]invalid/ $1 by-alias
-if !/<alias:\(.*\)>,<other:\1>/x
+# A listed address is answered whoever else has it. Only a plain mailbox keeps copies.
+if /<listed>/
+/^([^,]*),.*<(bare-alias>|catch-all:|other:)/ $1 shared
 if !/^\([^,]*\),.*<alias:\1>/x
-/^([^,]*),.*<alias:/ $1 alias
+/^([^,]*),.*<alias:/ $1 shared
 endif
+if /<mailbox>|<alias:|<local>.*<(any-)?user>|<mailboxes>.*<any-mailbox>/
+/^([^,]*),.*<drop>/ $1 shared
+/^([^,]*)/ $1 copy
+endif
+endif
+
+# Otherwise an alias of this name wins, unless every other name has it too.
+# The flag x selects basic expressions, which have back-references on every system.
+/^([^,]*),.*<alias:[^>]*responder@mailscout[.]invalid/ $1 own-pipe
+/^\([^,]*\),.*<alias:\1>/x $1 mailbox
+if !/<alias:\(.*\)>,<other:\1>/x
+/^([^,]*),.*<alias:/ $1 alias
 endif
 /^([^,]*),.*<local>.*<bare-alias>/ $1 alias
 
-# So does a mailbox, unless the address is listed.
-if /<mailbox>|<local>.*<user>/
-/^([^,]*),.*<drop>.*<delimiter:(.)>/ $1 drop $2
-/^([^,]*),.*<listed>/ $1 copy
-/^([^,]*),.*<local>/ $1 user
-/^([^,]*)/ $1 mailbox
-endif
+# So does a mailbox. Where any name may have one, only test messages are taken.
+/^([^,]*),.*(<local>.*<any-user>|<mailboxes>.*<any-mailbox>)/ $1 shared
+/^([^,]*),.*<local>.*<user>/ $1 user
+/^([^,]*),.*<mailbox>/ $1 mailbox
 
 # The same name at another domain gets the mail, and these rules then apply to that.
-/^([^,]*),.*<listed>.*<catch-all:@.*<delimiter:(.)>/ $1 drop $2
 /^([^,]*),.*<catch-all:@/ $1 alias-domain
-/^([^,]*),.*<(catch-all|other):/ $1 catch-all
-
-# Without a table of recipients, anybody may have a mailbox.
-if /<local>.*<any-user>|<mailboxes>.*<any-mailbox>/
-/^([^,]*),.*<delimiter:(.)>/ $1 drop $2
-/^([^,]*),.*<listed>/ $1 copy
-/^([^,]*)/ $1 unknown
-endif
-
+/^([^,]*),.*<(bare-alias>|catch-all:|other:)/ $1 shared
 /^([^,]*)/ $1 free
 END
 }
@@ -72,7 +79,6 @@ route_table() {
 # From "ADDRESS VERDICT" to recipients. With any other verdict, Postfix goes on to its other tables.
 / free$/ responder@mailscout.invalid
 /^(.*) copy$/ $1, responder@mailscout.invalid
-/^([^@+]*).*@(.*) catch-all$/ ${1}-catch-all@${2}.filter.mailscout.invalid, responder@mailscout.invalid
-/^(.*)@(.*) drop (.)$/ ${1}${3}kept@${2}.filter.mailscout.invalid, responder@mailscout.invalid
+/^(.*) shared$/ ${1}.filter.mailscout.invalid
 END
 }

@@ -40,7 +40,7 @@ json() {
         if (depth == 1 && index(",}", char)) inside = 0
         depth += (index("[{", char) > 0) - (index("]}", char) > 0)
         if (!inside) copy(char)
-        else if (file == "" && char ~ /[0-9]/) printf "%s", char
+        else if (file == "" && char ~ /[0-9.eE+]/) printf "%s", char
         last = char
       }
     }
@@ -52,7 +52,7 @@ setting() { json "$1" || true; }
 # set_setting NAME: to the JSON on standard input.
 set_setting() {
   cat >"$work/value"
-  json "$1" "$work/value" >"$work/config.new" || fail "$config cannot be extended: is it JSON?"
+  json "$1" "$work/value" >"$work/config.new"
   mv "$work/config.new" "$work/config"
 }
 
@@ -73,8 +73,10 @@ extend_list() {
 # Settings without any address mean all whose mail comes here.
 answers_any() { [ -s "$config" ] && [ -z "$(setting addresses)$(setting local_parts)" ]; }
 
+require_json() { json root_keys >/dev/null || fail "$config cannot be extended: is it JSON?"; }
+
 merge_settings() {
-  json root_keys >/dev/null || fail "$config cannot be extended: is it JSON?"
+  require_json
   if [ "$replace_keys" = yes ]; then
     say "$root_keys" | items | set_list root_keys
   else
@@ -82,8 +84,8 @@ merge_settings() {
   fi
   say "$return_domains" | items | extend_list return_domains
   if [ -n "$envelope_from" ] || ! answers_any; then
-    extend_list addresses <"$work/addresses"
-    extend_list local_parts <"$work/local-parts"
+    routed addresses | cat - "$work/addresses" | extend_list addresses
+    routed local-parts | cat - "$work/local-parts" | extend_list local_parts
   fi
   [ -z "$envelope_from" ] || say "\"$envelope_from\"" | set_setting envelope_from
   # A trial under another folder must not remember in /var/lib.
@@ -94,7 +96,7 @@ merge_settings() {
 
 # raise_reply_limit ADDRESSES: one test a minute for each, which is five times the Quick preset.
 raise_reply_limit() {
-  now=$(setting replies_per_hour)
+  now=$(setting replies_per_hour | awk '$1 > 30000 { printf "%d", $1 }')
   wanted=$(($1 < 100000 ? $1 * 60 : 6000000))
   [ "$wanted" -le "${now:-30000}" ] || say "$wanted" | set_setting replies_per_hour
 }

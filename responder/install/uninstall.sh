@@ -1,8 +1,9 @@
 # ---- uninstalling: what leads mail to the responder goes first -------------------------------------------
 
 run_uninstall() {
-  setting addresses | lower >"$work/installed"
-  setting local_parts | lower >"$work/installed-names"
+  if has_targets; then require_json; fi
+  { setting addresses && routed addresses; } | items | lower >"$work/installed"
+  { setting local_parts && routed local-parts; } | items | lower | tr -d @ >"$work/installed-names"
   if has_targets && ! answers_any; then
     { except "$work/installed" <"$work/addresses" && except "$work/installed-names" <"$work/local-parts"; } |
       sed 's/^/note: not installed for /'
@@ -41,14 +42,16 @@ remove_targets() {
   fi
   # A user's pipe serves that name at every local domain.
   cat "$work/left" "$work/left-names" | names >"$work/needed"
-  for name in $(local_names <"$work/addresses" | except "$work/needed"); do
+  for name in $(cat "$work/addresses" "$work/local-parts" | local_names | except "$work/needed"); do
     remove_alias "$name"
     remove_from_user "$name"
   done
   undo_by restart_services
-  set_list addresses <"$work/left"
-  set_list local_parts <"$work/left-names"
-  put "$config" <"$work/config"
+  if [ -s "$config" ] && ! answers_any; then
+    set_list addresses <"$work/left"
+    set_list local_parts <"$work/left-names"
+    put "$config" <"$work/config"
+  fi
   restart_services
   say 'the responder stays installed for the other addresses'
 }
@@ -62,7 +65,9 @@ remove_everything() {
   if [ -d "$exim_lists" ]; then remove_exim; fi
   if [ -f "$sieve_settings" ]; then remove_sieve; fi
   remove_service
-  for name in $(local_names <"$work/installed") "$alias_user"; do remove_from_user "$name"; done
+  for name in $(cat "$work/installed" "$work/installed-names" | local_names) "$alias_user"; do
+    remove_from_user "$name"
+  done
   for folder in $smrsh_folders /usr/local/bin; do remove "$prefix$folder/mailscout-responder"; done
   remove "$library"
   [ "$keep_data" = yes ] || remove "$config" "$state"

@@ -11,7 +11,11 @@ as_user() {
     FreeBSD | DragonFly | NetBSD | Darwin)
       SCRIPT=$2 ARGUMENT=$3 su -m "$1" -c 'exec /bin/sh -c "$SCRIPT" sh "$ARGUMENT"'
       ;;
-    *) su -s /bin/sh "$1" -c "$2" sh "$3" ;;
+    *)
+      # Under systemd, su starts a session, and a user who has one cannot be removed.
+      if [ -z "$prefix" ] && has runuser; then su=runuser; else su=su; fi
+      $su -s /bin/sh "$1" -c "$2" sh "$3"
+      ;;
   esac
 }
 
@@ -24,6 +28,7 @@ use_user() {
   [ -n "$(user_field "$user" 1)" ] || make_user
   home=$(user_field "$user" 6)
   say "$home" >>"$work/homes"
+  [ "$system" != postfix ] || check_postfix_user
   use_state
 }
 

@@ -43,9 +43,10 @@ exim_recipients() {
     !/^ *host / { route[answers] = route[answers] $0 "\n" }
     END {
       for (at = 1; (getline address < file) > 0; at += 2) {
-        if (route[at] ~ /mailscout-responder/) print address, "by-alias"
-        else if (route[at] ~ /mailscout_rest/ || route[at] == route[at + 1]) print address, "free"
-        else print address, "mailbox"
+        if (route[at] ~ /mailscout-responder/) print address, "own-pipe"
+        else if (route[at] ~ /cannot be resolved/) print address, "deferred"
+        else if (route[at] != route[at + 1]) print address, "mailbox"
+        else print address, (route[at] ~ /is undeliverable/ && route[at] !~ /router =/ ? "free" : "shared")
       }
     }'
 }

@@ -6,9 +6,10 @@
 #   verdicts             "ADDRESS VERDICT" for each address on standard input
 #   unanswered           of such lines, those that get no reply, with the reason
 # Only for Exim:
-#   verdict ADDRESS      prints "free" unless a mailbox or alias has this name
+#   verdict ADDRESS      the verdict alone, for a router
 # Only for Postfix:
 #   classes              "DOMAIN <CLASS>" for each hosted domain on standard input
+#   aliased              the keys on standard input that its virtual aliases have
 #   postfix-settings     the mailscout_ parameters for main.cf, given the list of local parts
 #   postfix-has          whether main.cf has the parameters on standard input
 #   serve                answers its lookups of domains that are not in a table
@@ -41,6 +42,7 @@ case $1 in
   unanswered) unanswered ;;
   verdict) say "$2" | exim_recipients | awk '{ printf "%s", $2 }' ;;
   classes) postfix_classes ;;
+  aliased) postfix_aliased ;;
   postfix-settings) postfix_settings "$2" ;;
   postfix-has) postfix_has ;;
   serve) serve_names ;;

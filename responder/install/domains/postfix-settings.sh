@@ -26,7 +26,7 @@ domain_facts() {
       fail "${list%:*} of Postfix has an exception with \"!\", which --local-part cannot follow"
     fact domain "$tables" "static:${list#*:}"
   done
-  printf ', pipemap:{%s, %s}' "$(ours to-domain)" socketmap:unix:private/mailscout-domains:names
+  printf ', pipemap:{%s, %s}' "$(ours to-domain)" "$names_service"
 }
 
 # postfix_settings LOCAL-PARTS. The table `verdict` depends on the order of the facts.
@@ -35,7 +35,12 @@ postfix_settings() {
   aliases=$(tables_of virtual_alias_maps)
   mailboxes=$(tables_of virtual_mailbox_maps)
   users=$(tables_of local_recipient_maps)
-  delimiter=$(postconf -h recipient_delimiter | cut -c 1)
+  any=''
+  [ -n "$users" ] || any=', static:<any-user>'
+  [ -n "$mailboxes" ] || any="$any, static:<any-mailbox>"
+  # A reference follows later changes, but one that leads back to us would stop Postfix.
+  postconf -o virtual_alias_maps=mailscout:loop -x -h virtual_mailbox_maps 2>/dev/null |
+    grep -q mailscout:loop || mailboxes="unionmap:{$(ours nothing), \$virtual_mailbox_maps}"
   {
     printf 'mailscout_facts=unionmap:{%s, %s' "$(ours to-address)" "$listed"
     [ ! -s "$1" ] || domain_facts
@@ -43,13 +48,12 @@ postfix_settings() {
     fact name "$users" 'static:<user>'
     fact address "$users" 'static:<user>'
     fact address "$mailboxes" 'static:<mailbox>'
+    fact other "$mailboxes" 'static:<any-mailbox>'
     fact at-domain "$aliases" "$(ours as-catch-all)"
     fact at-domain "$mailboxes" 'static:<catch-all:mailbox>'
     fact address "$aliases" "$(ours as-alias)"
     fact other "$aliases" "$(ours as-other)"
-    [ -n "$users" ] || printf ', static:<any-user>'
-    [ -n "$mailboxes" ] || printf ', static:<any-mailbox>'
-    say "${delimiter:+, static:<delimiter:$delimiter>}}"
+    say "$any}"
   }
   by_name="pipemap:{$(ours to-name), texthash:$postfix_lists/local-parts}"
   chosen="unionmap:{$(ours to-address), $listed, $by_name}"
@@ -69,6 +73,10 @@ check_postfix() {
     "\$mailscout_maps"*"$postfix_lists/transport"*) ;;
     *) fault 'The tables of the responder are not first in virtual_alias_maps and transport_maps.' ;;
   esac
+  if [ -s "$lists/local-parts" ] && postfix status 2>/dev/null; then
+    (say mailscout.invalid | look_up "$names_service") >/dev/null ||
+      fault 'The service mailscout-domains in master.cf does not answer.' "See the mail server's log."
+  fi
   postfix_settings "$lists/local-parts" >"$work/settings"
   postfix_has <"$work/settings" ||
     fault 'Postfix has other lookup tables than at the installation, so new mailboxes may be overlooked.'

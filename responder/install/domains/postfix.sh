@@ -54,6 +54,12 @@ postfix_classes() {
   awk '!seen[$1]++' "$work/classes"
 }
 
+postfix_aliased() {
+  cat >"$work/asked"
+  read_list virtual_alias_maps
+  while read -r table; do look_up "$table" <"$work/asked"; done <"$work/tables"
+}
+
 postfix_domains() {
   for list in $domain_lists; do
     read_list "${list%:*}"
@@ -99,9 +105,23 @@ sql_keys() {
   ! grep -Eq 'fatal:|error' "$work/said"
 }
 
+names_service=socketmap:unix:private/mailscout-domains:names
+
+# "DOMAIN <CLASS>" for the domains that are not in a table, into $work/classes.
+read_names() {
+  for list in $domain_lists; do
+    read_list "${list%:*}"
+    sed "s/$/ ${list#*:}/" "$work/names"
+  done >"$work/named"
+  awk '!seen[$1]++' "$work/named" >"$work/classes"
+}
+
 postfix_verdicts() {
   cat >"$work/asked"
-  look_up "$(postconf -x -h mailscout_verdict)" <"$work/asked" >"$work/found"
+  # The service would take minutes for thousands of addresses, and needs Postfix to be running.
+  read_names
+  table=$(postconf -x -h mailscout_verdict | sed "s#$names_service#texthash:$work/classes#")
+  look_up "$table" <"$work/asked" >"$work/found"
   cut -d ' ' -f 2- "$work/found"
   except "$work/found" <"$work/asked"
 }
@@ -109,13 +129,9 @@ postfix_verdicts() {
 # A socketmap server (socketmap_table(5)). No type of table can read names in main.cf or in a plain file, and
 # a copy of them would not follow later changes. Postfix starts this anew after a reload.
 serve_names() {
+  read_names
   # What is written to standard error would reach Postfix too.
   exec 2>/dev/null
-  : >"$work/classes"
-  for list in $domain_lists; do
-    read_list "${list%:*}"
-    sed "s/$/ ${list#*:}/" "$work/names" >>"$work/classes"
-  done
   # Postfix sends one request and waits, so one read gets all of it.
   while request=$(dd bs=1024 count=1) && [ -n "$request" ]; do
     reply=$(REQUEST=${request%,} awk 'BEGIN { domain = tolower(ENVIRON["REQUEST"]); sub(/.* /, "", domain) }

@@ -15,12 +15,12 @@ list_domains() {
 unanswered() {
   while read -r address verdict _; do
     case $verdict in
-      free | copy | drop | catch-all | by-alias) ;;
+      free | copy | shared | own-pipe) ;;
       user) has_own_pipe "${address%@*}" || say "$address: a user or local alias has this name" ;;
       mailbox) say "$address: a mailbox has this name" ;;
       alias) say "$address: an alias has this name" ;;
       alias-domain) say "$address: leads to another domain, and is answered only if that one is" ;;
-      unknown) say "$address: there is no table of mailboxes, and recipient_delimiter is not set" ;;
+      deferred) say "$address: the server cannot route it at the moment" ;;
       foreign) say "$address: this server does not host the domain" ;;
       *) say "$address: it is missing from the responder's tables" ;;
     esac
@@ -34,11 +34,7 @@ report() {
   if [ -f "$service_unit" ] && ! systemctl is-active --quiet "$service_name"; then
     fault "The service $service_name is not running." "See journalctl -u $service_name"
   fi
-  if [ "$system" = postfix ] && [ -s "$lists/local-parts" ] && ! postfix status 2>/dev/null; then
-    say 'note   The domains can be checked only while Postfix is running.'
-  elif [ "$status" = 0 ]; then
-    report_addresses "$1"
-  fi
+  [ "$status" != 0 ] || report_addresses "$1"
   return "$status"
 }
 
@@ -59,10 +55,13 @@ report_addresses() {
   "${system}_verdicts" <"$work/addresses" >"$work/verdicts"
   unanswered <"$work/verdicts" >"$work/unanswered"
   total=$(count "$work/verdicts") missing=$(count "$work/unanswered")
-  say "ok     $((total - missing)) of $total test addresses are delivered to the responder."
+  if [ "$missing" -gt 0 ] && [ "$missing" = "$total" ]; then
+    fault 'No test address is delivered to the responder.' 'Choose another local part, or see below.'
+  else
+    say "ok     $((total - missing)) of $total test addresses are delivered to the responder."
+  fi
   [ "$missing" -gt 0 ] || return 0
   say "note   These $missing would get no reply:"
   sed 's/^/         /' "$work/unanswered"
   say '       → Test another address there, or run install.sh with --address and --drop-tests.'
-  [ "$system" = exim ] || say '       → A virtual alias needs responder@mailscout.invalid among its recipients.'
 }

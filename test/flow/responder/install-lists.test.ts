@@ -88,6 +88,7 @@ describe('several addresses', () => {
     ['a UTF-8 mark and no last line break', '\ufeffa@one.example\nb@two.example'],
     ['an old Mac', 'a@one.example\rb@two.example\r'],
     ['a spreadsheet', '"A@One.example";"b@two.example";\n'],
+    ['a name between two addresses', 'a@one.example\tBob <b@two.example>\n'],
     ['an address book', 'Ann Lee <a@one.example>, mailto:b@two.example\n'],
     ['comments, blanks and repeats', '# ours\n\n  a@one.example \n\tb@two.example.\na@one.example\n'],
   ])('a file may come with %s', (_, content) => {
@@ -114,6 +115,7 @@ describe('nothing is changed', () => {
 
   test.each([
     ['a domain', 'a@one.example\ntwo.example\n', /not a mail address: two.example/],
+    ['another letter at its start', 'über@one.example\n', /not ASCII/s],
     ['other letters', 'scout@zürich.example\n', /zürich.*xn-- form/s],
   ])('if a file has %s', (_, content, text) => refused(listFile(content), text))
 
@@ -122,6 +124,17 @@ describe('nothing is changed', () => {
     writeFileSync(old, '[ "$1" = --version ] && echo mailscout-responder sh || exit 75')
     refused([...onOpenSmtpd, '--program', old, ...listFile(many(50).join('\n'))], /too old/)
     expect(installed('--program', old)).toContain('too old to check its settings')
+  })
+
+  test('if an option has nothing to apply to, or the settings are broken', () => {
+    installed()
+    const before = everything()
+    expect(script('--drop-tests').stderr).toContain('applies to addresses')
+    expect(script('--service').stderr).toContain('needs an address')
+    expect(everything()).toEqual(before)
+    write(configFile, '{')
+    expect(script('--uninstall', '--address', target).stderr).toContain('is it JSON?')
+    expect(existsSync(command)).toBe(true)
   })
 
   test('if the mail server has no way to answer a local part', () =>
@@ -169,6 +182,17 @@ test.each(forms)('a reply for another address does not end the wait, with %s', (
     stderr: expect.stringContaining(`answered no test of:\n  ${target}\n`),
   })
   expect(arrives(target)).toMatchObject({ status: 0, stdout: expect.stringContaining(`sent, for ${target}`) })
+})
+
+test.each(['50', '1e6'])('a reply limit of %s stays', (limit) => {
+  write(configFile, `{"addresses": ["old@customer.example"], "replies_per_hour": ${limit}}`)
+  installed(...onOpenSmtpd, ...listFile(many(limit === '50' ? 2 : 1000).join('\n')))
+  expect(config().replies_per_hour).toBe(Number(limit))
+})
+
+test('an address that the server does not host is not reported as installed', () => {
+  const text = script('--program', bundle, ...settings.with(1, 'scout@elsewhere.example')).stdout
+  expect(text).toMatch(/does not host elsewhere.example.*will not be answered yet/s)
 })
 
 test('root keys are added, or replaced with no other option', () => {

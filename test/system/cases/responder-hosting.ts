@@ -12,6 +12,7 @@ const leftTo = (address: string, mailbox: string) =>
 
 const onPostfix = `a foreign address in a list: status 1, 0 changes
 a run that fails at its end: status 1, 0 changes, 0 users
+if it may not send replies: status 1
 installed: status 0
 again: status 0, 0 changes
 ${answered('scout@acme.test')}
@@ -44,16 +45,22 @@ status 0, warned of copies for: scout@real.test
 ${answered('scout@real.test', 'real', 'real')}
 ${answered('probe@plain.test')}
 ${answered('probe@boxed.test', 'boxed')}
-${answered('scout@real.test', 'real')}
+${answered('scout@real.test', 'info real', 'info')}
+the archive has it 1 time, the mailbox X-Original-To: scout@real.test
 ${answered('scout@acme.test', 'scout')}
+${answered('scout@aliased.test', 'owner')}
 probe@plain.test: rejected
 ${answered('probe@boxed.test', 'boxed')}
 scout@plain.test: rejected
+-- a local user, by .forward or through the tables
+${answered('kept@acme.test', 'kept', 'kept')}
+${answered('probe@acme.test', 'owner')}
 -- 20,000 from a file
-status 0: installed for 20000 addresses; "replies_per_hour": 1200180
+status 0: installed for 20000 addresses; "replies_per_hour": 2401020
 ${answered('scout@many9999.test')}
+${leftTo('kept@plain.test', 'new')}
 with another table: FAULT  Postfix has other lookup table
-after a run without options: ok     20003 of 20003 test addresses are delivered to the responder.
+after a run without options: 0 faults
 uninstalled: status 0, 0 traces
 `
 

@@ -25,6 +25,7 @@ virtual:
   driver = redirect
   domains = dsearch;/etc/exim4/virtual
   data = ${lookup{$local_part}lsearch*{/etc/exim4/virtual/$domain_data}}
+  no_more
 END
 sed -i '/^### end router\/300_exim4-config_real_local/r /etc/exim4/conf.d/router/350_virtual' \
   /etc/exim4/exim4.conf.template

@@ -47,6 +47,11 @@ rm /usr/local/sbin/postmap
 tell "a run that fails at its end: status $status, $(changes before /etc/postfix)," \
   "$(getent passwd mailscout | wc -l) users"
 
+postconf -e authorized_submit_users=root
+install_with --local-part scout
+tell "if it may not send replies: status $status"
+postconf -X authorized_submit_users
+
 install_with --local-part scout
 tell "installed: status $status"
 snapshot /etc/postfix >installed
@@ -74,14 +79,30 @@ install_with --address scout@real.test --address probe@plain.test --address prob
 tell "status $status, warned of copies for: $(sed -n '/also gets each/,/To keep them out/s/^  //p' said)"
 reload
 for address in scout@real.test probe@plain.test probe@boxed.test; do try $address; done
-setup --address scout@real.test --address scout@acme.test --drop-tests
+setup --address scout@real.test,scout@acme.test,scout@aliased.test --drop-tests
+postconf -e always_bcc=info@real.test
 reload
 try scout@real.test
+tell "the archive has it $(grep -c '^.Hello!' /var/mail/info) time, the mailbox $(grep ^X-Original-To /var/mail/real)"
+postconf -X always_bcc
+reload
 try scout@acme.test
+try scout@aliased.test
 setup --uninstall --address probe@plain.test
 setup --uninstall --local-part scout
 reload
 for address in probe@plain.test probe@boxed.test scout@plain.test; do try $address; done
+
+tell '-- a local user, by .forward or through the tables'
+useradd --create-home kept
+setup --address kept@acme.test
+try kept@acme.test
+add virtual '@acme.test owner@plain.test' 'rt@acme.test rt@acme.test'
+setup --address probe@acme.test
+reload
+try probe@acme.test
+setup --local-part kept
+setup --uninstall --address kept@acme.test
 
 tell '-- 20,000 from a file'
 seq 20000 | sed 's/.*/many&.test ok/' >>/etc/postfix/domains
@@ -92,10 +113,13 @@ tell "status $status: $(tail -n 1 said); $(grep -o '"replies_per_hour.*[0-9]' /e
 reload
 try scout@many9999.test
 
-postconf -e "virtual_mailbox_maps=$(postconf -h virtual_mailbox_maps), inline:{ new@plain.test=new }"
+postconf -e "virtual_mailbox_maps=$(postconf -h virtual_mailbox_maps), inline:{ kept@plain.test=new }"
+reload
+try kept@plain.test
+postconf -e "virtual_alias_maps=$(postconf -h virtual_alias_maps), inline:{ new@plain.test=rt }"
 tell "with another table: $(mailscout-responder domains | cut -c 1-37 | head -n 1)"
 setup
-tell "after a run without options: $(mailscout-responder domains | head -n 1)"
+tell "after a run without options: $(mailscout-responder domains | grep -c ^FAULT || true) faults"
 
 setup --uninstall
-tell "uninstalled: status $status, $(cat /etc/postfix/ma*.cf | grep -v ^maillog_file | grep -c mailscout) traces"
+tell "uninstalled: status $status, $(cat /etc/postfix/ma*.cf /home/*/.forward | grep -v ^maillog_file | grep -c mailscout) traces"
