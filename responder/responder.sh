@@ -108,7 +108,7 @@ END
 
 config=${MAILSCOUT_RESPONDER_CONFIG:-/etc/mailscout/responder.json}
 [ -r "$config" ] || later "The configuration $config cannot be read"
-# settings [WORDS]: lines of NAME VALUE. With WORDS, only those addresses, because the shell reads slowly.
+# settings [WORDS]: lines of NAME VALUE. The shell reads slowly, so WORDS leave out most other addresses.
 settings() {
   tr -d '\000\r\n' <"$config" | WORDS=${1-} awk -F '"' '/}[ \t]*$/ {
     if (match($0, /"envelope_from"[ \t:]*"[^"]*/) && split(substr($0, RSTART, RLENGTH), words, "\""))
@@ -119,7 +119,7 @@ settings() {
         name = $at
         if (match($(at + 1), /:[ \t]*[^ \t[]+/)) print name, substr($(at + 1), RSTART + 1, RLENGTH - 1)
       } else if (name != "addresses") print name, (name ~ /domains|parts|envelope/ ? tolower($at) : $at)
-      else if (!listed++ || !is_few || tolower($at) in wanted) print name, tolower($at)
+      else if (!listed++ || !is_few || tolower($at) in wanted || index($at, " ")) print name, tolower($at)
     }
     if (listed > 50000) print "too_many", listed
   }'
@@ -239,7 +239,8 @@ if [ $early -ge "$7" ] && [ $late -le "$8" ] && [ $early -ge "$9" ] && [ $late -
 tested() (
   cd "$work" && awk -v hash="$recipient_hash" '
     function hash_all(   command, line) {
-      for (command = "openssl dgst -sha256 -r" files; (command | getline line) > 0; hashed++)
+      command = "openssl dgst -sha256 -r" files "; rm" files
+      for (; (command | getline line) > 0; hashed++)
         if (index(line, hash " ") == 1) found = address[substr(line, 67)]
       close(command); files = ""
     }
@@ -248,10 +249,9 @@ tested() (
     END { if (files != "") hash_all(); print found; exit hashed < count }'
 )
 recipient=$(printf '%s\n' $named | tested) || later 'openssl has failed'
-if [ -z "$recipient" ] || ! is_test_address "$recipient"; then
-  # A gateway may have rewritten every recipient that the message shows.
-  recipient=$(settings | grep '^addresses ' | tested) || later 'openssl has failed'
-fi
+[ -z "$recipient" ] || is_test_address "$recipient" || ignore other_recipient
+# A gateway may have rewritten every recipient that the message shows.
+[ -n "$recipient" ] || recipient=$(settings | grep '^addresses ' | tested) || later 'openssl has failed'
 [ -n "$recipient" ] || ignore other_recipient
 pinned=''
 return_domain=$(printf %s "${to##*@}" | tr A-Z a-z)

@@ -108,8 +108,12 @@ describe.skipIf(!hasOpenSsl3)('the shell responder', () => {
 
   test('finds the address in a long list, even if the message does not show it', () => {
     const others = Array.from({ length: 1200 }, (_, at) => `scout@customer-${at}.example`)
-    configure({ addresses: [...others, target.toUpperCase()] })
-    for (const shown of [target, 'other@inside.example']) {
+    for (const [listed, shown] of [
+      [` ${target}`, target],
+      [target.toUpperCase(), target],
+      [target, 'other@inside.example'],
+    ]) {
+      configure({ addresses: [...others, listed] })
       expect(pipe(makeTestMail(makeToken(), shown))).toMatchObject(answered)
       expect(site.journal().at(-1)).toMatchObject({ msg: 'answered', recipient: target })
     }
