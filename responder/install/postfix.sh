@@ -97,7 +97,7 @@ plain_lmtp='-o lmtp_tls_security_level=none -o lmtp_sasl_auth_enable=no'
 set_filter_services() {
   set_service mailscout-filter lmtp \
     "- - n - 10 lmtp $plain_lmtp -o lmtp_generic_maps=regexp:$postfix_lists/unfilter"
-  set_service mailscout-return smtpd "- n n - - smtpd$(printf ' -o %s' \
+  set_service mailscout-return smtpd "- - n - - smtpd$(printf ' -o %s' \
     "smtpd_command_filter=regexp:$postfix_lists/greeting" cleanup_service_name=mailscout-cleanup \
     receive_override_options=no_unknown_recipient_checks,no_milters message_size_limit=0 \
     smtpd_relay_restrictions=check_client_access,static:OK,reject smtpd_tls_security_level=none \

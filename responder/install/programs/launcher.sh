@@ -7,7 +7,7 @@ esac
 # For a mail on standard input the status is 0, or 75 for "again later", whatever becomes of Node.
 # The shell itself must say nothing either, as it does of a program that was killed.
 exec 3>&2 2>/dev/null
-# If another user owns the state, ours is in our home. Transports of Postfix and Exim do not say where that is.
+# If another user owns the state, ours is in our home, which transports of Postfix and Exim do not pass on.
 [ -w "$state" ] || [ -w "${HOME-}" ] || HOME=$(getent passwd "$(id -u)" | cut -d : -f 6)
 export HOME
 # shellcheck disable=SC2086 # Both are lists of words.

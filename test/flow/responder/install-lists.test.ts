@@ -19,6 +19,7 @@ import {
   read,
   script,
   server,
+  settings,
   tool,
   useFakeServer,
   write,

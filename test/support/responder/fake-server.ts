@@ -123,7 +123,7 @@ mkdir -p "$2/home/$8" && echo "$8:x:1001:1001:$7:$2/home/$8:$5" >>"$2/etc/passwd
       'postconf',
       `case "$*" in
       *allow_mail_to_commands) echo alias, forward ;;
-      *alias_maps) echo hash:/etc/aliases ;;
+      *' alias_maps') echo hash:/etc/aliases ;;
       *mydestination) echo localhost, customer.example ;;
     esac`,
     )

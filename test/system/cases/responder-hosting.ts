@@ -27,6 +27,7 @@ ${leftTo('scout@real.test', 'real')}
 ${leftTo('scout@aliased.test', 'owner')}
 scout@foreign.test: rejected
 other@plain.test: rejected
+smtpd runs as postfix
 our own letter to scout@foreign.test goes to outside
 note   The domains in regexp:/etc/postfix/patterns cannot be listed.
 ok     7 of 10 test addresses are delivered to the responder.

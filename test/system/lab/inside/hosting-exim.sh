@@ -11,22 +11,16 @@ exim4-config exim4/dc_other_hostnames string acme.test
 exim4-config exim4/dc_local_interfaces string 127.0.0.1
 exim4-config exim4/use_split_config boolean $split
 END
-apt-get install -q -y --no-download --no-install-recommends -o "Dir::Cache::archives=$folder" exim4-daemon-light
+apt-get install -q -y --no-download --no-install-recommends -o "Dir::Cache::archives=$folder" \
+  exim4-daemon-light
 for user in owner real; do useradd --create-home $user; done
-mkdir /etc/exim4/virtual
+add_virtual_router
 echo 'owner: owner@acme.test' >/etc/exim4/virtual/plain.test
 echo '*: owner@acme.test' >/etc/exim4/virtual/caught.test
 echo 'scout: real@acme.test' >/etc/exim4/virtual/real.test
 printf '%s\n' 'scout: real@acme.test' '*: owner@acme.test' >/etc/exim4/virtual/both.test
 printf '%s\n' 'MAIN_LOCAL_DOMAINS = acme.test : dsearch;/etc/exim4/virtual' 'MAIN_RELAY_NETS = 127.0.0.1' |
   tee /etc/exim4/exim4.conf.localmacros >/etc/exim4/conf.d/main/00_local
-cat >/etc/exim4/conf.d/router/350_virtual <<'END'
-virtual:
-  driver = redirect
-  domains = dsearch;/etc/exim4/virtual
-  data = ${lookup{$local_part}lsearch*{/etc/exim4/virtual/$domain_data}}
-  no_more
-END
 sed -i '/^### end router\/300_exim4-config_real_local/r /etc/exim4/conf.d/router/350_virtual' \
   /etc/exim4/exim4.conf.template
 sed -i -e 's/^  check_local_user/&\n  domains = acme.test/' -e '/^  domains = +local_domains/d' \
@@ -36,7 +30,9 @@ sed -i '/router\/600_/,/end router\/900_/s/^  domains = +local_domains/  domains
 update-exim4.conf
 # As a child of process 1 it would stay in the foreground.
 sh -c 'exim4 -bd; true'
-listens() { until python3 -c 'import smtplib; smtplib.SMTP("127.0.0.1").quit()' 2>/dev/null; do sleep 0.1; done; }
+listens() {
+  until python3 -c 'import smtplib; smtplib.SMTP("127.0.0.1").quit()' 2>/dev/null; do sleep 0.1; done
+}
 
 snapshot /etc/exim4 >before
 install_with --address scout@plain.test --address scout@foreign.test

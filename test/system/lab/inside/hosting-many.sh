@@ -3,7 +3,8 @@
 #
 #   hosting-many.sh FOLDER NODE postfix|exim PACKAGE
 system=$3 package=$4
-export HOME=/root PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive
+export HOME=/root PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+export DEBIAN_FRONTEND=noninteractive
 . "$1/hosting.sh"
 # The rest of the boot, which empties /tmp. Otherwise the first service that starts would bring it along.
 systemctl start basic.target
@@ -60,15 +61,8 @@ END
   add_package
   install -d -o Debian-exim exim-log
   mount --bind exim-log /var/log/exim4
-  mkdir /etc/exim4/virtual
+  add_virtual_router
   echo 'MAIN_LOCAL_DOMAINS = @ : dsearch;/etc/exim4/virtual' >/etc/exim4/conf.d/main/00_local
-  cat >/etc/exim4/conf.d/router/350_virtual <<'END'
-virtual:
-  driver = redirect
-  domains = dsearch;/etc/exim4/virtual
-  data = ${lookup{$local_part}lsearch*{/etc/exim4/virtual/$domain_data}}
-  no_more
-END
   cat >/usr/local/bin/add-domains <<'END'
 #!/bin/sh
 for n in $(seq "$1" "$2"); do

@@ -4,7 +4,9 @@
 form=$3
 . "$1/hosting.sh"
 # A reply is written before the test message leaves the queue, but may not be listed yet.
-is_idle() { [ -z "$(find /var/spool/postfix/active /var/spool/postfix/maildrop /var/spool/postfix/incoming -type f)$(postqueue -j)" ]; }
+is_idle() {
+  [ -z "$(cd /var/spool/postfix && find active maildrop incoming -type f)$(postqueue -j)" ]
+}
 
 # add TABLE LINE…
 add() {
@@ -39,8 +41,11 @@ snapshot /etc/postfix >before
 install_with --address scout@plain.test --address scout@foreign.test
 tell "a foreign address in a list: status $status, $(changes before /etc/postfix)"
 # Everything is in place when this fails.
-printf '#!/bin/sh\ncase "$*" in *mailscout/verdict*) echo fatal: broken >&2; exit 1 ;; esac\nexec /usr/sbin/postmap "$@"\n' \
-  >/usr/local/sbin/postmap
+cat >/usr/local/sbin/postmap <<'END'
+#!/bin/sh
+case "$*" in *mailscout/verdict*) echo fatal: broken >&2 && exit 1 ;; esac
+exec /usr/sbin/postmap "$@"
+END
 chmod 755 /usr/local/sbin/postmap
 install_with --local-part scout
 rm /usr/local/sbin/postmap
@@ -58,8 +63,11 @@ snapshot /etc/postfix >installed
 install_with --local-part scout
 tell "again: status $status, $(changes installed /etc/postfix)"
 reload
-for name in acme plain filed named caught matched boxed parked real aliased foreign; do try "scout@$name.test"; done
+for name in acme plain filed named caught matched boxed parked real aliased foreign; do
+  try "scout@$name.test"
+done
 try other@plain.test
+tell "smtpd runs as $(ps -o user= -C smtpd | sort -u)"
 sendmail -f rt@acme.test scout@foreign.test <letter
 settle
 tell "our own letter to scout@foreign.test goes to $(having '^.Hello!')"
@@ -83,7 +91,8 @@ setup --address scout@real.test,scout@acme.test,scout@aliased.test --drop-tests
 postconf -e always_bcc=info@real.test
 reload
 try scout@real.test
-tell "the archive has it $(grep -c '^.Hello!' /var/mail/info) time, the mailbox $(grep ^X-Original-To /var/mail/real)"
+tell "the archive has it $(grep -c '^.Hello!' /var/mail/info) time," \
+  "the mailbox $(grep ^X-Original-To /var/mail/real)"
 postconf -X always_bcc
 reload
 try scout@acme.test
@@ -122,4 +131,5 @@ setup
 tell "after a run without options: $(mailscout-responder domains | grep -c ^FAULT || true) faults"
 
 setup --uninstall
-tell "uninstalled: status $status, $(cat /etc/postfix/ma*.cf /home/*/.forward | grep -v ^maillog_file | grep -c mailscout) traces"
+tell "uninstalled: status $status," \
+  "$(cat /etc/postfix/ma*.cf /home/*/.forward | grep -v ^maillog_file | grep -c mailscout) traces"

@@ -44,7 +44,9 @@ with smtplib.SMTP("127.0.0.1", source_address=("127.0.0.9", 0)) as server:
 }
 
 # The mailboxes that have a line like this, without the probe's.
-having() { (cd /var/mail && grep -ls "$1" -- * | grep -vx rt | tr '\n' ' ' | sed 's/ $//' | grep . || echo nobody); }
+having() {
+  (cd /var/mail && grep -ls "$1" -- *) | grep -vx rt | tr '\n' ' ' | sed 's/ $//' | grep . || echo nobody
+}
 
 # try ADDRESS: sends a test message and a letter, and tells what became of them.
 try() {
@@ -58,13 +60,28 @@ try() {
   settle
   replies=$(cat /var/mail/rt 2>/dev/null | grep -c '^X-Mailscout-Stamp:' || true)
   bounces=$(($(cat /var/mail/rt 2>/dev/null | grep -c '^From ' || true) - replies))
-  tell "$1: $replies replies, $bounces bounces; test to $(having '^X-Mailscout-Token'), letter to $(having '^.Hello!')"
+  tell "$1: $replies replies, $bounces bounces;" \
+    "test to $(having '^X-Mailscout-Token'), letter to $(having '^.Hello!')"
 }
 
 # What the doctor says of the domains, without its advice.
 report() { mailscout-responder domains | grep -v '→' >&3; }
 
 # What a failed run or an uninstallation must leave as it was.
-snapshot() { find "$@" /etc/mailscout /usr/local/lib/mailscout /usr/local/bin -type f 2>/dev/null | sort | xargs md5sum; }
+snapshot() {
+  find "$@" /etc/mailscout /usr/local/lib/mailscout /usr/local/bin -type f 2>/dev/null | sort | xargs md5sum
+}
 # changes SNAPSHOT FOLDER
 changes() { echo "$(snapshot "$2" | diff - "$1" | tee -a changed | grep -c '^[<>]' || true) changes"; }
+
+# Debian's Exim with virtual domains: each is a file of aliases in /etc/exim4/virtual.
+add_virtual_router() {
+  mkdir /etc/exim4/virtual
+  cat >/etc/exim4/conf.d/router/350_virtual <<'END'
+virtual:
+  driver = redirect
+  domains = dsearch;/etc/exim4/virtual
+  data = ${lookup{$local_part}lsearch*{/etc/exim4/virtual/$domain_data}}
+  no_more
+END
+}
