@@ -553,6 +553,7 @@ create table incidents (
   put_off_at timestamptz,
   server text,
   server_name text,
+  diagnose_at timestamptz not null default now(),
   primary key (customer_id, id),
   foreign key (customer_id, monitor_id) references monitors(customer_id, id)
 );
@@ -563,6 +564,7 @@ create index incidents_by_monitor on incidents (customer_id, monitor_id, opened_
 create unique index incidents_one_open on incidents (customer_id, monitor_id) where resolved_at is null;
 create index incidents_open on incidents (id) where resolved_at is null;
 create unique index incidents_open_code on incidents (code) where resolved_at is null;
+create index incidents_to_diagnose on incidents (diagnose_at) where resolved_at is null;
 create index incidents_unjudged on incidents (opened_at) where kind = 'unconfirmed' and resolved_at is null;
 alter table incidents enable row level security, force row level security;
 create policy customer on incidents using (customer_matches(customer_id))
@@ -1046,6 +1048,29 @@ create index report_mails_due on report_mails (due_at) where state = 'pending';
 alter table report_mails enable row level security, force row level security;
 create policy customer on report_mails using (customer_matches(customer_id));
 grant select, insert, update on report_mails to mailscout_app;
+
+create table reported_tests (
+  test_id uuid not null,
+  reporter_id uuid not null references reporters(id) on delete cascade,
+  facts jsonb not null,
+  reported_at timestamptz not null,
+  primary key (test_id, reporter_id)
+);
+create index reported_tests_by_reporter on reported_tests (reporter_id, reported_at);
+grant select, insert, update, delete on reported_tests to mailscout_app;
+
+create table reporters (
+  id uuid primary key,
+  customer_id uuid references customers(id),
+  name text not null,
+  created_at timestamptz not null default now(),
+  state jsonb,
+  reported_at timestamptz
+);
+create index reporters_by_customer on reporters (customer_id);
+alter table reporters enable row level security, force row level security;
+create policy customer on reporters using (customer_matches(customer_id));
+grant select, insert, update, delete on reporters to mailscout_app;
 
 create table result_shapes (
   customer_id uuid not null,

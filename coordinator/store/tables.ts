@@ -366,6 +366,7 @@ export type Tables = {
     put_off_at: number | null
     server: string | null
     server_name: string | null
+    diagnose_at: number
   }
   installation_faults: {
     id: string
@@ -652,6 +653,20 @@ export type Tables = {
     due_at: number
     attempts: number
     response: string | null
+  }
+  reported_tests: {
+    test_id: string
+    reporter_id: string
+    facts: unknown
+    reported_at: number
+  }
+  reporters: {
+    id: string
+    customer_id: string | null
+    name: string
+    created_at: number
+    state: unknown
+    reported_at: number | null
   }
   result_shapes: {
     customer_id: string
