@@ -22,8 +22,8 @@ type Options = {
   reply: FastifyReply
   /** The customer whose rows the transaction sees. Defaults to the key's customer. */
   whose?: Whose
-  /** A response field that is shown once and never stored: a repeated request gets null. */
-  secret?: string
+  /** Response fields that are shown once and never stored: a repeated request gets null. */
+  secret?: string | string[]
 }
 
 export async function change<T>(
@@ -49,7 +49,12 @@ export async function change<T>(
     }
     const answer = await work({ ...context, sql })
     if (claim !== undefined)
-      await saveIdempotentResponse(sql, claim, reply.statusCode, withoutSecrets(answer, secret))
+      await saveIdempotentResponse(
+        sql,
+        claim,
+        reply.statusCode,
+        withoutSecrets(answer, [secret ?? []].flat()),
+      )
     return answer
   }
   return withRetry(runtime, async () => {
@@ -59,12 +64,15 @@ export async function change<T>(
 }
 
 /** Also clears fields named `secret` at any depth, such as in a contact's methods. */
-const withoutSecrets = (answer: unknown, member: string | undefined): unknown =>
+const withoutSecrets = (answer: unknown, members: string[]): unknown =>
   answer === undefined
     ? answer
     : JSON.parse(
-        JSON.stringify(member ? { ...(answer as object), [member]: null } : answer, (name, value) =>
-          name === 'secret' ? null : value,
+        JSON.stringify(
+          members.length === 0
+            ? answer
+            : { ...answer, ...Object.fromEntries(members.map((name) => [name, null])) },
+          (name, value) => (name === 'secret' ? null : value),
         ),
       )
 

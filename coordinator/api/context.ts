@@ -62,6 +62,10 @@ declare module 'fastify' {
     takesFile?: true
     /** This body field holds a file as text, and the route limits its size itself. */
     fileField?: string
+    /** The body may have this many values, instead of the usual limit. */
+    valuesMax?: number
+    /** The route authenticates a reporter itself, and takes no API key. */
+    takesReporterToken?: true
   }
 }
 

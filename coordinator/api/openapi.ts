@@ -45,6 +45,7 @@ const tags = {
   'api-keys': 'Keys for this API',
   me: 'The current API key, browser session and account',
   responder: 'Downloads of the responder, which replies to test messages. No API key is needed',
+  reporters: 'Optional programs on mail servers, which report the queue and what became of test messages',
   probes: 'The programs that run the tests, one at each location',
   readiness: 'A checklist of problems that would prevent an alert',
   'audit-log': 'Who changed what',
@@ -66,19 +67,25 @@ export async function collectReference(app: FastifyInstance, version: string): P
       info: { title: 'Mailscout', version, description },
       tags: Object.entries(tags).map(([name, description]) => ({ name, description })),
       components: {
-        securitySchemes: { key: { type: 'http', scheme: 'bearer', description: 'An API key: msk_…' } },
+        securitySchemes: {
+          key: { type: 'http', scheme: 'bearer', description: 'An API key: msk_…' },
+          reporter: { type: 'http', scheme: 'bearer', description: "A reporter's token: msr_…" },
+        },
       },
     },
     transform: ({ schema = {}, url, route }) => {
       const { params, querystring, body, response = {}, ...text } = schema as RouteSchema
-      const needsKey = url.startsWith('/v1')
+      const isVersioned = url.startsWith('/v1')
+      const isReport = route.config?.takesReporterToken === true
+      const needsKey = isVersioned && !isReport
       const parts = {
         ...(params && { params: withoutExamples(params) }),
         ...(querystring && { querystring: withoutExamples(querystring) }),
         ...(body && { body: published(body) }),
         ...(needsKey && route.method === 'POST' && { headers: idempotencyHeader }),
         ...(needsKey && { security: [{ key: [] }] }),
-        response: describedAnswers(needsKey ? { ...response, default: ProblemSchema } : response),
+        ...(isReport && { security: [{ reporter: [] }] }),
+        response: describedAnswers(isVersioned ? { ...response, default: ProblemSchema } : response),
       }
       return { schema: { ...text, ...parts }, url }
     },

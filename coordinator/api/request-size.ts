@@ -10,7 +10,7 @@ import type { ApiServer } from './context.ts'
 /** The deepest valid value has 7 levels: `monitors.0.target.mailbox.auth.oauth.scope`. */
 const depthMax = 16
 /** The largest valid request, a mail system with 20 monitors, has about 700. */
-const valuesMax = 2000
+const usualValuesMax = 2000
 /** In UTF-16 code units. The longest valid text is a search of 400 characters. */
 const textLengthMax = 1000
 /** Certificates, keys and tokens are longer. No pattern runs on them. */
@@ -18,9 +18,9 @@ const longTexts: readonly (string | undefined)[] = ['ca', 'private_key', 'refres
 
 export function limitRequestSize(app: ApiServer): void {
   app.addHook('preValidation', async ({ query, body, routeOptions }) => {
-    const { takesFile, fileField } = routeOptions.config
+    const { takesFile, fileField, valuesMax } = routeOptions.config
     const error =
-      sizeError(query, 'query') ?? sizeError(takesFile ? {} : withoutFile(body, fileField), 'body')
+      sizeError(query, 'query') ?? sizeError(takesFile ? {} : withoutFile(body, fileField), 'body', valuesMax)
     if (error !== undefined) throw new RequestError([error])
   })
 }
@@ -31,7 +31,7 @@ function withoutFile(body: unknown, field: string | undefined): unknown {
 }
 
 /** Returns the first limit that `whole` exceeds. `name` is the field name for an error at the top level. */
-export function sizeError(whole: unknown, name: string): FieldError | undefined {
+export function sizeError(whole: unknown, name: string, valuesMax = usualValuesMax): FieldError | undefined {
   let values = 0
   const visit = (value: unknown, path: readonly string[]): FieldError | undefined => {
     const error = (message: string) => ({ field: path.join('.') || name, message })

@@ -85,6 +85,8 @@ import { collectReference, serveReference } from './openapi.ts'
 import { registerPhonePages } from './phone/routes.ts'
 import { describeProblem, RateLimited, sendProblem } from './problem.ts'
 import { TokenBuckets } from './rate-limit.ts'
+import { registerReporters } from './reporters/reporters.ts'
+import { registerServerReports } from './reporters/server-reports.ts'
 import { addSecurityHeaders } from './security-headers.ts'
 import { serveStatusPages } from './status/serve.ts'
 import { registerStatusPages } from './status/status-pages.ts'
@@ -153,6 +155,7 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
   await app.register(async (v1) => registerV1(v1.withTypeProvider(), context, options.requestRate), {
     prefix: '/v1',
   })
+  registerServerReports(app, context)
   registerSession(app, context, Boolean(options.singleSignOn))
   registerInvitation(app, context)
   await app.register(async (scope) => registerAccount(scope.withTypeProvider(), context))
@@ -200,6 +203,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerLegs(app, context)
   registerReports(app, context)
   registerResponder(app, context)
+  registerReporters(app, context)
   registerIncidents(app, context)
   registerIncidentGroups(app, context)
   registerWarnings(app, context)

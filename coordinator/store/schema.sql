@@ -1065,7 +1065,9 @@ create table reporters (
   name text not null,
   created_at timestamptz not null default now(),
   state jsonb,
-  reported_at timestamptz
+  reported_at timestamptz,
+  token_hash text unique,
+  revoked_at timestamptz
 );
 create index reporters_by_customer on reporters (customer_id);
 alter table reporters enable row level security, force row level security;

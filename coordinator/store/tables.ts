@@ -667,6 +667,8 @@ export type Tables = {
     created_at: number
     state: unknown
     reported_at: number | null
+    token_hash: string | null
+    revoked_at: number | null
   }
   result_shapes: {
     customer_id: string

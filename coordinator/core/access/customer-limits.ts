@@ -9,6 +9,7 @@ export const customerLimits = {
   mail_systems: { max: 50_000, what: 'mail systems' },
   system_monitors: { max: 100, what: 'monitors in one mail system' },
   status_pages: { max: 10, what: 'status pages' },
+  reporters: { max: 200, what: 'reporters' },
   maintenance_windows: { max: 100, what: 'maintenance windows' },
   /** Each change stores a version, and alerting reads all versions of the last day. */
   window_changes: { max: 1000, what: 'new or changed maintenance windows in 24 hours' },

@@ -4,6 +4,7 @@ import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, only, type Paging, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
+import { revokeReportersOf } from '../reporters/reporters.ts'
 import type { Tables } from '../tables.ts'
 import { deleteAccounts } from './accounts.ts'
 
@@ -87,10 +88,11 @@ export async function lockCustomer(sql: Sql, id: string): Promise<void> {
   await sql`select from customers where id = ${id} for update`
 }
 
-/** Marks the customer deleted and revokes its keys. Deleting its monitors and `deleteSetup` come later. */
+/** Marks the customer deleted and revokes its keys and reporters. Its monitors and `deleteSetup` follow. */
 export async function deleteCustomer(sql: Sql, id: string): Promise<void> {
   await deleteAccounts(sql, 'customer_id', id)
   await sql`update api_keys set revoked_at = now() where customer_id = ${id} and revoked_at is null`
+  await revokeReportersOf(sql, id)
   await sql`
     update customers set deleted_at = now(), service_level_id = null, report_recipients = '{}'
     where id = ${id}`

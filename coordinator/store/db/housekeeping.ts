@@ -33,6 +33,8 @@ const expiryConditions = (sql: Sql): Record<string, Part> => ({
   findings: sql`closed_at < now() - interval '90 days'`,
   escalations: sql`not exists (select from incidents where id = t.subject_id)
     and not exists (select from findings where customer_id = t.customer_id and id = t.subject_id)`,
+  reported_tests: sql`reported_at < now() - interval '3 hours'`,
+  reporters: sql`revoked_at is not null`,
   notice_keys: sql`quiet_until < now()`,
   sms_replies: sql`received_at < now() - interval '30 days'`,
   sms_tests: sql`channel <> 'sms' and created_at < now() - interval '2 days'`,

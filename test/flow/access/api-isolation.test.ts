@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type Ask, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { addPerson, password } from '../../support/coordinator/people.ts'
 import { addAssignment, addFinding, addIncident, addProbe, addResult } from '../../support/samples/records.ts'
+import { serverReport } from '../../support/samples/server-reports.ts'
 
 let api: TestApi
 type Party = { id: string; key: string; ask: Ask; browser: Ask; ids: Record<string, string>; marks: string[] }
@@ -52,7 +53,10 @@ async function populate(name: string, code: string, probe: { id: string; region:
   const written = { status_page_id: statusPage.id, incident_id: incident.id, state: 'info', text: name }
   const csv = `customer,domain\n${name},${name}.example`
   const person = await addPerson(api, ask, { name, scope: 'customer', contact_id: contact.id })
+  const reporter = (await ask('POST', '/v1/reporters', { name: `${name} server` })).body
+  await api.as(reporter.token)('POST', '/v1/server-reports', serverReport({ host: `mx.${name}.example` }))
   const ids = {
+    reporters: reporter.id,
     people: person.id,
     imports: (await api.operator('POST', '/v1/imports', { csv })).body.id,
     domains: domain.id,
@@ -160,6 +164,7 @@ test('list filters cannot select the other customer', async () => {
     'audit-log',
     'sms-tests',
     'mail-systems',
+    'reporters',
   ])
     expect(await acme.ask('GET', `/v1/${list}?customer_id=${other.id}`), list).toMatchObject({
       status: 403,
@@ -196,6 +201,7 @@ test('no change affects the other customer', async () => {
     'people',
     'mail-systems',
     'schedules',
+    'reporters',
   ]) {
     const body = { customer_id: other.id, ...samples[collection] }
     expect(await acme.ask('POST', `/v1/${collection}`, body), collection).toMatchObject({ status: 403 })
@@ -217,6 +223,7 @@ const samples: Record<string, object> = {
   },
   contacts: { name: 'x', methods: [{ kind: 'sms', address: '+61412345678' }] },
   'mail-systems': { name: 'x' },
+  reporters: { name: 'x' },
   monitors: { name: 'x', kind: 'roundtrip', target: { address: 'a@x.example' } },
   'escalation-policies': {
     name: 'x',
@@ -245,6 +252,7 @@ async function snapshot(): Promise<unknown> {
     'audit-log',
     'sms-tests',
     'mail-systems',
+    'reporters',
   ]
   return Promise.all(lists.map(async (list) => withoutUse((await other.ask('GET', `/v1/${list}`)).body.data)))
 }
@@ -346,6 +354,7 @@ test('even a query without a condition shows a customer only its own rows', asyn
     'status_pages',
     'status_updates',
     'sms_tests',
+    'reporters',
   ]
   for (const table of tables) {
     const rows = await api.database.asCustomer(

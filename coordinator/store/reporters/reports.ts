@@ -1,0 +1,21 @@
+import type { ServerState } from '../../../common/wire/server-report.ts'
+import type { Sql } from '../db/connection.ts'
+
+/** Twenty full reports, each of other tests. */
+export const reportedTestsMax = 20_000
+
+/** Locks the reporter until the commit. False if it has been revoked meanwhile. */
+export async function saveServerState(sql: Sql, id: string, state: ServerState): Promise<boolean> {
+  const { count } = await sql`
+    update reporters set state = ${sql.json(state)}, reported_at = now()
+    where id = ${id} and revoked_at is null`
+  return count > 0
+}
+
+/** Keeps the most recently reported. */
+export async function trimReportedTests(sql: Sql, id: string): Promise<void> {
+  await sql`
+    delete from reported_tests where ctid = any(array(
+      select ctid from reported_tests where reporter_id = ${id}
+      order by reported_at desc offset ${reportedTestsMax}))`
+}
