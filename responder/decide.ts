@@ -18,7 +18,7 @@ import {
   readMessage,
   texts,
 } from '../common/mail/message.ts'
-import { buildReturnedMail, type ReturnedMail, returnMessageId } from '../common/mail/returned-mail.ts'
+import { buildReturnedMail, type ReturnedMail, replyMessageId } from '../common/mail/returned-mail.ts'
 import { findStamp } from '../common/mail/stamp.ts'
 import {
   returnDomainPinned,
@@ -153,7 +153,7 @@ export function* decisionSteps(input: DecisionInput): Generator<DecisionStep, De
     readMs: input.readAtMs,
     responderVersion: input.version,
     from,
-    messageId: returnMessageId(input.answerId, from),
+    messageId: replyMessageId(tid, input.answerId, from),
     dateMs: input.readAtMs ?? receivedAtMs,
   })
   const { firstStampMs, clockSuspect } = stamping

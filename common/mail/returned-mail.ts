@@ -63,8 +63,12 @@ export function buildReturnedMail(mail: ReturnedMail): string {
   return `${headers.join('')}\r\n${bodyLines(mail, stamp).join('\r\n')}\r\n`
 }
 
-/** A new Message-ID, because mail systems drop a message whose id they have already seen. */
-export const returnMessageId = (id: string, from: string): string => `<${id}@${domainOf(from)}>`
+/**
+ * A new Message-ID for each reply, because mail systems drop a message whose id they have already seen. It
+ * begins with the test's id, by which the reporter finds the reply in the mail log.
+ */
+export const replyMessageId = (tid: string, id: string, from: string): string =>
+  `<${tid}.${id}@${domainOf(from)}>`
 
 function stampOf(mail: ReturnedMail): Stamp {
   return {

@@ -1,6 +1,6 @@
 /** What a customer's mail system sends back, built from the received message or from a test id. */
 import { findTokens, readMessage } from '../../../common/mail/message.ts'
-import { buildReturnedMail, returnMessageId } from '../../../common/mail/returned-mail.ts'
+import { buildReturnedMail, replyMessageId } from '../../../common/mail/returned-mail.ts'
 import {
   envelopeId,
   mintToken,
@@ -50,7 +50,7 @@ export const stampedAnswer = (verified: VerifiedToken, stampMs: number): string 
     clockSuspect: false,
     responderVersion: '0.1.0',
     from: 'scout@customer.example',
-    messageId: returnMessageId(verified.token.tid, 'scout@customer.example'),
+    messageId: replyMessageId(verified.token.tid, verified.token.tid, 'scout@customer.example'),
     dateMs: stampMs,
   })
 

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { parseDsn } from '../../../common/mail/dsn.ts'
 import { readReturnedMail } from '../../../common/mail/inbound-mail.ts'
 import { headerValue, headerValues, readMessage } from '../../../common/mail/message.ts'
-import { buildReturnedMail, type ReturnedMail, returnMessageId } from '../../../common/mail/returned-mail.ts'
+import { buildReturnedMail, type ReturnedMail, replyMessageId } from '../../../common/mail/returned-mail.ts'
 import { envelopeId, verifyToken } from '../../../common/mail/token.ts'
 import {
   makeKeys,
@@ -37,7 +37,7 @@ function makeReturned(changes: Partial<ReturnedMail> = {}): string {
     clockSuspect: false,
     responderVersion: '0.1.0',
     from: target,
-    messageId: returnMessageId(answerId, target),
+    messageId: replyMessageId(tid, answerId, target),
     dateMs: nowMs + 5,
     ...changes,
   })
@@ -54,7 +54,7 @@ describe('the reply', () => {
     expect(headerValue(message, 'subject')).toBe('Mailscout test 0123456789ab @2026-11-23T15:33:48.123Z')
     expect(headerValue(message, 'in-reply-to')).toBe(`<${tid}@eu.probe.example>`)
     expect(headerValue(message, 'references')).toBe(`<${tid}@eu.probe.example>`)
-    expect(headerValue(message, 'message-id')).toBe(`<${answerId}@customer.example>`)
+    expect(headerValue(message, 'message-id')).toBe(`<${tid}.${answerId}@customer.example>`)
   })
 
   test('suppresses automatic responses', () => {
