@@ -18,7 +18,7 @@ const accepted = {
 const fragments = /programs\//
 
 const scripts = [
-  ...globSync(`${installer}/{main.sh,domains/main.sh,programs/*}`).map((path) => ({
+  ...globSync(`${installer}/{main.sh,domains/main.sh,programs/*,../reporter/main.sh}`).map((path) => ({
     path,
     folder: installer,
   })),

@@ -13,6 +13,7 @@ import { examine, type ProcessResult, type Section } from './doctor.ts'
 import { domainSections } from './domains.ts'
 import { type HostFiles, type Pipe, readUsers, type User } from './mail-host.ts'
 import { readPlainFile } from './read-plain-file.ts'
+import { reporterSections } from './reporter.ts'
 import { selfCheck } from './self-check.ts'
 import { makeTrip } from './trip.ts'
 
@@ -46,7 +47,7 @@ export async function runDoctor(
     sections[0]?.findings.push(
       remark('MAILSCOUT_RESPONDER_CONFIG is set in your shell. Mail servers do not pass it to a pipe.'),
     )
-  sections.push(...domainSections(process.getuid?.()))
+  sections.push(...domainSections(process.getuid?.()), ...reporterSections(process.getuid?.()))
   if (args.includes('--send')) sections.push(await tripSection(to, environment, runtime))
   const text = sections.map(sectionText).join('\n')
   const last = 'No problems found.'

@@ -139,10 +139,12 @@ run_install() {
     way=lists
     install_all
   fi
+  apply_reporter
   keep_changes
   report_copies
   [ "$dry_run" = no ] || return 0
   report_result
+  post_first_report
   if [ "$wait_s" -gt 0 ] && has_targets; then await_tests; fi
 }
 

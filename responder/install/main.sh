@@ -10,6 +10,10 @@
 #   .forward, .procmailrc or .mailfilter of its user, and the alias of the address if it has one
 #   tables and transports of Postfix, or routers of Exim; for thousands of domains with a systemd service
 #   a global Sieve script of Dovecot
+# and with --reporter:
+#   /usr/local/bin/mailscout-reporter                  the program, with its user and its timer
+#   /etc/mailscout/reporter.conf                       where to report, with the token
+#   /var/lib/mailscout-reporter                        the coordinator's last known address
 # What is there already is kept and extended. A second run changes nothing more, and one that fails is undone.
 #INCLUDE basics.sh
 
@@ -52,6 +56,12 @@ alias_user=mailscout
 
 #INCLUDE wait.sh
 
+#INCLUDE reporter.sh
+
+#INCLUDE reporter-settings.sh
+
+#INCLUDE reporter-timer.sh
+
 #INCLUDE install.sh
 
 #INCLUDE uninstall.sh
@@ -66,4 +76,13 @@ take_turn
 read_settings
 find_aliases
 domains_program >"$work/domains"
-if [ "$uninstall" = yes ]; then run_uninstall; else run_install; fi
+if [ "$uninstall" = yes ]; then
+  run_uninstall
+elif is_for_reporter_only; then
+  apply_reporter
+  keep_changes
+  post_first_report
+else
+  run_install
+fi
+[ "$is_report_refused" = no ]

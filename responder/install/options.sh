@@ -4,6 +4,7 @@ usage() {
   cat <<'END'
 sh install.sh (--address scout@acme.example | --addresses-from FILE | --local-part scout)…
               --root-keys KEY --return-domains DOMAIN[,DOMAIN…] (--from URL | --program FILE)
+sh install.sh --reporter URL [--return-domains DOMAIN[,DOMAIN…]]
 sh install.sh --uninstall [--address ADDRESS | --addresses-from FILE | --local-part NAME]…
 
 A later run needs only the options that change something.
@@ -24,6 +25,8 @@ A later run needs only the options that change something.
   --keep-copies        keep a copy of each test message in the mailbox
   --drop-tests         keep test messages out of an existing mailbox; it still gets all other mail
   --service            run as a systemd service, which is the default from 1000 domains; or --no-service
+  --reporter URL       report on the queue and our test messages every minute; needs Postfix or Exim
+  --no-reporter        remove the reporter
   --wait SECONDS       wait for a test of each given address, and report the result
   --dry-run            show what would be done without changing anything
   --uninstall          remove the given addresses, or everything if none is given or left
@@ -32,7 +35,7 @@ END
 }
 
 root_keys='' return_domains='' from='' given_program='' sha256='' system='' node='' wait_s=0
-envelope_from='' copies='' service='' replace_keys=no dry_run=no uninstall=no keep_data=no
+reporter='' envelope_from='' copies='' service='' replace_keys=no dry_run=no uninstall=no keep_data=no
 
 # Also writes what was asked for to $work/addresses and $work/local-parts, sorted and in lower case.
 read_options() {
@@ -46,6 +49,7 @@ read_options() {
         ;;
       --service) service=yes ;;
       --no-service) service=no ;;
+      --no-reporter) reporter=no ;;
       --replace-root-keys) replace_keys=yes ;;
       --dry-run) dry_run=yes ;;
       --uninstall) uninstall=yes ;;
@@ -82,6 +86,7 @@ read_value() {
     --system) system=$2 ;;
     --node) node=$2 ;;
     --envelope-from) envelope_from=$(say "$2" | lower) ;;
+    --reporter) check_reporter_option "$2" && reporter=$2 ;;
     --wait) wait_s=$2 ;;
     *) fail "unknown option $1; see --help" ;;
   esac
@@ -125,6 +130,7 @@ check_options() {
   case $wait_s in '' | *[!0-9]*) fail "--wait takes seconds: $wait_s" ;; esac
   [ -z "$copies" ] || [ -s "$work/addresses" ] || [ "$uninstall" = yes ] ||
     fail "$copies applies to addresses: name them with --address or --addresses-from"
+  [ "$uninstall" = no ] || [ "${reporter:-no}" = no ] || fail '--reporter and --uninstall exclude each other'
   [ "$replace_keys" = no ] || [ -n "$root_keys" ] || fail '--replace-root-keys needs --root-keys'
 }
 

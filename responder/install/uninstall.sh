@@ -13,6 +13,7 @@ run_uninstall() {
   # Empty lists would mean any address.
   if has_targets && { answers_any || [ -s "$work/left" ] || [ -s "$work/left-names" ]; }; then
     remove_targets
+    [ "$reporter" != no ] || remove_reporter
   else
     remove_everything
   fi
@@ -65,6 +66,7 @@ remove_everything() {
   if [ -d "$exim_lists" ]; then remove_exim; fi
   if [ -f "$sieve_settings" ]; then remove_sieve; fi
   remove_service
+  remove_reporter
   for name in $(cat "$work/installed" "$work/installed-names" | local_names) "$alias_user"; do
     remove_from_user "$name"
   done

@@ -1,0 +1,112 @@
+# ---- Exim: its main log ----------------------------------------------------------------------------------
+
+function read_exim_line(line,   text, queue_id, message) {
+  if (!match(line, /^[-0-9]+ [0-9:.]+ ([-+][0-9]+ )?([[][0-9]+[]] )?/)) return
+  text = substr(line, RLENGTH + 1); queue_id = before(text, " ")
+  if (queue_id !~ /^[A-Za-z0-9]+-[A-Za-z0-9]+-[A-Za-z0-9]+$/) return read_exim_remark(text, time_of(line))
+  text = substr(text, length(queue_id) + 2)
+  if (text ~ /^<= /) {
+    # What follows is the subject.
+    text = between(before(text, " T=\""), " id=", " ")
+    if (direction_of(text) != "") note_arrival(queue_id, text, time_of(line))
+  }
+  else if (queue_id in message_with) read_exim_event(message_with[queue_id], text, time_of(line))
+  else if (text ~ /^== / && !index(text, "retry time not reached")) note_error(substr(text, 4))
+}
+
+# A routing error is repeated without its router.
+function note_error(text) { last_error[route_of(text)] = last_error[" " domain_of(before(text, " "))] = text }
+
+function read_exim_event(message, text, at,   mark) {
+  mark = substr(text, 1, 3)
+  if (text ~ /^=> blackhole /) note_state(message, "discarded", "", "", own_text(substr(text, 4)), at)
+  else if (mark ~ /^(=>|->|==|[*][*]) $/)
+    read_exim_delivery(message, mark == "== " ? "deferred" : mark == "** " ? "bounced" : "sent", \
+      substr(text, 4), at)
+  else if (text ~ /^H=[^ ]+ [[]/) last_host[message] = exim_host(" " text)
+  else if (text ~ /^<.*>: mailscout[^ ]* transport output: /) last_output[message] = after(text, " output: ")
+  else if (text ~ /^([Ff]rozen|Message is frozen)/) {
+    if (response_of[message] == "") note_state(message, "held", "", "", own_text(text), at)
+    state_of[message] = "held"
+  }
+  else if (text ~ /^[Uu]nfrozen/) note_state(message, "queued", "", "", "", at)
+  else if (text ~ /^no immediate delivery/) note_state(message, "queued", "", "", own_text(text), at)
+  else if (text ~ /^(removed|cancelled) by /) note_state(message, "discarded", "", "", "removed by hand", at)
+  else if (text ~ /^Completed/) note_removal(message)
+}
+
+# ADDRESS [(PARENT)] [<ORIGINAL>] R=ROUTER T=TRANSPORT [H=HOST [IP]] [defer (NUMBER)][: ERROR]
+function read_exim_delivery(message, state, text, at,   head, target, address, response, is_own, name) {
+  head = match(text, / (R=|F=<|routing defer)|: /) ? substr(text, 1, RSTART - 1) : text
+  if (text ~ /^:blackhole: /) head = before(text, " R=")
+  target = before(head, " ")
+  address = match(head, /<[^<>]*>$/) ? between(substr(head, RSTART), "<", ">") : target
+  note_recipient(message, address)
+  is_own = direction[message] == "outgoing" ? in_return_domain(target) : \
+    local_part(target) == local_part(address) || head ~ /mailscout-responder/
+  if (target == ":blackhole:" || text ~ /^discarded |T=[*][*]bypassed/)
+    return note_attempt(message, address, 1, "discarded", "", "", target == ":blackhole:" ? \
+      ":blackhole: R=" exim_field(text, "R") : "discarded by a filter", at)
+  response = state == "sent" ? between(text, " C=\"", "\"") : exim_error(text)
+  name = index(text, " H=") ? exim_host(text) : last_host[message]
+  if (response ~ /retry time not reached/) {
+    if (state_of[message] == "deferred") return
+    # An earlier message has met the failure.
+    if (route_of(text) in last_error) {
+      text = last_error[route_of(text)]
+      response = response ": " foreign_text(exim_error(text), before(text, " "))
+      if (name == "") name = exim_host(text)
+    }
+  } else if (state == "deferred") note_error(text)
+  if (message in last_output) { response = response ": " last_output[message]; delete last_output[message] }
+  note_attempt(message, address, is_own, state, exim_next(text, name), \
+    name != "" ? name : exim_field(text, "T"), response, at)
+}
+
+function exim_field(text, name) { text = between(text, " " name "=", " "); sub(/:$/, "", text); return text }
+
+# A smarthost fails for all domains alike.
+function route_of(text,   router) {
+  router = exim_field(text, "R")
+  return router ~ /smart|relay|gateway/ ? router : router " " domain_of(before(text, " "))
+}
+
+# In the form that Postfix uses.
+function exim_host(text) {
+  if (!match(text, / H=[^ ]+ [[][^ ]+[]](:[0-9]+)?/)) return ""
+  text = substr(text, RSTART + 3, RLENGTH - 3); sub(/ /, "", text)
+  return text
+}
+
+function exim_error(text) {
+  if (match(text, / defer [(]| R=/)) text = substr(text, RSTART)
+  gsub(/ DN="[^"]*"/, "", text)
+  return after(text, ": ")
+}
+
+function exim_next(text, name,   transport, driver) {
+  transport = exim_field(text, "T"); driver = driver_of[transport]
+  if (transport == "mailscout" || text ~ /mailscout-responder|[.]forward/) return "command"
+  if (transport ~ /amavis|spam|filter|scan/) return "filter"
+  if (driver == "appendfile" || driver == "lmtp" || transport ~ /lmtp/) return "mailbox"
+  if (driver == "pipe") return transport ~ mailbox_programs ? "mailbox" : "command"
+  if (name ~ /[[](127[.]|::1[]])/ && transport !~ /smart|relay/) return "filter"
+  return driver == "smtp" || text ~ /host lookup|lookup of host/ ? "server" : ""
+}
+
+# H=CLIENT [IP] F=<a@b> temporarily rejected RCPT <c@d>: TEXT
+function read_exim_remark(text, at,   sender, recipient, reason) {
+  if (text ~ /^spool directory space check failed/)
+    return note_problem("disk", "spool directory space check failed", "", at)
+  if (index(text, "No space left on device")) return note_problem("disk", "No space left on device", "", at)
+  if (!match(text, / (temporarily )?rejected (RCPT|MAIL|connection|EHLO|HELO)| RCPT <[^<>]*>: discarded/))
+    return
+  reason = substr(text, RSTART + 1); text = substr(text, 1, RSTART)
+  sender = index(text, " F=<") ? between(text, " F=<", ">") : reason ~ /^[a-z ]*MAIL </ ? \
+    between(reason, "<", ">") : "?"
+  if (reason ~ /^[a-z ]*RCPT /) {
+    recipient = before(after(reason, "RCPT "), ": "); gsub(/[<>]/, "", recipient)
+  }
+  if (reason ~ /^RCPT/) return note_refusal("discard", after(reason, ">: "), 0, sender, recipient, at)
+  note_refusal("reject", reason, reason ~ /^temporarily/, sender, recipient, at)
+}

@@ -1,0 +1,63 @@
+/** How the reporter posts. Only loopback is reached: for other addresses, curl is a stub. */
+import { once } from 'node:events'
+import { existsSync, readFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { text } from 'node:stream/consumers'
+import { expect, onTestFinished, test } from 'vitest'
+import { FakeReporter, token } from '../../support/responder/fake-reporter.ts'
+
+async function withCoordinator(status: number, body = '') {
+  const requests: object[] = []
+  const server = createServer(async (request, response) => {
+    requests.push({ url: request.url, ...request.headers, body: await text(request) })
+    response.writeHead(status, { location: '/elsewhere' }).end(body)
+  }).listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  onTestFinished(() => void server.close())
+  const reporter = new FakeReporter('postfix')
+  const { port } = server.address() as AddressInfo
+  reporter.configure({ url: `http://scout.example:${port}/v1/server-reports` })
+  reporter.tool('getent', 'echo 127.0.0.1 STREAM')
+  reporter.tool('df', '')
+  return { reporter, requests }
+}
+
+test('it posts what --print shows, and to the last known address when DNS fails', async () => {
+  const { reporter, requests } = await withCoordinator(204)
+  expect(await reporter.run()).toEqual({ status: 0, stdout: '', stderr: '' })
+  reporter.tool('getent', 'exit 2')
+  expect((await reporter.run()).status).toBe(0)
+  const request = {
+    url: '/v1/server-reports',
+    host: expect.stringMatching(/^scout.example:/),
+    authorization: `Bearer ${token}`,
+    'content-type': 'application/json',
+    body: (await reporter.run('--print')).stdout,
+  }
+  expect(requests).toMatchObject([request, request])
+  expect((await reporter.run('--status')).stdout).toMatch(/^ok .* accepted a report 0 s ago/)
+})
+
+test('it follows no redirect, and logs the response as plain text', async () => {
+  const { reporter, requests } = await withCoordinator(307, 'go\u001b[2J\naway')
+  const stderr = 'mailscout-reporter: the coordinator answered 307: go?[2J away\n'
+  expect(await reporter.run()).toEqual({ status: 1, stdout: '', stderr })
+  expect(requests).toHaveLength(1)
+  expect(await reporter.run('--status')).toMatchObject({ status: 1, stdout: expect.stringContaining('307') })
+})
+
+test('without TLS only private addresses are used, and the token is in no command line', async () => {
+  const reporter = new FakeReporter('postfix')
+  const [words, settings] = [reporter.at('words'), reporter.at('settings')]
+  reporter.tool('curl', `echo "$*" >${words}; cat <&3 >${settings}; echo @result 204 10.0.0.1`)
+  reporter.configure({ url: 'http://010.0.0.1/v1/server-reports' })
+  expect((await reporter.run()).stderr).toMatch(/not a private address, so reports need an https URL/)
+  expect(existsSync(words)).toBe(false)
+
+  reporter.configure({ url: 'http://scout.example/v1/server-reports' })
+  reporter.answer('getent', ['192.0.2.1', '172.32.0.1', '10.0.0.1', '2001:db8::1', 'fd00::1'])
+  expect((await reporter.run()).status).toBe(0)
+  expect(readFileSync(settings, 'utf8')).toContain('resolve = "scout.example:80:10.0.0.1,[fd00::1]"')
+  expect(readFileSync(words, 'utf8')).not.toContain(token)
+})
