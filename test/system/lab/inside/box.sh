@@ -35,9 +35,15 @@ exec unshare --mount $network --pid --fork --uts --ipc --cgroup --kill-child sh 
     mount -t tmpfs tmpfs sys/fs/cgroup
     mkdir sys/fs/cgroup/systemd
     mount -t cgroup -o none,name=systemd cgroup sys/fs/cgroup/systemd
+    # Boxes that run at the same time have units of the same names, so each needs a tree of its own.
+    tree=sys/fs/cgroup/systemd/${folder##*/}
+    mkdir -p "$tree"
+    echo 0 >"$tree/cgroup.procs"
+    mount --bind "$tree" sys/fs/cgroup/systemd
     printf "%s\n" "[Unit]" DefaultDependencies=no SuccessAction=exit-force FailureAction=exit-force \
       "[Service]" Type=oneshot "ExecStart=/bin/sh $*" >etc/systemd/system/story.service
-    exec chroot . env -i container=lxc /lib/systemd/systemd --unit=story.service --log-target=null
+    exec unshare --cgroup chroot . env -i container=lxc /lib/systemd/systemd --unit=story.service \
+      --log-target=null
   fi
   exec chroot . env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root \
     DEBIAN_FRONTEND=noninteractive sh "$@"
