@@ -39,11 +39,9 @@ export const eventTypes = {
 } satisfies Record<Alert['type'], string>
 
 export function eventOf(outgoing: OutgoingMessage) {
-  const { alert, message, customer, link, escalated } = outgoing
+  const { message, customer, link } = outgoing
   return {
-    type: escalated
-      ? `${alert.type === 'warning' ? 'warning' : 'incident'}.escalated`
-      : eventTypes[alert.type],
+    type: typeOf(outgoing),
     timestamp: isoTime(outgoing.created_ms),
     data: {
       title: message.title,
@@ -55,11 +53,19 @@ export function eventOf(outgoing: OutgoingMessage) {
   }
 }
 
+function typeOf({ alert, escalated }: OutgoingMessage): string {
+  // Consumers of `warning.*` rely on `data.monitor`, and ignore types that they do not know.
+  if ('reporter_id' in alert) return `server_${eventTypes[alert.type]}`
+  return escalated ? `${alert.type === 'warning' ? 'warning' : 'incident'}.escalated` : eventTypes[alert.type]
+}
+
 function subjectOf({ alert, incident }: OutgoingMessage) {
   if ('finding_id' in alert) {
     const { finding_id: id, finding_kind: kind, urgency, text } = alert
     return {
-      monitor: { id: alert.monitor_id, name: alert.monitor_name },
+      ...('reporter_id' in alert
+        ? { reporter: { id: alert.reporter_id, name: alert.monitor_name } }
+        : { monitor: { id: alert.monitor_id, name: alert.monitor_name } }),
       warning: { id, kind, urgency, text, since: isoTime(alert.since_ms) },
     }
   }

@@ -60,11 +60,13 @@ export type IncidentAlert = NotificationFacts &
     | { type: 'past'; ended_ms: number }
   )
 
+export type WarningSubject = { monitor_id: string } | { reporter_id: string }
+
 export type WarningAlert = OfCustomer & {
   type: 'warning' | 'warning_cleared'
   finding_id: string
   finding_kind: string
-  monitor_id: string
+  /** Or the name of the reporter. */
   monitor_name: string
   urgency: Urgency
   text: string
@@ -73,7 +75,7 @@ export type WarningAlert = OfCustomer & {
   since_ms: number
   /** The warning escalates through the policy's steps, as urgently as an outage. */
   escalates?: true
-}
+} & WarningSubject
 
 /** `text` lists the first few names. */
 export type Monitors = { count: number; text: string }
