@@ -85,6 +85,7 @@ import { collectReference, serveReference } from './openapi.ts'
 import { registerPhonePages } from './phone/routes.ts'
 import { describeProblem, RateLimited, sendProblem } from './problem.ts'
 import { TokenBuckets } from './rate-limit.ts'
+import { registerQueueHistory } from './reporters/queue-history.ts'
 import { registerReporters } from './reporters/reporters.ts'
 import { registerServerReports } from './reporters/server-reports.ts'
 import { addSecurityHeaders } from './security-headers.ts'
@@ -204,6 +205,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerReports(app, context)
   registerResponder(app, context)
   registerReporters(app, context)
+  registerQueueHistory(app, context)
   registerIncidents(app, context)
   registerIncidentGroups(app, context)
   registerWarnings(app, context)

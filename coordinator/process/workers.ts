@@ -23,6 +23,7 @@ import { queueMonthlyTests } from '../flow/notifications/monthly-tests.ts'
 import { evaluateNextReceipt } from '../flow/notifications/receipts.ts'
 import type { ChannelContext } from '../flow/notifications/send.ts'
 import { reviewSmsAllowances } from '../flow/notifications/sms-allowance.ts'
+import { reviewReporterNext } from '../flow/reporters/review.ts'
 import { reviewWarningsNext } from '../flow/warnings/review.ts'
 import { startWorker, type Worker } from '../flow/worker.ts'
 import { openEscalations } from '../store/alerting/reviews.ts'
@@ -117,6 +118,7 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
       () => reviewWarningsNext(context, turns.findings),
       async () => null,
     ),
+    reporters: start('reporters', 1, reviewReporterNext, async () => null),
     losses: start(
       'losses',
       1,

@@ -155,7 +155,7 @@ async function readMaintenance(sql: Sql, customerId: string, period: Span): Prom
 
 async function readWarnings(sql: Sql, customerId: string): Promise<Report['findings']> {
   const paging = { before: undefined, limit: reportLimits.listed }
-  const rows = await listWarnings(sql, customerId, paging, { state: 'open', muted: false })
+  const rows = await listWarnings(sql, customerId, paging, { about: 'monitors', state: 'open', muted: false })
   return rows.slice(0, paging.limit).map((row) => ({
     monitor_id: row.monitor_id,
     monitor_name: row.monitor_name,

@@ -390,7 +390,7 @@ grant select, insert, update, delete on finding_reviews to mailscout_app;
 create table findings (
   customer_id uuid not null,
   id uuid not null,
-  monitor_id uuid not null,
+  monitor_id uuid,
   kind text not null,
   key text not null,
   urgency text not null check (urgency in ('normal', 'high', 'highest')),
@@ -407,17 +407,22 @@ create table findings (
   acknowledged_at timestamptz,
   acknowledged_by text,
   escalates boolean not null default false,
+  reporter_id uuid references reporters(id) on delete cascade,
   primary key (customer_id, id),
   foreign key (customer_id, monitor_id) references monitors(customer_id, id),
-  check ((closed_at is null) = (close_reason is null))
+  check ((closed_at is null) = (close_reason is null)),
+  constraint findings_subject check ((monitor_id is null) <> (reporter_id is null))
 );
 create index findings_by_closing on findings (closed_at) where closed_at is not null;
 create index findings_by_id on findings (id);
 create index findings_by_monitor on findings (monitor_id, id);
+create index findings_by_reporter on findings (reporter_id, id) where reporter_id is not null;
 create index findings_notified on findings (customer_id, kind, key) where notified;
 create index findings_notified_by_server on findings using gin ((facts -> 'servers')) where notified;
 create unique index findings_open on findings (monitor_id, kind, key) where closed_at is null;
 create index findings_open_by_id on findings (id) where closed_at is null;
+create unique index findings_open_of_reporter on findings (reporter_id, kind, key)
+  where closed_at is null and reporter_id is not null;
 alter table findings enable row level security, force row level security;
 create policy customer on findings using (customer_matches(customer_id));
 grant select, insert, update, delete on findings to mailscout_app;
@@ -1028,6 +1033,18 @@ create table probes (
 comment on column probes.rejection_alert_at is 'Unused: see notice_keys';
 grant select, insert, update, delete on probes to mailscout_app;
 
+create table queue_samples (
+  reporter_id uuid not null references reporters(id) on delete cascade,
+  at timestamptz not null,
+  messages bigint not null,
+  deferred bigint not null,
+  held bigint not null,
+  oldest_s bigint,
+  is_partial boolean not null,
+  primary key (reporter_id, at)
+);
+grant select, insert, update, delete on queue_samples to mailscout_app;
+
 create table reference_answers (
   reference text primary key,
   answers boolean not null
@@ -1067,9 +1084,11 @@ create table reporters (
   state jsonb,
   reported_at timestamptz,
   token_hash text unique,
-  revoked_at timestamptz
+  revoked_at timestamptz,
+  review_at timestamptz
 );
 create index reporters_by_customer on reporters (customer_id);
+create index reporters_to_review on reporters (review_at) where review_at is not null;
 alter table reporters enable row level security, force row level security;
 create policy customer on reporters using (customer_matches(customer_id));
 grant select, insert, update, delete on reporters to mailscout_app;

@@ -245,7 +245,7 @@ export type Tables = {
   findings: {
     customer_id: string
     id: string
-    monitor_id: string
+    monitor_id: string | null
     kind: string
     key: string
     urgency: 'normal' | 'high' | 'highest'
@@ -262,6 +262,7 @@ export type Tables = {
     acknowledged_at: number | null
     acknowledged_by: string | null
     escalates: boolean
+    reporter_id: string | null
   }
   fleet: {
     id: boolean
@@ -641,6 +642,15 @@ export type Tables = {
     relay_capped: unknown
     needs_new_token: boolean
   }
+  queue_samples: {
+    reporter_id: string
+    at: number
+    messages: number
+    deferred: number
+    held: number
+    oldest_s: number | null
+    is_partial: boolean
+  }
   reference_answers: {
     reference: string
     answers: boolean
@@ -669,6 +679,7 @@ export type Tables = {
     reported_at: number | null
     token_hash: string | null
     revoked_at: number | null
+    review_at: number | null
   }
   result_shapes: {
     customer_id: string

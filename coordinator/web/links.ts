@@ -21,6 +21,7 @@ const given = (params: [string, string | undefined][]) =>
 export const monitorHref = (id: string): string => `#/monitors/${encodeURIComponent(id)}`
 export const incidentHref = (id: string): string => `#/incidents/${encodeURIComponent(id)}`
 export const domainHref = (id: string): string => `#/domains/${encodeURIComponent(id)}`
+export const reporterHref = (id: string): string => `#/reporters/${encodeURIComponent(id)}`
 export const groupHref = ({ customer_id, group }: { customer_id: string; group: string }): string =>
   `#/groups/${customer_id}/${encodeURIComponent(group)}`
 export const settingsHref = (section = ''): string => `#/settings${section && `/${section}`}`

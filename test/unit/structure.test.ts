@@ -171,6 +171,7 @@ test('the core has no I/O: it imports itself, pure parts of common, a hash and t
     /^common\/wire\/(abilities|assignment|deliverability|discovery|knows|relay-cap|results)\.ts/.test(
       target,
     ) ||
+    target === 'common/wire/server-report.ts' ||
     target.startsWith('common/monitor-types/') ||
     target === 'common/dialogue/login-advice.ts' ||
     target === 'common/greylisting.ts' ||

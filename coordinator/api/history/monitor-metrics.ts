@@ -5,12 +5,15 @@ import { MailscoutError } from '../../../common/errors.ts'
 import { smtpPort } from '../../../common/smtp/mx.ts'
 import { decisions } from '../../contract/monitors/monitors.ts'
 import { field, OwnerFilter, query, Text } from '../../contract/schemas.ts'
+import { teamId } from '../../core/access/team.ts'
 import { certificatesOf } from '../../core/monitors/certificates.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import { listDomains } from '../../store/domains/domains.ts'
 import { type MeasuredMonitor, readMeasuredMonitors } from '../../store/history/monitor-metrics.ts'
+import { readMeasuredReporters } from '../../store/reporters/reporters.ts'
 import { type ApiServer, type RouteContext, read, whoseList } from '../context.ts'
 import { domainMetricsOf } from '../domains/domain-metrics.ts'
+import { reporterMetricsOf } from '../reporters/reporter-metrics.ts'
 import { formatLabels, gaugesText, type Labels, type Metric } from './prometheus.ts'
 
 /** Keeps a scrape within Prometheus' timeout of 10 s. */
@@ -26,7 +29,7 @@ const Metrics = field(
 export function registerMonitorMetrics(app: ApiServer, context: RouteContext): void {
   const schema = {
     tags: ['monitors'],
-    summary: 'Get Prometheus metrics for monitors and domains',
+    summary: 'Get Prometheus metrics for monitors, domains and queues',
     description:
       'For your own monitoring. Put the API key in the `authorization` section of the scrape ' +
       'configuration. A read-only key is enough.',
@@ -47,9 +50,15 @@ export function registerMonitorMetrics(app: ApiServer, context: RouteContext): v
         `There are more than ${monitorsMax} monitors: scrape each customer separately, with customer_id`,
         { field: 'customer_id' },
       )
+    // No customer's transaction sees the operator's own reporters.
+    const reporters = await read(context, whose === teamId ? null : whose, (sql) =>
+      readMeasuredReporters(sql, whose),
+    )
     return reply
       .type(Registry.PROMETHEUS_CONTENT_TYPE)
-      .send(`${metricsOf(monitors, nowMs)}\n${domainMetricsOf(domains)}`)
+      .send(
+        `${metricsOf(monitors, nowMs)}\n${domainMetricsOf(domains)}${reporterMetricsOf(reporters, nowMs)}`,
+      )
   })
 }
 

@@ -6,7 +6,7 @@ import { findResults } from '../../store/history/results.ts'
 import { findIncidents } from '../../store/incidents/incidents.ts'
 import { findMonitors } from '../../store/monitors/monitor-rows.ts'
 import { findNotifications } from '../../store/notifications/notifications.ts'
-import { findWarnings } from '../../store/warnings/warnings.ts'
+import { findAnyWarnings, findWarnings } from '../../store/warnings/warnings.ts'
 import { showMonitor } from '../monitors/monitor-view.ts'
 import { showNotification, showProbe, showResult } from '../views.ts'
 import { showWarning } from '../warnings/warning-view.ts'
@@ -28,6 +28,8 @@ export const liveReaders = (installation: ReadInstallation): Record<LiveKind, Li
   page: async (sql, whose, events) =>
     (await findNotifications(sql, whose, idsOf(events))).map(showNotification),
   finding: async (sql, whose, events) => (await findWarnings(sql, whose, idsOf(events))).map(showWarning),
+  server_finding: async (sql, whose, events) =>
+    (await findAnyWarnings(sql, whose, idsOf(events))).map(showWarning),
   probe: async (sql, whose, events) =>
     whose === null ? (await findProbes(sql, idsOf(events))).map(showProbe) : [],
 })

@@ -42,7 +42,15 @@ const pendingMax = 2_000
 /** The limit for all customers together. Operators have a separate limit of the same size. */
 const streamsMax = 500
 
-const kinds: readonly LiveKind[] = ['result', 'monitor', 'incident', 'page', 'probe', 'finding']
+const kinds: readonly LiveKind[] = [
+  'result',
+  'monitor',
+  'incident',
+  'page',
+  'probe',
+  'finding',
+  'server_finding',
+]
 
 type Audience = {
   whose: Whose

@@ -2,19 +2,23 @@ import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import type { Notice } from '../../contract/monitors/monitor-warnings.ts'
 import type { Warning as Shown } from '../../contract/warnings/warnings.ts'
+import { teamId } from '../../core/access/team.ts'
 import { isMailArriving, type Situation } from '../../core/warnings/kind.ts'
 import { noticesOf, textOf, type Warning } from '../../core/warnings/warning.ts'
-import type { WarningRow } from '../../store/warnings/warnings.ts'
+import type { AnyWarningRow } from '../../store/warnings/warnings.ts'
 import { isoOrNull } from '../views.ts'
 
-export function showWarning(row: WarningRow): Static<typeof Shown> {
+export function showWarning(row: AnyWarningRow): Static<typeof Shown> {
   const situation = { now_ms: row.now_ms, mail_arrives: isMailArriving(row.decision) }
+  const isOperators = row.customer_id === teamId
   return {
     id: row.id,
-    customer_id: row.customer_id,
-    customer_name: row.customer_name,
+    customer_id: isOperators ? null : row.customer_id,
+    customer_name: isOperators ? null : row.customer_name,
     monitor_id: row.monitor_id,
-    monitor_name: row.monitor_name,
+    monitor_name: row.monitor_id === null ? null : row.monitor_name,
+    reporter_id: row.monitor_id === null ? row.reporter_id : null,
+    reporter_name: row.monitor_id === null ? row.reporter_name : null,
     kind: row.kind,
     state: row.closed_ms === null ? 'open' : 'closed',
     urgency: row.urgency,

@@ -1,5 +1,6 @@
 import { query } from '../../contract/schemas.ts'
 import { Warning, WarningsQuery } from '../../contract/warnings/warnings.ts'
+import { serverWarningKinds } from '../../core/warnings/kinds.ts'
 import { acknowledgeWarning, muteOrUnmuteWarning } from '../../manage/warnings/warnings.ts'
 import { findWarning, listWarnings } from '../../store/warnings/warnings.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
@@ -22,7 +23,12 @@ export function registerWarnings(app: ApiServer, context: ApiContext): void {
     Shown: Warning,
     view: () => showWarning,
   })
-  routes.list({ summary: 'List warnings', querystring: WarningsQuery }, listWarnings)
+  routes.list({ summary: 'List warnings', querystring: WarningsQuery }, (sql, whose, paging, filter) => {
+    const asksForServer =
+      filter.reporter_id !== undefined || serverWarningKinds.some((one) => one === filter.kind)
+    // Released clients rely on `monitor_id`, so they get a reporter's warnings only by asking.
+    return listWarnings(sql, whose, paging, { about: asksForServer ? 'reporters' : 'monitors', ...filter })
+  })
   routes.show({ summary: 'Show a warning' }, findWarning)
   routes.change(
     {

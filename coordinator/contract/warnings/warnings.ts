@@ -1,6 +1,8 @@
 import { Type } from 'typebox'
+import { allWarningKinds } from '../../core/warnings/kinds.ts'
 import { closeReasons } from '../../core/warnings/warning.ts'
 import { Notice } from '../monitors/monitor-warnings.ts'
+import { ReporterId } from '../reporters/reporters.ts'
 import {
   at,
   CustomerId,
@@ -16,15 +18,23 @@ import {
   Truth,
 } from '../schemas.ts'
 
-const { kind, urgency, since, text } = Notice.properties
+const { urgency, since, text } = Notice.properties
+const kind = field(
+  oneOf(...allWarningKinds),
+  'For a monitor, one of the kinds of its `notices`. For a reporter, `queue_piling`: deferred mail piles ' +
+    "up. `spool_full`: the queue's disk is nearly full. `reporter_silent`: no report for 10 minutes",
+  'route_failing',
+)
 const State = oneOf('open', 'closed')
 
 export const Warning = Type.Object({
   id: field(Id, 'The id of the warning', '01a2091d-8c3a-7b52-8e07-3c9a41d6f2b8'),
-  customer_id: CustomerId,
-  customer_name: field(Text, 'The name of the customer', 'Acme'),
-  monitor_id: MonitorId,
-  monitor_name: field(Text, 'The name of the monitor', 'Acme'),
+  customer_id: field(orNull(CustomerId), "The customer; null only for a warning of the operator's reporter"),
+  customer_name: field(orNull(Text), 'The name of the customer', 'Acme'),
+  monitor_id: field(orNull(MonitorId), "The monitor; null only for a reporter's warning"),
+  monitor_name: field(orNull(Text), 'The name of the monitor', 'Acme'),
+  reporter_id: field(orNull(ReporterId), "The reporter; null for a monitor's warning", null),
+  reporter_name: field(orNull(Text), 'The name of the reporter', null),
   kind,
   state: field(State, 'Whether the warning is open or closed', 'open'),
   urgency,
@@ -55,6 +65,14 @@ export const Warning = Type.Object({
 
 export const WarningsQuery = query({
   ...OwnedListQuery.properties,
+  about: Type.Optional(
+    field(
+      oneOf('monitors', 'reporters', 'all'),
+      'Whose warnings to list. Default: `monitors`, unless `reporter_id` or `kind` asks for others',
+      'all',
+    ),
+  ),
+  reporter_id: Type.Optional(field(ReporterId, 'Filter by reporter')),
   monitor_id: Type.Optional(field(MonitorId, 'Filter by monitor')),
   state: Type.Optional(field(State, 'Filter by state', 'open')),
   kind: Type.Optional(field(kind, 'Filter by kind', 'certificate_expires')),

@@ -41,10 +41,11 @@ export type Condition<Facts> = { key: string; urgency: Urgency; since_ms: number
 /** An entry of a monitor's `notices`. `since_ms` defaults to that of the warning. */
 export type LocalNotice = Location & { text: string; since_ms?: number }
 
-export type Kind<Facts> = {
-  observe(evidence: WarningEvidence): Condition<Facts>[]
+export type Kind<Facts, Evidence = WarningEvidence> = {
+  /** `open` has the facts of its open warnings, for a kind that takes more to clear than to open. */
+  observe(evidence: Evidence, open?: readonly Facts[]): Condition<Facts>[]
   /** For a condition that is not observed any more: true if it is over, false if the evidence cannot tell. */
-  isOver(facts: Facts, evidence: WarningEvidence): boolean
+  isOver(facts: Facts, evidence: Evidence): boolean
   /** What was observed, and what to do. */
   describe(facts: Facts, situation: Situation): string
   /** `describe` names a time, so a notification keeps the facts, to be worded in its reader's zone. */
@@ -54,7 +55,7 @@ export type Kind<Facts> = {
   /** True if this new result calls for a review. It runs for every result, so it must be cheap. */
   isSuggestedBy?(test: TestOutcome, nowMs: number): boolean
   /** The times at which `observe` can give another answer for the same evidence. */
-  changesAt?(evidence: WarningEvidence): number[]
+  changesAt?(evidence: Evidence): number[]
   /** The same key on two monitors of a customer is the same problem, and is sent for one of them only. */
   spansMonitors?: true
   /** Warnings that share one of these servers are sent once per destination. Stored as `facts.servers`. */

@@ -1,12 +1,12 @@
 import { minuteMs } from '../../../common/durations.ts'
 import type { Maintenance } from '../monitors/maintenance.ts'
-import type { WarningAlert } from '../notifications/alert.ts'
+import type { WarningAlert, WarningSubject } from '../notifications/alert.ts'
 import { type ChannelKind, isPaid } from '../notifications/channels.ts'
 import type { Situation } from './kind.ts'
 import { deliverabilityKinds } from './kinds/deliverability.ts'
-import { kindOf } from './kinds.ts'
+import { kindOf, traitsOf } from './kinds.ts'
 import { flappingMs } from './reconcile.ts'
-import { situationOf, type Warning } from './warning.ts'
+import { type AnyWarning, situationOf, type Warning } from './warning.ts'
 import { type WarningSource, warningText } from './warning-text.ts'
 
 /** The values of an escalation policy's `warnings`. */
@@ -31,7 +31,7 @@ export type Step =
   | { action: 'nothing' | 'send_opening' | 'send_clearing' | 'skip_clearing' }
   | { action: 'wait'; until_ms: number }
 
-export function nextStep(warning: Warning, maintenance: Maintenance | null, nowMs: number): Step {
+export function nextStep(warning: AnyWarning, maintenance: Maintenance | null, nowMs: number): Step {
   const { closed_ms, notified, muted_ms, acknowledged_ms, flapping, close_reason } = warning
   if (closed_ms === null ? notified || (muted_ms ?? acknowledged_ms) !== null : !notified)
     return { action: 'nothing' }
@@ -43,8 +43,8 @@ export function nextStep(warning: Warning, maintenance: Maintenance | null, nowM
 }
 
 export function alertOf(
-  warning: Warning,
-  monitor: { monitor_id: string; name: string },
+  warning: AnyWarning,
+  subject: { name: string } & WarningSubject,
   situation: Situation,
 ): WarningAlert {
   const { kind, facts, close_reason } = warning
@@ -53,11 +53,11 @@ export function alertOf(
     type: warning.closed_ms === null ? 'warning' : 'warning_cleared',
     finding_id: warning.id,
     finding_kind: warning.kind,
-    monitor_id: monitor.monitor_id,
-    monitor_name: monitor.name,
+    ...('reporter_id' in subject ? { reporter_id: subject.reporter_id } : { monitor_id: subject.monitor_id }),
+    monitor_name: subject.name,
     urgency: warning.urgency,
     text: warningText(source),
-    ...(kindOf(kind).namesTime && { source }),
+    ...(traitsOf(kind).namesTime && { source }),
     since_ms: warning.since_ms,
   }
 }

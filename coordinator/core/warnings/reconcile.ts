@@ -1,8 +1,9 @@
-/** Opens, updates and closes the warnings of one monitor according to its evidence. */
+/** Opens, updates and closes the warnings of one monitor or one reporter according to its evidence. */
 import { dayMs, hourMs } from '../../../common/durations.ts'
-import type { Condition, WarningEvidence } from './kind.ts'
-import { kindOf, type WarningKind, warningKinds } from './kinds.ts'
-import type { Warning } from './warning.ts'
+import type { ServerEvidence } from '../reporters/evidence.ts'
+import type { Condition, Kind, WarningEvidence } from './kind.ts'
+import { type AnyWarningKind, kindOf, serverKindOf, serverWarningKinds, warningKinds } from './kinds.ts'
+import type { AnyWarning, Warning } from './warning.ts'
 
 /** A condition that returns within this time is flapping. It must then stay away this long to be over. */
 export const flappingMs = 6 * hourMs
@@ -12,27 +13,39 @@ const unobservedMsMax = 7 * dayMs
 const openReviewMs = hourMs
 
 /** `known`: the open and the recently closed warnings, oldest first. Returns them and any new ones. */
-export function reconcile(
-  known: readonly Warning[],
-  evidence: WarningEvidence,
-  newId: () => string,
-): Warning[] {
-  const observed = warningKinds.flatMap((kind) =>
-    kindOf(kind)
-      .observe(evidence)
-      .map((condition) => {
-        const last = known.findLast((warning) => warning.kind === kind && warning.key === condition.key)
-        return continued(last, condition, evidence.now_ms) ?? opened(kind, condition, last, evidence, newId())
-      }),
-  )
-  // A probe's report could name one condition twice.
-  const distinct = [...new Map(observed.map((one) => [`${one.kind} ${one.key}`, one])).values()]
-  const others = known.filter(({ id }) => !distinct.some((warning) => warning.id === id))
-  return [...others.map((warning) => notObserved(warning, evidence)), ...distinct]
+export const reconcile = reconciler(warningKinds, kindOf)
+export const reconcileServer = reconciler(serverWarningKinds, serverKindOf)
+
+function reconciler<Name extends AnyWarningKind, Evidence extends WarningEvidence | ServerEvidence>(
+  names: readonly Name[],
+  rulesOf: (name: Name) => Kind<object, Evidence>,
+) {
+  return (known: readonly Warning<Name>[], evidence: Evidence, newId: () => string): Warning<Name>[] => {
+    const { now_ms } = evidence
+    const openFacts = (name: Name) =>
+      known.flatMap(({ kind, closed_ms, facts }) => (kind === name && closed_ms === null ? [facts] : []))
+    const observed = names.flatMap((kind) =>
+      rulesOf(kind)
+        .observe(evidence, openFacts(kind))
+        .map((condition) => {
+          const last = known.findLast((warning) => warning.kind === kind && warning.key === condition.key)
+          return continued(last, condition, now_ms) ?? opened(kind, condition, last, now_ms, newId())
+        }),
+    )
+    // A probe's report could name one condition twice.
+    const distinct = [...new Map(observed.map((one) => [`${one.kind} ${one.key}`, one])).values()]
+    const others = known.filter(({ id }) => !distinct.some((warning) => warning.id === id))
+    const isOver = ({ kind, facts }: Warning<Name>) => rulesOf(kind).isOver(facts, evidence)
+    return [...others.map((warning) => notObserved(warning, isOver, now_ms)), ...distinct]
+  }
 }
 
 /** Null if the condition needs a new warning. */
-function continued(last: Warning | undefined, condition: Condition<object>, nowMs: number): Warning | null {
+function continued<W extends AnyWarning>(
+  last: W | undefined,
+  condition: Condition<object>,
+  nowMs: number,
+): W | null {
   if (last === undefined) return null
   const current = { ...last, ...condition, unobserved_since_ms: null }
   if (last.closed_ms === null) return { ...current, since_ms: last.since_ms }
@@ -40,13 +53,13 @@ function continued(last: Warning | undefined, condition: Condition<object>, nowM
   return reopens ? { ...current, closed_ms: null, close_reason: null } : null
 }
 
-function opened(
-  kind: WarningKind,
+function opened<Name extends AnyWarningKind>(
+  kind: Name,
   condition: Condition<object>,
-  last: Warning | undefined,
-  { now_ms }: WarningEvidence,
+  last: AnyWarning | undefined,
+  now_ms: number,
   id: string,
-): Warning {
+): Warning<Name> {
   const isBack = last !== undefined && last.close_reason !== 'target_changed' && closedRecently(last, now_ms)
   return {
     ...condition,
@@ -66,14 +79,12 @@ function opened(
   }
 }
 
-const closedRecently = ({ closed_ms }: Warning, nowMs: number): boolean =>
+const closedRecently = ({ closed_ms }: AnyWarning, nowMs: number): boolean =>
   closed_ms !== null && nowMs - closed_ms < flappingMs
 
-function notObserved(warning: Warning, evidence: WarningEvidence): Warning {
+function notObserved<W extends AnyWarning>(warning: W, isOver: (warning: W) => boolean, now_ms: number): W {
   if (warning.closed_ms !== null) return warning
-  const { now_ms } = evidence
-  if (kindOf(warning.kind).isOver(warning.facts, evidence))
-    return { ...warning, closed_ms: now_ms, close_reason: 'cleared' }
+  if (isOver(warning)) return { ...warning, closed_ms: now_ms, close_reason: 'cleared' }
   const unobserved_since_ms = warning.unobserved_since_ms ?? now_ms
   return now_ms - unobserved_since_ms < unobservedMsMax
     ? { ...warning, unobserved_since_ms }

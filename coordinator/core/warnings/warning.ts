@@ -1,6 +1,6 @@
 /** A warning is a stored condition that needs attention but is not an outage. The API calls it a finding. */
 import type { Condition, LocalNotice, Situation } from './kind.ts'
-import { kindOf, type WarningKind } from './kinds.ts'
+import { type AnyWarningKind, traitsOf, type WarningKind } from './kinds.ts'
 
 export const closeReasons = [
   'cleared',
@@ -8,12 +8,13 @@ export const closeReasons = [
   'monitor_paused',
   'monitor_deleted',
   'target_changed',
+  'reporter_revoked',
 ] as const
 export type CloseReason = (typeof closeReasons)[number]
 
-export type Warning = Condition<object> & {
+export type Warning<Name extends AnyWarningKind = WarningKind> = Condition<object> & {
   id: string
-  kind: WarningKind
+  kind: Name
   opened_ms: number
   /** Since then the tests have shown neither the condition nor its end. */
   unobserved_since_ms: number | null
@@ -31,13 +32,15 @@ export type Warning = Condition<object> & {
   notified: boolean
 }
 
+export type AnyWarning = Warning<AnyWarningKind>
+
 /** A closed warning keeps the text that it had when it closed. */
-export const situationOf = ({ closed_ms }: Warning, { now_ms, mail_arrives }: Situation): Situation =>
+export const situationOf = ({ closed_ms }: AnyWarning, { now_ms, mail_arrives }: Situation): Situation =>
   closed_ms === null ? { now_ms, mail_arrives } : { now_ms: closed_ms, mail_arrives: false }
 
-export const textOf = (warning: Warning, situation: Situation): string =>
-  kindOf(warning.kind).describe(warning.facts, situationOf(warning, situation))
+export const textOf = (warning: AnyWarning, situation: Situation): string =>
+  traitsOf(warning.kind).describe(warning.facts, situationOf(warning, situation))
 
 /** One for each location or server that shows the condition. */
-export const noticesOf = ({ kind, facts }: Warning, situation: Situation): LocalNotice[] =>
-  kindOf(kind).notices?.(facts, situation) ?? []
+export const noticesOf = ({ kind, facts }: AnyWarning, situation: Situation): LocalNotice[] =>
+  traitsOf(kind).notices?.(facts, situation) ?? []

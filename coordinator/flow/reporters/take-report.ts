@@ -1,6 +1,7 @@
 import type { ServerReport } from '../../../common/wire/server-report.ts'
 import { withRetry } from '../../store/db/retry.ts'
 import { saveReportedTests } from '../../store/incidents/reported-tests.ts'
+import { saveQueueSample } from '../../store/reporters/queue-history.ts'
 import { saveServerState, trimReportedTests } from '../../store/reporters/reports.ts'
 import type { DatabaseContext } from '../context.ts'
 
@@ -13,6 +14,7 @@ export function takeReport(
   return withRetry(runtime, () =>
     database.system.begin(async (sql) => {
       if (!(await saveServerState(sql, reporterId, state))) return false
+      if (state.queue !== null) await saveQueueSample(sql, reporterId, state.queue)
       if (tests.length > 0) {
         await saveReportedTests(sql, reporterId, tests)
         await trimReportedTests(sql, reporterId)

@@ -110,7 +110,14 @@ export async function deleteSetup(sql: Sql, id: string): Promise<void> {
   await sql`
     delete from secrets
     where customer_id = ${id} and id in (select id from contact_methods where customer_id = ${id})`
-  for (const table of ['escalation_policies', 'schedules', 'contacts', 'mail_systems', 'destination_states'])
+  for (const table of [
+    'escalation_policies',
+    'schedules',
+    'contacts',
+    'mail_systems',
+    'reporters',
+    'destination_states',
+  ])
     await sql`delete from ${sql(table)} where customer_id = ${id}`
   await sql`update maintenance_windows set valid_until = now() where customer_id = ${id}
     and valid_until is null`

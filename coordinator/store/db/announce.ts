@@ -4,7 +4,7 @@
  */
 import type { Sql } from './connection.ts'
 
-export type LiveKind = 'result' | 'monitor' | 'incident' | 'page' | 'probe' | 'finding'
+export type LiveKind = 'result' | 'monitor' | 'incident' | 'page' | 'probe' | 'finding' | 'server_finding'
 
 /** The positions at which assignments have changed (hub/assignment-chunks.ts). */
 export type Spots = readonly number[] | 'all'

@@ -3,6 +3,7 @@
  * are dropped by the week (result-weeks.ts).
  */
 
+import { queueHoursMax } from '../../contract/reporters/queue-history.ts'
 import { keptMs } from '../../core/history/history.ts'
 import { purgeIdempotencyKeys } from '../access/idempotency.ts'
 import { isExpiredImport } from '../config/imports.ts'
@@ -34,7 +35,8 @@ const expiryConditions = (sql: Sql): Record<string, Part> => ({
   escalations: sql`not exists (select from incidents where id = t.subject_id)
     and not exists (select from findings where customer_id = t.customer_id and id = t.subject_id)`,
   reported_tests: sql`reported_at < now() - interval '3 hours'`,
-  reporters: sql`revoked_at is not null`,
+  queue_samples: sql`at < now() - ${queueHoursMax} * interval '1 hour'`,
+  reporters: sql`revoked_at is not null and not exists (select from findings where reporter_id = t.id)`,
   notice_keys: sql`quiet_until < now()`,
   sms_replies: sql`received_at < now() - interval '30 days'`,
   sms_tests: sql`channel <> 'sms' and created_at < now() - interval '2 days'`,

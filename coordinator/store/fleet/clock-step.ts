@@ -58,6 +58,7 @@ function timesInUse(sql: Sql): TimeColumns[] {
     },
     { table: 'findings', columns: ['opened_at'], where: sql`id in ${live}` },
     { table: 'escalations', columns: ['acknowledged_at'], where: sql`is_live` },
+    { table: 'reporters', columns: ['reported_at', 'review_at'] },
     { table: 'alert_reviews', columns: ['due_at'] },
     { table: 'pages', columns: ['due_at'], where: sql`state in ('pending', 'sending')` },
     {

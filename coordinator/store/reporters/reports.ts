@@ -7,7 +7,7 @@ export const reportedTestsMax = 20_000
 /** Locks the reporter until the commit. False if it has been revoked meanwhile. */
 export async function saveServerState(sql: Sql, id: string, state: ServerState): Promise<boolean> {
   const { count } = await sql`
-    update reporters set state = ${sql.json(state)}, reported_at = now()
+    update reporters set state = ${sql.json(state)}, reported_at = now(), review_at = now()
     where id = ${id} and revoked_at is null`
   return count > 0
 }

@@ -10,7 +10,8 @@ type OfWarning = Pick<StoredWarning, 'customer_id' | 'id'>
 export const isOpening = (sql: Sql) =>
   sql`kind = 'warning' and (state not in ('failed', 'cancelled') or doubts > 0)`
 
-const openings = (sql: Sql, { id }: OfWarning) => sql`pages where finding_id = ${id} and ${isOpening(sql)}`
+const openings = (sql: Sql, { id }: { id: string }) =>
+  sql`pages where finding_id = ${id} and ${isOpening(sql)}`
 
 /** The contact methods that were notified of the warning, if they still exist and are enabled. */
 export const readWarned = (sql: Sql, warning: OfWarning) =>
@@ -21,6 +22,13 @@ export const readWarned = (sql: Sql, warning: OfWarning) =>
     where ${disabledReason(sql, 'm')} is null and (m.customer_id, m.id, m.address) in (
       select customer_id, contact_method_id, address from ${openings(sql, warning)})
     order by m.id`
+
+/** The operator's own addresses that were notified of the warning. */
+export async function readWarnedOperators(sql: Sql, id: string): Promise<Set<string>> {
+  const rows = await sql<{ address: string }[]>`
+    select address from ${openings(sql, { id })} and recipient = 'operator'`
+  return new Set(rows.map(({ address }) => address))
+}
 
 /** Cancels queued notifications. Returns true if somebody may already have been notified of the warning. */
 export async function cancelNotifications(sql: Sql, warning: OfWarning): Promise<boolean> {

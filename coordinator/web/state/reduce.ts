@@ -122,6 +122,7 @@ function applyEvent(state: State, event: StreamEvent): State {
     case 'incident':
       return { ...state, incidents: withOne(state.incidents, event.resource) }
     case 'finding':
+    case 'server_finding':
       return { ...state, warnings: withOne(state.warnings, event.resource) }
     case 'page':
       return { ...state, notifications: newestNotifications(withOne(state.notifications, event.resource)) }

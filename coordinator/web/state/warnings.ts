@@ -6,13 +6,13 @@ import { useSession } from './session.tsx'
 
 /** The API's filters, each named after the field that it compares. */
 export type WarningFilter = Partial<
-  Record<'customer_id' | 'monitor_id' | 'state' | 'kind' | 'muted', string | undefined>
+  Record<'customer_id' | 'monitor_id' | 'reporter_id' | 'state' | 'kind' | 'muted', string | undefined>
 >
 type Listed = { items: Warning[]; complete: boolean }
 
 export function useWarnings(filter: WarningFilter, count: number): [Loading<Listed>, () => void] {
   const { api, state } = useSession()
-  const path = withQuery('/findings', filter)
+  const path = withQuery('/findings', filter.monitor_id ? filter : { ...filter, about: 'all' })
   // A full load discards the collected changes, so reload the list with it.
   const [loading, reload] = useLoad(() => api.list<Warning>(path, count), `${path} ${count} ${state.loads}`)
   if (loading.state !== 'ready') return [loading, reload]

@@ -20,6 +20,9 @@ export const warningKinds: Record<Warning['kind'], string> = {
   blocklisted: 'Blocklist',
   reverse_dns: 'Reverse DNS',
   outgoing_tls: 'Mail sent without TLS',
+  queue_piling: 'Mail piling up',
+  spool_full: 'Queue disk space',
+  reporter_silent: 'Reporter silent',
 }
 
 export const closedBecause: Record<NonNullable<Warning['close_reason']>, string> = {
@@ -28,6 +31,7 @@ export const closedBecause: Record<NonNullable<Warning['close_reason']>, string>
   monitor_paused: 'closed when the monitor was paused',
   monitor_deleted: 'closed when the monitor was deleted',
   target_changed: 'closed when the target was changed',
+  reporter_revoked: 'closed when the reporter was revoked',
 }
 
 export const warningChannelNames: Record<EscalationPolicy['warnings'], string> = {

@@ -1,5 +1,5 @@
 import type { AuditLine } from '../api/resources.ts'
-import { monitorHref, settingsHref, withQuery } from '../links.ts'
+import { monitorHref, reporterHref, settingsHref, withQuery } from '../links.ts'
 import { CustomerFilter } from '../parts/filters.tsx'
 import { Page, PagedList } from '../parts/page.tsx'
 import { Moment } from '../parts/time.tsx'
@@ -53,7 +53,9 @@ function Line({ at, actor, action, object, object_name, detail }: AuditLine) {
     ? `the ${kind}`
     : `${isWarning ? 'a warning of' : readable(kind)} ${object_name ?? `…${id.slice(-6)}`}`
   const href = isWarning
-    ? monitorHref(String(detail.monitor_id))
+    ? detail.reporter_id
+      ? reporterHref(String(detail.reporter_id))
+      : monitorHref(String(detail.monitor_id))
     : isSettings
       ? settingsHref()
       : kind === 'person'

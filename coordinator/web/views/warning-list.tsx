@@ -6,7 +6,7 @@ import { Empty, Failure, Loaded } from '../parts/panel.tsx'
 import { optionsFrom, Select } from '../parts/select.tsx'
 import { useCustomers } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
-import { useWarnings } from '../state/warnings.ts'
+import { useWarnings, type WarningFilter } from '../state/warnings.ts'
 import { warningKinds } from '../text/warnings.ts'
 import { WarningRow } from './warning-row.tsx'
 
@@ -59,8 +59,12 @@ export function WarningList() {
   )
 }
 
-export function MonitorWarnings({ monitor }: { monitor: Monitor }) {
-  const [loading, reload] = useWarnings({ monitor_id: monitor.id, state: 'open' }, pageSize)
+export const MonitorWarnings = ({ monitor }: { monitor: Monitor }) => (
+  <OpenWarnings of={{ monitor_id: monitor.id }} />
+)
+
+export function OpenWarnings({ of }: { of: WarningFilter }) {
+  const [loading, reload] = useWarnings({ ...of, state: 'open' }, pageSize)
   if (loading.state === 'failed') return <Failure sentence={loading.sentence} onRetry={reload} />
   if (loading.state === 'loading' || loading.value.items.length === 0) return null
   return (

@@ -1,7 +1,7 @@
 import { asSentence } from '../api/problem.ts'
 import type { Warning } from '../api/resources.ts'
 import { browser } from '../browser.ts'
-import { monitorHref } from '../links.ts'
+import { monitorHref, reporterHref } from '../links.ts'
 import { StateShape } from '../parts/mark.tsx'
 import { ActionError } from '../parts/panel.tsx'
 import { Moment } from '../parts/time.tsx'
@@ -15,7 +15,7 @@ function toneOf({ state, muted, urgency }: Warning) {
   return urgency === 'highest' ? 'bad' : 'warn'
 }
 
-/** With `named`, the row includes the monitor's name. */
+/** With `named`, the row includes the name of the monitor or reporter. */
 export function WarningRow({ warning, named = false }: { warning: Warning; named?: boolean }) {
   const session = useSession()
   return (
@@ -24,7 +24,7 @@ export function WarningRow({ warning, named = false }: { warning: Warning; named
       <div>
         {named && (
           <h3>
-            <a href={monitorHref(warning.monitor_id)}>{warning.monitor_name}</a>{' '}
+            <Subject warning={warning} />{' '}
             {showsCustomers(session) && <span class="quiet small">{warning.customer_name}</span>}
           </h3>
         )}
@@ -36,6 +36,12 @@ export function WarningRow({ warning, named = false }: { warning: Warning; named
   )
 }
 
+function Subject({ warning }: { warning: Warning }) {
+  const { monitor_id, monitor_name, reporter_id, reporter_name } = warning
+  const href = monitor_id === null ? reporterHref(reporter_id ?? '') : monitorHref(monitor_id)
+  return <a href={href}>{monitor_name ?? reporter_name}</a>
+}
+
 function History({ warning }: { warning: Warning }) {
   const { kind, since, flapping, unobserved_since, close_reason, closed_at, muted_by } = warning
   return (
@@ -45,7 +51,8 @@ function History({ warning }: { warning: Warning }) {
       {close_reason === null && unobserved_since !== null && (
         <>
           {' '}
-          · tests could not check it since <Moment time={unobserved_since} />
+          · {warning.reporter_id ? 'not seen' : 'tests could not check it'} since{' '}
+          <Moment time={unobserved_since} />
         </>
       )}
       {close_reason !== null && (

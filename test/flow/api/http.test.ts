@@ -242,6 +242,7 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       'POST /v1/reporters',
       'GET /v1/reporters/{id}',
       'DELETE /v1/reporters/{id}',
+      'GET /v1/reporters/{id}/history',
       'POST /v1/server-reports',
       'GET /v1/findings',
       'GET /v1/findings/{id}',

@@ -84,7 +84,7 @@ test('revoking it, or deleting its customer, stops the token and removes what it
     expect((await post()).body).toMatchObject({ status: 401, detail: expect.stringContaining('revoked') })
     expect((await api.operator('GET', `/v1/reporters/${id}`)).status).toBe(404)
     expect(await testsOf(id)).toEqual([])
-    expect(await api.admin`select state from reporters where id = ${id}`).toEqual([{ state: null }])
+    expect(await api.admin`select from reporters where id = ${id} and state is not null`).toHaveLength(0)
   }
 })
 

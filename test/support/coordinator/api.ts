@@ -7,6 +7,7 @@ import { ensureOperatorKey } from '../../../coordinator/api/access/auth.ts'
 import { ensureServiceLevels } from '../../../coordinator/api/access/presets.ts'
 import type { ApiServer, Setup } from '../../../coordinator/api/context.ts'
 import { buildServer, type ServerOptions } from '../../../coordinator/api/server.ts'
+import type { DatabaseContext } from '../../../coordinator/flow/context.ts'
 import { type ReadSecretKeys, secretKeysFrom } from '../../../coordinator/keys/secret-keys.ts'
 import { freshDatabase, type TestDatabase } from '../database/database.ts'
 import { Installation } from '../probe/installation.ts'
@@ -26,6 +27,8 @@ export type Ask = (
 
 export type TestApi = TestDatabase & {
   app: ApiServer
+  /** For running background work by hand. */
+  context: DatabaseContext
   installation: Installation
   operatorKey: string
   /** Makes requests with this key. */
@@ -101,6 +104,7 @@ export async function startTestApi(
   return {
     ...prepared,
     app,
+    context,
     installation,
     operatorKey,
     as,

@@ -49,6 +49,7 @@ beforeEach(async () => {
     page: reader,
     probe: reader,
     finding: reader,
+    server_finding: reader,
   }
   hub = await startLive({ database, runtime, logger: silentLogger }, readers)
 })

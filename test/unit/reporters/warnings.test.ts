@@ -1,0 +1,108 @@
+/** Which reports open and clear a warning about the server. */
+import { randomUUID } from 'node:crypto'
+import { expect, test } from 'vitest'
+import { minuteMs } from '../../../common/durations.ts'
+import type { Deferral, ServerReport, Spool } from '../../../common/wire/server-report.ts'
+import type { ServerWarningKind } from '../../../coordinator/core/warnings/kinds.ts'
+import { reconcileServer } from '../../../coordinator/core/warnings/reconcile.ts'
+import { textOf, type Warning } from '../../../coordinator/core/warnings/warning.ts'
+import { deferral, queueOf, roomySpool, serverReport } from '../../support/samples/server-reports.ts'
+
+const hourS = 3600
+const dayS = 24 * hourS
+const gib = 2 ** 30
+
+/** One report a minute. Returns the texts of the warnings that are open after the last. */
+function openAfter(...reports: Partial<ServerReport>[]): string[] {
+  let known: Warning<ServerWarningKind>[] = []
+  for (const [index, changes] of reports.entries()) {
+    const now_ms = index * minuteMs
+    const evidence = { now_ms, reported_ms: now_ms, listening_since_ms: 0, state: serverReport(changes) }
+    known = reconcileServer(known, evidence, randomUUID)
+  }
+  expect(known.length, 'it has flapped').toBeLessThan(2)
+  const open = known.filter(({ closed_ms }) => closed_ms === null)
+  return open.map((warning) => textOf(warning, { now_ms: 0, mail_arrives: false }))
+}
+
+const queued = (...deferrals: Partial<Deferral>[]) => ({ queue: queueOf(...deferrals.map(deferral)) })
+const spool = (changes: Partial<Spool>) => ({ spool: { ...roomySpool, ...changes } })
+const times = <T>(count: number, one: T): T[] => Array.from({ length: count }, () => one)
+const domains = (each: (n: number) => Partial<Deferral>) =>
+  Array.from({ length: 20 }, (_, n) => ({ domain: `d${n}.example`, messages: 3, recipients: 3, ...each(n) }))
+const refused = 'connect to relay.example[10.4.2.2]:587: Connection refused'
+
+test('a provider that defers mail is named with its response', () => {
+  expect(openAfter(queued({}, { domain: 'gmial.com', messages: 4, response: 'timed out' }))).toEqual([
+    '312 messages for outlook.com deferred for up to 40 min: 451 4.7.650 The mail server has been ' +
+      'temporarily rate limited. Run "postqueue -p" on mx1.acme.example to list them',
+  ])
+})
+
+test('an old straggler does not hide a pile', () => {
+  expect(openAfter(queued({ oldest_s: 4 * dayS }))).toHaveLength(1)
+})
+
+test('a dead smarthost opens one warning for all domains', () => {
+  const each = (n: number) => ({ response: n % 2 ? `delivery temporarily suspended: ${refused}` : refused })
+  expect(openAfter(queued(...domains(each)))).toEqual([
+    expect.stringContaining('60 messages for d0.example and 19 other domains deferred'),
+  ])
+})
+
+test('a count that leaves messages out says so', () => {
+  const { queue } = queued(...domains(() => ({ response: refused })))
+  expect(openAfter({ queue: { ...queue, deferred: 90 } })[0]).toMatch(/^At least 60 messages/)
+})
+
+test.each<[string, Partial<Deferral>[]]>([
+  ['a few messages', [{ messages: 12, recipients: 12 }]],
+  ['greylisting of a newsletter', [{ messages: 5000, oldest_s: 900 }]],
+  ['a mistyped domain', [{ domain: 'gmial.com', messages: 60, recipients: 25, oldest_s: 4 * dayS }]],
+  ['one dead mailbox', [{ messages: 900, recipients: 1 }]],
+  ['full mailboxes', [{ recipients: 9, response: '452-4.2.2 The recipient is out of storage space' }]],
+  ['old backscatter', domains(() => ({ messages: 15, oldest_s: 3 * dayS, response: 'Connection refused' }))],
+  ['new backscatter', domains((n) => ({ response: `connect to d${n}.example: Connection timed out` }))],
+])('no warning for %s', (_, deferrals) => {
+  expect(openAfter(queued(...deferrals))).toEqual([])
+})
+
+test('a pile stays open while it shrinks, ages, is retried or cannot be seen', () => {
+  const retried = { queue: { ...queueOf(), messages: 312 } }
+  const partial = { queue: { ...queueOf(), is_partial: true } }
+  for (const later of [
+    times(20, queued({ messages: 40, recipients: 3, oldest_s: 4 * dayS })),
+    [...times(9, retried), queued({})],
+    times(20, { queue: null }),
+    times(20, partial),
+  ])
+    expect(openAfter(queued({}), ...later)).toHaveLength(1)
+})
+
+test('a pile clears at once with the queue, and otherwise after ten minutes', () => {
+  expect(openAfter(queued({}), queued({ messages: 12 }))).toEqual([])
+  const usual = queued(
+    { messages: 40, oldest_s: 120 },
+    { domain: 'a.example', recipients: 1, response: 'no' },
+  )
+  expect(openAfter(queued({}), ...times(10, usual))).toEqual([])
+})
+
+test.each<[Partial<Spool>, string | null]>([
+  [{ free_bytes: 5 * gib }, null],
+  [{ free_bytes: 3 * gib }, 'is nearly full: 3.2 GB of 43 GB free, and mail is refused below 15 MB'],
+  [{ free_bytes: 100 * gib, total_bytes: 4000 * gib }, null],
+  [{ free_bytes: 9 * gib, needed_bytes: 10 * gib }, 'is full: 9.7 GB'],
+  [{ free_inodes: 900 }, 'is nearly full: 900 inodes left'],
+  [{ free_inodes: 0 }, 'is full: 0 inodes left'],
+  [{ free_inodes: null }, null],
+  [{ free_inodes: 7000, total_bytes: gib / 8, free_bytes: gib / 10 }, null],
+])('a spool with %o', (changes, text) => {
+  expect(openAfter(spool(changes))).toEqual(text === null ? [] : [expect.stringContaining(text)])
+})
+
+test('a spool at the threshold does not flap, and clears only when it is seen with room', () => {
+  const wavering = [3.9, 4.2, 3.9, 4.5].map((free) => spool({ free_bytes: free * gib }))
+  expect(openAfter(...wavering, { spool: null })).toHaveLength(1)
+  expect(openAfter(...wavering, spool({ free_bytes: 6 * gib }))).toEqual([])
+})
