@@ -33,6 +33,17 @@ export const storedTheme = {
   write: (theme: Theme): void => attempt(() => localStorage.setItem(themeItem, theme)),
 }
 
+/** Survives a reload, but not the tab. Writing null removes it. */
+export const storedInTab = {
+  read: (name: string): string | null => read(() => sessionStorage.getItem(`mailscout.${name}`)),
+  write: (name: string, value: string | null): void =>
+    attempt(() =>
+      value === null
+        ? sessionStorage.removeItem(`mailscout.${name}`)
+        : sessionStorage.setItem(`mailscout.${name}`, value),
+    ),
+}
+
 /** A browser may block storage. The dashboard then works without saving preferences. */
 function read(get: () => string | null): string | null {
   try {

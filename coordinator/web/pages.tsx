@@ -42,6 +42,7 @@ import { WarningList } from './views/warning-list.tsx'
 
 const AddMonitor = lazy('the page', async () => (await import('./setup/monitors/add-monitor.tsx')).AddMonitor)
 const FirstMail = lazy('the page', async () => (await import('./setup/monitors/first-mail.tsx')).FirstMail)
+const Reporters = lazy('the page', async () => (await import('./reporters/pages.tsx')).ReporterPages)
 
 const ofCollection = <T extends { id: string }>(of: Collection<T>) =>
   [of.path, () => <CollectionPages of={of} />] as const
@@ -49,6 +50,7 @@ const ofCollection = <T extends { id: string }>(of: Collection<T>) =>
 const views = new Map<string, ComponentType>([
   ['', Overview],
   ['domains', DomainList],
+  ['reporters', Reporters],
   ['incidents', IncidentList],
   ['warnings', WarningList],
   ['notifications', NotificationsPage],

@@ -9,6 +9,7 @@ import type { Browser } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
 import type { DiscoveredService } from '../../common/wire/discovery.ts'
+import { reviewReporterNext } from '../../coordinator/flow/reporters/review.ts'
 import { insertDiscovery, saveDiscoveryReport } from '../../coordinator/store/monitors/discoveries.ts'
 import { selfSigned } from '../../probe/inbox/self-signed.ts'
 import { buildWeb } from '../../scripts/build-web.ts'
@@ -16,6 +17,7 @@ import { Person } from '../by-hand/person.ts'
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
 import { type Json, startTestApi, type TestApi } from '../support/coordinator/api.ts'
 import { addAssignment, addProbe, addResult } from '../support/samples/records.ts'
+import { deferral, queueOf, serverReport } from '../support/samples/server-reports.ts'
 
 const ports = { mx: 25, submission: 465, imap: 993 }
 const server = (role: keyof typeof ports, host: string, more = {}): DiscoveredService => ({
@@ -84,8 +86,8 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     return Object.fromEntries(data.map((monitor: Json) => [monitor.kind, monitor]))
   }
 
-  async function openInstallation(): Promise<Json> {
-    await open(acme.key, 'acme.example', { services: [exim] })
+  async function openInstallation(key = acme.key): Promise<Json> {
+    await open(key, 'acme.example', { services: [exim] })
     expect(await ticked()).toEqual(['Round trip acme.example', 'MX mail.acme.example'])
     const { roundtrip } = await create()
     await addAssignment(api.admin, roundtrip, probe.id)
@@ -108,6 +110,53 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     await ann.look('wizard-every-domain')
     await ann.choose('Mail server software', 'Sendmail')
     await ann.see('mailscout-responder-setup --address scout@acme.example')
+  })
+
+  test('adds the reporter to the command, and leaves no unused ones behind', async () => {
+    await openInstallation(api.operatorKey)
+    const box = ann.field('Add the reporter, so that alerts say where mail is stuck')
+    const owners = async () =>
+      (await api.operator('GET', '/v1/reporters')).body.data.map((one: Json) => one.customer_id)
+    await box.click()
+    await ann.see(/--reporter 'https:\/\/mailscout.example\/v1\/server-reports#msr_/)
+    expect(await owners()).toEqual([acme.id])
+    await ann.field('Answer scout@ at every domain on this server').check()
+    await expect.poll(owners).toEqual([null])
+    await ann.see(/--local-part.*--reporter/)
+    const command = await ann.copy('install')
+    await ann.page.reload()
+    await ann.see(/--local-part.*--reporter/)
+    expect(await ann.copy('install')).toBe(command)
+    await box.click()
+    await expect.poll(owners).toEqual([])
+    await expect.poll(() => ann.copy('install')).not.toContain('--reporter')
+  })
+
+  test("shows a reporter's queue as text, and revokes it", async () => {
+    await ann.page.goto(`/#key=${api.operatorKey}`)
+    await ann.see(/^Live$/)
+    await ann.press('Settings', 'More features', 'Reporters', 'Add reporter')
+    await ann.fill({ Name: 'mx1' })
+    await ann.press('Add reporter')
+    const token = /#(.+)'/.exec(await ann.copy('add the reporter'))?.[1] ?? ''
+    const queue = queueOf(deferral(), deferral({ domain: 'b.example', messages: 2, response: '<b>451</b>' }))
+    const problems = [{ part: 'milter' as const, text: `connect to ${'x'.repeat(80)}`, age_s: 60 }]
+    await api.as(token)('POST', '/v1/server-reports', serverReport({ queue, problems }))
+    await api.admin`
+      insert into queue_samples
+      select reporter_id, at - n * interval '5 minutes', greatest(n % 7, 314 - 40 * n),
+        greatest(0, 314 - 40 * n), 0, null, false
+      from queue_samples, generate_series(1, 200) n where n not between 90 and 110`
+    await ann.press('Done', 'mx1')
+    await ann.see('<b>451</b>')
+    await ann.see('Highest: 314 messages')
+    await reviewReporterNext(api.context)
+    await ann.see('312 messages for outlook.com deferred')
+    await ann.look('reporter')
+    await ann.press('Warnings', 'Mute')
+    await ann.see('muted by')
+    await ann.press('mx1', 'Revoke', 'Revoke now')
+    await ann.see('No reporters yet.')
   })
 
   test('requests a test a minute while the responder is missing, and stops after half an hour', async () => {

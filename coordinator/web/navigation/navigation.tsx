@@ -76,7 +76,9 @@ function useInUse(): InUse {
     () => api.list(`/contacts?customer_id=${teamId}`, 1),
     hasOneCustomer && state.loaded ? String(state.loads) : null,
   )
+  const [reporters] = useLoad(() => api.list('/reporters', 1), state.loaded ? String(state.loads) : null)
   return {
+    reporters: reporters.state === 'ready' && reporters.value.items.length > 0,
     customers: !hasOneCustomer,
     locations: state.loaded && !hasOneHost(state),
     team: !hasOneCustomer || (staff.state === 'ready' && staff.value.items.length > 0),

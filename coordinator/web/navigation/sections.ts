@@ -3,7 +3,7 @@ import type { Me } from '../api/resources.ts'
 import type { IconName } from '../icons/paths.ts'
 
 /** The parts of Mailscout that an installation may not need. */
-export type InUse = Record<'customers' | 'locations' | 'team', boolean>
+export type InUse = Record<'customers' | 'locations' | 'team' | 'reporters', boolean>
 
 type PageEntry = {
   path: string
@@ -25,6 +25,7 @@ const sections: Section[] = [
       { path: '', title: 'Overview' },
       { path: 'domains', title: 'Domains' },
       { path: 'mail-systems', title: 'Mail systems' },
+      { path: 'reporters', title: 'Reporters', isListed: ({ reporters }) => reporters },
       { path: 'maintenance-windows', title: 'Maintenance' },
       { path: 'status-pages', title: 'Status pages' },
     ],

@@ -136,8 +136,8 @@ function New<T extends Item>({ of }: Of<T>) {
     )
   const onDone = (item: T) => {
     if (of.destinationsOf) showSecrets(of.destinationsOf(item))
-    // A second customer changes the navigation.
-    if (of.destinationsOf || of.path === 'customers') session.reload()
+    // A second customer or a first reporter changes the navigation.
+    if (of.destinationsOf || ['customers', 'reporters'].includes(of.path)) session.reload()
     if (of.Created) setCreated(item)
     else location.replace(href(of.Extra && item.id))
   }

@@ -9,6 +9,8 @@ import { withQuery } from '../../links.ts'
 import { CopyBlock } from '../../parts/copy.tsx'
 import { Loaded } from '../../parts/panel.tsx'
 import { optionsFrom, Select } from '../../parts/select.tsx'
+import { AddToResponder } from '../../reporters/install.tsx'
+import { ReporterOffer, useReporterOffer } from '../../reporters/offer.tsx'
 import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { useSetupTests } from '../../state/setup-tests.ts'
@@ -17,20 +19,25 @@ import { DownloadAddress } from './download-address.tsx'
 import { SystemSelect, useSystem, usesAgent } from './responder-systems.tsx'
 
 export function Guide({ monitor }: { monitor: Monitor }) {
-  const { api, publicUrl, mayAct } = useSession()
+  const { api, publicUrl, mayAct, route, setParams } = useSession()
   const system = useSystem()
   const [platform, setPlatform] = useState('linux')
   const [sender, setSender] = useState<string>()
-  const [wantsEveryDomain, setWantsEveryDomain] = useState(false)
+  // In the URL, so that a reload shows the same command.
+  const wantsEveryDomain = route.params.every_domain === 'true'
   const tests = useSetupTests(monitor)
   const everyDomain = everyDomainOf(system, String(valueAt(monitor, 'target.address')))
   const localPart = 'localPart' in everyDomain ? everyDomain.localPart : undefined
+  const isForAll = wantsEveryDomain && localPart !== undefined
+  const offer = useReporterOffer(monitor, isForAll)
+  const offersReporter = mayAct && ['postfix', 'exim'].includes(system)
+  const flag = offersReporter ? offer.flag : null
   const pathWith = (envelope_from: string | undefined) =>
     withQuery(`/monitors/${encodeURIComponent(monitor.id)}/responder`, {
       system,
       // The agent replies from the test address, so it needs no other sender.
       ...(usesAgent(system) ? { platform } : { envelope_from }),
-      every_domain: wantsEveryDomain && localPart !== undefined ? 'true' : undefined,
+      every_domain: isForAll ? 'true' : undefined,
     })
   const chooseSender = async (address: string | undefined) =>
     setSender((await api.get<ResponderGuide>(pathWith(address))).config.envelope_from)
@@ -56,16 +63,24 @@ export function Guide({ monitor }: { monitor: Monitor }) {
           <input
             type="checkbox"
             checked={wantsEveryDomain}
-            onChange={(event) => setWantsEveryDomain(event.currentTarget.checked)}
+            onChange={(event) =>
+              setParams({ every_domain: event.currentTarget.checked ? 'true' : undefined })
+            }
           />
           Answer {localPart}@ at every domain on this server
         </label>
       )}
+      {offersReporter && <ReporterOffer offer={offer} />}
       <DownloadAddress />
       <Loaded of={loading} what="the steps">
         {(guide) => (
-          <Instructions guide={guide} onCopy={tests.hurry}>
+          <Instructions guide={withFlag(guide, flag)} onCopy={tests.hurry}>
             {monitor.decision === 'pending' && <p class="quiet">{waitText(tests.isRepeating)}</p>}
+            {flag !== null && (
+              <Folded title="Add only the reporter">
+                <AddToResponder flag={flag} />
+              </Folded>
+            )}
             {mayAct && !usesAgent(system) && (
               <Folded title="Mailbox for bounces">
                 <BounceMailbox address={sender} onChoose={chooseSender} />
@@ -76,6 +91,14 @@ export function Guide({ monitor }: { monitor: Monitor }) {
       </Loaded>
     </div>
   )
+}
+
+/** The token is shown only once, so the coordinator cannot put it into the guide. */
+function withFlag(guide: ResponderGuide, flag: string | null): ResponderGuide {
+  if (flag === null || guide.one_line === null) return guide
+  const { command, debian_command, cautions } = guide.one_line
+  const one_line = { command: `${command} ${flag}`, debian_command: `${debian_command} ${flag}`, cautions }
+  return { ...guide, one_line }
 }
 
 const waitText = (isRepeating: boolean): string =>

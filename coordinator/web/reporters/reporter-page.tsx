@@ -1,0 +1,85 @@
+/** One mail server as its reporter sees it. */
+import type { Reporter } from '../../contract/reporters/reporters.ts'
+import { isCurrent } from '../../core/reporters/evidence.ts'
+import { Confirm } from '../parts/dialog.tsx'
+import { LoadingPage } from '../parts/loading-page.tsx'
+import { Page } from '../parts/page.tsx'
+import { Empty } from '../parts/panel.tsx'
+import { Age } from '../parts/time.tsx'
+import { useLoad, useNow } from '../state/hooks.ts'
+import { useCustomers } from '../state/lists.ts'
+import { useSession } from '../state/session.tsx'
+import { timeOf } from '../text/time.ts'
+import { OpenWarnings } from '../views/warning-list.tsx'
+import { QueuePanel } from './queue-chart.tsx'
+import { Deferrals, Figures, Problems } from './server-state.tsx'
+import './reporters.css'
+
+/** A report has no event, so it is polled. */
+const pollMs = 15_000
+const systemNames = { postfix: 'Postfix', exim: 'Exim' }
+
+export function ReporterPage({ id }: { id: string }) {
+  const { api, hasOneCustomer, reload: reloadAll } = useSession()
+  const customers = useCustomers()
+  const path = `/reporters/${encodeURIComponent(id)}`
+  const [loading, reload] = useLoad(() => api.get<Reporter>(path), String(Math.floor(useNow() / pollMs)))
+  if (loading.state !== 'ready') return <LoadingPage what="the reporter" loading={loading} onRetry={reload} />
+  const reporter = loading.value
+  const { name, state, customer_id, reported_at } = reporter
+  const owner = customers.length > 1 && customers.find((customer) => customer.id === customer_id)?.name
+  const revoke = async () => {
+    await api.send('DELETE', path)
+    location.replace('#/reporters')
+    reloadAll()
+  }
+  return (
+    <Page
+      title={name}
+      about={
+        <>
+          {customer_id === null ? !hasOneCustomer && 'The operator · ' : owner && `${owner} · `}
+          {state && `${systemNames[state.system]} on ${state.host} · `}
+          <LastReport reporter={reporter} />
+        </>
+      }
+      tools={
+        <Confirm button="Revoke" title={`Revoke ${name}?`} act={revoke}>
+          <RevokeWarning />
+        </Confirm>
+      }
+    >
+      {state === null ? (
+        <Empty title="Waiting for the first report.">
+          <p>
+            It arrives within a minute of the installation. If the command is lost, revoke this reporter and
+            add another.
+          </p>
+        </Empty>
+      ) : (
+        <>
+          <OpenWarnings of={{ reporter_id: id }} />
+          <Problems state={state} reportedMs={timeOf(reported_at)} />
+          <QueuePanel path={path} reportedAt={reported_at}>
+            <Figures state={state} />
+          </QueuePanel>
+          <Deferrals queue={state.queue} />
+        </>
+      )}
+    </Page>
+  )
+}
+
+export function LastReport({ reporter: { reported_at } }: { reporter: Reporter }) {
+  const now = useNow()
+  if (reported_at === null) return 'No report yet'
+  return (
+    <span class={isCurrent(timeOf(reported_at), now) ? '' : 'tone-warn strong'}>
+      Last report <Age time={reported_at} />
+    </span>
+  )
+}
+
+export const RevokeWarning = () => (
+  <p>Its token stops working, its warnings close and its history is deleted. The responder keeps replying.</p>
+)
