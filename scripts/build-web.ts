@@ -26,6 +26,8 @@ export async function buildWeb(outDir: string = webDirectory): Promise<void> {
       // light-dark() and container queries need a browser from May 2024 or later.
       target: ['chrome123', 'firefox120', 'safari17.5'],
       reportCompressedSize: false,
+      // What the first page needs stays in one file, which compresses better than several.
+      rolldownOptions: { output: { codeSplitting: { groups: [{ name: 'index', tags: ['$initial'] }] } } },
     },
   })
   // The font's license must accompany it.

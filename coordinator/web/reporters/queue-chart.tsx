@@ -88,7 +88,8 @@ function countTicks(most: number): number[] {
 
 function Plot({ history, width, most }: { history: QueueHistory; width: number; most: number }) {
   const { steps, step_s } = history
-  const [fromMs, toMs] = [timeOf(history.from), timeOf(history.to)]
+  const fromMs = timeOf(history.from)
+  const toMs = timeOf(history.to)
   const ticks = countTicks(most)
   const x = (ms: number) => left + ((ms - fromMs) / (toMs - fromMs)) * (width - left - 4)
   const y = (count: number) => bottom - ((bottom - top) * count) / (ticks.at(-1) ?? 1)

@@ -171,7 +171,8 @@ test('the migration finds conditions that existed before it', async () => {
     const path = `../../../coordinator/store/migrations/${name}.sql`
     await api.admin.unsafe(await readFile(new URL(path, import.meta.url), 'utf8'))
   }
-  // As in 0060, which cannot run twice.
+  // As in 0060 and 0083, which cannot run twice.
+  await api.admin`alter table findings add column reporter_id uuid`
   await api.admin`alter table findings add column escalates boolean not null default false`
   await api.admin`update finding_reviews set due_at = due_at - interval '1 second'`
   await monitor.reviewFindings()
