@@ -1,6 +1,6 @@
 import { Type } from 'typebox'
 import { outcomes } from '../../../common/wire/results.ts'
-import { failureStages } from '../../core/incidents/diagnosis.ts'
+import { failureStages } from '../../core/incidents/failure-stage.ts'
 import {
   at,
   Detail,

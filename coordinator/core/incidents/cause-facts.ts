@@ -1,10 +1,10 @@
 /** An incident's cause as a code with parameters. cause-text.ts writes the sentence. */
 import type { ReasonCode } from '../../../common/reason-codes.ts'
 import type { ResultDetail } from '../../../common/wire/results.ts'
-import type { Diagnosis } from './diagnosis.ts'
+import type { Classification } from './failure-stage.ts'
 
 export type CauseCode =
-  | Diagnosis['evidence']
+  | Classification['evidence']
   // Kinds of `not_run`.
   | 'no_token'
   | 'own_network'

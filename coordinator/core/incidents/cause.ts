@@ -4,7 +4,7 @@ import type { VoteView } from '../evaluation/evidence.ts'
 import { releasedCauseFacts } from '../text/released-wording.ts'
 import type { CauseCode, CauseFacts, Doubt } from './cause-facts.ts'
 import { causeText, hasSentence } from './cause-text.ts'
-import { type Diagnosis, diagnose, type FailureStage, type TestEvidence } from './diagnosis.ts'
+import { type Classification, classify, type FailureStage, type TestEvidence } from './failure-stage.ts'
 
 export type Cause = {
   outcome: Outcome | 'no_data'
@@ -57,7 +57,7 @@ export function describeCause(
   const diagnosed = failures.flatMap((vote) => {
     if (vote.outcome === null) return []
     const test = evidence.get(vote.test_id ?? '') ?? { outcome: vote.outcome, detail: {}, late: null }
-    return [{ vote, outcome: vote.outcome, test, diagnosis: asVoted(vote, diagnose(test)) }]
+    return [{ vote, outcome: vote.outcome, test, diagnosis: asVoted(vote, classify(test)) }]
   })
   const best =
     diagnosed.find(
@@ -86,7 +86,7 @@ const worded = (outcome: Cause['outcome'], place: Cause['place'], facts: CauseFa
 })
 
 /** A policy rejection is blamed on the server only if all regions are rejected. */
-const asVoted = ({ vote }: VoteView, diagnosis: Diagnosis | null): Diagnosis | null =>
+const asVoted = ({ vote }: VoteView, diagnosis: Classification | null): Classification | null =>
   diagnosis?.evidence === 'blocked' && vote === 'fail'
     ? { ...diagnosis, evidence: 'refuses_all', place: 'refused' }
     : diagnosis
@@ -102,7 +102,7 @@ const doubts: Partial<Record<VoteView['reason'], Doubt>> = {
 }
 
 function factsOf(
-  { evidence, words }: Diagnosis,
+  { evidence, words }: Classification,
   { service, detail, late }: TestEvidence,
   timeoutS: number,
 ): CauseFacts {

@@ -5,7 +5,7 @@
 
 import { isoTime } from '../../../common/durations.ts'
 import { describeCause, leadingFailures } from '../../core/incidents/cause.ts'
-import { diagnose, type TestEvidence } from '../../core/incidents/diagnosis.ts'
+import { classify, type TestEvidence } from '../../core/incidents/failure-stage.ts'
 import { announce } from '../../store/db/announce.ts'
 import type { ClaimedMonitor } from '../../store/incidents/evaluation.ts'
 import { readIncident, setIncidentCause } from '../../store/incidents/incident-log.ts'
@@ -58,7 +58,7 @@ function describeReturn(
     stamp_at: stamp_at === null ? null : isoTime(stamp_at),
     rtt_ms,
     late_ms: Math.max(0, rtt_ms - timeoutS * 1000),
-    place: test === undefined ? null : (diagnose(test)?.place ?? null),
+    place: test === undefined ? null : (classify(test)?.place ?? null),
     outbound_ms: legs?.outbound_ms ?? null,
     return_ms: legs?.return_ms ?? null,
   }

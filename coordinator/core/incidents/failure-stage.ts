@@ -60,7 +60,7 @@ export type EvidenceKind =
  * `words` is the mail server's response about the failure. If the message came back, the response with which
  * the first server accepted it is left out.
  */
-export type Diagnosis = { evidence: EvidenceKind; place: FailureStage | null; words: string | null }
+export type Classification = { evidence: EvidenceKind; place: FailureStage | null; words: string | null }
 
 type Rule = {
   evidence: EvidenceKind
@@ -187,7 +187,7 @@ export const rules: readonly Rule[] = [
 ]
 
 /** Null if the test passed. */
-export function diagnose(test: TestEvidence): Diagnosis | null {
+export function classify(test: TestEvidence): Classification | null {
   if (isPass(test.outcome)) return null
   const rule = rules.find(({ holds }) => holds(test))
   if (rule === undefined) return null

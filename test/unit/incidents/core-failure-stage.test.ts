@@ -7,13 +7,13 @@ import { outcomes, type ResultDetail } from '../../../common/wire/results.ts'
 import type { VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
 import { describeCause, publicCause } from '../../../coordinator/core/incidents/cause.ts'
 import {
-  diagnose,
+  classify,
   type EvidenceKind,
   type FailureStage,
   failureStages,
   rules,
   type TestEvidence,
-} from '../../../coordinator/core/incidents/diagnosis.ts'
+} from '../../../coordinator/core/incidents/failure-stage.ts'
 import type { NotificationFacts } from '../../../coordinator/core/notifications/alert.ts'
 import type { SmsText } from '../../../coordinator/core/sms/fit-text.ts'
 import { septets } from '../../../coordinator/core/sms/gsm7.ts'
@@ -328,23 +328,23 @@ const voteOf = (test: TestEvidence, changes: Partial<VoteView> = {}): VoteView =
 
 describe('the failure stage', () => {
   it.each(cases)('%s: %s, %s', (_, evidence, place, given) => {
-    expect(diagnose(testOf(given))).toMatchObject({ evidence, place })
+    expect(classify(testOf(given))).toMatchObject({ evidence, place })
   })
 
   it('quotes the most informative server response', () => {
-    expect(diagnose(testOf({ detail: { ...accepted, dsn_words: '452 full' } }))?.words).toBe('452 full')
-    expect(diagnose(testOf({ detail: accepted }))?.words).toBe('250 2.0.0 Ok: queued as 4F1')
-    expect(diagnose(testOf({ outcome: 'dns' }))?.words).toBeNull()
+    expect(classify(testOf({ detail: { ...accepted, dsn_words: '452 full' } }))?.words).toBe('452 full')
+    expect(classify(testOf({ detail: accepted }))?.words).toBe('250 2.0.0 Ok: queued as 4F1')
+    expect(classify(testOf({ outcome: 'dns' }))?.words).toBeNull()
     // The reply arrived, so the first server's response on accepting the message says nothing about the
     // problem.
-    expect(diagnose(testOf({ detail: accepted, late }))?.words).toBeNull()
-    expect(diagnose(testOf({ outcome: 'echo', detail: accepted }))?.words).toBeNull()
+    expect(classify(testOf({ detail: accepted, late }))?.words).toBeNull()
+    expect(classify(testOf({ outcome: 'echo', detail: accepted }))?.words).toBeNull()
   })
 
   it('exists for every failing outcome, and every rule and stage has a test case', () => {
     for (const outcome of outcomes) {
       const good = outcome === 'ok' || outcome === 'slow'
-      expect(diagnose(testOf({ outcome })) === null, outcome).toBe(good)
+      expect(classify(testOf({ outcome })) === null, outcome).toBe(good)
     }
     expect(new Set(cases.map(([, evidence]) => evidence))).toEqual(
       new Set(rules.map(({ evidence }) => evidence)),
@@ -490,7 +490,7 @@ describe('the cause in an SMS', () => {
     ['UNCONFIRMED', 6, unconfirmedText, { vote: 'abstain', reason: 'probe_unproven' }],
   ]
   const spoken = cases.flatMap(([name, , , given]) => {
-    const words = diagnose(testOf(given))?.words ?? null
+    const words = classify(testOf(given))?.words ?? null
     return words === null ? [] : [{ name, given, words }]
   })
 
