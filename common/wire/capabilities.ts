@@ -36,6 +36,8 @@ export const capabilities = [
   'inbox_source',
   // `greeting` of a discovered service.
   'greetings',
+  // `mx_answer` in a result's detail.
+  'mx_answer',
 ] as const
 export type Capability = (typeof capabilities)[number]
 export type Capabilities = readonly Capability[]

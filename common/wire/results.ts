@@ -74,6 +74,16 @@ export const ownNetworkStage = 'own_network'
 
 const RelayPerHour = Type.Integer({ minimum: 1, maximum: 1_000_000 })
 
+/** Why the MX would not take the recipient of a relayed message. `blocked`: it defers, perhaps only us. */
+export const MxAnswer = strict({
+  outcome: literals('dns', 'unreachable', 'refused', 'deferred', 'blocked'),
+  mx: Type.Optional(Type.String({ maxLength: 255 })),
+  stage: Type.Optional(Type.String({ maxLength: 20 })),
+  server_words: Type.Optional(Text),
+  reason_code: Type.Optional(Type.Unsafe<ReasonCode>(Type.String({ maxLength: 40 }))),
+})
+export type MxAnswer = Static<typeof MxAnswer>
+
 export const ResultDetail = strict({
   /** The mail server's response, verbatim. */
   server_words: Type.Optional(Text),
@@ -125,6 +135,8 @@ export const ResultDetail = strict({
   short_timeout_s: Type.Optional(Type.Integer({ minimum: 1, maximum: 7 * 86_400 })),
   /** The probe has ruled out its own network as the cause of this failure. Capability `control_lookup`. */
   network_ok: Type.Optional(Type.Boolean()),
+  /** Evidence for the diagnosis, which never affects the outcome. Capability `mx_answer`. */
+  mx_answer: Type.Optional(MxAnswer),
 })
 export type ResultDetail = Static<typeof ResultDetail>
 

@@ -73,6 +73,7 @@ const detailOfCapability: Partial<Record<Capability, readonly (keyof ResultDetai
   follow_ups: ['short_timeout_s'],
   service_routes: ['key_type'],
   control_lookup: ['network_ok'],
+  mx_answer: ['mx_answer'],
   reason_codes: ['reason_code', 'relay_per_hour'],
 }
 

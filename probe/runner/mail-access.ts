@@ -14,6 +14,7 @@ import { credentialsOf } from '../relay/credentials.ts'
 import { Relay } from '../relay/relay.ts'
 import type { Sign } from '../sending/dkim-signer.ts'
 import type { Store } from '../store.ts'
+import { type AskMx, createAskMx } from './ask-mx.ts'
 import { createRouteCheck, type RouteCheck } from './find-routes.ts'
 import { createRunner, type Runner } from './runner.ts'
 
@@ -30,6 +31,7 @@ export type MailAccessOptions = {
 export type MailAccess = {
   runner: Runner
   findRoutes: RouteCheck
+  askMx: AskMx
   lookUp: LookUp
   port25: Port25
   relay: Relay | undefined
@@ -74,6 +76,7 @@ export function mailAccess(options: MailAccessOptions): MailAccess {
       notePort25: port25.note,
     }),
     findRoutes: createRouteCheck({ runtime, resolver }),
+    askMx: createAskMx({ runtime, resolver, policy, port25, sender: identity.returnAddress }),
     lookUp: resolver.resolve4,
     port25,
     relay,

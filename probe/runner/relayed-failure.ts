@@ -47,9 +47,9 @@ export function confirmedEnding(state: RoundTrip, ending: Ending): Ending | unde
   if (needsSelfCheck && lost) return unconfirmed(state, ending)
   if (needsSelfCheck && (newestReturnedMs === null || newestReturnedMs < selfCheckSinceMs(state, ending)))
     return undefined
-  return relay === undefined || detail.direction === 'outgoing'
-    ? ending
-    : { ...ending, detail: { ...detail, relay } }
+  if (relay === undefined || detail.direction === 'outgoing') return ending
+  const mx_answer = outcome === 'timeout' ? state.mxAnswer : undefined
+  return { ...ending, detail: { ...detail, relay, ...(mx_answer && { mx_answer }) } }
 }
 
 export const unconfirmed = (state: RoundTrip, ending: Ending): Ending =>

@@ -1,6 +1,6 @@
 import type { FollowUpTimes } from '../../common/follow-up.ts'
 import type { Instant } from '../../common/runtime.ts'
-import type { Outcome, Reach, ResultDetail, Stage } from '../../common/wire/results.ts'
+import type { MxAnswer, Outcome, Reach, ResultDetail, Stage } from '../../common/wire/results.ts'
 
 export type { Instant } from '../../common/runtime.ts'
 
@@ -85,6 +85,8 @@ export type RoundTrip = {
   readonly found?: { readonly back: ReceivedReply; readonly outgoing: ResultDetail }
   /** Relayed tests only: the outcome of the self-checks sent since the test started. */
   readonly controls?: { readonly lost: boolean; readonly newestReturnedMs: number | null }
+  /** Relayed tests only: what the MX said when the message was overdue. */
+  readonly mxAnswer?: MxAnswer
   /** `startedMs` is monotonic. `ended`: the follow-up has its own result, or could not be sent. */
   readonly followUp?: { readonly startedMs: number; readonly ended?: true }
   /** A failure that is waiting for a self-check through the relay, or else for a control look-up. */
@@ -110,6 +112,7 @@ export type TestEvent =
   /** `worked`: control look-ups show no fault of the probe's network since the test started. */
   | { kind: 'network_checked'; worked: boolean }
   | { kind: 'follow_up_ended' }
+  | { kind: 'mx_answered'; answer: MxAnswer }
   | { kind: 'timer' }
   /** The process has restarted. */
   | { kind: 'resume'; sameBoot: boolean }
@@ -123,6 +126,8 @@ export type TestEffect =
   | { kind: 'look'; budgetMs: number }
   | { kind: 'report_overdue' }
   | { kind: 'follow_up' }
+  /** Ask the MX whether it takes the recipient, and answer with `mx_answered` if it does not. */
+  | { kind: 'ask_mx' }
   /** Ensure that a self-check starts at or after `sinceMs` (monotonic). */
   | { kind: 'self_check'; sinceMs: number }
   /** Make a control look-up. If it `isAwaited`, answer with `network_checked`. */

@@ -67,6 +67,8 @@ export function step(state: RoundTrip, event: TestEvent, now: Instant): Step {
   if (event.kind === 'resume') return resume(state, event.sameBoot, now)
   if (event.kind === 'control_ended')
     return { state: withSelfCheck(state, event), effects: [], reason: 'nothing_to_do' }
+  if (event.kind === 'mx_answered')
+    return { state: { ...state, mxAnswer: event.answer }, effects: [], reason: 'nothing_to_do' }
   if (event.kind === 'follow_up_ended' && state.followUp !== undefined)
     return {
       state: { ...state, followUp: { ...state.followUp, ended: true } },
@@ -240,6 +242,7 @@ function dueEffects(state: RoundTrip, effects: TestEffect[], now: Instant): Omit
   if (!next.told.slow && nowMs >= slowMarkOf(next)) {
     next = { ...next, told: { ...next.told, slow: true } }
     if (isTest) effects.push({ kind: 'report_overdue' }, { kind: 'self_check', sinceMs: nowMs })
+    if (next.course.relayed && next.phase === 'out' && !next.found) effects.push({ kind: 'ask_mx' })
   }
   if (nowMs >= followUpMarkOf(next)) {
     next = { ...next, followUp: { startedMs: nowMs } }

@@ -14,18 +14,21 @@ import type { Spool } from '../link/spool.ts'
 import { FollowUpAllowance } from '../schedule/follow-up.ts'
 import { Heap } from '../schedule/heap.ts'
 import { type AfterCommit, type Store, storeRetryMs } from '../store.ts'
+import type { AskMx } from './ask-mx.ts'
 import type { Journal } from './journal.ts'
 import { begin, nextWakeAt, step } from './round-trip.ts'
 import type { Instant, Refusal, RoundTripRules, Step, TestEffect, TestEvent } from './round-trip-state.ts'
 import type { Runner } from './runner.ts'
 import {
   isMailboxOrder,
+  isMailOrder,
   type MonitorOrder,
   type RouteOrder,
   type RunningTest,
   roundTripRulesOf,
   shareKeyOf,
   type TestOrder,
+  targetOf,
 } from './test-order.ts'
 import { overdueOf, recordOf } from './test-result.ts'
 
@@ -42,6 +45,7 @@ export type RunningTestsOptions = {
   onControlWanted: (sinceMs: number, testTimeoutMs: number, test: RunningTest) => void
   /** `areWanted`: whether a test that starts now relies on them. */
   controlLookups?: { areWanted(): boolean; workedSince(sinceMs: number): Promise<boolean> }
+  askMx?: AskMx
   /** Starts the follow-up of this test, if possible, and returns its id. */
   followUp: (first: MonitorOrder) => string
   /** A record was added to the spool. `isRoutine`: it is not urgent. */
@@ -73,7 +77,7 @@ export class RunningTests {
   readonly #retries = new Set<() => void>()
   /** Self-checks are exempt from these limits, so no customer can keep the probe from checking itself. */
   readonly #places = { test: new FairShare<string>(), route: new FairShare<string>() }
-  #stopping = false
+  readonly #stop = new AbortController()
   #stopped = false
 
   constructor(options: RunningTestsOptions) {
@@ -212,7 +216,7 @@ export class RunningTests {
 
   /** Gives open sessions `waitMs` to finish, then aborts them. Running tests stay in the journal. */
   async stop(waitMs: number): Promise<void> {
-    this.#stopping = true
+    this.#stop.abort()
     const dialogues = [...this.#dialogues.values()]
     for (const { abort, isWait } of dialogues) if (isWait) abort.abort()
     const cancel = this.#options.runtime.setTimer(waitMs, () => {
@@ -249,6 +253,7 @@ export class RunningTests {
     for (const effect of effects) {
       if (effect.kind === 'send') this.#send(test, effect.attempt, effect.budgetMs)
       if (effect.kind === 'look') this.#look(test, effect.budgetMs)
+      if (effect.kind === 'ask_mx') this.#askMx(test)
       if (effect.kind === 'follow_up') this.#followUp(test)
       if (effect.kind === 'check_network') void this.#checkNetwork(test, effect.isAwaited)
       if (effect.kind === 'self_check')
@@ -265,6 +270,14 @@ export class RunningTests {
   async #checkNetwork({ order, state }: RunningTest, isAwaited: boolean): Promise<void> {
     const worked = await this.#options.controlLookups?.workedSince(state.startedAt.monotonicMs)
     if (isAwaited) this.dispatch(order.id, { kind: 'network_checked', worked: worked === true })
+  }
+
+  /** The test does not wait for the answer. */
+  #askMx({ order }: RunningTest): void {
+    if (!isMailOrder(order)) return
+    void this.#options.askMx?.(targetOf(order).address, this.#stop.signal).then((answer) => {
+      if (answer !== undefined) this.dispatch(order.id, { kind: 'mx_answered', answer })
+    })
   }
 
   #followUp({ order }: RunningTest): void {
@@ -287,7 +300,7 @@ export class RunningTests {
   }
 
   #look({ order, state }: RunningTest, budgetMs: number): void {
-    if (!isMailboxOrder(order) || this.#stopping) return
+    if (!isMailboxOrder(order) || this.#stop.signal.aborted) return
     const abort = new AbortController()
     const how = { budgetMs, signal: abort.signal, startedAt: state.startedAt }
     const done = this.#options.runner.look(order, how).then((outcome) => {

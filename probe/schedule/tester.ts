@@ -98,6 +98,7 @@ export class Tester {
       journal,
       spool,
       runner,
+      askMx: this.#access.askMx,
       clock: () => this.#clock.reading(),
       onEnd: (test, afterCommit) => this.#ended(test, afterCommit),
       onControlWanted: (sinceMs, testTimeoutMs, test) => {

@@ -80,6 +80,7 @@ function randomDetail(random: Random): ResultDetail {
     port: 993,
     attempts: random.pick([0, 1, 2 ** 53 - 1, 1e300]),
     key_type: 'RSA',
+    mx_answer: { outcome: 'deferred', server_words: '451 4.3.0 Try again' },
     network_ok: true,
     short_timeout_s: 180,
     dsn_status: text(),

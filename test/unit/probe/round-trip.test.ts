@@ -97,6 +97,8 @@ function said(effect: Step['effects'][number]): string {
       return `send ${effect.attempt}`
     case 'look':
       return 'look'
+    case 'ask_mx':
+      return 'ask MX'
     case 'report_overdue':
       return 'overdue'
     case 'check_network':
@@ -176,7 +178,11 @@ describe('a test with a follow-up', () => {
   })
 
   it('through a relay, counts only if a self-check message has arrived', () => {
-    expect(ending([[1, 'accepted']], { relayed: true })).toEqual(['1:30 follow-up', '4:08 not_run'])
+    expect(ending([[1, 'accepted']], { relayed: true })).toEqual([
+      '0:30 ask MX',
+      '1:30 follow-up',
+      '4:08 not_run',
+    ])
   })
 })
 

@@ -1,0 +1,72 @@
+/**
+ * A relay does not say how far a message got. So when one is overdue, the probe asks the MX directly whether
+ * it takes the recipient, without sending a message.
+ */
+import { namesGreylisting } from '../../common/greylisting.ts'
+import type { Runtime } from '../../common/runtime.ts'
+import { type AddressPolicy, checkTarget } from '../../common/smtp/address-policy.ts'
+import { type MailResolver, smtpPort } from '../../common/smtp/mx.ts'
+import type { Abilities, MxAnswer } from '../../common/wire/results.ts'
+import { checkService, type ServiceResult } from '../checks/service.ts'
+import type { Port25 } from '../port-25.ts'
+
+/** Undefined if the MX accepts the recipient, or if its answer says nothing about the relay's message. */
+export type AskMx = (address: string, signal: AbortSignal) => Promise<MxAnswer | undefined>
+
+type Options = {
+  runtime: Runtime
+  resolver: MailResolver
+  policy: AddressPolicy
+  port25: Pick<Port25, 'state' | 'note'>
+  sender: string
+}
+
+const deadlineMs = 45_000
+
+export const createAskMx =
+  ({ runtime, resolver, policy, port25, sender }: Options): AskMx =>
+  async (address, signal) => {
+    if (port25.state() === 'blocked') return undefined
+    const result = await checkService(
+      { kind: 'smtp', target: { address, port: smtpPort, tls: 'opportunistic' } },
+      {
+        runtime,
+        resolver,
+        signal,
+        sender,
+        deadlineMs,
+        login: undefined,
+        admit: (candidate, port) => checkTarget(candidate, port, policy),
+        // A dead MX must not make the port count as blocked, which would take monitors off this probe.
+        notePort25: (at, what) => what === 'answered' && port25.note(at, what),
+      },
+    )
+    return signal.aborted ? undefined : answerOf(result, port25.state())
+  }
+
+export function answerOf(
+  { outcome, detail }: Pick<ServiceResult, 'outcome' | 'detail'>,
+  port25: Abilities['port_25'],
+): MxAnswer | undefined {
+  const { mx, stage, server_words, reason_code } = detail
+  const facts = {
+    ...(mx && { mx }),
+    ...(stage && { stage }),
+    ...(server_words && { server_words }),
+    ...(reason_code && { reason_code }),
+  }
+  if (namesGreylisting(server_words ?? '')) return undefined
+  switch (outcome) {
+    case 'dns':
+    case 'refused':
+    case 'deferred':
+      return { outcome, ...facts }
+    case 'unreachable':
+      return port25 === 'open' ? { outcome, ...facts } : undefined
+    // A probe often uses a relay because servers reject its own address.
+    case 'blocked':
+      return server_words?.startsWith('4') ? { outcome, ...facts } : undefined
+    default:
+      return undefined
+  }
+}
