@@ -14,6 +14,7 @@ import { alertOfRejectedProbes } from '../flow/fleet/rejected-probes.ts'
 import type { HeavyWork } from '../flow/heavy-work.ts'
 import { rollUpNext, rotateWeeks } from '../flow/history/history.ts'
 import { evaluateNext } from '../flow/incidents/evaluate.ts'
+import { reviewDiagnoses } from '../flow/incidents/review-diagnoses.ts'
 import { reviewLossNext } from '../flow/loss/review.ts'
 import type { SetupFacts } from '../flow/monitors/installation.ts'
 import { resumeNext } from '../flow/monitors/pause.ts'
@@ -105,6 +106,7 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
     pages: startDispatcher(context),
     // These can wait for the next poll, and then share a transaction.
     receipts: start('receipts', 1, evaluateNextReceipt, async () => null),
+    diagnoses: start('diagnoses', 1, reviewDiagnoses, async () => null),
     surveys: start('surveys', 1, orderRouteChecks, async () => null),
     pauses: start(
       'pauses',

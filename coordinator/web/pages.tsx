@@ -30,7 +30,6 @@ import { TeamPage } from './setup/team.tsx'
 import { useMonitor } from './state/monitors.ts'
 import { useSession } from './state/session.tsx'
 import { AuditLog } from './views/audit-log.tsx'
-import { DomainPage } from './views/domains/domain-detail.tsx'
 import { DomainList } from './views/domains/domain-list.tsx'
 import { IncidentDetail } from './views/incidents/incident-detail.tsx'
 import { IncidentList } from './views/incidents/incident-list.tsx'
@@ -41,6 +40,10 @@ import { ReportsPage } from './views/reports.tsx'
 import { WarningList } from './views/warning-list.tsx'
 
 const AddMonitor = lazy('the page', async () => (await import('./setup/monitors/add-monitor.tsx')).AddMonitor)
+const DomainPage = lazy(
+  'the domain',
+  async () => (await import('./views/domains/domain-detail.tsx')).DomainPage,
+)
 const FirstMail = lazy('the page', async () => (await import('./setup/monitors/first-mail.tsx')).FirstMail)
 const Reporters = lazy('the page', async () => (await import('./reporters/pages.tsx')).ReporterPages)
 

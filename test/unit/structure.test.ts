@@ -175,6 +175,8 @@ test('the core has no I/O: it imports itself, pure parts of common, a hash and t
     target.startsWith('common/monitor-types/') ||
     target === 'common/dialogue/login-advice.ts' ||
     target === 'common/greylisting.ts' ||
+    target === 'common/host/shell.ts' ||
+    target === 'common/wire/server-report.ts' ||
     target === 'common/mail-providers.ts' ||
     /^common\/deliverability\/(blocklist-codes|checks|limits|problems)\.ts/.test(target) ||
     // Only tables and pure functions: it reads no file, clock or network.

@@ -1,6 +1,7 @@
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import type { Incident } from '../../contract/incidents/incidents.ts'
+import { showDiagnosis } from '../../core/diagnosis/shown.ts'
 import { everyTestFailed } from '../../core/evaluation/every-test-failed.ts'
 import type { VoteView } from '../../core/evaluation/evidence.ts'
 import { outageBounds } from '../../core/history/availability.ts'
@@ -65,6 +66,7 @@ export const showIncident = (row: ReadIncident): Static<typeof Incident> => ({
   acknowledged_at: isoOrNull(row.acknowledged_at),
   resolved_at: isoOrNull(row.resolved_at),
   cause: publicCause(row.cause),
+  diagnosis: showDiagnosis(row.cause),
   vantages: row.vantages.map(showLocation),
   every_test_failed: row.kind === 'unconfirmed' && everyTestFailed(row.vantages),
 })

@@ -1,6 +1,6 @@
 import { Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
-import { Incident, IncidentEvent } from '../../contract/incidents/incidents.ts'
+import { CertificateChange, Incident, IncidentEvent } from '../../contract/incidents/incidents.ts'
 import {
   ById,
   field,
@@ -15,12 +15,14 @@ import {
   Time,
   Truth,
 } from '../../contract/schemas.ts'
+import { certificateChanges } from '../../core/incidents/certificate-changes.ts'
 import { endIncidentByHand } from '../../flow/incidents/incident.ts'
 import { audit, type Tx } from '../../manage/actor.ts'
 import { found } from '../../manage/errors.ts'
 import { readTime } from '../../manage/read-time.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'
+import { certificateMonitorsMax, listCertificateSightings } from '../../store/incidents/certificates.ts'
 import {
   findIncident,
   listIncidentEvents,
@@ -90,6 +92,29 @@ function addReads(app: ApiServer, context: ApiContext): void {
       const whose = request.identity.customer_id
       return showIncident(await read(context, whose, (sql) => known(sql, whose, request.params.id)))
     },
+  )
+
+  app.get(
+    '/incidents/:id/certificate-changes',
+    {
+      config: { needs: 'read' },
+      schema: {
+        ...schema,
+        summary: 'List the certificate changes before an incident',
+        description:
+          'During the day before it began, as seen by its monitor and others of its mail system, ' +
+          `${certificateMonitorsMax} at most.`,
+        params: ById,
+        response: {
+          200: Type.Object({ data: Type.Array(CertificateChange, { description: 'The changes' }) }),
+        },
+      },
+    },
+    ({ identity: { customer_id: whose }, params }) =>
+      read(context, whose, async (sql) => {
+        const incident = await known(sql, whose, params.id)
+        return { data: certificateChanges(await listCertificateSightings(sql, incident), incident.since_at) }
+      }),
   )
 
   app.get(

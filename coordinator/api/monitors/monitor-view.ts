@@ -111,6 +111,7 @@ function showVerdict({
   verdict,
   reason,
   detail,
+  overdue_ms,
 }: EvaluatedLocation): Static<typeof Verdict> {
   return {
     probe_id,
@@ -121,6 +122,7 @@ function showVerdict({
     reason,
     rtt_ms,
     relay: detail?.relay ?? null,
+    overdue_since: isoOrNull(overdue_ms),
   }
 }
 

@@ -1,7 +1,7 @@
 /** Adapts the alert page if its recipient was alerted to several incidents of one group. */
 import { fullNameOf } from '../../core/notifications/summary.ts'
 import type { Story } from './story.ts'
-import type { Screen } from './text.ts'
+import { adviceTerm, type Screen } from './text.ts'
 
 export function withGroup(screen: Screen, { group, incident, link }: Story): Screen {
   if (group.every(({ id }) => id === incident.id)) return screen
@@ -22,6 +22,10 @@ export function withGroup(screen: Screen, { group, incident, link }: Story): Scr
     codes: group.map(({ code }) => code),
     next: isAmong ? screen.next : null,
     nobody: isAmong ? screen.nobody : null,
-    details: [['Not acknowledged', names]],
+    details: [
+      ...(isAmong ? screen.details.filter(([term]) => term === adviceTerm) : []),
+      ['Not acknowledged', names],
+    ],
+    incident_id: isAmong ? screen.incident_id : undefined,
   }
 }

@@ -46,6 +46,10 @@ const nextForm = ({ call, note }: NonNullable<Screen['next']>) => html`<form met
 const detail = ([term, lines]: Screen['details'][number]) =>
   html`<dt>${term}</dt>${lines.map((line) => html`<dd dir="auto">${line}</dd>`)}`
 
+/** Relative, because a reverse proxy may serve the dashboard below a path. */
+const incidentLink = (id: string) =>
+  html`<p class="more"><a href="../#/incidents/${id}">Open the incident in the dashboard</a></p>`
+
 export function renderScreen({
   tone,
   mark,
@@ -57,6 +61,7 @@ export function renderScreen({
   next,
   nobody,
   details,
+  incident_id,
 }: Screen): string {
   const body = html`
 <p class="mark">${mark}</p>
@@ -66,7 +71,8 @@ ${facts.map((fact) => html`<p dir="auto">${fact}</p>`)}
 ${have && haveForm(have, codes)}
 ${next && nextForm(next)}
 ${nobody && html`<p class="note">${nobody}</p>`}
-<dl>${details.map(detail)}</dl>`
+<dl>${details.map(detail)}</dl>
+${incident_id ? incidentLink(incident_id) : null}`
   return page(`${mark} ${name}`, tone, body)
 }
 

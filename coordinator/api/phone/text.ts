@@ -3,6 +3,8 @@
  * and what they can do.
  */
 import { formatDuration, hourMs, minuteMs } from '../../../common/durations.ts'
+import { showDiagnosis } from '../../core/diagnosis/shown.ts'
+import { whereText } from '../../core/diagnosis/where-text.ts'
 import { clockTime, shortTime } from '../../core/notifications/short-time.ts'
 import { cutEnd } from '../../core/sms/room.ts'
 import type { NextCall } from '../../flow/alerting/next-call.ts'
@@ -26,13 +28,17 @@ export type Screen = {
   /** Why nobody can be alerted next. Shown instead of `next`. */
   nobody: string | null
   details: [string, string[]][]
+  /** The incident to link to, unless the page is about many. */
+  incident_id?: string | undefined
 }
 
 export function screenOf(story: Story): Screen {
   const { incident, link } = story
   const { monitor_name, resolved_at } = incident
   const isOfMany = link.kind === 'fleet' || link.kind === 'blind'
-  const nothingToDo = { have: null, next: null, nobody: null, details: detailsOf(story, isOfMany) }
+  const details = detailsOf(story, isOfMany)
+  const incident_id = isOfMany ? undefined : incident.id
+  const nothingToDo = { have: null, next: null, nobody: null, details, incident_id }
   if (resolved_at !== null) return { ...nothingToDo, name: monitor_name, ...ending(story, resolved_at) }
   const settled = acknowledgementOf(story)
   const open: Screen = {
@@ -81,7 +87,7 @@ function factsOf(story: Story): string[] {
 }
 
 /** The cause is truncated to keep the buttons visible. The full server response appears below them. */
-const causeMax = 100
+const causeMax = 130
 
 function causeOf({ incident }: Story, most = Number.POSITIVE_INFINITY): string {
   const text = cutEnd(incident.cause.text, most, { size: ({ length }) => length })
@@ -133,6 +139,8 @@ function nextAlertOf(story: Story): Pick<Screen, 'next' | 'nobody'> {
   }
 }
 
+export const adviceTerm = 'What to do'
+
 function detailsOf(story: Story, isOfMany: boolean): Screen['details'] {
   const { incident, events } = story
   const code: Screen['details'][number] = ['Code', [incident.code]]
@@ -146,13 +154,17 @@ function detailsOf(story: Story, isOfMany: boolean): Screen['details'] {
     type === 'paged' && Array.isArray(detail.to) ? [`${detail.to.join(', ')}, ${time(at, story)}`] : [],
   )
   if (incident.resolved_at !== null) return [code, ['Alerted', called]]
+  const diagnosis = showDiagnosis(incident.cause)
   const all: Screen['details'] = [
+    ['Full cause', incident.cause.text.length > causeMax ? [causeOf(story)] : []],
+    ['Where', [(diagnosis && whereText(diagnosis)) ?? '']],
+    [adviceTerm, [diagnosis?.advice ?? '']],
+    code,
     ['Alerted so far', called],
     ['Failing from', hasSeveral ? [regionsWith('fail')] : []],
     ['Working from', hasSeveral ? [regionsWith('pass')] : []],
-    ['Full cause', incident.cause.text.length > causeMax ? [causeOf(story)] : []],
   ]
-  return [code, ...all.filter(([, lines]) => lines.join('') !== '')]
+  return all.filter(([, lines]) => lines.join('') !== '')
 }
 
 function ending(story: Story, endedMs: number): Pick<Screen, 'tone' | 'mark' | 'facts' | 'settled'> {

@@ -7,6 +7,7 @@ import type { OutgoingMessage } from '../channel.ts'
 export const eventTypes = {
   down: 'incident.opened',
   maybe_down: 'incident.opened',
+  diagnosis: 'incident.diagnosed',
   acknowledged: 'incident.acknowledged',
   reminder: 'incident.reminder',
   resolved: 'incident.resolved',
@@ -86,6 +87,7 @@ function incidentOf(alert: IncidentAlert) {
     code: alert.code,
     status: alert.type,
     cause: alert.cause,
+    diagnosis: alert.diagnosis ?? null,
     since: isoTime(alert.since_ms),
     failing_locations: alert.failing_regions,
     passing_locations: alert.passing_regions,

@@ -17,6 +17,7 @@ import {
   Time,
   Truth,
 } from '../schemas.ts'
+import { Diagnosis } from './diagnosis.ts'
 
 export const IncidentLocation = Type.Object({
   probe_id: ProbeId,
@@ -119,14 +120,35 @@ export const Incident = Type.Object({
       place: field(Place, 'The failure stage; null if unknown', 'connection'),
       text: field(Text, 'The cause as text, as in the SMS', 'no connection to mx.acme.example'),
     },
-    { description: 'The cause of the incident. It is updated if a missing reply arrives late' },
+    {
+      description: 'The cause of the incident. It is updated with the diagnosis, and if a reply arrives late',
+    },
   ),
+  diagnosis: Type.Union([Diagnosis, Type.Null()], {
+    description: 'Where the mail is stuck, and why; null if no test shows a failure, or before version 0.5',
+  }),
   vantages: Type.Array(IncidentLocation, { description: 'The result from each location' }),
   every_test_failed: field(
     Truth,
     'For an `unconfirmed` incident: whether no test passed, although too few probes were healthy to ' +
       'confirm an outage',
     false,
+  ),
+})
+
+export const CertificateChange = Type.Object({
+  monitor_id: field(MonitorId, 'The monitor that saw it'),
+  host: field(Text, 'The server', 'mx.acme.example'),
+  before: field(
+    Text,
+    'The old certificate',
+    'mx.acme.example, issued by R10, valid from 2026-08-30 to 2026-11-28',
+  ),
+  after: field(Text, 'The new one', 'localhost, issued by localhost, valid from 2026-11-23 to 2036-11-20'),
+  text: field(
+    Text,
+    'The change in relation to the incident',
+    'The certificate of mx.acme.example changed 12 minutes before',
   ),
 })
 
@@ -146,6 +168,7 @@ export const IncidentEvent = Type.Object({
 export type IncidentEventType =
   | 'opened'
   | 'confirmed'
+  | 'diagnosed'
   | 'returned_late'
   | 'witnessed'
   | 'passes_again'

@@ -45,6 +45,7 @@ export const Verdict = Type.Object({
   reason: field(Text, 'The reason: `returned`, `failed`, `probe_unproven`, … More may be added', 'returned'),
   rtt_ms: field(orNull(Num), 'Its round-trip or response time in ms; null if it did not complete', 4210.7),
   relay: field(orNull(Text), 'The relay that its last test was sent through, which hides greylisting', null),
+  overdue_since: field(orNull(Time), 'When a test started whose reply is overdue and still awaited', null),
 })
 
 const InMaintenance = Type.Object({

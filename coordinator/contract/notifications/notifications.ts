@@ -43,7 +43,7 @@ export const Notification = Type.Object({
   text: field(
     Text,
     'The text of the notification',
-    'DOWN Acme since 15:33 UTC 23 Nov: no connection to mx.acme.example. Seen by: ap, eu, us. Code K7QX',
+    'DOWN Acme since 15:33 UTC 23 Nov: no connection to mx.acme.example. Seen by: ap, eu, us. Ack Code K7QX',
   ),
   state: field(
     oneOf('pending', 'sending', 'accepted', 'failed', 'cancelled'),

@@ -45,6 +45,7 @@ export function owedNotifications(
   if (incident === null) return owed
   if (end !== null && method && !has(entries, 'down', mayHaveArrived) && !has(entries, 'past'))
     owe('past', 'past')
+  if (isDiagnosisDue(input, escalated, entries)) owe('diagnosis', 'diagnosis')
   if (isAcknowledgementDue(input, escalated, to, entries)) owe('acknowledged', 'acknowledged')
   const remindMs = reminderMs(input, escalated, to, entries)
   if (remindMs !== null) owe('reminder', 'reminder', remindMs)
@@ -61,6 +62,17 @@ export function takeDue(out: Outcome, owed: readonly Owed[]): Line[] {
     else out.scheduleRun(line.subject, due_ms)
   }
   return owed.filter(({ due_ms }) => due_ms <= out.nowMs).map(({ line }) => line)
+}
+
+/** Once, if the diagnosis was found after the destination's last alert. */
+function isDiagnosisDue(input: RunInput, { subject }: Escalated, entries: readonly Entry[]): boolean {
+  const foundMs = subject.incident?.cause.diagnosis?.found_ms
+  if (foundMs === undefined || subject.end !== null || !subject.is_failing) return false
+  if (!believesDown(entries) || maintenanceHold(subject, input.now_ms)) return false
+  const hasIt = (entry: Entry) => countsAsSent(entry) && entry.written_ms >= foundMs
+  return (
+    !has(entries, 'diagnosis', () => true) && !has(entries, 'down', hasIt) && !has(entries, 'reminder', hasIt)
+  )
 }
 
 function isAcknowledgementDue(

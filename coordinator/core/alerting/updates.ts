@@ -28,7 +28,7 @@ export function updatePerson(context: Context, to: Addressee, members: readonly 
   if (entries.some(({ state }) => state === 'sending')) return
   if (queued.length > 0) {
     const isSuperseded =
-      message !== null && !['acknowledged', 'reminder', 'past'].includes(message.lines[0].kind)
+      message !== null && !['diagnosis', 'acknowledged', 'reminder', 'past'].includes(message.lines[0].kind)
     if (!isSuperseded && !isOutdated(to, members)) return
     for (const { message_id } of queued) out.cancelled.add(message_id)
     const cancel = (entry: Entry): Entry =>
@@ -50,7 +50,8 @@ function isOutdated(to: Addressee, members: readonly Member[]): boolean {
     members.filter(({ entries }) =>
       entries.some(({ kind, state }) => state === 'pending' && kinds.includes(kind)),
     )
-  if (withPending('down', 'reminder', 'acknowledged').some(({ subject }) => subject.end !== null)) return true
+  const aboutOpen = withPending('down', 'diagnosis', 'reminder', 'acknowledged')
+  if (aboutOpen.some(({ subject }) => subject.end !== null)) return true
   if (withPending('resolved', 'past').length > 0)
     return members.some((one) => isDown(one) && !believesDown(one.entries))
   const alerts = withPending('down', 'warning')
@@ -71,9 +72,14 @@ function nextMessage(
   const current = withoutSuperseded(members)
   const unsteady = unsteadyMembers(to, current, out.nowMs)
   for (const [{ subject }, untilMs] of unsteady) delayRecovery(out, subject, untilMs)
+  // The outages of a group have one cause, which a reporter shows for one monitor after the other.
+  const hasDiagnosis = members.some(
+    ({ subject, entries }) => subject.end === null && has(entries, 'diagnosis'),
+  )
   const owed = current
     .filter((member) => !unsteady.has(member))
     .flatMap((member) => owedNotifications(input, member, to, member.entries))
+    .filter(({ line }) => line.kind !== 'diagnosis' || !hasDiagnosis)
   const dueByKind = Map.groupBy(takeDue(out, owed), ({ subject, kind }) =>
     kind === alertKindOf(subject) ? 'down' : kind,
   )
@@ -94,12 +100,14 @@ function nextMessage(
     ['past', spacedMs],
     ['reminder', spacedMs],
     ['acknowledged', 0],
+    ['diagnosis', 0],
   ]
   for (const [kind, atMs] of dueMs) {
     const [first, ...more] = dueByKind.get(kind) ?? []
     if (first === undefined) continue
     for (const { subject } of [first, ...more]) out.scheduleRun(subject, atMs)
     if (atMs > out.nowMs) continue
+    if (kind === 'diagnosis') return { to, lines: [first, ...more], alert: alertAbout(input, first) }
     const named = [first, ...more].map(({ subject }) => subject)
     if (kind === 'acknowledged' || kind === 'reminder')
       return { to, is_update, lines: [first, ...more], alert: alertAbout(input, first, { named }) }
@@ -178,7 +186,7 @@ function withoutSuperseded(members: readonly Member[]): Member[] {
 function nextUpdateMs(members: readonly Member[]): number {
   let dueMs = 0
   for (const entry of members.flatMap(({ entries }) => entries)) {
-    if (entry.kind === 'acknowledged' || !mayHaveArrived(entry)) continue
+    if (entry.kind === 'acknowledged' || entry.kind === 'diagnosis' || !mayHaveArrived(entry)) continue
     dueMs = Math.max(
       dueMs,
       (entry.sent_ms ?? entry.written_ms) + (entry.is_update ? updateEveryMs : firstUpdateMs),

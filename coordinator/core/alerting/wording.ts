@@ -1,9 +1,10 @@
 /** Builds the facts of a message, for one subject or as a summary of several. */
 
+import { showDiagnosis } from '../diagnosis/shown.ts'
 import type { VoteView } from '../evaluation/evidence.ts'
 import { sawFailure } from '../evaluation/votes.ts'
 import { causeFactsOf, withoutDoubt } from '../incidents/cause.ts'
-import { causeText } from '../incidents/cause-text.ts'
+import { briefCauseText, causeText } from '../incidents/cause-text.ts'
 import { nameWithin } from '../monitors/mail-system.ts'
 import type { Alert, IncidentAlert, NotificationFacts, SummaryAlert } from '../notifications/alert.ts'
 import { listOf } from '../notifications/summary.ts'
@@ -19,10 +20,12 @@ export function factsOf(
   votes = incident.votes,
 ): NotificationFacts {
   const { code, cause, flapping } = incident
+  const diagnosis = showDiagnosis(cause)
   return {
     monitor_name,
     code,
     cause: cause.text,
+    ...(diagnosis && { diagnosis, brief_cause: briefCauseText(causeFactsOf(cause)) }),
     since_ms,
     flapping,
     is_service: incident.monitor_kind !== 'roundtrip',
@@ -45,6 +48,7 @@ function incidentAlert(subject: IncidentSubject, kind: Line['kind'], nowMs: numb
   const { incident, acknowledged, end } = subject
   const facts = factsOf(subject)
   if (kind === 'resolved') return endOf(subject, 'resolved')
+  if (kind === 'diagnosis') return { type: kind, ...facts }
   if (kind === 'past') return { type: 'past', ...facts, ended_ms: end?.recovered_ms ?? nowMs }
   if ((kind === 'acknowledged' || kind === 'reminder') && acknowledged !== null)
     return { type: kind, ...facts, by: acknowledged.by, acknowledged_ms: acknowledged.at_ms }
@@ -116,6 +120,7 @@ export function alertAbout(input: RunInput, { subject, kind }: Line, contents?: 
       : {
           reason: alone.cause,
           reason_facts: (alone.type === 'maybe_down' ? withoutDoubt : causeFactsOf)(subject.incident.cause),
+          advice: alone.diagnosis?.advice,
           code: alone.code,
         }),
     since_ms: all.reduce((ms, { since_ms }) => Math.min(ms, since_ms), subject.since_ms),

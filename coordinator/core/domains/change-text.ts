@@ -11,9 +11,11 @@ function roughly(ms: number): string {
 }
 
 /** The change happened somewhere between `last_seen_ms` (old value) and `noticed_ms` (new value). */
-export function changeBefore({ kind, last_seen_ms, noticed_ms }: Change, sinceMs: number): string {
-  const what = `${recordTitles[kind]} changed`
-  if (noticed_ms <= sinceMs) return `${what} ${roughly(sinceMs - noticed_ms)} before`
-  if (last_seen_ms >= sinceMs) return `${what} at about the same time`
-  return `${what} at about the same time, or up to ${roughly(sinceMs - last_seen_ms)} before`
+export function whenChanged({ last_seen_ms, noticed_ms }: Omit<Change, 'kind'>, sinceMs: number): string {
+  if (noticed_ms <= sinceMs) return `${roughly(sinceMs - noticed_ms)} before`
+  if (last_seen_ms >= sinceMs) return 'at about the same time'
+  return `at about the same time, or up to ${roughly(sinceMs - last_seen_ms)} before`
 }
+
+export const changeBefore = (change: Change, sinceMs: number): string =>
+  `${recordTitles[change.kind]} changed ${whenChanged(change, sinceMs)}`

@@ -1,6 +1,7 @@
 /** An incident's cause as a code with parameters. cause-text.ts writes the sentence. */
 import type { ReasonCode } from '../../../common/reason-codes.ts'
 import type { ResultDetail } from '../../../common/wire/results.ts'
+import type { OfReporter } from '../diagnosis/reporter-finding.ts'
 import type { Classification } from './failure-stage.ts'
 
 export type CauseCode =
@@ -47,4 +48,14 @@ export type CauseFacts = {
   late_ms?: number | undefined
   /** The regions that pass. */
   passing?: readonly string[] | undefined
+  finding?: Finding | undefined
 }
+
+/** What explains a failed test, beyond its own result. */
+export type Finding = OfReporter | OfMx | OfMonitor
+
+/** The probe has asked the MX for the recipient. If not `is_certain`, the MX may defer only the probe. */
+type OfMx = { source: 'mx'; answer: CauseFacts; is_certain: boolean }
+
+/** `failure`: that monitor's cause. Without it, the monitor's mail still arrives. */
+export type OfMonitor = { source: 'monitor'; name: string; failure?: CauseFacts }

@@ -2,13 +2,32 @@
 import { withLoginAdvice } from '../../../common/dialogue/login-advice.ts'
 import { formatDuration } from '../../../common/durations.ts'
 import type { ReasonCode } from '../../../common/reason-codes.ts'
+import { briefReporterText, hasReporterText, reporterText } from '../diagnosis/reporter-text.ts'
 import type { CauseCode, CauseFacts, Doubt } from './cause-facts.ts'
 
 /** `knownHost`: a server that the surrounding text has already named. */
 export function causeText(facts: CauseFacts, knownHost?: string): string {
-  const { code, doubt, direction } = facts
-  const prefixes = [doubt && doubts[doubt], direction && directions[direction]]
-  return [...prefixes.filter((prefix) => prefix !== undefined), sentences[code](facts, knownHost)].join(': ')
+  const text = explained(facts, knownHost)
+  return facts.doubt === undefined ? text : `${doubts[facts.doubt]}: ${text}`
+}
+
+/** For an SMS that has no room for what a reporter has seen. Undefined for any other cause. */
+export const briefCauseText = ({ finding }: CauseFacts): string | undefined =>
+  finding?.source === 'reporter' && hasReporterText(finding) ? briefReporterText(finding) : undefined
+
+function explained(facts: CauseFacts, knownHost?: string): string {
+  const { code, direction, finding } = facts
+  if (finding?.source === 'reporter' && hasReporterText(finding)) return reporterText(finding)
+  if (finding?.source === 'mx')
+    return finding.is_certain
+      ? `${explained(finding.answer, knownHost)}; test mail ${notBack(facts)}`
+      : `mail ${notBack(facts)}; the MX responds${responseBy(finding.answer)}`
+  const prefix = direction === undefined ? '' : `${directions[direction]}: `
+  const own = prefix + sentences[code](facts, knownHost)
+  if (finding?.source !== 'monitor') return own
+  return finding.failure
+    ? `${own}; ${finding.name} fails too: ${explained(finding.failure)}`
+    : `${own}; mail for the ${finding.name} check arrives`
 }
 
 /** During a rolling upgrade, a newer coordinator may have stored a code that this one cannot word. */
@@ -55,15 +74,17 @@ const sentences: Record<CauseCode, (facts: CauseFacts, knownHost?: string) => st
     `${facts.stage === 'auth' ? 'login failed' : `${what(facts)} deferred`}${responseBy(facts)}`,
   unstamped: () => 'mail came back, but not through the responder',
   responder_failed: (facts) => `responder failed${response(facts)}`,
-  bounced_after_delay: (facts) => `mail bounced${response(facts)}`,
-  bounced: (facts) => `mail bounced${response(facts)}`,
-  delayed: (facts) => `mail delayed${response(facts)}`,
+  bounced_after_delay: (facts) => `${what(facts)} bounced${response(facts)}`,
+  bounced: (facts) => `${what(facts)} bounced${response(facts)}`,
+  delayed: (facts) => `${what(facts)} delayed${response(facts)}`,
   unanswered: (facts) => `no response to DATA, mail ${notBack(facts)}${by(facts)}`,
-  relayed: (facts) => `mail delayed or lost, ${notBack(facts)} (sent via ${facts.relay})`,
+  relayed: (facts) =>
+    `mail delayed or lost, ${notBack(facts)}, unknown if the MX got it (sent via ${facts.relay})`,
   nothing: (facts) => `mail accepted, ${notBack(facts)}${responseBy(facts)}`,
 }
 
-const what = ({ service }: CauseFacts): string => service ?? 'mail'
+const what = ({ service, direction }: CauseFacts): string =>
+  service ?? (direction === undefined ? 'incoming mail' : 'mail')
 const response = (facts: CauseFacts): string =>
   facts.response === undefined ? '' : `: ${withLoginAdvice(facts.response)}`
 const by = ({ host, is_bounce }: CauseFacts): string => (host === undefined || is_bounce ? '' : ` (${host})`)

@@ -1,5 +1,6 @@
 /** Chooses the evidence that explains an incident, and reduces it to the facts of a cause. */
 import { type Outcome, ownNetworkStage, type ResultDetail } from '../../../common/wire/results.ts'
+import type { Diagnosis } from '../diagnosis/diagnose.ts'
 import type { VoteView } from '../evaluation/evidence.ts'
 import { releasedCauseFacts } from '../text/released-wording.ts'
 import type { CauseCode, CauseFacts, Doubt } from './cause-facts.ts'
@@ -14,6 +15,10 @@ export type Cause = {
   text: string
   /** Absent in rows of versions up to 0.4. Read it with `causeFactsOf`. */
   facts?: CauseFacts
+  /** Absent in rows of versions up to 0.4, and if no test shows a failure. */
+  diagnosis?: Diagnosis
+  /** Set if the operator's reporters show more than the customer may see. */
+  for_operator?: Cause
 }
 
 export const causeFactsOf = ({ facts, text }: Cause): CauseFacts =>
@@ -25,7 +30,7 @@ export const withoutDoubt = (cause: Cause): CauseFacts => ({ ...causeFactsOf(cau
 export const isRelayCap = (cause: Cause): boolean => causeFactsOf(cause).code === 'relay_cap'
 
 /** As the API and the incident log show it. Incidents from before the first release have no `place`. */
-export const publicCause = ({ outcome, place, text }: Cause): Omit<Cause, 'facts'> => ({
+export const publicCause = ({ outcome, place, text }: Cause): Pick<Cause, 'outcome' | 'place' | 'text'> => ({
   outcome,
   place: place ?? null,
   text,
@@ -44,9 +49,21 @@ export function leadingFailures(votes: readonly VoteView[]): VoteView[] {
   return first === undefined ? [] : alike(first.outcome)
 }
 
+/** The vote with the most specific evidence. `evidence` is keyed by test id. */
+export function clearestFailure(failures: readonly VoteView[], evidence: ReadonlyMap<string, TestEvidence>) {
+  const classified = failures.flatMap((vote) => {
+    if (vote.outcome === null) return []
+    const test = evidence.get(vote.test_id ?? '') ?? { outcome: vote.outcome, detail: {}, late: null }
+    return [{ vote, outcome: vote.outcome, test, stage: asVoted(vote, classify(test)) }]
+  })
+  const isSpecific = ({ test, stage }: (typeof classified)[number]) =>
+    test.detail.mx_answer !== undefined || (stage?.evidence !== 'nothing' && stage?.evidence !== 'relayed')
+  return classified.find(isSpecific) ?? classified[0]
+}
+
 /**
- * Describes the vote with the most specific evidence. `evidence` is keyed by test id. `passing`: the regions
- * that pass, if none fails but they are too few for a quorum.
+ * Describes the clearest failure by its own result. `passing`: the regions that pass, if none fails but they
+ * are too few for a quorum.
  */
 export function describeCause(
   failures: readonly VoteView[],
@@ -54,27 +71,18 @@ export function describeCause(
   timeoutS: number,
   passing: readonly string[] = [],
 ): Cause {
-  const diagnosed = failures.flatMap((vote) => {
-    if (vote.outcome === null) return []
-    const test = evidence.get(vote.test_id ?? '') ?? { outcome: vote.outcome, detail: {}, late: null }
-    return [{ vote, outcome: vote.outcome, test, diagnosis: asVoted(vote, classify(test)) }]
-  })
-  const best =
-    diagnosed.find(
-      ({ diagnosis }) => diagnosis?.evidence !== 'nothing' && diagnosis?.evidence !== 'relayed',
-    ) ?? diagnosed[0]
+  const best = clearestFailure(failures, evidence)
   if (best === undefined)
     return worded(
       'no_data',
       null,
       passing.length === 0 ? { code: 'no_results' } : { code: 'too_few_passing', passing },
     )
-  const { vote, outcome, test, diagnosis } = best
-  if (diagnosis === null) return worded(outcome, null, { code: 'mail_returns' })
-  const facts = factsOf(diagnosis, test, timeoutS)
-  if (vote.vote !== 'abstain' && vote.reason !== 'awaiting_proof')
-    return worded(outcome, diagnosis.place, facts)
-  const doubt = diagnosis.place === 'our_side' ? undefined : doubts[vote.reason]
+  const { vote, outcome, test, stage } = best
+  if (stage === null) return worded(outcome, null, { code: 'mail_returns' })
+  const facts = factsOf(stage, test, timeoutS)
+  if (vote.vote !== 'abstain' && vote.reason !== 'awaiting_proof') return worded(outcome, stage.place, facts)
+  const doubt = stage.place === 'our_side' ? undefined : doubts[vote.reason]
   return worded(outcome, 'our_side', { ...facts, doubt })
 }
 
@@ -86,10 +94,10 @@ const worded = (outcome: Cause['outcome'], place: Cause['place'], facts: CauseFa
 })
 
 /** A policy rejection is blamed on the server only if all regions are rejected. */
-const asVoted = ({ vote }: VoteView, diagnosis: Classification | null): Classification | null =>
-  diagnosis?.evidence === 'blocked' && vote === 'fail'
-    ? { ...diagnosis, evidence: 'refuses_all', place: 'refused' }
-    : diagnosis
+const asVoted = ({ vote }: VoteView, stage: Classification | null): Classification | null =>
+  stage?.evidence === 'blocked' && vote === 'fail'
+    ? { ...stage, evidence: 'refuses_all', place: 'refused' }
+    : stage
 
 const doubts: Partial<Record<VoteView['reason'], Doubt>> = {
   probe_unproven: 'not_verified',

@@ -1,6 +1,7 @@
 /** The status of a mail system's other monitors, for an alert about one of them. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { MonitorStatus } from '../evaluation/evidence.ts'
+import type { Cause } from '../incidents/cause.ts'
 
 export type Member = {
   monitor_id: string
@@ -15,16 +16,20 @@ export type Member = {
     since_ms: number
     /** When it was confirmed, or null if it is unconfirmed. */
     down_ms: number | null
+    cause?: Cause
   } | null
 }
 
 /** Ignore passes this soon after an outage began: services stop in turn, and probe clocks differ. */
 const shutdownMs = 60_000
 
-type Outage = NonNullable<Member['incident']>
+type Outage = Pick<NonNullable<Member['incident']>, 'since_ms' | 'down_ms'>
 
 /** With short intervals an outage is confirmed sooner, so at most half of the time until then is ignored. */
-function hasPassedDuring({ passed_ms }: Member, { since_ms, down_ms }: Outage): boolean {
+export function hasPassedDuring(
+  { passed_ms }: Pick<Member, 'passed_ms'>,
+  { since_ms, down_ms }: Outage,
+): boolean {
   if (passed_ms === null || down_ms === null) return false
   return passed_ms > since_ms + Math.min(shutdownMs, (down_ms - since_ms) / 2)
 }
@@ -42,16 +47,21 @@ export type SystemFacts = {
 export const nameWithin = (system: string, name: string): string =>
   name.startsWith(`${system} `) ? name.slice(system.length + 1) : name
 
+type Part = Pick<Member, 'name' | 'kind'>
+
+/** A monitor's type, if no other in the mail system has it. */
+export const partName = (system: string, part: Part, all: readonly Part[]): string =>
+  all.filter(({ kind }) => kind === part.kind).length === 1
+    ? kindName(part.kind)
+    : nameWithin(system, part.name)
+
 export function systemFacts(
   name: string,
   own: Pick<Member, 'monitor_id' | 'name' | 'kind'>,
   members: readonly Member[],
 ): SystemFacts {
   const others = members.filter(({ monitor_id }) => monitor_id !== own.monitor_id)
-  const partOf = (part: Pick<Member, 'name' | 'kind'>): string =>
-    [own, ...others].filter(({ kind }) => kind === part.kind).length === 1
-      ? kindName(part.kind)
-      : nameWithin(name, part.name)
+  const partOf = (part: Part): string => partName(name, part, [own, ...others])
   const outages = members.flatMap(({ incident }) => (incident?.kind === 'down' ? [incident] : []))
   const status = (wanted: Status) =>
     others.filter((member) => statusOf(member, outages) === wanted).map(partOf)

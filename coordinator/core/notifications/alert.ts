@@ -1,5 +1,6 @@
 /** The contents of notifications as typed facts. The outbox stores them, and each channel renders them. */
 
+import type { ShownDiagnosis } from '../diagnosis/shown.ts'
 import type { CauseFacts } from '../incidents/cause-facts.ts'
 import type { Delay } from '../incidents/delay.ts'
 import type { Urgency } from '../monitors/certificates.ts'
@@ -27,6 +28,9 @@ export type NotificationFacts = OfCustomer &
     is_service?: boolean
     code: string
     cause: string
+    brief_cause?: string | undefined
+    /** Absent in rows of versions up to 0.4. */
+    diagnosis?: ShownDiagnosis
     since_ms: number
     failing_regions: string[]
     passing_regions: string[]
@@ -52,7 +56,7 @@ export type Ending = 'resolved' | keyof typeof closings
 
 export type IncidentAlert = NotificationFacts &
   (
-    | { type: 'down' | 'maybe_down' | 'unconfirmed' }
+    | { type: 'down' | 'maybe_down' | 'unconfirmed' | 'diagnosis' }
     | { type: 'not_watched'; others: number }
     | { type: 'acknowledged' | 'reminder'; by: string; acknowledged_ms: number }
     | { type: 'resolved' | 'confirmed_ok'; resolved_ms: number }
@@ -96,6 +100,7 @@ export type SummaryAlert = OfCustomer & {
   reason: string
   /** For a shorter wording of `reason`. Absent in a recovery, and in rows of versions up to 0.4. */
   reason_facts?: CauseFacts
+  advice?: string | undefined
   code: string
   since_ms: number
   by?: string
@@ -172,6 +177,7 @@ export type Alert = Zoned &
 /** The role of a notification in the outbox, which the API shows as its `kind`. */
 export type NotificationKind =
   | 'down'
+  | 'diagnosis'
   | 'acknowledged'
   | 'reminder'
   | 'resolved'

@@ -1,5 +1,5 @@
 import type { Alert } from './alert.ts'
-import type { ChannelKind } from './channels.ts'
+import { type ChannelKind, isPaid } from './channels.ts'
 
 /** Recoveries and other non-urgent notifications do not justify a phone call. */
 export const notWorthACall: readonly Alert['type'][] = [
@@ -25,6 +25,8 @@ export function supportsAlert(
   channel: ChannelKind,
   { type, is_urgent = true }: Pick<Alert, 'type'> & { is_urgent?: boolean },
 ): boolean {
+  // A late diagnosis is worth no money, and PagerDuty could wake somebody up again for it.
+  if (type === 'diagnosis') return !isPaid(channel) && channel !== 'pagerduty'
   if (channel === 'voice') return is_urgent && !notWorthACall.includes(type)
   if (channel === 'sms') return type !== 'acknowledged'
   // PagerDuty has reminders of its own.

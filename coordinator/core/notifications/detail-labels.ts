@@ -11,6 +11,8 @@ export const detailLabels = {
   status: 'Status',
   held_until: 'Customer alerts held until',
   code: 'Code',
+  where: 'Where',
+  still_works: 'Still works',
   duration: 'Duration',
   still_unknown: 'Monitors still unknown',
   sms_sent: 'SMS in 24 hours',

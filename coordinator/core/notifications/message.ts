@@ -1,6 +1,7 @@
 /** Renders an alert as plain text, for the channels that have more room than an SMS. */
 
 import { formatDuration } from '../../../common/durations.ts'
+import { whereText } from '../diagnosis/where-text.ts'
 import { delayText } from '../incidents/delay.ts'
 import { faultAdvice } from '../operations/fault-kinds.ts'
 import { cutEnd, tidy } from '../sms/room.ts'
@@ -194,12 +195,13 @@ function draftOf(alert: Alert): Draft {
       ]
     default: {
       const [level, word, facts] = incidentDraft(alert)
-      const others = alert.system?.others.down.join(', ')
-      return [
-        level,
-        `${word}: ${alert.monitor_name}`,
-        { ...facts, mail_system: alert.system?.name, also_down: others, code: alert.code },
-      ]
+      const { down = [], well = [] } = alert.system?.others ?? {}
+      const system: Values = {
+        mail_system: alert.system?.name,
+        also_down: down.join(', '),
+        still_works: alert.type === 'down' ? well.join(', ') : null,
+      }
+      return [level, `${word}: ${alert.monitor_name}`, { ...facts, ...system, ...codeOf(alert) }]
     }
   }
 }
@@ -208,8 +210,14 @@ const since = ({ since_ms, time_zone }: { since_ms: number } & Zoned): Values =>
   since: shortTime(since_ms, time_zone),
 })
 
+/** Says what the code is for, if the message asks for an acknowledgement. */
+const codeOf = ({ type, code }: { type: string; code: string }): Values => ({
+  code,
+  escalation: ['down', 'maybe_down'].includes(type) ? 'To stop it, acknowledge this code.' : null,
+})
+
 function summaryDraft(alert: SummaryAlert): Draft {
-  const { named, still_down, up, closed, reason, code, by } = alert
+  const { named, still_down, up, closed, reason, advice, code, by } = alert
   const { level, word, subject } = headlineOf(alert)
   const lists: Values = {
     monitors: named.text,
@@ -218,8 +226,19 @@ function summaryDraft(alert: SummaryAlert): Draft {
     delay: alert.delay && delayText(alert.delay),
     closed: closed.text,
   }
-  const trouble: Values = named.count + still_down.count === 0 ? {} : { cause: reason, ...since(alert), code }
+  const trouble: Values =
+    named.count + still_down.count === 0
+      ? {}
+      : { cause: reason, advice, ...since(alert), ...codeOf({ type: alert.of, code }) }
   return [level, `${word}: ${subject}`, { ...lists, acknowledged_by: by, ...trouble }]
+}
+
+/** The response is left out if the cause quotes it in full. */
+function diagnosisValues({ diagnosis, cause }: IncidentAlert): Values {
+  if (diagnosis === undefined) return {}
+  const { response, advice, source } = diagnosis
+  const isNew = source === 'reporter' && response !== null && !cause.includes(response)
+  return { where: whereText(diagnosis), response: isNew ? response : null, advice }
 }
 
 function incidentDraft(alert: IncidentAlert): Draft {
@@ -231,15 +250,18 @@ function incidentDraft(alert: IncidentAlert): Draft {
     passing_from: passing,
   }
   const trouble = { ...seen, ...since(alert) }
+  const explained: Values = { cause: alert.cause, ...diagnosisValues(alert), ...trouble }
   const lasted = (untilMs: number): Values => ({ duration: formatDuration(untilMs - alert.since_ms) })
   switch (alert.type) {
     case 'down': {
       const next =
         alert.flapping && alert.up_from_ms !== undefined ? shortTime(alert.up_from_ms, alert.time_zone) : null
-      return ['alert', alert.flapping ? 'UNSTABLE' : 'DOWN', { ...trouble, no_recovery_before: next }]
+      return ['alert', alert.flapping ? 'UNSTABLE' : 'DOWN', { ...explained, no_recovery_before: next }]
     }
+    case 'diagnosis':
+      return ['info', 'DIAGNOSIS', { cause: alert.cause, ...diagnosisValues(alert), ...since(alert) }]
     case 'maybe_down':
-      return ['alert', 'MAYBE DOWN', { status: 'Tests fail, but the outage is not confirmed.', ...trouble }]
+      return ['alert', 'MAYBE DOWN', { status: 'Tests fail, but the outage is not confirmed.', ...explained }]
     case 'unconfirmed':
       return ['alert', 'UNCONFIRMED', { status: 'Too few healthy probes.', ...trouble }]
     case 'not_watched':
@@ -260,7 +282,7 @@ function incidentDraft(alert: IncidentAlert): Draft {
         'STILL DOWN',
         {
           acknowledged: `by ${alert.by} at ${shortTime(alert.acknowledged_ms, alert.time_zone)}`,
-          ...trouble,
+          ...explained,
         },
       ]
     case 'resolved':

@@ -1,10 +1,11 @@
-import { causeText } from '../incidents/cause-text.ts'
+import { briefCauseText, causeText } from '../incidents/cause-text.ts'
 import { delayText } from '../incidents/delay.ts'
 import type { Alert, Monitors, SummaryAlert } from '../notifications/alert.ts'
 import { fullNameOf, headlineOf, unreachedSubject } from '../notifications/summary.ts'
 import { releasedCauseFacts, releasedSms } from '../text/released-wording.ts'
 import { smsExceededText } from './allowance.ts'
-import { causeOf, codeOf, compose, nameOf, type Piece, type SmsText } from './fit-text.ts'
+import { causeOf, codeOf, codeToAcknowledge, compose, nameOf, type Piece, type SmsText } from './fit-text.ts'
+import { tidy } from './room.ts'
 import { selfAlertText, selfRecoveryText } from './self-alert-text.ts'
 import { allOrNothing, listed } from './system-text.ts'
 import { monthlyTestSmsText, testSmsText } from './test-sms.ts'
@@ -39,6 +40,8 @@ export function composeSms(given: Alert, linkRoom = 0): SmsText {
     }
     case 'unreached_over':
       return compose(['NOT REACHED OVER: no alert is waiting for somebody any more'])
+    // A diagnosis is never sent by SMS.
+    case 'diagnosis':
     case 'down':
       return downText(alert, linkRoom)
     case 'maybe_down':
@@ -123,7 +126,13 @@ function summaryText(alert: SummaryAlert, linkRoom: number): SmsText {
   ]
   if (own.count + still_down.count === 0)
     return compose([...text, allOrNothing(delay ? `. ${delayText(delay)}` : '')])
-  const withoutPlace = causeText(alert.reason_facts ?? releasedCauseFacts(reason), place)
-  const cause = of === 'resolved' ? [] : [allOrNothing(`. Cause: ${withoutPlace}`)]
-  return compose([...text, ...cause, codeOf(alert)], linkRoom)
+  const facts = alert.reason_facts ?? releasedCauseFacts(reason)
+  const brief = briefCauseText(facts)
+  const why: Piece =
+    brief === undefined
+      ? allOrNothing(`. Cause: ${causeText(facts, place)}`)
+      : { text: tidy(`. Cause: ${reason}`), brief: tidy(`. ${brief}`), keeps: [24, 60] }
+  const cause = of === 'resolved' ? [] : [why]
+  const code = of === 'down' || of === 'maybe_down' ? codeToAcknowledge(alert) : codeOf(alert)
+  return compose([...text, ...cause, code], linkRoom)
 }

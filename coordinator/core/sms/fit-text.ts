@@ -38,8 +38,10 @@ const preamble = /\b(?:Recipient address rejected:|Service unavailable;) (?=[^(]
 const otherPreamble = /(?:<\S+>: )?\b(Sender|Client|Helo) (?:address|host|command) rejected: /g
 
 /** A cause begins with what happened, followed by the mail server's response. */
-export function causeOf({ cause }: { cause: string }): Piece {
+export function causeOf({ cause, brief_cause }: { cause: string; brief_cause?: string | undefined }): Piece {
   const text = tidy(cause).replace(echoedAddress, '')
+  // A diagnosis is worth more than the locations and the other monitors.
+  if (brief_cause) return { text, brief: tidy(brief_cause).replace(echoedAddress, ''), keeps: [36, 90] }
   return { text, brief: text.replace(preamble, '').replace(otherPreamble, '$1: '), keeps: [24, 36] }
 }
 /** A list, usually of regions. `lead` is the text before it, which the brief form drops. */
@@ -50,6 +52,11 @@ export const labeledList = (lead: string, who: string): Piece => ({
   shorten: cutList,
 })
 export const codeOf = ({ code }: { code: string }): Piece => ({ text: `. Code ${code}`, role: 'code' })
+/** In an alert that the recipient should acknowledge. */
+export const codeToAcknowledge = ({ code }: { code: string }): Piece => ({
+  text: `. Ack Code ${code}`,
+  role: 'code',
+})
 
 /** ` (eu-central, us-ea..)` */
 function cutList(text: string, room: number, alphabet: Alphabet): string {

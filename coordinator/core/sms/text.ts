@@ -12,6 +12,7 @@ import { hourAndMinute, shortTime } from '../notifications/short-time.ts'
 import {
   causeOf,
   codeOf,
+  codeToAcknowledge,
   compose,
   fixed,
   labeledList,
@@ -31,9 +32,20 @@ export function downText(facts: NotificationFacts, linkRoom = 0): SmsText {
   const state = facts.flapping ? 'UNSTABLE ' : 'DOWN '
   const { system } = facts
   const name = system ? systemName(system) : nameOf(facts)
-  const what = system ? [...partOf(system, facts), ...othersNow(system)] : [causeOf(facts)]
+  // What a reporter has seen says which mail is affected, so the monitor's part needs no room.
+  const cause = system && !facts.brief_cause ? partOf(system, facts) : [causeOf(facts)]
+  const what = system ? [...cause, ...othersNow(system)] : cause
   return compose(
-    [state, name, since(facts), nextUpHint(facts), ': ', ...what, agreeingRegions(facts), codeOf(facts)],
+    [
+      state,
+      name,
+      since(facts),
+      nextUpHint(facts),
+      ': ',
+      ...what,
+      agreeingRegions(facts),
+      codeToAcknowledge(facts),
+    ],
     linkRoom,
   )
 }
@@ -101,14 +113,17 @@ export function massOutageText(
   const what = `FLEET ${failing}${share} mail domains failing at once`
   const when = shortTime(untilMs, time_zone)
   const held = timed(`. Customer alerts held until ${when}`, `, alerts held until ${when}`)
-  return compose([what, held, fixed('. Check the probes', '. Check probes'), codeOf({ code })], linkRoom)
+  return compose(
+    [what, held, fixed('. Check the probes', '. Check probes'), codeToAcknowledge({ code })],
+    linkRoom,
+  )
 }
 
 /** To the operator: many monitors cannot be evaluated. */
 export function monitoringOutageText(unevaluated: number, code: string, linkRoom = 0): SmsText {
   const what = `BLIND ${unevaluated} or more monitors have unknown status: too few healthy probes`
   const advice = '. Check the probes and reference servers'
-  return compose([fixed(`${what}${advice}`, what), codeOf({ code })], linkRoom)
+  return compose([fixed(`${what}${advice}`, what), codeToAcknowledge({ code })], linkRoom)
 }
 
 /** `unjudged`: how many monitors still cannot be evaluated. */
@@ -141,7 +156,10 @@ export function closedText(
 /** To the operator: it is unknown whether the customer's mail works. */
 export function unconfirmedText(facts: NotificationFacts, linkRoom = 0): SmsText {
   const why = fixed(', too few healthy probes: ', ': ')
-  return compose(['UNCONFIRMED ', nameOf(facts), since(facts), why, causeOf(facts), codeOf(facts)], linkRoom)
+  return compose(
+    ['UNCONFIRMED ', nameOf(facts), since(facts), why, causeOf(facts), codeToAcknowledge(facts)],
+    linkRoom,
+  )
 }
 
 /** To the customer: tests fail, but the outage could not be confirmed. */
@@ -155,7 +173,7 @@ export function maybeDownText(facts: NotificationFacts, linkRoom = 0): SmsText {
       fixed(', not confirmed: ', ', unconfirmed: '),
       causeOf(facts),
       seenBy,
-      codeOf(facts),
+      codeToAcknowledge(facts),
     ],
     linkRoom,
   )

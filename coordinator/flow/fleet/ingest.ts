@@ -13,7 +13,7 @@ import { isPass, isPossibleFailure } from '../../core/evaluation/verdict.ts'
 import { admit, type Rejection, type ReportingProbe, type ServicePort } from '../../core/fleet/admission.ts'
 import { estimateOffsetMs } from '../../core/fleet/probe-clock.ts'
 import { suggestsWarning } from '../../core/warnings/kinds.ts'
-import { announce, announceResults } from '../../store/db/announce.ts'
+import { announce, announceAll, announceResults } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { recordFailures } from '../../store/fleet/fleet.ts'
@@ -86,7 +86,7 @@ export async function ingestBatch(
   const { system } = context.database
   const refused: Rejection[] = []
   const admitted: Admitted[] = []
-  const lates = await system.begin(async (sql) => {
+  const { lates, overdues } = await system.begin(async (sql) => {
     admitted.push(...(await admitResults(sql, probe, batch.results, refused)))
     // Pipelined to save network round trips. The database still runs them in order.
     const [told, notes, proved] = await Promise.all([
@@ -115,11 +115,16 @@ export async function ingestBatch(
       proved,
     })
     if (marked > 0) await announce(sql, 'judge')
-    return notes.lates
+    return notes
   })
   // Outside the transaction, because commits with NOTIFY wait for each other. If this fails, the probe
   // resends the batch, and the dashboards are updated then.
   await announceResults(system, admitted)
+  await announceAll(
+    system,
+    'live',
+    overdues.map(({ customer_id, monitor_id: id }) => ({ kind: 'monitor', customer_id, id })),
+  )
   const ofPresentTarget = admitted.filter(({ target_domain }) => target_domain !== null)
   await noteJunkReturns(context, probe, ofPresentTarget)
   await noteRelayCaps(context, probe.id, admitted)

@@ -97,7 +97,7 @@ export async function confirmOpenIncident(
 ): Promise<void> {
   const { customer_id } = monitor
   const { since_ms, last_good_ms, votes } = effect
-  const cause = await findCause(tx, monitor, votes)
+  const cause = await reviseCause(tx, monitor, incidentId, votes)
   const times = { since_at: since_ms, last_good_at: last_good_ms }
   const flapping = await flaps(tx, monitor)
   await confirmIncident(tx.sql, { customer_id, id: incidentId, ...times, flapping, cause, vantages: votes })
@@ -108,6 +108,9 @@ export async function confirmOpenIncident(
   await noteChange(tx, customer_id, incidentId)
   await endMonitoringOutage(tx, monitor.now_ms)
 }
+
+const reviseCause = async (tx: Transaction, monitor: ClaimedMonitor, id: string, votes: VoteView[]) =>
+  findCause(tx, monitor, votes, (await readIncident(tx.sql, monitor.customer_id, id))?.cause)
 
 const flaps = async ({ sql }: Transaction, monitor: ClaimedMonitor): Promise<boolean> =>
   isFlapping(await readEarlierOutages(sql, monitor), monitor.now_ms)
@@ -129,7 +132,7 @@ export async function noteCorroboration(
   const seen = witnessed
     ? {
         at_ms: now_ms,
-        cause: await findCause(tx, monitor, votes),
+        cause: await reviseCause(tx, monitor, id, votes),
         vantages: votes,
         flapping: await flaps(tx, monitor),
         ...since,

@@ -4,7 +4,6 @@
  */
 
 import { isoTime } from '../../../common/durations.ts'
-import { describeCause, leadingFailures } from '../../core/incidents/cause.ts'
 import { classify, type TestEvidence } from '../../core/incidents/failure-stage.ts'
 import { announce } from '../../store/db/announce.ts'
 import type { ClaimedMonitor } from '../../store/incidents/evaluation.ts'
@@ -13,7 +12,7 @@ import type { LateReturnRow } from '../../store/incidents/late-returns.ts'
 import { listUnloggedReturns } from '../../store/incidents/late-returns.ts'
 import type { Transaction } from '../context.ts'
 import { logIncidentEvent } from '../notifications/write-notifications.ts'
-import { readEvidence } from './cause.ts'
+import { findCause, readEvidence } from './cause.ts'
 
 /** Needs the lock on the monitor's state, so that each late reply is logged once. */
 export async function noteLateReturns(
@@ -30,12 +29,8 @@ export async function noteLateReturns(
     const detail = describeReturn(late, evidence.get(late.test_id), rules.timeout_s)
     await logIncidentEvent(tx, incident, now_ms, 'returned_late', detail)
   }
-  await setIncidentCause(
-    tx.sql,
-    customer_id,
-    incidentId,
-    describeCause(leadingFailures(incident.vantages), evidence, rules.timeout_s),
-  )
+  const cause = await findCause(tx, monitor, incident.vantages, incident.cause)
+  await setIncidentCause(tx.sql, customer_id, incidentId, cause)
   await announce(tx.sql, 'live', { kind: 'incident', customer_id, id: incidentId })
 }
 

@@ -1,10 +1,13 @@
 /** Reads the inputs for one run of the alerting engine, in a fixed number of statements. */
+
+import { teamId } from '../../core/access/team.ts'
 import type { Groupable } from '../../core/alerting/groups.ts'
 import type { Contact, Entry, Policy, Progress } from '../../core/alerting/inputs.ts'
 import type { StoredAcknowledgement, StoredIncident } from '../../core/alerting/stored-subject.ts'
 import { closings } from '../../core/notifications/alert.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
+import { causeOf } from '../incidents/incidents.ts'
 import { disabledReason } from '../notifications/destinations.ts'
 
 const groupable = (sql: Sql) => sql`
@@ -53,7 +56,8 @@ export function readSubjects(sql: Sql, ownerId: string, ids: readonly string[]):
       e.progress, e.held, e.acknowledged_at as acknowledged_ms, e.acknowledged_by, e.acknowledged_contact_id,
       ${policyIdOf(sql)} as policy_id, ${teamPolicyOf(sql)} is not null as has_team,
       m.escalation_policy_id is not null as has_own_policy,
-      i.kind as status, i.code, i.cause, i.vantages as votes, i.flapping, i.closed,
+      i.kind as status, i.code, ${causeOf(sql, ownerId === teamId)} as cause, i.vantages as votes,
+      i.flapping, i.closed,
       i.since_at as since_ms, i.opened_at as opened_ms, i.down_at as down_ms,
       i.witnessed_at as corroborated_ms, i.put_off_at as put_off_ms, i.first_pass_at as first_pass_ms,
       i.resolved_at as resolved_ms, ending.type as ending, ending.detail as ending_detail,

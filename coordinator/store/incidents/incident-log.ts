@@ -10,7 +10,7 @@ import type { Tables } from '../tables.ts'
 import { readServer } from './servers.ts'
 
 export type IncidentRow = Pick<Tables['incidents'], 'customer_id' | 'id' | 'kind' | 'resolved_at'> &
-  Narrowed<Tables['incidents'], { vantages: VoteView[] }> & {
+  Narrowed<Tables['incidents'], { cause: Cause; vantages: VoteView[] }> & {
     /** If unconfirmed: when the operator first acknowledged it. */
     put_off_at: Tables['incidents']['put_off_at']
   }
@@ -117,7 +117,7 @@ export async function readIncident(
   incidentId: string,
 ): Promise<IncidentRow | null> {
   const [row] = await sql<IncidentRow[]>`
-    select customer_id, id, kind, vantages, resolved_at, put_off_at from incidents
+    select customer_id, id, kind, cause, vantages, resolved_at, put_off_at from incidents
     where customer_id = ${customerId} and id = ${incidentId}`
   return row ?? null
 }

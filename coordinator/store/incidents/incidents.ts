@@ -43,10 +43,15 @@ export type ReadIncident = Pick<
 export type IncidentEventRow = Pick<Tables['incident_events'], 'id' | 'at' | 'type'> &
   Narrowed<Tables['incident_events'], { detail: Record<string, unknown> }>
 
+/** The cause of `incidents i` as this reader may see it (core/incidents/explain.ts). */
+export const causeOf = (sql: Sql, isOperator: boolean): Part =>
+  isOperator ? sql`coalesce(i.cause->'for_operator', i.cause)` : sql`i.cause - 'for_operator'`
+
 const columns = (sql: Sql, isOperator: boolean) => sql`
   i.id, i.customer_id, i.monitor_id, m.name as monitor_name, i.code, i.kind, i.since_at, i.last_good_at,
   i.last_fail_at, i.first_pass_at, i.opened_at, i.flapping, i.acknowledged_at, i.acknowledged_by,
-  i.resolved_at, i.cause, i.vantages, m.kind as monitor_kind, i.server, i.server_name,
+  i.resolved_at, ${causeOf(sql, isOperator)} as cause, i.vantages, m.kind as monitor_kind, i.server,
+  i.server_name,
   (select name from customers where id = i.customer_id) as customer_name, (
     select progress->>'joined' from escalations
     where subject_id = i.id and owner_id = i.customer_id) as joined_incident_id,

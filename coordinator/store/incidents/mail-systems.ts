@@ -15,7 +15,7 @@ export async function readMembers(sql: Sql, customerId: string, systemId: string
       (select max(r.started_at + ${clockCorrection(sql, 'r')})
         from probes p cross join lateral ${newestResults(sql, locationOf(sql, 'm', 'p'), 1, passed)} r)
         as passed_ms,
-      case when i.id is not null then jsonb_build_object('kind', i.kind,
+      case when i.id is not null then jsonb_build_object('kind', i.kind, 'cause', i.cause,
         'since_ms', ${ms(sql`i.since_at`)}, 'down_ms', ${ms(sql`i.down_at`)}) end as incident
     from monitors m
     join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id

@@ -31,6 +31,8 @@ export type LatestTest = Pick<Tables['assignments'], 'probe_id' | 'phase_ms'> &
     test: (TestFact & { maybe_ignored: boolean }) | null
     detail: ResultDetail | null
     rtt_ms: number | null
+    /** The start of a later test that is overdue and has not ended. */
+    overdue_ms: number | null
     passed_ms: number | null
     address_since_ms: number | null
     selfChecks: ReferenceSelfCheck[]
@@ -62,6 +64,11 @@ export async function readLatestTests(
       r.finished_at as finished_ms, r.outcome, r.rtt_ms, r.boot_id, r.started_uptime_ms, r.finished_uptime_ms,
       r.detail, ${failedStage(sql)} as stage, r.detail->>'mx' as mx, p.counts_by_customer,
       coalesce((r.detail->>'port')::int, ${servicePort(sql, sql`m.kind`, sql`m.target`)}) as port,
+      case when m.kind in ('roundtrip', 'mailbox') then (
+        select min(o.started_at) from overdues o
+        where o.customer_id = m.customer_id and o.monitor_id = m.id and o.probe_id = p.id
+          and o.at > now() - m.timeout_s * interval '1 second'
+          and o.started_at > coalesce(r.started_at, '-infinity')) end as overdue_ms,
       ${earlier}
     from ${activeLocations(sql, some)}
     left join lateral ${newest(sql`not ${isBackedOff(sql, 'r')} and ${current}`)} r on true
@@ -101,6 +108,7 @@ export function latestTestOf(
     clock_offset_ms,
     lost,
     follows_up,
+    overdue_ms,
     rtt_ms,
     detail,
     ...rest
@@ -124,6 +132,7 @@ export function latestTestOf(
     clock_offset_ms,
     lost,
     follows_up,
+    overdue_ms,
   }
   const status = { ...location, rtt_ms, detail, passed_ms, address_since_ms, contradicted, monitors_held }
   if (!hasResult(result)) return { ...status, test: null }

@@ -52,6 +52,7 @@ export function claimDueNotifications(sql: Sql, claim: Claim, turns?: Turns): Pr
 
 /** Sent in this order, after all other kinds. Timestamps and ids need not follow the commit order. */
 const laterKinds: NotificationKind[] = [
+  'diagnosis',
   'acknowledged',
   'reminder',
   'resolved',

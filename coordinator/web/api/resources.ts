@@ -89,6 +89,7 @@ export type Figures = Omit<History['steps'][number], 'from'>
 export type Gap = History['gaps'][number]
 
 export type Incident = With<Static<typeof incidents.Incident>, { monitor_kind: Monitor['kind'] }>
+export type CertificateChange = Static<typeof incidents.CertificateChange>
 export type IncidentLocation = Static<typeof incidents.IncidentLocation>
 export type IncidentEvent = Static<typeof incidents.IncidentEvent>
 export type Outage = Static<typeof incidents.Outage>

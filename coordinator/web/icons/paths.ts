@@ -9,6 +9,7 @@ export const paths = {
   menu: 'M4 7h16M4 12h16M4 17h16',
   globe: 'M12 3a9 9 0 1 0 .01 0ZM3 12h18M12 3c-5 5-5 13 0 18 5-5 5-13 0-18',
   server: 'M4 4.5h16v6H4ZM4 13.5h16v6H4ZM7.5 7.5h.1M7.5 16.5h.1',
+  queue: 'M4 6h16M4 10h16M4 14h10M4 18h6m7-2 3 2-3 2',
   inbox: 'M3.5 13 6 5h12l2.5 8v6h-17ZM3.5 13h5l1 2.5h5l1-2.5h5',
   reply: 'M9 5 4 10l5 5M4 10h10a6 6 0 0 1 6 6v3',
   mail: 'M3.5 5.5h17v13h-17ZM3.5 7l8.5 6 8.5-6',

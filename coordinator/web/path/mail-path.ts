@@ -1,61 +1,72 @@
 /** Combines the monitors of a domain into the state of each step of its mail's path. Pure. */
+import type { Position } from '../../core/diagnosis/by-test.ts'
+import { isDelivery, type Step as StepName, steps, stepsOf } from '../../core/diagnosis/steps.ts'
 import type { Monitor } from '../api/resources.ts'
 import { statusOf } from '../text/verdicts.ts'
-import { accessSteps, deliverySteps, type Failure, type StepName, stepsOf, suspectsOf } from './steps.ts'
 
-/** Where monitors disagree about a step, the first of these applies. */
+/**
+ * Where monitors disagree about a step, the first of these applies. Another monitor's pass does not make a
+ * step green that a failed message is not known to have passed.
+ */
 const states = [
   'failed',
   'failing',
   'suspect',
-  'working',
   'unreached',
+  'unseen',
+  'awaited',
+  'working',
   'unknown',
   'paused',
   'untested',
 ] as const
 export type StepState = (typeof states)[number]
+
+/** Where a monitor's mail stops. `text` and `response` say why, by its incident or else by its last test. */
+export type Failure = Pick<Position, 'suspects' | 'passed'> & {
+  text: string
+  response: string | null
+  is_incident?: true
+}
 export type Step = { name: StepName; state: StepState; monitor?: Monitor; failure?: Failure }
 
 export const isPassing = (monitor: Monitor): boolean => ['up', 'slow'].includes(statusOf(monitor))
+
+/** These are left out unless a monitor tests them. */
+const optionalSteps: readonly StepName[] = ['relay', 'pop3']
 
 /** `failureOf` is asked for each monitor that runs and does not pass. */
 export function mailPath(
   monitors: readonly Monitor[],
   failureOf: (monitor: Monitor) => Failure | undefined,
 ): Step[] {
-  const seen = monitors.flatMap((monitor) => stepsSeenBy(monitor, failureOf))
-  const has = (name: StepName, state: StepState) =>
-    seen.some((step) => step.name === name && step.state === state)
-  const narrowed = seen.map((step): Step => {
-    if (step.state !== 'suspect') return step
-    const suspects = seen.filter(({ monitor, state }) => monitor === step.monitor && state === 'suspect')
-    const isExplained = suspects.some(({ name }) => has(name, 'failed'))
-    // Another monitor clears a step, unless that would leave the failure without any.
-    const isCleared = has(step.name, 'working') && suspects.some(({ name }) => !has(name, 'working'))
-    return isExplained || isCleared ? { name: step.name, state: 'unreached' } : step
-  })
-  const ranked = narrowed.toSorted((a, b) => states.indexOf(a.state) - states.indexOf(b.state))
-  return [...deliverySteps, ...accessSteps]
+  const ranked = monitors
+    .flatMap((monitor) => stepsSeenBy(monitor, failureOf))
+    .toSorted((a, b) => states.indexOf(a.state) - states.indexOf(b.state))
+  return steps
     .map((name): Step => ranked.find((step) => step.name === name) ?? { name, state: 'untested' })
-    .filter(({ name, state }) => name !== 'POP3' || state !== 'untested')
+    .filter(({ name, state }) => !optionalSteps.includes(name) || state !== 'untested')
 }
 
-export const isDelivery = (name: StepName | undefined): boolean => deliverySteps.some((step) => step === name)
-
 function stepsSeenBy(monitor: Monitor, failureOf: (monitor: Monitor) => Failure | undefined): Step[] {
-  const names = stepsOf(monitor)
+  const failure = monitor.pause || isPassing(monitor) ? undefined : failureOf(monitor)
+  const { suspects = [], passed = [] } = failure ?? {}
+  const isRelayed = monitor.verdicts.some(({ relay }) => relay !== null) || suspects.includes('relay')
+  const names = stepsOf(monitor, isRelayed)
   const all = (state: StepState) => names.map((name) => ({ name, state, monitor }))
   if (monitor.pause) return all('paused')
-  if (isPassing(monitor)) return all('working')
-  const failure = failureOf(monitor)
-  const suspects = failure ? suspectsOf(monitor, failure) : []
   const [first] = suspects
-  if (failure === undefined || first === undefined) return all('unknown')
+  if (failure === undefined || first === undefined) {
+    const rest = isPassing(monitor) ? 'working' : 'unknown'
+    if (!monitor.verdicts.some(({ overdue_since }) => overdue_since !== null)) return all(rest)
+    return names.map((name) => ({ name, state: isDelivery(name) ? 'awaited' : rest, monitor }))
+  }
   const state = suspects.length > 1 ? 'suspect' : monitor.decision === 'down' ? 'failed' : 'failing'
   return names.map((name, index) => {
     if (suspects.includes(name)) return { name, state, monitor, failure }
+    if (passed.includes(name)) return { name, state: 'working', monitor }
     if (!isDelivery(name) || !isDelivery(first)) return { name, state: 'unknown', monitor }
-    return { name, state: index < names.indexOf(first) ? 'working' : 'unreached', monitor }
+    if (index < names.indexOf(first)) return { name, state: 'unseen', monitor }
+    return { name, state: 'unreached', monitor }
   })
 }

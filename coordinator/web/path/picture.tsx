@@ -1,18 +1,21 @@
 /** The mail's path through a domain, live, with the broken step marked and the server's response under it. */
+import { positionByTest } from '../../core/diagnosis/by-test.ts'
+import { isDelivery, type Step as StepName } from '../../core/diagnosis/steps.ts'
+import { stepList, stepNames } from '../../core/diagnosis/where-text.ts'
 import { asSentence } from '../api/problem.ts'
 import type { Monitor } from '../api/resources.ts'
 import type { IconName } from '../icons/paths.ts'
 import { monitorHref } from '../links.ts'
 import { Icon } from '../parts/icon.tsx'
 import { StateShape } from '../parts/mark.tsx'
+import { OverdueNotice } from '../parts/overdue.tsx'
 import { useLoad } from '../state/hooks.ts'
 import { useFetchResults, useGroup, useMonitor } from '../state/monitors.ts'
 import type { Group } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
 import { explanation } from '../text/results.ts'
 import { type Mark, outcomeMark } from '../text/verdicts.ts'
-import { isDelivery, isPassing, mailPath, type Step, type StepState } from './mail-path.ts'
-import type { Failure, StepName } from './steps.ts'
+import { type Failure, isPassing, mailPath, type Step, type StepState } from './mail-path.ts'
 
 const marks: Record<StepState, Omit<Mark, 'meaning'>> = {
   failed: { tone: 'bad', shape: 'cross', word: 'Fails here' },
@@ -20,47 +23,64 @@ const marks: Record<StepState, Omit<Mark, 'meaning'>> = {
   suspect: { tone: 'unsure', shape: 'question', word: 'May be here' },
   working: { tone: 'good', shape: 'check', word: 'Passed' },
   unreached: { tone: 'idle', shape: 'dash', word: 'Not reached' },
+  unseen: { tone: 'idle', shape: 'dots', word: 'Not seen' },
+  awaited: { tone: 'warn', shape: 'clock', word: 'Overdue' },
   unknown: { tone: 'idle', shape: 'dots', word: 'No result' },
   paused: { tone: 'idle', shape: 'pause', word: 'Paused' },
   untested: { tone: 'idle', shape: 'ring', word: 'Not tested' },
 }
 
 const icons: Record<StepName, IconName> = {
-  DNS: 'globe',
-  MX: 'server',
-  Mailbox: 'inbox',
-  Responder: 'pulse',
-  Reply: 'reply',
-  IMAP: 'mail',
-  POP3: 'mail',
-  Submission: 'send',
+  relay: 'send',
+  dns: 'globe',
+  mx: 'server',
+  queue: 'queue',
+  mailbox: 'inbox',
+  responder: 'pulse',
+  reply: 'reply',
+  imap: 'mail',
+  pop3: 'mail',
+  submission: 'send',
 }
 
-/** The path of the domain or mail system that this monitor belongs to. */
-export function MonitorPath({ id }: { id: string }) {
+/** `isExplained`: the page already says why this monitor fails. */
+export function MonitorPath({ id, isExplained = false }: { id: string; isExplained?: boolean }) {
   const { monitor } = useMonitor(id)
-  return monitor ? <GroupPath of={monitor} /> : null
+  return monitor ? <GroupPath of={monitor} explained={isExplained ? id : undefined} /> : null
 }
 
-export function GroupPath({ of }: { of: Group }) {
-  return <MailPath monitors={useGroup(of).monitors} />
+/** The path of a domain or mail system. */
+export function GroupPath({ of, explained }: { of: Group; explained?: string | undefined }) {
+  return <MailPath monitors={useGroup(of).monitors} explained={explained} />
 }
 
-export function MailPath({ monitors }: { monitors: readonly Monitor[] }) {
+type Props = { monitors: readonly Monitor[]; explained?: string | undefined }
+
+export function MailPath({ monitors, explained }: Props) {
   const steps = mailPath(monitors, useFailures(monitors))
+  const broken = Map.groupBy(
+    steps.filter(({ failure, monitor }) => failure && !(monitor?.id === explained && failure.is_incident)),
+    ({ monitor }) => monitor,
+  )
   return (
-    <div class="path">
-      <Lane label="Delivery" steps={steps.filter(({ name }) => isDelivery(name))} class="path-delivery" />
-      <Lane label="Mail clients" steps={steps.filter(({ name }) => !isDelivery(name))} class="path-access" />
+    <div>
+      <div class="path">
+        <Lane label="Delivery" steps={steps.filter(({ name }) => isDelivery(name))} class="path-delivery" />
+        <Lane
+          label="Mail clients"
+          steps={steps.filter(({ name }) => !isDelivery(name))}
+          class="path-access"
+        />
+      </div>
+      {[...broken].map(([monitor, its]) => (
+        <Response key={monitor?.id} steps={its} />
+      ))}
+      {steps.some(({ state }) => state === 'awaited') && <OverdueNotice monitors={monitors} />}
     </div>
   )
 }
 
 function Lane({ label, steps, class: extra }: { label: string; steps: readonly Step[]; class: string }) {
-  const broken = Map.groupBy(
-    steps.filter(({ failure }) => failure),
-    ({ monitor }) => monitor,
-  )
   return (
     <div class={extra}>
       <ol class="path-steps" aria-label={label}>
@@ -72,18 +92,15 @@ function Lane({ label, steps, class: extra }: { label: string; steps: readonly S
             </span>
             {monitor ? (
               <a class="path-name" href={monitorHref(monitor.id)} title={monitor.name}>
-                {name}
+                {stepNames[name]}
               </a>
             ) : (
-              <span class="path-name">{name}</span>
+              <span class="path-name">{stepNames[name]}</span>
             )}{' '}
             <span class="path-state">{marks[state].word}</span>
           </li>
         ))}
       </ol>
-      {[...broken].map(([monitor, its]) => (
-        <Response key={monitor?.id} steps={its} />
-      ))}
     </div>
   )
 }
@@ -91,11 +108,10 @@ function Lane({ label, steps, class: extra }: { label: string; steps: readonly S
 function Response({ steps }: { steps: readonly Step[] }) {
   const [step] = steps
   if (step?.failure === undefined) return null
-  const response = explanation(step.failure)
+  const { text, response } = step.failure
   return (
     <p class={`path-response tone-${marks[step.state].tone}`}>
-      <strong>{steps.map(({ name }) => name).join(' or ')}:</strong>{' '}
-      {outcomeMark(step.failure.outcome, step.monitor?.kind).meaning}
+      <strong>{stepList(steps.map(({ name }) => name))}:</strong> {text}
       {response !== null && <samp>{response}</samp>}
     </p>
   )
@@ -117,7 +133,8 @@ function useFailures(monitors: readonly Monitor[]): (monitor: Monitor) => Failur
     () => Promise.all(ids.map((id) => fetchResults(id, resultsRead))),
     `${ids.toSorted()} ${state.loads}`,
   )
-  return ({ id, incident_id, verdicts }) => {
+  return (monitor) => {
+    const { id, incident_id, verdicts } = monitor
     // A location without a result has tested only an earlier target.
     const current = new Set(verdicts.filter(({ at }) => at !== null).map(({ probe_id }) => probe_id))
     const counted = (state.results.get(id) ?? []).filter(
@@ -128,8 +145,20 @@ function useFailures(monitors: readonly Monitor[]): (monitor: Monitor) => Failur
       (result) => latest.has(result) && outcomeMark(result.outcome).tone === 'bad',
     )
     const incident = state.incidents.get(incident_id ?? '')
-    if (failed !== undefined || incident?.kind !== 'down') return failed
-    const { outcome, place, text } = incident.cause
-    return { outcome: outcome as Failure['outcome'], place, detail: { reason: asSentence(text) } }
+    // The diagnosis knows more than a result, unless the tests have begun to fail in another way.
+    if (
+      incident?.kind === 'down' &&
+      incident.diagnosis &&
+      (!failed || failed.outcome === incident.cause.outcome)
+    )
+      return {
+        ...incident.diagnosis,
+        text: asSentence(incident.cause.text),
+        response: null,
+        is_incident: true,
+      }
+    if (failed === undefined) return undefined
+    const text = outcomeMark(failed.outcome, monitor.kind).meaning
+    return { ...positionByTest(monitor, failed), text, response: explanation(failed) }
   }
 }

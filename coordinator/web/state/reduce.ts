@@ -162,11 +162,23 @@ function applyResult(state: State, result: Result): State {
   const watched = state.results.has(result.monitor_id)
   return {
     ...state,
-    monitors: withReturn(state.monitors, result),
+    monitors: withReturn(withoutOverdue(state.monitors, result), result),
     summaries: withTest(state.summaries, result),
     results: watched ? withResults(state.results, result.monitor_id, [result]) : state.results,
     lastResultAtMs: newest(state.lastResultAtMs, [result.returned_at ?? result.sent_at ?? result.started_at]),
   }
+}
+
+/** A location stops awaiting an overdue reply when that test or a later one ends. */
+function withoutOverdue(monitors: State['monitors'], result: Result): State['monitors'] {
+  const monitor = monitors.get(result.monitor_id)
+  const isOver = ({ probe_id, overdue_since }: Monitor['verdicts'][number]) =>
+    probe_id === result.probe_id && overdue_since !== null && overdue_since <= result.started_at
+  if (!monitor?.verdicts.some(isOver)) return monitors
+  const verdicts = monitor.verdicts.map((known) =>
+    isOver(known) ? { ...known, overdue_since: null } : known,
+  )
+  return withOne(monitors, { ...monitor, verdicts })
 }
 
 /**

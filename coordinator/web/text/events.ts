@@ -24,6 +24,7 @@ const titles: Record<IncidentEventType, (detail: Detail) => KindText> = {
     return 'Incident opened: the monitor is flapping'
   },
   confirmed: () => 'Outage confirmed',
+  diagnosed: () => 'Cause found',
   witnessed: () => 'Enough locations are failing, but their self-checks have not passed',
   passes_again: () => 'Tests no longer fail from enough locations',
   returned_late: (detail) =>
@@ -102,6 +103,7 @@ const texts: Partial<Record<IncidentEventType, (detail: Detail) => string | null
   all_clear_waits: () => 'The monitor is flapping, so people get it once tests have kept passing.',
   page_accepted: (detail) => toWhom(detail),
   page_failed: (detail) => [toWhom(detail), nonEmptyText(detail.error)].filter(Boolean).join(': ') || null,
+  diagnosed: causeText,
   page_cancelled: (detail) => toWhom(detail),
   page_delivered: (detail) => toWhom(detail),
   page_undelivered: receiptText,

@@ -147,6 +147,7 @@ const deliveryStates: Record<NonNullable<Notification['delivery']>, Mark> = {
 /** Labels for the notification kinds. `resolved` includes incidents that were resolved manually. */
 const notificationKinds: Record<NotificationKind, string> = {
   down: 'Down',
+  diagnosis: 'Diagnosis',
   resolved: 'Resolved',
   past: 'Past outage',
   fleet: 'Mass outage',

@@ -159,7 +159,7 @@ test('one server: the first alert at once, one summary, one acknowledgement, one
   expect(lines(sent)).toEqual([
     expect.stringMatching(/^\+61491570156 DOWN b since/),
     expect.stringMatching(
-      /^\+61491570156 DOWN 5 more monitors at mx\.host\.example: c, d, e, f, g; b still down\. Code \w+ https:/,
+      /^\+61491570156 DOWN 5 more monitors at mx\.host\.example: c, d, e, f, g; b still down\. Ack Code \w+ https:/,
     ),
   ])
   expect(await api.admin`select from pages where channel = 'webhook' and due_at <= now()`).toHaveLength(6)

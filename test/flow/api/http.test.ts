@@ -250,6 +250,7 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       'GET /v1/domains/{id}',
       'GET /v1/domains/{id}/changes',
       'POST /v1/domains/{id}/check',
+      'GET /v1/incidents/{id}/certificate-changes',
       'GET /v1/incidents/{id}/domain-changes',
       'POST /v1/findings/{id}/acknowledge',
       'POST /v1/findings/{id}/mute',

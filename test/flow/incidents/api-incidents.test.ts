@@ -72,6 +72,7 @@ test('a monitor shows the newest verdict from each of its locations', async () =
       reason: 'returned',
       rtt_ms: 850.5,
       relay: null,
+      overdue_since: null,
     },
     {
       probe_id: eu.id,
@@ -82,6 +83,7 @@ test('a monitor shows the newest verdict from each of its locations', async () =
       reason: 'failed',
       rtt_ms: null,
       relay: null,
+      overdue_since: null,
     },
     {
       probe_id: us.id,
@@ -92,6 +94,7 @@ test('a monitor shows the newest verdict from each of its locations', async () =
       reason: 'no_test_yet',
       rtt_ms: null,
       relay: null,
+      overdue_since: null,
     },
   ])
 })

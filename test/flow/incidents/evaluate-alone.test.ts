@@ -72,7 +72,7 @@ test('a quorum of one without a reference server: a plain DOWN', async () => {
   const monitor = await alone()
   await failsTwice(monitor, stopped)
   expect(await toCustomer(monitor)).toEqual([
-    expect.stringMatching(/^DOWN .*connection refused by mx\S+ Code/),
+    expect.stringMatching(/^DOWN .*connection refused by mx\S+ Ack Code/),
   ])
 })
 

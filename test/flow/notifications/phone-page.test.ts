@@ -152,7 +152,8 @@ describe('the page', () => {
       new RegExp(
         `^ DOWN Mail of Example Since ${time}, for 20 min\\. Mail accepted, not back in 10 min\\. ` +
           `Acknowledge Stops the escalation: nobody else is alerted\\. Alert the next person Alerts Bob now instead of at ${time}\\. ` +
-          `Code ${code} Alerted so far Alice, ${time} Failing from ap, eu, us $`,
+          `Where Queue, Mailbox, Responder or Reply What to do Search the server's mail log .* ` +
+          `Code ${code} Alerted so far Alice, ${time} Failing from ap, eu, us Open the incident in the dashboard $`,
       ),
     )
     expect([await monitor.incidents(), await monitor.events()]).toEqual(before)
@@ -346,7 +347,7 @@ describe('the operator', () => {
     await monitor.becomeUnconfirmed()
     const link = linkIn((await sendDue(monitor))[0])
     expect(await read(link)).toMatch(
-      /UNCONFIRMED Mail of Example .* Acknowledge Delays customer alerts by an hour\. Code/,
+      /UNCONFIRMED Mail of Example .* Acknowledge Delays customer alerts by an hour\. Where/,
     )
     await press(link, 'answer=have')
     expect(await monitor.incidents()).toMatchObject([{ acknowledged_by: 'operator' }])

@@ -284,7 +284,7 @@ export class AlertStory {
       select m.name from pages p join incidents i on i.id = p.incident_id
       join monitors m on m.id = i.monitor_id
       where p.id = ${reference}`
-    const [ending = '', code] = /\. Code (\w{4})$/.exec(text) ?? []
+    const [ending = '', code] = /\. (?:Ack )?Code (\w{4})$/.exec(text) ?? []
     if (code !== undefined && way === 'takes') this.#codes.set(to, code)
     if (this.#setting.shows_texts && way === 'takes') return this.#tell(`${to}: ${text.replace(ending, '')}`)
     const did = {

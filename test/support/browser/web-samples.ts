@@ -47,6 +47,7 @@ export const sampleMonitor = (given: Partial<Monitor> = {}): Monitor => ({
       reason: 'returned',
       rtt_ms: 900,
       relay: null,
+      overdue_since: null,
     },
     {
       probe_id: 'p2',
@@ -57,6 +58,7 @@ export const sampleMonitor = (given: Partial<Monitor> = {}): Monitor => ({
       reason: 'returned',
       rtt_ms: 1300,
       relay: null,
+      overdue_since: null,
     },
   ],
   notices: [],
@@ -122,6 +124,7 @@ export const sampleIncident = (given: Partial<Incident> = {}): Incident => ({
   acknowledged_by: null,
   resolved_at: null,
   cause: { outcome: 'timeout', place: 'accepted_then_lost', text: 'mail accepted, not back in 10 min' },
+  diagnosis: null,
   vantages: [],
   every_test_failed: false,
   ...given,

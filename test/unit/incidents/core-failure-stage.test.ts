@@ -34,7 +34,7 @@ const cases: [string, EvidenceKind, FailureStage | null, Partial<TestEvidence>, 
     'relayed',
     null,
     { detail: { relay: 'smtp.relay.example', server_words: '250 Ok: queued' } },
-    'mail delayed or lost, not back in 10 min (sent via smtp.relay.example)',
+    'mail delayed or lost, not back in 10 min, unknown if the MX got it (sent via smtp.relay.example)',
   ],
   [
     'a relay that is down',
@@ -158,14 +158,14 @@ const cases: [string, EvidenceKind, FailureStage | null, Partial<TestEvidence>, 
     'refused',
     'refused',
     { outcome: 'refused', detail: { server_words: '550 5.1.1 no such user', mx: 'mx.example' } },
-    'mail rejected: 550 5.1.1 no such user (mx.example)',
+    'incoming mail rejected: 550 5.1.1 no such user (mx.example)',
   ],
   [
     'a full disk',
     'deferred',
     'deferred',
     { outcome: 'deferred', detail: { server_words: '452 4.3.1 insufficient storage', mx: 'mx.example' } },
-    'mail deferred: 452 4.3.1 insufficient storage (mx.example)',
+    'incoming mail deferred: 452 4.3.1 insufficient storage (mx.example)',
   ],
   [
     'a server that cannot check passwords now',
@@ -230,21 +230,21 @@ const cases: [string, EvidenceKind, FailureStage | null, Partial<TestEvidence>, 
       outcome: 'bounced',
       detail: { dsn_status: '4.4.1', dsn_words: 'connect to mbx.example: Connection timed out' },
     },
-    'mail bounced: connect to mbx.example: Connection timed out',
+    'incoming mail bounced: connect to mbx.example: Connection timed out',
   ],
   [
     'a mailbox server that refuses',
     'bounced',
     'refused',
     { outcome: 'bounced', detail: { dsn_status: '5.2.2', dsn_words: '552 5.2.2 mailbox full' } },
-    'mail bounced: 552 5.2.2 mailbox full',
+    'incoming mail bounced: 552 5.2.2 mailbox full',
   ],
   [
     'a queue behind the server',
     'delayed',
     'deferred',
     { detail: { ...accepted, dsn_status: '4.4.1', dsn_words: 'connect to mbx.example: Connection refused' } },
-    'mail delayed: connect to mbx.example: Connection refused',
+    'incoming mail delayed: connect to mbx.example: Connection refused',
   ],
   [
     'no answer to the final dot',
@@ -401,7 +401,7 @@ describe('the cause of an incident', () => {
     const votes = [voteOf(lost), voteOf(delayed, { probe_id: 'p2', test_id: 't2' })]
     expect(shownCause(votes, evidence, 600)).toMatchObject({
       place: 'deferred',
-      text: 'mail delayed: 452 full',
+      text: 'incoming mail delayed: 452 full',
     })
   })
 
@@ -447,7 +447,7 @@ describe('the cause of an incident', () => {
     expect(shownCause([voteOf(testOf({ outcome: 'refused' }))], new Map(), 600)).toEqual({
       outcome: 'refused',
       place: 'refused',
-      text: 'mail rejected',
+      text: 'incoming mail rejected',
     })
   })
 })
@@ -504,7 +504,7 @@ describe('the cause in an SMS', () => {
           const sms = write({ ...facts, cause: text, code: 'K7QX', since_ms: 0, flapping: false }).text
           expect(sms, name).toContain(words.slice(0, least))
           expect(sms.startsWith(`${word} `)).toBe(true)
-          expect(sms).toMatch(/\. Code K7QX$/)
+          expect(sms).toMatch(/ Code K7QX$/)
           expect(septets(sms)).toBeLessThanOrEqual(160)
         }
       }
@@ -526,14 +526,14 @@ describe('the cause in an SMS', () => {
         .text
     }
     expect(smsOf('550 5.1.1 no such user')).toBe(
-      'DOWN Acme since 00:00 UTC 1 Jan: mail rejected: 550 5.1.1 no such user (mx.example). Seen by: eu. Code K7QX',
+      'DOWN Acme since 00:00 UTC 1 Jan: incoming mail rejected: 550 5.1.1 no such user (mx.example). Seen by: eu. Ack Code K7QX',
     )
     expect(
       smsOf(
         `550 5.1.1 The email account that you tried to reach does not exist. ${'Please check it. '.repeat(9)}`,
       ),
     ).toBe(
-      'DOWN Acme 00:00 UTC 1 Jan: mail rejected: 550 5.1.1 The email account that you tried to reach does not exist. Please check it. Please check it.. (eu). Code K7QX',
+      'DOWN Acme 00:00 UTC 1 Jan: incoming mail rejected: 550 5.1.1 The email account that you tried to reach does not exist. Please check it. Pl.. (eu). Ack Code K7QX',
     )
   })
 })

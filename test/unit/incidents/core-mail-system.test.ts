@@ -47,7 +47,7 @@ describe('an SMS about a monitor of a mail system', () => {
     const others = [failing('imap'), member('pop3'), member('roundtrip', { decision: 'suspected' })]
     expect(downText({ ...facts, system: among(...others) }).text).toBe(
       'DOWN Acme mail since 03:12 UTC 24 Nov: SMTP: no connection to mx.acme.example; IMAP down; round trip ' +
-        'unknown; POP3 up. Seen by: eu, us. Code K7QX',
+        'unknown; POP3 up. Seen by: eu, us. Ack Code K7QX',
     )
   })
 

@@ -34,7 +34,7 @@ describe('the text of an SMS alert', () => {
   test.each([
     [
       downText(facts).text,
-      'DOWN Mail of Example since 03:12 UTC 24 Nov: mail accepted, not back in 10 min. Seen by: eu, us; ap ok. Code K7QX',
+      'DOWN Mail of Example since 03:12 UTC 24 Nov: mail accepted, not back in 10 min. Seen by: eu, us; ap ok. Ack Code K7QX',
     ],
     [
       resolvedText(facts).text,
@@ -54,11 +54,11 @@ describe('the text of an SMS alert', () => {
     ],
     [
       unconfirmedText(facts).text,
-      'UNCONFIRMED Mail of Example since 03:12 UTC 24 Nov, too few healthy probes: mail accepted, not back in 10 min. Code K7QX',
+      'UNCONFIRMED Mail of Example since 03:12 UTC 24 Nov, too few healthy probes: mail accepted, not back in 10 min. Ack Code K7QX',
     ],
     [
       downText({ ...facts, flapping: true, up_from_ms: Date.UTC(2026, 10, 24, 4, 12) }).text,
-      'UNSTABLE Mail of Example since 03:12 UTC 24 Nov, down again, no UP before 04:12: mail accepted, not back in 10 min. Seen by: eu, us; ap ok. Code K7QX',
+      'UNSTABLE Mail of Example since 03:12 UTC 24 Nov, down again, no UP before 04:12: mail accepted, not back in 10 min. Seen by: eu, us; ap ok. Ack Code K7QX',
     ],
     [
       pastText({ ...facts, ended_ms: facts.resolved_ms }).text,
@@ -66,11 +66,11 @@ describe('the text of an SMS alert', () => {
     ],
     [
       massOutageText({ failing: 12, watched: 40 }, facts.since_ms, 'K7QX').text,
-      'FLEET 12 of 40 mail domains failing at once. Customer alerts held until 03:12 UTC 24 Nov. Check the probes. Code K7QX',
+      'FLEET 12 of 40 mail domains failing at once. Customer alerts held until 03:12 UTC 24 Nov. Check the probes. Ack Code K7QX',
     ],
     [
       monitoringOutageText(500, 'K7QX').text,
-      'BLIND 500 or more monitors have unknown status: too few healthy probes. Check the probes and reference servers. Code K7QX',
+      'BLIND 500 or more monitors have unknown status: too few healthy probes. Check the probes and reference servers. Ack Code K7QX',
     ],
     [
       monitoringOutageOverText({
@@ -92,7 +92,7 @@ describe('the text of an SMS alert', () => {
     ],
     [
       maybeDownText(facts).text,
-      'MAYBE DOWN Mail of Example since 03:12 UTC 24 Nov, not confirmed: mail accepted, not back in 10 min. Seen by: eu, us. Code K7QX',
+      'MAYBE DOWN Mail of Example since 03:12 UTC 24 Nov, not confirmed: mail accepted, not back in 10 min. Seen by: eu, us. Ack Code K7QX',
     ],
     [
       notWatchedText({ ...facts, others: 0 }).text,
@@ -164,7 +164,7 @@ describe('the text of an SMS alert', () => {
             expect(text.isWellFormed()).toBe(true)
             expect(text).toContain(state)
             expect(text).toContain(shortTime(time === 'since' ? drawn.since_ms : drawn.resolved_ms))
-            expect(text).toMatch(/\. Code K7QX( l+)?$/)
+            expect(text).toMatch(/ Code K7QX( l+)?$/)
           }
           expect(marked.text.startsWith('(repeat) ')).toBe(true)
         }),
@@ -237,11 +237,11 @@ describe('a link', () => {
 
   test('fits into a single SMS in a typical installation', () => {
     const text = downText(ordinary, link.length + 1)
-    const linked = `DOWN Acme head office Brisbane 03:12 UTC 24 Nov: mail accepted, not back in 10 min.. (eu, us, ap). Code K7QX ${link}`
+    const linked = `DOWN Acme head office Brisbane 03:12 UTC 24 Nov: mail accepted, not back in 10 min.. (eu..). Ack Code K7QX ${link}`
     expect(addLink(text, link)).toBe(linked)
     expect(septets(linked)).toBeLessThanOrEqual(160)
     expect(addLink(markRepeat(text), link)).toBe(
-      `(repeat) DOWN Acme head office Brisbane 03:12 UTC 24 Nov: mail accepted, not back in 10 min... Code K7QX ${link}`,
+      `(repeat) DOWN Acme head office Brisbane 03:12 UTC 24 Nov: mail accepted, not back in 10 min... Ack Code K7QX ${link}`,
     )
   })
 
@@ -269,7 +269,7 @@ describe('a text in another script', () => {
     (monitor_name) => {
       const cause = 'mail rejected: 550 5.1.1 no such user – “scout”'
       expect(downText({ ...facts, monitor_name, cause }).text).toBe(
-        `DOWN ${monitor_name} since 03:12 UTC 24 Nov: ${cause}. Seen by: eu, us; ap ok. Code K7QX`,
+        `DOWN ${monitor_name} since 03:12 UTC 24 Nov: ${cause}. Seen by: eu, us; ap ok. Ack Code K7QX`,
       )
     },
   )

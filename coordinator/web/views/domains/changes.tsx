@@ -1,16 +1,18 @@
-/** Changes to a domain's DNS records, shown on the domain page and the incident page. */
+/** Changes to a domain's DNS records. */
 import { recordTitles } from '../../../../common/deliverability/checks.ts'
-import { minuteMs } from '../../../../common/durations.ts'
-import type { DomainChange, DomainDetail, Incident, IncidentChange } from '../../api/resources.ts'
-import { domainHref } from '../../links.ts'
+import type { DomainChange, DomainDetail } from '../../api/resources.ts'
 import { Loaded, Panel } from '../../parts/panel.tsx'
 import { Moment } from '../../parts/time.tsx'
-import { useLoad, useNow } from '../../state/hooks.ts'
+import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 
 const changesMax = 20
 
-function Values({ change: { name, before, after } }: { change: DomainChange }) {
+export function Values({
+  change: { name, before, after },
+}: {
+  change: Pick<DomainChange, 'name' | 'before' | 'after'>
+}) {
   return (
     <dl class="change-values">
       {Object.entries({ Name: [name], Before: before, After: after }).map(([label, values]) => (
@@ -58,31 +60,6 @@ export function ChangesPanel({ domain: { id, checked_at } }: { domain: DomainDet
           </>
         )}
       </Loaded>
-    </Panel>
-  )
-}
-
-/** Empty without changes. Polls, because the check triggered by the incident may still find one. */
-export function IncidentChanges({ incident }: { incident: Incident }) {
-  const { api } = useSession()
-  const round = Math.floor(useNow() / (minuteMs / 4))
-  const [loading] = useLoad(
-    () => api.get<{ data: IncidentChange[] }>(`/incidents/${encodeURIComponent(incident.id)}/domain-changes`),
-    `${incident.id} ${incident.resolved_at ?? round}`,
-  )
-  if (loading.state !== 'ready' || loading.value.data.length === 0) return null
-  return (
-    <Panel title="Recent DNS changes">
-      <ul class="record-rows">
-        {loading.value.data.map((change) => (
-          <li key={change.id}>
-            <h3>
-              <a href={domainHref(change.domain_id)}>{change.text}</a>
-            </h3>
-            <Values change={change} />
-          </li>
-        ))}
-      </ul>
     </Panel>
   )
 }

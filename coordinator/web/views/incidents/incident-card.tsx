@@ -47,7 +47,7 @@ export function IncidentCard({ incident, hasPath = false }: { incident: Incident
         </a>
       </header>
       <Trouble incident={incident} />
-      {hasPath && <MonitorPath id={incident.monitor_id} />}
+      {hasPath && <MonitorPath id={incident.monitor_id} isExplained />}
       <footer class="incident-foot">
         <div>
           <WhoKnows incidents={[incident]} />

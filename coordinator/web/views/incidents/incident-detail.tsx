@@ -1,4 +1,4 @@
-/** The incident page: timeline, results by location, and notifications. */
+/** The incident page: diagnosis, timeline, results by location, and notifications. */
 
 import type { Kind } from '../../../../common/monitor-types/kinds.ts'
 import { asSentence } from '../../api/problem.ts'
@@ -10,18 +10,16 @@ import { Badge } from '../../parts/mark.tsx'
 import { Empty, Failure, Panel, Waiting } from '../../parts/panel.tsx'
 import { NotificationList } from '../../parts/sms.tsx'
 import { VoteChips } from '../../parts/votes.tsx'
-import { MonitorPath } from '../../path/picture.tsx'
 import { IncidentUpdates } from '../../setup/status/updates.tsx'
 import { useLoad, useNow } from '../../state/hooks.ts'
 import { notificationsOf, showsCustomers } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
 import { outageText } from '../../text/availability.ts'
 import { eventText } from '../../text/events.ts'
-import { placeMeaning } from '../../text/failure-stages.ts'
 import { failingSentence, incidentSpan } from '../../text/incidents.ts'
 import { clockTime, dayOf, timeOf } from '../../text/time.ts'
 import { evaluatedStatusMark } from '../../text/verdicts.ts'
-import { IncidentChanges } from '../domains/changes.tsx'
+import { DiagnosisPanel } from './diagnosis.tsx'
 import { Acknowledgement, useIncidentMarks } from './incident-card.tsx'
 
 export function IncidentDetail({ id }: { id: string }) {
@@ -83,25 +81,16 @@ function LoadedIncident({ incident }: { incident: Incident }) {
           <IncidentActions incident={incident} />
         </div>
       </header>
-      {incident.resolved_at === null && (
-        <Panel title="Mail path">
-          <MonitorPath id={incident.monitor_id} />
-        </Panel>
-      )}
+      <DiagnosisPanel incident={incident} />
       <div class="columns">
         <div class="column">
           <Panel title="Timeline">
             <Timeline incident={incident} />
           </Panel>
-          <IncidentChanges incident={incident} />
           <IncidentUpdates incident={incident} />
         </div>
         <div class="column column-side">
-          <Panel title="Cause">
-            {incident.cause !== null && <p class="incident-cause">{asSentence(incident.cause.text)}</p>}
-            {incident.cause !== null && incident.cause.place !== null && (
-              <p class="quiet">{placeMeaning(incident.cause.place, kind)}</p>
-            )}
+          <Panel title="Outage">
             {incident.vantages.length > 1 && <VoteChips locations={incident.vantages} kind={kind} />}
             {incident.outage !== null && (
               <p class="quiet num">{asSentence(outageText(incident.outage, now))}</p>

@@ -38,7 +38,7 @@ export function IncidentGroup({ incidents, hasPath }: { incidents: readonly Inci
         <p class="incident-span num">{incidentSpan(first, now)}</p>
       </header>
       <p class="incident-cause">{asSentence(first.cause.text)}</p>
-      {hasPath && customers === 1 && <MonitorPath id={first.monitor_id} />}
+      {hasPath && customers === 1 && <MonitorPath id={first.monitor_id} isExplained />}
       <details>
         <summary>Show the incidents</summary>
         <ul class="group-members">

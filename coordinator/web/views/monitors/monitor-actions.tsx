@@ -49,7 +49,7 @@ export function SwitchToQuick({ monitor: { id, kind, follow_up } }: { monitor: M
   )
 }
 
-export function TestNow({ monitor }: { monitor: Monitor }) {
+export function TestNow({ monitor, isPrimary = true }: { monitor: Monitor; isPrimary?: boolean }) {
   const { api, mayAct } = useSession()
   const [doing, start] = useAction(() => api.post(`/monitors/${monitor.id}/test`))
   if (!mayAct) return null
@@ -57,7 +57,7 @@ export function TestNow({ monitor }: { monitor: Monitor }) {
     <>
       <button
         type="button"
-        class="button button-primary"
+        class={isPrimary ? 'button button-primary' : 'button'}
         aria-disabled={doing.state === 'busy'}
         onClick={start}
       >

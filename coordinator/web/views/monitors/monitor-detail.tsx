@@ -4,6 +4,7 @@ import type { Incident, Monitor } from '../../api/resources.ts'
 import { groupHref, monitorHref, withQuery } from '../../links.ts'
 import { BackLink } from '../../parts/loading-page.tsx'
 import { Badge, StateShape } from '../../parts/mark.tsx'
+import { OverdueNotice } from '../../parts/overdue.tsx'
 import { Empty, Failure, Panel, Waiting } from '../../parts/panel.tsx'
 import { SettingWarnings } from '../../parts/setting-warnings.tsx'
 import { VerdictChips } from '../../parts/votes.tsx'
@@ -68,6 +69,7 @@ function SummaryTab({ monitor }: { monitor: Monitor }) {
   return (
     <>
       {open !== undefined && <IncidentCard incident={open} hasPath />}
+      {open === undefined && <OverdueNotice monitors={[monitor]} />}
       <PauseNotice monitor={monitor} />
       <NoAlertsNotice monitor={monitor} />
       <SettingWarnings warnings={monitor.warnings} />

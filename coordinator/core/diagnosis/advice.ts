@@ -1,0 +1,93 @@
+/** What to try next, and the command that finds the test message in the mail log. */
+import { shellWord } from '../../../common/host/shell.ts'
+import type { CauseFacts } from '../incidents/cause-facts.ts'
+import type { Diagnosis } from './diagnose.ts'
+import type { OfReporter } from './reporter-finding.ts'
+import type { Step } from './steps.ts'
+
+export function adviceOf({ suspects, address }: Diagnosis, facts: CauseFacts): string {
+  const { finding } = facts
+  const [step] = suspects
+  if (step === undefined) return 'The problem may be on the side of the probes. Check their health first.'
+  if (finding?.source === 'reporter') return reporterAdvice(finding, step)
+  if (finding?.source === 'monitor')
+    return finding.failure
+      ? `Start with the ${finding.name} check, which shows a likely cause.`
+      : "Other mail arrives, so start with the responder and the server's outgoing queue."
+  if (suspects.length === 1) return adviceByCode[facts.code] ?? adviceByStep[step]
+  if (address !== undefined && step === 'relay')
+    return "Search the server's mail log for the test address. If it is not there, check the relay's log."
+  return "Search the server's mail log for the test message, and look at the queue."
+}
+
+const adviceByCode: Partial<Record<CauseFacts['code'], string>> = {
+  no_connection: 'Check that the service is running, and that no firewall blocks it.',
+  no_tls: "Check the server's certificate and TLS settings.",
+  no_login: "Check the account's password, and the server's authentication service.",
+  over_limit: 'Empty the mailbox, or raise the limit.',
+}
+
+const adviceByStep: Record<Step, string> = {
+  relay: "Check the relay's log.",
+  dns: "Check the domain's MX and address records, and its name servers.",
+  mx: "Check that the mail server is running, and read the reason for its response in the server's mail log.",
+  queue: "Look at the server's queue and its content filters.",
+  mailbox: 'Check that the mailbox exists and has room, and that the delivery agent is running.',
+  responder: 'Run mailscout-responder doctor on the server, or install the responder again.',
+  reply: "Look at the server's outgoing queue.",
+  imap: "Check the IMAP server's log.",
+  pop3: "Check the POP3 server's log.",
+  submission: "Check the submission service and the server's outgoing queue.",
+}
+
+function reporterAdvice(finding: OfReporter, step: Step): string {
+  const { code, problem, host, next, system } = finding
+  const flush = `then flush the queue with ${system === 'exim' ? 'exim -qff' : 'postqueue -f'}.`
+  if (problem?.part === 'spool_full' || problem?.part === 'disk') return `Free up disk space on ${host}.`
+  if (problem !== undefined) return `Start or repair the ${partNames[problem.part]} on ${host}.`
+  if (code === 'stopped') return `Start the mail server on ${host}.`
+  if (code === 'held')
+    return system === 'exim'
+      ? 'Find out why the mail is frozen, then thaw it with exim -Mt.'
+      : 'Remove the rule that holds the mail, then release it with postsuper -H.'
+  if (code === 'discarded') return 'Find and remove the rule that discards the mail.'
+  if (code === 'queued') return 'Check that the queue is being run, and whether it is overloaded.'
+  if (code === 'refused' || code === 'rejected') return 'Find the rule or filter that gives this response.'
+  if (next === 'filter')
+    return code === 'deferred'
+      ? `Start or repair the content filter, ${flush}`
+      : "Check the content filter's log and quarantine."
+  if (code === 'sent' && next === 'server') return 'Follow the message in the log of the next server.'
+  if (code === 'sent' && step === 'mailbox') return "Check the mailbox's filter rules and its spam folder."
+  if (step === 'mailbox' || step === 'responder') return adviceByStep[step]
+  if (code === 'bounced') return 'Fix what the response names. Mail that has bounced is not sent again.'
+  if (code !== 'deferred') return `Check the mail log and the relay settings on ${host}.`
+  if (dnsFailure.test(finding.response ?? '')) return `Check the DNS resolver on ${host}, ${flush}`
+  return `Check the next server, and that no firewall blocks the way from ${host}, ${flush}`
+}
+
+const dnsFailure = /name service error|host lookup|domain name not found/i
+
+const partNames = {
+  milter: 'milter',
+  policy_service: 'policy service',
+  table: 'lookup table',
+  transport: 'transport',
+}
+
+/** How Postfix and Exim name the message when they accept it. */
+const queueIdInResponse = /^250\b.*\b(?:queued as |id=)([\w-]{5,40})/
+
+/** Null if no message was sent. A message that was refused before DATA is logged only with its recipient. */
+export function logCommandOf({ test_id, address, suspects }: Diagnosis, facts: CauseFacts): string | null {
+  if (address === undefined || test_id === null || suspects.length === 0) return null
+  if (suspects.every((step) => ['dns', 'imap', 'pop3'].includes(step))) return null
+  const reporter = facts.finding?.source === 'reporter' ? facts.finding : undefined
+  const queueId = reporter?.queue_id ?? queueIdInResponse.exec(facts.response ?? '')?.[1]
+  const terms = [test_id, queueId, queueId === undefined || suspects.includes('mx') ? address : undefined]
+  const grep = ['grep -hF', ...terms.flatMap((term) => (term ? `-e ${shellWord(term)}` : []))].join(' ')
+  const inJournal = `sudo journalctl --since yesterday | ${grep}`
+  if (reporter?.log === 'journal') return inJournal
+  if (reporter?.log) return `sudo ${grep} ${shellWord(reporter.log)}`
+  return `sudo ${grep} -s /var/log/mail.log /var/log/maillog /var/log/exim4/mainlog | grep . || ${inJournal}`
+}

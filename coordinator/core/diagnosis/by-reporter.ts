@@ -1,0 +1,180 @@
+/** What the reporters on mail servers show about a failed test. */
+import { minuteMs, secondMs } from '../../../common/durations.ts'
+import type { ReportedTest, ServerState, Trace } from '../../../common/wire/server-report.ts'
+import type { OfReporter, Problem } from './reporter-finding.ts'
+import type { Step } from './steps.ts'
+
+/** A reporter that has seen recent tests of the monitor. */
+export type ReporterEvidence = {
+  state: ServerState
+  reported_ms: number
+  /** What it says about the tests that have failed, newest first. */
+  tests: readonly (ReportedTest & { reported_ms: number })[]
+  /** Whoever else reads the diagnosis gets only facts about the test messages. */
+  is_read_by_owner: boolean
+}
+
+export type Question = {
+  /** By the test's own result. A reporter can only narrow them down. */
+  suspects: readonly Step[]
+  /** Where the monitor's message should end up. */
+  destination: 'mailbox' | 'responder'
+  address: string | undefined
+  /** When the first of the failed tests started. */
+  since_ms: number
+  now_ms: number
+}
+
+/**
+ * `is_fault`: the server has recorded that something went wrong. Otherwise the trail only ends here, which
+ * may change with the next report.
+ */
+export type Sighting = { suspects: Step[]; finding: OfReporter; test_id: string | null; is_fault: boolean }
+
+/** After this, a report no longer describes the present. */
+const freshMs = 3 * minuteMs
+
+export function sightingOf(reporters: readonly ReporterEvidence[], question: Question): Sighting | undefined {
+  const possible = (sightings: Sighting[]) =>
+    sightings.filter(({ suspects }) => suspects.some((step) => question.suspects.includes(step)))
+  const ofTests = possible(reporters.flatMap((reporter) => sightingsOfTests(reporter, question)))
+  const ofServers = possible(reporters.flatMap((reporter) => sightingOfServer(reporter, question) ?? []))
+  return (
+    ofTests.find(({ is_fault }) => is_fault) ??
+    // A gateway passes the message on to a server that may have a reporter too.
+    ofTests.find(({ suspects }) => suspects.length === 1) ??
+    ofServers[0] ??
+    ofTests[0]
+  )
+}
+
+type Seen = Omit<OfReporter, 'source' | 'host' | 'system' | 'log'> & { suspects: Step[]; is_fault: boolean }
+
+function sightingsOfTests(reporter: ReporterEvidence, question: Question): Sighting[] {
+  return reporter.tests.flatMap((test) => {
+    const seen = seenOf(test, question)
+    // A reporter that has gone silent may have missed the rest of the way.
+    const isOutdated = seen?.code === 'queued' && question.now_ms - test.reported_ms > freshMs
+    return seen === undefined || isOutdated ? [] : sighting(reporter, question, seen, test.id)
+  })
+}
+
+function seenOf({ incoming, responder, outgoing }: ReportedTest, question: Question): Seen | undefined {
+  if (question.destination === 'mailbox') {
+    const isOutgoingOnly = question.suspects.every((step) => step === 'submission')
+    if (isOutgoingOnly) return outgoing && seenOutgoing(outgoing, 'submission')
+    return incoming && { ...seenIncoming(incoming, 'mailbox'), for_mailbox: true }
+  }
+  if (outgoing !== undefined) return seenOutgoing(outgoing, 'reply')
+  const response = responder?.reason ?? null
+  switch (responder?.action) {
+    case 'answered':
+      return { code: 'reply_missing', is_outgoing: true, suspects: ['reply'], is_fault: false }
+    case 'not_sent':
+      return {
+        code: 'responder_failed',
+        is_outgoing: true,
+        response,
+        suspects: ['responder'],
+        is_fault: true,
+      }
+    case 'ignored':
+      return {
+        code: 'responder_ignored',
+        is_outgoing: false,
+        response,
+        suspects: ['responder'],
+        is_fault: true,
+      }
+    case undefined:
+      return incoming && seenIncoming(incoming, 'responder')
+  }
+}
+
+const isFault = ({ state }: Trace): boolean => state !== 'queued' && state !== 'sent'
+
+function seenOutgoing(trace: Trace, step: Step): Seen {
+  const { state: code, ...facts } = trace
+  return { code, ...facts, is_outgoing: true, suspects: [step], is_fault: isFault(trace) }
+}
+
+function seenIncoming(trace: Trace, last: Question['destination']): Seen {
+  const { state: code, ...facts } = trace
+  const suspects = incomingSuspects(trace, last)
+  return { code, ...facts, is_outgoing: false, suspects, is_fault: isFault(trace) }
+}
+
+function incomingSuspects({ state, next }: Trace, last: Question['destination']): Step[] {
+  if (state === 'rejected') return ['mx']
+  if (state === 'held' || state === 'queued' || next === 'filter') return ['queue']
+  if (state === 'sent')
+    return next === 'mailbox' || next === 'command' ? [last] : ['queue', 'mailbox', 'responder', 'reply']
+  if (next === 'command') return [last]
+  return next === 'mailbox' ? ['mailbox'] : ['queue']
+}
+
+/** Postfix and Exim log such an action with the recipient, and accept the message. */
+const acceptingActions: readonly [RegExp, 'discarded' | 'held'][] = [
+  [/^discard/i, 'discarded'],
+  [/^hold/i, 'held'],
+]
+
+/** For a message that did not get far enough for its id to be logged. */
+function sightingOfServer(reporter: ReporterEvidence, question: Question): Sighting | undefined {
+  const { state, reported_ms, is_read_by_owner } = reporter
+  const found = (seen: Pick<Seen, 'code' | 'response' | 'suspects'>) =>
+    sighting(reporter, question, { ...seen, is_outgoing: false, is_fault: true }, null)
+  const response = state.refusals
+    .filter(({ recipient, age_s }) => {
+      const isOurs =
+        recipient === null ? is_read_by_owner : recipient.toLowerCase() === question.address?.toLowerCase()
+      return isOurs && isDuring(question, reported_ms, age_s)
+    })
+    .toSorted((a, b) => a.age_s - b.age_s)[0]?.response
+  const code = acceptingActions.find(([action]) => action.test(response ?? ''))?.[1]
+  if (code !== undefined) return found({ code, response: response ?? null, suspects: ['queue'] })
+  if (response !== undefined) return found({ code: 'refused', response, suspects: ['mx'] })
+  if (!is_read_by_owner || question.now_ms - reported_ms > freshMs) return undefined
+  if (!state.is_running) return found({ code: 'stopped', suspects: ['mx'] })
+  // A full disk also stops the mail log.
+  return isSpoolFull(state) ? found({ code: 'refused', suspects: ['mx'] }) : undefined
+}
+
+/** The probe's clock may be a little ahead. */
+const skewMs = 10 * secondMs
+const isDuring = ({ since_ms }: Question, reportedMs: number, ageS: number): boolean =>
+  reportedMs - ageS * secondMs >= since_ms - skewMs
+
+const isSpoolFull = ({ spool }: ServerState): boolean =>
+  spool !== null && (spool.free_bytes <= spool.needed_bytes || spool.free_inodes === 0)
+
+function sighting(
+  reporter: ReporterEvidence,
+  question: Question,
+  seen: Seen,
+  test_id: string | null,
+): Sighting {
+  const { suspects, is_fault, ...facts } = seen
+  const { host, system, log, queue } = reporter.state
+  const finding: OfReporter = { source: 'reporter', host, system, log, ...facts }
+  if (!reporter.is_read_by_owner || question.now_ms - reporter.reported_ms > freshMs)
+    return { suspects, is_fault, test_id, finding }
+  const queued = ['queued', 'deferred', 'held'].includes(seen.code) ? queue?.messages : undefined
+  const problem = problemBehind(seen, reporter, question)
+  return { suspects, is_fault, test_id, finding: { ...finding, queued, problem } }
+}
+
+/** Servers keep the reason for a temporary failure of their own out of the response. */
+const vagueResponse = /\b4\.(3\.\d|7\.[01])\b|transport unavailable|\b45[12] [^4]/i
+
+function problemBehind(seen: Seen, reporter: ReporterEvidence, question: Question): Problem | undefined {
+  const { state, reported_ms } = reporter
+  const mayHaveOne = ['refused', 'rejected', 'queued', 'deferred', 'reply_missing', 'responder_failed']
+  if (!mayHaveOne.includes(seen.code) || (seen.next === 'server' && seen.next_name)) return undefined
+  if (isSpoolFull(state)) return { part: 'spool_full' }
+  if (seen.next === 'mailbox' || (seen.response && !vagueResponse.test(seen.response))) return undefined
+  const [latest] = state.problems
+    .filter(({ age_s }) => isDuring(question, reported_ms, age_s))
+    .toSorted((a, b) => a.age_s - b.age_s)
+  return latest && { part: latest.part, text: latest.text }
+}

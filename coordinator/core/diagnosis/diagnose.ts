@@ -1,0 +1,104 @@
+/**
+ * Turns all evidence about a failed test into a diagnosis. The evidence that is closest to the fault wins:
+ *
+ *   a reporter on the server ─► the MX's answer ─► the test's own result, with a hint from other monitors
+ *
+ * Only what was seen of the test's messages rules a step out. A diagnosis explains an incident, and has no
+ * part in opening or ending it.
+ */
+import { fitsGreylisting } from '../../../common/greylisting.ts'
+import type { MxAnswer, ResultDetail } from '../../../common/wire/results.ts'
+import type { CauseFacts, Finding, OfMonitor } from '../incidents/cause-facts.ts'
+import { type ReporterEvidence, sightingOf } from './by-reporter.ts'
+import { type Failure, type Position, positionAt, positionByTest } from './by-test.ts'
+import type { Step, Tested } from './steps.ts'
+
+/** Another monitor of the mail system that is down, or that has passed a test during this outage. */
+export type OtherMonitor = {
+  name: string
+  kind: string
+  failure?: { facts: CauseFacts; suspects: readonly Step[] }
+}
+
+/** What is known apart from the failed test. */
+export type Surroundings = {
+  monitor: Tested
+  reporters: readonly ReporterEvidence[]
+  others: readonly OtherMonitor[]
+  /** When the first of the failed tests started. */
+  since_ms: number
+  now_ms: number
+}
+
+export type FailedTest = Failure & { id: string | null; detail: ResultDetail }
+
+export type Diagnosis = Position & {
+  /** The test whose message the finding is about. */
+  test_id: string | null
+  /** Its recipient. Absent for a service check. */
+  address?: string | undefined
+  /** The finding is a recorded fault, not just the end of a trail. */
+  is_fault?: boolean
+  /** Set if it became more specific after the incident had opened. */
+  found_ms?: number | undefined
+}
+
+export function diagnose(test: FailedTest, around: Surroundings): Diagnosis & { finding?: Finding } {
+  const { monitor, since_ms, now_ms } = around
+  const address = monitor.kind === 'smtp' ? undefined : monitor.target.address
+  const own = { ...positionByTest(monitor, test), test_id: test.id, address }
+  const { suspects } = own
+
+  const destination = monitor.kind === 'roundtrip' ? 'responder' : 'mailbox'
+  const sighting = sightingOf(around.reporters, { suspects, destination, address, since_ms, now_ms })
+  const byReporter = sighting && {
+    ...own,
+    ...positionAt(monitor, test, sighting.suspects),
+    ...(sighting.finding.is_outgoing && { direction: 'outgoing' as const }),
+    test_id: sighting.test_id ?? test.id,
+    is_fault: sighting.is_fault,
+    finding: sighting.finding,
+  }
+  // A refusal has no test id, so it does not show how far this message got.
+  if (byReporter) return sighting.test_id === null ? { ...byReporter, passed: own.passed } : byReporter
+
+  const answer = test.detail.mx_answer
+  if (answer !== undefined && suspects.includes('mx')) {
+    const { outcome, stage, server_words = '' } = answer
+    const mayBeGreylisting = outcome === 'deferred' && stage === 'rcpt' && fitsGreylisting(server_words)
+    const is_certain = outcome !== 'blocked' && !mayBeGreylisting
+    const finding: Finding = { source: 'mx', answer: factsOfAnswer(answer), is_certain }
+    if (!is_certain) return { ...own, finding }
+    const step = outcome === 'dns' ? 'dns' : 'mx'
+    return { ...own, direction: 'incoming', suspects: [step], finding }
+  }
+
+  const hint = suspects.length > 1 ? hintOf(around, suspects) : undefined
+  return hint === undefined ? own : { ...own, finding: hint }
+}
+
+const codeOfAnswer = {
+  dns: 'no_route',
+  unreachable: 'no_connection',
+  refused: 'refused',
+  deferred: 'deferred',
+  blocked: 'deferred',
+} as const
+
+const factsOfAnswer = (answer: MxAnswer): CauseFacts => ({
+  code: codeOfAnswer[answer.outcome],
+  stage: answer.stage,
+  reason_code: answer.reason_code,
+  host: answer.mx,
+  response: answer.server_words,
+})
+
+/** Other monitors use other messages, recipients and perhaps servers, so they rule nothing out. */
+function hintOf({ monitor, others }: Surroundings, suspects: readonly Step[]): OfMonitor | undefined {
+  const isNarrower = (theirs: readonly Step[]) =>
+    theirs.length === 1 && theirs.every((step) => suspects.includes(step))
+  const failing = others.find(({ failure }) => failure && isNarrower(failure.suspects))
+  if (failing?.failure) return { source: 'monitor', name: failing.name, failure: failing.failure.facts }
+  const arriving = others.find(({ kind, failure }) => kind === 'mailbox' && failure === undefined)
+  return monitor.kind === 'roundtrip' && arriving ? { source: 'monitor', name: arriving.name } : undefined
+}

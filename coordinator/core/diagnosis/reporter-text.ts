@@ -1,0 +1,100 @@
+/** Words what a reporter has seen. */
+import type { OfReporter, Problem } from './reporter-finding.ts'
+
+export function reporterText(finding: OfReporter): string {
+  const why = reasonOf(finding)
+  return why ? `${events[finding.code](finding)}: ${why}` : events[finding.code](finding)
+}
+
+/** The reason comes early and the host last, because an SMS cuts the end. */
+export function briefReporterText(finding: OfReporter): string {
+  const event = briefEvents[finding.code]?.(finding)
+  if (event === undefined) return reporterText(finding)
+  const why = reasonOf(finding)
+  return `${mail(finding)} ${event}${why ? `: ${why}` : ''} (${finding.host})`
+}
+
+/** During a rolling upgrade, a newer coordinator may have stored a code that this one cannot word. */
+export const hasReporterText = ({ code }: OfReporter): boolean => Object.hasOwn(events, code)
+
+const mail = ({ is_outgoing }: OfReporter): string => (is_outgoing ? 'outgoing mail' : 'incoming mail')
+const count = ({ queued }: OfReporter): string =>
+  queued ? ` (${queued.toLocaleString('en-US')} message${queued === 1 ? '' : 's'})` : ''
+const stuck = (facts: OfReporter) => `${mail(facts)} is stuck in the queue on ${facts.host}${count(facts)}`
+const refusal = ({ response }: OfReporter) => (/^5\d\d\b/.test(response ?? '') ? 'rejected' : 'deferred')
+const refused = (facts: OfReporter) => `${mail(facts)} is ${refusal(facts)} by ${facts.host}`
+
+const events: Record<OfReporter['code'], (facts: OfReporter) => string> = {
+  queued: stuck,
+  deferred: stuck,
+  held: (facts) => `${mail(facts)} is on hold on ${facts.host}${count(facts)}`,
+  discarded: (facts) => `${mail(facts)} is discarded on ${facts.host}`,
+  rejected: refused,
+  refused,
+  bounced: (facts) =>
+    facts.is_outgoing ? `outgoing mail from ${facts.host} bounces` : `incoming mail bounces on ${facts.host}`,
+  sent,
+  stopped: ({ host, system }) =>
+    `incoming mail cannot reach ${host}: ${system === 'exim' ? 'Exim' : 'Postfix'} is not running`,
+  responder_ignored: ({ host }) => `incoming mail reaches ${host}, but the responder ignores it`,
+  responder_failed: ({ host }) => `outgoing mail: the responder on ${host} cannot reply`,
+  reply_missing: ({ host }) => `outgoing mail: the responder on ${host} replied, but nothing was sent`,
+}
+
+const briefEvents: Partial<Record<OfReporter['code'], (facts: OfReporter) => string | undefined>> = {
+  queued: () => 'stuck in queue',
+  deferred: () => 'stuck in queue',
+  held: () => 'on hold',
+  discarded: () => 'discarded',
+  rejected: refusal,
+  refused: refusal,
+  bounced: () => 'bounces',
+  sent: ({ next, is_outgoing, for_mailbox }) =>
+    (next === 'mailbox' || next === 'command') && !is_outgoing && !for_mailbox
+      ? `goes to a ${next}, not the responder`
+      : undefined,
+  responder_ignored: () => 'ignored by the responder',
+}
+
+function sent(facts: OfReporter): string {
+  const { host, next, next_name, is_outgoing } = facts
+  if (next === 'filter')
+    return `${mail(facts)} on ${host} is lost in the filter${next_name ? ` ${next_name}` : ''}`
+  if (next === 'server' || next === null)
+    return `${mail(facts)} left ${host}${next_name ? ` for ${next_name}` : ''}, but did not arrive`
+  if (is_outgoing) return `outgoing mail is delivered on ${host} itself instead of being sent`
+  const end = facts.for_mailbox ? 'not to the monitored folder' : 'the responder did not get it'
+  return `incoming mail is delivered to a ${next} on ${host}, but ${end}`
+}
+
+function reasonOf({ code, response, problem, next }: OfReporter): string | undefined {
+  if (code === 'responder_ignored') return ignoreReasons[response ?? ''] ?? response ?? undefined
+  // Only another server's acceptance helps to follow the message further.
+  if (code === 'sent' && next !== 'server') return undefined
+  const said = response ? plainResponse(response) : undefined
+  if (problem === undefined) return said
+  return said === undefined ? problemText(problem) : `${problemText(problem)} (${said})`
+}
+
+const problemText = (problem: Problem): string =>
+  problem.part === 'spool_full' ? 'its disk is full' : plainResponse(problem.text)
+
+const ignoreReasons: Record<string, string> = {
+  not_genuine: 'the message is not signed by its root key',
+  other_recipient: 'the recipient is not one of its test addresses',
+  return_domain_not_pinned: "the probe's domain is not one of its return domains",
+  over_budget: 'it has reached its limit of replies for this hour',
+}
+
+/** What Postfix and Exim put around the words that matter. */
+const wrappers: readonly [RegExp, string][] = [
+  [/^(warning|delivery temporarily suspended): /i, ''],
+  [/(\S+?)\[\1\]/g, '$1'],
+  [/^connect to (\S+?)\[[\d.:a-f]+\](:\d+)/i, 'connect to $1$2'],
+  [/^connect to (.+): Connection refused$/i, '$1 refuses connections'],
+  [/^host (\S+?) ?\[[^\]]*\] said: /i, '$1 said: '],
+  [/ \(in reply to [^)]*\)$/i, ''],
+]
+
+const plainResponse = (response: string): string =>
+  wrappers.reduce((text, [pattern, plain]) => text.replace(pattern, plain), response)

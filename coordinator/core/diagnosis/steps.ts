@@ -1,0 +1,47 @@
+/** The steps of the mail's path, and which of them a monitor tests. */
+import { ipAddressPattern } from '../evaluation/contradiction.ts'
+
+/** In the order in which a message takes them. `queue` includes the server's content filters. */
+export const deliverySteps = ['relay', 'dns', 'mx', 'queue', 'mailbox', 'responder', 'reply'] as const
+export const accessSteps = ['imap', 'pop3', 'submission'] as const
+export const steps = [...deliverySteps, ...accessSteps] as const
+export type Step = (typeof steps)[number]
+
+export const isDelivery = (step: Step | undefined): boolean => deliverySteps.some((one) => one === step)
+
+export type Tested = {
+  kind: string
+  target: {
+    address?: string
+    host?: string
+    port?: number
+    tls?: string
+    auth?: unknown
+    mailbox?: { protocol?: string }
+    submission?: unknown
+  }
+}
+
+const submissionPorts = [465, 587]
+
+export const readingStep = ({ target }: Tested): Step =>
+  target.mailbox?.protocol === 'pop3' ? 'pop3' : 'imap'
+
+/** `isRelayed`: the probe sends its message through a relay. */
+export function stepsOf(monitor: Tested, isRelayed = false): Step[] {
+  const { host, port = 0, auth, tls, submission } = monitor.target
+  const toServer: Step[] = ipAddressPattern.test(host ?? '') ? ['mx'] : ['dns', 'mx']
+  const toMailbox: Step[] = [...(isRelayed ? (['relay'] as const) : []), ...toServer, 'queue', 'mailbox']
+  switch (monitor.kind) {
+    case 'roundtrip':
+      return [...toMailbox, 'responder', 'reply']
+    case 'mailbox':
+      return [...toMailbox, readingStep(monitor), ...(submission ? (['submission'] as const) : [])]
+    case 'smtp':
+      return submissionPorts.includes(port) || tls === 'implicit' || (auth && port !== 25)
+        ? ['submission']
+        : toServer
+    default:
+      return accessSteps.filter((step) => step === monitor.kind)
+  }
+}

@@ -1,0 +1,45 @@
+/**
+ * Compares the diagnoses of open incidents with what reporters and other monitors have seen since. This runs
+ * apart from the evaluation, so that no report can hold up an alert.
+ */
+import { isDeepStrictEqual } from 'node:util'
+import { errorMessage } from '../../../common/errors.ts'
+import { publicCause } from '../../core/incidents/cause.ts'
+import { causeFor, isNews } from '../../core/incidents/explain.ts'
+import { reviewSubjects } from '../../store/alerting/reviews.ts'
+import { announce } from '../../store/db/announce.ts'
+import { incidentsAtOnce, lockOpenIncident, takeDueDiagnoses } from '../../store/incidents/diagnoses.ts'
+import { readMonitor } from '../../store/incidents/evaluation.ts'
+import { setIncidentCause } from '../../store/incidents/incident-log.ts'
+import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
+import { logIncidentEvent } from '../notifications/write-notifications.ts'
+import { findCause } from './cause.ts'
+
+/** Returns true if more may be due. An interrupted review is made up for by the next one. */
+export async function reviewDiagnoses(context: DatabaseContext): Promise<boolean> {
+  const due = await takeDueDiagnoses(context.database.system)
+  for (const incident of due.filter(({ has_evidence }) => has_evidence))
+    await inTransaction(context, (tx) => reviewDiagnosis(tx, incident)).catch((error: unknown) =>
+      context.logger.warn({ incident: incident.id }, `the diagnosis failed: ${errorMessage(error)}`),
+    )
+  return due.length === incidentsAtOnce
+}
+
+async function reviewDiagnosis(
+  tx: Transaction,
+  incident: { customer_id: string; id: string; monitor_id: string },
+): Promise<void> {
+  const { customer_id, id, monitor_id } = incident
+  const open = await lockOpenIncident(tx.sql, incident)
+  const monitor = await readMonitor(tx.sql, customer_id, monitor_id)
+  if (open === null || monitor === null) return
+  const before = open.cause
+  const cause = await findCause(tx, monitor, open.vantages, before)
+  if (isDeepStrictEqual(JSON.parse(JSON.stringify(cause)), before)) return
+  await setIncidentCause(tx.sql, customer_id, id, cause)
+  const isNewsFor = (isOperator: boolean) => isNews(causeFor(before, isOperator), causeFor(cause, isOperator))
+  if (isNewsFor(false))
+    await logIncidentEvent(tx, incident, monitor.now_ms, 'diagnosed', { cause: publicCause(cause) })
+  if (isNewsFor(false) || isNewsFor(true)) await reviewSubjects(tx.sql, [id])
+  await announce(tx.sql, 'live', { kind: 'incident', customer_id, id })
+}

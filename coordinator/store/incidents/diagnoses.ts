@@ -1,0 +1,62 @@
+/** What a diagnosis needs to know about a monitor, and the open incidents that are due for another. */
+import type { Tested } from '../../core/diagnosis/steps.ts'
+import type { VoteView } from '../../core/evaluation/evidence.ts'
+import type { Cause } from '../../core/incidents/cause.ts'
+import type { Sql } from '../db/connection.ts'
+import { only } from '../db/listing.ts'
+import { resultById } from '../history/result-rows.ts'
+import { reportedOf } from './reported-tests.ts'
+
+type Diagnosed = Tested & { system_name: string | null; since_ms: number | null }
+
+/** `since_ms`: when the first of these tests started. */
+export const readDiagnosed = async (
+  sql: Sql,
+  { customer_id, monitor_id }: { customer_id: string; monitor_id: string },
+  testIds: string[],
+): Promise<Diagnosed> =>
+  only(
+    await sql<Diagnosed[]>`
+      select m.kind, m.target,
+        (select name from mail_systems where customer_id = m.customer_id and id = m.mail_system_id)
+          as system_name,
+        (select min(r.started_at) from unnest(${testIds}::uuid[]) as wanted (id)
+          cross join lateral ${resultById(sql, customer_id, sql`wanted.id`)} r) as since_ms
+      from monitors m where m.customer_id = ${customer_id} and m.id = ${monitor_id}`,
+  )
+
+export const incidentsAtOnce = 100
+
+type DueIncident = { customer_id: string; id: string; monitor_id: string; has_evidence: boolean }
+
+/**
+ * Schedules the next review of incidents that are due: often while people wait for an explanation, and rarely
+ * later. `has_evidence`: a reporter or another monitor may know something, so the review is worth its cost.
+ */
+export const takeDueDiagnoses = (sql: Sql): Promise<DueIncident[]> =>
+  sql<DueIncident[]>`
+    with due as (
+      select customer_id, id from incidents where resolved_at is null and diagnose_at <= now()
+      order by diagnose_at limit ${incidentsAtOnce} for update skip locked)
+    update incidents i set diagnose_at = case
+      when m.kind not in ('roundtrip', 'mailbox') then 'infinity'
+      else now() + least(greatest((now() - i.opened_at) / 10, interval '15 s'), interval '5 min') end
+    from due, monitors m
+    where i.customer_id = due.customer_id and i.id = due.id
+      and m.customer_id = i.customer_id and m.id = i.monitor_id
+    returning i.customer_id, i.id, i.monitor_id, m.kind in ('roundtrip', 'mailbox') and (
+      m.mail_system_id is not null and jsonb_array_length(i.cause #> '{diagnosis,suspects}') > 1
+      or exists (select from reporters) and exists (
+        select from ${reportedOf(sql, { customer_id: sql`m.customer_id`, monitor_id: sql`m.id` })})
+      ) is true as has_evidence`
+
+/** Null if it has ended. */
+export async function lockOpenIncident(
+  sql: Sql,
+  { customer_id, id }: { customer_id: string; id: string },
+): Promise<{ cause: Cause; vantages: VoteView[] } | null> {
+  const [row] = await sql<{ cause: Cause; vantages: VoteView[] }[]>`
+    select cause, vantages from incidents
+    where customer_id = ${customer_id} and id = ${id} and resolved_at is null for no key update`
+  return row ?? null
+}
