@@ -45,3 +45,13 @@ export function stepsOf(monitor: Tested, isRelayed = false): Step[] {
       return accessSteps.filter((step) => step === monitor.kind)
   }
 }
+
+/** A server can greet an SMTP check and still refuse every message, so that check's pass would mislead. */
+export const misleadsAbout = (
+  suspects: readonly Step[],
+  failed: Pick<Tested, 'kind'>,
+  passing: Tested,
+): boolean =>
+  failed.kind !== 'smtp' &&
+  passing.kind === 'smtp' &&
+  stepsOf(passing).some((step) => suspects.includes(step))

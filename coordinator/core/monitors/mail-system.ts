@@ -1,5 +1,6 @@
 /** The status of a mail system's other monitors, for an alert about one of them. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
+import { misleadsAbout, type Step, type Tested } from '../diagnosis/steps.ts'
 import type { MonitorStatus } from '../evaluation/evidence.ts'
 import type { Cause } from '../incidents/cause.ts'
 
@@ -7,6 +8,7 @@ export type Member = {
   monitor_id: string
   name: string
   kind: Kind
+  target?: Tested['target']
   decision: MonitorStatus
   /** The start of its newest passing test, or null if there was none in the last two days. */
   passed_ms: number | null
@@ -55,16 +57,21 @@ export const partName = (system: string, part: Part, all: readonly Part[]): stri
     ? kindName(part.kind)
     : nameWithin(system, part.name)
 
+/** `suspects`: the steps at which `own` may fail. */
 export function systemFacts(
   name: string,
   own: Pick<Member, 'monitor_id' | 'name' | 'kind'>,
   members: readonly Member[],
+  suspects: readonly Step[] = [],
 ): SystemFacts {
   const others = members.filter(({ monitor_id }) => monitor_id !== own.monitor_id)
   const partOf = (part: Part): string => partName(name, part, [own, ...others])
   const outages = members.flatMap(({ incident }) => (incident?.kind === 'down' ? [incident] : []))
   const status = (wanted: Status) =>
-    others.filter((member) => statusOf(member, outages) === wanted).map(partOf)
+    others
+      .filter((member) => statusOf(member, outages) === wanted)
+      .filter(({ kind, target = {} }) => wanted !== 'well' || !misleadsAbout(suspects, own, { kind, target }))
+      .map(partOf)
   return {
     name,
     part: partOf(own),

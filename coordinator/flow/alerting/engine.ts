@@ -216,10 +216,9 @@ async function withMailSystems(
     if (is_team || incident === null || id === null || mail_system_name === null) return message
     if (!members.has(id)) members.set(id, readMembers(sql, customer.id, id))
     const own = { monitor_id, name, kind: incident.monitor_kind }
-    return {
-      ...message,
-      alert: { ...alert, system: systemFacts(mail_system_name, own, (await members.get(id)) ?? []) },
-    }
+    const suspects = alert.type === 'down' ? alert.diagnosis?.suspects : []
+    const system = systemFacts(mail_system_name, own, (await members.get(id)) ?? [], suspects)
+    return { ...message, alert: { ...alert, system } }
   }
   return await Promise.all(messages.map(complete))
 }

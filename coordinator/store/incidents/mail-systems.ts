@@ -11,7 +11,7 @@ export async function readMembers(sql: Sql, customerId: string, systemId: string
   const passed = sql`r.started_at > now() - interval '2 days'
     and (${isPassed(sql, 'r')} or (m.accept_echo and r.outcome = 'echo'))`
   return sql<Member[]>`
-    select m.id as monitor_id, m.name, m.kind, s.decision,
+    select m.id as monitor_id, m.name, m.kind, m.target, s.decision,
       (select max(r.started_at + ${clockCorrection(sql, 'r')})
         from probes p cross join lateral ${newestResults(sql, locationOf(sql, 'm', 'p'), 1, passed)} r)
         as passed_ms,

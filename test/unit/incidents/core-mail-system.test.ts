@@ -51,6 +51,14 @@ describe('an SMS about a monitor of a mail system', () => {
     )
   })
 
+  test('does not call SMTP up while mail may fail at the MX', () => {
+    const members = [failing('roundtrip'), member('smtp', { target: { host: 'mx.acme.example', port: 25 } })]
+    const wellWith = (step: 'mx' | 'queue') =>
+      systemFacts('Acme mail', failing('roundtrip'), members, [step]).others.well
+    expect(wellWith('mx')).toEqual([])
+    expect(wellWith('queue')).toEqual(['SMTP'])
+  })
+
   test('calls no monitor healthy that has not passed a test since the outage began', () => {
     const system = among(member('imap', { passed_ms: nowMs - 11 * minuteMs }), member('pop3'))
     expect(downText({ ...facts, system }).text).toContain('; IMAP unknown; POP3 up')

@@ -1,4 +1,5 @@
 /** The top of the incident page: what is broken, what still works, and what to do. */
+import { misleadsAbout } from '../../../core/diagnosis/steps.ts'
 import { hasPassedDuring, partName } from '../../../core/monitors/mail-system.ts'
 import { asSentence } from '../../api/problem.ts'
 import type { Incident, Monitor } from '../../api/resources.ts'
@@ -53,6 +54,7 @@ function StillWorks({ incident, monitor }: { incident: Incident; monitor: Monito
   const names = monitors
     .filter((other) => other.id !== monitor.id && isPassing(other))
     .filter((other) => hasPassedDuring({ passed_ms: passedMs(other) }, outage))
+    .filter((other) => !misleadsAbout(incident.diagnosis?.suspects ?? [], monitor, other))
     .map((other) => partName(monitor.group, other, monitors))
   if (names.length === 0) return null
   return (
