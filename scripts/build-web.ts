@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { gzipSync } from 'node:zlib'
 import { build } from 'vite'
+import { buildManual } from './build-manual.ts'
 
 export const webSources = fileURLToPath(new URL('../coordinator/web', import.meta.url))
 export const webDirectory = fileURLToPath(new URL('../dist/web', import.meta.url))
@@ -30,6 +31,7 @@ export async function buildWeb(outDir: string = webDirectory): Promise<void> {
       rolldownOptions: { output: { codeSplitting: { groups: [{ name: 'index', tags: ['$initial'] }] } } },
     },
   })
+  buildManual(join(outDir, 'manual'))
   // The font's license must accompany it.
   copyFileSync(
     new URL('LICENSE', import.meta.resolve('@fontsource-variable/inter')),

@@ -4,6 +4,7 @@ import { Page } from '../../parts/page.tsx'
 import { Loaded } from '../../parts/panel.tsx'
 import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
+import { About } from './about.tsx'
 import { blocklists } from './blocklists.tsx'
 import { BrandingPage, brandingPath, brandingRow } from './branding.tsx'
 import { destinations } from './destinations.tsx'
@@ -62,6 +63,7 @@ export function SettingsPages() {
           />
         )}
       </Loaded>
+      <About />
     </Page>
   )
 }
