@@ -2,7 +2,7 @@
 import { type CheckName, checkNames } from './checks.ts'
 
 /** What receivers expect of every sender. DNSSEC, MTA-STS and DANE are optional. */
-const essentials: Partial<Record<CheckName, string>> = {
+export const essentials: Partial<Record<CheckName, string>> = {
   mx: 'MX',
   spf: 'SPF',
   message_spf: 'SPF',

@@ -1,13 +1,13 @@
 import { checkTitles } from '../../../common/deliverability/checks.ts'
-import { lackingText } from '../../../common/deliverability/gaps.ts'
-import type { Domain, DomainCheck } from '../api/resources.ts'
+import { essentials, lackingText } from '../../../common/deliverability/gaps.ts'
+import type { Domain, DomainCheck, DomainDetail } from '../api/resources.ts'
 import type { Mark } from './verdicts.ts'
 
 export const checkMarks: Record<DomainCheck['status'], Mark> = {
   bad: { tone: 'bad', shape: 'cross', word: 'Problem', meaning: 'Confirmed. A warning is open.' },
   suspected: { tone: 'warn', shape: 'half', word: 'Suspected', meaning: 'Seen, but not confirmed.' },
   advice: { tone: 'idle', shape: 'dash', word: 'Advice', meaning: 'Not set up, or no reason to alert.' },
-  unknown: { tone: 'unsure', shape: 'question', word: 'Could not tell', meaning: '' },
+  unknown: { tone: 'idle', shape: 'question', word: 'Could not tell', meaning: '' },
   good: { tone: 'good', shape: 'check', word: 'Good', meaning: '' },
 }
 
@@ -34,6 +34,24 @@ export function domainMark(domain: Pick<Domain, 'status' | 'checked_at' | 'lacki
 
 export const isTrouble = ({ status }: Pick<DomainCheck, 'status'>): boolean =>
   status === 'bad' || status === 'suspected'
+
+export const missingMark: Mark = { tone: 'warn', shape: 'alert', word: 'Missing', meaning: '' }
+
+/** Problems, and then what receivers expect and the domain lacks. Each appears once. */
+export function checksToFix({ checks, monitors, lacking }: DomainDetail): DomainCheck[] {
+  const all = [...checks, ...monitors.flatMap((monitor) => monitor.checks)]
+  const firstOfEach = (list: DomainCheck[], keyOf: (check: DomainCheck) => string | undefined) =>
+    [...Map.groupBy(list, keyOf).values()].flatMap((same) => same.slice(0, 1))
+  // Monitors that send over the same path report the same problem.
+  const troubles = firstOfEach(all.filter(isTrouble), ({ check, subject }) => `${check} ${subject}`)
+  const missing = all.filter(({ check, status }) => status === 'advice' && lacking.includes(check))
+  // A missing record also fails in every returned message.
+  return [...troubles, ...firstOfEach(missing, ({ check }) => essentials[check])]
+}
+
+/** What is listed neither as a fix nor as not checked. */
+export const otherChecks = (checks: readonly DomainCheck[], { lacking }: DomainDetail): DomainCheck[] =>
+  checks.filter(({ check, status }) => status === 'good' || (status === 'advice' && !lacking.includes(check)))
 
 /** A status mark labeled with the check's name instead of the status. */
 export const namedMark = ({ check, status }: Domain['summary'][number]): Mark => ({

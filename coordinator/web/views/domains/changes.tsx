@@ -1,10 +1,12 @@
 /** Changes to a domain's DNS records. */
 import { recordTitles } from '../../../../common/deliverability/checks.ts'
+import { several } from '../../../core/text/numbers.ts'
 import type { DomainChange, DomainDetail } from '../../api/resources.ts'
-import { Loaded, Panel } from '../../parts/panel.tsx'
+import { Failure } from '../../parts/panel.tsx'
 import { Moment } from '../../parts/time.tsx'
 import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
+import { Fold } from './fold.tsx'
 
 const changesMax = 20
 
@@ -34,32 +36,29 @@ export const Lines = ({ values }: { values: readonly string[] }) =>
     </p>
   ))
 
-export function ChangesPanel({ domain: { id, checked_at } }: { domain: DomainDetail }) {
+export function Changes({ domain: { id, checked_at } }: { domain: DomainDetail }) {
   const { api } = useSession()
   const read = () => api.list<DomainChange>(`/domains/${id}/changes`, changesMax)
+  const [loading, reload] = useLoad(read, `${id} ${checked_at}`)
+  if (loading.state === 'failed') return <Failure sentence={loading.sentence} onRetry={reload} />
+  if (loading.state !== 'ready' || loading.value.items.length === 0) return null
+  const { items, complete } = loading.value
   return (
-    <Panel title="Changes">
-      <Loaded of={useLoad(read, `${id} ${checked_at}`)} what="the changes">
-        {({ items, complete }) => (
-          <>
-            {items.length === 0 && <p class="quiet">No record has changed since the first check.</p>}
-            <ul class="record-rows">
-              {items.map((change) => (
-                <li key={change.id}>
-                  <h3>
-                    {recordTitles[change.kind]}{' '}
-                    <span class="quiet small">
-                      noticed <Moment time={change.noticed_at} />
-                    </span>
-                  </h3>
-                  <Values change={change} />
-                </li>
-              ))}
-            </ul>
-            {!complete && <p class="quiet small">The API lists the older ones.</p>}
-          </>
-        )}
-      </Loaded>
-    </Panel>
+    <Fold title={`${several(items.length, 'change')} of records`}>
+      <ul class="record-rows">
+        {items.map((change) => (
+          <li key={change.id}>
+            <h3>
+              {recordTitles[change.kind]}{' '}
+              <span class="quiet small">
+                noticed <Moment time={change.noticed_at} />
+              </span>
+            </h3>
+            <Values change={change} />
+          </li>
+        ))}
+      </ul>
+      {!complete && <p class="quiet small">The API lists the older ones.</p>}
+    </Fold>
   )
 }

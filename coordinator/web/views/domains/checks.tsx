@@ -2,7 +2,7 @@ import { checkTitles } from '../../../../common/deliverability/checks.ts'
 import type { Domain, DomainCheck } from '../../api/resources.ts'
 import { Mark } from '../../parts/mark.tsx'
 import { Age, Moment } from '../../parts/time.tsx'
-import { checkMarks, isTrouble, namedMark, observationText } from '../../text/domains.ts'
+import { checkMarks, isTrouble, missingMark, namedMark, observationText } from '../../text/domains.ts'
 
 export function CheckSummary({ summary }: { summary: Domain['summary'] }) {
   return (
@@ -17,30 +17,30 @@ export function CheckSummary({ summary }: { summary: Domain['summary'] }) {
   )
 }
 
-export function CheckRows({ checks }: { checks: readonly DomainCheck[] }) {
+export function CheckRows({ checks, toFix = false }: { checks: readonly DomainCheck[]; toFix?: boolean }) {
   return (
     <ul class="check-rows">
       {checks.map((check) => (
-        <CheckRow key={`${check.check} ${check.subject}`} check={check} />
+        <CheckRow key={`${check.check} ${check.subject}`} check={check} toFix={toFix} />
       ))}
     </ul>
   )
 }
 
-function CheckRow({ check }: { check: DomainCheck }) {
+function CheckRow({ check, toFix }: { check: DomainCheck; toFix: boolean }) {
   const { status, detail, impact, fix, since, locations } = check
   const disagree = new Set(locations.map((location) => location.status)).size > 1
   return (
     <li>
       <div>
         <h3>{checkTitles[check.check]}</h3>
-        <Mark mark={checkMarks[status]} />
+        <Mark mark={toFix && status === 'advice' ? missingMark : checkMarks[status]} />
       </div>
       <div>
         <p>{detail}</p>
-        {isTrouble(check) && impact !== null && <p>{impact}</p>}
-        {isTrouble(check) && fix !== null && <p class="strong">{fix}</p>}
-        {!isTrouble(check) && fix !== null && (
+        {toFix && impact !== null && <p>{impact}</p>}
+        {toFix && fix !== null && <p class="strong">{fix}</p>}
+        {!toFix && fix !== null && (
           <p class="quiet small">
             {impact} {fix}
           </p>

@@ -1,7 +1,8 @@
-/** The domain page: problems first, then all checks, the records and their changes. */
+/** The domain page: what to fix comes first, and the rest is folded. */
 
 import { recordKinds, recordTitles } from '../../../../common/deliverability/checks.ts'
 import { inUnicode } from '../../../core/text/international-domains.ts'
+import { several } from '../../../core/text/numbers.ts'
 import type { DomainDetail } from '../../api/resources.ts'
 import { settingsHref } from '../../links.ts'
 import { LoadingPage } from '../../parts/loading-page.tsx'
@@ -12,10 +13,11 @@ import { MonitorPath } from '../../path/picture.tsx'
 import { useAction, useLoad, useNow } from '../../state/hooks.ts'
 import { showsCustomers } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
-import { domainMark, isTrouble, titlesOf } from '../../text/domains.ts'
-import { ChangesPanel, Lines } from './changes.tsx'
-import { CheckRows, CheckSummary } from './checks.tsx'
-import { MessagePanel } from './message-panel.tsx'
+import { checksToFix, domainMark, otherChecks, titlesOf } from '../../text/domains.ts'
+import { Changes, Lines } from './changes.tsx'
+import { CheckRows } from './checks.tsx'
+import { Fold } from './fold.tsx'
+import { ReturnedMessages } from './returned-messages.tsx'
 
 /** Domain checks have no events, so they are polled. */
 const reloadMs = 5000
@@ -28,39 +30,34 @@ export function DomainPage({ id }: { id: string }) {
   )
   if (loading.state !== 'ready') return <LoadingPage what="the domain" loading={loading} onRetry={reload} />
   const domain = loading.value
-  const all = [...domain.checks, ...domain.monitors.flatMap(({ checks }) => checks)]
-  // Deduplicate, because monitors that send over the same path report the same problem.
-  const troubles = new Map(all.filter(isTrouble).map((check) => [`${check.check} ${check.subject}`, check]))
+  const toFix = checksToFix(domain)
+  const others = otherChecks(domain.checks, domain)
   return (
     <main class="page">
       <Head domain={domain} reload={reload} />
+      <Unchecked domain={domain} />
+      {toFix.length > 0 && (
+        <Panel title="To fix">
+          <CheckRows checks={toFix} toFix />
+        </Panel>
+      )}
       {domain.monitors[0] && (
         <Panel title="Mail path">
           <MonitorPath id={domain.monitors[0].id} />
         </Panel>
       )}
-      <CheckSummary summary={domain.summary} />
-      {troubles.size > 0 && (
-        <Panel title="Problems">
-          <CheckRows checks={[...troubles.values()]} />
-        </Panel>
+      <Changes domain={domain} />
+      {others.length > 0 && (
+        <Fold title={several(others.length, toFix.length > 0 ? 'other check' : 'check')}>
+          <CheckRows checks={others} />
+          <BlocklistHint domain={domain} />
+        </Fold>
       )}
+      {domain.monitors.map((monitor) => (
+        <ReturnedMessages key={monitor.id} monitor={monitor} domain={domain} />
+      ))}
       <NotChecked domain={domain} />
-      <div class="columns">
-        <div class="column">
-          <Panel title="DNS and blocklists">
-            <Hint domain={domain} />
-            <CheckRows checks={domain.checks.filter((check) => !isTrouble(check))} />
-          </Panel>
-          {domain.monitors.map((monitor) => (
-            <MessagePanel key={monitor.id} monitor={monitor} />
-          ))}
-        </div>
-        <div class="column column-side">
-          <ChangesPanel domain={domain} />
-          {domain.records.length > 0 && <RecordsPanel records={domain.records} />}
-        </div>
-      </div>
+      {domain.records.length > 0 && <Records records={domain.records} />}
     </main>
   )
 }
@@ -109,29 +106,30 @@ function NotChecked({ domain: { not_checked, not_checked_reasons } }: { domain: 
   if (not_checked.length === 0) return null
   const fixes = new Set(not_checked_reasons.flatMap(({ fix }) => fix ?? []))
   return (
-    <Panel title={`${not_checked.length} not checked`}>
-      <div class="stack">
-        {not_checked_reasons.map(({ checks, reason }) => (
-          <p key={reason}>
-            <strong>{titlesOf(checks)}:</strong> {reason}
-          </p>
-        ))}
-        {fixes.size > 0 && <p class="quiet">{[...fixes].join(' ')}</p>}
-      </div>
-    </Panel>
+    <Fold title={`${not_checked.length} not checked`}>
+      {not_checked_reasons.map(({ checks, reason }) => (
+        <p key={reason}>
+          <strong>{titlesOf(checks)}:</strong> {reason}
+        </p>
+      ))}
+      {fixes.size > 0 && <p class="quiet">{[...fixes].join(' ')}</p>}
+    </Fold>
   )
 }
 
-/** Explains why some checks are missing from the page. */
-function Hint({ domain: { regions, checks } }: { domain: DomainDetail }) {
-  const isOperator = useSession().me.customer_id === null
+/** Explains why the page has no checks. */
+function Unchecked({ domain: { regions, checks } }: { domain: DomainDetail }) {
   if (regions.length === 0)
     return (
       <p class="quiet">
         No probe checks this domain. Its monitors are paused, or their probes need an upgrade.
       </p>
     )
-  if (checks.length === 0) return <p class="quiet">Waiting for the first check.</p>
+  return checks.length === 0 ? <p class="quiet">Waiting for the first check.</p> : null
+}
+
+function BlocklistHint({ domain: { checks } }: { domain: DomainDetail }) {
+  const isOperator = useSession().me.customer_id === null
   if (checks.some(({ check }) => check === 'blocklist')) return null
   return (
     <p class="quiet">
@@ -141,9 +139,9 @@ function Hint({ domain: { regions, checks } }: { domain: DomainDetail }) {
   )
 }
 
-function RecordsPanel({ records }: Pick<DomainDetail, 'records'>) {
+function Records({ records }: Pick<DomainDetail, 'records'>) {
   return (
-    <Panel title="Published records">
+    <Fold title="Published records">
       <ul class="record-rows">
         {recordKinds
           .flatMap((kind) => records.filter((record) => record.kind === kind))
@@ -156,6 +154,6 @@ function RecordsPanel({ records }: Pick<DomainDetail, 'records'>) {
             </li>
           ))}
       </ul>
-    </Panel>
+    </Fold>
   )
 }

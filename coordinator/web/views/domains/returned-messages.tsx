@@ -2,28 +2,23 @@
 import type { DomainDetail } from '../../api/resources.ts'
 import { monitorHref } from '../../links.ts'
 import { Hops } from '../../parts/hops.tsx'
-import { Panel } from '../../parts/panel.tsx'
 import { Age } from '../../parts/time.tsx'
-import { isTrouble } from '../../text/domains.ts'
+import { otherChecks } from '../../text/domains.ts'
 import { CheckRows } from './checks.tsx'
+import { Fold } from './fold.tsx'
 
 type Monitor = DomainDetail['monitors'][number]
 
-export function MessagePanel({ monitor: { id, name, checks, message } }: { monitor: Monitor }) {
+export function ReturnedMessages({ monitor, domain }: { monitor: Monitor; domain: DomainDetail }) {
+  const { id, name, checks, message } = monitor
+  if (message === null) return null
   return (
-    <Panel title="Returned messages" tools={<a href={monitorHref(id)}>{name}</a>}>
-      {message === null ? (
-        <p class="quiet">
-          No message has been checked yet. A mailbox monitor needs an outgoing server to send any.
-        </p>
-      ) : (
-        <>
-          <Origin message={message} />
-          <CheckRows checks={checks.filter((check) => !isTrouble(check))} />
-          <Hops hops={message.hops} />
-        </>
-      )}
-    </Panel>
+    <Fold title={`Returned messages of ${name}`}>
+      <Origin message={message} />
+      <CheckRows checks={otherChecks(checks, domain)} />
+      <Hops hops={message.hops} />
+      <a href={monitorHref(id)}>Open the monitor</a>
+    </Fold>
   )
 }
 
