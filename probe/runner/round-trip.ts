@@ -294,8 +294,9 @@ function endAtDeadline(state: RoundTrip, now: Instant): Step {
       now,
     )
   }
+  const attempt = state.course.kind === 'check' ? 'session' : 'first delivery attempt'
   const stillSending: ResultDetail = {
-    reason: 'The first delivery attempt was still in progress when the test timed out.',
+    reason: `The ${attempt} was still in progress when the test timed out.`,
     reason_code: 'timed_out',
   }
   const { outcome, detail } = state.failure ?? { outcome: 'unreachable', detail: stillSending }

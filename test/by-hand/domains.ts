@@ -17,8 +17,11 @@ export const domainSteps: Steps = {
     await ann.isRefused('Zone is an allow list')
     await ann.look('settings-blocklists')
     await ann.fill({ Zone: 'BL.example.' })
+    await ann.page.getByLabel('SpamCop').check()
+    await ann.page.getByLabel('Mailspike', { exact: true }).check()
+    await ann.page.getByLabel('SpamCop').uncheck()
     await ann.press('Save')
-    await ann.see(/^bl\.example$/)
+    await ann.see(/^bl\.example, bl\.mailspike\.net$/)
   },
 
   async 'a second SPF record escalates until it is acknowledged, and clears when it is removed'(world) {
@@ -38,6 +41,7 @@ export const domainSteps: Steps = {
     publish('mx2.acme.example', spf, 'v=spf1 include:newsletter.example -all')
     await checkNow(world, /^Problem$/)
     await ann.see('Merge the records into one.')
+    await ann.page.getByText(/changes? of records/).click()
     await ann.see('10 mx2.acme.example')
     await ann.look('domain')
     await ann.press('Domains')

@@ -1,9 +1,8 @@
 /** One bar for each day. Bars differ in height and pattern too, and the bad days are also listed as text. */
 import type { PublicDay, PublicMonitor } from '../../contract/status/public-status.ts'
 import { dateText } from '../../core/text/dates.ts'
-import { percent } from '../../core/text/uptime.ts'
+import { isTelling, outageLength, percent } from '../../core/text/uptime.ts'
 import { type Html, html } from '../../html.ts'
-import { lengthText } from './text.ts'
 
 const legendText = {
   up: 'No downtime',
@@ -18,7 +17,7 @@ const briefS = 15 * 60
 function describe({ date, uptime, down_s }: PublicDay, isUnconfirmed: boolean): { look: Look; text: string } {
   const as = (look: Look, text: string) => ({ look, text: `${dateText(date)}: ${text}` })
   if (uptime !== null && down_s > 0)
-    return as(down_s < briefS ? 'brief' : 'down', `down for up to ${lengthText(down_s * 1000)}`)
+    return as(down_s < briefS ? 'brief' : 'down', `down for up to ${outageLength(down_s * 1000)}`)
   if (isUnconfirmed) return as('unsure', 'checks failed, but no outage was confirmed')
   return uptime === null ? as('none', 'no data') : as('up', 'no downtime')
 }
@@ -27,6 +26,11 @@ const describeDays = ({ days, unconfirmed_dates }: PublicMonitor) =>
   days.map((day) => describe(day, unconfirmed_dates.includes(day.date)))
 
 const daysText = (count: number): string => `${count} ${count === 1 ? 'day' : 'days'}`
+
+function uptimeText({ uptime, uptime_max }: PublicMonitor): string {
+  if (uptime === null || uptime_max === null) return 'No uptime figure'
+  return isTelling(uptime, uptime_max) ? `${percent(uptime)} uptime` : 'Too little data'
+}
 
 export function bars(monitor: PublicMonitor): Html {
   const days = describeDays(monitor)
@@ -38,7 +42,7 @@ export function bars(monitor: PublicMonitor): Html {
   const drawn = days.map(({ look, text }) => html`<i class="${look}" title="${text}"></i>`)
   return html`<div class="bars" role="img" aria-label="${label}">${drawn}</div>
 <p class="axis"><span>${days.length} days ago</span>
-<b>${monitor.uptime === null ? 'No uptime figure' : `${percent(monitor.uptime)} uptime`}</b>
+<b>${uptimeText(monitor)}</b>
 <span>Today</span></p>
 ${bad.length === 0 ? null : list}`
 }

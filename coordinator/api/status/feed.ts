@@ -4,8 +4,9 @@ import type { PublicIncident, PublicStatus } from '../../contract/status/public-
 import { fileNames } from '../../core/status/address.ts'
 import { updateStateNames } from '../../core/status/updates.ts'
 import { spanText } from '../../core/text/dates.ts'
+import { zoneText } from '../../core/text/time-zones.ts'
 import { html } from '../../html.ts'
-import { affects, fitForXml, incidentTimes, zoneText } from './text.ts'
+import { affects, fitForXml, incidentTimes } from './text.ts'
 
 const entriesMax = 50
 

@@ -7,9 +7,10 @@ import { daysShown } from '../../core/status/days.ts'
 import { incidentsShownMax } from '../../core/status/events.ts'
 import { updateStateNames } from '../../core/status/updates.ts'
 import { spanText, timeText } from '../../core/text/dates.ts'
+import { zoneText } from '../../core/text/time-zones.ts'
 import { type Html, html, inlineStyle } from '../../html.ts'
 import { bars, legend } from './bars.ts'
-import { affects, headline, incidentTimes, statusNames, zoneText } from './text.ts'
+import { affects, headline, incidentTimes, statusNames } from './text.ts'
 
 const { style, policy } = inlineStyle(
   ['status.css', 'bars.css'].map((file) => join(import.meta.dirname, file)),

@@ -1,8 +1,8 @@
 /** The wording that the page, the feed and the badge share. */
-import { formatDuration, minuteMs } from '../../../common/durations.ts'
 import type { PublicIncident, PublicStatus } from '../../contract/status/public-status.ts'
 import type { Status } from '../../core/status/current.ts'
 import { spanText, timeText } from '../../core/text/dates.ts'
+import { outageLength } from '../../core/text/uptime.ts'
 
 export const statusNames: Record<Status, string> = {
   operational: 'Operational',
@@ -23,18 +23,12 @@ export function headline({ status, monitors }: PublicStatus): string {
   }[status]
 }
 
-/** Rounded up to minutes, so that an outage never looks shorter than it was. */
-export const lengthText = (lengthMs: number): string =>
-  formatDuration(Math.max(1, Math.ceil(lengthMs / minuteMs)) * minuteMs)
-
 export function incidentTimes({ kind, started_at, ended_at }: PublicIncident, timeZone: string): string {
   if (ended_at === null) return `Since ${timeText(started_at, timeZone)}`
   if (ended_at === started_at) return timeText(started_at, timeZone)
-  const length = lengthText(Date.parse(ended_at) - Date.parse(started_at))
+  const length = outageLength(Date.parse(ended_at) - Date.parse(started_at))
   return spanText(started_at, ended_at, timeZone) + (kind === 'outage' ? ` (${length})` : '')
 }
-
-export const zoneText = (timeZone: string): string => timeZone.replaceAll('_', ' ')
 
 export const affects = (monitors: readonly string[]): string => `Affects: ${monitors.join(', ')}`
 

@@ -110,6 +110,11 @@ export const Monitor = Type.Object({
     'The reason for the status, such as `first_return`, `quorum_fails` or `recovered`. More may be added',
     'first_return',
   ),
+  watched_since: field(
+    orNull(Time),
+    'When its first test passed. Earlier failures count for nothing',
+    at('09:02:44.190'),
+  ),
   decision_since: field(Time, 'When the monitor entered this status', '2026-10-05T09:02:44.190Z'),
   incident_id: field(orNull(IncidentId), 'The open incident; null if there is none', null),
   maintenance: Type.Union([InMaintenance, Type.Null()], {

@@ -16,6 +16,7 @@ const Monitor = Type.Object({
   name: Text,
   status: Status,
   uptime: orNull(Num),
+  uptime_max: orNull(Num),
   days: Type.Array(Day),
   unconfirmed_dates: Texts,
 })

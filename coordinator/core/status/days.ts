@@ -28,8 +28,10 @@ export function uptimeByDay(days: readonly Day[], past: Past, isCutOff: boolean)
   const knownSinceMs = isCutOff ? (past.incidents[0]?.opened_ms ?? 0) : 0
   const measure = (span: Span) => (span.start_ms < knownSinceMs ? null : uptimeIn(span, touching(past, span)))
   const measured = days.map((day) => ({ date: day.date, found: measure(day) }))
+  const whole = measure(periodOf(days))
   return {
-    uptime: measure(periodOf(days))?.min ?? null,
+    uptime: whole?.min ?? null,
+    uptime_max: whole?.max ?? null,
     days: measured.map(({ date, found }) => ({
       date,
       uptime: found?.min ?? null,

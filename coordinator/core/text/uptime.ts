@@ -1,3 +1,5 @@
+import { formatDuration, minuteMs, secondMs } from '../../../common/durations.ts'
+
 /** Hundredths of a percent, rounded down so that a short outage is never shown as `100 %`. */
 export const hundredthsOf = (share: number): number => Math.floor(share * 10_000 + 1e-9)
 
@@ -12,3 +14,15 @@ export function percent(min: number, max = min): string {
 /** Rounded up, so that a lost message is never shown as `0 %`. */
 export const lossPercent = (rate: number): string =>
   `${Math.max(0, Math.ceil(rate * 10_000 - 1e-9)) / 100}\u00a0%`
+
+/** The lower end of a wider range would mostly measure the interval between tests. */
+const rangeMax = 0.05
+
+/** Whether the lower end of this range may be shown as the uptime. */
+export const isTelling = (min: number, max: number): boolean => max - min <= rangeMax
+
+/** Rounded up, so that an outage never looks shorter than it was. */
+export function outageLength(lengthMs: number): string {
+  const unitMs = lengthMs < 10 * minuteMs ? secondMs : minuteMs
+  return formatDuration(Math.max(1, Math.ceil(lengthMs / unitMs)) * unitMs)
+}

@@ -33,7 +33,10 @@ export type MonitorRow = MonitorSettings &
     Tables['monitors'],
     'id' | 'customer_id' | 'team_policy_id' | 'generation' | 'created_at' | 'resume_at'
   > &
-  Pick<Tables['monitor_states'], 'decision' | 'decision_reason' | 'decision_since' | 'incident_id'> &
+  Pick<
+    Tables['monitor_states'],
+    'decision' | 'decision_reason' | 'decision_since' | 'watched_since' | 'incident_id'
+  > &
   Narrowed<Tables['monitors'], { pause: Pause | null }> & {
     customer_name: string
     mail_system_name: string | null
@@ -112,7 +115,7 @@ const bareMonitors = (sql: Sql) => sql`
   select m.id, m.customer_id, (select name from customers where id = m.customer_id) as customer_name,
     ${systemName(sql)} as mail_system_name, ${groupName(sql)} as "group",
     ${settingColumns(sql)}, ${overdueColumn(sql)},
-    generation, m.created_at, s.decision, s.decision_since, s.incident_id,
+    generation, m.created_at, s.decision, s.decision_since, s.watched_since, s.incident_id,
     case when s.decision = 'down'
       and (select flapping from incidents where customer_id = s.customer_id and id = s.incident_id)
       then 'flapping' else s.decision_reason end as decision_reason,

@@ -1,9 +1,9 @@
 /** A monitor's recent tests, one bar each. Failures are taller, so that colour is not the only cue. */
 import { useState } from 'preact/hooks'
-import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import { recentTestsMax } from '../../core/history/history.ts'
 import { several } from '../../core/text/numbers.ts'
-import type { Summary } from '../api/resources.ts'
+import type { Monitor, Summary } from '../api/resources.ts'
+import { isBeforeSetup } from '../text/results.ts'
 import { zonedTime } from '../text/time.ts'
 import { outcomeMark } from '../text/verdicts.ts'
 
@@ -11,7 +11,9 @@ const pitch = 6
 const height = 24
 
 /** Bars of one colour share a path, because the overview would otherwise have thousands of elements. */
-export function TestBar({ tests = [], kind }: { tests: Summary['recent_tests'] | undefined; kind: Kind }) {
+export function TestBar({ monitor, summary }: { monitor: Monitor; summary: Summary | undefined }) {
+  const { kind } = monitor
+  const tests = (summary?.recent_tests ?? []).filter((test) => !isBeforeSetup(monitor, test))
   const [pointed, point] = useState(0)
   const slots = Array.from({ length: recentTestsMax }, (_, index) => tests.at(index - recentTestsMax))
   const byOutcome = [...Map.groupBy(slots.keys(), (index) => slots[index]?.outcome)].map(

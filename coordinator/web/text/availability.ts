@@ -1,18 +1,15 @@
 /** Uptime as one figure, and in detail as a range, because an outage begins and ends between two tests. */
 import { formatDuration, hourMs, minuteMs } from '../../../common/durations.ts'
-import { percent } from '../../core/text/uptime.ts'
+import { isTelling, percent } from '../../core/text/uptime.ts'
 import type { Availability, Outage } from '../api/resources.ts'
 import { howLong, moment, timeOf } from './time.ts'
-
-/** The lower end of a wider range would mostly measure the interval between tests. */
-const rangeMax = 0.05
 
 type Known = Availability | null | undefined
 
 /** The lower bound, as in reports. Null if there is too little data. */
 export function uptimeOf(found: Known): number | null {
   const { availability_min: min = null, availability_max: max = null } = found ?? {}
-  return min === null || max === null || max - min > rangeMax ? null : min
+  return min === null || max === null || !isTelling(min, max) ? null : min
 }
 
 export function uptimeFigure(found: Known): string {

@@ -1,4 +1,5 @@
 /** Text for incidents: their duration and screen reader announcements. */
+import { outageLength } from '../../core/text/uptime.ts'
 import { asSentence } from '../api/problem.ts'
 import type { Incident } from '../api/resources.ts'
 import { howLong, moment, timeOf } from './time.ts'
@@ -13,7 +14,7 @@ export function incidentSpan(incident: Incident, nowMs: number): string {
     return `${kind} since ${moment(sinceMs, nowMs)} (${howLong(nowMs - sinceMs)})`
   // The outage may have ended long before its results reached the coordinator.
   const endMs = timeOf(incident.outage?.latest_end_at ?? incident.resolved_at)
-  return `${kind} from ${moment(sinceMs, nowMs)} to ${moment(endMs, nowMs)} (${howLong(endMs - sinceMs)})`
+  return `${kind} from ${moment(sinceMs, nowMs)} to ${moment(endMs, nowMs)} (${outageLength(endMs - sinceMs)})`
 }
 
 /**

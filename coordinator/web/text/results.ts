@@ -1,6 +1,6 @@
-import type { Result } from '../api/resources.ts'
+import type { Monitor, Result } from '../api/resources.ts'
 import { howLong, timeOf } from './time.ts'
-import { outcomeMark } from './verdicts.ts'
+import { type Mark, outcomeMark } from './verdicts.ts'
 
 const causes: Record<string, string> = {
   retest: 're-test',
@@ -68,4 +68,17 @@ function loginText({ outcome, detail }: Explained): string | null {
   const { server_words, reason } = detail
   if (outcome !== 'auth' || !server_words || !reason || reason.includes(server_words)) return null
   return reason
+}
+
+/** A test that was sent before the responder was installed times out long after the monitor has come up. */
+export const isBeforeSetup = (
+  { watched_since }: Pick<Monitor, 'watched_since'>,
+  { outcome, started_at }: Pick<Result, 'outcome' | 'started_at'>,
+): boolean => watched_since !== null && started_at < watched_since && outcomeMark(outcome).tone === 'bad'
+
+export const beforeSetupMark: Mark = {
+  tone: 'idle',
+  shape: 'dash',
+  word: 'Before setup',
+  meaning: 'It started before the first test passed, so it does not count.',
 }

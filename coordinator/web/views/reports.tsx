@@ -24,10 +24,18 @@ const monthsOffered = 36
 const range = 'range'
 
 export function ReportsPage() {
-  const { me, route, setParams, hasOneCustomer } = useSession()
+  const { me, state, route, setParams, hasOneCustomer } = useSession()
   const customers = useCustomers()
-  const thisMonth = monthAt(Intl.DateTimeFormat().resolvedOptions().timeZone, useNow())
-  const { month = addMonths(thisMonth, -1), first_day, last_day, customer } = route.params
+  const monthOf = (ms: number) => monthAt(Intl.DateTimeFormat().resolvedOptions().timeZone, ms)
+  const thisMonth = monthOf(useNow())
+  const { first_day, last_day, customer } = route.params
+  const monitors = [...state.monitors.values()].filter(
+    ({ customer_id }) => (customer ?? customer_id) === customer_id,
+  )
+  const isFirstMonth =
+    state.listed.next === null &&
+    monitors.every(({ created_at }) => monthOf(Date.parse(created_at)) >= thisMonth)
+  const month = route.params.month ?? addMonths(thisMonth, isFirstMonth ? 0 : -1)
   const asked = month === range ? { first_day, last_day } : { month }
   const months = Array.from({ length: monthsOffered }, (_, n) => addMonths(thisMonth, -n)).map((id) => ({
     id,

@@ -34,6 +34,7 @@ export const sampleMonitor = (given: Partial<Monitor> = {}): Monitor => ({
   decision: 'up',
   decision_reason: 'all_well',
   decision_since: at(840),
+  watched_since: at(10_000_000),
   incident_id: null,
   maintenance: null,
   recovery: null,

@@ -1,4 +1,5 @@
 /** The time zone belongs to a customer. While there is only one, it appears as a setting. */
+import { zoneText } from '../../../core/text/time-zones.ts'
 import type { Customer } from '../../api/resources.ts'
 import { Field } from '../../forms/fields.tsx'
 import { Form, useForm } from '../../forms/form.tsx'
@@ -10,8 +11,6 @@ import { Cancel } from './section-page.tsx'
 
 export const timeZonePath = 'time-zone'
 const title = 'Time zone'
-
-const nameOf = (zone: string): string => zone.replaceAll('_', ' ')
 
 export function browserZone(): string {
   const { timeZone } = Intl.DateTimeFormat().resolvedOptions()
@@ -25,13 +24,14 @@ export const loadOnlyCustomer = async ({ api, hasOneCustomer }: Session): Promis
 export const timeZoneRow = ({ time_zone }: Customer): Row => ({
   path: timeZonePath,
   title,
-  value: nameOf(time_zone),
+  value: zoneText(time_zone),
 })
 
 export function TimeZoneField() {
   const chosen = String(useForm().values.time_zone)
-  const zones = new Set(['UTC', browserZone(), ...Intl.supportedValuesOf('timeZone'), chosen])
-  const options = [...zones].map((id) => ({ id, name: nameOf(id) }))
+  const known = Intl.supportedValuesOf('timeZone').toSorted((a, b) => zoneText(a).localeCompare(zoneText(b)))
+  const byName = new Map(['UTC', browserZone(), ...known, chosen].map((id) => [zoneText(id), id]))
+  const options = [...byName].map(([name, id]) => ({ id, name }))
   return (
     <Field name="time_zone" label={title} options={options} hint="For alerts, reports and status pages" />
   )

@@ -23,6 +23,7 @@ import { useFetchResults } from '../../state/monitors.ts'
 import { resultsPerMonitorMax, resultTimeMs } from '../../state/reduce.ts'
 import { useSession } from '../../state/session.tsx'
 import { labels, textForKind } from '../../text/kinds.ts'
+import { isBeforeSetup } from '../../text/results.ts'
 import { moment } from '../../text/time.ts'
 import { MonitorHistory, useHistory } from '../history.tsx'
 
@@ -75,7 +76,11 @@ function Tests({ monitor, incidents, lengthS, scale, untested }: TestsProps) {
   const theme = useContext(ThemeContext)
   const now = useNow()
   const window = windows.find((candidate) => candidate.lengthS === lengthS)
-  const results = state.results.get(monitor.id) ?? noResults
+  const loaded = state.results.get(monitor.id) ?? noResults
+  const results = useMemo(
+    () => loaded.filter((result) => !isBeforeSetup(monitor, result)),
+    [loaded, monitor.watched_since],
+  )
   const { fromMs, toMs } = xRange(results, lengthS, now)
   const series = useMemo(
     () => seriesOf(monitor, results, state.probes?.values() ?? []),

@@ -1,4 +1,5 @@
 /** A monitor's key figures, above the bar of its recent tests. */
+import { calendarDay } from '../../../../common/durations.ts'
 import { measured, several } from '../../../core/text/numbers.ts'
 import { lossPercent } from '../../../core/text/uptime.ts'
 import type { Availability, Monitor } from '../../api/resources.ts'
@@ -38,14 +39,27 @@ export function MonitorFigures({ monitor }: { monitor: Monitor }) {
           <dt>{textForKind(labels.duration, kind)}</dt>
           <dd>{measured(latencyOf(monitor))}</dd>
           <dd>
-            {lastTest
-              ? `Last test ${ago(lastTest.started_at, now)}`
-              : `Tested every ${seconds(monitor.period_s)}`}
+            Tested every {seconds(monitor.period_s)}
+            {lastTest && `, last ${ago(lastTest.started_at, now)}`}
           </dd>
         </div>
       </dl>
-      <TestBar tests={summary?.recent_tests} kind={kind} />
+      <TestBar monitor={monitor} summary={summary} />
+      <CertificateExpiry monitor={monitor} />
     </section>
+  )
+}
+
+/** Of the certificate that expires first. */
+function CertificateExpiry({ monitor: { certificates } }: { monitor: Monitor }) {
+  const now = useNow()
+  const [first] = certificates.toSorted((a, b) => timeOf(a.valid_until) - timeOf(b.valid_until))
+  if (first === undefined) return null
+  const untilMs = timeOf(first.valid_until)
+  return (
+    <p class="quiet small">
+      The certificate of {first.host} {untilMs < now ? 'expired' : 'expires'} on {calendarDay(untilMs)}.
+    </p>
   )
 }
 

@@ -150,7 +150,7 @@ function Cells({ monitor, summary }: { monitor: Monitor; summary: Summary | unde
         {noAlerts !== null && <Mark mark={{ ...noAlerts, word: 'No alerts', meaning: noAlerts.word }} />}
       </th>
       <td class="of-tests">
-        <TestBar tests={summary?.recent_tests} kind={monitor.kind} />
+        <TestBar monitor={monitor} summary={summary} />
       </td>
       <td class={uptimeOf(uptime) === null ? 'of-uptime quiet small' : 'of-uptime num'} title={detail?.text}>
         {detail?.doubt ? (

@@ -1,7 +1,6 @@
 /** The latest tests, one row each, with their stages and the server's response. */
 
 import { useState } from 'preact/hooks'
-import type { Kind } from '../../../../common/monitor-types/kinds.ts'
 import { measured, several } from '../../../core/text/numbers.ts'
 import type { Monitor, Result, Stage } from '../../api/resources.ts'
 import { Hops } from '../../parts/hops.tsx'
@@ -13,7 +12,14 @@ import { useFetchResults } from '../../state/monitors.ts'
 import { useSession } from '../../state/session.tsx'
 import { placeBeside, placeMeaning } from '../../text/failure-stages.ts'
 import { labels, textForKind } from '../../text/kinds.ts'
-import { causeWord, explanation, relayNote, stageWord } from '../../text/results.ts'
+import {
+  beforeSetupMark,
+  causeWord,
+  explanation,
+  isBeforeSetup,
+  relayNote,
+  stageWord,
+} from '../../text/results.ts'
 import { outcomeMark } from '../../text/verdicts.ts'
 
 const rowsStep = 10
@@ -68,7 +74,7 @@ export function ResultsTable({ monitor }: { monitor: Monitor }) {
           </thead>
           <tbody>
             {results.map((result) => (
-              <ResultRow key={result.id} result={result} kind={monitor.kind} hasLocations={hasLocations} />
+              <ResultRow key={result.id} result={result} monitor={monitor} hasLocations={hasLocations} />
             ))}
           </tbody>
         </table>
@@ -83,7 +89,16 @@ export function ResultsTable({ monitor }: { monitor: Monitor }) {
   )
 }
 
-function ResultRow({ result, kind, hasLocations }: { result: Result; kind: Kind; hasLocations: boolean }) {
+function ResultRow({
+  result,
+  monitor,
+  hasLocations,
+}: {
+  result: Result
+  monitor: Monitor
+  hasLocations: boolean
+}) {
+  const { kind } = monitor
   const explanationText = explanation(result)
   const place = placeBeside(result)
   const cause = causeWord(result) ?? (hasLocations ? undefined : 'scheduled')
@@ -97,7 +112,7 @@ function ResultRow({ result, kind, hasLocations }: { result: Result; kind: Kind;
         {cause !== undefined && <span class="quiet small"> {cause}</span>}
       </td>
       <td class="result-outcome">
-        <Mark mark={outcomeMark(result.outcome, kind)} />
+        <Mark mark={isBeforeSetup(monitor, result) ? beforeSetupMark : outcomeMark(result.outcome, kind)} />
         {place !== null && (
           <span
             class="result-place"
