@@ -98,7 +98,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await path().toContain('MX Passed')
     await scene.fail(own.roundTrip)
     await headline('1 monitor has been down since')
-    await path().toMatch(/^DNS Passed, MX Fails here, Mailbox Not reached, .*IMAP Passed, Submission Passed$/)
+    await path().toMatch(/^DNS Passed, MX Fails here, Queue Not reached, .*IMAP Passed, Submission Passed$/)
     await see('452 4.3.1 Insufficient system storage')
     await see('Alerted Night shift by SMS.')
     await see('Too little data')
@@ -113,10 +113,32 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await see('DOWN K1QX since')
   })
 
+  it('leads an incident with its diagnosis, which arrives live', async () => {
+    await open(`incidents/${await scene.fail(own.roundTrip, failures.lost)}`)
+    await path().toContain('Queue May be here')
+    await scene.reportStuck(own.roundTrip)
+    await see(
+      'Incoming mail is stuck in the queue on mx1 (214 messages): 127.0.0.1:10024 refuses connections.',
+    )
+    await path().toContain('MX Passed, Queue Fails here, Mailbox Not reached')
+    await see('Still works: IMAP, SMTP.')
+    await see('-e 4F1A2B7C /var/log/mail.log')
+    expect(await checkPage(page)).toEqual([])
+    await press('Test now')
+    await see('Test started.')
+  })
+
+  it('links to the manual, whose pages link to each other', async () => {
+    await open('settings')
+    await follow('Manual')
+    await follow('reporter')
+    expect(page.url()).toContain('/manual/docs/guides/reporter.html')
+  })
+
   it('resolves manually only after confirmation', async () => {
     await scene.fail(own.roundTrip, failures.lost)
     await open()
-    await path().toContain('MX Passed, Mailbox May be here, Responder May be here')
+    await path().toContain('MX Passed, Queue May be here, Mailbox May be here, Responder May be here')
     await press('Resolve')
     await press('Leave it open')
     expect(await api.admin`select from incidents where resolved_at is null`).toHaveLength(1)

@@ -2,6 +2,7 @@
 import { dayMs, minuteMs } from '../../../common/durations.ts'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
 import type { TestResult } from '../../../common/wire/results.ts'
+import { reviewDiagnoses } from '../../../coordinator/flow/incidents/review-diagnoses.ts'
 import { announce, announceResults, type LiveKind } from '../../../coordinator/store/db/announce.ts'
 import { recordHealthEvidence } from '../../../coordinator/store/fleet/ingest.ts'
 import { insertResults } from '../../../coordinator/store/history/insert-results.ts'
@@ -10,6 +11,8 @@ import { passedTest } from '../../bench/passed-test.ts'
 import type { Json, TestApi } from '../coordinator/api.ts'
 import { startUptimeOf, uptimeOf } from '../evaluation/uptime.ts'
 import { addAssignment, addIncident, addProbe } from './records.ts'
+import { queueOf, serverReport } from './server-reports.ts'
+import { WatchedMonitor } from './watched-monitor.ts'
 
 type Failure = Pick<TestResult, 'outcome' | 'detail'> & { place: string; text: string }
 
@@ -111,10 +114,12 @@ export class Scene {
     const { admin } = this.api
     const { customer_id } = monitor
     const { outcome } = result
+    const votes = []
     for (const probe of this.#probes) {
       const failed = { ...testAt(monitor, Date.now() - minuteMs), ...result, returned_at: null, rtt_ms: null }
       await insertResults(admin, probe, [failed])
       await announceResults(admin, [failed])
+      votes.push({ probe_id: probe.id, region: probe.region, vote: 'fail', outcome, test_id: failed.id })
     }
     const code = `K${++this.#incidents}QX`
     const { id, pageId, operatorNotificationId } = await addIncident(
@@ -123,7 +128,6 @@ export class Scene {
       this.#probes[0]?.id ?? '',
       code,
     )
-    const votes = this.#probes.map(({ id, region }) => ({ probe_id: id, region, vote: 'fail', outcome }))
     await admin`
       update incidents set cause = ${admin.json({ outcome, place, text })}, vantages = ${admin.json(votes)}
       where id = ${id}`
@@ -136,6 +140,28 @@ export class Scene {
     await this.announce('incident', { id, customer_id })
     await this.announce('monitor', monitor)
     return id
+  }
+
+  /** A reporter finds the failed tests in the queue, behind a dead content filter. */
+  async reportStuck({ id, customer_id }: Monitor): Promise<void> {
+    const { admin } = this.api
+    const failed = await admin<{ id: string }[]>`select id from full_results where monitor_id = ${id}`
+    const incoming = {
+      state: 'deferred',
+      queue_id: '4F1A2B7C',
+      next: 'filter',
+      next_name: '127.0.0.1',
+      response: 'connect to 127.0.0.1[127.0.0.1]:10024: Connection refused',
+    } as const
+    const report = serverReport({
+      host: 'mx1',
+      log: '/var/log/mail.log',
+      queue: { ...queueOf(), messages: 214 },
+      tests: failed.map((test) => ({ id: test.id, incoming })),
+    })
+    const { token } = await this.send('POST', '/reporters', { name: 'mx1', customer_id })
+    await this.api.as(token)('POST', '/v1/server-reports', report)
+    await reviewDiagnoses(new WatchedMonitor(this.api).context)
   }
 
   async #addPast(monitor: Monitor): Promise<void> {
