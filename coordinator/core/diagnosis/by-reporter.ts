@@ -1,6 +1,7 @@
 /** What the reporters on mail servers show about a failed test. */
 import { minuteMs, secondMs } from '../../../common/durations.ts'
 import type { ReportedTest, ServerState, Trace } from '../../../common/wire/server-report.ts'
+import { refusesMail } from '../reporters/spool.ts'
 import type { OfReporter, Problem } from './reporter-finding.ts'
 import type { Step } from './steps.ts'
 
@@ -145,8 +146,7 @@ const skewMs = 10 * secondMs
 const isDuring = ({ since_ms }: Question, reportedMs: number, ageS: number): boolean =>
   reportedMs - ageS * secondMs >= since_ms - skewMs
 
-const isSpoolFull = ({ spool }: ServerState): boolean =>
-  spool !== null && (spool.free_bytes <= spool.needed_bytes || spool.free_inodes === 0)
+const isSpoolFull = ({ spool }: ServerState): boolean => spool !== null && refusesMail(spool)
 
 function sighting(
   reporter: ReporterEvidence,

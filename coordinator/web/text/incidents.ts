@@ -14,7 +14,8 @@ export function incidentSpan(incident: Incident, nowMs: number): string {
     return `${kind} since ${moment(sinceMs, nowMs)} (${howLong(nowMs - sinceMs)})`
   // The outage may have ended long before its results reached the coordinator.
   const endMs = timeOf(incident.outage?.latest_end_at ?? incident.resolved_at)
-  return `${kind} from ${moment(sinceMs, nowMs)} to ${moment(endMs, nowMs)} (${outageLength(endMs - sinceMs)})`
+  const length = outageLength(endMs - sinceMs)
+  return `${kind} from ${moment(sinceMs, nowMs)} to ${moment(endMs, nowMs)} (${length})`
 }
 
 /**

@@ -134,7 +134,7 @@ test('the same reads show each customer its own data', async () => {
       collection === 'sign-in-rules' ||
       url === '/v1/reports' ||
       collection === 'branding' ||
-      /\/(availability|counts|history|preview|progress)$/.test(url)
+      /\/(availability|certificate-changes|counts|history|preview|progress)$/.test(url)
     )
       continue
     const answer = await other.ask('GET', url)

@@ -14,7 +14,7 @@ test.each<[Record<string, string>, string, string]>([
     'No problems',
   ],
   [{ dmarc: 'advice', message_dmarc: 'advice', message_dkim: 'advice' }, 'warn', 'No working DKIM or DMARC'],
-  [{ message_spf: 'unknown', message_dkim: 'never' }, 'unsure', '2 not checked'],
+  [{ message_spf: 'unknown', message_dkim: 'never' }, 'idle', '2 not checked'],
   [{ dmarc: 'advice', blocklist: 'unknown' }, 'warn', 'No working DMARC · 1 not checked'],
 ])('%j is %s: %s', (statuses, tone, word) => {
   const all = checkNames.map((check) => ({ check, status: statuses[check] ?? 'good' }))

@@ -6,6 +6,7 @@ import { useReadiness } from '../../views/readiness.tsx'
 export function About() {
   const { api } = useSession()
   const [me] = useLoad(() => api.get<{ version: string }>('/me'), '')
+  const version = me.state === 'ready' ? me.value.version : ''
   const backups = useReadiness().readiness?.items.find(({ id }) => id === 'backups')
   return (
     <section class="quiet stack" aria-label="About">
@@ -15,8 +16,8 @@ export function About() {
         </p>
       )}
       <p>
-        Mailscout {me.state === 'ready' && me.value.version} · <a href="./manual/docs/README.html">Manual</a>{' '}
-        · <a href="./docs">API reference</a>
+        Mailscout {version} · <a href="./manual/docs/README.html">Manual</a> ·{' '}
+        <a href="./docs">API reference</a>
       </p>
     </section>
   )
