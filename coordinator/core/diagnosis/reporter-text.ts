@@ -20,7 +20,16 @@ export const hasReporterText = ({ code }: OfReporter): boolean => Object.hasOwn(
 const mail = ({ is_outgoing }: OfReporter): string => (is_outgoing ? 'outgoing mail' : 'incoming mail')
 const count = ({ queued }: OfReporter): string =>
   queued ? ` (${queued.toLocaleString('en-US')} message${queued === 1 ? '' : 's'})` : ''
-const stuck = (facts: OfReporter) => `${mail(facts)} is stuck in the queue on ${facts.host}${count(facts)}`
+/** Where incoming mail could not be delivered, if it got as far as that. */
+function destination({ next, is_outgoing, for_mailbox }: OfReporter): string | undefined {
+  if (is_outgoing || (next !== 'mailbox' && next !== 'command')) return undefined
+  return next === 'mailbox' || for_mailbox ? 'the mailbox' : 'the responder'
+}
+const stuckWhere = (facts: OfReporter, queue: string): string =>
+  destination(facts) ? `stuck before ${destination(facts)}` : `stuck in ${queue}`
+const stuck = (facts: OfReporter) =>
+  `${mail(facts)} is ${stuckWhere(facts, 'the queue')} on ${facts.host}${count(facts)}`
+const bounces = (facts: OfReporter) => (destination(facts) ? `bounces at ${destination(facts)}` : 'bounces')
 const refusal = ({ response }: OfReporter) => (/^5\d\d\b/.test(response ?? '') ? 'rejected' : 'deferred')
 const refused = (facts: OfReporter) => `${mail(facts)} is ${refusal(facts)} by ${facts.host}`
 
@@ -32,7 +41,9 @@ const events: Record<OfReporter['code'], (facts: OfReporter) => string> = {
   rejected: refused,
   refused,
   bounced: (facts) =>
-    facts.is_outgoing ? `outgoing mail from ${facts.host} bounces` : `incoming mail bounces on ${facts.host}`,
+    facts.is_outgoing
+      ? `outgoing mail from ${facts.host} bounces`
+      : `incoming mail ${bounces(facts)} on ${facts.host}`,
   sent,
   stopped: ({ host, system }) =>
     `incoming mail cannot reach ${host}: ${system === 'exim' ? 'Exim' : 'Postfix'} is not running`,
@@ -42,13 +53,13 @@ const events: Record<OfReporter['code'], (facts: OfReporter) => string> = {
 }
 
 const briefEvents: Partial<Record<OfReporter['code'], (facts: OfReporter) => string | undefined>> = {
-  queued: () => 'stuck in queue',
-  deferred: () => 'stuck in queue',
+  queued: (facts) => stuckWhere(facts, 'queue'),
+  deferred: (facts) => stuckWhere(facts, 'queue'),
   held: () => 'on hold',
   discarded: () => 'discarded',
   rejected: refusal,
   refused: refusal,
-  bounced: () => 'bounces',
+  bounced: bounces,
   sent: ({ next, is_outgoing, for_mailbox }) =>
     (next === 'mailbox' || next === 'command') && !is_outgoing && !for_mailbox
       ? `goes to a ${next}, not the responder`
@@ -89,6 +100,9 @@ const ignoreReasons: Record<string, string> = {
 /** What Postfix and Exim put around the words that matter. */
 const wrappers: readonly [RegExp, string][] = [
   [/^(warning|delivery temporarily suspended): /i, ''],
+  [/^temporary failure\. Command output: (\w+: fatal: (pipe_command: )?)?/, ''],
+  // The reporter has removed an address here.
+  [/<\.\.\.>:? /g, ''],
   [/(\S+?)\[\1\]/g, '$1'],
   [/^connect to (\S+?)\[[\d.:a-f]+\](:\d+)/i, 'connect to $1$2'],
   [/^connect to (.+): Connection refused$/i, '$1 refuses connections'],

@@ -114,7 +114,7 @@ describe('with a reporter', () => {
     ],
     [
       { monitor: mailbox, seen: { incoming: trace('deferred', 'command', 'lda: Quota exceeded') } },
-      'incoming mailbox: incoming mail is stuck in the queue on mx1 (214 messages): lda: Quota exceeded',
+      'incoming mailbox: incoming mail is stuck before the mailbox on mx1 (214 messages): lda: Quota exceeded',
     ],
     [
       {
