@@ -2,7 +2,7 @@
 import type { Tested } from '../../core/diagnosis/steps.ts'
 import type { VoteView } from '../../core/evaluation/evidence.ts'
 import type { Cause } from '../../core/incidents/cause.ts'
-import type { Sql } from '../db/connection.ts'
+import type { Part, Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import { resultById } from '../history/result-rows.ts'
 import { reportedOf } from './reported-tests.ts'
@@ -40,15 +40,23 @@ export const takeDueDiagnoses = (sql: Sql): Promise<DueIncident[]> =>
       order by diagnose_at limit ${incidentsAtOnce} for update skip locked)
     update incidents i set diagnose_at = case
       when m.kind not in ('roundtrip', 'mailbox') then 'infinity'
-      else now() + least(greatest((now() - i.opened_at) / 10, interval '15 s'), interval '5 min') end
+      when i.cause @> '{"diagnosis": {"is_fault": true}}' then now() + interval '5 min'
+      else now() + least(greatest((now() - i.opened_at) / 10, interval '20 s'), interval '5 min') end
     from due, monitors m
     where i.customer_id = due.customer_id and i.id = due.id
       and m.customer_id = i.customer_id and m.id = i.monitor_id
-    returning i.customer_id, i.id, i.monitor_id, m.kind in ('roundtrip', 'mailbox') and (
-      m.mail_system_id is not null and jsonb_array_length(i.cause #> '{diagnosis,suspects}') > 1
-      or exists (select from reporters) and exists (
-        select from ${reportedOf(sql, { customer_id: sql`m.customer_id`, monitor_id: sql`m.id` })})
-      ) is true as has_evidence`
+    returning i.customer_id, i.id, i.monitor_id,
+      m.kind in ('roundtrip', 'mailbox') and (${hasReporter(sql)} or ${hasLaterOutage(sql)}) as has_evidence`
+
+const hasReporter = (sql: Sql): Part => sql`exists (select from reporters) and exists (
+  select from ${reportedOf(sql, { customer_id: sql`m.customer_id`, monitor_id: sql`m.id` })})`
+
+/** Nothing explains it yet, and a monitor of another type in its mail system has failed since it opened. */
+const hasLaterOutage = (sql: Sql): Part => sql`i.cause #> '{facts,finding}' is null and exists (
+  select from monitors other
+  join incidents its on its.customer_id = other.customer_id and its.monitor_id = other.id
+  where other.customer_id = m.customer_id and other.mail_system_id = m.mail_system_id and other.kind <> m.kind
+    and its.resolved_at is null and its.down_at > i.opened_at and its.down_at > now() - interval '6 min')`
 
 /** Null if it has ended. */
 export async function lockOpenIncident(

@@ -1,7 +1,11 @@
 /** From a reporter's report to the alert, the incident and the webhook. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import type { ResultDetail } from '../../../common/wire/results.ts'
 import type { ReportedTest } from '../../../common/wire/server-report.ts'
+import { teamId } from '../../../coordinator/core/access/team.ts'
 import { reviewDiagnoses } from '../../../coordinator/flow/incidents/review-diagnoses.ts'
+import { sharedServer, startTeam } from '../../support/alerting/team.ts'
+import { passAlertTime } from '../../support/alerting/time.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { queueOf, serverReport } from '../../support/samples/server-reports.ts'
 import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
@@ -43,9 +47,9 @@ async function watch() {
   return {
     monitor,
     tests: [first, second].map(({ id }) => ({ id, incoming })),
-    async fail() {
+    async fail(detail: ResultDetail = {}) {
       for (const result of [first, second]) {
-        await monitor.report('eu', [result])
+        await monitor.report('eu', [{ ...result, detail }])
         await monitor.evaluate()
       }
       await api.admin`update pages set state = 'accepted', accepted_at = now()`
@@ -119,6 +123,74 @@ test("another customer's reporter explains nothing", async () => {
   expect((await shown()).cause.text).toBe(unexplained)
   expect(await sent()).toEqual(alerts)
   expect((await monitor.state()).decision).toBe('down')
+})
+
+test('the team gets one diagnosis for the outages of a server, with its figures', async () => {
+  const team = await startTeam(api)
+  await team.must('PATCH', `contacts/${team.ann.id}`, {
+    methods: [{ kind: 'ntfy', address: 'https://ntfy.example/ann' }],
+  })
+  const first = await team.watch('a')
+  const second = await team.watch('b')
+  const settle = async () => {
+    await api.admin`update pages set state = 'accepted', accepted_at = now() where state = 'pending'`
+    await api.admin`update incidents set diagnose_at = now()`
+    await reviewDiagnoses(first.context)
+    await passAlertTime(api.admin, 150)
+    await first.evaluate()
+  }
+  for (const monitor of [first, second]) await monitor.goDown(undefined, sharedServer)
+  await settle()
+  for (const { id } of [first, second]) {
+    const failed = await api.admin<{ id: string }[]>`select id from results where monitor_id = ${id}`
+    await report(
+      null,
+      failed.map((result) => ({ id: result.id, incoming })),
+    )
+    await settle()
+  }
+  const sent = await api.admin`
+    select text from pages where customer_id = ${teamId} and kind = 'diagnosis' and merged_into is null`
+  expect([...sent]).toEqual([{ text: expect.stringContaining(stuck(' (214 messages)')) }])
+})
+
+test('a location shows an overdue message until its test ends', async () => {
+  const { monitor } = await watch()
+  const result = monitor.result({ outcome: 'ok', agoS: 40, cause: 'open' })
+  const { id: test_id, monitor_id, started_at } = result
+  const since = async () =>
+    (await api.operator('GET', `/v1/monitors/${monitor_id}`)).body.verdicts[0].overdue_since
+  await monitor.report('eu', [], { overdues: [{ test_id, monitor_id, started_at, at: monitor.startMs }] })
+  expect(Date.parse(await since())).toBe(started_at)
+  await monitor.report('eu', [result])
+  expect(await since()).toBeNull()
+})
+
+test('a service check that fails later is named as a hint', async () => {
+  const { monitor, fail, review, shown } = await watch()
+  const system = { customer_id: monitor.customerId, id: newId(), name: 'Example' }
+  await api.admin`insert into mail_systems ${api.admin(system)}`
+  await api.admin`update monitors set mail_system_id = ${system.id} where id = ${monitor.id}`
+  await fail({ relay: 'smtp.relay.example' })
+  const settings = {
+    kind: 'smtp',
+    target: { host: 'mx1', port: 25, tls: 'none' },
+    mail_system_id: system.id,
+  } as const
+  const smtp = await WatchedMonitor.create(api, { beside: monitor, regions: ['eu'], settings })
+  const detail = { stage: 'connect', mx: 'mx1', reason_code: 'connection_refused', network_ok: true } as const
+  for (const changes of [
+    { agoS: 300, cause: 'open' },
+    { agoS: 100, cause: 'retest', attempt: 2 },
+  ] as const) {
+    await smtp.report('eu', [{ outcome: 'unreachable', tookS: 1, detail, ...changes }])
+    await smtp.evaluate()
+  }
+  await review()
+  expect((await shown()).diagnosis).toMatchObject({
+    reason: expect.stringMatching(/; SMTP fails too: connection refused by mx1$/),
+    step: null,
+  })
 })
 
 test('a certificate that changed before the incident is listed', async () => {
