@@ -22,6 +22,7 @@ reporter_service() {
 # Written by Mailscout's install.sh, which writes it anew.
 [Unit]
 Description=Mailscout reporter
+StartLimitIntervalSec=0
 
 [Service]
 Type=oneshot

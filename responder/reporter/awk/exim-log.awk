@@ -80,7 +80,7 @@ function exim_host(text) {
 
 function exim_error(text) {
   if (match(text, / defer [(]| R=/)) text = substr(text, RSTART)
-  gsub(/ DN="[^"]*"/, "", text)
+  gsub(/ DN="[^"]*"| DT=[0-9.]+s$/, "", text)
   return after(text, ": ")
 }
 
