@@ -1,6 +1,6 @@
 /** Runs a scenario in a copy of this machine, where the responder is installed as its guide says. */
 import { execFile } from 'node:child_process'
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { recipientHash } from '../../../common/mail/token.ts'
@@ -16,10 +16,12 @@ import { makeTestMail, makeToken, root } from '../../support/responder/mails.ts'
 import { apt } from './install.ts'
 import type { Lab } from './lab.ts'
 import type { Host } from './network.ts'
-import type { Program } from './processes.ts'
+import { mustRunInside, type Program } from './processes.ts'
+import { until } from './until.ts'
 
 const inside = join(import.meta.dirname, 'inside')
 const storyMsMax = 300_000
+const commandMsMax = 180_000
 
 export const genuineMail = (to: string): string =>
   makeTestMail(makeToken({ rcpt: recipientHash(to), ret: 'rt@acme.test' }), to).replaceAll('\r', '')
@@ -90,6 +92,35 @@ export class Box {
       command: ['sh', ...args],
       env: { ...env, BOX_NETWORK: 'shared' },
     })
+  }
+
+  /** Like `start`, with systemd, for a script that tells "ready" and then waits. */
+  async boot(host: Host, script: string, scenario: Scenario) {
+    const read = (name: string) =>
+      existsSync(join(this.folder, name)) ? readFileSync(join(this.folder, name), 'utf8') : ''
+    const program = this.start(host, script, { ...scenario, systemd: true })
+    await until(`the box of ${host.name}`, () => read('story').includes('ready') || !program.alive, {
+      withinMs: commandMsMax,
+    })
+    if (!program.alive) throw new Error(`the box of ${host.name} did not start:\n${read('log').slice(-3000)}`)
+    const systemd = readFileSync(`/proc/${program.pid}/task/${program.pid}/children`, 'utf8').trim()
+    const enter = (...words: string[]) =>
+      mustRunInside(host, ['nsenter', '--target', systemd, '--mount', '--pid', ...words], {
+        timeoutMs: commandMsMax,
+      })
+    /** Runs a script as root there, and returns its output. */
+    const run = (script: string) => enter('--uts', '--root', '--wd', 'sh', '-ec', script)
+    return {
+      run,
+      /** Leaves no byte free in / and /tmp. Both are in memory, so they are made small first. */
+      fillDisk: async (): Promise<void> => {
+        const shrink = 'mount -o remount,size=$(($(df -k --output=used "$1" | tail -n 1) + 1024))k "$1"'
+        for (const place of ['box', 'box/root/tmp'])
+          await enter('sh', '-ec', shrink, 'sh', join(this.folder, place))
+        await run('for folder in /var /tmp; do cat /dev/zero >$folder/filler 2>/dev/null || true; done')
+      },
+      stop: () => program.kill(),
+    }
   }
 
   #prepare(script: string, { words = [], shared = [], systemd = false }: Scenario) {

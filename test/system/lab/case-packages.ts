@@ -20,6 +20,9 @@ export const casePackages: Readonly<Record<string, readonly Wanted[]>> = {
   'event-sink.ts': winePackages,
   'imail.ts': winePackages,
   'package.ts': [systemd, ['caddy', '/usr/bin/caddy'], ['jq', '/usr/bin/jq']],
+  'reporter.ts': [systemd],
+  'reporter-limits.ts': [systemd],
   'responder-units.ts': [systemd],
   'sender-tls.ts': dnssec,
+  'stuck-mail.ts': [systemd],
 }

@@ -1,41 +1,18 @@
 /** A hosting server in a copy of this machine with systemd, on a host of the lab. Root may do anything there. */
-import { existsSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { Box } from './box.ts'
 import type { Lab } from './lab.ts'
-import { mustRunInside } from './processes.ts'
-import { until } from './until.ts'
 
 const packages = { postfix: 'postfix-pgsql', exim: 'exim4-daemon-light' }
 const ticksPerSecond = 100
-const commandMsMax = 180_000
 
 export async function startHostingServer(lab: Lab, system: keyof typeof packages) {
   const host = lab.network.addHost({ name: `many-${system}` })
   const box = new Box(lab, `many-${system}`)
-  const read = (name: string) =>
-    existsSync(join(box.folder, name)) ? readFileSync(join(box.folder, name), 'utf8') : ''
   box.download([packages[system]])
-  const program = box.start(host, 'hosting-many.sh', {
+  const { run, stop } = await box.boot(host, 'hosting-many.sh', {
     words: [system, packages[system]],
     shared: ['hosting.sh'],
-    systemd: true,
   })
-  await until('the hosting server', () => read('story').includes('ready') || !program.alive, {
-    withinMs: commandMsMax,
-  })
-  if (!program.alive) throw new Error(`the hosting server did not start:\n${read('log').slice(-3000)}`)
-  const systemd = readFileSync(`/proc/${program.pid}/task/${program.pid}/children`, 'utf8').trim()
-
-  /** Runs a script as root there, and returns its output. */
-  const run = (script: string) =>
-    mustRunInside(
-      host,
-      ['nsenter', '--target', systemd, '--mount', '--pid', '--uts', '--root', '--wd', 'sh', '-ec', script],
-      {
-        timeoutMs: commandMsMax,
-      },
-    )
 
   return {
     host,
@@ -52,6 +29,6 @@ export async function startHostingServer(lab: Lab, system: keyof typeof packages
       )
       return (ticks.reduce((sum, text) => sum + Number(text), 0) * 1000) / ticksPerSecond
     },
-    stop: () => program.kill(),
+    stop,
   }
 }

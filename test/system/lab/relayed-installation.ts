@@ -11,7 +11,7 @@ import { addMailProvider } from './mail-provider.ts'
 const root = resolve(import.meta.dirname, '../../..')
 const port = 8081
 
-export async function startRelayedInstallation(lab: Lab) {
+export async function startRelayedInstallation(lab: Lab, messagesPerHour = 120) {
   const provider = await addMailProvider(lab, 'relay', { probe: 'app-password' })
   const host = lab.network.addHost({ name: 'small' })
   const key = randomBytes(32).toString('base64url')
@@ -26,6 +26,8 @@ export async function startRelayedInstallation(lab: Lab) {
   const coordinator = start('coordinator', {
     PORT: String(port),
     MAILSCOUT_OPERATOR_KEY: key,
+    MAILSCOUT_ALLOW_TARGETS: '10.77.0.0/16',
+    NODE_EXTRA_CA_CERTS: lab.authority.certificateFile,
     MAILSCOUT_SMS_GATEWAYS: JSON.stringify([{ name: 'lab', kind: 'http', url: lab.sms.url }]),
   })
   await coordinator.awaitLog(/coordinator ready/, 60_000)
@@ -40,7 +42,7 @@ export async function startRelayedInstallation(lab: Lab) {
     MAILSCOUT_ENROLMENT_TOKEN: enrolment_token,
     MAILSCOUT_RELAY: `smtp://${account}`,
     MAILSCOUT_INBOX: `imaps://${account}/INBOX`,
-    MAILSCOUT_RELAY_PER_HOUR: '120',
+    MAILSCOUT_RELAY_PER_HOUR: String(messagesPerHour),
     MAILSCOUT_ALLOW_TARGETS: '10.77.0.0/16',
     MAILSCOUT_NTP: 'off',
     NODE_EXTRA_CA_CERTS: lab.authority.certificateFile,

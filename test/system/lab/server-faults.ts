@@ -1,0 +1,119 @@
+/** Faults of a mail server that is still listening, and what an alert must say about each. */
+import type { MailServer, MailSystem } from './mail-server.ts'
+
+export type Fault = {
+  name: string
+  system: MailSystem
+  /** How test messages are received. By default the responder gets them through the server's tables. */
+  by?: 'mailbox' | 'forward'
+  plant: (server: MailServer) => Promise<unknown>
+  direction: 'incoming' | 'outgoing'
+  step: 'mx' | 'queue' | 'mailbox' | 'responder' | 'reply'
+  /** What the server says, if it says anything. */
+  reason?: RegExp
+}
+
+const script = (text: string) => (server: MailServer) => server.run(text)
+const postconf = (...settings: string[]) =>
+  script(`postconf -e ${settings.map((setting) => `'${setting}'`).join(' ')}; postfix reload`)
+const forRecipients = (action: string) =>
+  postconf(`smtpd_recipient_restrictions=check_recipient_access static:{${action}}`)
+const exim = (change: string) => script(`${change}; update-exim4.conf; kill -HUP $(cat /run/exim4/exim.pid)`)
+const inAcl = (stage: 'rcpt' | 'data', rule: string) =>
+  exim(`sed -i 's/^acl_check_${stage}:/&\\n  ${rule}/' /etc/exim4/conf.d/acl/*_check_${stage}`)
+const removeResponder = script('rm /usr/local/bin/mailscout-responder')
+
+/** The lab's own Postfix. It listens only on port 25, and relays for nobody. */
+const otherServer = 'mail.customer.test'
+const incoming = (step: Fault['step'], reason?: RegExp) =>
+  ({ direction: 'incoming', step, ...(reason && { reason }) }) as const
+const outgoing = (reason: RegExp) => ({ direction: 'outgoing', step: 'reply', reason }) as const
+
+const ofPostfix: Omit<Fault, 'system'>[] = [
+  {
+    name: 'filter',
+    plant: postconf('content_filter=smtp:[127.0.0.1]:10024'),
+    ...incoming('queue', /10024.*refuse/),
+  },
+  { name: 'smarthost', plant: postconf(`relayhost=[${otherServer}]:2525`), ...outgoing(/2525.*refuse/) },
+  { name: 'discard', plant: forRecipients('DISCARD'), ...incoming('queue', /discard/i) },
+  { name: 'no-program', plant: removeResponder, ...incoming('responder', /No such file/) },
+  {
+    name: 'no-forward',
+    by: 'forward',
+    plant: script('rm /home/*/.forward'),
+    ...incoming('responder'),
+  },
+  {
+    name: 'milter',
+    plant: postconf('smtpd_milters=inet:127.0.0.1:8891', 'non_smtpd_milters=$smtpd_milters'),
+    ...incoming('mx', /8891/),
+  },
+  {
+    name: 'lmtp',
+    by: 'mailbox',
+    plant: script("sed -i 's/^protocols = .*/protocols = imap/' /etc/dovecot/dovecot.conf; doveadm reload"),
+    ...incoming('mailbox', /dovecot-lmtp/),
+  },
+  {
+    name: 'quota',
+    by: 'mailbox',
+    plant: script(`for user in anna bert cleo; do
+      head -c 2000000 /dev/zero | tr '\\0' x | doveadm -o plugin/quota_rule=*:storage=0 save -u $user -m INBOX
+      doveadm quota recalc -u $user
+    done`),
+    ...incoming('mailbox', /quota|full/i),
+  },
+  { name: 'hold', plant: forRecipients('HOLD'), ...incoming('queue', /hold|held/i) },
+  {
+    name: 'port25',
+    plant: script(
+      "nft 'add table ip cloud; add chain ip cloud out { type filter hook output priority 0; };" +
+        " add rule ip cloud out tcp dport 25 drop'",
+    ),
+    ...outgoing(/timed out/),
+  },
+  {
+    name: 'dns',
+    plant: script(
+      'echo nameserver 127.0.0.1 | tee /etc/resolv.conf /var/spool/postfix/etc/resolv.conf; postfix reload',
+    ),
+    ...outgoing(/not found|DNS/),
+  },
+  { name: 'rejected', plant: postconf(`relayhost=[${otherServer}]`), ...outgoing(/Relay access denied/) },
+  { name: 'disk', plant: (server) => server.fillDisk(), ...incoming('mx', /storage|space|disk/i) },
+  {
+    name: 'defers',
+    plant: forRecipients('451 4.3.5 Server configuration error'),
+    ...incoming('mx', /451 4.3.5/),
+  },
+]
+
+const ofExim: Omit<Fault, 'system'>[] = [
+  {
+    name: 'exim-smarthost',
+    plant: exim(
+      `printf '%s\\n' dc_eximconfig_configtype=smarthost dc_smarthost=${otherServer}::2525` +
+        ' >>/etc/exim4/update-exim4.conf.conf',
+    ),
+    ...outgoing(/refuse/),
+  },
+  { name: 'exim-frozen', plant: inAcl('rcpt', 'warn control = freeze'), ...incoming('queue', /frozen/) },
+  {
+    name: 'exim-queue-only',
+    plant: exim('echo queue_only >>/etc/exim4/conf.d/main/00_local'),
+    ...incoming('queue'),
+  },
+  { name: 'exim-discard', plant: inAcl('data', 'discard'), ...incoming('queue', /discard/) },
+  { name: 'exim-no-program', plant: removeResponder, ...incoming('responder', /No such file|127|69/) },
+  {
+    name: 'exim-pipe',
+    plant: script(`sed -i '1s|{|{ "sendmail": "/bin/false",|' /etc/mailscout/responder.json`),
+    ...incoming('responder', /\/bin\/false/),
+  },
+]
+
+export const faults: Fault[] = [
+  ...ofPostfix.map((fault) => ({ ...fault, system: 'postfix' as const })),
+  ...ofExim.map((fault) => ({ ...fault, system: 'exim' as const })),
+]
