@@ -5,8 +5,8 @@ reporter_cron=$prefix/etc/cron.d/$reporter_name
 
 # What the sandbox shows of the folders that hold data.
 reporter_paths() {
-  say /var/log
-  say /var/run
+  # SUSE keeps the certificate authorities below /var.
+  printf '%s\n' /var/log /var/run /var/lib/ca-certificates
   assigned "$work/reporter.conf" responder_folders
   if [ "$(assigned "$work/reporter.conf" system)" = exim ]; then
     assigned "$work/reporter.conf" exim_spool
@@ -38,14 +38,14 @@ MemoryMax=512M
 SyslogLevel=warning
 LogLevelMax=notice
 
-# It may read the logs and the queue whoever owns them, so mailboxes, databases and keys are hidden.
+# It may read the logs and the queue whoever owns them, so the usual places of mail and keys are hidden.
 AmbientCapabilities=CAP_DAC_READ_SEARCH
 CapabilityBoundingSet=CAP_DAC_READ_SEARCH
 NoNewPrivileges=yes
 ProtectSystem=strict
 ProtectHome=tmpfs
 # PrivateTmp and PrivateDevices would keep it from starting on a full disk.
-TemporaryFileSystem=/var:ro /tmp:ro
+TemporaryFileSystem=/var:ro /tmp:ro$([ ! -d /srv ] || say ' /srv:ro')
 $(reporter_paths | sort -u | sed 's/%/%%/g; s/.*/BindReadOnlyPaths="-&"/')
 BindPaths=$reporter_state
 InaccessiblePaths=-/etc/shadow -/etc/shadow- -/etc/gshadow -/etc/gshadow- -/etc/ssh -/etc/ssl/private

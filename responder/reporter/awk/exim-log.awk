@@ -8,7 +8,9 @@ function read_exim_line(line,   text, queue_id, message) {
   if (text ~ /^<= /) {
     # What follows is the subject.
     text = between(before(text, " T=\""), " id=", " ")
-    if (direction_of(text) != "") note_arrival(queue_id, text, time_of(line))
+    if (direction_of(text) == "") return
+    # Start anew: the log tells more than the spool, which has none of the errors of earlier messages.
+    note_state(note_arrival(queue_id, text, time_of(line)), "queued", "", "", "", time_of(line))
   }
   else if (queue_id in message_with) read_exim_event(message_with[queue_id], text, time_of(line))
   else if (text ~ /^== / && !index(text, "retry time not reached")) note_error(substr(text, 4))

@@ -35,8 +35,7 @@ function note_arrival(queue_id, message_id, at,   message) {
   message = (queue_id in message_with) ? message_with[queue_id] : 0
   if (!message || (message in has_arrived)) message = add_message(queue_id, at)
   has_arrived[message]; identify(message, message_id)
-  # The log has the whole story, of which the queue knows only the end.
-  note_state(message, "queued", "", "", "", at); begun[message] = changed[message]
+  begun[message] = changed[message] = ++event_count; time_of_message[message] = at
   return message
 }
 
