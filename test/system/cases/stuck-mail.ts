@@ -21,6 +21,8 @@ import { until } from '../lab/until.ts'
 
 const lab = useLab()
 const chosen = faults.filter(({ name }) => process.env.STUCK_MAIL_FAULTS?.split(',').includes(name) ?? true)
+/** A dead milter's response may be greylisting, which gets Classic's time. */
+const alertMsMax = 25 * minuteMs
 const ways = ['reported', 'direct', 'relayed'] as const
 type Way = (typeof ways)[number]
 const mailboxes = { reported: 'anna', direct: 'bert', relayed: 'cleo' }
@@ -36,8 +38,13 @@ async function addCustomer(api: Api, name: string): Promise<Customer> {
   return { api, customer_id: id }
 }
 
-const make = <T = { id: string }>({ api, customer_id }: Customer, what: string, body: object) =>
-  api.post<T>(`/v1/${what}`, { customer_id, ...body })
+let lastChange: Promise<unknown> = Promise.resolve()
+/** One at a time: sixty at once, beside their first tests, would outlast the client's timeout. */
+function make<T = { id: string }>({ api, customer_id }: Customer, what: string, body: object): Promise<T> {
+  const made = lastChange.then(() => api.post<T>(`/v1/${what}`, { customer_id, ...body }))
+  lastChange = made.catch(() => undefined)
+  return made
+}
 
 const addressOf = ({ by }: Fault, { domain }: MailServer, way: Way) =>
   `${by === 'mailbox' ? mailboxes[way] : `scout-${way}`}@${domain}`
@@ -74,7 +81,7 @@ async function startInstallations() {
   }
 }
 
-describe('stuck mail', { concurrency: true, timeout: 24 * minuteMs }, () => {
+describe('stuck mail', { concurrency: true, timeout: 35 * minuteMs }, () => {
   const servers = new Map<Fault, MailServer>()
   let mailscout: Awaited<ReturnType<typeof startInstallations>>
   let webhooks: Awaited<ReturnType<typeof startReceiver>>
@@ -141,7 +148,7 @@ describe('stuck mail', { concurrency: true, timeout: 24 * minuteMs }, () => {
     return async function testUntilAlert(): Promise<Alert> {
       assert.equal(alert(), undefined, `${name} has no alert before the fault`)
       await customer.api.post(`/v1/monitors/${id}/test`, {})
-      return await until(`an alert for ${name}`, alert, { withinMs: 12 * minuteMs, everyMs: 3000 })
+      return await until(`an alert for ${name}`, alert, { withinMs: alertMsMax, everyMs: 3000 })
     }
   }
 

@@ -40,10 +40,12 @@ exec unshare --mount $network --pid --fork --uts --ipc --cgroup --kill-child sh 
     mkdir -p "$tree"
     echo 0 >"$tree/cgroup.procs"
     mount --bind "$tree" sys/fs/cgroup/systemd
+    # Any other hierarchy would be shared with them and the machine, so systemd must not find or want one.
+    mount --bind dev/null proc/cgroups
     printf "%s\n" "[Unit]" DefaultDependencies=no SuccessAction=exit-force FailureAction=exit-force \
       "[Service]" Type=oneshot "ExecStart=/bin/sh $*" >etc/systemd/system/story.service
     exec unshare --cgroup chroot . env -i container=lxc /lib/systemd/systemd --unit=story.service \
-      --log-target=null
+      --log-target=null systemd.legacy_systemd_cgroup_controller=1
   fi
   exec chroot . env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root \
     DEBIAN_FRONTEND=noninteractive sh "$@"
