@@ -13,11 +13,16 @@ function read_exim_line(line,   text, queue_id, message) {
     note_state(note_arrival(queue_id, text, time_of(line)), "queued", "", "", "", time_of(line))
   }
   else if (queue_id in message_with) read_exim_event(message_with[queue_id], text, time_of(line))
-  else if (text ~ /^== / && !index(text, "retry time not reached")) note_error(substr(text, 4))
+  else if (text ~ /^H=/) { tried_id = queue_id; tried_host = exim_host(" " text) }
+  else if (text ~ /^== / && !index(text, "retry time not reached"))
+    note_error(substr(text, 4), queue_id == tried_id ? tried_host : "")
 }
 
 # A routing error is repeated without its router.
-function note_error(text) { last_error[route_of(text)] = last_error[" " domain_of(before(text, " "))] = text }
+function note_error(text, name) {
+  last_error[route_of(text)] = last_error[" " domain_of(before(text, " "))] = text
+  error_host[route_of(text)] = index(text, " H=") ? exim_host(text) : name
+}
 
 function read_exim_event(message, text, at,   mark) {
   mark = substr(text, 1, 3)
@@ -57,9 +62,9 @@ function read_exim_delivery(message, state, text, at,   head, target, address, r
     if (route_of(text) in last_error) {
       text = last_error[route_of(text)]
       response = response ": " foreign_text(exim_error(text), before(text, " "))
-      if (name == "") name = exim_host(text)
+      if (name == "") name = error_host[route_of(text)]
     }
-  } else if (state == "deferred") note_error(text)
+  } else if (state == "deferred") note_error(text, name)
   if (message in last_output) { response = response ": " last_output[message]; delete last_output[message] }
   note_attempt(message, address, is_own, state, exim_next(text, name), \
     name != "" ? name : exim_field(text, "T"), response, at)
