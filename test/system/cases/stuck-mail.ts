@@ -2,6 +2,7 @@
  * Servers that listen but lose or keep mail, at Quick's default times. Each has one fault and three monitors:
  * of a customer with a reporter, of one without, and through a relay. It runs only when named.
  *
+ * So many outages at once start the mass-outage hold, which delays most alerts by three minutes.
  * STUCK_MAIL_FAULTS=filter,dns chooses faults.
  */
 import assert from 'node:assert/strict'

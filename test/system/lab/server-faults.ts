@@ -109,7 +109,8 @@ const ofExim: Omit<Fault, 'system'>[] = [
   {
     name: 'exim-pipe',
     plant: script(`sed -i '1s|{|{ "sendmail": "/bin/false",|' /etc/mailscout/responder.json`),
-    ...incoming('responder', /\/bin\/false/),
+    ...outgoing(/\/bin\/false/),
+    step: 'responder',
   },
 ]
 

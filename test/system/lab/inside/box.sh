@@ -33,19 +33,22 @@ exec unshare --mount $network --pid --fork --uts --ipc --cgroup --kill-child sh 
   if [ "${BOX_SYSTEMD-}" = yes ]; then
     mount -t sysfs sysfs sys
     mount -t tmpfs tmpfs sys/fs/cgroup
-    mkdir sys/fs/cgroup/systemd
+    mkdir sys/fs/cgroup/systemd sys/fs/cgroup/unified
     mount -t cgroup -o none,name=systemd cgroup sys/fs/cgroup/systemd
-    # Boxes that run at the same time have units of the same names, so each needs a tree of its own.
-    tree=sys/fs/cgroup/systemd/${folder##*/}
-    mkdir -p "$tree"
-    echo 0 >"$tree/cgroup.procs"
-    mount --bind "$tree" sys/fs/cgroup/systemd
-    # Any other hierarchy would be shared with them and the machine, so systemd must not find or want one.
+    mount -t cgroup2 cgroup sys/fs/cgroup/unified
+    # Boxes that run at the same time have units of the same names, so each needs trees of its own.
+    for hierarchy in sys/fs/cgroup/systemd sys/fs/cgroup/unified; do
+      tree=$hierarchy/${folder##*/}
+      mkdir -p "$tree"
+      echo 0 >"$tree/cgroup.procs"
+      mount --bind "$tree" "$hierarchy"
+    done
+    # The controllers would be shared with them and the machine, so systemd must not find any.
     mount --bind dev/null proc/cgroups
     printf "%s\n" "[Unit]" DefaultDependencies=no SuccessAction=exit-force FailureAction=exit-force \
       "[Service]" Type=oneshot "ExecStart=/bin/sh $*" >etc/systemd/system/story.service
     exec unshare --cgroup chroot . env -i container=lxc /lib/systemd/systemd --unit=story.service \
-      --log-target=null systemd.legacy_systemd_cgroup_controller=1
+      --log-target=null
   fi
   exec chroot . env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root \
     DEBIAN_FRONTEND=noninteractive sh "$@"
