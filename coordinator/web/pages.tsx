@@ -14,7 +14,6 @@ import { type Collection, CollectionPages } from './setup/collection.tsx'
 import { contacts } from './setup/contacts.tsx'
 import { customers } from './setup/customers.tsx'
 import { FirstRun } from './setup/first-run.tsx'
-import { ImportPage } from './setup/import/page.tsx'
 import { mailSystems } from './setup/mail-systems.tsx'
 import { maintenanceWindows } from './setup/maintenance-windows.tsx'
 import { Finish } from './setup/monitors/finish.tsx'
@@ -44,6 +43,7 @@ const DomainPage = lazy(
   'the domain',
   async () => (await import('./views/domains/domain-detail.tsx')).DomainPage,
 )
+const ImportPage = lazy('the page', async () => (await import('./setup/import/page.tsx')).ImportPage)
 const FirstMail = lazy('the page', async () => (await import('./setup/monitors/first-mail.tsx')).FirstMail)
 const Reporters = lazy('the page', async () => (await import('./reporters/pages.tsx')).ReporterPages)
 
