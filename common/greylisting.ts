@@ -3,6 +3,12 @@ const serverError = /^452\b|\b4\.(3\.[015]|4\.\d|2\.2)\b/
 
 export const namesGreylisting = (response: string): boolean => /gr[ae]y.?list/i.test(response)
 
-/** Greylisting has no code of its own, so any deferral may be greylisting unless it names another cause. */
-export const fitsGreylisting = (deferral: string): boolean =>
-  !serverError.test(deferral) || namesGreylisting(deferral)
+/** A server normally greylists only once it knows the recipient. */
+const recipientStages = ['rcpt', 'data', 'accept']
+
+/**
+ * Greylisting has no code of its own, so any deferral of a recipient or message may be greylisting unless it
+ * names another cause.
+ */
+export const fitsGreylisting = (deferral: string, stage: string): boolean =>
+  namesGreylisting(deferral) || (recipientStages.includes(stage) && !serverError.test(deferral))

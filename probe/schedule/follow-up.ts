@@ -7,8 +7,8 @@ import type { FollowUpTimes } from '../../common/follow-up.ts'
 import { fitsGreylisting } from '../../common/greylisting.ts'
 import type { Failure, RoundTrip } from '../runner/round-trip-state.ts'
 
-const mayBeGreylisting = ({ outcome, detail: { server_words = '' } }: Failure): boolean =>
-  outcome === 'deferred' ? fitsGreylisting(server_words) : outcome === 'blocked'
+const mayBeGreylisting = ({ outcome, detail: { server_words = '', stage = 'rcpt' } }: Failure): boolean =>
+  outcome === 'deferred' ? fitsGreylisting(server_words, stage) : outcome === 'blocked'
 
 /** A follow-up time on the monotonic clock. After greylisting, these count from the message's acceptance. */
 function markOf({ course, startedAt, failure, sent, resumed }: RoundTrip, name: keyof FollowUpTimes): number {

@@ -64,8 +64,8 @@ export function diagnose(test: FailedTest, around: Surroundings): Diagnosis & { 
 
   const answer = test.detail.mx_answer
   if (answer !== undefined && suspects.includes('mx')) {
-    const { outcome, stage, server_words = '' } = answer
-    const mayBeGreylisting = outcome === 'deferred' && stage === 'rcpt' && fitsGreylisting(server_words)
+    const { outcome, stage = '', server_words = '' } = answer
+    const mayBeGreylisting = outcome === 'deferred' && fitsGreylisting(server_words, stage)
     const is_certain = outcome !== 'blocked' && !mayBeGreylisting
     const finding: Finding = { source: 'mx', answer: factsOfAnswer(answer), is_certain }
     if (!is_certain) return { ...own, finding }

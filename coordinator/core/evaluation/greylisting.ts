@@ -1,14 +1,12 @@
 /** Waits out greylisting for tests that are too short to do so by their own retries. */
 import { minuteMs } from '../../../common/durations.ts'
-import { fitsGreylisting, namesGreylisting } from '../../../common/greylisting.ts'
+import { fitsGreylisting } from '../../../common/greylisting.ts'
 import type { TestFact } from './verdict.ts'
 
 /** Longer than a greylisting delay of 15 minutes, yet a deferral of 20 is reported before it ends. */
 export const greylistingMsMax = 18 * minuteMs
 /** A test that has retried for this long, as with the default timeout, needs no further wait. */
 const retriedMsMin = 9.5 * minuteMs
-/** A server normally greylists only once it knows the recipient. */
-const recipientStages = ['rcpt', 'data', 'accept']
 
 export function mayBeGreylisted(
   { outcome, stage }: Pick<TestFact, 'outcome' | 'stage'>,
@@ -16,8 +14,7 @@ export function mayBeGreylisted(
 ): boolean {
   // A bare "try again later", as from Rspamd, has the outcome `blocked`.
   const isDeferral = (outcome === 'deferred' || outcome === 'blocked') && response.startsWith('4')
-  if (!isDeferral) return false
-  return recipientStages.includes(stage ?? '') ? fitsGreylisting(response) : namesGreylisting(response)
+  return isDeferral && fitsGreylisting(response, stage ?? '')
 }
 
 /** How long this test's failure must last because it may be greylisting, or 0. */

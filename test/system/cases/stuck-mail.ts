@@ -22,8 +22,8 @@ import { until } from '../lab/until.ts'
 
 const lab = useLab()
 const chosen = faults.filter(({ name }) => process.env.STUCK_MAIL_FAULTS?.split(',').includes(name) ?? true)
-/** A dead milter's response may be greylisting, which gets Classic's time. */
-const alertMsMax = 25 * minuteMs
+/** Quick's three minutes, and three for the mass-outage hold that so many faults start. */
+const alertMsMax = 8 * minuteMs
 const ways = ['reported', 'direct', 'relayed'] as const
 type Way = (typeof ways)[number]
 const mailboxes = { reported: 'anna', direct: 'bert', relayed: 'cleo' }
@@ -82,7 +82,7 @@ async function startInstallations() {
   }
 }
 
-describe('stuck mail', { concurrency: true, timeout: 35 * minuteMs }, () => {
+describe('stuck mail', { concurrency: true, timeout: 20 * minuteMs }, () => {
   const servers = new Map<Fault, MailServer>()
   let mailscout: Awaited<ReturnType<typeof startInstallations>>
   let webhooks: Awaited<ReturnType<typeof startReceiver>>

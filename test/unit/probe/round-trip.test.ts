@@ -139,7 +139,10 @@ describe('a test with a follow-up', () => {
     story(moments, { followUp: timesFor(30), ...changes }).filter(
       (line) => !/control|send|overdue/.test(line),
     )
-  const deferred = (server_words: string): Failure => ({ ...failure('deferred'), detail: { server_words } })
+  const deferred = (server_words: string, stage = 'rcpt'): Failure => ({
+    ...failure('deferred'),
+    detail: { server_words, stage },
+  })
 
   it.each<[string, Moment[], string[]]>([
     ['ends early if both go unanswered', [[1, 'accepted']], ['1:30 follow-up', '3:00 timeout']],
@@ -166,6 +169,11 @@ describe('a test with a follow-up', () => {
         [31, 'accepted'],
       ],
       ['2:01 follow-up', '3:31 timeout'],
+    ],
+    [
+      'ends early if the sender is deferred, as by a dead milter',
+      [[1, deferred('451 4.7.1 Service unavailable', 'mail')]],
+      ['1:30 follow-up', '3:00 deferred'],
     ],
     ['waits out what may be greylisting', [[1, deferred('451 Try again later')]], ['10:00 deferred']],
     [
