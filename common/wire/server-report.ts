@@ -44,6 +44,8 @@ export type ReportedTest = Static<typeof ReportedTest>
 
 /** The latest refusal of mail from a return domain before DATA, where no test id is known yet. */
 export const Refusal = strict({
+  /** The client sees the last two as an acceptance. */
+  action: literals('deferred', 'rejected', 'discarded', 'held'),
   /** A test address. Null if the server refused before any recipient was named. */
   recipient: nullable(Recipient),
   response: Response,

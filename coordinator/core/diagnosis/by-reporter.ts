@@ -114,27 +114,23 @@ function incomingSuspects({ state, next }: Trace, last: Question['destination'])
   return next === 'mailbox' ? ['mailbox'] : ['queue']
 }
 
-/** Postfix and Exim log such an action with the recipient, and accept the message. */
-const acceptingActions: readonly [RegExp, 'discarded' | 'held'][] = [
-  [/^discard/i, 'discarded'],
-  [/^hold/i, 'held'],
-]
-
 /** For a message that did not get far enough for its id to be logged. */
 function sightingOfServer(reporter: ReporterEvidence, question: Question): Sighting | undefined {
   const { state, reported_ms, is_read_by_owner } = reporter
   const found = (seen: Pick<Seen, 'code' | 'response' | 'suspects'>) =>
     sighting(reporter, question, { ...seen, is_outgoing: false, is_fault: true }, null)
-  const response = state.refusals
+  const [refusal] = state.refusals
     .filter(({ recipient, age_s }) => {
       const isOurs =
         recipient === null ? is_read_by_owner : recipient.toLowerCase() === question.address?.toLowerCase()
       return isOurs && isDuring(question, reported_ms, age_s)
     })
-    .toSorted((a, b) => a.age_s - b.age_s)[0]?.response
-  const code = acceptingActions.find(([action]) => action.test(response ?? ''))?.[1]
-  if (code !== undefined) return found({ code, response: response ?? null, suspects: ['queue'] })
-  if (response !== undefined) return found({ code: 'refused', response, suspects: ['mx'] })
+    .toSorted((a, b) => a.age_s - b.age_s)
+  if (refusal !== undefined) {
+    const { action, response } = refusal
+    const step = action === 'discarded' || action === 'held' ? 'queue' : 'mx'
+    return found({ code: action === 'deferred' ? 'refused' : action, response, suspects: [step] })
+  }
   if (!is_read_by_owner || question.now_ms - reported_ms > freshMs) return undefined
   if (!state.is_running) return found({ code: 'stopped', suspects: ['mx'] })
   // A full disk also stops the mail log.

@@ -5,7 +5,7 @@ export type OfReporter = Pick<ServerReport, 'host' | 'system' | 'log'> & {
   source: 'reporter'
   code:
     | Trace['state']
-    // Before DATA.
+    // Deferred during the SMTP session.
     | 'refused'
     | 'stopped'
     | 'responder_ignored'

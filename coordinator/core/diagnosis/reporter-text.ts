@@ -30,7 +30,8 @@ const stuckWhere = (facts: OfReporter, queue: string): string =>
 const stuck = (facts: OfReporter) =>
   `${mail(facts)} is ${stuckWhere(facts, 'the queue')} on ${facts.host}${count(facts)}`
 const bounces = (facts: OfReporter) => (destination(facts) ? `bounces at ${destination(facts)}` : 'bounces')
-const refusal = ({ response }: OfReporter) => (/^5\d\d\b/.test(response ?? '') ? 'rejected' : 'deferred')
+const refusal = ({ code, response }: OfReporter) =>
+  code === 'refused' || /^(4\d\d|temporarily)\b/.test(response ?? '') ? 'deferred' : 'rejected'
 const refused = (facts: OfReporter) => `${mail(facts)} is ${refusal(facts)} by ${facts.host}`
 
 const events: Record<OfReporter['code'], (facts: OfReporter) => string> = {
@@ -78,11 +79,18 @@ function sent(facts: OfReporter): string {
   return `incoming mail is delivered to a ${next} on ${host}, but ${end}`
 }
 
-function reasonOf({ code, response, problem, next }: OfReporter): string | undefined {
+/** Exim names the host that it could not reach apart from the reason. */
+function hostBefore(response: string, { code, next, next_name }: OfReporter): string {
+  const [host = ''] = next_name?.split('[') ?? []
+  return next === 'server' && code !== 'sent' && !response.includes(host) ? `${host}: ` : ''
+}
+
+function reasonOf(finding: OfReporter): string | undefined {
+  const { code, response, problem, next } = finding
   if (code === 'responder_ignored') return ignoreReasons[response ?? ''] ?? response ?? undefined
   // Only another server's acceptance helps to follow the message further.
   if (code === 'sent' && next !== 'server') return undefined
-  const said = response ? plainResponse(response) : undefined
+  const said = response ? hostBefore(response, finding) + plainResponse(response) : undefined
   if (problem === undefined) return said
   return said === undefined ? problemText(problem) : `${problemText(problem)} (${said})`
 }
@@ -99,8 +107,9 @@ const ignoreReasons: Record<string, string> = {
 
 /** What Postfix and Exim put around the words that matter. */
 const wrappers: readonly [RegExp, string][] = [
-  [/^(warning|delivery temporarily suspended): /i, ''],
+  [/^(warning|delivery temporarily suspended|discard|hold): /i, ''],
   [/^temporary failure\. Command output: (\w+: fatal: (pipe_command: )?)?/, ''],
+  [/^retry time not reached for any host[^:]*: /, ''],
   // The reporter has removed an address here.
   [/<\.\.\.>:? /g, ''],
   [/(\S+?)\[\1\]/g, '$1'],

@@ -10,7 +10,9 @@ function note_refusal(action, text, is_temporary, sender, recipient, at,   is_ou
   recipient = tolower(recipient)
   # A client that has not said who it is may be anybody, so its line must not replace one about us.
   if (!is_ours && (recipient in is_own_refusal) && at - refusal_time[recipient] < 300) return
-  refusal_time[recipient] = at; refusal_action[recipient] = action; refusal_text[recipient] = text
+  refusal_time[recipient] = at; refusal_text[recipient] = text
+  refusal_action[recipient] = action ~ /discard/ ? "discarded" : action ~ /hold/ ? "held" : \
+    is_temporary ? "deferred" : "rejected"
   if (is_ours) is_own_refusal[recipient]; else delete is_own_refusal[recipient]
 }
 
@@ -25,7 +27,7 @@ function refusals_json(   recipient, wanted, total, newest, count, at, text, ite
     recipient = newest[at]; text = refusal_text[recipient]
     text = (recipient in is_own_refusal) ? own_text(text) : foreign_text(text, "")
     items = items item(object(member("recipient", quoted_or_null(recipient, 254)) \
-      member("response", quoted(refusal_action[recipient] ": " text, 300)) \
+      member("action", quoted(refusal_action[recipient], 20)) member("response", quoted(text, 300)) \
       member("age_s", number(age_of(refusal_time[recipient])))))
   }
   return list(items)

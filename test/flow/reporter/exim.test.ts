@@ -57,7 +57,7 @@ test('the log tells what became of each message, and why an earlier one failed',
     '7 incoming sent | command | address_pipe | null',
   ])
   expect(report.refusals).toEqual([
-    { recipient: scout, response: 'discard: discarded by RCPT ACL', age_s: 60 },
+    { recipient: scout, action: 'discarded', response: 'discarded by RCPT ACL', age_s: 60 },
   ])
 })
 

@@ -143,9 +143,9 @@ test('refusals concern only our mail, and problems only the last ten minutes', a
     logged('cleanup', 'warning: proxy:mysql:/etc/postfix/a.cf lookup error for "zelda@acme.example"', 10),
   ).report()
   expect(refusals).toEqual([
-    { recipient: null, response: 'reject: 452 4.3.1 Insufficient system storage', age_s: 30 },
-    { recipient: 'box@acme.example', response: 'discard: header Subject', age_s: 50 },
-    { recipient: scout, response: `discard: ${discard}`, age_s: 60 },
+    { recipient: null, action: 'deferred', response: '452 4.3.1 Insufficient system storage', age_s: 30 },
+    { recipient: 'box@acme.example', action: 'discarded', response: 'header Subject', age_s: 50 },
+    { recipient: scout, action: 'discarded', response: discard, age_s: 60 },
   ])
   expect(problems).toEqual([
     { part: 'table', text: 'proxy:mysql:/etc/postfix/a.cf lookup error ...', age_s: 10 },

@@ -70,7 +70,7 @@ const milter = {
   text: 'connect to Milter service inet:localhost:8891: Connection refused',
 } as const
 const refusal = (response: string, age_s = 30, recipient: string | null = address) => ({
-  refusals: [{ recipient, response, age_s }],
+  refusals: [{ action: 'deferred' as const, recipient, response, age_s }],
 })
 
 describe('with a reporter', () => {
@@ -99,10 +99,10 @@ describe('with a reporter', () => {
       {
         seen: {
           ...answered,
-          outgoing: trace('deferred', 'server', 'connect to s[192.0.2.1]:25: Connection timed out'),
+          outgoing: trace('deferred', 'server', 'Connection timed out'),
         },
       },
-      'outgoing reply: outgoing mail is stuck in the queue on mx1 (214 messages): connect to s:25: Connection timed out',
+      'outgoing reply: outgoing mail is stuck in the queue on mx1 (214 messages): smart.example: Connection timed out',
     ],
     [
       { seen: { ...answered, outgoing: trace('sent', 'server', '250 Ok') } },
@@ -122,7 +122,7 @@ describe('with a reporter', () => {
         detail: { ...accepted, direction: 'outgoing' },
         seen: { incoming: trace('sent', 'mailbox'), outgoing: trace('bounced', 'server', '554 5.7.1 No') },
       },
-      'outgoing submission: outgoing mail from mx1 bounces: 554 5.7.1 No',
+      'outgoing submission: outgoing mail from mx1 bounces: smart.example: 554 5.7.1 No',
     ],
     [
       { detail: relayed, state: { ...refusal(tempfail, 30, null), problems: [{ ...milter, age_s: 30 }] } },
@@ -137,8 +137,10 @@ describe('with a reporter', () => {
       'incoming mx: incoming mail cannot reach mx1: Postfix is not running',
     ],
     [
-      { state: refusal('discard: Recipient address triggers DISCARD action') },
-      'incoming queue: incoming mail is discarded on mx1: discard: Recipient address triggers DISCARD action',
+      {
+        state: { refusals: [{ action: 'discarded', recipient: address, response: 'by a rule', age_s: 30 }] },
+      },
+      'incoming queue: incoming mail is discarded on mx1: by a rule',
     ],
   ])('%# %s', (given, expected) => expect(summaryOf(causeOf(given))).toBe(expected))
 
