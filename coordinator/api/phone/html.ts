@@ -1,7 +1,7 @@
 /** Renders the alert page as a single HTML response, without scripts or external resources. */
 import { join } from 'node:path'
 import { type Html, html, inlineStyle } from '../../html.ts'
-import type { Screen } from './text.ts'
+import { codeTerm, type Screen } from './text.ts'
 
 const { style, policy } = inlineStyle(
   join(import.meta.dirname, 'phone.css'),
@@ -44,7 +44,9 @@ const nextForm = ({ call, note }: NonNullable<Screen['next']>) => html`<form met
 </form>`
 
 const detail = ([term, lines]: Screen['details'][number]) =>
-  html`<dt>${term}</dt>${lines.map((line) => html`<dd dir="auto">${line}</dd>`)}`
+  html`<dt>${term}</dt>${lines.map((line) =>
+    term === codeTerm ? html`<dd class="code">${line}</dd>` : html`<dd dir="auto">${line}</dd>`,
+  )}`
 
 /** Relative, because a reverse proxy may serve the dashboard below a path. */
 const incidentLink = (id: string) =>

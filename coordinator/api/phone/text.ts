@@ -139,11 +139,12 @@ function nextAlertOf(story: Story): Pick<Screen, 'next' | 'nobody'> {
   }
 }
 
+export const codeTerm = 'Code'
 export const adviceTerm = 'What to do'
 
 function detailsOf(story: Story, isOfMany: boolean): Screen['details'] {
   const { incident, events } = story
-  const code: Screen['details'][number] = ['Code', [incident.code]]
+  const code: Screen['details'][number] = [codeTerm, [incident.code]]
   if (isOfMany) return [code]
   const hasSeveral = new Set(incident.vantages.map(({ region }) => region)).size > 1
   const regionsWith = (verdict: string) =>
