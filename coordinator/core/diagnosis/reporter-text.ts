@@ -50,7 +50,8 @@ const events: Record<OfReporter['code'], (facts: OfReporter) => string> = {
     `incoming mail cannot reach ${host}: ${system === 'exim' ? 'Exim' : 'Postfix'} is not running`,
   responder_ignored: ({ host }) => `incoming mail reaches ${host}, but the responder ignores it`,
   responder_failed: ({ host }) => `outgoing mail: the responder on ${host} cannot reply`,
-  reply_missing: ({ host }) => `outgoing mail: the responder on ${host} replied, but nothing was sent`,
+  reply_missing: ({ host }) =>
+    `outgoing mail: the responder on ${host} replied, but the reply did not arrive`,
 }
 
 const briefEvents: Partial<Record<OfReporter['code'], (facts: OfReporter) => string | undefined>> = {
@@ -87,7 +88,8 @@ function hostBefore(response: string, { code, next, next_name }: OfReporter): st
 
 function reasonOf(finding: OfReporter): string | undefined {
   const { code, response, problem, next } = finding
-  if (code === 'responder_ignored') return ignoreReasons[response ?? ''] ?? response ?? undefined
+  if (code === 'responder_ignored' && response)
+    return Object.hasOwn(ignoreReasons, response) ? ignoreReasons[response] : response
   // Only another server's acceptance helps to follow the message further.
   if (code === 'sent' && next !== 'server') return undefined
   const said = response ? hostBefore(response, finding) + plainResponse(response) : undefined
@@ -112,7 +114,7 @@ const wrappers: readonly [RegExp, string][] = [
   [/^retry time not reached for any host[^:]*: /, ''],
   // The reporter has removed an address here.
   [/<\.\.\.>:? /g, ''],
-  [/(\S+?)\[\1\]/g, '$1'],
+  [/\b([\d.]{7,15})\[\1\]/g, '$1'],
   [/^connect to (\S+?)\[[\d.:a-f]+\](:\d+)/i, 'connect to $1$2'],
   [/^connect to (.+): Connection refused$/i, '$1 refuses connections'],
   [/^host (\S+?) ?\[[^\]]*\] said: /i, '$1 said: '],
