@@ -1,9 +1,10 @@
 /** A chart of percentiles per time step, with gaps shaded in the background. */
-import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
+import { useMemo, useState } from 'preact/hooks'
 import type { History } from '../api/resources.ts'
 import { figuresText, gapMarks, gapsBetween } from '../text/history.ts'
 import { moment, seconds, timeOf } from '../text/time.ts'
 import { roundTripLabel, roundTripTicks, timeLabels, timeTicks, type YScale } from './ticks.ts'
+import { useWidth } from './use-width.ts'
 
 const left = 54
 const top = 22
@@ -12,13 +13,7 @@ const height = 300
 const lines = { p50_ms: 'median', p95_ms: '95 %', p99_ms: '99 %' } as const
 
 export function HistoryChart({ history, scale }: { history: History; scale: YScale }) {
-  const host = useRef<HTMLDivElement>(null)
-  const [width, setWidth] = useState(600)
-  useLayoutEffect(() => {
-    const observer = new ResizeObserver(([entry]) => setWidth(Math.max(200, entry?.contentRect.width ?? 0)))
-    if (host.current) observer.observe(host.current)
-    return () => observer.disconnect()
-  }, [])
+  const { host, width } = useWidth()
   const fromMs = timeOf(history.from)
   const stepMs = history.step_s * 1000
   const count = Math.ceil((timeOf(history.to) - fromMs) / stepMs)

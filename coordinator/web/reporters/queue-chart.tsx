@@ -1,9 +1,10 @@
 /** The size of a mail queue over time. */
 import type { ComponentChildren } from 'preact'
-import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { useState } from 'preact/hooks'
 import type { QueueHistory } from '../../contract/reporters/queue-history.ts'
 import { amount, several } from '../../core/text/numbers.ts'
 import { timeLabels, timeTicks } from '../charts/ticks.ts'
+import { useWidth } from '../charts/use-width.ts'
 import { Loaded, Panel } from '../parts/panel.tsx'
 import { Segments } from '../parts/segments.tsx'
 import { useLoad } from '../state/hooks.ts'
@@ -41,13 +42,7 @@ export function QueuePanel({ path, reportedAt, children }: Props) {
 }
 
 function Chart({ history }: { history: QueueHistory }) {
-  const host = useRef<HTMLDivElement>(null)
-  const [width, setWidth] = useState(600)
-  useLayoutEffect(() => {
-    const observer = new ResizeObserver(([entry]) => setWidth(Math.max(200, entry?.contentRect.width ?? 0)))
-    if (host.current) observer.observe(host.current)
-    return () => observer.disconnect()
-  }, [])
+  const { host, width } = useWidth()
   const most = history.steps.toSorted((a, b) => b.messages - a.messages)[0]
   return (
     <>
