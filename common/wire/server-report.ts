@@ -15,7 +15,7 @@ const Response = Type.String({ maxLength: responseCharsMax })
 /** The last thing that the queue or the mail log says about one message. */
 export const Trace = strict({
   /** `queued`: no attempt has ended yet. `rejected`: after DATA. `bounced`: after it was accepted. */
-  state: literals('queued', 'deferred', 'held', 'discarded', 'rejected', 'bounced', 'sent'),
+  state: literals('queued', 'deferred', 'held', 'discarded', 'redirected', 'rejected', 'bounced', 'sent'),
   queue_id: nullable(Type.String({ pattern: '^[A-Za-z0-9-]{1,40}$' })),
   /** Where the last attempt went. `command` includes the responder, as a pipe or as a service. */
   next: nullable(literals('filter', 'mailbox', 'command', 'server')),
@@ -42,11 +42,11 @@ export const ReportedTest = strict({
 })
 export type ReportedTest = Static<typeof ReportedTest>
 
-/** The latest refusal of mail from a return domain before DATA, where no test id is known yet. */
+/** The latest refusal of mail from a return domain, if the log does not have its test id. */
 export const Refusal = strict({
   /** The client sees the last two as an acceptance. */
   action: literals('deferred', 'rejected', 'discarded', 'held'),
-  /** A test address. Null if the server refused before any recipient was named. */
+  /** A test address. Null if the log names none. */
   recipient: nullable(Recipient),
   response: Response,
   age_s: Count,

@@ -20,17 +20,22 @@ export function adviceOf({ suspects, address }: Diagnosis, facts: CauseFacts): s
   return "Search the server's mail log for the test message, and look at the queue."
 }
 
+const findRule = "Find the reason for this response in the server's log."
+
 const adviceByCode: Partial<Record<CauseFacts['code'], string>> = {
   no_connection: 'Check that the service is running, and that no firewall blocks it.',
   no_tls: "Check the server's certificate and TLS settings.",
   no_login: "Check the account's password, and the server's authentication service.",
+  refused: findRule,
+  deferred: findRule,
+  refuses_all: findRule,
   over_limit: 'Empty the mailbox, or raise the limit.',
 }
 
 const adviceByStep: Record<Step, string> = {
   relay: "Check the relay's log.",
   dns: "Check the domain's MX and address records, and its name servers.",
-  mx: "Check that the mail server is running, and read the reason for its response in the server's mail log.",
+  mx: 'Check that the mail server is running, and read its log.',
   queue: "Look at the server's queue and its content filters.",
   mailbox: 'Check that the mailbox exists and has room, and that the delivery agent is running.',
   responder: 'Run mailscout-responder doctor on the server, or install the responder again.',
@@ -48,24 +53,27 @@ function reporterAdvice(finding: OfReporter, step: Step): string {
   if (code === 'stopped') return `Start the mail server on ${host}.`
   if (code === 'held')
     return system === 'exim'
-      ? 'Find out why the mail is frozen, then thaw it with exim -Mt.'
+      ? 'Fix what made Exim freeze the mail, then thaw it with exim -Mt.'
       : 'Remove the rule that holds the mail, then release it with postsuper -H.'
-  if (code === 'discarded') return 'Find and remove the rule that discards the mail.'
+  if (code === 'discarded' || code === 'redirected') return 'Find and remove the rule that does this.'
   if (code === 'queued') return 'Check that the queue is being run, and whether it is overloaded.'
-  if (code === 'refused' || code === 'rejected') return 'Find the rule or filter that gives this response.'
+  if (code === 'refused' || code === 'rejected') return findRule
   if (next === 'filter')
     return code === 'deferred'
       ? `Start or repair the content filter, ${flush}`
       : "Check the content filter's log and quarantine."
   if (code === 'sent' && next === 'server') return 'Follow the message in the log of the next server.'
-  if (code === 'sent' && step === 'mailbox') return "Check the mailbox's filter rules and its spam folder."
+  if (code === 'sent' && step === 'mailbox')
+    return "Check the address's aliases, filter rules and spam folder."
   if (step === 'mailbox' || step === 'responder') return adviceByStep[step]
   if (code === 'bounced') return 'Fix what the response names. Mail that has bounced is not sent again.'
   if (code !== 'deferred') return `Check the mail log and the relay settings on ${host}.`
   if (dnsFailure.test(finding.response ?? '')) return `Check the DNS resolver on ${host}, ${flush}`
+  if (!noConnection.test(finding.response ?? '')) return `Fix what the response names, ${flush}`
   return `Check the next server, and that no firewall blocks the way from ${host}, ${flush}`
 }
 
+const noConnection = /connect|unreachable|no route/i
 const dnsFailure = /name service error|host lookup|domain name not found/i
 
 const partNames = {

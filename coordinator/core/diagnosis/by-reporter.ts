@@ -1,6 +1,6 @@
 /** What the reporters on mail servers show about a failed test. */
 import { minuteMs, secondMs } from '../../../common/durations.ts'
-import type { ReportedTest, ServerState, Trace } from '../../../common/wire/server-report.ts'
+import type { ReportedTest, ServerProblem, ServerState, Trace } from '../../../common/wire/server-report.ts'
 import { refusesMail } from '../reporters/spool.ts'
 import type { OfReporter, Problem } from './reporter-finding.ts'
 import type { Step } from './steps.ts'
@@ -21,6 +21,8 @@ export type Question = {
   /** Where the monitor's message should end up. */
   destination: 'mailbox' | 'responder'
   address: string | undefined
+  /** The server's response, if it deferred the probe itself. */
+  deferral: string | undefined
   /** When the first of the failed tests started. */
   since_ms: number
   now_ms: number
@@ -105,9 +107,11 @@ function seenIncoming(trace: Trace, last: Question['destination']): Seen {
   return { code, ...facts, is_outgoing: false, suspects, is_fault: isFault(trace) }
 }
 
-function incomingSuspects({ state, next }: Trace, last: Question['destination']): Step[] {
+function incomingSuspects({ state, next, response }: Trace, last: Question['destination']): Step[] {
   if (state === 'rejected') return ['mx']
   if (state === 'held' || state === 'queued' || next === 'filter') return ['queue']
+  // Postfix has not tried a transport that is in `defer_transports`.
+  if (response?.includes('deferred transport')) return ['queue']
   if (state === 'sent')
     return next === 'mailbox' || next === 'command' ? [last] : ['queue', 'mailbox', 'responder', 'reply']
   if (next === 'command') return [last]
@@ -133,8 +137,9 @@ function sightingOfServer(reporter: ReporterEvidence, question: Question): Sight
   }
   if (!is_read_by_owner || question.now_ms - reported_ms > freshMs) return undefined
   if (!state.is_running) return found({ code: 'stopped', suspects: ['mx'] })
-  // A full disk also stops the mail log.
-  return isSpoolFull(state) ? found({ code: 'refused', suspects: ['mx'] }) : undefined
+  // The log may name only the problem, and a full disk stops the log too.
+  const unlogged = found({ code: 'refused', response: question.deferral ?? null, suspects: ['mx'] })
+  return unlogged.finding.problem && (question.deferral || isSpoolFull(state)) ? unlogged : undefined
 }
 
 /** The probe's clock may be a little ahead. */
@@ -160,17 +165,27 @@ function sighting(
   return { suspects, is_fault, test_id, finding: { ...finding, queued, problem } }
 }
 
-/** Servers keep the reason for a temporary failure of their own out of the response. */
-const vagueResponse = /\b4\.(3\.\d|7\.[01])\b|transport unavailable|\b45[12] [^4]/i
+/**
+ * What Postfix and Exim respond when this part fails, without naming it. A server may also have a failing
+ * part that it does without, so any other response has another cause.
+ */
+const symptoms: Record<ServerProblem['part'], RegExp> = {
+  milter: /4\.7\.1 Service unavailable/i,
+  policy_service: /4\.3\.5 .*Server configuration problem/i,
+  table: /4\.3\.0 |4\.6\.0 |lookup failure|resolver failure/i,
+  disk: /4\.3\.[01] |\b452 |space/i,
+  transport: /transport unavailable/i,
+}
 
 function problemBehind(seen: Seen, reporter: ReporterEvidence, question: Question): Problem | undefined {
   const { state, reported_ms } = reporter
   const mayHaveOne = ['refused', 'rejected', 'queued', 'deferred', 'reply_missing', 'responder_failed']
   if (!mayHaveOne.includes(seen.code) || (seen.next === 'server' && seen.next_name)) return undefined
   if (isSpoolFull(state)) return { part: 'spool_full' }
-  if (seen.next === 'mailbox' || (seen.response && !vagueResponse.test(seen.response))) return undefined
+  const explains = ({ part }: ServerProblem) =>
+    seen.response ? symptoms[part].test(seen.response) : seen.is_outgoing || part !== 'milter'
   const [latest] = state.problems
-    .filter(({ age_s }) => isDuring(question, reported_ms, age_s))
+    .filter((problem) => explains(problem) && isDuring(question, reported_ms, problem.age_s))
     .toSorted((a, b) => a.age_s - b.age_s)
   return latest && { part: latest.part, text: latest.text }
 }

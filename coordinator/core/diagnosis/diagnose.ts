@@ -50,7 +50,9 @@ export function diagnose(test: FailedTest, around: Surroundings): Diagnosis & { 
   const { suspects } = own
 
   const destination = monitor.kind === 'roundtrip' ? 'responder' : 'mailbox'
-  const sighting = sightingOf(around.reporters, { suspects, destination, address, since_ms, now_ms })
+  const deferral = test.outcome === 'deferred' ? test.detail.server_words : undefined
+  const question = { suspects, destination, address, deferral, since_ms, now_ms } as const
+  const sighting = sightingOf(around.reporters, question)
   const byReporter = sighting && {
     ...own,
     ...positionAt(monitor, test, sighting.suspects),

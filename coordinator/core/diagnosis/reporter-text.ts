@@ -39,6 +39,7 @@ const events: Record<OfReporter['code'], (facts: OfReporter) => string> = {
   deferred: stuck,
   held: (facts) => `${mail(facts)} is on hold on ${facts.host}${count(facts)}`,
   discarded: (facts) => `${mail(facts)} is discarded on ${facts.host}`,
+  redirected: (facts) => `${mail(facts)} is redirected to another address on ${facts.host}`,
   rejected: refused,
   refused,
   bounced: (facts) =>
@@ -59,6 +60,7 @@ const briefEvents: Partial<Record<OfReporter['code'], (facts: OfReporter) => str
   deferred: (facts) => stuckWhere(facts, 'queue'),
   held: () => 'on hold',
   discarded: () => 'discarded',
+  redirected: () => 'redirected',
   rejected: refusal,
   refused: refusal,
   bounced: bounces,

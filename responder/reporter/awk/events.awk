@@ -6,7 +6,8 @@ function is_recent(at) { return now - at <= 600 }
 function note_refusal(action, text, is_temporary, sender, recipient, at,   is_ours) {
   is_ours = in_return_domain(sender)
   if (!is_recent(at) || (!is_ours && sender != "?")) return
-  if (recipient == "" && !is_temporary && !(is_ours && action ~ /discard|hold/)) return
+  # With neither our sender nor a recipient, it may be about any client.
+  if (recipient == "" && (!is_ours || (!is_temporary && action !~ /discard|hold/))) return
   recipient = tolower(recipient)
   # A client that has not said who it is may be anybody, so its line must not replace one about us.
   if (!is_ours && (recipient in is_own_refusal) && at - refusal_time[recipient] < 300) return
@@ -25,7 +26,8 @@ function refusals_json(   recipient, wanted, total, newest, count, at, text, ite
   omitted += total - count
   for (at = 1; at <= count; at++) {
     recipient = newest[at]; text = refusal_text[recipient]
-    text = (recipient in is_own_refusal) ? own_text(text) : foreign_text(text, "")
+    # A return domain may be that of a large provider, so only a test address proves a message ours.
+    text = recipient != "" && (recipient in is_own_refusal) ? own_text(text) : foreign_text(text, "")
     items = items item(object(member("recipient", quoted_or_null(recipient, 254)) \
       member("action", quoted(refusal_action[recipient], 20)) member("response", quoted(text, 300)) \
       member("age_s", number(age_of(refusal_time[recipient])))))

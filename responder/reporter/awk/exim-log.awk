@@ -13,6 +13,7 @@ function read_exim_line(line,   text, queue_id, message) {
     note_state(note_arrival(queue_id, text, time_of(line)), "queued", "", "", "", time_of(line))
   }
   else if (queue_id in message_with) read_exim_event(message_with[queue_id], text, time_of(line))
+  else if (text ~ /^H=.* rejected after DATA/) read_exim_remark(text, time_of(line))
   else if (text ~ /^H=/) { tried_id = queue_id; tried_host = exim_host(" " text) }
   else if (text ~ /^== / && !index(text, "retry time not reached"))
     note_error(substr(text, 4), queue_id == tried_id ? tried_host : "")
@@ -106,8 +107,7 @@ function read_exim_remark(text, at,   sender, recipient, reason) {
   if (text ~ /^spool directory space check failed/)
     return note_problem("disk", "spool directory space check failed", "", at)
   if (index(text, "No space left on device")) return note_problem("disk", "No space left on device", "", at)
-  if (!match(text, / (temporarily )?rejected (RCPT|MAIL|connection|EHLO|HELO)| RCPT <[^<>]*>: discarded/))
-    return
+  if (!match(text, / (temporarily )?rejected (RCPT|MAIL|after DATA)| RCPT <[^<>]*>: discarded/)) return
   reason = substr(text, RSTART + 1); text = substr(text, 1, RSTART)
   sender = index(text, " F=<") ? between(text, " F=<", ">") : reason ~ /^[a-z ]*MAIL </ ? \
     between(reason, "<", ">") : "?"

@@ -15,7 +15,9 @@ function read_postfix_line(line,   at, tag, text, queue_id, message) {
   if (text ~ /^message-id=/) read_arrival(queue_id, text, at)
   else if (text ~ /^((milter|proxy)-)?(reject|discard|hold): /) read_action(queue_id, message, tag, text, at)
   else if (text ~ /^filter: .* triggers FILTER /) add_filter(between(text, " triggers FILTER ", ";"))
+  else if (text ~ /^redirect: /) is_redirected[queue_id]
   else if (message) read_event(message, tag, text, at)
+  if (text ~ /^removed/) delete is_redirected[queue_id]
 }
 
 function read_arrival(queue_id, text, at,   message) {
@@ -51,6 +53,9 @@ function read_delivery(message, daemon, text, at,   head, address, original, sta
   find_postfix_next(daemon, between(head, ", relay=", ", "), address, response)
   if (state == "sent" && (daemon == "discard" || (found_next == "filter" && tolower(response) ~ /discard/)))
     state = "discarded"
+  if (state == "sent" && found_next != "filter" && (queue_id_of[message] in is_redirected)) {
+    state = "redirected"; found_next = found_name = response = ""
+  }
   if (direction[message] == "outgoing") is_own = in_return_domain(address)
   else is_own = is_responder_address(address) || address ~ /^mailscout@|mailscout[.]invalid$/ || \
     (recipient_count[message] == 1 && (original == "" || local_part(original) == local_part(address)))
@@ -100,6 +105,10 @@ function read_warning(text, at,   kind) {
   }
   else if (index(text, "No space left on device"))
     return note_problem("disk", "No space left on device", "", at)
+  else if (match(text, /[a-z_]+ map nesting/)) {
+    text = "too deep " substr(text, RSTART, RLENGTH)
+    return note_problem("table", text, "", at)
+  }
   else if (text ~ /lookup (error|problem)|is unavailable/ && match(text, /^[a-z_]+:[a-z:]*[A-Za-z0-9\/._-]*/))
     kind = "table"
   if (kind != "") note_problem(kind, substr(text, 1, RLENGTH), substr(text, RLENGTH + 1), at)

@@ -41,6 +41,7 @@ test('the log tells what became of each message, and why an earlier one failed',
     ),
     ...story(7, incoming, `=> |mailscout-responder <${scout}> R=userforward T=address_pipe`),
     `H=eu [192.0.2.9] F=<${probe}> RCPT <${scout}>: discarded by RCPT ACL`,
+    `1xidGx-0000l8-1d H=eu [192.0.2.9] F=<${probe}> temporarily rejected after DATA: Connection refused`,
     `H=eu [192.0.2.9] F=<zelda@far.example> temporarily rejected RCPT <${scout}>: not now`,
   ]
   reporter.write('var/log/exim4/mainlog.1', stamped(log.slice(0, 5)))
@@ -56,7 +57,13 @@ test('the log tells what became of each message, and why an earlier one failed',
     '6 incoming bounced | mailbox | mail_spool | ... over quota',
     '7 incoming sent | command | address_pipe | null',
   ])
-  expect(report.refusals).toEqual([
+  expect(report.refusals.toSorted((a, b) => a.action.localeCompare(b.action))).toEqual([
+    {
+      recipient: null,
+      action: 'deferred',
+      response: expect.stringContaining('Connection refused'),
+      age_s: 60,
+    },
     { recipient: scout, action: 'discarded', response: 'discarded by RCPT ACL', age_s: 60 },
   ])
 })

@@ -117,6 +117,24 @@ test('the queue tells of messages that the log does not, even if its listing is 
   ])
 })
 
+test('a rule that redirects a message is named instead of the delivery', async () => {
+  const reporter = withLog(
+    logged(
+      'cleanup',
+      `A1: redirect: header Subject: x from eu[192.0.2.9]; ${envelope(scout)}: zelda@acme.example`,
+    ),
+    arrival('A1', 1),
+    attempt(
+      'virtual',
+      'A1',
+      `zelda@acme.example>, orig_to=<${scout}`,
+      'virtual',
+      'sent (delivered to maildir)',
+    ),
+  )
+  expect(storiesOf(await reporter.report())).toEqual(['1 incoming redirected | A1 | null | null | null'])
+})
+
 test('refusals concern only our mail, and problems only the last ten minutes', async () => {
   const rcpt = (action: string, text: string, rest: string) =>
     logged('smtpd', `NOQUEUE: ${action}: RCPT from eu[192.0.2.9]: ${text}; ${rest}`)
@@ -136,10 +154,10 @@ test('refusals concern only our mail, and problems only the last ten minutes', a
     logged('smtpd', 'warning: connect to Milter service inet:127.0.0.1:8891: Connection refused', 40),
     logged(
       'smtpd',
-      'NOQUEUE: reject: MAIL from x[::1]: 452 4.3.1 Insufficient system storage; proto=SMTP',
+      `NOQUEUE: reject: MAIL from x[::1]: 452 4.3.1 Insufficient system storage; from=<${probeAddress}> proto=SMTP`,
       30,
     ),
-    logged('smtpd', 'NOQUEUE: reject: CONNECT from x[::1]: 554 5.7.1 Access denied; proto=SMTP', 20),
+    logged('smtpd', 'NOQUEUE: reject: CONNECT from x[::1]: 450 4.7.1 Client host rejected; proto=SMTP', 20),
     logged('cleanup', 'warning: proxy:mysql:/etc/postfix/a.cf lookup error for "zelda@acme.example"', 10),
   ).report()
   expect(refusals).toEqual([

@@ -53,7 +53,10 @@ test('nor does it leave with our own messages, refusals or problems', async () =
   const log = [
     ...lines,
     logged('cleanup', `C1: hold: header ${imitation} from x[::1]; ${envelope(scout, 'zelda@far.example')}`),
-    logged('smtpd', 'NOQUEUE: milter-reject: EHLO from x[::1]: 451 not you, Zelda; proto=SMTP helo=<zelda>'),
+    logged(
+      'smtpd',
+      'NOQUEUE: milter-reject: MAIL from x[::1]: 451 not you, Zelda; from=<zelda@probe.example> proto=SMTP helo=<zelda>',
+    ),
     logged('local', 'warning: hash:/etc/aliases lookup error for zelda'),
     logged('virtual', 'warning: /var/mail/zelda: No space left on device'),
   ]

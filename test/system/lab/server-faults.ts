@@ -64,6 +64,11 @@ const ofPostfix: Omit<Fault, 'system'>[] = [
     done`),
     ...incoming('mailbox', /quota|full/i),
   },
+  {
+    name: 'redirect',
+    plant: postconf('header_checks=regexp:{{/^Subject:/ REDIRECT root@localhost}}'),
+    ...incoming('queue', /redirected/),
+  },
   { name: 'hold', plant: forRecipients('HOLD'), ...incoming('queue', /hold|held/i) },
   {
     name: 'port25',

@@ -133,6 +133,25 @@ describe('with a reporter', () => {
       'incoming mx: incoming mail is deferred by mx1: its disk is full',
     ],
     [
+      {
+        detail: relayed,
+        state: { ...refusal('450 4.7.1 Rate limit'), problems: [{ ...milter, age_s: 30 }] },
+      },
+      'incoming mx: incoming mail is deferred by mx1: 450 4.7.1 Rate limit',
+    ],
+    [
+      {
+        outcome: 'deferred',
+        detail: { server_words: '451 4.3.0 Error' },
+        state: { problems: [{ part: 'table', text: 'hash:/etc/postfix/virtual lookup error', age_s: 30 }] },
+      },
+      'incoming mx: incoming mail is deferred by mx1: hash:/etc/postfix/virtual lookup error (451 4.3.0 Error)',
+    ],
+    [
+      { seen: { incoming: trace('redirected', null) } },
+      'incoming queue: incoming mail is redirected to another address on mx1',
+    ],
+    [
       { detail: relayed, state: { is_running: false } },
       'incoming mx: incoming mail cannot reach mx1: Postfix is not running',
     ],
@@ -147,6 +166,7 @@ describe('with a reporter', () => {
   test.each<[string, Given]>([
     ['a refusal from before the outage', { detail: relayed, state: refusal(tempfail, 400) }],
     ['a refusal of another address', { detail: relayed, state: refusal(tempfail, 30, 'b@acme.example') }],
+    ['a problem alone', { detail: relayed, state: { problems: [{ ...milter, age_s: 30 }] } }],
     ['a refusal, if the message was accepted', { state: refusal(tempfail) }],
     [
       'an old report of a stopped server',
