@@ -53,7 +53,7 @@ function read_delivery(message, daemon, text, at,   head, address, original, sta
   find_postfix_next(daemon, between(head, ", relay=", ", "), address, response)
   if (state == "sent" && (daemon == "discard" || (found_next == "filter" && tolower(response) ~ /discard/)))
     state = "discarded"
-  if (state == "sent" && found_next != "filter" && (queue_id_of[message] in is_redirected)) {
+  if (found_next != "filter" && (queue_id_of[message] in is_redirected)) {
     state = "redirected"; found_next = found_name = response = ""
   }
   if (direction[message] == "outgoing") is_own = in_return_domain(address)
