@@ -1,6 +1,6 @@
 /** Where a failed test may have stopped, by its own result alone. */
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
-import type { FailureStage } from '../incidents/failure-stage.ts'
+import { type FailureStage, responderName } from '../incidents/failure-stage.ts'
 import { deliverySteps, isDelivery, readingStep, type Step, stepsOf, type Tested } from './steps.ts'
 
 export type Failure = {
@@ -50,7 +50,6 @@ const between = (first: Step, last: Step): Step[] => {
 
 /** RFC 3463: an unknown recipient, or the state of its mailbox. */
 const mailboxStatus = /^[45]\.(1\.1|2\.[012])$/
-const responderName = /\bmailscout[-\w]*responder\b/i
 
 function deliverySuspects({ outcome, place, detail }: Failure): Step[] {
   const isRelayed = detail.relay !== undefined

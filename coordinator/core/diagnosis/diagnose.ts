@@ -53,16 +53,20 @@ export function diagnose(test: FailedTest, around: Surroundings): Diagnosis & { 
   const deferral = test.outcome === 'deferred' ? test.detail.server_words : undefined
   const question = { suspects, destination, address, deferral, since_ms, now_ms } as const
   const sighting = sightingOf(around.reporters, question)
-  const byReporter = sighting && {
-    ...own,
-    ...positionAt(monitor, test, sighting.suspects),
-    ...(sighting.finding.is_outgoing && { direction: 'outgoing' as const }),
-    test_id: sighting.test_id ?? test.id,
-    is_fault: sighting.is_fault,
-    finding: sighting.finding,
+  if (sighting !== undefined) {
+    const { finding, is_fault, test_id } = sighting
+    const position = positionAt(monitor, test, sighting.suspects)
+    return {
+      direction: finding.is_outgoing ? 'outgoing' : position.direction,
+      suspects: position.suspects,
+      // A refusal has no test id, so it does not show how far this message got.
+      passed: test_id === null ? own.passed : position.passed,
+      test_id: test_id ?? test.id,
+      address,
+      is_fault,
+      finding,
+    }
   }
-  // A refusal has no test id, so it does not show how far this message got.
-  if (byReporter) return sighting.test_id === null ? { ...byReporter, passed: own.passed } : byReporter
 
   const answer = test.detail.mx_answer
   if (answer !== undefined && suspects.includes('mx')) {

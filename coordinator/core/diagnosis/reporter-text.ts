@@ -1,4 +1,5 @@
 /** Words what a reporter has seen. */
+import { several } from '../text/numbers.ts'
 import type { OfReporter, Problem } from './reporter-finding.ts'
 
 export function reporterText(finding: OfReporter): string {
@@ -18,8 +19,7 @@ export function briefReporterText(finding: OfReporter): string {
 export const hasReporterText = ({ code }: OfReporter): boolean => Object.hasOwn(events, code)
 
 const mail = ({ is_outgoing }: OfReporter): string => (is_outgoing ? 'outgoing mail' : 'incoming mail')
-const count = ({ queued }: OfReporter): string =>
-  queued ? ` (${queued.toLocaleString('en-US')} message${queued === 1 ? '' : 's'})` : ''
+const count = ({ queued }: OfReporter): string => (queued ? ` (${several(queued, 'message')})` : '')
 /** Where incoming mail could not be delivered, if it got as far as that. */
 function destination({ next, is_outgoing, for_mailbox }: OfReporter): string | undefined {
   if (is_outgoing || (next !== 'mailbox' && next !== 'command')) return undefined

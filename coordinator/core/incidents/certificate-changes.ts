@@ -1,4 +1,5 @@
 /** Finds the certificates that were replaced shortly before an incident. */
+import { isoTime } from '../../../common/durations.ts'
 import type { Certificate } from '../../../common/wire/results.ts'
 import { whenChanged } from '../domains/change-text.ts'
 
@@ -25,7 +26,7 @@ export function certificateChanges(sightings: readonly CertificateSighting[], si
   return [...new Map(changes.map((change) => [`${change.host} ${change.after}`, change])).values()]
 }
 
-const day = (ms: number): string => new Date(ms).toISOString().slice(0, 10)
+const day = (ms: number): string => isoTime(ms).slice(0, 10)
 
 const describe = ({ subject, issuer, valid_from, valid_until }: CertificateSighting): string =>
   `${subject}, issued by ${issuer}, valid from ${day(valid_from)} to ${day(valid_until)}`

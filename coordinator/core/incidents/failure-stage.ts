@@ -202,10 +202,12 @@ export function classify(test: TestEvidence): Classification | null {
   }
 }
 
+export const responderName = /\bmailscout[-\w]*responder\b/i
+
 /** How mail servers report a delivery command that failed or could not be run. Each pattern has a sample. */
 const commandErrorPatterns: readonly RegExp[] = [
   // Command died with status 127: "/usr/local/bin/mailscout-responder" (Postfix, Exim)
-  /\bmailscout[-\w]*responder\b/i,
+  responderName,
   // Command died with status 126 · Command time limit exceeded · temporary failure. Command output: …
   // (Postfix)
   /\bcommand (died|output|time limit)\b/i,

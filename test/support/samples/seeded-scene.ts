@@ -12,7 +12,6 @@ import type { Json, TestApi } from '../coordinator/api.ts'
 import { startUptimeOf, uptimeOf } from '../evaluation/uptime.ts'
 import { addAssignment, addIncident, addProbe } from './records.ts'
 import { queueOf, serverReport } from './server-reports.ts'
-import { WatchedMonitor } from './watched-monitor.ts'
 
 type Failure = Pick<TestResult, 'outcome' | 'detail'> & { place: string; text: string }
 
@@ -161,7 +160,7 @@ export class Scene {
     })
     const { token } = await this.send('POST', '/reporters', { name: 'mx1', customer_id })
     await this.api.as(token)('POST', '/v1/server-reports', report)
-    await reviewDiagnoses(new WatchedMonitor(this.api).context)
+    await reviewDiagnoses(this.api.context)
   }
 
   async #addPast(monitor: Monitor): Promise<void> {
