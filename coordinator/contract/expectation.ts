@@ -55,7 +55,7 @@ export function expectation(node: Node): string {
   if (node.enum !== undefined) return expects === undefined ? alternatives(node.enum) : `${expects}, ${like}`
   if (type === 'boolean') return 'true or false'
   if (type === 'integer') return wholeNumber(node)
-  if (type === 'object') return `an object ${like}`
+  if (type === 'object') return expects === undefined ? `an object ${like}` : `${expects}, ${like}`
   if (type === 'array')
     return `a list of ${minItems} to ${maxItems}${node.uniqueItems ? ' different' : ''} entries, ${like}`
   return `${expects}${examples === undefined ? '' : `, like ${examples[0]}`}`

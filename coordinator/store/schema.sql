@@ -147,6 +147,7 @@ create table contact_methods (
   kind text not null,
   address text not null,
   options jsonb not null default '{}',
+  is_onboarded boolean not null default false,
   primary key (customer_id, id),
   foreign key (customer_id, contact_id) references contacts(customer_id, id) on delete cascade
 );
@@ -163,9 +164,12 @@ create table contacts (
   id uuid not null,
   name text not null,
   created_at timestamptz not null default now(),
+  external_id text,
   primary key (customer_id, id)
 );
 create index contacts_by_id on contacts (id);
+create unique index contacts_external_id on contacts (customer_id, external_id)
+  where external_id is not null;
 alter table contacts enable row level security, force row level security;
 create policy customer on contacts using (customer_matches(customer_id))
   with check (customer_matches(customer_id));
@@ -198,7 +202,7 @@ grant select, insert, update, delete on coordinators to mailscout_app;
 
 create table customer_actions (
   customer_id uuid primary key references customers(id),
-  action text not null check (action in ('pause', 'resume', 'delete')),
+  action text not null check (action in ('pause', 'resume', 'delete', 'suspend', 'unsuspend')),
   actor text not null,
   until_at timestamptz,
   requested_at timestamptz not null,
@@ -220,10 +224,16 @@ create table customers (
   time_zone text not null default 'UTC',
   report_recipients text[] not null default '{}',
   report_due_at timestamptz,
+  external_id text,
+  labels jsonb not null default '{}',
+  suspended_at timestamptz,
+  suspension_notice text,
   check ((deleted_at is null) = (service_level_id is not null))
 );
 comment on column customers.sms_exceeded_at is 'Unused: see notice_keys';
 create index customers_by_name on customers (name collate "C", id);
+create unique index customers_external_id on customers (external_id)
+  where external_id is not null and deleted_at is null;
 create index customers_report_due on customers (report_due_at nulls first) where report_recipients <> '{}';
 create trigger remove_status_pages after update of deleted_at on customers
   for each row when (new.deleted_at is not null) execute function remove_status_pages();
@@ -346,9 +356,12 @@ create table escalation_policies (
     check (warnings in ('free_channels', 'all_channels', 'none')),
   escalate_warnings boolean not null default false,
   repeat_until_acknowledged boolean not null default false,
+  external_id text,
   primary key (customer_id, id)
 );
 create index escalation_policies_by_id on escalation_policies (id);
+create unique index escalation_policies_external_id on escalation_policies (customer_id, external_id)
+  where external_id is not null;
 alter table escalation_policies enable row level security, force row level security;
 create policy customer on escalation_policies using (customer_matches(customer_id))
   with check (customer_matches(customer_id));
@@ -778,11 +791,16 @@ create table monitors (
   was_watched_since timestamptz,
   follow_up boolean not null default false,
   overdue_s int not null default 30,
+  external_id text,
+  labels jsonb not null default '{}',
+  locked_fields text[] not null default '{}',
   primary key (customer_id, id),
   foreign key (customer_id, escalation_policy_id) references escalation_policies(customer_id, id),
   foreign key (customer_id, mail_system_id) references mail_systems(customer_id, id),
   foreign key (team_id, team_policy_id) references escalation_policies(customer_id, id)
 );
+create index monitors_by_external_id on monitors (external_id)
+  where external_id is not null and deleted_at is null;
 create index monitors_by_id on monitors (id);
 create index monitors_by_mail_system on monitors (customer_id, mail_system_id)
   where mail_system_id is not null;
@@ -790,6 +808,8 @@ create index monitors_by_name on monitors (customer_id, name collate "C", id) wh
 create index monitors_by_policy on monitors (escalation_policy_id, id) where deleted_at is null;
 create index monitors_by_quorum on monitors (quorum) where deleted_at is null;
 create index monitors_by_team_policy on monitors (team_policy_id) where team_policy_id is not null;
+create unique index monitors_external_id on monitors (customer_id, external_id)
+  where external_id is not null and deleted_at is null;
 create index monitors_paused on monitors (customer_id) where pause is not null;
 create index monitors_short on monitors (short_among) where short_among is not null;
 create index monitors_to_assign on monitors (assign_at) where assign_at is not null;

@@ -100,12 +100,14 @@ export type Tables = {
     kind: string
     address: string
     options: unknown
+    is_onboarded: boolean
   }
   contacts: {
     customer_id: string
     id: string
     name: string
     created_at: number
+    external_id: string | null
   }
   control_trips: {
     probe_id: string
@@ -128,7 +130,7 @@ export type Tables = {
   }
   customer_actions: {
     customer_id: string
-    action: 'pause' | 'resume' | 'delete'
+    action: 'pause' | 'resume' | 'delete' | 'suspend' | 'unsuspend'
     actor: string
     until_at: number | null
     requested_at: number
@@ -146,6 +148,10 @@ export type Tables = {
     time_zone: string
     report_recipients: string[]
     report_due_at: number | null
+    external_id: string | null
+    labels: unknown
+    suspended_at: number | null
+    suspension_notice: string | null
   }
   destination_states: {
     customer_id: string | null
@@ -223,6 +229,7 @@ export type Tables = {
     warnings: 'free_channels' | 'all_channels' | 'none'
     escalate_warnings: boolean
     repeat_until_acknowledged: boolean
+    external_id: string | null
   }
   escalations: {
     customer_id: string
@@ -497,6 +504,9 @@ export type Tables = {
     was_watched_since: number | null
     follow_up: boolean
     overdue_s: number
+    external_id: string | null
+    labels: unknown
+    locked_fields: string[]
   }
   notice_keys: {
     type: string

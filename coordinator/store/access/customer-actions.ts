@@ -35,6 +35,8 @@ function remaining(sql: Sql, { customer_id, action }: CustomerAction) {
     pause: sql`m.deleted_at is null and coalesce(m.pause->>'with_customer', 'true') = 'true'
       and m.created_at <= (select requested_at ${saved})`,
     resume: sql`m.pause is not null and m.pause->>'with_customer' = 'true'`,
+    suspend: sql`m.deleted_at is null and m.pause is null`,
+    unsuspend: sql`m.pause is not null and m.pause->>'with_suspension' = 'true'`,
     // Monitors that were deleted earlier still refer to their policy and mail system.
     delete: sql`(m.deleted_at is null or m.escalation_policy_id is not null or m.mail_system_id is not null)`,
   }

@@ -1,0 +1,27 @@
+import type { Labels } from '../../core/access/labels.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import { ofCustomer, type Whose } from '../db/listing.ts'
+
+const hasLabel = (sql: Sql, table: string, name: string, value: string): Part =>
+  sql`lower(${sql(table)}.labels->>${name}::text) = lower(${value}::text)`
+
+const all = (sql: Sql, conditions: Part[]): Part =>
+  conditions.reduce((joined, one) => sql`${joined} and ${one}`, sql`true`)
+
+/** A condition on `customers`. */
+export const customerHasLabels = (sql: Sql, labels: Labels): Part =>
+  all(
+    sql,
+    Object.entries(labels).map(([name, value]) => hasLabel(sql, 'customers', name, value)),
+  )
+
+/** A condition on `monitors m`. A monitor also has its customer's labels, but its own win. */
+export const hasLabels = (sql: Sql, labels: Labels, whose: Whose = null): Part =>
+  all(
+    sql,
+    Object.entries(labels).map(
+      ([name, value]) => sql`coalesce(${hasLabel(sql, 'm', name, value)}, m.customer_id in (
+        select id from customers
+        where ${ofCustomer(sql, whose, 'customers.id')} and ${hasLabel(sql, 'customers', name, value)}))`,
+    ),
+  )
