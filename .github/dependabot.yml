@@ -23,6 +23,9 @@ updates:
         update-types: ['version-update:semver-major']
       - dependency-name: '@embedded-postgres/*'
         update-types: ['version-update:semver-major']
+      # Only openapi-typescript uses it, and needs version 5. The project's compiler is @typescript/native.
+      - dependency-name: typescript
+        update-types: ['version-update:semver-major']
 
   - package-ecosystem: github-actions
     directory: /
