@@ -16,8 +16,10 @@ type View<Row, Shown extends TSchema> = (row: Row) => Static<Shown>
 type Resource<Row, Shown extends TSchema> = {
   /** The URL segment and the tag in the API reference, such as `contacts`. */
   path: string
-  /** The singular name for error messages, such as `contact`. */
+  /** The singular name for error messages and operation ids, such as `contact`. */
   name: string
+  /** Only if it is not `name` with an s. */
+  plural?: string
   Shown: Shown
   /** Only operators may change the resource, and their changes are not limited to one customer's rows. */
   ofOperator?: true
@@ -25,7 +27,15 @@ type Resource<Row, Shown extends TSchema> = {
   view: () => View<Row, Shown> | Promise<View<Row, Shown>>
 }
 
-type Operation = { summary: string; description?: string; needs?: Needs; heavy?: true }
+type Operation = {
+  /** The method's name in generated clients, so it never changes. The standard routes derive theirs. */
+  operationId?: string
+  summary: string
+  description?: string
+  needs?: Needs
+  heavy?: true
+}
+type Route = Operation & { operationId: string; body?: TSchema; querystring?: TSchema; response: object }
 type Changing<Body extends TSchema> = Operation & { body: Body }
 /**
  * `prepare` runs before the transaction. On creation, it may normalize the body before a repeated request is
@@ -37,16 +47,20 @@ type After = { after?: (id: string) => unknown }
 type Request<Body, Query> = FastifyRequest<{ Params: ById; Body: Body; Querystring: Query }>
 type ListQuery = PageQuery & { customer_id?: string }
 
+/** `operationIdOf('get', 'API key')` is `getApiKey`. */
+const operationIdOf = (verb: string, name: string): string =>
+  `${verb} ${name}`.toLowerCase().replaceAll(/[ -](.)/g, (_, letter: string) => letter.toUpperCase())
+
 export function resourceRoutes<Row extends ById, Shown extends TSchema>(
   app: ApiServer,
   context: RouteContext,
-  { path, name, Shown, ofOperator, view }: Resource<Row, Shown>,
+  { path, name, plural = `${name}s`, Shown, ofOperator, view }: Resource<Row, Shown>,
 ) {
   /** `tail` is appended to the resource's path. */
   function route<Body = unknown, Query = unknown>(
     method: HTTPMethods,
     tail: string,
-    { needs, heavy, ...schema }: Operation & { body?: TSchema; querystring?: TSchema; response: object },
+    { needs, heavy, ...schema }: Route,
     handler: (request: Request<Body, Query>, reply: FastifyReply) => Promise<unknown>,
   ): void {
     app.route({
@@ -69,7 +83,12 @@ export function resourceRoutes<Row extends ById, Shown extends TSchema>(
       operation: Operation & { querystring?: Query },
       list: (sql: Sql, whose: Whose, paging: Paging, query: Static<Query>) => Promise<Row[]>,
     ): void {
-      const schema = { querystring: OwnedListQuery, ...operation, response: { 200: listOf(Shown) } }
+      const schema = {
+        operationId: operationIdOf('list', plural),
+        querystring: OwnedListQuery,
+        ...operation,
+        response: { 200: listOf(Shown) },
+      }
       route<unknown, ListQuery>('GET', '', schema, async (request) => {
         const query = request.query as ListQuery & Static<Query>
         const paging = pagingOf(query)
@@ -84,7 +103,8 @@ export function resourceRoutes<Row extends ById, Shown extends TSchema>(
     },
 
     show(operation: Operation, find: (sql: Sql, whose: Whose, id: string) => Promise<Row | undefined>): void {
-      route('GET', '/:id', { ...operation, response: { 200: Shown } }, async ({ identity, params }) => {
+      const schema = { operationId: operationIdOf('get', name), ...operation, response: { 200: Shown } }
+      route('GET', '/:id', schema, async ({ identity, params }) => {
         const whose = identity.customer_id
         const show = await view()
         return show(found(await read(context, whose, (sql) => find(sql, whose, params.id)), name))
@@ -95,7 +115,8 @@ export function resourceRoutes<Row extends ById, Shown extends TSchema>(
       { prepare, ...operation }: Changing<Body> & Prepare<Static<Body>>,
       create: (tx: Tx, actor: Actor, input: Static<Body>) => Promise<Row>,
     ): void {
-      route('POST', '', { ...operation, response: { 201: Shown } }, async (request, reply) => {
+      const schema = { operationId: operationIdOf('create', name), ...operation, response: { 201: Shown } }
+      route('POST', '', schema, async (request, reply) => {
         const actor = request.identity
         const input = request.body as Static<Body> & { customer_id?: string }
         const whose = ofOperator ? null : customerOf(actor, input.customer_id)
@@ -118,7 +139,8 @@ export function resourceRoutes<Row extends ById, Shown extends TSchema>(
       apply: (tx: Tx, actor: Actor, input: ById & Static<Body>) => Promise<Row>,
     ): void {
       const [method, tail] = verb === undefined ? ['PATCH', '/:id'] : ['POST', `/:id/${verb}`]
-      route(method, tail, { ...operation, response: { 200: Shown } }, async (request, reply) => {
+      const operationId = operationIdOf(verb ?? 'update', name)
+      route(method, tail, { operationId, ...operation, response: { 200: Shown } }, async (request, reply) => {
         const actor = request.identity
         const body = request.body as Static<Body> & object
         const { id } = request.params
@@ -136,7 +158,9 @@ export function resourceRoutes<Row extends ById, Shown extends TSchema>(
       { after, ...operation }: Operation & After,
       remove: (tx: Tx, actor: Actor, input: ById) => Promise<void>,
     ): void {
-      route('DELETE', '/:id', { ...operation, response: { 204: Type.Null() } }, async (request, reply) => {
+      const operationId = operationIdOf('delete', name)
+      const schema = { operationId, ...operation, response: { 204: Type.Null() } }
+      route('DELETE', '/:id', schema, async (request, reply) => {
         await change(context, { request, reply }, (tx) => remove(tx, request.identity, request.params))
         await after?.(request.params.id)
         return reply.code(204).send(null)

@@ -34,8 +34,13 @@ import { sessionsToEnd, showSessions } from './session-view.ts'
 /** Per customer, or per person of the operator. */
 const rate = { burst: 200, perSecond: 5 }
 const nothing = { 204: Type.Null() }
-const operation = <Body extends TSchema, Response>(summary: string, body: Body, response: Response) => ({
-  schema: { tags: ['me'], summary, body, response },
+const operation = <Body extends TSchema, Response>(
+  operationId: string,
+  summary: string,
+  body: Body,
+  response: Response,
+) => ({
+  schema: { tags: ['me'], operationId, summary, body, response },
 })
 
 /** `app` must be a scope of its own, because all its routes require a session. */
@@ -55,7 +60,12 @@ export function registerAccount(app: ApiServer, context: ApiContext): void {
 }
 
 function registerSessions(app: ApiServer, context: ApiContext): void {
-  const schema = { tags: ['me'], summary: 'Show your account and sessions', response: { 200: Account } }
+  const schema = {
+    tags: ['me'],
+    operationId: 'getAccount',
+    summary: 'Show your account and sessions',
+    response: { 200: Account },
+  }
   app.get('/account', { schema }, async ({ identity }) => {
     requireEnrolled(identity)
     const sql = context.database.system
@@ -69,7 +79,7 @@ function registerSessions(app: ApiServer, context: ApiContext): void {
     }
   })
 
-  const signOut = operation('End your other sessions', SignOut, nothing)
+  const signOut = operation('endOtherSessions', 'End your other sessions', SignOut, nothing)
   app.post('/account/sign-out', signOut, async ({ identity, body }, reply) => {
     requireEnrolled(identity)
     const holder = { id: identity.key_id, customer_id: identity.customer_id }
@@ -80,7 +90,12 @@ function registerSessions(app: ApiServer, context: ApiContext): void {
 }
 
 function registerPassword(app: ApiServer, context: ApiContext): void {
-  const claim = operation('Create or reset your account after a sign-in link', NewAccount, nothing)
+  const claim = operation(
+    'createAccount',
+    'Create or reset your account after a sign-in link',
+    NewAccount,
+    nothing,
+  )
   app.post('/account', claim, async ({ identity, body: { password, ...person } }, reply) => {
     const { key_id, session } = identity
     if (key_id !== signInKeyId || session === undefined)
@@ -99,7 +114,7 @@ function registerPassword(app: ApiServer, context: ApiContext): void {
 
   app.patch(
     '/account',
-    operation('Change your password', PasswordChange, nothing),
+    operation('changePassword', 'Change your password', PasswordChange, nothing),
     async (request, reply) => {
       requireEnrolled(request.identity)
       const account = await confirmedAccount(context, request)
@@ -114,12 +129,16 @@ function registerPassword(app: ApiServer, context: ApiContext): void {
 }
 
 function registerSecondFactor(app: ApiServer, context: ApiContext): void {
-  const begin = operation('Start to set up a second factor', PasswordCheck, { 200: Enrolment })
+  const begin = operation('startSecondFactor', 'Start to set up a second factor', PasswordCheck, {
+    200: Enrolment,
+  })
   app.post('/account/second-factor', begin, async (request) =>
     changeAccount(context, await confirmedAccount(context, request), beginEnrolment),
   )
 
-  const confirm = operation('Confirm the new second factor', CodeCheck, { 200: RecoveryCodes })
+  const confirm = operation('confirmSecondFactor', 'Confirm the new second factor', CodeCheck, {
+    200: RecoveryCodes,
+  })
   app.post('/account/second-factor/confirm', confirm, async ({ identity, body }) =>
     changeAccount(context, await ownAccount(context, identity), async (tx, account) => {
       const recovery_codes = await confirmEnrolment(tx, account, body.code)
@@ -129,7 +148,7 @@ function registerSecondFactor(app: ApiServer, context: ApiContext): void {
     }),
   )
 
-  const remove = operation('Switch off your second factor', PasswordCheck, nothing)
+  const remove = operation('removeSecondFactor', 'Switch off your second factor', PasswordCheck, nothing)
   app.post('/account/second-factor/remove', remove, async (request, reply) => {
     await changeAccount(context, await confirmedAccount(context, request), switchOffSecondFactor)
     return reply.code(204).send(null)

@@ -26,6 +26,7 @@ export function registerApiKeys(app: ApiServer, context: ApiContext): void {
   routes.list({ summary: 'List API keys', needs: 'write' }, listApiKeys)
   routes.show({ summary: 'Show an API key', needs: 'write' }, findApiKey)
   const creation = {
+    operationId: 'createApiKey',
     summary: 'Create an API key',
     description:
       'The key is shown only in this response. Only an operator may create one without a customer.',

@@ -11,6 +11,7 @@ export function registerAuditLog(app: ApiServer, context: RouteContext): void {
       config: { needs: 'write', heavy: true },
       schema: {
         tags: ['audit-log'],
+        operationId: 'listAuditLogEntries',
         summary: 'List audit log entries',
         querystring: OwnedListQuery,
         response: { 200: listOf(AuditLine) },

@@ -9,14 +9,22 @@ export function registerBranding(app: ApiServer, context: ApiContext): void {
   const common = { tags: ['branding'], response: { 200: Branding } }
   app.get(
     '/branding',
-    { config: { needs: 'read' }, schema: { ...common, summary: "Show the operator's name and logo" } },
+    {
+      config: { needs: 'read' },
+      schema: { ...common, operationId: 'getBranding', summary: "Show the operator's name and logo" },
+    },
     () => readBranding(context.database.system),
   )
   app.patch(
     '/branding',
     {
       config: { needs: 'operator', fileField: 'logo' },
-      schema: { ...common, summary: "Change the operator's name or logo", body: BrandingChange },
+      schema: {
+        ...common,
+        operationId: 'updateBranding',
+        summary: "Change the operator's name or logo",
+        body: BrandingChange,
+      },
     },
     (request, reply) =>
       change(context, { request, reply }, (tx) => changeBranding(tx, request.identity, request.body)),

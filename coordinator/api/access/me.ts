@@ -6,7 +6,12 @@ export function registerMe(app: ApiServer, context: ApiContext): void {
     '/me',
     {
       config: { needs: 'read' },
-      schema: { tags: ['me'], summary: 'Show the scope of the current API key', response: { 200: Me } },
+      schema: {
+        tags: ['me'],
+        operationId: 'getMe',
+        summary: 'Show the scope of the current API key',
+        response: { 200: Me },
+      },
     },
     async ({ identity }) => ({
       scope: identity.scope,

@@ -32,6 +32,7 @@ export function registerPeople(app: ApiServer, context: ApiContext): void {
   const routes = resourceRoutes(app, context, {
     path: 'people',
     name: 'person',
+    plural: 'people',
     Shown: Person,
     view: () => show,
   })
@@ -46,6 +47,7 @@ export function registerPeople(app: ApiServer, context: ApiContext): void {
   routes.change({ summary: 'Change a person', description, body: PersonChange, after }, changePerson)
 
   const invite = {
+    operationId: 'invitePerson',
     summary: 'Invite a person',
     description: 'No mail is sent: pass the link on yourself. It works once, within 7 days.',
     body: NewPerson,
@@ -58,6 +60,7 @@ export function registerPeople(app: ApiServer, context: ApiContext): void {
     )
   })
   const renew = {
+    operationId: 'renewInvitation',
     summary: 'Create a new link for a person',
     description: 'Using it sets a new password, removes the second factor and ends all their sessions.',
     body: query({}),
@@ -69,11 +72,20 @@ export function registerPeople(app: ApiServer, context: ApiContext): void {
     ),
   )
 
-  const list = { summary: "List a person's sessions", response: { 200: PersonSessions } }
+  const list = {
+    operationId: 'listPersonSessions',
+    summary: "List a person's sessions",
+    response: { 200: PersonSessions },
+  }
   routes.route('GET', '/:id/sessions', { ...list, needs: 'write' }, ({ identity, params }) =>
     read(context, identity.customer_id, (sql) => sessionsOf(sql, identity, params.id)),
   )
-  const signOut = { ...list, summary: "End a person's sessions", body: SignOut }
+  const signOut = {
+    ...list,
+    operationId: 'endPersonSessions',
+    summary: "End a person's sessions",
+    body: SignOut,
+  }
   routes.route<Static<typeof SignOut>>('POST', '/:id/sign-out', signOut, async (request, reply) => {
     const { identity, params, body } = request
     const left = await change(context, { request, reply }, async (tx) => {

@@ -21,6 +21,7 @@ export function registerRemoval(
       config,
       schema: {
         ...schema,
+        operationId: 'previewPersonRemoval',
         summary: 'Show what removing a person would end',
         response: { 200: RemovalPreview },
       },
@@ -38,6 +39,7 @@ export function registerRemoval(
       config,
       schema: {
         ...schema,
+        operationId: 'deletePerson',
         summary: 'Remove a person',
         description: 'Everything is changed in one transaction. Nobody can remove themselves.',
         body: Removal,

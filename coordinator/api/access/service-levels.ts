@@ -53,6 +53,7 @@ export function registerServiceLevels(app: ApiServer, context: ApiContext): void
   )
   const presets = {
     tags: ['service-levels'],
+    operationId: 'getServiceLevelPresets',
     summary: 'Show the figures of Quick and Classic at a service level',
     params: ById,
     response: { 200: LevelPresets },

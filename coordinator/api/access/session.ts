@@ -58,7 +58,7 @@ export function registerSession(app: ApiServer, context: ApiContext, single_sign
 
   app.get(
     '/session',
-    { schema: { ...schema, summary: 'Show whether a browser is signed in' } },
+    { schema: { ...schema, operationId: 'getSession', summary: 'Show whether a browser is signed in' } },
     async ({ headers }) => show(await authenticator.identify(headers)),
   )
 
@@ -67,6 +67,7 @@ export function registerSession(app: ApiServer, context: ApiContext, single_sign
     {
       schema: {
         ...schema,
+        operationId: 'signIn',
         summary: 'Sign a browser in',
         description:
           'Send `email` and `password`, or an API key as `key` or in `Authorization`. The response sets a ' +
@@ -86,11 +87,15 @@ export function registerSession(app: ApiServer, context: ApiContext, single_sign
     },
   )
 
-  app.delete('/session', { schema: { ...schema, summary: 'Sign a browser out' } }, async (request, reply) => {
-    requireOwnOrigin(request.headers, setup.publicUrl)
-    await replaceSession(context, reply, '', 0)
-    return show(null)
-  })
+  app.delete(
+    '/session',
+    { schema: { ...schema, operationId: 'signOut', summary: 'Sign a browser out' } },
+    async (request, reply) => {
+      requireOwnOrigin(request.headers, setup.publicUrl)
+      await replaceSession(context, reply, '', 0)
+      return show(null)
+    },
+  )
 }
 
 function identifyByKeyOrLink(

@@ -59,17 +59,30 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
     }
   }
 
-  app.get('/settings', { config, schema: { ...common, summary: 'Show the settings' } }, async () => {
-    const tx = { ...context, sql: database.system }
-    return show(tx, await readStored(tx))
-  })
+  app.get(
+    '/settings',
+    { config, schema: { ...common, operationId: 'getSettings', summary: 'Show the settings' } },
+    async () => {
+      const tx = { ...context, sql: database.system }
+      return show(tx, await readStored(tx))
+    },
+  )
 
   const description =
     'Each member that is given replaces the stored one. The change applies on all coordinators without a ' +
     'restart. A masked secret is kept, unless its host changes.'
   app.patch(
     '/settings',
-    { config, schema: { ...common, summary: 'Change the settings', description, body: SettingsChange } },
+    {
+      config,
+      schema: {
+        ...common,
+        operationId: 'updateSettings',
+        summary: 'Change the settings',
+        description,
+        body: SettingsChange,
+      },
+    },
     async (request, reply) => {
       const { heartbeat_url: text, destination_networks } = request.body
       if (text && destination_networks === undefined && settings.environment.heartbeat_url === null)

@@ -7,12 +7,25 @@ import type { ApiContext, ApiServer } from '../context.ts'
 export function registerSignInRules(app: ApiServer, context: ApiContext): void {
   const config = { needs: 'operator' } as const
   const schema = { tags: ['people'], response: { 200: SignInRules } }
-  app.get('/sign-in-rules', { config, schema: { ...schema, summary: 'Show the rules for signing in' } }, () =>
-    readSignInRules(context.database.system),
+  app.get(
+    '/sign-in-rules',
+    {
+      config,
+      schema: { ...schema, operationId: 'getSignInRules', summary: 'Show the rules for signing in' },
+    },
+    () => readSignInRules(context.database.system),
   )
   app.patch(
     '/sign-in-rules',
-    { config, schema: { ...schema, summary: 'Change the rules for signing in', body: SignInRulesChange } },
+    {
+      config,
+      schema: {
+        ...schema,
+        operationId: 'updateSignInRules',
+        summary: 'Change the rules for signing in',
+        body: SignInRulesChange,
+      },
+    },
     async (request, reply) => {
       const rules = await change(context, { request, reply }, (tx) =>
         changeSignInRules(tx, request.identity, request.body),

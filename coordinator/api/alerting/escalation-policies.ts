@@ -17,6 +17,7 @@ export function registerEscalationPolicies(app: ApiServer, context: RouteContext
   const routes = resourceRoutes(app, context, {
     path: 'escalation-policies',
     name: 'escalation policy',
+    plural: 'escalation policies',
     Shown: Policy,
     view:
       () =>

@@ -73,13 +73,22 @@ export function registerSchedules(app: ApiServer, context: RouteContext): void {
     },
     changeSchedule,
   )
-  routes.change({ verb: 'overrides', summary: 'Add an override to a schedule', body: Override }, addOverride)
+  routes.change(
+    {
+      verb: 'overrides',
+      operationId: 'addScheduleOverride',
+      summary: 'Add an override to a schedule',
+      body: Override,
+    },
+    addOverride,
+  )
   routes.remove(
     { summary: 'Delete a schedule', description: 'Rejected while a policy uses it.' },
     removeSchedule,
   )
 
   const shifts = {
+    operationId: 'listScheduleShifts',
     summary: 'List the shifts of a schedule',
     description: 'They are cut to the range. Edits do not change past shifts.',
     querystring: ShiftsQuery,
@@ -100,6 +109,7 @@ export function registerSchedules(app: ApiServer, context: RouteContext): void {
   })
 
   const renew = {
+    operationId: 'createScheduleFeed',
     summary: 'Create the iCalendar feed of a schedule',
     description: 'An earlier address stops working.',
     body: query({}),
@@ -111,7 +121,11 @@ export function registerSchedules(app: ApiServer, context: RouteContext): void {
       return { url: `${context.setup.publicUrl}${feedPath}/${token}.ics` }
     }),
   )
-  const revoke = { summary: 'Switch off the feed of a schedule', response: { 204: Type.Null() } }
+  const revoke = {
+    operationId: 'deleteScheduleFeed',
+    summary: 'Switch off the feed of a schedule',
+    response: { 204: Type.Null() },
+  }
   routes.route('DELETE', '/:id/feed', revoke, async (request, reply) => {
     await change(context, { request, reply }, (tx) =>
       changeFeed(tx, request.identity, request.params.id, null),

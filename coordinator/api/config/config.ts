@@ -23,6 +23,7 @@ export function registerConfig(app: ApiServer, context: RouteContext): void {
       config: { needs: 'read', heavy: true },
       schema: {
         tags: ['config'],
+        operationId: 'exportConfig',
         summary: 'Export the configuration',
         description: 'It holds no secret, and applying it changes nothing.',
         querystring: ExportQuery,
@@ -41,6 +42,7 @@ export function registerConfig(app: ApiServer, context: RouteContext): void {
         route.httpPart === 'body' ? () => true : validatorCompiler(route as never),
       schema: {
         tags: ['config'],
+        operationId: 'applyConfig',
         summary: 'Apply a configuration',
         description:
           'Either all changes are made, or none. A refusal lists up to 200 errors, each with its path.',

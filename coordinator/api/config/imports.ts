@@ -61,6 +61,7 @@ function registerUpload(app: ApiServer, context: RouteContext): void {
       ...takesTable(),
       schema: {
         tags: ['imports'],
+        operationId: 'previewImportColumns',
         summary: 'Show how the columns of a spreadsheet are read',
         description: 'Takes the same body as an upload, and stores nothing.',
         querystring: LayoutQuery,
@@ -90,6 +91,7 @@ function registerUpload(app: ApiServer, context: RouteContext): void {
       ...takesTable(),
       schema: {
         tags: ['imports'],
+        operationId: 'createImport',
         summary: 'Upload a spreadsheet of customers and domains',
         description:
           'Prepares a preview, and creates nothing until the import is started. The body may also be the ' +

@@ -21,6 +21,7 @@ export function registerDomainChanges(app: ApiServer, context: ApiContext): void
   const config = { needs: 'read' } as const
   const ofDomain = {
     tags: ['domains'],
+    operationId: 'listDomainChanges',
     summary: "List the changes of a domain's records",
     description: 'A different order or TTL is no change.',
     params: ById,
@@ -37,6 +38,7 @@ export function registerDomainChanges(app: ApiServer, context: ApiContext): void
 
   const ofIncident = {
     tags: ['incidents'],
+    operationId: 'listIncidentRecordChanges',
     summary: 'List the record changes before an incident',
     description: "Changes in the monitor's domain during the day before it began.",
     params: ById,

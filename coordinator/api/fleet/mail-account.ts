@@ -61,6 +61,7 @@ export function registerMailAccount(app: ApiServer, context: ApiContext): void {
       config,
       schema: {
         tags,
+        operationId: 'findMailAccountProvider',
         summary: 'Look up the servers for an account for test messages',
         description: "Recognizes large providers by the MX records of the address's domain.",
         querystring: ProviderQuery,
@@ -77,6 +78,7 @@ export function registerMailAccount(app: ApiServer, context: ApiContext): void {
       config,
       schema: {
         tags,
+        operationId: 'testMailAccount',
         summary: 'Test an account for test messages without saving it',
         description: 'Logs in to both servers, sends the account a message and waits for it to arrive.',
         body: MailAccount,
@@ -92,6 +94,7 @@ export function registerMailAccount(app: ApiServer, context: ApiContext): void {
       config,
       schema: {
         tags,
+        operationId: 'setMailAccount',
         summary: "Set the built-in probe's account for test messages",
         description:
           'The account is tested first, unless it has just passed a test. If a step fails, nothing is ' +
@@ -121,7 +124,12 @@ export function registerMailAccount(app: ApiServer, context: ApiContext): void {
     path,
     {
       config,
-      schema: { tags, summary: 'Remove the account for test messages', response: { 204: Type.Null() } },
+      schema: {
+        tags,
+        operationId: 'deleteMailAccount',
+        summary: 'Remove the account for test messages',
+        response: { 204: Type.Null() },
+      },
     },
     async (request, reply) => {
       await change(context, { request, reply }, (tx) => saveMailAccount(tx, request.identity, null))

@@ -18,7 +18,14 @@ export function registerOperations(
 
   app.get(
     '/healthz',
-    { schema: { ...schema, summary: 'Check that the process is alive', response: { 200: Ok } } },
+    {
+      schema: {
+        ...schema,
+        operationId: 'checkAlive',
+        summary: 'Check that the process is alive',
+        response: { 200: Ok },
+      },
+    },
     async () => ({ status: 'ok' }),
   )
 
@@ -27,6 +34,7 @@ export function registerOperations(
     {
       schema: {
         ...schema,
+        operationId: 'checkReady',
         summary: 'Check that the coordinator is ready',
         description:
           'Returns 200 if this process can write to its database, otherwise 503. A backlog in a shared ' +
@@ -48,7 +56,12 @@ export function registerOperations(
     },
   )
 
-  const metrics = { ...schema, summary: 'Get Prometheus metrics', produces: ['text/plain'] }
+  const metrics = {
+    ...schema,
+    operationId: 'getMetrics',
+    summary: 'Get Prometheus metrics',
+    produces: ['text/plain'],
+  }
   app.get('/metrics', { schema: { ...metrics, response: { 200: Metrics } } }, async (_request, reply) =>
     reply.type(context.registry.contentType).send(await context.registry.metrics()),
   )

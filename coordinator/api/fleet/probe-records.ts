@@ -16,6 +16,7 @@ export function registerProbeRecords(app: ApiServer, context: ApiContext): void 
       config: { needs: 'operator' },
       schema: {
         tags: ['probes'],
+        operationId: 'checkProbeRecords',
         summary: "Check a probe's DNS records",
         description: 'For a probe that sends and receives on port 25. The coordinator looks them up.',
         params: ById,

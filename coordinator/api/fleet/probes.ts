@@ -31,6 +31,7 @@ export function registerProbes(app: ApiServer, context: ApiContext): void {
   routes.show({ summary: 'Show a probe', needs: 'operator' }, (sql, _, id) => findProbe(sql, id))
   const response = { 201: Enrolling }
   const creation = {
+    operationId: 'createProbe',
     summary: 'Create a probe',
     description: 'Start the probe with the `enrolment_token` from the response.',
     body: NewProbe,
@@ -45,6 +46,7 @@ export function registerProbes(app: ApiServer, context: ApiContext): void {
     'After a change of region or network, its monitors are reassigned to keep their locations independent.'
   routes.change({ summary: 'Change a probe', description, body: ProbeChange }, changeProbe)
   const renewal = {
+    operationId: 'renewProbeEnrollment',
     summary: 'Create a new enrollment token for a probe',
     description: 'It replaces the previous one.',
     body: TokenRequest,
@@ -56,6 +58,7 @@ export function registerProbes(app: ApiServer, context: ApiContext): void {
     ),
   )
   const retirement = {
+    operationId: 'retireProbe',
     summary: 'Retire a probe permanently',
     description:
       'Its results are kept, and others take over its monitors at once. Enroll its replacement first: ' +

@@ -10,6 +10,7 @@ export function registerReadiness(app: ApiServer, context: RouteContext): void {
       config: { needs: 'operator', heavy: true },
       schema: {
         tags: ['readiness'],
+        operationId: 'getReadiness',
         summary: 'List problems that would prevent an alert',
         description: 'Returns the readiness checklist, with the steps to fix each problem.',
         response: { 200: Readiness },

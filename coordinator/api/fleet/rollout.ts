@@ -32,6 +32,7 @@ export function registerRollout(app: ApiServer, context: ApiContext): void {
       config,
       schema: {
         tags,
+        operationId: 'getLocationRollout',
         summary: 'List what monitors need in order to use new locations',
         description:
           'The responders to update, the tests to run, and the monitors that can have a quorum of two.',
@@ -58,6 +59,7 @@ export function registerRollout(app: ApiServer, context: ApiContext): void {
       config,
       schema: {
         ...step,
+        operationId: 'testNewLocations',
         summary: 'Test monitors from the locations that they wait for',
         description: 'A location that is not assigned to a monitor cannot cause an alert with this test.',
       },
@@ -78,6 +80,7 @@ export function registerRollout(app: ApiServer, context: ApiContext): void {
       config,
       schema: {
         ...step,
+        operationId: 'raiseQuorum',
         summary: 'Give monitors a quorum of two',
         description: 'Each gets up to three locations, and keeps its status and history.',
       },

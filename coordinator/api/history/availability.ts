@@ -17,6 +17,7 @@ export function registerAvailability(app: ApiServer, context: ApiContext): void 
       config: { needs: 'read' },
       schema: {
         tags: ['monitors'],
+        operationId: 'getMonitorUptime',
         summary: 'Show the uptime of a monitor',
         description:
           'Uptime is given as a range, because an outage starts and ends at an unknown time between two ' +

@@ -34,6 +34,7 @@ const stepFor = ({ start_ms, end_ms }: Span, nowMs: number): number =>
 export function registerHistory(app: ApiServer, context: ApiContext): void {
   const schema = {
     tags: ['monitors'],
+    operationId: 'getMonitorHistory',
     summary: 'Show the latency and status history of a monitor',
     description: 'Covers up to 366 days within the last three years. Percentiles are accurate to 4.5%.',
     params: ById,

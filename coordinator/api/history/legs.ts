@@ -22,6 +22,7 @@ export function registerLegs(app: ApiServer, context: ApiContext): void {
       config: { needs: 'read' },
       schema: {
         tags: ['monitors'],
+        operationId: 'getMonitorLegs',
         summary: 'Show delivery and return times',
         description:
           'Based on the tests of the last 24 hours. Times are given as ranges, because the offset of the ' +

@@ -29,6 +29,7 @@ const Metrics = field(
 export function registerMonitorMetrics(app: ApiServer, context: RouteContext): void {
   const schema = {
     tags: ['monitors'],
+    operationId: 'getMonitorMetrics',
     summary: 'Get Prometheus metrics for monitors, domains and queues',
     description:
       'For your own monitoring. Put the API key in the `authorization` section of the scrape ' +

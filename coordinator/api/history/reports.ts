@@ -38,6 +38,7 @@ export function registerReports(app: ApiServer, context: RouteContext): void {
 
   const ofAll = {
     tags: ['reports'],
+    operationId: 'listReports',
     summary: 'List the uptime and usage of all customers',
     description: "For billing. Each customer's days are those of its own time zone.",
     querystring: UsageQuery,
@@ -56,6 +57,7 @@ export function registerReports(app: ApiServer, context: RouteContext): void {
 
   const ofOne = {
     tags: ['reports'],
+    operationId: 'getReport',
     summary: 'Show the report on a customer',
     description: "Uptime, delivery times, incidents and maintenance in the customer's time zone.",
     params: query({ id: field(CustomerId, 'The id of the customer') }),

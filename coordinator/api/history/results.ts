@@ -22,6 +22,7 @@ export function registerResults(app: ApiServer, context: ApiContext): void {
       config: { needs: 'read' },
       schema: {
         tags: ['monitors'],
+        operationId: 'listMonitorResults',
         summary: 'List the test results of a monitor',
         description: 'Sorted by start time, newest first.',
         params: ById,

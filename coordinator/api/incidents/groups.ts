@@ -12,6 +12,7 @@ import { showIncident } from './incident-view.ts'
 
 const schema = {
   tags: ['incidents'],
+  operationId: 'acknowledgeIncidents',
   summary: 'Acknowledge several incidents',
   description:
     'Acknowledges exactly these, or none if one of them does not exist. An incident that opens at the same ' +

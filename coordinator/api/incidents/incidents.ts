@@ -63,6 +63,7 @@ function addReads(app: ApiServer, context: ApiContext): void {
       config: { needs: 'read' },
       schema: {
         ...schema,
+        operationId: 'listIncidents',
         summary: 'List incidents',
         querystring: IncidentQuery,
         response: { 200: listOf(Incident) },
@@ -86,7 +87,13 @@ function addReads(app: ApiServer, context: ApiContext): void {
     '/incidents/:id',
     {
       config: { needs: 'read' },
-      schema: { ...schema, summary: 'Show an incident', params: ById, response: { 200: Incident } },
+      schema: {
+        ...schema,
+        operationId: 'getIncident',
+        summary: 'Show an incident',
+        params: ById,
+        response: { 200: Incident },
+      },
     },
     async (request) => {
       const whose = request.identity.customer_id
@@ -100,6 +107,7 @@ function addReads(app: ApiServer, context: ApiContext): void {
       config: { needs: 'read' },
       schema: {
         ...schema,
+        operationId: 'listIncidentCertificateChanges',
         summary: 'List the certificate changes before an incident',
         description:
           'During the day before it began, as seen by its monitor and others of its mail system, ' +
@@ -123,6 +131,7 @@ function addReads(app: ApiServer, context: ApiContext): void {
       config: { needs: 'read' },
       schema: {
         ...schema,
+        operationId: 'listIncidentEvents',
         summary: 'List the events of an incident',
         description: 'Oldest first. Includes who was not alerted and why, and replies that arrived late.',
         params: ById,
@@ -149,7 +158,10 @@ function addChanges(app: ApiServer, context: ApiContext): void {
   const add = (verb: string, summary: string, description: string, act: Act) =>
     app.post(
       `/incidents/:id/${verb}`,
-      { config: { needs: 'write' }, schema: { ...common, summary, description } },
+      {
+        config: { needs: 'write' },
+        schema: { ...common, operationId: `${verb}Incident`, summary, description },
+      },
       async (request, reply) =>
         change(context, { request, reply }, async (tx) => {
           const { identity } = request

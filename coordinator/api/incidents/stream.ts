@@ -24,6 +24,7 @@ export function registerStream(app: ApiServer, context: ApiContext): void {
       exposeHeadRoute: false,
       schema: {
         tags: ['stream'],
+        operationId: 'streamUpdates',
         summary: 'Stream live updates',
         description:
           'Server-Sent Events named `result`, `monitor`, `incident`, `finding`, `page` and `probe`, and ' +

@@ -32,6 +32,7 @@ export function registerDiscoveries(app: ApiServer, context: ApiContext): void {
       config: { needs: 'write' },
       schema: {
         tags: ['monitors'],
+        operationId: 'createDiscovery',
         summary: 'Discover the mail services of a domain',
         description:
           'A probe looks up MX, SRV and autoconfig records and tries the servers, without logging in. Poll ' +
@@ -54,6 +55,7 @@ export function registerDiscoveries(app: ApiServer, context: ApiContext): void {
       config: { needs: 'read' },
       schema: {
         tags: ['monitors'],
+        operationId: 'getDiscovery',
         summary: 'Show a discovery and its proposed monitors',
         params: ById,
         response: { 200: Discovery },

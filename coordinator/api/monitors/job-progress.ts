@@ -13,6 +13,7 @@ const Progress = Type.Object({
 export function registerJobProgress(app: ApiServer, context: ApiContext): void {
   const schema = {
     tags: ['monitors'],
+    operationId: 'getTestProgress',
     summary: 'Show the progress of on-demand tests',
     description: "Includes a monitor's first tests. A test is listed from its fifth second until it ends.",
     params: ById,

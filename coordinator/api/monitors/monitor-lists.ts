@@ -96,6 +96,7 @@ export function registerMonitorLists(app: ApiServer, context: ApiContext): void 
       config: { needs: 'read' },
       schema: {
         tags: ['monitors'],
+        operationId: 'listMonitors',
         summary: 'List or search monitors',
         querystring: MonitorsQuery,
         response: { 200: listOf(ListedMonitor) },
@@ -125,6 +126,7 @@ export function registerMonitorLists(app: ApiServer, context: ApiContext): void 
       config: { needs: 'read' },
       schema: {
         tags: ['monitors'],
+        operationId: 'countMonitors',
         summary: 'Count monitors by status',
         querystring: query({ customer_id: OwnerFilter }),
         response: { 200: Counts },

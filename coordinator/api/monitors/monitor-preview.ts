@@ -53,6 +53,7 @@ const PreviewQuery = query({
 export function registerMonitorPreview(app: ApiServer, context: ApiContext): void {
   const schema = {
     tags: ['monitors'],
+    operationId: 'previewMonitor',
     summary: 'Preview time to alert, messages per day and warnings',
     description: 'Nothing is saved. Omitted settings use their defaults.',
     querystring: PreviewQuery,

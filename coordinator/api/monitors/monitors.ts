@@ -50,6 +50,7 @@ export function registerMonitors(app: ApiServer, context: ApiContext): void {
   routes.change({ summary: 'Change a monitor', description: changed, body: MonitorChange }, changeMonitor)
   const preset = {
     tags: ['monitors'],
+    operationId: 'applyMonitorPreset',
     summary: 'Give several monitors a preset',
     description: 'Monitors that share a sending limit get the same interval. All are changed, or none.',
     body: PresetChange,
@@ -61,6 +62,7 @@ export function registerMonitors(app: ApiServer, context: ApiContext): void {
   const removed = 'Its tests stop and its open incident is closed. Results and incidents are kept.'
   routes.remove({ summary: 'Delete a monitor', description: removed }, removeMonitor)
   const test = {
+    operationId: 'testMonitor',
     summary: 'Test a monitor now from every location',
     description: "The results appear in the monitor's list of results.",
     body: query({}),

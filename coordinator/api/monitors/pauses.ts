@@ -34,6 +34,7 @@ export function registerPauses(app: ApiServer, context: ApiContext): void {
     )
     const schema = {
       tags: ['customers'],
+      operationId: `${verb}Customer`,
       summary: `${word} the monitors of a customer`,
       description:
         `${description} A monitor that was paused individually stays so. Beyond 500 monitors, the rest ` +

@@ -15,20 +15,27 @@ import {
 } from './responder-files.ts'
 
 export function registerResponderFiles(app: ApiServer, context: Pick<ApiContext, 'responderPath'>): void {
-  const program = { name: programName, path: context.responderPath, what: 'the responder' }
-  const forSh = { name: shProgramName, path: shProgramPath, what: 'the shell version of the responder' }
+  const program = { id: 'Responder', name: programName, path: context.responderPath, what: 'the responder' }
+  const forSh = {
+    id: 'ShellResponder',
+    name: shProgramName,
+    path: shProgramPath,
+    what: 'the shell version of the responder',
+  }
   const script = {
+    id: 'ResponderInstaller',
     name: scriptName,
     path: scriptBeside(program.path),
     what: 'the script that installs the responder',
   }
   const eventSink = [
-    { name: eventSinkName, what: 'the event sink for Exchange 2000 and 2003' },
-    { name: eventSinkScriptName, what: 'the script that installs the event sink' },
+    { id: 'EventSink', name: eventSinkName, what: 'the event sink for Exchange 2000 and 2003' },
+    { id: 'EventSinkInstaller', name: eventSinkScriptName, what: 'the script that installs the event sink' },
   ].map((file) => ({ ...file, path: downloadPath(file.name) }))
-  for (const { name, path, what } of [program, forSh, script, ...eventSink]) {
-    const schema = (summary: string, description: string, example: string) => ({
+  for (const { id, name, path, what } of [program, forSh, script, ...eventSink]) {
+    const schema = (operationId: string, summary: string, description: string, example: string) => ({
       tags: ['responder'],
+      operationId,
       summary,
       produces: ['text/plain'],
       response: { 200: field(Text, description, example) },
@@ -36,7 +43,7 @@ export function registerResponderFiles(app: ApiServer, context: Pick<ApiContext,
 
     app.get(
       `/responder/${name}`,
-      { schema: schema(`Download ${what}`, 'The file', '#!/bin/sh') },
+      { schema: schema(`download${id}`, `Download ${what}`, 'The file', '#!/bin/sh') },
       async (_request, reply) => {
         const { content, sha256 } = await built(path)
         return reply
@@ -48,7 +55,14 @@ export function registerResponderFiles(app: ApiServer, context: Pick<ApiContext,
 
     app.get(
       `/responder/${name}.sha256`,
-      { schema: schema(`Get the SHA-256 of ${what}`, 'Input for `sha256sum -c`', sumLine('0a1b…', name)) },
+      {
+        schema: schema(
+          `get${id}Checksum`,
+          `Get the SHA-256 of ${what}`,
+          'Input for `sha256sum -c`',
+          sumLine('0a1b…', name),
+        ),
+      },
       async (_request, reply) => {
         const { sha256 } = await built(path)
         return reply

@@ -31,6 +31,7 @@ export function registerResponder(app: ApiServer, context: ApiContext): void {
       config: { needs: 'read' },
       schema: {
         tags: ['monitors'],
+        operationId: 'getResponderGuide',
         summary: 'Show how to install the responder',
         params: ById,
         querystring: GuideQuery,

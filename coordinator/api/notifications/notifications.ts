@@ -24,6 +24,7 @@ export function registerNotifications(app: ApiServer, context: ApiContext): void
       config: { needs: 'read' },
       schema: {
         ...schema,
+        operationId: 'listNotifications',
         summary: 'List notifications',
         querystring: NotificationsQuery,
         response: { 200: listOf(Notification) },
@@ -45,7 +46,13 @@ export function registerNotifications(app: ApiServer, context: ApiContext): void
     '/pages/:id',
     {
       config: { needs: 'read' },
-      schema: { ...schema, summary: 'Show a notification', params: ById, response: { 200: Notification } },
+      schema: {
+        ...schema,
+        operationId: 'getNotification',
+        summary: 'Show a notification',
+        params: ById,
+        response: { 200: Notification },
+      },
     },
     async (request) => {
       const whose = request.identity.customer_id

@@ -5,6 +5,7 @@ import type { ApiContext, ApiServer } from '../context.ts'
 export function registerSmsGateways(app: ApiServer, context: ApiContext): void {
   const schema = {
     tags: ['settings'],
+    operationId: 'listSmsGateways',
     summary: 'List the SMS gateways and their URLs for replies',
     response: { 200: SmsGateways },
   }

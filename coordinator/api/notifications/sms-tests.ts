@@ -39,6 +39,7 @@ export function registerSmsTests(app: ApiServer, context: ApiContext): void {
       config: { needs: 'write' },
       schema: {
         ...schema,
+        operationId: 'sendSmsTest',
         summary: 'Send a test SMS',
         description:
           'It is sent once, and the response says whether a gateway accepted it. ' +
@@ -65,6 +66,7 @@ export function registerSmsTests(app: ApiServer, context: ApiContext): void {
       config: { needs: 'write' },
       schema: {
         ...schema,
+        operationId: 'confirmSmsTest',
         summary: 'Report whether a test SMS has arrived',
         description: 'In `GET /v1/readiness`, a phone counts as tested once an SMS is reported as received.',
         params: ById,
@@ -93,6 +95,7 @@ function addReads(app: ApiServer, context: ApiContext): void {
       config: { needs: 'read' },
       schema: {
         ...schema,
+        operationId: 'listSmsTests',
         summary: 'List test SMS',
         querystring: OwnedListQuery,
         response: { 200: listOf(SmsTest) },
@@ -105,7 +108,13 @@ function addReads(app: ApiServer, context: ApiContext): void {
     '/sms-tests/:id',
     {
       config: { needs: 'read' },
-      schema: { ...schema, summary: 'Show a test SMS', params: ById, response: { 200: SmsTest } },
+      schema: {
+        ...schema,
+        operationId: 'getSmsTest',
+        summary: 'Show a test SMS',
+        params: ById,
+        response: { 200: SmsTest },
+      },
     },
     async (request) => show(request, await known(context, request, request.params.id)),
   )

@@ -26,6 +26,7 @@ export function registerTestMessages(app: ApiServer, context: ApiContext): void 
       config: { needs: 'write' },
       schema: {
         tags: ['contacts'],
+        operationId: 'sendTestMessage',
         summary: 'Send a test message',
         description:
           "It is sent once, and the response contains the provider's answer. If it is accepted, a disabled " +

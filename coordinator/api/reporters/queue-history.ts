@@ -10,6 +10,7 @@ import { type ApiContext, type ApiServer, read } from '../context.ts'
 export function registerQueueHistory(app: ApiServer, context: ApiContext): void {
   const schema = {
     tags: ['reporters'],
+    operationId: 'getQueueHistory',
     summary: "Get the history of a server's mail queue",
     params: ById,
     querystring: QueueHistoryQuery,

@@ -29,6 +29,7 @@ export function registerReporters(app: ApiServer, context: ApiContext): void {
   routes.list({ summary: 'List reporters' }, listReporters)
   routes.show({ summary: 'Show a reporter' }, findReporter)
   const creation = {
+    operationId: 'createReporter',
     summary: 'Create a reporter',
     description: 'Create one for each mail server. Its token is shown only in this response.',
     body: NewReporter,

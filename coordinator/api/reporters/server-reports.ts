@@ -30,6 +30,7 @@ export function registerServerReports(app: ApiServer, context: ApiContext): void
       config: { valuesMax, takesReporterToken: true },
       schema: {
         tags: ['reporters'],
+        operationId: 'createServerReport',
         summary: 'Post the report of a mail server',
         description: "Takes a reporter's token instead of an API key. Times are ages in seconds.",
         body: ServerReport,

@@ -45,6 +45,7 @@ export function registerStatusPages(app: ApiServer, context: ApiContext): void {
   routes.change(
     {
       verb: 'renew-link',
+      operationId: 'renewStatusPageLink',
       summary: 'Replace the unguessable link of a status page',
       description: 'The old link stops working, and so do its feed, JSON and badge.',
       body: query({}),
@@ -68,7 +69,12 @@ function registerUpdates(app: ApiServer, context: ApiContext): void {
   routes.route<Static<typeof NewStatusUpdate>>(
     'POST',
     '',
-    { summary: 'Post an update on a status page', body: NewStatusUpdate, response: { 201: StatusUpdate } },
+    {
+      operationId: 'createStatusUpdate',
+      summary: 'Post an update on a status page',
+      body: NewStatusUpdate,
+      response: { 201: StatusUpdate },
+    },
     (request, reply) =>
       change(context, { request, reply: reply.code(201) }, async (tx) =>
         showUpdate(await postUpdate(tx, request.identity, request.body)),

@@ -163,6 +163,19 @@ test('every schema compiles, which the server finds out only on first use', asyn
   }
 })
 
+test('every operation has an id of its own, in the words of the dashboard', async () => {
+  const { body } = await api.as('')('GET', '/openapi.json')
+  const ids = new Set<string>()
+  for (const [path, methods] of Object.entries<Json>(body.paths))
+    for (const [method, { operationId }] of Object.entries<Json>(methods)) {
+      const route = `${method} ${path}`
+      expect(operationId, route).toMatch(/^[a-z]+([A-Z][a-z]+)+$/)
+      expect(operationId, route).not.toMatch(/Finding|Notice|Vantage|(?<!Status)Page/)
+      expect(ids, route).not.toContain(operationId)
+      ids.add(operationId)
+    }
+})
+
 test('the reference is OpenAPI 3.1 and has every route', async () => {
   const { body } = await api.as('')('GET', '/openapi.json')
   expect(body.openapi).toBe('3.1.0')

@@ -46,6 +46,7 @@ function readInvitation(
 export function registerInvitation(app: ApiServer, context: ApiContext): void {
   const schema = {
     tags: ['me'],
+    operationId: 'getInvitation',
     summary: 'Show whom an invitation is for',
     description: 'This does not use it up. The token is in the body, to keep it out of access logs.',
     body: InvitationQuery,
