@@ -35,12 +35,15 @@ export const errorCodes = {
   /** The password was right, but a code is missing or wrong, or a second factor has yet to be set up. */
   SECOND_FACTOR_REQUIRED: false,
   FORBIDDEN: false,
+  CUSTOMER_SUSPENDED: false,
   NOT_FOUND: false,
   METHOD_NOT_ALLOWED: false,
   BODY_TOO_LARGE: false,
   MEDIA_TYPE_UNSUPPORTED: false,
   CONFLICT: false,
   IDEMPOTENCY_CONFLICT: false,
+  /** The resource has changed since the ETag in If-Match was read. */
+  PRECONDITION_FAILED: false,
   SERVICE_LEVEL_EXCEEDED: false,
   RATE_LIMITED: true,
   NOT_READY: true,

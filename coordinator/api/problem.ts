@@ -5,6 +5,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { type ErrorCode, isMailscoutError, MailscoutError } from '../../common/errors.ts'
 import { dashboardHeader } from '../core/access/dashboard-header.ts'
 import { type FieldError, RequestError } from '../manage/errors.ts'
+import { isExternalIdRace } from '../store/access/external-ids.ts'
 import { isConnectionError } from '../store/db/errors.ts'
 
 export type Problem = {
@@ -30,10 +31,12 @@ const statuses: Partial<Record<ErrorCode, number>> = {
   UNAUTHENTICATED: 401,
   SECOND_FACTOR_REQUIRED: 401,
   FORBIDDEN: 403,
+  CUSTOMER_SUSPENDED: 403,
   NOT_FOUND: 404,
   METHOD_NOT_ALLOWED: 405,
   CONFLICT: 409,
   IDEMPOTENCY_CONFLICT: 409,
+  PRECONDITION_FAILED: 412,
   BODY_TOO_LARGE: 413,
   MEDIA_TYPE_UNSUPPORTED: 415,
   SERVICE_LEVEL_EXCEEDED: 422,
@@ -88,6 +91,8 @@ export function problemOf(error: unknown, requestId: string): Problem {
     return describeProblem(error.code, error.message)
   if (isMailscoutError(error, 'DATABASE_UNAVAILABLE') || isConnectionError(error))
     return describeProblem('DATABASE_UNAVAILABLE', 'The database is unavailable: retry in a few seconds')
+  if (isExternalIdRace(error))
+    return describeProblem('CONFLICT', 'Another request has just used the same external_id')
   if (isBusy(error)) return describeProblem('NOT_READY', 'The database is too busy: retry in a few seconds')
   const { statusCode, message } = (error ?? {}) as { statusCode?: unknown; message?: string }
   const known = typeof statusCode === 'number' ? frameworkProblem(statusCode, message ?? '') : undefined

@@ -35,6 +35,7 @@ import { requireOwnOrigin } from './access/session-cookie.ts'
 import { registerSettings } from './access/settings.ts'
 import { registerSignInRules } from './access/sign-in-rules.ts'
 import { registerSingleSignOn } from './access/sso/routes.ts'
+import { refuseIfSuspended } from './access/suspension.ts'
 import { registerContacts } from './alerting/contacts.ts'
 import { registerEscalationPolicies } from './alerting/escalation-policies.ts'
 import { registerScheduleFeeds } from './alerting/schedule-feed.ts'
@@ -43,6 +44,7 @@ import { registerCallbacks } from './callbacks/routes.ts'
 import { identifyClients } from './client-address.ts'
 import { registerConfig } from './config/config.ts'
 import { registerImports } from './config/imports.ts'
+import { registerOnboarding } from './config/onboarding.ts'
 import { withConnectionShares } from './connection-share.ts'
 import type { ApiContext, ApiServer, Setup } from './context.ts'
 import { serveDashboard } from './dashboard.ts'
@@ -194,6 +196,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerDiscoveries(app, context)
   registerImports(app, context)
   registerConfig(app, context)
+  registerOnboarding(app, context)
   registerPauses(app, context)
   registerMailSystems(app, context)
   registerMonitorMetrics(app, context)
@@ -255,6 +258,7 @@ function guard(app: ApiServer, context: ApiContext, rate: typeof requestRateDefa
     if (customer_id !== null) admit(ofCustomers, customer_id, 'This customer')
     const { needs } = request.routeOptions.config
     if (needs !== undefined) requireRights(request.identity, needs, onlyReads)
+    if (needs === 'write' && !onlyReads) await refuseIfSuspended(context, request.identity)
   })
 }
 

@@ -1,6 +1,7 @@
 /** The channel interface. Each channel has its own folder and a line in `kinds.ts`. */
 
 import type { Runtime } from '../../common/runtime.ts'
+import type { Identifiers } from '../core/access/identifiers.ts'
 import type { Alert } from '../core/notifications/alert.ts'
 import type { ChannelKind } from '../core/notifications/channels.ts'
 import type { Message } from '../core/notifications/message.ts'
@@ -36,7 +37,9 @@ export type OutgoingMessage = {
   alert: Alert
   /** The alert rendered as text. */
   message: Message
-  customer: { id: string; name: string } | null
+  customer: ({ id: string; name: string } & Partial<Identifiers>) | null
+  /** Of the monitor that it is about. Like the customer's, they are read only for a webhook. */
+  monitor?: Identifiers | null
   incident: { id: string; monitor_id: string } | null
   /** Where the recipient can acknowledge; null if there is nothing to acknowledge. */
   link: string | null

@@ -37,10 +37,11 @@ function withLowerCaseNames(labels: Record<string, unknown>): object {
 const labelMap = {
   type: 'object',
   maxProperties: labelLimits.count,
-  propertyNames: { pattern: `^${labelNamePattern}$` },
-  expects:
-    `up to ${labelLimits.count} labels, each with a name of its own of up to ${labelLimits.nameLength} ` +
-    'letters, digits and . _ / -',
+  propertyNames: {
+    pattern: `^${labelNamePattern}$`,
+    expects: `named once, with up to ${labelLimits.nameLength} letters, digits and . _ / -`,
+  },
+  expects: `an object with up to ${labelLimits.count} labels`,
   examples: [{ server: 'mx7' }],
   read: withLowerCaseNames,
 }
@@ -50,6 +51,19 @@ export const Labels = Type.Unsafe<LabelValues>({
   additionalProperties: LabelValue,
   description: 'Names and values by which lists and maintenance select it',
 })
+
+export const LabelChanges = Type.Unsafe<Record<string, string | null>>({
+  ...labelMap,
+  additionalProperties: Type.Union([LabelValue, Type.Null()]),
+  description: 'The labels to set. Null removes one, and omitted ones stay',
+})
+
+/** For requests and responses. */
+export const externalIdField = (description: string) =>
+  field(Type.Union([ExternalId, Type.Null()]), description, null)
+
+/** Of a contact or an escalation policy. */
+export const OnboardingId = externalIdField('The id by which onboarding finds it. Only the operator sets it')
 
 /** For responses. */
 export const shownIdentifiers = {

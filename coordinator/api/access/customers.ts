@@ -1,14 +1,22 @@
 import { type Static, Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
-import { Customer, CustomerChange, NewCustomer } from '../../contract/access/customers.ts'
+import { Customer, CustomerChange, NewCustomer, NewSuspension } from '../../contract/access/customers.ts'
+import { identifierFilters } from '../../contract/labels.ts'
 import { ListQuery, query, Search } from '../../contract/schemas.ts'
+import { readLabelFilter } from '../../core/access/labels.ts'
 import { startCustomerAction } from '../../flow/access/customer-actions.ts'
 import { changeCustomer, createCustomer, removeCustomer } from '../../manage/access/customers.ts'
+import { suspendCustomer, unsuspendCustomer } from '../../manage/access/suspension.ts'
 import { type CustomerRow, findCustomer, listCustomers } from '../../store/access/customers.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { resourceRoutes } from '../resource.ts'
+import { showSuspension } from './suspension.ts'
 
-const show = (row: CustomerRow): Static<typeof Customer> => ({ ...row, created_at: isoTime(row.created_at) })
+export const showCustomer = (row: CustomerRow): Static<typeof Customer> => ({
+  ...row,
+  suspension: showSuspension(row),
+  created_at: isoTime(row.created_at),
+})
 
 const search = Type.Optional(Search('Only customers whose name contains this'))
 
@@ -18,15 +26,16 @@ export function registerCustomers(app: ApiServer, context: ApiContext): void {
     name: 'customer',
     Shown: Customer,
     ofOperator: true,
-    view: () => show,
+    view: () => showCustomer,
   })
   routes.list(
     {
       summary: 'List customers',
       description: "A customer's key sees only that customer.",
-      querystring: query({ ...ListQuery.properties, search }),
+      querystring: query({ ...ListQuery.properties, search, ...identifierFilters }),
     },
-    (sql, whose, paging, asked) => listCustomers(sql, whose, paging, asked.search),
+    (sql, whose, paging, { label, ...filter }) =>
+      listCustomers(sql, whose, paging, { ...filter, labels: readLabelFilter(label ?? '') }),
   )
   routes.show({ summary: 'Show a customer' }, findCustomer)
   routes.create({ summary: 'Create a customer', body: NewCustomer }, createCustomer)
@@ -34,6 +43,30 @@ export function registerCustomers(app: ApiServer, context: ApiContext): void {
     'A lower service level is rejected while the monitors exceed its quota, or exceed its limits and ' +
     '`adjust_monitors` is not set.'
   routes.change({ summary: 'Change a customer', description, body: CustomerChange }, changeCustomer)
+  const after = (id: string) => startCustomerAction(context, id)
+  const inBackground = 'Beyond 500 monitors, the rest follows in the background.'
+  routes.change(
+    {
+      verb: 'suspend',
+      summary: 'Suspend a customer',
+      description:
+        'Its tests and alerts stop, open incidents are closed, and its keys and people can only read. ' +
+        `Suspended time counts neither as up nor as down. ${inBackground}`,
+      body: NewSuspension,
+      after,
+    },
+    suspendCustomer,
+  )
+  routes.change(
+    {
+      verb: 'unsuspend',
+      summary: "Lift a customer's suspension",
+      description: `Its monitors run again, except those that are paused for another reason. ${inBackground}`,
+      body: query({}),
+      after,
+    },
+    unsuspendCustomer,
+  )
   routes.remove(
     {
       summary: 'Delete a customer',

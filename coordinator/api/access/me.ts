@@ -1,5 +1,6 @@
 import { Me } from '../../contract/access/api-keys.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
+import { suspensionOf } from './suspension.ts'
 
 export function registerMe(app: ApiServer, context: ApiContext): void {
   app.get(
@@ -16,6 +17,7 @@ export function registerMe(app: ApiServer, context: ApiContext): void {
     async ({ identity }) => ({
       scope: identity.scope,
       customer_id: identity.customer_id,
+      suspension: await suspensionOf(context, identity),
       version: context.version,
       root_key: context.keys.rootX,
     }),

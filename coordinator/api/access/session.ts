@@ -21,6 +21,7 @@ import type { Identity } from './auth.ts'
 import { openSession, replaceSession } from './open-session.ts'
 import { signInWithPassword } from './passwords/sign-in.ts'
 import { requireOwnOrigin } from './session-cookie.ts'
+import { suspensionOf } from './suspension.ts'
 
 /** Per customer, or per operator key. Limited because signing in uses the background workers' connections. */
 const signInRate = { burst: 200, perSecond: 2 }
@@ -44,6 +45,7 @@ export function registerSession(app: ApiServer, context: ApiContext, single_sign
         ...me,
         // A key without a name is named after its role.
         name: me.name === roleOf(me) ? roleOf(me, has_one_customer) : me.name,
+        suspension: await suspensionOf(context, me),
         may_set_password: me.key_id === signInKeyId,
         must_enrol: me.session?.must_enrol ?? false,
       },

@@ -6,7 +6,7 @@ import type { Tx } from '../../manage/actor.ts'
 import { applyConfig, loadSnapshot } from '../../manage/config/apply.ts'
 import { exportConfig } from '../../manage/config/export.ts'
 import { withOperatorContact } from '../../manage/config/operator-contact.ts'
-import { newLinkNotes } from '../../manage/config/plan.ts'
+import { type Change, newLinkNotes } from '../../manage/config/plan.ts'
 import { fieldError } from '../../manage/errors.ts'
 import { tryLockConfig } from '../../store/config/snapshot.ts'
 import { dryRun } from '../../store/db/dry-run.ts'
@@ -15,6 +15,14 @@ import { type ApiServer, type RouteContext, read } from '../context.ts'
 import { validatorCompiler } from '../validation.ts'
 import { fileRoute } from './file-route.ts'
 import { readConfig } from './read-config.ts'
+
+export const showChange = ({ action, list, name, customer, differences }: Change) => ({
+  action,
+  type: nouns[list],
+  name,
+  customer,
+  differences,
+})
 
 export function registerConfig(app: ApiServer, context: RouteContext): void {
   app.get(
@@ -64,13 +72,7 @@ export function registerConfig(app: ApiServer, context: RouteContext): void {
           ...pruning,
           errors,
         })
-        const changes = steps.map(({ action, list, name, customer, differences }) => ({
-          action,
-          type: nouns[list],
-          name,
-          customer,
-          differences,
-        }))
+        const changes = steps.map(showChange)
         return { dry_run, changes, unchanged, kept: kept.length, notes: newLinkNotes(steps) }
       }
       const apply = async (tx: Tx): Promise<Applied> => {

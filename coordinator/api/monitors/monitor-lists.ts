@@ -2,6 +2,7 @@
 
 import { domainToASCII } from 'node:url'
 import { type Static, Type } from 'typebox'
+import { identifierFilters } from '../../contract/labels.ts'
 import { Counts, type Decision, decisions } from '../../contract/monitors/monitors.ts'
 import { ListedMonitor } from '../../contract/monitors/summary.ts'
 import {
@@ -13,6 +14,7 @@ import {
   query,
   uuidPattern,
 } from '../../contract/schemas.ts'
+import { readLabelFilter } from '../../core/access/labels.ts'
 import { statuses } from '../../core/monitors/display-status.ts'
 import { filterIdsMax, searchWords } from '../../core/monitors/search-words.ts'
 import type { Sql } from '../../store/db/connection.ts'
@@ -56,6 +58,7 @@ const MonitorsQuery = query({
       examples: ['acme down'],
     }),
   ),
+  ...identifierFilters,
   decision: Type.Optional(anyOf(decisions, 'Filter by evaluated status')),
   standing: Type.Optional(anyOf(statuses, 'Filter by displayed status')),
   order: Type.Optional(
@@ -150,12 +153,22 @@ async function readPage(sql: Sql, whose: Whose, asked: MonitorsQuery & { limit: 
   return { data: rows, next_cursor: next && writeWorstCursor(next) }
 }
 
-const filterOf = ({ search = '', decision, standing, ids, group }: MonitorsQuery): MonitorFilter => ({
+const filterOf = ({
+  search = '',
+  decision,
+  standing,
+  ids,
+  group,
+  external_id,
+  label = '',
+}: MonitorsQuery): MonitorFilter => ({
   words: searchWords(search).map((text) => ({ text, ascii: asciiOf(text) })),
   decisions: decision?.split(/, ?/),
   statuses: standing?.split(/, ?/),
   ids: ids?.split(/, ?/),
   group,
+  external_id,
+  labels: readLabelFilter(label),
 })
 
 /** Domains are stored in Punycode (xn--…), but users type them in Unicode. */

@@ -80,7 +80,12 @@ export function showMonitor(
       maintenance === null
         ? null
         : { id: maintenance.id, ends_at: maintenance.endless ? null : isoTime(maintenance.ends_ms) },
-    pause: pause && { since: isoTime(pause.since_ms), until: isoOrNull(resume_at), by: pause.by },
+    pause: pause && {
+      since: isoTime(pause.since_ms),
+      until: isoOrNull(resume_at),
+      by: pause.by,
+      suspended: pause.with_suspension === true,
+    },
     recovery: null,
     decision: decision as Monitor['decision'],
     created_at: isoTime(created_at),

@@ -72,7 +72,12 @@ export function registerMonitors(app: ApiServer, context: ApiContext): void {
     change(context, { request, reply: reply.code(202) }, async (tx) => {
       const monitor = await knownMonitor(tx.sql, request.identity.customer_id, request.params.id)
       if (monitor.pause !== null)
-        throw new MailscoutError('CONFLICT', 'This monitor is paused: resume it first')
+        throw new MailscoutError(
+          'CONFLICT',
+          monitor.pause.with_suspension
+            ? 'Its customer is suspended'
+            : 'This monitor is paused: resume it first',
+        )
       const allowed = context.testNow.take(monitor.id, context.runtime.monotonicMs())
       if (allowed.taken) return await testMonitor(tx, request.identity, monitor)
       throw new RateLimited(

@@ -1,4 +1,4 @@
-import { Type } from 'typebox'
+import { type Static, Type } from 'typebox'
 import { MailscoutError } from '../../../common/errors.ts'
 import { envelopeSenderError } from '../../../common/mail/envelope-sender.ts'
 import { isMailAddress } from '../../../common/mail/headers.ts'
@@ -10,7 +10,8 @@ import { receivesAtGoogle } from '../../core/quotas/probe-quota.ts'
 import { domainsToPin } from '../../core/readiness/return-domains.ts'
 import { fieldError } from '../../manage/errors.ts'
 import { knownMonitor } from '../../manage/monitors/monitors.ts'
-import { listLoadedProbes, returnDomains } from '../../store/fleet/probes.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import { listProbeAccounts, returnDomains } from '../../store/fleet/probes.ts'
 import { targetAddresses } from '../../store/monitors/monitors.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 import type { ResponderConfig } from '../guides/guide.ts'
@@ -43,43 +44,59 @@ export function registerResponder(app: ApiServer, context: ApiContext): void {
       const monitor = await read(context, whose, (sql) => knownMonitor(sql, whose, request.params.id))
       if (!isOfKind(monitor, 'roundtrip'))
         throw new MailscoutError('CONFLICT', `A monitor of kind ${monitor.kind} needs no responder`)
-      const { address } = monitor.target
-      const return_domains = domainsToPin(
-        context.setup.returnDomains,
-        await returnDomains(context.database.system),
-      )
-      if (return_domains.length === 0)
-        throw new MailscoutError(
-          'CONFLICT',
-          'No probe has enrolled yet, so the domains for replies are unknown: enroll one, ' +
-            'or list the domains in MAILSCOUT_RETURN_DOMAINS',
-        )
-      // Without this list, the responder would also reply to an intercepted test message for another address.
-      const domain = address.split('@')[1]?.toLowerCase() ?? ''
-      const addresses = await read(context, whose, (sql) => targetAddresses(sql, monitor.customer_id, domain))
-      const { system = 'postfix', envelope_from, every_domain } = request.query
-      const config = {
-        root_keys: [context.keys.rootX],
-        return_domains,
-        addresses,
-        ...(envelope_from && { envelope_from }),
-      }
-      checkEnvelopeSender(config)
-      const program = await readDownload(context.responderPath)
-      return responderGuide(system, {
-        address,
-        config,
-        localPart: every_domain ? localPartFor(system, address) : undefined,
+      const guideOf = await prepareGuides(context)
+      if (guideOf === undefined) throw new MailscoutError('CONFLICT', noReturnDomains)
+      const subject = {
+        customer_id: monitor.customer_id,
+        address: monitor.target.address,
+        period_s: monitor.period_s,
         hasReplacedKey: monitor.decision_reason === 'root_key_replaced',
-        periodS: monitor.period_s,
-        platform: request.query.platform ?? 'linux',
-        repliesToGoogle: (await listLoadedProbes(context.database.system)).some(receivesAtGoogle),
-        from: `${context.setup.publicUrl}/responder`,
-        sha256: program?.sha256.toString('hex'),
-        shSha256: (await readDownload(shProgramPath))?.sha256.toString('hex'),
-      })
+      }
+      return read(context, whose, (sql) => guideOf(sql, subject, request.query))
     },
   )
+}
+
+export const noReturnDomains =
+  'No probe has enrolled yet, so the domains for replies are unknown: enroll one, ' +
+  'or list the domains in MAILSCOUT_RETURN_DOMAINS'
+
+type Subject = { customer_id: string; address: string; period_s: number; hasReplacedKey?: boolean }
+
+/** Loads what the guides of all monitors share. Undefined while the domains for replies are unknown. */
+export async function prepareGuides(context: ApiContext) {
+  const { system: unlimited } = context.database
+  const return_domains = domainsToPin(context.setup.returnDomains, await returnDomains(unlimited))
+  if (return_domains.length === 0) return undefined
+  const shared = {
+    repliesToGoogle: (await listProbeAccounts(unlimited)).some(receivesAtGoogle),
+    from: `${context.setup.publicUrl}/responder`,
+    sha256: (await readDownload(context.responderPath))?.sha256.toString('hex'),
+    shSha256: (await readDownload(shProgramPath))?.sha256.toString('hex'),
+  }
+  return async (sql: Sql, subject: Subject, asked: Static<typeof GuideQuery>) => {
+    const { customer_id, address, period_s: periodS, hasReplacedKey = false } = subject
+    const { system = 'postfix', platform = 'linux', envelope_from, every_domain } = asked
+    // Without this list, the responder would also reply to an intercepted test message for another address.
+    const addresses = await targetAddresses(sql, customer_id, address.split('@')[1]?.toLowerCase() ?? '')
+    const config = {
+      root_keys: [context.keys.rootX],
+      return_domains,
+      addresses,
+      ...(envelope_from && { envelope_from }),
+    }
+    checkEnvelopeSender(config)
+    const localPart = every_domain ? localPartFor(system, address) : undefined
+    return responderGuide(system, {
+      ...shared,
+      address,
+      config,
+      localPart,
+      hasReplacedKey,
+      periodS,
+      platform,
+    })
+  }
 }
 
 function localPartFor(system: string, address: string): string {

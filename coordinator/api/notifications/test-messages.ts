@@ -51,11 +51,13 @@ async function findTested(tx: Tx, { identity, body }: Asked): Promise<Tested> {
     return { customer: null, ...methodAmong((await readStored(tx)).operator_destinations, method_id) }
   }
   const contact = found(await findContact(tx.sql, identity.customer_id, contact_id), 'contact')
-  const { id, name } =
-    contact.customer_id === teamId
-      ? { id: teamId, name: teamName }
-      : found(await findCustomer(tx.sql, null, contact.customer_id), 'customer')
-  return { customer: { id, name }, ...methodAmong(await openMethods(tx, contact), method_id) }
+  const methods = methodAmong(await openMethods(tx, contact), method_id)
+  if (contact.customer_id === teamId) return { customer: { id: teamId, name: teamName }, ...methods }
+  const { id, name, external_id, labels } = found(
+    await findCustomer(tx.sql, null, contact.customer_id),
+    'customer',
+  )
+  return { customer: { id, name, external_id, labels }, ...methods }
 }
 
 function methodAmong(methods: readonly KnownDestination[], methodId: string): Omit<Tested, 'customer'> {

@@ -1,5 +1,6 @@
 /** The webhook body. It is a public interface, described in docs/reference/webhooks.md. */
 import { isoTime } from '../../../common/durations.ts'
+import type { Identifiers } from '../../core/access/identifiers.ts'
 import type { Alert, IncidentAlert } from '../../core/notifications/alert.ts'
 import { detailLines } from '../../core/notifications/message.ts'
 import type { OutgoingMessage } from '../channel.ts'
@@ -47,7 +48,7 @@ export function eventOf(outgoing: OutgoingMessage) {
     data: {
       title: message.title,
       text: detailLines(message),
-      customer,
+      customer: customer && { ...customer, ...identifiersIn(customer) },
       ...subjectOf(outgoing),
       acknowledge_url: link,
     },
@@ -60,13 +61,18 @@ function typeOf({ alert, escalated }: OutgoingMessage): string {
   return escalated ? `${alert.type === 'warning' ? 'warning' : 'incident'}.escalated` : eventTypes[alert.type]
 }
 
-function subjectOf({ alert, incident }: OutgoingMessage) {
+const identifiersIn = (of: Partial<Identifiers> | null | undefined): Identifiers => ({
+  external_id: of?.external_id ?? null,
+  labels: of?.labels ?? {},
+})
+
+function subjectOf({ alert, incident, monitor }: OutgoingMessage) {
   if ('finding_id' in alert) {
     const { finding_id: id, finding_kind: kind, urgency, text } = alert
     return {
       ...('reporter_id' in alert
         ? { reporter: { id: alert.reporter_id, name: alert.monitor_name } }
-        : { monitor: { id: alert.monitor_id, name: alert.monitor_name } }),
+        : { monitor: { id: alert.monitor_id, name: alert.monitor_name, ...identifiersIn(monitor) } }),
       warning: { id, kind, urgency, text, since: isoTime(alert.since_ms) },
     }
   }
@@ -76,7 +82,7 @@ function subjectOf({ alert, incident }: OutgoingMessage) {
   }
   if (incident === null || !('cause' in alert)) return {}
   return {
-    monitor: { id: incident.monitor_id, name: alert.monitor_name },
+    monitor: { id: incident.monitor_id, name: alert.monitor_name, ...identifiersIn(monitor) },
     incident: { id: incident.id, ...incidentOf(alert) },
   }
 }

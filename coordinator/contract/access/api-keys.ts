@@ -13,6 +13,7 @@ import {
   Time,
   Truth,
 } from '../schemas.ts'
+import { Suspension } from './customers.ts'
 
 const Scope = field(
   oneOf('operator', 'customer', 'read'),
@@ -61,6 +62,7 @@ export const CreatedApiKey = Type.Object({
 export const Me = Type.Object({
   scope: Scope,
   customer_id: field(orNull(CustomerId), 'The customer the key belongs to; null for an operator key'),
+  suspension: Suspension,
   version: field(Text, 'The version of this coordinator', '0.2.0'),
   root_key: field(
     Text,
@@ -74,6 +76,7 @@ const SignedIn = Type.Object({
   name: field(Text, 'The name under which changes appear in the audit log', 'Ann Lee'),
   scope: Scope,
   customer_id: field(orNull(CustomerId), 'The customer the key belongs to; null for an operator key'),
+  suspension: Suspension,
   may_set_password: field(Truth, 'True after a sign-in link, which allows `POST /account`', false),
   must_enrol: field(Truth, 'True if the session can do nothing but set up a second factor', false),
 })

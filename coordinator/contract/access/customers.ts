@@ -2,6 +2,7 @@ import { Type } from 'typebox'
 import { reportLimits } from '../../core/reports/limits.ts'
 import { type Country as CountryCode, countries } from '../../core/sms/phone-numbers.ts'
 import { isTimeZone } from '../../core/time/local-time.ts'
+import { externalIdField, Labels, shownIdentifiers } from '../labels.ts'
 import { CustomerId, field, Int, LevelName, Name, orNull, partial, query, Text, Time } from '../schemas.ts'
 import { mailbox } from './setting-fields.ts'
 
@@ -35,6 +36,8 @@ const settings = {
     Type.Refine(mailbox('A recipient', 'it@acme.example'), (address) => !address.endsWith(']')),
     { maxItems: reportLimits.recipients, uniqueItems: true, description: recipientsMeaning },
   ),
+  external_id: externalIdField('Its id in another system, such as billing. No two customers have the same'),
+  labels: Labels,
 }
 const { name, service_level, ...optional } = settings
 const required = { name, service_level }
@@ -49,13 +52,39 @@ export const CustomerChange = partial({
     true,
   ),
 })
+const noticeMeaning = "The operator's message, which the customer sees in the dashboard and in refusals"
+const noticeExample = 'Invoice 2026-114 is overdue. Write to billing@hosting.example.'
+const Notice = Type.String({
+  minLength: 1,
+  maxLength: 500,
+  pattern: '^\\P{Cc}*$',
+  expects: 'a text of up to 500 characters',
+})
+export const NewSuspension = partial({
+  notice: field(Type.Union([Notice, Type.Null()]), noticeMeaning, noticeExample),
+})
+export const Suspension = Type.Union(
+  [
+    Type.Object({
+      since: field(Time, 'When the customer was suspended', '2026-11-20T09:00:00.000Z'),
+      notice: field(orNull(Text), noticeMeaning, noticeExample),
+    }),
+    Type.Null(),
+  ],
+  {
+    description: 'Set while the customer is suspended: no tests run, and its keys and people can only read',
+    examples: [null],
+  },
+)
 export const Customer = Type.Object({
   id: field(CustomerId, 'The id of the customer'),
   ...required,
   country: field(orNull(Text), countryMeaning, 'AU'),
   time_zone: field(Text, 'The time zone of reports and status pages', 'Australia/Sydney'),
   report_recipients: field(Type.Array(Text), recipientsMeaning, ['it@acme.example']),
+  ...shownIdentifiers,
   monitors: field(Int, 'The number of monitors', 3),
   monitors_paused: field(Int, 'How many of them were paused by pausing the customer', 0),
+  suspension: Suspension,
   created_at: field(Time, 'When it was created', '2026-10-05T08:12:30.331Z'),
 })

@@ -1,4 +1,5 @@
 import { Type } from 'typebox'
+import { OnboardingId } from '../labels.ts'
 import { NewDestination, ShownDestination } from '../notifications/destinations.ts'
 import { ContactId, CustomerId, field, Name, NewOwnerOrTeam, partial, query } from '../schemas.ts'
 
@@ -8,12 +9,13 @@ const methods = Type.Array(NewDestination, {
   maxItems: 10,
   description: 'How the contact is alerted. Every alert goes to all of them',
 })
-const settings = { name, methods }
+const settings = { name, methods, external_id: Type.Optional(OnboardingId) }
 export const NewContact = query({ customer_id: NewOwnerOrTeam, ...settings })
 export const ContactChange = partial(settings)
 export const Contact = Type.Object({
   id: ContactId,
   customer_id: CustomerId,
   name,
+  external_id: OnboardingId,
   methods: Type.Array(ShownDestination, { description: 'How the contact is alerted' }),
 })

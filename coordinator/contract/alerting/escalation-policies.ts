@@ -1,5 +1,6 @@
 import { type TSchema, Type } from 'typebox'
 import { warningChannels } from '../../core/warnings/notify.ts'
+import { OnboardingId } from '../labels.ts'
 import {
   ContactId,
   CustomerId,
@@ -85,12 +86,14 @@ export const NewPolicy = query({
   remind_after_s: Type.Optional(remind_after_s),
   warnings: Type.Optional(warnings),
   escalate_warnings: Type.Optional(escalate_warnings),
+  external_id: Type.Optional(OnboardingId),
 })
-export const PolicyChange = partial(settings)
+export const PolicyChange = partial({ ...settings, external_id: OnboardingId })
 export const Policy = Type.Object({
   id: PolicyId,
   customer_id: CustomerId,
   ...settings,
+  external_id: OnboardingId,
   steps: Steps(Step),
   notice: field(orNull(Text), 'A warning if the policy depends on e-mail alone; otherwise null', null),
 })

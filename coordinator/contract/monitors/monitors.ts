@@ -1,6 +1,7 @@
 import { type Static, Type } from 'typebox'
 import { statuses } from '../../core/monitors/display-status.ts'
 import { type Lack, lacks } from '../../core/time-to-alert/lacks.ts'
+import { externalIdField, Labels, shownIdentifiers } from '../labels.ts'
 import {
   at,
   CustomerId,
@@ -61,6 +62,7 @@ const Pause = Type.Object({
   since: field(Time, 'When it was paused', at('16:09:20.310')),
   until: field(orNull(Time), 'When testing resumes; null if it must be resumed manually', null),
   by: field(Text, 'Who paused it', 'Ann Lee'),
+  suspended: field(Type.Boolean(), "Whether it runs again once its customer's suspension is lifted", false),
 })
 
 const Recovery = Type.Object({
@@ -81,6 +83,12 @@ export const Monitor = Type.Object({
   customer_id: CustomerId,
   customer_name: field(Text, "The customer's name", 'Acme'),
   ...monitorSettings,
+  ...shownIdentifiers,
+  locked_fields: field(
+    Type.Array(Text),
+    'What the operator set and the customer cannot change: `external_id`, and `labels.NAME`',
+    ['labels.server'],
+  ),
   team_policy_id,
   alerts_team: field(Type.Boolean(), "Whether a policy of the operator's team applies to it", false),
   escalation_policy_id: field(orNull(PolicyId), "The customer's escalation policy; null if it has none"),
@@ -181,16 +189,21 @@ export const Monitor = Type.Object({
 })
 export type Monitor = Static<typeof Monitor>
 
+const identifiers = {
+  external_id: externalIdField('Its id in another system, such as billing. Unique within the customer'),
+  labels: field(Labels, "Replaces its labels. With a customer's key, those that the operator set stay"),
+}
+
 const { name, kind, target, ...optional } = monitorSettings
 export const NewMonitor = query({
   customer_id: NewOwner,
   name,
   kind,
   target,
-  ...partial({ ...optional, preset: Preset }).properties,
+  ...partial({ ...optional, ...identifiers, preset: Preset }).properties,
   team_policy_id: Type.Optional(team_policy_id),
 })
-export const MonitorChange = partial({ ...monitorSettings, preset: Preset, team_policy_id })
+export const MonitorChange = partial({ ...monitorSettings, ...identifiers, preset: Preset, team_policy_id })
 export const PresetChange = query({
   preset: Preset,
   monitor_ids: Type.Array(MonitorId, {

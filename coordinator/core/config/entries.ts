@@ -37,6 +37,8 @@ export type Entry = {
   path: string
   name: string
   id?: string
+  /** Only its `external_id` may match a stored object, never its name. */
+  ignoresName?: true
   /** References are names. Null: the entry is invalid, but others may still refer to it. */
   fields: Fields | null
 }

@@ -1,6 +1,6 @@
 /**
- * Matches entries to stored objects, by name within their owner and list. Names need not be unique, so an
- * entry may give an id instead. An ambiguous name is an error.
+ * Matches entries to stored objects within their owner and list: by id, else by `external_id`, else by name.
+ * Names need not be unique, and an ambiguous one is an error.
  */
 
 import { teamId } from '../access/team.ts'
@@ -28,6 +28,7 @@ export type Matching = {
   errors: FieldError[]
 }
 
+export const placeholderOf = (list: List, path: string): string => `new ${list} ${path}`
 export const isPlaceholder = (id: string): boolean => id.startsWith('new ')
 
 export function matchEntries(desired: Desired, stored: readonly Stored[]): Matching {
@@ -62,32 +63,69 @@ function matchList(
 ): Matching {
   const noun = nouns[list]
   const byId = new Map(stored.map((one) => [one.id, one]))
-  const named = new Set(entries.map(({ id }) => id))
+  const byExternalId = new Map(stored.map((one) => [externalIdOf(one), one]))
+  const holderOf = (entry: Entry) => (externalIdOf(entry) ? byExternalId.get(externalIdOf(entry)) : undefined)
+  const named = new Set(entries.map((entry) => entry.id ?? holderOf(entry)?.id))
   const byName = Map.groupBy(
     stored.filter(({ id }) => !named.has(id)),
     ({ name }) => nameKey(name),
   )
+  function candidatesOf(entry: Entry): Stored[] {
+    if (entry.id !== undefined) return [byId.get(entry.id) ?? []].flat()
+    const holder = holderOf(entry)
+    if (holder !== undefined || entry.ignoresName) return [holder ?? []].flat()
+    // An object with another `external_id` is another object, whatever its name.
+    return (byName.get(nameKey(entry.name)) ?? []).filter(
+      (one) => !(externalIdOf(entry) && externalIdOf(one)),
+    )
+  }
   const seen = new Set<string>()
   const matchedIds = new Set<string>()
   const matches: Match[] = []
   const errors: FieldError[] = []
   for (const entry of entries) {
     const { id, name, path } = entry
-    const field = `${path}.${id ? 'id' : nameField(list)}`
-    const error = (message: string) => errors.push({ field, message })
-    const found = id === undefined ? (byName.get(nameKey(name)) ?? []) : [byId.get(id) ?? []].flat()
+    const error = (field: string, message: string) => errors.push({ field: `${path}.${field}`, message })
+    const found = candidatesOf(entry)
     const [before] = found
-    const key = id === undefined ? `name ${nameKey(name)}` : `id ${id}`
-    if (seen.has(key)) error(`is the same as that of an earlier ${noun}: each needs its own`)
+    const keys = keysOf(list, entry, found)
+    const repeated = keys.find(({ key }) => seen.has(key))
+    const holder = holderOf(entry)
+    if (repeated !== undefined)
+      error(repeated.field, `is the same as that of an earlier ${noun}: each needs its own`)
     else if (id !== undefined && before === undefined)
-      error(`is not the id of a stored ${noun} here: remove it, and use a name that no other ${noun} has`)
-    else if (found.length > 1) errors.push(ambiguity(field, noun, name, found))
+      error(
+        'id',
+        `is not the id of a stored ${noun} here: remove it, and use a name that no other ${noun} has`,
+      )
+    else if (holder !== undefined && holder !== before)
+      error('external_id', `is taken by the ${noun} "${holder.name}"`)
+    else if (found.length > 1) errors.push(ambiguity(`${path}.${nameField(list)}`, noun, name, found))
     else
-      matches.push({ list, owner, entry, id: before?.id ?? `new ${list} ${path}`, ...(before && { before }) })
-    seen.add(key)
+      matches.push({
+        list,
+        owner,
+        entry,
+        id: before?.id ?? placeholderOf(list, path),
+        ...(before && { before }),
+      })
+    for (const { key } of keys) seen.add(key)
     for (const one of found) matchedIds.add(one.id)
   }
   return { matches, errors, unlisted: stored.filter(({ id }) => !matchedIds.has(id)) }
+}
+
+const externalIdOf = ({ fields }: Entry | Stored) => (fields?.external_id ?? undefined) as string | undefined
+
+/** What no two entries of a list may share, each with the field to blame. */
+function keysOf(list: List, entry: Entry, found: readonly Stored[]): { field: string; key: string }[] {
+  const externalId = externalIdOf(entry)
+  const field = entry.id === undefined ? nameField(list) : 'id'
+  const keys = externalId === undefined ? [] : [{ field: 'external_id', key: `external ${externalId}` }]
+  const id = entry.id ?? found[0]?.id
+  if (id !== undefined) keys.push({ field, key: `id ${id}` })
+  else if (externalId === undefined) keys.push({ field, key: `name ${nameKey(entry.name)}` })
+  return keys
 }
 
 function ambiguity(field: string, noun: string, name: string, found: readonly Stored[]): FieldError {

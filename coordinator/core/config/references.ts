@@ -19,7 +19,10 @@ export const references = new Map<string, Reference>([
 const apiNames = new Map([...references].map(([name, { written }]) => [written, name]))
 
 export const writtenName = (name: string): string => references.get(name)?.written ?? name
-export const writtenPath = (path: string): string => path.split('.').map(writtenName).join('.')
+/** The names of labels are the user's, and may look like references. */
+const isVerbatim = (name: string | undefined): boolean => name === 'labels'
+export const writtenPath = (path: string): string =>
+  isVerbatim(path.split('.')[0]) ? path : path.split('.').map(writtenName).join('.')
 
 export const withWrittenNames = <T>(value: T): T => renamed(value, writtenName) as T
 /** The `monitors` of a status page have that name in the API too. */
@@ -32,7 +35,10 @@ function renamed(value: unknown, rename: (name: string) => string): unknown {
   if (Array.isArray(value)) return value.map((item) => renamed(item, rename))
   if (typeof value !== 'object' || value === null) return value
   return Object.fromEntries(
-    Object.entries(value).map(([name, member]) => [rename(name), renamed(member, rename)]),
+    Object.entries(value).map(([name, member]) => [
+      rename(name),
+      isVerbatim(name) ? member : renamed(member, rename),
+    ]),
   )
 }
 
@@ -43,7 +49,7 @@ export function mapReferences<T>(whole: T, replace: Replace): T {
   const visit = (value: unknown, path: string[], reference?: Reference): unknown => {
     if (typeof value === 'string') return reference ? replace(value, reference, path.join('.')) : value
     if (Array.isArray(value)) return value.map((item, index) => visit(item, [...path, `${index}`], reference))
-    if (typeof value !== 'object' || value === null) return value
+    if (typeof value !== 'object' || value === null || isVerbatim(path.at(-1))) return value
     return Object.fromEntries(
       Object.entries(value).map(([name, member]) => [
         name,

@@ -1,6 +1,7 @@
 /**
- * Pauses, resumes or deletes all monitors of a customer. The request is stored first and then carried out in
- * short transactions, because a result batch covers many customers and would wait for any locked monitor.
+ * Pauses, suspends, resumes or deletes all monitors of a customer. The request is stored first and then
+ * carried out in short transactions, because a result batch covers many customers and would wait for any
+ * locked monitor.
  */
 
 import {
@@ -11,11 +12,12 @@ import {
   lockRemainingMonitors,
 } from '../../store/access/customer-actions.ts'
 import { deleteSetup, detachMonitor } from '../../store/access/customers.ts'
+import { readSuspension } from '../../store/access/suspension.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { withRetry } from '../../store/db/retry.ts'
 import { deleteWarnings } from '../../store/warnings/warnings.ts'
 import type { DatabaseContext } from '../context.ts'
-import { pauseMonitor, resumeMonitor } from '../monitors/pause.ts'
+import { pauseMonitor, resumeMonitor, suspendMonitor } from '../monitors/pause.ts'
 import { removeMonitor } from '../monitors/remove-monitor.ts'
 
 const monitorsPerStep = 25
@@ -51,10 +53,12 @@ async function takeStep(context: DatabaseContext, sql: Sql, pending: CustomerAct
   // Fetch one extra monitor to learn whether this step is the last.
   const found = await lockRemainingMonitors(sql, pending, monitorsPerStep + 1)
   const monitors = found.slice(0, monitorsPerStep)
+  // No lock is needed: a change of the suspension waits for this step, and then visits every monitor.
+  const isSuspended = (await readSuspension(sql, customer_id)) !== undefined
   for (const monitor of monitors) {
     if (action === 'pause')
       await pauseMonitor(context, sql, monitor, { by: actor, with_customer: true }, until_at)
-    else if (action === 'resume') await resumeMonitor(context, sql, monitor)
+    else if (action !== 'delete') await (isSuspended ? suspendMonitor : resumeMonitor)(context, sql, monitor)
     else {
       if (!monitor.is_deleted) await removeMonitor(context, sql, monitor, actor)
       await detachMonitor(sql, monitor)

@@ -67,7 +67,7 @@ export async function sendNotification(
 
 function outgoingOf(
   notification: ClaimedNotification,
-  { customer_name, monitor_id, escalated, time_zone, has_one_customer }: SendingFacts,
+  { customer_name, monitor_id, escalated, time_zone, has_one_customer, identifiers }: SendingFacts,
   link: string | null,
 ): OutgoingMessage {
   const { id, created_ms, customer_id, incident_id } = notification
@@ -84,7 +84,8 @@ function outgoingOf(
     id,
     created_ms,
     alert,
-    customer,
+    customer: customer && { ...customer, ...identifiers?.customer },
+    monitor: identifiers?.monitor ?? null,
     link,
     escalated,
     message: describeAlert(alert, customerToName(customer, has_one_customer)),

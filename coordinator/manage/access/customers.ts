@@ -16,6 +16,7 @@ import { type Actor, audit, type ById, type Tx } from '../actor.ts'
 import { fieldError, found } from '../errors.ts'
 import { adjustMonitors } from '../monitors/adjust-monitors.ts'
 import { modesGranted, openPeriodMinS } from '../monitors/monitor-rules.ts'
+import { requireFreeExternalId } from './identifiers.ts'
 import { levelOf, lockKnownCustomer } from './known-customer.ts'
 
 export async function createCustomer(
@@ -25,6 +26,7 @@ export async function createCustomer(
 ): Promise<CustomerRow> {
   const level = await levelNamed(tx.sql, input.service_level)
   const { service_level: _, ...own } = input
+  await requireFreeExternalId(tx.sql, 'customers', null, own.external_id)
   const id = uuidv7(tx.runtime)
   const row = await insertCustomer(tx.sql, { id, ...own, service_level_id: level.id })
   await audit(tx, actor, 'customer.create', { id, customer_id: id }, { ...input, service_level: level.name })
@@ -37,6 +39,7 @@ export async function changeCustomer(
   { id, service_level, adjust_monitors, ...own }: ById & Static<typeof CustomerChange>,
 ): Promise<CustomerRow> {
   const level = service_level === undefined ? undefined : await levelNamed(tx.sql, service_level)
+  await requireFreeExternalId(tx.sql, 'customers', null, own.external_id, id)
   let monitors_adjusted: number | undefined
   if (level !== undefined || adjust_monitors) {
     const customer = await lockKnownCustomer(tx.sql, id)

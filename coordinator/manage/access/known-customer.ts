@@ -1,4 +1,5 @@
 import { MailscoutError } from '../../../common/errors.ts'
+import { type CustomerAction, saveCustomerAction } from '../../store/access/customer-actions.ts'
 import {
   type CustomerRow,
   countMonitors,
@@ -27,6 +28,15 @@ export async function levelOf(sql: Sql, customerId: string): Promise<ServiceLeve
 export async function lockKnownCustomer(sql: Sql, id: string): Promise<CustomerRow> {
   await lockCustomer(sql, id)
   return found(await findCustomer(sql, null, id), 'customer')
+}
+
+/** The caller holds the customer's lock. */
+export async function requestCustomerAction(sql: Sql, action: CustomerAction): Promise<void> {
+  if (!(await saveCustomerAction(sql, action)))
+    throw new MailscoutError(
+      'CONFLICT',
+      "An earlier request is still pausing or resuming the customer's monitors: try again shortly",
+    )
 }
 
 /**

@@ -22,6 +22,7 @@ import { reviewAfterEdit } from '../../store/alerting/reviews.ts'
 import { schedulesWithContact } from '../../store/alerting/schedules.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { deleteSecrets, insertSecret } from '../../store/monitors/secrets.ts'
+import { takeExternalId } from '../access/identifiers.ts'
 import { levelOf } from '../access/known-customer.ts'
 import { withinLimits } from '../access/limits.ts'
 import { requireOwner } from '../access/team.ts'
@@ -49,7 +50,8 @@ export async function createContact(
   const { name } = input
   const customer_id = customerOf(actor, input.customer_id)
   const methods = await readMethods(tx, customer_id, input.methods, [])
-  const contact = { id: uuidv7(tx.runtime), customer_id, name, methods }
+  const external_id = await takeExternalId(tx.sql, actor, 'contacts', { customer_id }, input.external_id)
+  const contact = { id: uuidv7(tx.runtime), customer_id, name, external_id, methods }
   await requireOwner(tx.sql, customer_id)
   await withinLimits(tx, contact, ['contacts'], () => insertContact(tx.sql, contact))
   await saveSecrets(tx, customer_id, methods)
@@ -70,7 +72,8 @@ export async function changeContact(
   const known = change.methods === undefined ? [] : await openMethods(tx, before)
   const methods = change.methods && (await readMethods(tx, customer_id, change.methods, known))
   if (methods !== undefined) await reviewAfterEdit(sql, customer_id)
-  const contact = { ...before, name: change.name ?? before.name, methods: methods ?? before.methods }
+  const external_id = await takeExternalId(sql, actor, 'contacts', before, change.external_id)
+  const contact = { ...before, ...change, external_id, methods: methods ?? before.methods }
   await replaceContact(sql, contact)
   await saveSecrets(tx, customer_id, methods ?? [])
   await enableChanged(sql, customer_id, methods ?? [], known)

@@ -20,6 +20,7 @@ import { reviewAfterEdit } from '../../store/alerting/reviews.ts'
 import { lockSchedules } from '../../store/alerting/schedules.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { requestReviews } from '../../store/warnings/reviews.ts'
+import { takeExternalId } from '../access/identifiers.ts'
 import { withinLimits } from '../access/limits.ts'
 import { requireOwner } from '../access/team.ts'
 import { type Actor, audit, type ById, customerOf, readLocked, type Tx } from '../actor.ts'
@@ -50,6 +51,13 @@ export async function createPolicy(
     remind_after_s,
     warnings,
     escalate_warnings,
+    external_id: await takeExternalId(
+      tx.sql,
+      actor,
+      'escalation_policies',
+      { customer_id },
+      input.external_id,
+    ),
   }
   await requireOwner(tx.sql, customer_id)
   await checkSteps(tx.sql, customer_id, steps)
@@ -65,7 +73,8 @@ export async function changePolicy(
 ): Promise<ShownPolicyRow> {
   const { sql } = tx
   const before = await lockedPolicy(sql, actor, id)
-  const policy = { ...before, ...change, steps: change.steps?.map(asStored) ?? before.steps }
+  const external_id = await takeExternalId(sql, actor, 'escalation_policies', before, change.external_id)
+  const policy = { ...before, ...change, external_id, steps: change.steps?.map(asStored) ?? before.steps }
   if (change.steps !== undefined) await checkSteps(sql, policy.customer_id, policy.steps)
   await replaceEscalationPolicy(sql, policy)
   const monitorIds = await monitorIdsWithPolicy(sql, policy.customer_id, id)

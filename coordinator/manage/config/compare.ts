@@ -12,6 +12,7 @@ import { type Difference, differences } from '../../core/config/differences.ts'
 import type { Fields, List } from '../../core/config/entries.ts'
 import type { Country } from '../../core/sms/phone-numbers.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
+import type { StoredMethod } from '../../store/config/snapshot.ts'
 import type { ManageContext } from '../actor.ts'
 import { fieldError, RequestError } from '../errors.ts'
 import { showTarget, takeTarget } from '../monitors/login.ts'
@@ -89,15 +90,14 @@ const withoutPosition = ({ first_turn: _, kept_turns: __, ...fields }: Fields): 
 
 const newSecret = (field: string): Difference => ({ field, from: '(secret)', to: '(new secret)' })
 
-export type StoredMethod = ShownDestination & { id: string }
-
 /** The methods with their secrets masked. Sending a mask back keeps the secret. */
 export const shownMethods = (methods: readonly ShownDestination[]) =>
   methods
     .map(({ kind, address, options }) => ({ kind, address: numberOf(address), ...options }))
     .toSorted((a, b) => `${a.kind} ${a.address}`.localeCompare(`${b.kind} ${b.address}`, 'en'))
 
-function compareContact(fields: Fields, before: Fields | undefined, around: CompareContext): Comparison {
+/** Parses a contact's methods. One that is stored already keeps its id. @throws RequestError */
+export function readMethods(fields: Fields, before: Fields | undefined, around: CompareContext) {
   const known = ((before?.methods ?? []) as StoredMethod[]).map((method): KnownDestination => {
     const text = around.openSecret(method.id)
     const plain = { kind: method.kind, address: method.address }
@@ -109,14 +109,19 @@ function compareContact(fields: Fields, before: Fields | undefined, around: Comp
     country: around.customer?.country ?? null,
     isCustomers: around.customer !== null,
   })
+  return { known, methods }
+}
+
+function compareContact(fields: Fields, before: Fields | undefined, around: CompareContext): Comparison {
+  const { known, methods } = readMethods(fields, before, around)
   // The API would generate a secret and show it once, which here would leak it into a CI log.
   const unsigned = methods.findIndex(({ new_secret }) => new_secret !== undefined)
   if (unsigned >= 0)
     throw fieldError(`methods.${unsigned}.secret`, 'is required for a new webhook: give its signing secret')
   if (before === undefined) return { fields, differences: [] }
   const shown = differences(
-    { name: before.name, methods: shownMethods(known) },
-    { name: fields.name, methods: shownMethods(methods) },
+    { ...before, methods: shownMethods(known) },
+    { ...fields, methods: shownMethods(methods) },
   )
   const hasNewSecret = methods.some(({ id, destination }) =>
     known.some((was) => was.id === id && !isDeepStrictEqual(was.destination, destination)),
@@ -130,8 +135,12 @@ function compareMonitor(
   { customer, openSecret }: CompareContext,
 ): Comparison {
   if (customer === null) throw new Error('only customers have monitors')
+  const identity = 'external_id' in given && given.external_id !== null ? 'external_id' : 'name'
   if (before !== undefined && before.kind !== given.kind)
-    throw fieldError('kind', `cannot be changed from ${before.kind}: give the new monitor another name`)
+    throw fieldError(
+      'kind',
+      `cannot be changed from ${before.kind}: give the new monitor another ${identity}`,
+    )
   const taken = takeTarget(given.kind, given.target, () => 'new', before?.target)
   const after = completeMonitor({ ...given, target: taken.target }, customer.level)
   const found: Difference[] = []
@@ -141,8 +150,8 @@ function compareMonitor(
     const { target } = takeTarget(before.kind, showTarget(before.target), () => 'new', before.target)
     found.push(
       ...differences(
-        { ...before, target: showTarget(target) },
-        { ...after, target: showTarget(after.target) },
+        { ...before, target: showTarget(target), locked_fields: null },
+        { ...after, target: showTarget(after.target), locked_fields: null },
       ),
     )
     const [held] = secretsOf(before)

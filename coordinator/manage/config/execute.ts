@@ -220,5 +220,5 @@ function errorsOf({ action, list, name, customer, path }: Step, error: unknown):
     return [{ field: 'prune', message: `cannot delete ${what}. ${error.message}` }]
   }
   if (error instanceof RequestError) return errorsAt(path, error.errors)
-  return [{ field: path, message: `is refused. ${error.message}` }]
+  return [{ field: path || nouns[list], message: `is refused. ${error.message}` }]
 }

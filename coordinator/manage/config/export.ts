@@ -2,7 +2,7 @@
 
 import { MailscoutError } from '../../../common/errors.ts'
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
-import { completeTiming } from '../../contract/monitors/monitor-timing.ts'
+import { noIdentifiers } from '../../core/access/identifiers.ts'
 import { teamId } from '../../core/access/team.ts'
 import { differences } from '../../core/config/differences.ts'
 import { Directory } from '../../core/config/directory.ts'
@@ -19,15 +19,15 @@ import {
 import { configEntriesMax } from '../../core/config/limits.ts'
 import { mapReferences, withWrittenNames } from '../../core/config/references.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
-import { countMonitorsOf } from '../../store/config/snapshot.ts'
+import { countMonitorsOf, type StoredMethod } from '../../store/config/snapshot.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Whose } from '../../store/db/listing.ts'
 import { readStored } from '../access/settings.ts'
 import type { Tx } from '../actor.ts'
 import { fieldError } from '../errors.ts'
-import { showTarget } from '../monitors/login.ts'
-import { defaults, type StoredMethod, shownMethods } from './compare.ts'
+import { defaults, shownMethods } from './compare.ts'
 import { exportedOperatorContact } from './operator-contact.ts'
+import { ownSettings } from './own-settings.ts'
 import { loadOwned, loadUnowned } from './stored.ts'
 
 /** `named`: the name or id of the only customer to export. */
@@ -50,7 +50,11 @@ export async function exportConfig(tx: Tx, whose: Whose, named?: string): Promis
   const written = (one: Stored, level?: Fields): Fields => {
     const { [nameField(one.list)]: name, ...fields } = withoutDefaults(one, level as ServiceLevel)
     if (whose !== null) delete fields.team_policy_id
-    const needsId = one.list !== 'service_levels' && directory.isAmbiguous(one.id)
+    delete fields.locked_fields
+    // Nothing in a file refers to a customer, so its `external_id` is enough to tell it from others.
+    const isIdentified =
+      one.list === 'service_levels' || (one.list === 'customers' && 'external_id' in fields)
+    const needsId = !isIdentified && directory.isAmbiguous(one.id)
     const members = withWrittenNames(mapReferences(fields, (id) => directory.referenceTo(id)))
     return { [nameField(one.list)]: name, ...(needsId && { id: one.id }), ...members }
   }
@@ -80,26 +84,12 @@ function refuseBeyondLimit(entries: number): void {
 }
 
 function withoutDefaults({ list, fields }: Stored, level: ServiceLevel): Fields {
-  if (list === 'contacts') return { ...fields, methods: shownMethods(fields.methods as StoredMethod[]) }
-  const usual = defaults[list] ?? {}
-  const own = list === 'monitors' ? ownSettings(fields as MonitorSettings, level) : fields
+  const usual: Fields = { ...noIdentifiers, ...defaults[list] }
+  const own = list === 'monitors' ? ownSettings(fields as MonitorSettings, level) : { ...fields }
+  if (list === 'contacts') own.methods = shownMethods(fields.methods as StoredMethod[])
   return Object.fromEntries(
     Object.entries(own).filter(
       ([name, value]) => !(name in usual) || differences(usual[name], value).length > 0,
     ),
   )
-}
-
-/**
- * The non-default settings. Defaults depend on other settings, so settings are added one by one until the
- * rest match their defaults.
- */
-function ownSettings({ name, kind, target, ...settings }: MonitorSettings, level: ServiceLevel): Fields {
-  const own: Fields = {}
-  for (;;) {
-    const completed: Fields = completeTiming({ kind, ...own }, level)
-    const differing = Object.entries(settings).find(([setting, value]) => completed[setting] !== value)
-    if (differing === undefined) return { name, kind, target: showTarget(target), ...own }
-    own[differing[0]] = differing[1]
-  }
 }

@@ -1,6 +1,8 @@
 /** Computes the steps that turn the stored configuration into the desired one. No I/O. */
 
 import { isDeepStrictEqual } from 'node:util'
+import { type Editor, noIdentifiers } from '../../core/access/identifiers.ts'
+import type { Labels } from '../../core/access/labels.ts'
 import { teamId } from '../../core/access/team.ts'
 import type { Difference } from '../../core/config/differences.ts'
 import { Directory } from '../../core/config/directory.ts'
@@ -12,6 +14,7 @@ import { mapReferences, withWrittenNames, writtenPath } from '../../core/config/
 import type { Country } from '../../core/sms/phone-numbers.ts'
 import type { FieldError } from '../../core/text/field-errors.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
+import { changedIdentifiers, setByOperator } from '../access/identifiers.ts'
 import type { Actor } from '../actor.ts'
 import { fieldError, RequestError } from '../errors.ts'
 import { type CompareContext, compare } from './compare.ts'
@@ -32,6 +35,9 @@ export type Step = {
   differences: Difference[]
 }
 
+/** What a response shows of a step. */
+export type Change = Pick<Step, 'action' | 'list' | 'name' | 'customer' | 'differences'>
+
 export type Pruning = { prune?: boolean; delete_customers?: boolean }
 /** `kept`: objects that are not in the file and are not deleted. */
 export type Plan = { steps: Step[]; errors: FieldError[]; unchanged: number; kept: Stored[] }
@@ -51,6 +57,7 @@ export function planSteps(matching: Matching, stored: readonly Stored[], plannin
     remaining.filter(({ list }) => list === 'service_levels').map(({ name, fields }) => [name, fields]),
   )
   const customers = new Map<string, CompareContext['customer']>()
+  const editor = editorOf(planning.actor, stored)
   const kept = matching.unlisted.filter((one) => !deleted.has(one))
   const plan: Plan = { steps: [], errors: [...matching.errors], unchanged: 0, kept }
 
@@ -74,6 +81,7 @@ export function planSteps(matching: Matching, stored: readonly Stored[], plannin
       let given = withIds({ ...entry.fields, ...current, ...kept }, owner, future)
       if (list === 'customers') given = completeCustomer(given, before, levels)
       if (planning.actor.customer_id !== null) given = withinRights(list, given, before)
+      given = withIdentifiers(list, given, before, editor)
       const { fields, differences } = compare(list, given, before, { ...planning, customer })
       if (list === 'service_levels') levels.set(entry.name, fields)
       const level = list === 'customers' && (levels.get(String(fields.service_level)) as ServiceLevel | null)
@@ -109,7 +117,7 @@ export const newLinkNotes = (steps: readonly Step[]): string[] =>
     .map(({ name, customer }) => `The status page "${name}" of ${customer} gets a new link.`)
 
 export const errorsAt = (path: string, errors: readonly FieldError[]): FieldError[] =>
-  errors.map((error) => ({ ...error, field: `${path}.${writtenPath(error.field)}` }))
+  errors.map((error) => ({ ...error, field: `${path}${path && '.'}${writtenPath(error.field)}` }))
 
 /** Keyed by name. Null if the level's entry is invalid. */
 type Levels = Map<string, Fields | null>
@@ -147,14 +155,30 @@ function withinRights(list: List, given: Fields, before: Fields | undefined): Fi
   if (list === 'monitors') return { ...given, team_policy_id: before?.team_policy_id ?? null }
   if (list !== 'customers') return given
   if (before === undefined) throw fieldError('name', 'is not the customer that this key belongs to')
-  const changed = ['service_level', 'country', 'time_zone', 'report_recipients'].find(
-    (name) => !isDeepStrictEqual(given[name], before[name]),
+  const changed = Object.keys(before).find(
+    (name) => name !== 'name' && !isDeepStrictEqual(given[name], before[name]),
   )
-  if (changed !== undefined) throw fieldError(changed, 'can only be changed by the operator')
+  if (changed !== undefined) throw setByOperator(changed)
   return before
 }
 
+function editorOf({ customer_id }: Actor, stored: readonly Stored[]): Editor {
+  if (customer_id === null) return { is: 'operator' }
+  const own = stored.find(({ id }) => id === customer_id)
+  return { is: 'customer', inherited: (own?.fields.labels ?? {}) as Labels }
+}
+
+/** Another system sets ids and labels, so a file that omits them keeps the stored ones. */
+function withIdentifiers(list: List, given: Fields, before: Fields | undefined, editor: Editor): Fields {
+  if (list === 'monitors')
+    return { ...given, ...changedIdentifiers({ ...noIdentifiers, ...before }, given, editor) }
+  return before !== undefined && 'external_id' in before
+    ? { external_id: before.external_id, ...given }
+    : given
+}
+
 function asWritten({ field, from, to }: Difference, directory: Directory): Difference {
+  if (field.startsWith('labels.')) return { field, from, to }
   const member = field.split('.').at(-1) ?? ''
   const written = (value: unknown) =>
     withWrittenNames(mapReferences({ [member]: value }, (id) => directory.nameOf(id))[member])

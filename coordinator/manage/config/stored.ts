@@ -23,8 +23,13 @@ export const loadUnowned = async (sql: Sql, whose: Whose): Promise<Stored[]> => 
 ]
 
 /** Maintenance that is over, or whose monitors are all deleted, is history and not configuration. */
-export async function loadOwned(sql: Sql, owners: string[], nowMs: number): Promise<Stored[]> {
-  const { maintenance_windows, ...lists } = await readOwned(sql, owners)
+export async function loadOwned(
+  sql: Sql,
+  owners: string[],
+  nowMs: number,
+  externalIds?: string[],
+): Promise<Stored[]> {
+  const { maintenance_windows, ...lists } = await readOwned(sql, owners, externalIds)
   const monitorIds = new Set(lists.monitors.map(({ id }) => id))
   const windows = maintenance_windows
     .filter(({ schedule }) => schedule.kind === 'weekly' || schedule.ends_ms > nowMs)

@@ -7,7 +7,9 @@ import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { secretsOf } from '../../../common/wire/assignment.ts'
 import { type MonitorSettings, settingsOf } from '../../contract/monitors/monitor-settings.ts'
+import { identifiersOf, type MonitorIdentifiers } from '../../core/access/identifiers.ts'
 import { differences } from '../../core/config/differences.ts'
+import { suspendNewMonitors } from '../../flow/monitors/pause.ts'
 import { setTeamPolicy } from '../../store/access/team.ts'
 import { reviewAfterEdit } from '../../store/alerting/reviews.ts'
 import { requestEvaluations, spreadAssignments, writeSettings } from '../../store/config/monitor-changes.ts'
@@ -22,9 +24,9 @@ import { type NewMonitorRequest, storePassword } from '../monitors/monitors.ts'
 import { isDifferentTarget } from '../monitors/target-identity.ts'
 import type { Step } from './plan.ts'
 
-type WithTeam = { team_policy_id: string | null }
-type Given = Required<NewMonitorRequest> & WithTeam
-type Before = MonitorSettings & WithTeam
+type Attached = MonitorIdentifiers & { team_policy_id: string | null }
+type Given = Required<NewMonitorRequest> & Attached
+type Before = MonitorSettings & Attached
 
 /** Enough to keep the database busy, and few enough to let other work of this process run in between. */
 const atOnce = 50
@@ -54,7 +56,7 @@ export async function writeNewMonitors(tx: Tx, actor: Actor, steps: readonly Ste
       const taken = takeTarget(given.kind, given.target, () => uuidv7(tx.runtime))
       const key = { id: uuidv7(tx.runtime), customer_id: step.owner ?? '' }
       written.push({ ...step, id: key.id })
-      return { key, taken, team_policy_id, monitor: settingsOf({ ...given, target: taken.target }) }
+      return { key, taken, team_policy_id, monitor: columnsOf({ ...given, target: taken.target }) }
     })
     await inGroups(rows, ({ key, taken }) => storePassword(tx, key.customer_id, taken))
     await insertMonitors(
@@ -70,6 +72,10 @@ export async function writeNewMonitors(tx: Tx, actor: Actor, steps: readonly Ste
         target,
       })
     })
+    await suspendNewMonitors(
+      tx,
+      rows.map(({ key }) => key),
+    )
   }
   return written
 }
@@ -80,10 +86,10 @@ export async function writeChangedMonitor(tx: Tx, actor: Actor, step: Step): Pro
   const before = step.before as Before
   const key = keyOf(step)
   const current = await lockMonitorForChange(tx.sql, key.customer_id, key.id)
-  if (current === undefined || differences(settingsOf(current), settingsOf(before)).length > 0)
+  if (current === undefined || differences(columnsOf(current), columnsOf(before)).length > 0)
     throw new MailscoutError('CONFLICT', `The monitor "${before.name}" was changed meanwhile: try again`)
   const taken = takeTarget(given.kind, given.target, () => uuidv7(tx.runtime), before.target)
-  const after = settingsOf({ ...given, target: taken.target })
+  const after = columnsOf({ ...given, target: taken.target })
   await storePassword(tx, key.customer_id, taken)
   await writeSettings(tx.sql, { ...after, ...key }, needsReassignment(before, after))
   const { team_policy_id } = given
@@ -108,7 +114,7 @@ export const paceMonitors = ({ sql }: Tx, steps: readonly Step[]): Promise<void>
   spreadAssignments(sql, steps.filter((step) => !hasNewSecret(step)).map(keyOf))
 
 const hasNewSecret = ({ differences }: Step): boolean =>
-  differences.some(({ field }) => field.endsWith('auth'))
+  differences.some(({ field }) => field.startsWith('target.') && field.endsWith('auth'))
 
 /** Takes the locks that alerting waits for, so call it just before the commit. */
 export async function finishMonitors({ sql }: Tx, steps: readonly Step[]): Promise<void> {
@@ -128,5 +134,10 @@ export async function finishMonitors({ sql }: Tx, steps: readonly Step[]): Promi
     reviewAfterEdit(sql, id),
   )
 }
+
+const columnsOf = (row: MonitorSettings & MonitorIdentifiers) => ({
+  ...settingsOf(row),
+  ...identifiersOf(row),
+})
 
 const keyOf = ({ id, owner }: Step): MonitorKey => ({ id, customer_id: owner ?? '' })

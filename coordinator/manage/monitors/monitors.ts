@@ -7,7 +7,9 @@ import { secretsOf } from '../../../common/wire/assignment.ts'
 import type { MonitorSettings, Preset } from '../../contract/monitors/monitor-settings.ts'
 import type { MonitorChange, NewMonitor, PresetChange } from '../../contract/monitors/monitors.ts'
 import type { ApiTarget } from '../../contract/monitors/target.ts'
+import { noIdentifiers } from '../../core/access/identifiers.ts'
 import type { ExistingLoad } from '../../core/quotas/quick-interval.ts'
+import { suspendNewMonitors } from '../../flow/monitors/pause.ts'
 import { removeMonitor as removeWithIncident } from '../../flow/monitors/remove-monitor.ts'
 import { moveTarget } from '../../flow/monitors/target.ts'
 import { lockEscalationPolicy } from '../../store/alerting/escalation-policies.ts'
@@ -25,6 +27,7 @@ import {
   replaceMonitor,
 } from '../../store/monitors/monitors.ts'
 import { deleteSecrets, insertSecret } from '../../store/monitors/secrets.ts'
+import { takeMonitorIdentifiers } from '../access/identifiers.ts'
 import { levelOf, requireWithinQuota } from '../access/known-customer.ts'
 import { withinSystemLimit } from '../access/limits.ts'
 import { changeTeamPolicy } from '../access/team.ts'
@@ -44,17 +47,27 @@ import { isDifferentTarget } from './target-identity.ts'
 export async function createMonitor(
   tx: Tx,
   actor: Actor,
-  { customer_id: named, team_policy_id, ...given }: Static<typeof NewMonitor>,
+  {
+    customer_id: named,
+    team_policy_id,
+    external_id = null,
+    labels = {},
+    ...given
+  }: Static<typeof NewMonitor>,
 ): Promise<MonitorRow> {
   const customer_id = customerOf(actor, named)
   const [settings = given] = await withPresets(tx, customer_id, [given])
   const prepared = await prepareMonitor(tx, customer_id, settings)
+  const blank = { ...noIdentifiers, customer_id }
+  const identifiers = await takeMonitorIdentifiers(tx.sql, actor, blank, { external_id, labels })
   const id = await withinSystemLimit(tx, customer_id, prepared.monitor.mail_system_id, () =>
-    addMonitor(tx, customer_id, prepared),
+    addMonitor(tx, customer_id, prepared, identifiers),
   )
   await changeTeamPolicy(tx.sql, actor, { id, team_policy_id: null }, team_policy_id)
   const detail = {
     ...prepared.monitor,
+    external_id,
+    labels,
     ...(team_policy_id && { team_policy_id }),
     target: showTarget(prepared.monitor.target),
   }
@@ -89,7 +102,8 @@ async function saveChange(
     throw fieldError('kind', 'cannot be changed: create a monitor of that type, and delete this one')
   const given = change.target ?? showTarget(before.target)
   const taken = takeTarget(before.kind, given, () => uuidv7(tx.runtime), before.target)
-  const after = { ...before, ...change, target: taken.target }
+  const identifiers = await takeMonitorIdentifiers(sql, actor, before, asked)
+  const after = { ...before, ...change, ...identifiers, target: taken.target }
   await checkMonitor(sql, customer_id, after, taken.errors)
   await storePassword(tx, customer_id, taken)
   const reassign = needsReassignment(before, after)
@@ -217,11 +231,13 @@ export async function addMonitor(
   tx: Tx,
   customer_id: string,
   { monitor, taken }: PreparedMonitor,
+  identifiers = noIdentifiers,
 ): Promise<string> {
   const id = uuidv7(tx.runtime)
   await storePassword(tx, customer_id, taken)
-  await insertMonitors(tx.sql, [{ ...monitor, id, customer_id }])
+  await insertMonitors(tx.sql, [{ ...monitor, ...identifiers, id, customer_id }])
   await requireWithinQuota(tx.sql, customer_id)
+  await suspendNewMonitors(tx, [{ id, customer_id }])
   await announce(tx.sql, 'assign')
   await announce(tx.sql, 'live', { kind: 'monitor', customer_id, id })
   return id

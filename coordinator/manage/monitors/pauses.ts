@@ -1,11 +1,11 @@
 import type { Static } from 'typebox'
 import type { NewPause } from '../../contract/monitors/monitors.ts'
-import { pauseMonitor, resumeMonitor } from '../../flow/monitors/pause.ts'
-import { countRemainingMonitors, saveCustomerAction } from '../../store/access/customer-actions.ts'
+import { pauseMonitor, resumeUnlessSuspended } from '../../flow/monitors/pause.ts'
+import { countRemainingMonitors } from '../../store/access/customer-actions.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { MonitorRow } from '../../store/monitors/monitor-rows.ts'
-import { lockKnownCustomer } from '../access/known-customer.ts'
+import { lockKnownCustomer, requestCustomerAction } from '../access/known-customer.ts'
 import { type Actor, audit, type ById, type Tx } from '../actor.ts'
 import { fieldError } from '../errors.ts'
 import { readTime } from '../read-time.ts'
@@ -20,7 +20,7 @@ export async function pauseOrResumeMonitor(
 ): Promise<MonitorRow> {
   const { sql } = tx
   const monitor = { id, customer_id: (await monitorForChange(sql, actor.customer_id, id)).customer_id }
-  if (verb === 'resume') await resumeMonitor(tx, sql, monitor)
+  if (verb === 'resume') await resumeUnlessSuspended(tx, sql, monitor)
   else await pauseMonitor(tx, sql, monitor, { by: actor.name, with_customer: false }, await endOf(sql, input))
   await audit(tx, actor, `monitor.${verb}`, monitor, input)
   return await knownMonitor(sql, actor.customer_id, id)
@@ -34,7 +34,7 @@ export async function pauseOrResumeCustomer(
 ): Promise<number> {
   await lockKnownCustomer(tx.sql, id)
   const action = { customer_id: id, action: verb, actor: actor.name, until_at: await endOf(tx.sql, input) }
-  await saveCustomerAction(tx.sql, action)
+  await requestCustomerAction(tx.sql, action)
   await audit(tx, actor, `customer.${verb}`, { id, customer_id: id }, input)
   return await countRemainingMonitors(tx.sql, action)
 }

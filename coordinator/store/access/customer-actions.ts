@@ -7,14 +7,20 @@ import type { Tables } from '../tables.ts'
 
 export type CustomerAction = Pick<Tables['customer_actions'], 'customer_id' | 'action' | 'actor' | 'until_at'>
 
-/** Replaces the customer's pending action, if there is one. */
-export async function saveCustomerAction(sql: Sql, action: CustomerAction): Promise<void> {
-  await sql`
+/**
+ * Replaces the customer's pending action, if there is one. False if that must finish first, because pausing
+ * and suspending do not undo each other.
+ */
+export async function saveCustomerAction(sql: Sql, action: CustomerAction): Promise<boolean> {
+  const { count } = await sql`
     insert into customer_actions (customer_id, action, actor, until_at, requested_at, continued_at)
     values (${action.customer_id}, ${action.action}, ${action.actor}, ${action.until_at},
       clock_timestamp(), now())
     on conflict (customer_id) do update set action = excluded.action, actor = excluded.actor,
-      until_at = excluded.until_at, requested_at = excluded.requested_at, last_monitor_id = null`
+      until_at = excluded.until_at, requested_at = excluded.requested_at, last_monitor_id = null
+    where excluded.action = 'delete'
+      or (excluded.action in ('pause', 'resume')) = (customer_actions.action in ('pause', 'resume'))`
+  return count > 0
 }
 
 /** Locks this customer's action or, given null, the unlocked action that has waited longest. */
@@ -32,8 +38,8 @@ export async function claimCustomerAction(
 function remaining(sql: Sql, { customer_id, action }: CustomerAction) {
   const saved = sql`from customer_actions where customer_id = ${customer_id}`
   const applies = {
-    pause: sql`m.deleted_at is null and coalesce(m.pause->>'with_customer', 'true') = 'true'
-      and m.created_at <= (select requested_at ${saved})`,
+    pause: sql`m.deleted_at is null and m.created_at <= (select requested_at ${saved})
+      and (m.pause is null or 'true' in (m.pause->>'with_customer', m.pause->>'with_suspension'))`,
     resume: sql`m.pause is not null and m.pause->>'with_customer' = 'true'`,
     suspend: sql`m.deleted_at is null and m.pause is null`,
     unsuspend: sql`m.pause is not null and m.pause->>'with_suspension' = 'true'`,

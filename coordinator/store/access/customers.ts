@@ -1,24 +1,27 @@
+import type { Labels } from '../../core/access/labels.ts'
 import { teamId } from '../../core/access/team.ts'
 import type { Country } from '../../core/sms/phone-numbers.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, only, type Paging, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
+import { customerHasLabels } from '../monitors/labels.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
 import { revokeReportersOf } from '../reporters/reporters.ts'
 import type { Tables } from '../tables.ts'
 import { deleteAccounts } from './accounts.ts'
 
-type Settings = Pick<Tables['customers'], 'name' | 'time_zone' | 'report_recipients'> &
+type Settings = Pick<Tables['customers'], 'name' | 'time_zone' | 'report_recipients' | 'external_id'> &
   Narrowed<
     Tables['customers'],
     {
       /** The default country for phone numbers without a country code. */
       country: Country | null
+      labels: Labels
     }
   >
 
 export type CustomerRow = Settings &
-  Pick<Tables['customers'], 'id' | 'created_at'> & {
+  Pick<Tables['customers'], 'id' | 'created_at' | 'suspended_at' | 'suspension_notice'> & {
     service_level: string
     monitors: number
     monitors_paused: number
@@ -26,23 +29,27 @@ export type CustomerRow = Settings &
 
 const columns = (sql: Sql) => sql`
   customers.id, customers.name, customers.country, customers.time_zone, customers.report_recipients,
-  customers.created_at,
+  customers.external_id, customers.labels, customers.created_at, customers.suspended_at,
+  customers.suspension_notice,
   coalesce((select monitors from monitor_counts where customer_id = customers.id), 0) as monitors,
   (select count(*) from monitors
     where customer_id = customers.id and pause is not null and pause->>'with_customer' = 'true'
   ) as monitors_paused,
   (select name from service_levels where service_levels.id = customers.service_level_id) as service_level`
 
+export type CustomerFilter = { search?: string; external_id?: string; labels?: Labels | undefined }
+
 export async function listCustomers(
   sql: Sql,
   whose: Whose,
   paging: Paging,
-  search = '',
+  { search = '', external_id, labels = {} }: CustomerFilter = {},
 ): Promise<CustomerRow[]> {
   return sql<CustomerRow[]>`
     select ${columns(sql)} from customers
     where ${ofCustomer(sql, whose, 'id')} and ${olderThan(sql, paging)} and deleted_at is null
-      and strpos(lower(name), lower(${search})) > 0
+      and strpos(lower(name), lower(${search})) > 0 and ${customerHasLabels(sql, labels)}
+      and ${external_id === undefined ? sql`true` : sql`external_id = ${external_id}`}
     order by id desc limit ${paging.limit + 1}`
 }
 

@@ -7,14 +7,14 @@ import { type DestinationProblem, disabledReason, failingReason } from '../notif
 import type { Tables } from '../tables.ts'
 
 export type ContactMethod = ShownDestination & { id: string } & Partial<DestinationProblem>
-export type ContactRow = Pick<Tables['contacts'], 'id' | 'customer_id' | 'name'> & {
+export type ContactRow = Pick<Tables['contacts'], 'id' | 'customer_id' | 'name' | 'external_id'> & {
   methods: ContactMethod[]
 }
 
 type ContactKey = Pick<ContactRow, 'customer_id' | 'id'>
 
 const selection = (sql: Sql) => sql`
-  select contacts.id, contacts.customer_id, contacts.name,
+  select contacts.id, contacts.customer_id, contacts.name, contacts.external_id,
     coalesce((
       select jsonb_agg(
         jsonb_build_object('id', method.id, 'kind', method.kind, 'address', method.address,
@@ -38,15 +38,16 @@ export async function findContact(sql: Sql, whose: Whose, id: string): Promise<C
 }
 
 export async function insertContact(sql: Sql, contact: ContactRow): Promise<void> {
-  const { id, customer_id, name, methods } = contact
-  await sql`insert into contacts ${sql({ id, customer_id, name })}`
+  const { id, customer_id, name, external_id, methods } = contact
+  await sql`insert into contacts ${sql({ id, customer_id, name, external_id })}`
   await insertMethods(sql, contact, methods)
 }
 
-/** Changes name and methods. A retained method keeps its id, because notifications refer to it. */
+/** A retained method keeps its id, because notifications refer to it. */
 export async function replaceContact(sql: Sql, contact: ContactRow): Promise<void> {
-  const { id, customer_id, name, methods } = contact
-  await sql`update contacts set name = ${name} where customer_id = ${customer_id} and id = ${id}`
+  const { id, customer_id, name, external_id, methods } = contact
+  await sql`
+    update contacts set ${sql({ name, external_id })} where customer_id = ${customer_id} and id = ${id}`
   const kept = methods.map((method) => method.id)
   await deleteMethods(sql, contact, kept)
   await insertMethods(sql, contact, methods)

@@ -1,6 +1,7 @@
 /** Everything that a configuration describes, read in one statement per table. */
 import type { ShownDestination } from '../../channels/stored-destination.ts'
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
+import type { Identifiers } from '../../core/access/identifiers.ts'
 import type { Schedule } from '../../core/monitors/maintenance.ts'
 import type { CustomerRow } from '../access/customers.ts'
 import type { ServiceLevel } from '../access/service-levels.ts'
@@ -8,12 +9,13 @@ import type { EscalationPolicyRow } from '../alerting/escalation-policies.ts'
 import type { StoredSchedule } from '../alerting/schedules.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, only, type Whose } from '../db/listing.ts'
-import { settingColumns } from '../monitors/monitor-columns.ts'
+import { identifierColumns, settingColumns } from '../monitors/monitor-columns.ts'
 import type { EncryptedSecret } from '../monitors/secrets.ts'
 import type { StatusPageRow } from '../status/pages.ts'
 
 type Named = { id: string; name: string }
 type Owned = Named & { customer_id: string }
+export type StoredMethod = ShownDestination & { id: string; is_onboarded: boolean }
 
 /** False if another transaction is changing this configuration. Held until the transaction ends. */
 export async function tryLockConfig(sql: Sql, whose: Whose): Promise<boolean> {
@@ -27,9 +29,12 @@ export const readLevels = (sql: Sql) => sql<(ServiceLevel & Named)[]>`
     uptime_target_percent, team_policy_id
   from service_levels order by name`
 
+type CustomerSetting = 'service_level' | 'country' | 'time_zone' | 'report_recipients' | keyof Identifiers
+
 export const readCustomers = (sql: Sql, whose: Whose) =>
-  sql<(Named & Pick<CustomerRow, 'service_level' | 'country' | 'time_zone' | 'report_recipients'>)[]>`
-    select c.id, c.name, l.name as service_level, c.country, c.time_zone, c.report_recipients
+  sql<(Named & Pick<CustomerRow, CustomerSetting>)[]>`
+    select c.id, c.name, l.name as service_level, c.country, c.time_zone, c.report_recipients, c.external_id,
+      c.labels
     from customers c join service_levels l on l.id = c.service_level_id
     where ${ofCustomer(sql, whose, 'c.id')} and c.deleted_at is null order by c.name, c.id`
 
@@ -40,12 +45,14 @@ export async function countMonitorsOf(sql: Sql, owners: string[]): Promise<numbe
   return only(rows).count
 }
 
-export async function readOwned(sql: Sql, owners: string[]) {
+/** `externalIds`: read only the monitors that have one of these. */
+export async function readOwned(sql: Sql, owners: string[], externalIds?: string[]) {
   const isOwned = () => sql`customer_id = any(${owners}::uuid[])`
   return {
-    contacts: await sql<(Owned & { methods: (ShownDestination & { id: string })[] })[]>`
-      select id, customer_id, name, array(
-        select jsonb_build_object('id', m.id, 'kind', m.kind, 'address', m.address, 'options', m.options)
+    contacts: await sql<(Owned & { methods: StoredMethod[] })[]>`
+      select id, customer_id, name, external_id, array(
+        select jsonb_build_object('id', m.id, 'kind', m.kind, 'address', m.address, 'options', m.options,
+          'is_onboarded', m.is_onboarded)
         from contact_methods m where m.customer_id = c.customer_id and m.contact_id = c.id
         order by m.id) as methods
       from contacts c where ${isOwned()} order by name, id`,
@@ -55,13 +62,15 @@ export async function readOwned(sql: Sql, owners: string[]) {
       from schedules where ${isOwned()} order by name, id`,
     escalation_policies: await sql<EscalationPolicyRow[]>`
       select id, customer_id, name, steps, repeat, repeat_until_acknowledged, remind_after_s, warnings,
-        escalate_warnings
+        escalate_warnings, external_id
       from escalation_policies where ${isOwned()} order by name, id`,
     mail_systems: await sql<Owned[]>`
       select id, customer_id, name from mail_systems where ${isOwned()} order by name, id`,
     monitors: await sql<(Owned & MonitorSettings & { team_policy_id: string | null })[]>`
-      select m.id, m.customer_id, ${settingColumns(sql)}, m.team_policy_id
-      from monitors m where ${isOwned()} and deleted_at is null order by name, id`,
+      select m.id, m.customer_id, ${settingColumns(sql)}, ${identifierColumns(sql)}, m.team_policy_id
+      from monitors m where ${isOwned()} and deleted_at is null
+        ${externalIds === undefined ? sql`` : sql`and external_id = any(${externalIds}::text[])`}
+      order by name, id`,
     maintenance_windows: await sql<(Owned & { monitor_ids: string[] | null; schedule: Schedule })[]>`
       select id, customer_id, name, monitor_ids, schedule
       from maintenance_windows where ${isOwned()} and valid_until is null order by name, id`,

@@ -73,13 +73,14 @@ const loadOf = (sql: Sql, exceptMonitorIds: readonly string[] = [], withUnassign
   end`
 
 /** The probes in service, with the accounts that they use. */
-export async function listLoadedProbes(
-  sql: Sql,
-  exceptMonitorIds: readonly string[] = [],
-): Promise<(LoadedProbe & { id: string })[]> {
-  const rows = await sql<(Omit<LoadedProbe, 'inbox_source'> & { id: string; health: Health | null })[]>`
-    select id, name, return_address, health#>>'{abilities,relay}' as relay, health,
-      ${loadOf(sql, exceptMonitorIds, true)} as load
+export const listLoadedProbes = (sql: Sql, exceptMonitorIds: readonly string[] = []) =>
+  listProbeAccounts<Pick<LoadedProbe, 'load'>>(sql, sql`, ${loadOf(sql, exceptMonitorIds, true)} as load`)
+
+/** `more`: further columns, such as the load, which takes long to count. */
+export async function listProbeAccounts<More = unknown>(sql: Sql, more = sql``) {
+  type Row = Omit<LoadedProbe, 'inbox_source' | 'load'> & More & { id: string; health: Health | null }
+  const rows = await sql<Row[]>`
+    select id, name, return_address, health#>>'{abilities,relay}' as relay, health ${more}
     from probes
     where retired_at is null and return_address is not null
     order by region, name`

@@ -4,6 +4,7 @@ import type { Part, Sql } from '../db/connection.ts'
 
 /** The settings of `monitors m`. */
 export const settingColumns = (sql: Sql) => sql(settingNames.map((name) => `m.${name}`))
+export const identifierColumns = (sql: Sql) => sql`m.external_id, m.labels, m.locked_fields`
 /** Null if the follow-up tests of `monitors m` are off. */
 export const overdueColumn = (sql: Sql) => sql`case when m.follow_up then m.overdue_s end as overdue_s`
 /** The settings of `monitors m` that are sent to probes, where null values are dropped. */

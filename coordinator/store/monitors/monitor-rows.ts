@@ -1,6 +1,7 @@
 /** Reads monitors with their status, for display. Evaluation is in ../incidents/evaluation.ts. */
 
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
+import type { MonitorIdentifiers } from '../../core/access/identifiers.ts'
 import type { CheckedRoute } from '../../core/monitors/mail-routes.ts'
 import type { Maintenance } from '../../core/monitors/maintenance.ts'
 import type { RelayLoad } from '../../core/quotas/relay-cap.ts'
@@ -17,7 +18,7 @@ import { observedWarnings } from '../warnings/warnings.ts'
 import { hasResult, type LatestTest, latestTestOf, readLatestTests } from './latest-tests.ts'
 import { routesOfMonitors } from './mail-routes.ts'
 import { readMaintained, readMaintenanceOf } from './maintenance.ts'
-import { groupName, overdueColumn, settingColumns, systemName } from './monitor-columns.ts'
+import { groupName, identifierColumns, overdueColumn, settingColumns, systemName } from './monitor-columns.ts'
 import {
   findWorstFirst,
   type MonitorFilter,
@@ -29,6 +30,7 @@ import type { Pause } from './pauses.ts'
 import { newestSelfChecks, type StoredStep, stepsOfPolicies, stepsOfTeam } from './time-to-alert.ts'
 
 export type MonitorRow = MonitorSettings &
+  MonitorIdentifiers &
   Pick<
     Tables['monitors'],
     'id' | 'customer_id' | 'team_policy_id' | 'generation' | 'created_at' | 'resume_at'
@@ -70,7 +72,7 @@ export async function listMonitors(
   return sql<BareMonitor[]>`
       ${bareMonitors(sql)} where ${ofCustomer(sql, whose, 'm.customer_id')}
         and ${olderThan(sql, paging, 'm.id')} and deleted_at is null
-        and ${matches(sql, filter, maintained)}
+        and ${matches(sql, whose, filter, maintained)}
       order by m.id desc limit ${paging.limit + 1}`
 }
 
@@ -114,7 +116,7 @@ export type BareMonitor = Omit<
 const bareMonitors = (sql: Sql) => sql`
   select m.id, m.customer_id, (select name from customers where id = m.customer_id) as customer_name,
     ${systemName(sql)} as mail_system_name, ${groupName(sql)} as "group",
-    ${settingColumns(sql)}, ${overdueColumn(sql)},
+    ${settingColumns(sql)}, ${identifierColumns(sql)}, ${overdueColumn(sql)},
     generation, m.created_at, s.decision, s.decision_since, s.watched_since, s.incident_id,
     case when s.decision = 'down'
       and (select flapping from incidents where customer_id = s.customer_id and id = s.incident_id)

@@ -1,6 +1,8 @@
+import type { Labels } from '../../core/access/labels.ts'
 import { statuses } from '../../core/monitors/display-status.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
+import { hasLabels } from './labels.ts'
 import { type Maintained, readMaintained } from './maintenance.ts'
 import { groupName } from './monitor-columns.ts'
 
@@ -14,6 +16,8 @@ export type MonitorFilter = {
   statuses: readonly string[] | undefined
   ids: readonly string[] | undefined
   group: string | undefined
+  external_id?: string | undefined
+  labels?: Labels | undefined
 }
 
 /**
@@ -44,12 +48,15 @@ export const statusOf = (sql: Sql, { decision, paused }: StatusColumns, maintain
 
 export function matches(
   sql: Sql,
+  whose: Whose,
   filter: MonitorFilter,
   maintained: Maintained,
   statusColumns = asDecided(sql),
 ): Part {
-  const { words, decisions, statuses: wanted, ids, group } = filter
+  const { words, decisions, statuses: wanted, ids, group, external_id, labels } = filter
   return [
+    ...(external_id === undefined ? [] : [sql`m.external_id = ${external_id}`]),
+    ...(labels === undefined ? [] : [hasLabels(sql, labels, whose)]),
     ...(ids === undefined ? [] : [sql`m.id = any(${[...ids]}::uuid[])`]),
     ...(group === undefined ? [] : [sql`${groupName(sql)} = ${group}`]),
     ...words.map((word) => has(sql, word, statusColumns)),
@@ -107,7 +114,7 @@ export async function findWorstFirst(
         select ${place} as place, m.id
         from monitor_states s
         join monitors m on m.customer_id = s.customer_id and m.id = s.monitor_id
-        where ${isNotUp(sql)} and ${present} and ${matches(sql, filter, maintained)}
+        where ${isNotUp(sql)} and ${present} and ${matches(sql, whose, filter, maintained)}
           and (${place}, ${name} collate "C", m.id) > (${from.place}, ${from.name}, ${from.id}::uuid)
         order by place, ${name} collate "C", m.id limit ${limit + 1}`
   if (troubled.length > limit || !mayBeUp(filter)) return troubled
@@ -119,7 +126,7 @@ export async function findWorstFirst(
         and (c.id <> ${from.customer_id} or (${name} collate "C", m.id) > (${from.name}, ${from.id}::uuid))`
   const others = await sql<WorstFirstCursor[]>`
     select ${rankOfUp}::int as place, m.id from customers c join monitors m on m.customer_id = c.id
-    where ${present} and ${matches(sql, filter, maintained, up(sql))} and ${later}
+    where ${present} and ${matches(sql, whose, filter, maintained, up(sql))} and ${later}
       and not exists (
         select from monitor_states s
         where s.customer_id = m.customer_id and s.monitor_id = m.id and ${isNotUp(sql)})

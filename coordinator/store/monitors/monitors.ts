@@ -1,6 +1,7 @@
 /** Adds, changes and deletes monitors, and reads their settings. */
 
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
+import type { MonitorIdentifiers } from '../../core/access/identifiers.ts'
 import { initialMonitorState, type Mode } from '../../core/evaluation/evaluate.ts'
 import { databaseNowMs } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
@@ -9,13 +10,14 @@ import type { Narrowed } from '../db/narrowed.ts'
 import { linkDomains, unlinkDomain } from '../domains/links.ts'
 import type { Tables } from '../tables.ts'
 import { closeWarnings } from '../warnings/warnings.ts'
-import { settingColumns } from './monitor-columns.ts'
+import { identifierColumns, settingColumns } from './monitor-columns.ts'
 import { endPause, type MonitorKey } from './pauses.ts'
 import { deleteRouteCheck, insertRouteChecks } from './route-checks.ts'
 import { leaveTarget } from './targets.ts'
 
 /** Each setting has the column of its name. */
 type StoredMonitor = MonitorKey & Narrowed<Tables['monitors'], MonitorSettings>
+type IdentifiedMonitor = StoredMonitor & MonitorIdentifiers
 
 /** Adds the monitors with their states, and marks them to be assigned. */
 export async function insertMonitors(sql: Sql, monitors: StoredMonitor[]): Promise<void> {
@@ -49,9 +51,9 @@ export async function lockMonitorForChange(
   sql: Sql,
   whose: Whose,
   id: string,
-): Promise<StoredMonitor | undefined> {
-  const [monitor] = await sql<StoredMonitor[]>`
-    select m.id, m.customer_id, ${settingColumns(sql)} from monitors m
+): Promise<IdentifiedMonitor | undefined> {
+  const [monitor] = await sql<IdentifiedMonitor[]>`
+    select m.id, m.customer_id, ${settingColumns(sql)}, ${identifierColumns(sql)} from monitors m
     where m.id = ${id} and ${ofCustomer(sql, whose, 'm.customer_id')} and deleted_at is null
     for no key update`
   return monitor

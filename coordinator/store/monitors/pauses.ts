@@ -6,7 +6,8 @@ import type { Tables } from '../tables.ts'
 import { closeWarnings } from '../warnings/warnings.ts'
 
 export type MonitorKey = Pick<Tables['monitors'], 'customer_id' | 'id'>
-export type Pause = { since_ms: number; by: string; with_customer: boolean }
+/** `with_suspension`: only its customer's suspension keeps the monitor from running. */
+export type Pause = { since_ms: number; by: string; with_customer: boolean; with_suspension?: true }
 
 /** A monitor that is already paused keeps its original start time. */
 export async function beginPause(
@@ -17,7 +18,8 @@ export async function beginPause(
 ): Promise<void> {
   await sql`
     update monitors set resume_at = ${untilMs}, assign_at = now(),
-      pause = ${sql.json(pause)}::jsonb || coalesce(pause - 'by' - 'with_customer', '{}')
+      pause = ${sql.json(pause)}::jsonb
+        || jsonb_strip_nulls(jsonb_build_object('since_ms', pause->'since_ms'))
     where customer_id = ${customer_id} and id = ${id}`
   await closeWarnings(sql, { customer_id, monitor_id: id }, 'monitor_paused')
 }

@@ -1,4 +1,5 @@
 /** The state of a destination (on hold or disabled), and the secrets needed to send to it. */
+import type { Identifiers } from '../../core/access/identifiers.ts'
 import type { Destination } from '../../core/alerting/inputs.ts'
 import { perDayMax } from '../../core/notifications/channels.ts'
 import type { Sql } from '../db/connection.ts'
@@ -77,6 +78,8 @@ export type SendingFacts = {
   accepted_today: number
   /** The SMS gateways that have failed to deliver to this destination within a day, oldest failure first. */
   undelivered_by: string[]
+  /** Of what the notification is about. Read only for a webhook. */
+  identifiers: Record<'customer' | 'monitor', Identifiers | null> | null
 }
 
 export async function readSendingFacts(
@@ -116,6 +119,16 @@ export async function readSendingFacts(
       : sql`'{}'::text[]`
   const alert = notification.facts
   const aboutId = (alert && 'customer' in alert ? alert.customer?.id : undefined) ?? customer_id
+  const monitorId =
+    alert && 'finding_id' in alert && 'monitor_id' in alert
+      ? sql`${alert.monitor_id}`
+      : sql`(select monitor_id from incidents where id = ${incident_id})`
+  const both = () => sql`jsonb_build_object('external_id', external_id, 'labels', labels)`
+  const identifiers =
+    channel === 'webhook'
+      ? sql`jsonb_build_object('customer', (select ${both()} from customers where id = ${aboutId}),
+        'monitor', (select ${both()} from monitors where id = ${monitorId}))`
+      : sql`null::jsonb`
   const [facts] = await sql<SendingFacts[]>`
     select (select name from customers where id = ${customer_id}) as customer_name,
       (select time_zone from customers where id = ${aboutId}) as time_zone,
@@ -123,7 +136,8 @@ export async function readSendingFacts(
         as has_one_customer,
       (select monitor_id from incidents where id = ${incident_id}) as monitor_id,
       (select disabled_reason from destination_states where ${isState(sql, key)}) as disabled_reason,
-      ${escalated} as escalated, ${acceptedToday} as accepted_today, ${undeliveredBy} as undelivered_by`
+      ${escalated} as escalated, ${acceptedToday} as accepted_today, ${undeliveredBy} as undelivered_by,
+      ${identifiers} as identifiers`
   return facts as SendingFacts
 }
 

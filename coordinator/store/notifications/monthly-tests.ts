@@ -17,6 +17,7 @@ export async function lockDueTests(
     from (
       select distinct on (customer_id, address) customer_id, id as contact_method_id, kind as channel, address
       from contact_methods where options ? 'monthly_test'
+        and not exists (select from customers c where c.id = customer_id and suspended_at is not null)
       union all
       select null, null, channel, address
       from jsonb_to_recordset(${sql.json(operators)}) as own (channel text, address text)) wanted

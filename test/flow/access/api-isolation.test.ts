@@ -13,6 +13,8 @@ let other: Party
 /** Creates a customer with one of every resource. `marks` are strings that the other must never see. */
 async function populate(name: string, code: string, probe: { id: string; region: string }): Promise<Party> {
   const { id, key, ask } = await api.customer(name)
+  const identifiers = { external_id: name, labels: { owner: name } }
+  await api.operator('PATCH', `/v1/customers/${id}`, identifiers)
   const method = { kind: 'sms', address: '+61412345678' }
   const contact = (await ask('POST', '/v1/contacts', { name: `${name} contact`, methods: [method] })).body
   const steps = [{ after_s: 0, contact_ids: [contact.id] }]
@@ -23,6 +25,7 @@ async function populate(name: string, code: string, probe: { id: string; region:
   const target = { address: `scout@${name}.example` }
   const monitor = (
     await ask('POST', '/v1/monitors', {
+      ...identifiers,
       name: `${name} monitor`,
       kind: 'roundtrip',
       target,
@@ -177,6 +180,10 @@ test('list filters cannot select the other customer', async () => {
     `maintenance-windows?monitor_id=${other.ids.monitors}`,
     `status-updates?status_page_id=${other.ids['status-pages']}`,
     `pages?incident_id=${other.ids.incidents}`,
+    'customers?external_id=othermark',
+    'customers?label=owner=othermark',
+    'monitors?external_id=othermark',
+    'monitors?label=owner=othermark',
   ]
   for (const list of narrowed) expect((await acme.ask('GET', `/v1/${list}`)).body.data).toEqual([])
 })
@@ -206,6 +213,10 @@ test('no change affects the other customer', async () => {
     const body = { customer_id: other.id, ...samples[collection] }
     expect(await acme.ask('POST', `/v1/${collection}`, body), collection).toMatchObject({ status: 403 })
   }
+  for (const external_id of ['acmemark', 'othermark'])
+    expect((await acme.ask('POST', '/v1/customers/onboard', { external_id, name: 'x' })).status).toBe(403)
+  for (const verb of ['suspend', 'unsuspend'])
+    expect((await acme.ask('POST', `/v1/customers/${acme.id}/${verb}`)).status).toBe(403)
   const ids = [acme.ids.incidents, other.ids.incidents]
   expect((await acme.ask('POST', '/v1/incidents/acknowledge', { ids })).status).toBe(404)
   expect(await snapshot()).toEqual(before)
@@ -266,6 +277,7 @@ test('a configuration cannot affect another customer, by name or by id', async (
     { customers: [{ name: 'x', id: other.id, monitors: [] }] },
     { customers: [{ name: 'acmemark', monitors: [{ ...samples.monitors, id: other.ids.monitors }] }] },
     { customers: [{ name: 'acmemark', monitors: [monitor] }] },
+    { customers: [{ name: 'x', external_id: 'othermark', monitors: [] }] },
     { team: { contacts: [] } },
     { service_levels: [] },
   ])

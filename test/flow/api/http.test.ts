@@ -185,6 +185,9 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
   expect(documented.sort()).toEqual(
     [
       'GET /healthz',
+      'POST /v1/customers/onboard',
+      'POST /v1/customers/{id}/suspend',
+      'POST /v1/customers/{id}/unsuspend',
       'PUT /v1/settings/mail-account',
       'DELETE /v1/settings/mail-account',
       'POST /v1/settings/mail-account/test',

@@ -10,7 +10,11 @@ afterAll(() => api.stop())
 
 test('a key can read its own permissions', async () => {
   const acme = await api.customer('Me Inc')
-  const installation = { version: '0.0.0-test', root_key: expect.stringMatching(/^[\w-]{43}$/) }
+  const installation = {
+    suspension: null,
+    version: '0.0.0-test',
+    root_key: expect.stringMatching(/^[\w-]{43}$/),
+  }
   expect((await api.operator('GET', '/v1/me')).body).toEqual({
     scope: 'operator',
     customer_id: null,

@@ -65,7 +65,7 @@ test.each<[string, Given[], string]>([
   ['a failure that is not confirmed', [{ ...down(mx, 'tls', 'tls'), decision: 'suspected' }], '+!.... ..'],
   ['a fault of the probe', [down(mx, 'not_run', 'our_side')], '~~.... ..'],
   ['no test yet', [{ decision: 'pending' }], '~~~~~~ ..'],
-  ['a pause', [{ ...mx, pause: { since: at(5), until: null, by: 'Ann' } }], 'pp.... ..'],
+  ['a pause', [{ ...mx, pause: { since: at(5), until: null, by: 'Ann', suspended: false } }], 'pp.... ..'],
 ])('%s', (_, given, expected) => {
   const steps = mailPath(
     given.map((one) => sampleMonitor(one)),

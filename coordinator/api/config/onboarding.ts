@@ -1,0 +1,51 @@
+import { Onboarded, Onboarding } from '../../contract/config/onboarding.ts'
+import type { ResponderSystem } from '../../contract/monitors/responder.ts'
+import { onboard } from '../../manage/onboarding/onboard.ts'
+import type { OnboardedRow } from '../../store/config/onboarding.ts'
+import { showCustomer } from '../access/customers.ts'
+import { change } from '../change.ts'
+import type { ApiContext, ApiServer } from '../context.ts'
+import { noReturnDomains, prepareGuides } from '../monitors/responder.ts'
+import { showChange } from './config.ts'
+
+const schema = {
+  tags: ['customers'],
+  operationId: 'onboardCustomer',
+  summary: 'Create or update a customer with its contacts, policy and monitors',
+  description:
+    'Everything is found by `external_id`, never by name, so the request is safe to repeat, also ' +
+    'concurrently. Either all changes are made, or none. Omitted fields, whatever the customer added and a ' +
+    'suspension stay as they are. Nothing is deleted. A new customer needs `name` and `service_level`.',
+  body: Onboarding,
+  response: { 200: Onboarded },
+}
+
+const suspended = 'The customer is suspended, so its monitors do not run.'
+const needsSteps = (system: ResponderSystem) =>
+  `No single command installs the responder for ${system}: see GET /v1/monitors/{id}/responder.`
+
+export function registerOnboarding(app: ApiServer, context: ApiContext): void {
+  app.post('/customers/onboard', { config: { needs: 'operator' }, schema }, async (request, reply) => {
+    const { responder_system: system = 'postfix', ...input } = request.body
+    const guideOf = await prepareGuides(context)
+    return change(context, { request, reply }, async (tx): Promise<Onboarded> => {
+      const { customer, monitors, changes, ...ids } = await onboard(tx, request.identity, input)
+      const notes = new Set(customer.suspended_at === null ? [] : [suspended])
+      const commandOf = async ({ round_trip }: OnboardedRow) => {
+        if (round_trip === null) return null
+        const guide = await guideOf?.(tx.sql, { customer_id: customer.id, ...round_trip }, { system })
+        if (!guide?.one_line) notes.add(guide ? needsSteps(system) : `${noReturnDomains}.`)
+        return guide?.one_line?.command ?? null
+      }
+      const shown: Onboarded['monitors'] = []
+      for (const monitor of monitors) shown.push({ ...monitor, responder_command: await commandOf(monitor) })
+      return {
+        ...ids,
+        customer: showCustomer(customer),
+        monitors: shown,
+        changes: changes.map(showChange),
+        notes: [...notes],
+      }
+    })
+  })
+}

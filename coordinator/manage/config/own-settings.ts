@@ -1,0 +1,22 @@
+import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
+import { completeTiming } from '../../contract/monitors/monitor-timing.ts'
+import type { Fields } from '../../core/config/entries.ts'
+import type { ServiceLevel } from '../../store/access/service-levels.ts'
+import { showTarget } from '../monitors/login.ts'
+
+/**
+ * A monitor's non-default settings. Defaults depend on other settings, so they are added one by one
+ * until the rest match their defaults.
+ */
+export function ownSettings(
+  { name, kind, target, ...settings }: MonitorSettings,
+  level: ServiceLevel,
+): Fields {
+  const own: Fields = {}
+  for (;;) {
+    const completed: Fields = completeTiming({ kind, ...own }, level)
+    const differing = Object.entries(settings).find(([setting, value]) => completed[setting] !== value)
+    if (differing === undefined) return { name, kind, target: showTarget(target), ...own }
+    own[differing[0]] = differing[1]
+  }
+}

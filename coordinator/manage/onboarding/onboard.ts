@@ -1,0 +1,90 @@
+/** Creates or updates one customer with its contacts, policy and monitors, through the code of `apply`. */
+
+import type { Onboarding } from '../../contract/config/onboarding.ts'
+import { teamId } from '../../core/access/team.ts'
+import { type List, nameKey } from '../../core/config/entries.ts'
+import { type CustomerRow, findCustomer } from '../../store/access/customers.ts'
+import { findByExternalId } from '../../store/access/external-ids.ts'
+import {
+  lockExternalId,
+  lockOnboarded,
+  markOnboardedMethods,
+  type OnboardedRow,
+  readOnboarded,
+} from '../../store/config/onboarding.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import { changeCustomer } from '../access/customers.ts'
+import type { Actor, Tx } from '../actor.ts'
+import { applyConfig, type Snapshot } from '../config/apply.ts'
+import type { Change } from '../config/plan.ts'
+import { loadOwned, loadSecrets, loadUnowned } from '../config/stored.ts'
+import { found } from '../errors.ts'
+import { policyExternalId, translate } from './desired.ts'
+
+export type OnboardingOutcome = {
+  created: boolean
+  customer: CustomerRow
+  contacts: OnboardedRow[]
+  escalation_policy_id: string | null
+  monitors: OnboardedRow[]
+  changes: Change[]
+}
+
+export async function onboard(
+  given: Tx,
+  actor: Actor,
+  { adjust_monitors = true, ...request }: Omit<Onboarding, 'responder_system'>,
+): Promise<OnboardingOutcome> {
+  const tx: Tx = { ...given, keepsOperatorContact: true }
+  const { sql } = tx
+  const findId = () => findByExternalId(sql, 'customers', null, request.external_id)
+  await lockExternalId(sql, request.external_id)
+  const knownId = await findId()
+  if (knownId !== undefined) await lockOnboarded(sql, knownId)
+  const moved = knownId && adjust_monitors ? await moveToLevel(tx, actor, knownId, request.service_level) : []
+
+  const monitorIds = request.monitors?.map(({ external_id }) => external_id) ?? []
+  const snapshot = await loadOneCustomer(sql, knownId, monitorIds)
+  const around = { context: tx, openSecret: await loadSecrets(tx, snapshot.owners) }
+  const { desired, errors, added } = translate(request, snapshot.stored, around)
+  const { steps } = await applyConfig(tx, actor, desired, snapshot, { errors })
+
+  const id = found(knownId ?? (await findId()), 'customer')
+  const rows = await readOnboarded(sql, id, monitorIds)
+  const rowsOf = (wanted: List, items: readonly { external_id: string }[] = []) =>
+    items.flatMap((item) => rows.filter((row) => row.list === wanted && row.external_id === item.external_id))
+  await markOnboardedMethods(
+    sql,
+    id,
+    rowsOf('contacts', added).map((contact) => contact.id),
+    added.flatMap(({ method_ids }) => method_ids),
+  )
+  return {
+    created: knownId === undefined,
+    customer: found(await findCustomer(sql, null, id), 'customer'),
+    contacts: rowsOf('contacts', request.contacts),
+    escalation_policy_id: rowsOf('escalation_policies', [{ external_id: policyExternalId }])[0]?.id ?? null,
+    monitors: rowsOf('monitors', request.monitors),
+    changes: [...moved, ...steps],
+  }
+}
+
+/** A change of plan must also reach the monitors that the request does not list. */
+async function moveToLevel(tx: Tx, actor: Actor, id: string, level: string | undefined): Promise<Change[]> {
+  const { name, service_level: from } = found(await findCustomer(tx.sql, null, id), 'customer')
+  if (level === undefined || nameKey(level) === nameKey(from)) return []
+  const moved = await changeCustomer(tx, actor, { id, service_level: level, adjust_monitors: true })
+  const differences = [{ field: 'service_level', from, to: moved.service_level }]
+  return [{ action: 'change', list: 'customers', name, customer: null, differences }]
+}
+
+/** Unlike `loadSnapshot`, this grows neither with the number of customers nor with one's monitors. */
+async function loadOneCustomer(sql: Sql, id: string | undefined, externalIds: string[]): Promise<Snapshot> {
+  // The team is no customer, so for a new one only the service levels are loaded.
+  const unowned = await loadUnowned(sql, id ?? teamId)
+  const owners = id === undefined ? [] : [id, teamId]
+  const nowMs = await databaseNowMs(sql)
+  const owned = id === undefined ? [] : await loadOwned(sql, owners, nowMs, externalIds)
+  return { stored: [...unowned, ...owned], owners, nowMs }
+}

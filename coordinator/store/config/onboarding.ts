@@ -1,0 +1,48 @@
+import type { Sql } from '../db/connection.ts'
+
+/** Requests for one customer take turns, even before it exists. */
+export async function lockExternalId(sql: Sql, externalId: string): Promise<void> {
+  await sql`select pg_advisory_xact_lock(hashtextextended(${`onboarding ${externalId}`}, 0))`
+}
+
+/** So that nobody's edit is lost between reading and writing. Monitors are checked as they are written. */
+export async function lockOnboarded(sql: Sql, customerId: string): Promise<void> {
+  await sql`select from customers where id = ${customerId} for no key update`
+  for (const table of ['escalation_policies', 'contacts'])
+    await sql`
+      select from ${sql(table)} where customer_id = ${customerId} and external_id is not null
+      order by id for no key update`
+}
+
+/** Marks the methods of these contacts as set by onboarding, except those with `addedIds`. */
+export async function markOnboardedMethods(
+  sql: Sql,
+  customerId: string,
+  contactIds: string[],
+  addedIds: string[],
+): Promise<void> {
+  await sql`
+    update contact_methods set is_onboarded = true
+    where customer_id = ${customerId} and contact_id = any(${contactIds}::uuid[])
+      and id <> all(${addedIds}::uuid[]) and not is_onboarded`
+}
+
+export type OnboardedRow = {
+  list: string
+  external_id: string
+  id: string
+  round_trip: { address: string; period_s: number } | null
+}
+
+/** Of the monitors, only those with one of `externalIds`. */
+export const readOnboarded = (sql: Sql, customerId: string, externalIds: string[]) => sql<OnboardedRow[]>`
+  select 'monitors' as list, external_id, id, case when kind = 'roundtrip'
+    then jsonb_build_object('address', target->>'address', 'period_s', period_s) end as round_trip
+  from monitors
+  where customer_id = ${customerId} and external_id = any(${externalIds}::text[]) and deleted_at is null
+  union all
+  select 'contacts', external_id, id, null from contacts
+  where customer_id = ${customerId} and external_id is not null
+  union all
+  select 'escalation_policies', external_id, id, null from escalation_policies
+  where customer_id = ${customerId} and external_id is not null`
