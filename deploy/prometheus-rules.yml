@@ -3,7 +3,10 @@ groups:
   - name: mailscout
     rules:
       - alert: MailscoutDown
-        expr: up{job=~"mailscout.*"} == 0
+        # A scrape does not say which probe it is. During a drain, MailscoutProbeGone covers the others.
+        expr: |
+          up{job=~"mailscout.*", job!="mailscout-probes"} == 0
+          or (up{job="mailscout-probes"} == 0 unless on () last_over_time(mailscout_probe_drained[5m]) == 1)
         for: 2m
         labels: { severity: warning }
         annotations:
@@ -40,11 +43,17 @@ groups:
         annotations:
           summary: "A notification by {{ $labels.channel }} could not be sent. See last_error in GET /v1/pages."
       - alert: MailscoutProbeGone
-        expr: sum(mailscout_probe_sessions) < quantile_over_time(0.9, sum(mailscout_probe_sessions)[1d:5m])
+        # Every coordinator reports every probe. While none answers, the alerts that are firing stay.
+        expr: |
+          max by (probe) (mailscout_probe_connected + mailscout_probe_drained) == 0
+          or (
+            max by (probe) (ALERTS{alertname="MailscoutProbeGone", alertstate="firing"})
+            unless on () up{job="mailscout"} == 1
+          )
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "Fewer probes are connected than in the last day."
+          summary: "Probe {{ $labels.probe }} is offline. Restart, drain or retire it."
       - alert: MailscoutProbeRefused
         expr: max by (probe) (mailscout_blocked_monitors) > 0
         for: 1d

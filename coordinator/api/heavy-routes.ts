@@ -11,6 +11,7 @@ import { registerSchedules } from './alerting/schedules.ts'
 import { registerConfig } from './config/config.ts'
 import { registerImports } from './config/imports.ts'
 import type { ApiServer, RouteContext } from './context.ts'
+import { registerDrains } from './fleet/drains.ts'
 import { registerReadiness } from './fleet/readiness.ts'
 import { createFramework } from './framework.ts'
 import { registerMonitorMetrics } from './history/monitor-metrics.ts'
@@ -26,6 +27,7 @@ const resources = [
   registerMailSystems,
   registerMonitorMetrics,
   registerReports,
+  registerDrains,
   registerReadiness,
   registerAuditLog,
   registerRemoval,

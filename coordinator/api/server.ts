@@ -50,6 +50,7 @@ import type { ApiContext, ApiServer, Setup } from './context.ts'
 import { serveDashboard } from './dashboard.ts'
 import { registerDomainChanges } from './domains/changes.ts'
 import { registerDomains } from './domains/domains.ts'
+import { registerDrains } from './fleet/drains.ts'
 import { registerMailAccount } from './fleet/mail-account.ts'
 import { registerOperations } from './fleet/operations.ts'
 import { registerProbeRecords } from './fleet/probe-records.ts'
@@ -219,6 +220,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerStatusPages(app, context)
   registerBranding(app, context)
   registerProbes(app, context)
+  registerDrains(app, context)
   registerProbeRecords(app, context)
   registerRollout(app, context)
   registerSmsTests(app, context)

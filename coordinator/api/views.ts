@@ -70,6 +70,7 @@ export const showProbe = (row: ProbeRow): Probe => ({
   return_address:
     row.return_address !== null && isReturnAddress(row.return_address) ? row.return_address : null,
   state: stateOf(row),
+  drained_until: isoOrNull(row.drained_until),
   health: row.health,
   abilities: row.health?.abilities ?? null,
   clock_offset_ms: row.clock_offset_ms,

@@ -121,6 +121,18 @@ function addBacklog(registry: Registry, database: Database): void {
     'probe',
     ({ junk }) => junk.map(({ probe, count }) => [probe, count]),
   )
+  gauge(
+    'probe_info',
+    'The region and version of each probe; always 1',
+    ['probe', 'region', 'version'],
+    ({ probes }) => probes.map(({ name, region, version }) => [[name, region, version], 1]),
+  )
+  gauge('probe_connected', 'Whether the probe is connected to any coordinator', 'probe', ({ probes }) =>
+    probes.map(({ name, connected }) => [name, Number(connected)]),
+  )
+  gauge('probe_drained', 'Whether the probe is drained, so that it may be offline', 'probe', ({ probes }) =>
+    probes.map(({ name, drained }) => [name, Number(drained)]),
+  )
   gauge('due_work_oldest_seconds', 'Age of the oldest overdue work, by kind', 'kind', ({ oldest_s }) =>
     Object.entries(oldest_s),
   )

@@ -1048,7 +1048,9 @@ create table probes (
   capabilities text[] not null default '{}',
   relay_capped_at timestamptz,
   relay_capped jsonb,
-  needs_new_token boolean not null default false
+  needs_new_token boolean not null default false,
+  drained_at timestamptz,
+  drained_until timestamptz
 );
 comment on column probes.rejection_alert_at is 'Unused: see notice_keys';
 grant select, insert, update, delete on probes to mailscout_app;

@@ -651,6 +651,8 @@ export type Tables = {
     relay_capped_at: number | null
     relay_capped: unknown
     needs_new_token: boolean
+    drained_at: number | null
+    drained_until: number | null
   }
   queue_samples: {
     reporter_id: string

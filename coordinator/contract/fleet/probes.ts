@@ -67,6 +67,11 @@ export const Probe = Type.Object({
     'The connection status. `pending`: not enrolled yet. `lost`: offline, with no contact for 45 seconds',
     'connected',
   ),
+  drained_until: field(
+    orNull(Time),
+    'Until when it is drained, so that its absence is not reported; null if it is not drained',
+    null,
+  ),
   health: Type.Union([ProbeHealth, Type.Null()], {
     description: 'Its latest health report; null if there is none yet',
   }),

@@ -41,18 +41,24 @@ export const phaseMs = (periodS: number, index: number, count: number): number =
 const rendezvousWeight = (monitorId: string, probeId: string): string =>
   createHash('sha256').update(`${monitorId} ${probeId}`).digest('hex')
 
+/** `healthy`: it is online. `drained`: it is about to be serviced, and may go offline at any time. */
+export type ProbeState = { healthy: boolean; drained?: boolean }
+
+export const isInService = ({ healthy, drained }: ProbeState): boolean => healthy && !drained
+
 export type Holder = { probe_id: string; position: number }
 
 /**
  * Assigns probes to the monitor's positions. Healthy holders in distinct failure domains stay. Next come
  * healthy candidates in other failure domains, then those that share one, with current holders first to avoid
- * needless moves. An offline holder keeps a position that nobody takes, because it may still be testing.
+ * needless moves. A drained probe is used only as an independent location that no other can be. An offline
+ * holder keeps a position that nobody takes, because it may still be testing.
  */
 export function fillPositions(
   monitorId: string,
   count: number,
   holders: readonly Holder[],
-  candidates: readonly (Candidate & { healthy: boolean })[],
+  candidates: readonly (Candidate & ProbeState)[],
 ): Holder[] {
   const byId = new Map(candidates.map((candidate) => [candidate.probe_id, candidate]))
   const filled = new Map<number, Candidate>()
@@ -60,7 +66,7 @@ export function fillPositions(
     [...filled.values()].some((placed) => placed.probe_id === probe_id)
   const clashes = ({ domain }: Candidate) =>
     [...filled.values()].some((placed) => shareFailureDomain(placed.domain, domain))
-  const keepHolders = (isAllowed: (candidate: Candidate & { healthy: boolean }) => boolean) => {
+  const keepHolders = (isAllowed: (candidate: Candidate & ProbeState) => boolean) => {
     for (const { probe_id, position } of holders) {
       const candidate = byId.get(probe_id)
       if (candidate === undefined || position >= count || filled.has(position) || isPlaced(candidate))
@@ -68,11 +74,12 @@ export function fillPositions(
       if (isAllowed(candidate)) filled.set(position, candidate)
     }
   }
-  // Fill vacant positions first, then those of offline holders, and those of healthy holders last.
+  // Fill vacant positions first, then those of offline and drained holders, and those of the others last.
   const replacementCost = (position: number): number => {
     const holder = holders.find((candidate) => candidate.position === position)
-    if (holder === undefined || !byId.has(holder.probe_id)) return 0
-    return byId.get(holder.probe_id)?.healthy === true ? 2 : 1
+    const candidate = byId.get(holder?.probe_id ?? '')
+    if (candidate === undefined) return 0
+    return isInService(candidate) ? 3 : candidate.healthy ? 2 : 1
   }
   const placeAll = (arriving: readonly Candidate[], isAllowed: (candidate: Candidate) => boolean) => {
     for (const candidate of arriving) {
@@ -84,11 +91,13 @@ export function fillPositions(
         filled.set(position, candidate)
     }
   }
-  const healthy = candidates.filter((candidate) => candidate.healthy)
-  const ranked = chooseLocations(monitorId, healthy, healthy.length)
-  keepHolders((holder) => holder.healthy && !clashes(holder))
+  const ranked = chooseLocations(monitorId, candidates.filter(isInService), candidates.length)
+  const drained = candidates.filter((candidate) => candidate.healthy && candidate.drained)
+  keepHolders((holder) => isInService(holder) && !clashes(holder))
   placeAll(ranked, (candidate) => !clashes(candidate))
-  keepHolders((holder) => holder.healthy)
+  keepHolders((holder) => holder.healthy && !clashes(holder))
+  placeAll(chooseLocations(monitorId, drained, drained.length), (candidate) => !clashes(candidate))
+  keepHolders(isInService)
   placeAll(ranked, () => true)
   keepHolders(() => true)
   placeAll(

@@ -7,15 +7,15 @@ import { firstSlotFrom } from '../../../common/timetable.ts'
 import { ableToRun, type KnownAbilities } from '../../../common/wire/abilities.ts'
 import type { Assignment, TestPlan } from '../../../common/wire/assignment.ts'
 import { knowsPlan } from '../../../common/wire/knows.ts'
-import type { FailureDomain } from '../evaluation/failure-domain.ts'
-import { fillPositions, type Holder, phaseMs } from './placement.ts'
+import { type FailureDomain, independentCount } from '../evaluation/failure-domain.ts'
+import { fillPositions, type Holder, isInService, type ProbeState, phaseMs } from './placement.ts'
 
 export type ProbeCandidate = {
   probe_id: string
   version: string
-  healthy: boolean
   abilities?: KnownAbilities | null
-} & FailureDomain
+} & ProbeState &
+  FailureDomain
 
 /** An assignment without an end. */
 export type CurrentAssignment = {
@@ -44,7 +44,7 @@ export type Succession = {
   ended: { id: string; probe_id: string; last_slot: number }[]
   /** A new monitor or target is tested at once, because it stays pending until its first pass. */
   testsAtOnce: boolean
-  /** The monitor has fewer healthy locations than it asks for. */
+  /** The monitor has fewer independent locations in service than it asks for. */
   isShort: boolean
 }
 
@@ -69,9 +69,6 @@ export function succession(
     idle || isOfOldTarget(held)
       ? firstSlotFrom(held, now_ms) - 1
       : firstSlotFrom(held, now_ms + Math.max(held.period_s, plan.period_s) * 1000)
-  const healthy = wanted.filter((placement) =>
-    probes.some((p) => p.probe_id === placement.probe_id && p.healthy),
-  )
   return {
     given: wanted
       .filter((placement) => !current.some((held) => holds(held, placement)))
@@ -87,18 +84,38 @@ export function succession(
       .filter((held) => !wanted.some((placement) => holds(held, placement)))
       .map((held) => ({ id: held.id, probe_id: held.probe_id, last_slot: lastSlot(held) })),
     testsAtOnce: current.every(isOfOldTarget),
-    isShort: !idle && healthy.length < vantages,
+    isShort: !idle && locationsInService(wanted, probes) < vantages,
   }
 }
 
-function chooseHolders(
-  { plan, vantages }: MonitorToAssign,
-  current: readonly CurrentAssignment[],
+/** How many independent locations these holders are, without the offline and the drained. */
+export const locationsInService = (
+  holders: readonly { probe_id: string }[],
+  probes: readonly ProbeCandidate[],
+): number =>
+  independentCount(
+    probes
+      .filter((probe) => isInService(probe) && holders.some(({ probe_id }) => probe_id === probe.probe_id))
+      .map((domain) => ({ domain })),
+  )
+
+/** What the choice of a monitor's locations depends on. */
+export type MonitorToPlace = { vantages: number; plan: Pick<TestPlan, 'monitor_id' | 'kind' | 'target'> }
+export type HeldPhase = Pick<CurrentAssignment, 'probe_id' | 'phase_ms' | 'period_s'>
+
+export function chooseHolders(
+  { plan, vantages }: MonitorToPlace,
+  current: readonly HeldPhase[],
   probes: readonly ProbeCandidate[],
 ): Holder[] {
   const compatible = probes.filter(({ version }) => knowsPlan(version, plan))
   const candidates = ableToRun(compatible, plan).map(
-    ({ probe_id, healthy, version: _, abilities: __, ...domain }) => ({ probe_id, healthy, domain }),
+    ({ probe_id, healthy, drained = false, version: _, abilities: __, ...domain }) => ({
+      probe_id,
+      healthy,
+      drained,
+      domain,
+    }),
   )
   const holders = current.map(({ probe_id, phase_ms, period_s }) => ({
     probe_id,

@@ -20,6 +20,8 @@ export type ProbeFact = Named & {
   /** Null: it has reported none. */
   abilities: { relay: string | null; relay_problem: string | null; port_25: string } | null
   state: 'pending' | 'connected' | 'lost'
+  /** It is being serviced, so its absence is expected. */
+  drained: boolean
   /** It enrolled under a root key that has been replaced since. */
   needs_new_token: boolean
   inbox_ok: boolean

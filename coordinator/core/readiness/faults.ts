@@ -13,7 +13,10 @@ export type FaultFacts = Pick<
 >
 
 export const findFaults = (facts: FaultFacts): Sighting[] => [
-  ...facts.probes.flatMap((probe) => ofProbe(probe, facts)),
+  // A drain opens no fault, and ends none that the operator already knows of.
+  ...facts.probes.flatMap((probe) =>
+    ofProbe(probe, facts).map((fault) => (probe.drained ? { ...fault, text: null } : fault)),
+  ),
   ...facts.references.flatMap(({ address }) => ofReference(address, facts)),
   ...ofBackups(facts),
   ...ofDisk(facts),

@@ -8,8 +8,13 @@ export function offlineProbes(facts: ReadinessFacts): ReadinessItem | null {
   // In these cases `independent_probes` says all there is to say.
   if (isLone(facts) || facts.probes.every(({ state }) => state === 'pending')) return null
   const title = 'Probe connections'
-  const offline = facts.probes.filter(({ state }) => state === 'lost')
-  if (offline.length === 0) return item('offline_probes', title, 'ok', 'No probe is offline.')
+  const offline = facts.probes.filter(({ state, drained }) => state === 'lost' && !drained)
+  const drained = facts.probes.filter((probe) => probe.drained)
+  if (offline.length === 0) {
+    const finding =
+      drained.length === 0 ? 'No probe is offline.' : `Drained: ${names(drained)}. No other probe is offline.`
+    return item('offline_probes', title, 'ok', finding)
+  }
   return item('offline_probes', title, 'warning', `Offline: ${names(offline)}.`, {
     consequence: 'With fewer locations, an outage is detected later, or cannot be confirmed.',
     steps: [

@@ -8,6 +8,7 @@ import { blocklists } from './blocklists.ts'
 import { builtInProbe } from './built-in-probe.ts'
 import { destinations } from './destinations.ts'
 import { diskSpace } from './disk.ts'
+import { excusingDrains } from './drained-probes.ts'
 import type { ReadinessFacts } from './facts.ts'
 import { heartbeat } from './heartbeat.ts'
 import type { ReadinessItem, Status } from './item.ts'
@@ -64,7 +65,7 @@ const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
 ]
 
 export function evaluateReadiness(facts: ReadinessFacts): Readiness {
-  const evaluated = items.flatMap((evaluate) => evaluate(facts) ?? [])
+  const evaluated = items.flatMap((evaluate) => excusingDrains(evaluate, facts) ?? [])
   const worst = (['failing', 'warning'] as const).find((status) =>
     evaluated.some((item) => item.status === status),
   )

@@ -78,7 +78,7 @@ export async function removeProbe(tx: Tx, actor: Actor, { id }: ById): Promise<P
   return row
 }
 
-const lockedProbe = async (sql: Sql, id: string): Promise<ProbeRow> =>
+export const lockedProbe = async (sql: Sql, id: string): Promise<ProbeRow> =>
   found(await lockProbe(sql, id), 'probe')
 
 export async function newToken({ sql, runtime, keys }: Tx, id: string): Promise<Enrollment> {

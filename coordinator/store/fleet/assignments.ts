@@ -7,7 +7,7 @@ import type { Narrowed } from '../db/narrowed.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'
 import { planColumns } from '../monitors/monitor-columns.ts'
 import type { Tables } from '../tables.ts'
-import { isConnected, isLost, knownAbilitiesOf, relayOf } from './probes.ts'
+import { isConnected, isDrained, isLost, knownAbilitiesOf, relayOf } from './probes.ts'
 
 type DueMonitor = MonitorToAssign & { assign_at: number }
 
@@ -46,7 +46,8 @@ export const nextAssignmentDue = (sql: Sql): Promise<Due | null> =>
 const candidates = (sql: Sql) => sql`(
   select id as probe_id, version, region, asn, split_part(return_address, '@', 2) as return_domain,
     ${relayOf(sql)} as relay, ${knownAbilitiesOf(sql)} as abilities,
-    coalesce(last_seen_at > now() - interval '60 seconds', false) as healthy
+    coalesce(last_seen_at > now() - interval '60 seconds', false) as healthy,
+    ${isDrained(sql)} as drained
   from probes p where enrolled_at is not null and retired_at is null) c`
 
 /** A fingerprint that changes whenever different locations could be chosen. */
@@ -128,15 +129,16 @@ export async function reassignShort(sql: Sql): Promise<number> {
 }
 
 /**
- * Requeues monitors whose probe is retired or has been offline for a minute, if a connected probe could
- * replace it. They are reconsidered only when the set of connected probes changes.
+ * Requeues monitors whose probe is retired, drained or has been offline for a minute, if a connected probe
+ * could replace it. They are reconsidered only when the set of connected probes changes.
  */
 export async function reassignFromOfflineProbes(sql: Sql): Promise<number> {
   const connectedProbes = sql`
     select id from probes where enrolled_at is not null and retired_at is null and ${isConnected(sql)}`
+  const awaySince = sql`case when ${isDrained(sql)} then drained_at else least(last_seen_at, retired_at) end`
   const lost = await sql<{ id: string; mark: string }[]>`
-    select id, mark from probes p, md5(concat(p.last_seen_at, array(${connectedProbes} order by id))) mark
-    where (retired_at is not null or last_seen_at is not null and ${isLost(sql)})
+    select id, mark from probes p, md5(concat(${awaySince}, array(${connectedProbes} order by id))) mark
+    where (retired_at is not null or ${isDrained(sql)} or last_seen_at is not null and ${isLost(sql)})
       and offered_to is distinct from mark`
   let marked = 0
   for (const { id, mark } of lost) {
@@ -157,7 +159,7 @@ export async function reassignFromOfflineProbes(sql: Sql): Promise<number> {
     if (count === 0)
       await sql`
         update probes set offered_to = ${mark}
-        where id = ${id} and least(last_seen_at, retired_at) < now() - interval '90 seconds'`
+        where id = ${id} and ${awaySince} < now() - interval '90 seconds'`
   }
   return marked
 }

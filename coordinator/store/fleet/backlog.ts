@@ -1,9 +1,10 @@
-/** How far the coordinators are behind their work, for the metrics. */
+/** How far the coordinators are behind their work, and the state of the probes, for the metrics. */
 
 import type { Sql } from '../db/connection.ts'
 import { countBlocked } from '../monitors/blocks.ts'
 import { countJunk } from '../monitors/junk-returns.ts'
 import { countMonitors } from '../monitors/monitor-counts.ts'
+import { isConnected, isDrained } from './probes.ts'
 
 export type Backlog = {
   oldest_s: { judgement: number; escalation_step: number; page: number; assignment: number }
@@ -13,6 +14,8 @@ export type Backlog = {
   pages: { channel: string; state: string; count: number }[]
   blocked: { probe: string; count: number }[]
   junk: { probe: string; count: number }[]
+  /** Those that have enrolled and are not retired. */
+  probes: { name: string; region: string; version: string; connected: boolean; drained: boolean }[]
 }
 
 export async function readBacklog(sql: Sql): Promise<Backlog> {
@@ -45,5 +48,9 @@ export async function readBacklog(sql: Sql): Promise<Backlog> {
     pages,
     blocked: await countBlocked(sql),
     junk: await countJunk(sql),
+    probes: await sql<Backlog['probes']>`
+      select name, region, coalesce(version, '') as version, (${isConnected(sql)}) is true as connected,
+        ${isDrained(sql)} as drained
+      from probes where enrolled_at is not null and retired_at is null`,
   }
 }

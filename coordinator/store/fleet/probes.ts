@@ -22,6 +22,7 @@ export type ProbeRow = Pick<
   | 'clock_offset_ms'
   | 'contradicted'
   | 'monitors_held'
+  | 'drained_until'
   | 'last_seen_at'
   | 'version'
   | 'created_at'
@@ -33,6 +34,8 @@ export const isLost = (sql: Sql): Part => sql`coalesce(p.last_seen_at < now() - 
 
 /** The probe was seen within the link's idle timeout. Null if it has never been seen. */
 export const isConnected = (sql: Sql): Part => sql`last_seen_at > now() - interval '45 seconds'`
+
+export const isDrained = (sql: Sql): Part => sql`(drained_until > now() and retired_at is null) is true`
 
 /** The abilities of `probes p`; null if it reports none. */
 export const knownAbilitiesOf = (sql: Sql): Part => sql`((p.health->'abilities') - 'relay_problem')`
@@ -90,7 +93,8 @@ export async function listProbeAccounts<More = unknown>(sql: Sql, more = sql``) 
 const columns = (sql: Sql) => sql`
   id, name, region, asn, provider, return_address, enrolled_at, retired_at,
   coalesce(${isConnected(sql)}, false) as connected, health, clock_offset_ms,
-  contradicted, monitors_held, last_seen_at, version, created_at, ${loadOf(sql)} as load`
+  contradicted, monitors_held, last_seen_at, version, created_at, ${loadOf(sql)} as load,
+  case when ${isDrained(sql)} then drained_until end as drained_until`
 
 export async function listProbes(sql: Sql, paging: Paging): Promise<ProbeRow[]> {
   return sql<ProbeRow[]>`

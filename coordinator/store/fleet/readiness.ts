@@ -18,7 +18,7 @@ import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import { monitorsOf } from '../monitors/monitor-counts.ts'
 import { disabledReason } from '../notifications/destinations.ts'
-import { isConnected } from './probes.ts'
+import { isConnected, isDrained } from './probes.ts'
 
 const namedMax = 5
 
@@ -37,6 +37,7 @@ export async function readProbeFacts(sql: Sql): Promise<ProbeFact[]> {
   const rows = await sql<Row[]>`
     select p.id, p.name, p.region, p.asn, lower(split_part(p.return_address, '@', 2)) as return_domain,
       p.health, p.clock_offset_ms, p.rejected_by, p.monitors_held, p.needs_new_token,
+      ${isDrained(sql)} as drained,
       case when p.enrolled_at is null then 'pending'
         when ${isConnected(sql)} then 'connected'
         else 'lost' end as state,

@@ -15,7 +15,7 @@ import { clockCorrection } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
 import { readProbeRecords } from '../fleet/health-evidence.ts'
-import { isConnected, isLost, knownAbilitiesOf, relayOf } from '../fleet/probes.ts'
+import { isConnected, isDrained, isLost, knownAbilitiesOf, relayOf } from '../fleet/probes.ts'
 import { newestResults } from '../history/result-rows.ts'
 import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
 import { ofTarget } from '../monitors/monitor-columns.ts'
@@ -279,7 +279,7 @@ async function loadPasses(
   return new Map(rows.map((row) => [row.probe_id, row.started_ms]))
 }
 
-/** Healthy, connected probes that could test the monitor but are not assigned to it, least busy first. */
+/** Healthy, connected probes that could test the monitor but are not assigned to it, the best first. */
 async function loadPool(
   sql: Sql,
   { customer_id, monitor_id }: ClaimedMonitor,
@@ -297,7 +297,7 @@ async function loadPool(
     from probes p join monitors m on m.customer_id = ${customer_id} and m.id = ${monitor_id}
     where retired_at is null and ${isConnected(sql)}
       and (health->>'inbox_ok')::boolean and not p.id = any(${probeIds}::uuid[])
-    order by (health->>'tests_running')::int nulls last, p.id limit 20`
+    order by ${isDrained(sql)}, (health->>'tests_running')::int nulls last, p.id limit 20`
   return rows
     .filter((probe) => knowsPlan(probe.version, probe) && canRun(probe.abilities, probe) === 'yes')
     .map(({ probe_id, region, asn, return_domain, relay }) => ({

@@ -14,6 +14,7 @@ import type * as policies from '../../contract/alerting/escalation-policies.ts'
 import type * as schedules from '../../contract/alerting/schedules.ts'
 import type * as domains from '../../contract/domains/domains.ts'
 import type { Node } from '../../contract/expectation.ts'
+import type * as drains from '../../contract/fleet/drains.ts'
 import type * as mailAccount from '../../contract/fleet/mail-account.ts'
 import type * as probeRecords from '../../contract/fleet/probe-records.ts'
 import type * as probes from '../../contract/fleet/probes.ts'
@@ -127,6 +128,7 @@ export type Testable = Static<typeof readiness.Testable>
 /** `enrolment_token` is present only in the response that creates the token. */
 export type Probe = probes.Probe & Partial<Static<typeof probes.Enrolling>>
 
+export type Drain = drains.Drain
 export type ProbeRecords = Static<typeof probeRecords.ProbeRecords>
 export type Rollout = Static<typeof rollout.Rollout>
 

@@ -2,16 +2,21 @@ import { useState } from 'preact/hooks'
 import type { Probe } from '../api/resources.ts'
 import { Field } from '../forms/fields.tsx'
 import { Confirm } from '../parts/dialog.tsx'
+import { lazy } from '../parts/lazy.tsx'
 import { Mark } from '../parts/mark.tsx'
 import { Panel } from '../parts/panel.tsx'
+import { Moment } from '../parts/time.tsx'
+import { useNow } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
-import { abilityText } from '../text/probe-health.ts'
+import { abilityText, isDrained } from '../text/probe-health.ts'
 import { probeMark } from '../text/verdicts.ts'
 import type { Collection } from './collection.tsx'
 import { DnsRecords } from './probes/dns-records.tsx'
 import { Enrolment, useLive } from './probes/enrolment.tsx'
 import { ProbeFacts, ProbeProblems } from './probes/facts.tsx'
 import { RolloutPanel } from './probes/rollout.tsx'
+
+const DrainPanel = lazy('the drain', async () => (await import('./probes/drain.tsx')).DrainPanel)
 
 export const probes: Collection<Probe> = {
   path: 'probes',
@@ -36,10 +41,16 @@ export const probes: Collection<Probe> = {
 
 function Summary({ item }: { item: Probe }) {
   const probe = useLive(item)
+  const now = useNow()
   const isInService = probe.state === 'connected' || probe.state === 'lost'
   return (
     <>
       {item.region} <Mark mark={probeMark(probe.state)} />
+      {isDrained(probe, now) && (
+        <strong>
+          {' · '}drained until <Moment time={probe.drained_until} />
+        </strong>
+      )}
       {isInService && ` · ${abilityText(probe).text}`}
       {isInService && <ProbeProblems probe={probe} />}
     </>
@@ -71,6 +82,7 @@ function Extra({ item }: { item: Probe }) {
       >
         <ProbeFacts probe={probe} />
       </Panel>
+      {probe.state !== 'pending' && <DrainPanel probe={probe} />}
       {ownDomain && <DnsRecords probeId={item.id} domain={ownDomain} />}
     </>
   )

@@ -2,11 +2,14 @@
 import { minuteMs, secondMs } from '../../../common/durations.ts'
 import { amount, several } from '../../core/text/numbers.ts'
 import type { Probe } from '../api/resources.ts'
-import { clockOffset } from './time.ts'
+import { clockOffset, timeOf } from './time.ts'
 import type { Tone } from './verdicts.ts'
 
 /** The most unsent results that a probe normally has. More means that the link or coordinator is behind. */
 const spoolDepthUsual = 20
+
+/** A drain ends at its time, without an update from the coordinator. */
+export const isDrained = ({ drained_until }: Probe, nowMs: number): boolean => timeOf(drained_until) > nowMs
 
 export function healthText({ state, health }: Pick<Probe, 'state' | 'health'>): {
   tone: Tone

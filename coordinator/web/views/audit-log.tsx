@@ -40,6 +40,7 @@ const irregular: Record<string, string> = {
   remove_second_factor: 'removed the second factor of',
   use_recovery_code: 'used a recovery code of',
   enrolment_token: 'created an enrollment token for',
+  end_drain: 'ended the drain of',
   call_next: 'escalated',
   renew_link: 'renewed the link of',
 }

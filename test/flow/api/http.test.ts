@@ -240,6 +240,7 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       'GET /v1/branding',
       'PATCH /v1/branding',
       'GET /v1/probes/{id}/dns',
+      ...['GET', 'POST', 'DELETE'].map((method) => `${method} /v1/probes/{id}/drain`),
       'GET /v1/reports',
       'GET /v1/reports/{id}',
       'GET /v1/rollout',

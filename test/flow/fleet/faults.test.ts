@@ -24,7 +24,7 @@ beforeAll(async () => {
 afterAll(() => own?.drop())
 beforeEach(async () => {
   await own.admin.unsafe(
-    'delete from installation_faults; update probes set health = null, retired_at = null',
+    'delete from installation_faults; update probes set health = null, retired_at = null, drained_until = null',
   )
   offline = []
   setup = testSetup()
@@ -60,6 +60,17 @@ test('each lost probe is reported after five minutes, once, and so is its return
     'MAILSCOUT FAULT OVER Probe us-1',
     'MAILSCOUT FAULT Probe eu-1: It is offline.',
   ])
+})
+
+test('a drained probe is reported only if it is still offline after the drain', async () => {
+  await own.admin`update probes set drained_until = ${nowMs + 10 * minuteMs} where region = 'eu'`
+  offline = ['eu']
+  expect(await after(14)).toEqual([])
+  expect(await after(1)).toEqual(['MAILSCOUT FAULT Probe eu-1: It is offline.'])
+  await own.admin`update probes set drained_until = ${nowMs + 10 * minuteMs} where region = 'eu'`
+  expect(await after(3)).toEqual([])
+  offline = []
+  expect(await after(2)).toEqual(['MAILSCOUT FAULT OVER Probe eu-1'])
 })
 
 test('a shorter fault sends nothing, even around an hour without a coordinator', async () => {

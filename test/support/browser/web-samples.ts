@@ -166,6 +166,7 @@ export const sampleProbe = (given: Partial<Probe> = {}): Probe => ({
   provider: null,
   return_address: 'rt@eu.probe.example',
   state: 'connected',
+  drained_until: null,
   health: null,
   abilities: null,
   clock_offset_ms: 2,

@@ -62,6 +62,7 @@ export const probeFact = (region: string, changes: Partial<ProbeFact> = {}): Pro
   name: `${region}-1`,
   region,
   asn: null,
+  drained: false,
   return_domain: `${region}.probe.example`,
   abilities: null,
   state: 'connected',

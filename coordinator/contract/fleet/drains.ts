@@ -1,0 +1,38 @@
+import { type Static, Type } from 'typebox'
+import { drainMsMax } from '../../core/fleet/drain.ts'
+import { endTimeFields } from '../end-time.ts'
+import { CustomerId, field, Int, listOf, MonitorId, query, Text } from '../schemas.ts'
+import { Probe } from './probes.ts'
+
+export const DrainRequest = Type.With(query(endTimeFields(drainMsMax)), { examples: [{ duration_s: 3600 }] })
+
+const MonitorWithoutQuorum = Type.Object({
+  id: MonitorId,
+  customer_id: CustomerId,
+  name: field(Text, 'The name of the monitor', 'Acme mail'),
+  quorum: field(Int, 'How many independent locations must confirm an outage', 2),
+  locations: field(
+    Int,
+    'How many are left while the drained probes are offline. With 0, it is not tested',
+    1,
+  ),
+})
+
+export const Drain = Type.Object({
+  probe: field(Probe, 'The probe'),
+  moving: field(
+    Int,
+    'How many monitors have yet to move to other probes. Stop the probe once this is 0',
+    120,
+  ),
+  staying: field(Int, 'How many monitors it keeps, because no other independent location can take them', 4),
+  losing_quorum: Type.Object(
+    { count: field(Int, 'How many there are on all pages', 1), ...listOf(MonitorWithoutQuorum).properties },
+    {
+      description:
+        'The monitors of this and other drained probes that have fewer independent locations than their ' +
+        'quorum while those are offline. They become `unconfirmed`, and the operator is alerted',
+    },
+  ),
+})
+export type Drain = Static<typeof Drain>

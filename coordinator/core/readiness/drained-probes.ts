@@ -1,0 +1,43 @@
+/** What is wrong only because a drained probe is away is still shown, but not as a warning or failure. */
+import { builtInProbeId } from '../operations/built-in.ts'
+import type { ProbeFact, ReadinessFacts } from './facts.ts'
+import type { ReadinessItem } from './item.ts'
+import { names } from './probes.ts'
+
+const severity = { ok: 0, warning: 1, failing: 2 }
+
+export function excusingDrains(
+  evaluate: (facts: ReadinessFacts) => ReadinessItem | null,
+  facts: ReadinessFacts,
+): ReadinessItem | null {
+  const found = evaluate(facts)
+  const drained = facts.probes.filter((probe) => probe.drained)
+  if (found === null || drained.length === 0) return found
+  const status = evaluate(afterService(facts))?.status ?? 'ok'
+  if (severity[status] >= severity[found.status]) return found
+  const finding = `${found.finding} Drained for service: ${names(drained)}.`
+  return status === 'ok'
+    ? { ...found, status, finding, suggestion: true, steps: [] }
+    : { ...found, status, finding }
+}
+
+/** The facts as they will be once the drained probes work again. */
+function afterService(facts: ReadinessFacts): ReadinessFacts {
+  const isBuiltInDrained = facts.probes.some(({ id, drained }) => drained && id === builtInProbeId)
+  return {
+    ...facts,
+    probes: facts.probes.map((probe) => (probe.drained ? working(probe) : probe)),
+    built_in:
+      isBuiltInDrained && facts.built_in?.state === 'failed'
+        ? { state: 'running', problem: null }
+        : facts.built_in,
+  }
+}
+
+const working = (probe: ProbeFact): ProbeFact => ({
+  ...probe,
+  state: 'connected',
+  inbox_ok: true,
+  clock_offset_ms: null,
+  abilities: probe.abilities && { ...probe.abilities, relay_problem: null },
+})

@@ -1,0 +1,36 @@
+/** What draining a probe does to the monitors. It changes nothing, so it also serves as the preview. */
+import { drainOutcome, withDrained } from '../../core/fleet/drain.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { Paging } from '../../store/db/listing.ts'
+import { readCandidates } from '../../store/fleet/assignments.ts'
+import { type DrainedMonitorRow, readMonitorsOf } from '../../store/fleet/drains.ts'
+
+export type DrainEffect = {
+  moving: number
+  staying: number
+  losing_quorum: number
+  /** The requested page of those that lose their quorum, and one more if there is a next page. */
+  losing: (DrainedMonitorRow & { locations: number })[]
+}
+
+export async function readDrainEffect(
+  sql: Sql,
+  probeId: string,
+  { before, limit }: Paging,
+): Promise<DrainEffect> {
+  const probes = withDrained((await readCandidates(sql)).probes, probeId)
+  // The monitors of another drained probe may be on their way to this one.
+  const drainedIds = probes.flatMap(({ probe_id, drained }) => (drained ? probe_id : []))
+  const effect: DrainEffect = { moving: 0, staying: 0, losing_quorum: 0, losing: [] }
+  for await (const monitors of readMonitorsOf(sql, drainedIds))
+    for (const monitor of monitors) {
+      const { place, locations, loses_quorum } = drainOutcome(monitor, probeId, probes)
+      if (place === 'moves') effect.moving += 1
+      if (place === 'stays') effect.staying += 1
+      if (!loses_quorum) continue
+      effect.losing_quorum += 1
+      const isOnPage = (before === undefined || monitor.id < before) && effect.losing.length <= limit
+      if (isOnPage) effect.losing.push({ ...monitor, locations })
+    }
+  return effect
+}

@@ -1,0 +1,122 @@
+/** Drains a probe for service: shows what that does to the monitors, starts the drain and ends it. */
+import { useState } from 'preact/hooks'
+import { amount, several } from '../../../core/text/numbers.ts'
+import type { Drain, Probe } from '../../api/resources.ts'
+import { Field } from '../../forms/fields.tsx'
+import { Form } from '../../forms/form.tsx'
+import { monitorHref, withQuery } from '../../links.ts'
+import { Dialog } from '../../parts/dialog.tsx'
+import { ActionError, Loaded, Panel } from '../../parts/panel.tsx'
+import { Moment } from '../../parts/time.tsx'
+import { useAction, useLoad, useNow } from '../../state/hooks.ts'
+import { useSession } from '../../state/session.tsx'
+import { isDrained } from '../../text/probe-health.ts'
+
+const pathOf = ({ id }: Probe) => `/probes/${id}/drain`
+const pageSize = '10'
+/** Monitors move in the background, without an event of the probe. */
+const reloadMs = 15_000
+
+export function DrainPanel({ probe }: { probe: Probe }) {
+  const { api, mayAct } = useSession()
+  const now = useNow()
+  const drained = isDrained(probe, now)
+  const [ending, end] = useAction(() => api.send('DELETE', pathOf(probe)))
+  const tools = (
+    <div class="actions">
+      <Dialog button={drained ? 'Change end' : 'Drain'} title={`Drain ${probe.name}`}>
+        {(close) => (
+          <>
+            {!drained && <Effect probe={probe} round="" />}
+            <Form<Drain>
+              request="POST /probes/:id/drain"
+              id={probe.id}
+              initial={{ duration_s: 3600 }}
+              submit={drained ? 'Save' : 'Drain now'}
+              onDone={close}
+              beside={
+                <button type="button" class="button" onClick={close}>
+                  Cancel
+                </button>
+              }
+            >
+              <Field name="duration_s" hint="From now. After that, an offline probe is reported as usual" />
+            </Form>
+          </>
+        )}
+      </Dialog>
+      {drained && mayAct && (
+        <button type="button" class="button" aria-disabled={ending.state === 'busy'} onClick={end}>
+          End drain
+        </button>
+      )}
+    </div>
+  )
+  return (
+    <Panel title="Service" tools={tools}>
+      {drained ? (
+        <div class="stack">
+          <p>
+            Drained until <Moment time={probe.drained_until} />. Its absence is not reported until then.
+          </p>
+          <Effect probe={probe} round={String(Math.floor(now / reloadMs))} />
+        </div>
+      ) : (
+        <p class="quiet">
+          Drain the probe before you restart or upgrade it. Its monitors move to other probes, and you are not
+          alerted while it is offline.
+        </p>
+      )}
+      <ActionError of={[ending]} />
+    </Panel>
+  )
+}
+
+function Effect({ probe, round }: { probe: Probe; round: string }) {
+  const { api } = useSession()
+  const [cursor, setCursor] = useState('')
+  const path = withQuery(pathOf(probe), { limit: pageSize, cursor })
+  return (
+    <Loaded of={useLoad(() => api.get<Drain>(path), `${path} ${round}`)} what="the affected monitors">
+      {({ moving, staying, losing_quorum: { count, data, next_cursor } }) => (
+        <>
+          <dl class="probe-facts">
+            <Count of="Monitors to move" count={moving} />
+            <Count of="Nowhere else to go" count={staying} />
+            <Count of="Without quorum" count={count} />
+          </dl>
+          {count > 0 && (
+            <>
+              <p class="tone-warn strong">
+                While the drained probes are offline, no outage of {several(count, 'monitor')} can be
+                confirmed, and you are alerted to that.
+              </p>
+              <ul class="rows">
+                {data.map(({ id, name, locations, quorum }) => (
+                  <li key={id}>
+                    <a href={monitorHref(id)}>{name}</a>
+                    <span class="quiet">
+                      {several(locations, 'location')} left, needs {quorum}
+                    </span>
+                  </li>
+                ))}
+              </ul>
+            </>
+          )}
+          {(next_cursor !== null || cursor !== '') && (
+            <button type="button" class="button" onClick={() => setCursor(next_cursor ?? '')}>
+              {next_cursor === null ? 'Back to the first' : 'Show the next'} of {amount(count)}
+            </button>
+          )}
+        </>
+      )}
+    </Loaded>
+  )
+}
+
+const Count = ({ of, count }: { of: string; count: number }) => (
+  <div>
+    <dt>{of}</dt>
+    <dd class="num">{amount(count)}</dd>
+  </div>
+)
