@@ -13,8 +13,7 @@ let other: Party
 /** Creates a customer with one of every resource. `marks` are strings that the other must never see. */
 async function populate(name: string, code: string, probe: { id: string; region: string }): Promise<Party> {
   const { id, key, ask } = await api.customer(name)
-  const identifiers = { external_id: name, labels: { owner: name } }
-  await api.operator('PATCH', `/v1/customers/${id}`, identifiers)
+  await api.operator('PATCH', `/v1/customers/${id}`, { external_id: name, labels: { owner: name } })
   const method = { kind: 'sms', address: '+61412345678' }
   const contact = (await ask('POST', '/v1/contacts', { name: `${name} contact`, methods: [method] })).body
   const steps = [{ after_s: 0, contact_ids: [contact.id] }]
@@ -25,7 +24,7 @@ async function populate(name: string, code: string, probe: { id: string; region:
   const target = { address: `scout@${name}.example` }
   const monitor = (
     await ask('POST', '/v1/monitors', {
-      ...identifiers,
+      external_id: name,
       name: `${name} monitor`,
       kind: 'roundtrip',
       target,
