@@ -84,7 +84,7 @@ import { registerNotifications } from './notifications/notifications.ts'
 import { registerSmsGateways } from './notifications/sms-gateways.ts'
 import { registerSmsTests } from './notifications/sms-tests.ts'
 import { registerTestMessages } from './notifications/test-messages.ts'
-import { collectReference, serveReference } from './openapi.ts'
+import { collectReference, serveReference } from './openapi/reference.ts'
 import { registerPhonePages } from './phone/routes.ts'
 import { describeProblem, RateLimited, sendProblem } from './problem.ts'
 import { TokenBuckets } from './rate-limit.ts'
@@ -153,7 +153,7 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
   addSecurityHeaders(app)
   measure(app, options.registry)
 
-  await collectReference(app, options.version)
+  const reference = collectReference(app, options.version)
   serveForms(app)
   registerOperations(app, { ready: () => database.ping(), registry: options.registry })
   await app.register(async (v1) => registerV1(v1.withTypeProvider(), context, options.requestRate), {
@@ -168,7 +168,7 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
   registerPhonePages(app, context)
   registerScheduleFeeds(app, context)
   registerCallbacks(app, context)
-  await serveReference(app, options.setup)
+  await serveReference(app, reference, options.setup)
   await serveDashboard(app, options.webRoot)
   // Open event streams would keep the server from closing.
   app.addHook('preClose', () => live.close())

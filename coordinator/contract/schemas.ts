@@ -1,6 +1,7 @@
 import { type Static, type TSchema, Type } from 'typebox'
 import { teamId } from '../core/access/team.ts'
 import type { FieldError } from '../core/text/field-errors.ts'
+import { findNamed, nameSchemas } from './names.ts'
 import { readDuration } from './typed-numbers.ts'
 
 /**
@@ -138,11 +139,16 @@ export const Int = Type.Integer()
 export const Truth = Type.Boolean()
 export const Detail = Type.Record(Type.String(), Type.Unknown())
 
-export const listOf = <T extends TSchema>(item: T) =>
-  Type.Object({
+/** A page of `Contact` is named `ContactList`. */
+export function listOf<T extends TSchema>(item: T) {
+  const list = Type.Object({
     data: Type.Array(item, { description: 'The items on this page' }),
     next_cursor: field(orNull(Text), 'Pass it as `cursor` to get the next page; null on the last page', null),
   })
+  const named = findNamed(item)
+  if (named !== undefined) nameSchemas({ [`${named.name}List`]: list })
+  return list
+}
 
 export const ById = Type.Object({ id: field(Id, 'The id of the resource') })
 
@@ -218,3 +224,5 @@ export const ProblemSchema = Type.Object({
 
 /** A timestamp on the day of the example outage in the API reference. */
 export const at = (time: string): string => `2026-11-23T${time}Z`
+
+nameSchemas({ Problem: ProblemSchema, FieldError: FieldErrorSchema, ConfirmationMode: Mode })

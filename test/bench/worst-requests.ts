@@ -1,6 +1,7 @@
 /** The requests of the worst customer: every operation of the OpenAPI document, and the pages outside it. */
 import { dayMs, isoTime } from '../../common/durations.ts'
 import type { Json } from '../support/coordinator/api.ts'
+import { dereference } from '../support/coordinator/openapi.ts'
 import type { Coordinator } from './coordinator.ts'
 import { monitorsAt, times } from './worst-data.ts'
 
@@ -18,7 +19,7 @@ export async function requestsOf(
   customer: Customer,
   scale: number,
 ): Promise<{ first: Request[]; last: Request[] }> {
-  const { paths } = await api.get<Json>('/openapi.json')
+  const { paths } = dereference(await api.get<Json>('/openapi.json'))
   const ids: Record<string, string> = { customers: customer.id, reports: customer.id }
   // Each row reads all its customer's data, so more rows for this customer would keep a core busy throughout.
   const ownerOf = (row: number) => (row < 3 ? customer.name : `Other ${row}`)

@@ -6,7 +6,7 @@ import {
   Override,
   Schedule,
   ScheduleChange,
-  Shift,
+  Shifts,
   ShiftsQuery,
 } from '../../contract/alerting/schedules.ts'
 import { query } from '../../contract/schemas.ts'
@@ -92,7 +92,7 @@ export function registerSchedules(app: ApiServer, context: RouteContext): void {
     summary: 'List the shifts of a schedule',
     description: 'They are cut to the range. Edits do not change past shifts.',
     querystring: ShiftsQuery,
-    response: { 200: Type.Object({ data: Type.Array(Shift, { description: 'Oldest first' }) }) },
+    response: { 200: Shifts },
   }
   routes.route<unknown, Static<typeof ShiftsQuery>>('GET', '/:id/shifts', shifts, async (request) => {
     const whose = request.identity.customer_id

@@ -23,6 +23,7 @@ import { isWorkbook, readWorkbook } from './read-workbook.ts'
 const tooLarge = `The table must be at most ${importBytesMax / 2 ** 20} MiB: split it into several imports`
 /** The content decides how a file is read: Windows calls a CSV file application/vnd.ms-excel. */
 const fileTypes = /^(?:text\/(?:csv|tab-separated-values)|application\/(?:octet-stream|vnd\.))/
+const consumes = ['application/json', 'text/csv', 'application/octet-stream']
 
 export function registerImports(app: ApiServer, context: RouteContext): void {
   // Use a separate scope, because no other route accepts a file as its body.
@@ -65,6 +66,7 @@ function registerUpload(app: ApiServer, context: RouteContext): void {
         summary: 'Show how the columns of a spreadsheet are read',
         description: 'Takes the same body as an upload, and stores nothing.',
         querystring: LayoutQuery,
+        consumes,
         body: NewImport,
         response: { 200: ImportLayout },
       },
@@ -97,6 +99,7 @@ function registerUpload(app: ApiServer, context: RouteContext): void {
           'Prepares a preview, and creates nothing until the import is started. The body may also be the ' +
           'file itself, as `text/csv` or `application/octet-stream`.',
         querystring: ImportQuery,
+        consumes,
         body: NewImport,
         response: { 202: Import },
       },

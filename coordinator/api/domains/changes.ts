@@ -1,7 +1,6 @@
 /** Lists changes to a domain's DNS records, either all or those that preceded an incident. */
-import { Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
-import { DomainChange, IncidentChange } from '../../contract/domains/domains.ts'
+import { DomainChange, IncidentRecordChanges } from '../../contract/domains/domains.ts'
 import { ById, ListQuery, listOf } from '../../contract/schemas.ts'
 import { changeBefore } from '../../core/domains/change-text.ts'
 import { found } from '../../manage/errors.ts'
@@ -42,9 +41,7 @@ export function registerDomainChanges(app: ApiServer, context: ApiContext): void
     summary: 'List the record changes before an incident',
     description: "Changes in the monitor's domain during the day before it began.",
     params: ById,
-    response: {
-      200: Type.Object({ data: Type.Array(IncidentChange, { description: 'Up to ten, newest first' }) }),
-    },
+    response: { 200: IncidentRecordChanges },
   }
   app.get('/incidents/:id/domain-changes', { config, schema: ofIncident }, ({ identity, params }) =>
     read(context, identity.customer_id, async (sql) => {

@@ -1,12 +1,14 @@
 /** The coordinator's liveness, readiness and metrics endpoints. */
 import type { Registry } from '@prometheus-io/client'
 import { Type } from 'typebox'
+import { nameSchemas } from '../../contract/names.ts'
 import { field, Text } from '../../contract/schemas.ts'
 import type { ApiServer } from '../context.ts'
 import { describeProblem, sendProblem } from '../problem.ts'
 
 const Ok = Type.Object({ status: field(Text, 'Always `ok`', 'ok') })
 const Ready = Type.Object({ status: field(Text, 'Always `ready`', 'ready') })
+nameSchemas({ Alive: Ok, Ready })
 
 const Metrics = field(Text, 'Prometheus text format', 'mailscout_probe_sessions 3')
 

@@ -42,6 +42,7 @@ export function registerReports(app: ApiServer, context: RouteContext): void {
     summary: 'List the uptime and usage of all customers',
     description: "For billing. Each customer's days are those of its own time zone.",
     querystring: UsageQuery,
+    produces: ['application/json', 'text/csv'],
     response: { 200: listOf(CustomerUsage) },
   }
   app.get('/reports', { config: { needs: 'operator' }, schema: ofAll }, async ({ query }, reply) => {
@@ -62,6 +63,7 @@ export function registerReports(app: ApiServer, context: RouteContext): void {
     description: "Uptime, delivery times, incidents and maintenance in the customer's time zone.",
     params: query({ id: field(CustomerId, 'The id of the customer') }),
     querystring: ReportQuery,
+    produces: ['application/json', 'text/html', 'text/csv'],
     response: { 200: Report },
   }
   const onRequest = async ({ identity: { customer_id } }: Pick<FastifyRequest, 'identity'>) => {

@@ -1,5 +1,6 @@
 import { Type } from 'typebox'
 import { Incident } from '../../contract/incidents/incidents.ts'
+import { nameSchemas } from '../../contract/names.ts'
 import { IncidentId, query } from '../../contract/schemas.ts'
 import { audit } from '../../manage/actor.ts'
 import { found } from '../../manage/errors.ts'
@@ -10,6 +11,14 @@ import type { ApiContext, ApiServer } from '../context.ts'
 import { acknowledgeAs } from './acknowledge.ts'
 import { showIncident } from './incident-view.ts'
 
+const IncidentIds = query({
+  ids: Type.Array(IncidentId, { minItems: 1, maxItems: groupMax, description: 'The incidents' }),
+})
+const AcknowledgedIncidents = Type.Object({
+  data: Type.Array(Incident, { description: 'The same incidents' }),
+})
+nameSchemas({ IncidentIds, AcknowledgedIncidents })
+
 const schema = {
   tags: ['incidents'],
   operationId: 'acknowledgeIncidents',
@@ -17,10 +26,8 @@ const schema = {
   description:
     'Acknowledges exactly these, or none if one of them does not exist. An incident that opens at the same ' +
     'server meanwhile still escalates.',
-  body: query({
-    ids: Type.Array(IncidentId, { minItems: 1, maxItems: groupMax, description: 'The incidents' }),
-  }),
-  response: { 200: Type.Object({ data: Type.Array(Incident, { description: 'The same incidents' }) }) },
+  body: IncidentIds,
+  response: { 200: AcknowledgedIncidents },
 }
 
 export function registerIncidentGroups(app: ApiServer, context: ApiContext): void {

@@ -1,6 +1,6 @@
 import { Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
-import { CertificateChange, Incident, IncidentEvent } from '../../contract/incidents/incidents.ts'
+import { CertificateChanges, Incident, IncidentEvent } from '../../contract/incidents/incidents.ts'
 import {
   ById,
   field,
@@ -113,9 +113,7 @@ function addReads(app: ApiServer, context: ApiContext): void {
           'During the day before it began, as seen by its monitor and others of its mail system, ' +
           `${certificateMonitorsMax} at most.`,
         params: ById,
-        response: {
-          200: Type.Object({ data: Type.Array(CertificateChange, { description: 'The changes' }) }),
-        },
+        response: { 200: CertificateChanges },
       },
     },
     ({ identity: { customer_id: whose }, params }) =>

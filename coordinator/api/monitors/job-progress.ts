@@ -1,5 +1,6 @@
 import { Type } from 'typebox'
 import { TestUnderWay } from '../../contract/history/results.ts'
+import { nameSchemas } from '../../contract/names.ts'
 import { ById } from '../../contract/schemas.ts'
 import { found } from '../../manage/errors.ts'
 import { readJobProgress } from '../../store/monitors/job-progress.ts'
@@ -9,6 +10,7 @@ import { type ApiContext, type ApiServer, read } from '../context.ts'
 const Progress = Type.Object({
   tests: Type.Array(TestUnderWay, { description: 'The latest running test of each location' }),
 })
+nameSchemas({ TestProgress: Progress })
 
 export function registerJobProgress(app: ApiServer, context: ApiContext): void {
   const schema = {

@@ -1,5 +1,6 @@
 import { Type } from 'typebox'
 import { MailSystem, NewSystem, SystemName } from '../../contract/monitors/mail-systems.ts'
+import { nameSchemas } from '../../contract/names.ts'
 import { field, Name, OwnedListQuery, partial, query } from '../../contract/schemas.ts'
 import {
   changeMailSystem,
@@ -76,6 +77,7 @@ export function registerMailSystems(app: ApiServer, context: RouteContext): void
     createMailSystem,
   )
   const body = partial({ name: SystemName })
+  nameSchemas({ MailSystemChange: body })
   routes.change(
     { summary: 'Rename a mail system', description: 'Its monitors keep their own names.', body },
     changeMailSystem,

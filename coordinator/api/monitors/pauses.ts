@@ -1,5 +1,6 @@
 import { Type } from 'typebox'
 import { NewPause } from '../../contract/monitors/monitors.ts'
+import { nameSchemas } from '../../contract/names.ts'
 import { ById, field, Int, query } from '../../contract/schemas.ts'
 import { startCustomerAction } from '../../flow/access/customer-actions.ts'
 import { pauseOrResumeCustomer, pauseOrResumeMonitor } from '../../manage/monitors/pauses.ts'
@@ -8,6 +9,7 @@ import type { ApiContext, ApiServer } from '../context.ts'
 import { monitorRoutes } from './monitors.ts'
 
 const Touched = Type.Object({ monitors: field(Int, 'How many monitors it applies to', 3) })
+nameSchemas({ AffectedMonitors: Touched })
 
 const verbs = [
   {

@@ -1,6 +1,7 @@
 /** What people send and see when they sign in and manage their own account. */
 import { Type } from 'typebox'
 import { readMailbox } from '../../../common/typed.ts'
+import { nameSchemas } from '../names.ts'
 import { at, field, Id, Int, Name, orNull, query, Text, Time, Truth } from '../schemas.ts'
 
 export const Email = Type.String({
@@ -95,4 +96,19 @@ export const Enrolment = Type.Object({
 })
 export const RecoveryCodes = Type.Object({
   recovery_codes: field(Type.Array(Text), 'Each works once. They are shown only once', ['k7qx-2m4d-…']),
+})
+
+nameSchemas({
+  NewSession,
+  InvitationToken: InvitationQuery,
+  Invitee,
+  Account,
+  NewAccount,
+  PasswordChange,
+  PasswordCheck,
+  CodeCheck,
+  OpenSession: Sessions.items,
+  SignOut,
+  SecondFactorSetup: Enrolment,
+  RecoveryCodes,
 })

@@ -1,4 +1,5 @@
 import { Type } from 'typebox'
+import { nameSchemas } from '../names.ts'
 import {
   at,
   CustomerId,
@@ -96,3 +97,5 @@ export const Session = Type.Object({
 
 /** The reason for a failed single sign-on, passed to the dashboard as `#sso=…`. */
 export type SignInError = 'unreachable' | 'expired' | 'failed' | 'no_role' | 'no_customer'
+
+nameSchemas({ Scope, ApiKey, NewApiKey, ApiKeyChange, CreatedApiKey, Me, SignedIn, Session })

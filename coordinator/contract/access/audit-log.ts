@@ -1,4 +1,5 @@
 import { Type } from 'typebox'
+import { nameSchemas } from '../names.ts'
 import { at, CustomerId, Detail, field, Id, orNull, Text, Time } from '../schemas.ts'
 
 export const AuditLine = Type.Object({
@@ -16,3 +17,5 @@ export const AuditLine = Type.Object({
   object_name: field(orNull(Text), "The object's name or code; null if it has none or was deleted", 'K7QX'),
   detail: field(Detail, 'The details of the request, without secrets', {}),
 })
+
+nameSchemas({ AuditLogEntry: AuditLine })

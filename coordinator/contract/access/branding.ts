@@ -1,5 +1,6 @@
 import { Type } from 'typebox'
 import { logoBytesMax, logoPixelsMax } from '../../core/access/logo.ts'
+import { nameSchemas } from '../names.ts'
 import { field, Name, partial } from '../schemas.ts'
 
 const onePixel =
@@ -18,3 +19,5 @@ const branding = {
 
 export const Branding = Type.Object(branding)
 export const BrandingChange = partial(branding)
+
+nameSchemas({ Branding, BrandingChange })

@@ -3,6 +3,7 @@ import { reportLimits } from '../../core/reports/limits.ts'
 import { type Country as CountryCode, countries } from '../../core/sms/phone-numbers.ts'
 import { isTimeZone } from '../../core/time/local-time.ts'
 import { externalIdField, Labels, shownIdentifiers } from '../labels.ts'
+import { nameSchemas } from '../names.ts'
 import { CustomerId, field, Int, LevelName, Name, orNull, partial, query, Text, Time } from '../schemas.ts'
 import { mailbox } from './setting-fields.ts'
 
@@ -87,4 +88,13 @@ export const Customer = Type.Object({
   monitors_paused: field(Int, 'How many of them were paused by pausing the customer', 0),
   suspension: Suspension,
   created_at: field(Time, 'When it was created', '2026-10-05T08:12:30.331Z'),
+})
+
+nameSchemas({
+  Customer,
+  NewCustomer,
+  CustomerChange,
+  Country,
+  NewSuspension,
+  Suspension: Suspension.anyOf[0],
 })

@@ -1,4 +1,5 @@
 import { Type } from 'typebox'
+import { nameSchemas } from '../names.ts'
 import {
   at,
   ContactId,
@@ -106,4 +107,17 @@ const Replaced = Type.Object({
 export const Removed = Type.Object({
   api_keys: Type.Array(Replaced, { description: 'The new keys' }),
   feeds: Type.Array(Replaced, { description: 'The new calendar feeds' }),
+})
+
+nameSchemas({
+  Person,
+  NewPerson,
+  PersonChange,
+  InvitedPerson,
+  PersonSessions,
+  SignInRules,
+  SignInRulesChange,
+  PersonRemovalPreview: RemovalPreview,
+  PersonRemoval: Removal,
+  RemovedPerson: Removed,
 })

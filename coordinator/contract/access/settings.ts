@@ -4,6 +4,7 @@ import { referencesMax } from '../../../common/limits.ts'
 import { countries } from '../../core/sms/phone-numbers.ts'
 import { MailAccount } from '../fleet/mail-account.ts'
 import { oauthLogins } from '../monitors/login.ts'
+import { nameSchemas } from '../names.ts'
 import { NewDestination, ShownDestination } from '../notifications/destinations.ts'
 import { Detail, field, oneOf, orNull, query, Truth } from '../schemas.ts'
 import { host, line, mailbox, port, secret } from './setting-fields.ts'
@@ -196,3 +197,12 @@ export const SettingsChange = Type.With(
     examples: [{ operator_destinations: [{ kind: 'ntfy', address: 'https://ntfy.sh/mail-alerts-7f3k9q' }] }],
   },
 )
+
+nameSchemas({
+  Settings,
+  SettingsChange,
+  SmtpAccount: Smtp,
+  VoiceAccount: Voice,
+  ReferenceServer: Reference,
+  Blocklist,
+})

@@ -1,5 +1,6 @@
 import { Type } from 'typebox'
 import { OnboardingId } from '../labels.ts'
+import { nameSchemas } from '../names.ts'
 import { NewDestination, ShownDestination } from '../notifications/destinations.ts'
 import { ContactId, CustomerId, field, Name, NewOwnerOrTeam, partial, query } from '../schemas.ts'
 
@@ -19,3 +20,5 @@ export const Contact = Type.Object({
   external_id: OnboardingId,
   methods: Type.Array(ShownDestination, { description: 'How the contact is alerted' }),
 })
+
+nameSchemas({ Contact, NewContact, ContactChange })

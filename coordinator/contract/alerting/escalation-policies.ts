@@ -1,6 +1,7 @@
 import { type TSchema, Type } from 'typebox'
 import { warningChannels } from '../../core/warnings/notify.ts'
 import { OnboardingId } from '../labels.ts'
+import { nameSchemas } from '../names.ts'
 import {
   ContactId,
   CustomerId,
@@ -96,4 +97,12 @@ export const Policy = Type.Object({
   external_id: OnboardingId,
   steps: Steps(Step),
   notice: field(orNull(Text), 'A warning if the policy depends on e-mail alone; otherwise null', null),
+})
+
+nameSchemas({
+  EscalationPolicy: Policy,
+  NewEscalationPolicy: NewPolicy,
+  EscalationPolicyChange: PolicyChange,
+  EscalationStep: Step,
+  NewEscalationStep: NewStep,
 })

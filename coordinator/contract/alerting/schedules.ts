@@ -1,5 +1,6 @@
 import { Type } from 'typebox'
 import { Weekly } from '../monitors/maintenance-windows.ts'
+import { nameSchemas } from '../names.ts'
 import {
   at,
   ContactId,
@@ -137,4 +138,19 @@ export const Feed = Type.Object({
     'The address to subscribe to. It needs no key, and is shown only once',
     'https://scout.example/calendar/k3J9wQ2vXb7Rk3J9wQ2vXb7R.ics',
   ),
+})
+
+export const Shifts = Type.Object({ data: Type.Array(Shift, { description: 'Oldest first' }) })
+
+nameSchemas({
+  Shifts,
+  Schedule,
+  NewSchedule,
+  ScheduleChange,
+  ScheduleOverride: Override,
+  ScheduleHours: Hours,
+  ScheduleTurn: KeptTurn,
+  Shift,
+  OnCall,
+  ScheduleFeed: Feed,
 })

@@ -11,6 +11,7 @@ import { type Node, nodeOf } from '../expectation.ts'
 import { SystemName } from '../monitors/mail-systems.ts'
 import { NewWindow } from '../monitors/maintenance-windows.ts'
 import { NewMonitor } from '../monitors/monitors.ts'
+import { nameSchemas } from '../names.ts'
 import { field, Id, Int, Name, oneOf, orNull, query, Text, Truth } from '../schemas.ts'
 import { NewStatusPage } from '../status/status-pages.ts'
 
@@ -118,3 +119,5 @@ export const Applied = Type.Object({
   }),
 })
 export type Applied = Static<typeof Applied>
+
+nameSchemas({ ConfigChange: Change, AppliedConfig: Applied })

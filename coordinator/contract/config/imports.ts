@@ -3,6 +3,7 @@ import { columnNames } from '../../core/imports/columns.ts'
 import { importStates, rowStates } from '../../core/imports/rows.ts'
 import { headerRowsMax } from '../../core/imports/sheet.ts'
 import { Preset } from '../monitors/monitor-settings.ts'
+import { nameSchemas } from '../names.ts'
 import { field, Id, Int, LevelName, Name, oneOf, orNull, query, Text, Time } from '../schemas.ts'
 
 const Content = (expects: string, description: string, example: string) =>
@@ -107,3 +108,5 @@ export const Import = Type.Object({
   created_at: field(Time, 'When it was uploaded. It is deleted 7 days later', '2026-10-05T08:30:41.502Z'),
 })
 export type Import = Static<typeof Import>
+
+nameSchemas({ NewImport, ImportLayout, ImportRow: Row, Import })

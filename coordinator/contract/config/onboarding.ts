@@ -6,6 +6,7 @@ import { PolicyChange } from '../alerting/escalation-policies.ts'
 import { ExternalId, LabelChanges } from '../labels.ts'
 import { monitorSettings } from '../monitors/monitor-settings.ts'
 import { System } from '../monitors/responder.ts'
+import { nameSchemas } from '../names.ts'
 import { ContactId, field, MonitorId, orNull, PolicyId, partial, query, Text, Truth } from '../schemas.ts'
 import { Applied } from './config.ts'
 
@@ -124,3 +125,5 @@ export const Onboarded = Type.Object({
   notes: Type.Array(Text, { description: 'What a person should know', examples: [[]] }),
 })
 export type Onboarded = Static<typeof Onboarded>
+
+nameSchemas({ Onboarding, OnboardingContact, OnboardingPolicy, OnboardingStep, OnboardingMonitor, Onboarded })

@@ -2,6 +2,7 @@ import { Type } from 'typebox'
 import { checkNames, checkStatuses, recordKinds } from '../../../common/deliverability/checks.ts'
 import { statuses } from '../../core/domains/status.ts'
 import { Hop } from '../history/hops.ts'
+import { nameSchemas } from '../names.ts'
 import {
   at,
   CustomerId,
@@ -156,4 +157,20 @@ export const DomainChange = Type.Object({
 export const IncidentChange = Type.Object({
   ...DomainChange.properties,
   text: field(Text, 'The change in relation to the incident', 'MX changed 12 minutes before'),
+})
+
+export const IncidentRecordChanges = Type.Object({
+  data: Type.Array(IncidentChange, { description: 'Up to ten, newest first' }),
+})
+
+nameSchemas({
+  IncidentRecordChanges,
+  Domain,
+  DomainDetail,
+  DomainCheck: Check,
+  DomainCheckName: CheckName,
+  DomainCheckStatus: Status,
+  DomainMessage: Message,
+  DomainChange,
+  IncidentRecordChange: IncidentChange,
 })

@@ -1,6 +1,7 @@
 import { type Static, Type } from 'typebox'
 import { drainMsMax } from '../../core/fleet/drain.ts'
 import { endTimeFields } from '../end-time.ts'
+import { nameSchemas } from '../names.ts'
 import { CustomerId, field, Int, listOf, MonitorId, query, Text } from '../schemas.ts'
 import { Probe } from './probes.ts'
 
@@ -36,3 +37,5 @@ export const Drain = Type.Object({
   ),
 })
 export type Drain = Static<typeof Drain>
+
+nameSchemas({ Drain, NewDrain: DrainRequest, MonitorWithoutQuorum })

@@ -5,6 +5,7 @@ import { line, mailbox, port, secret } from '../access/setting-fields.ts'
 import { oauthLogins } from '../monitors/login.ts'
 import { readPastedHost } from '../monitors/pasted-host.ts'
 import { tlsOptions } from '../monitors/tls-options.ts'
+import { nameSchemas } from '../names.ts'
 import { field, oneOf, orNull, query, Text, Truth } from '../schemas.ts'
 
 /** A port pasted with the host is used unless `port` is also given. */
@@ -83,3 +84,5 @@ export const Provider = Type.Object({
   smtp: Type.Union([smtp, Type.Null()], { description: 'Its SMTP server; null if it is not known' }),
   imap: Type.Union([imap, Type.Null()], { description: 'Its IMAP server; null if it is not known' }),
 })
+
+nameSchemas({ MailAccount, MailAccountTest: AccountTest, MailAccountProvider: Provider })

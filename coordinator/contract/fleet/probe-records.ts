@@ -1,6 +1,7 @@
 import { Type } from 'typebox'
 import { readServer } from '../../../common/typed.ts'
 import { recordStatuses, recordTypes } from '../../core/fleet/probe-records.ts'
+import { nameSchemas } from '../names.ts'
 import { field, oneOf, orNull, query, Text, Truth } from '../schemas.ts'
 
 export const RecordsQuery = query({
@@ -55,3 +56,5 @@ export const ProbeRecords = Type.Object({
     description: 'An optional record, as the probe last reported it; null if it has no key for this domain',
   }),
 })
+
+nameSchemas({ ProbeRecords, ProbeRecord: Record })

@@ -1,5 +1,6 @@
 import { type Static, Type } from 'typebox'
 import { SettingWarning } from '../monitors/monitor-warnings.ts'
+import { nameSchemas } from '../names.ts'
 import {
   at,
   field,
@@ -136,4 +137,14 @@ export const Enrolling = Type.Object({
       'hours. It is shown only once; null if the request is replayed with an Idempotency-Key',
     'mse1.Zr4f…8Qk.NzbL…x9s',
   ),
+})
+
+nameSchemas({
+  Probe,
+  NewProbe,
+  ProbeChange,
+  ProbeHealth,
+  ProbeAbilities,
+  NewEnrollment: TokenRequest,
+  ProbeEnrollment: Enrolling,
 })

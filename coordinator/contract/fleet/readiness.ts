@@ -1,4 +1,5 @@
 import { Type } from 'typebox'
+import { nameSchemas } from '../names.ts'
 import { ContactId, field, Id, Int, oneOf, orNull, Text, Truth } from '../schemas.ts'
 
 const Status = oneOf('ok', 'warning', 'failing')
@@ -70,3 +71,5 @@ export const Readiness = Type.Object({
   status: field(Status, 'The worst status of all items', 'failing'),
   items: Type.Array(Item, { description: 'One check for each thing that alerting depends on' }),
 })
+
+nameSchemas({ Readiness, ReadinessItem: Item, ReadinessStep: Step })

@@ -1,6 +1,7 @@
 /** Rolls out newly added locations to existing monitors. */
 import { Type } from 'typebox'
 import { monitorSettings } from '../monitors/monitor-settings.ts'
+import { nameSchemas } from '../names.ts'
 import {
   CustomerId,
   field,
@@ -65,3 +66,5 @@ export const RolloutRequest = query({
 export const RolloutDone = Type.Object({
   monitor_ids: Type.Array(MonitorId, { description: 'The monitors that were not skipped' }),
 })
+
+nameSchemas({ Rollout, RolloutLocation: Location, RolloutStep: Step, RolloutRequest, RolloutDone })

@@ -1,5 +1,6 @@
 import { type Static, Type } from 'typebox'
 import { gapReasons } from '../../core/history/gaps.ts'
+import { nameSchemas } from '../names.ts'
 import { at, field, Int, Num, oneOf, orNull, Region, Text, Time } from '../schemas.ts'
 
 const Share = orNull(Num)
@@ -84,3 +85,5 @@ export const History = Type.Object({
     description: 'The periods in which tests were due but none ran, regardless of `gaps`, oldest first',
   }),
 })
+
+nameSchemas({ MailLoss, Uptime: Availability, MonitorHistory: History })

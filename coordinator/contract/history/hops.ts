@@ -1,6 +1,7 @@
 /** The servers that a message passed, from its `Received` headers. */
 import { type Static, Type } from 'typebox'
 import type { Hop as ReportedHop } from '../../../common/wire/hops.ts'
+import { nameSchemas } from '../names.ts'
 import { at, field, Int, oneOf, orNull, Text, Time } from '../schemas.ts'
 
 export const Hop = Type.Object({
@@ -37,3 +38,5 @@ export function showHops(hops: readonly ReportedHop[]): Hop[] {
     }
   })
 }
+
+nameSchemas({ Hop })

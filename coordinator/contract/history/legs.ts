@@ -1,5 +1,6 @@
 /** Delivery time and return time. */
 import { Type } from 'typebox'
+import { nameSchemas } from '../names.ts'
 import { at, field, Id, Int, MonitorId, Num, oneOf, orNull, ProbeId, Text, Time, Truth } from '../schemas.ts'
 
 const interval = (description: string, min: number, max: number) =>
@@ -55,3 +56,5 @@ export const LegsAnswer = Type.Object({
   notice: field(orNull(Text), 'A warning if the clock is definitely off by more than 30 seconds', null),
   data: Type.Array(LegsOfTest, { description: 'The latest tests' }),
 })
+
+nameSchemas({ TestLegs: LegsOfTest, MonitorLegs: LegsAnswer })

@@ -2,6 +2,7 @@ import { type Static, Type } from 'typebox'
 import { reportLimits } from '../../core/reports/limits.ts'
 import { mailStates } from '../../core/reports/mail.ts'
 import { warningKinds } from '../../core/warnings/kinds.ts'
+import { nameSchemas } from '../names.ts'
 import {
   at,
   CustomerId,
@@ -186,3 +187,12 @@ export const CustomerUsage = Type.Object({
   mail_response: field(orNull(Text), "The mail server's response, or what went wrong", '250 2.0.0 Ok'),
 })
 export type CustomerUsage = Static<typeof CustomerUsage>
+
+nameSchemas({
+  Report,
+  ReportMonitor: Monitor,
+  ReportIncident: Incident,
+  ReportMaintenance: Maintenance,
+  ReportWarning: Warning,
+  CustomerUsage,
+})

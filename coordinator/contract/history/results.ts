@@ -1,6 +1,7 @@
 import { Type } from 'typebox'
 import { outcomes } from '../../../common/wire/results.ts'
 import { failureStages } from '../../core/incidents/failure-stage.ts'
+import { nameSchemas } from '../names.ts'
 import {
   at,
   Detail,
@@ -98,4 +99,12 @@ export const TestUnderWay = Type.Object({
   region: Region,
   so_far: field(Text, '`sending`, `sent`, `echo`, or the outcome of an attempt being retried', 'deferred'),
   detail: field(Detail, 'The same details as in a test result', { server_words: '450 4.2.0 Greylisted' }),
+})
+
+nameSchemas({
+  FailureStage: Place.anyOf[0],
+  TestOutcome: Outcome,
+  TestStage: Stage,
+  TestResult: Result,
+  TestUnderWay,
 })

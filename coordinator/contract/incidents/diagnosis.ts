@@ -1,5 +1,6 @@
 import { Type } from 'typebox'
 import { steps } from '../../core/diagnosis/steps.ts'
+import { nameSchemas } from '../names.ts'
 import { field, oneOf, orNull, Text } from '../schemas.ts'
 
 const Step = oneOf(...steps)
@@ -35,3 +36,5 @@ export const Diagnosis = Type.Object({
     'sudo grep -hF -e 4F1A2B /var/log/mail.log',
   ),
 })
+
+nameSchemas({ Diagnosis, DiagnosisStep: Step })

@@ -2,6 +2,7 @@ import { Type } from 'typebox'
 import { outcomes } from '../../../common/wire/results.ts'
 import { Place } from '../history/results.ts'
 import { verdicts } from '../monitors/monitors.ts'
+import { nameSchemas } from '../names.ts'
 import {
   at,
   CustomerId,
@@ -204,3 +205,17 @@ export type IncidentEventType =
   | 'monitor_paused'
   | 'target_changed'
   | 'root_key_replaced'
+
+export const CertificateChanges = Type.Object({
+  data: Type.Array(CertificateChange, { description: 'The changes' }),
+})
+
+nameSchemas({
+  CertificateChanges,
+  Incident,
+  IncidentLocation,
+  Outage,
+  TeamEscalation: Team,
+  CertificateChange,
+  IncidentEvent,
+})

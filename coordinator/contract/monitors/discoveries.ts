@@ -4,6 +4,7 @@ import { mailboxError, readMailbox } from '../../../common/typed.ts'
 import { discoverySources } from '../../../common/wire/discovery.ts'
 import { adviceCodes, proposalNeeds, proposalRoles, proposalStatuses } from '../../core/discovery/proposal.ts'
 import { knownSoftware } from '../../core/discovery/software.ts'
+import { nameSchemas } from '../names.ts'
 import { CustomerId, field, Id, Int, oneOf, orNull, ProbeId, query, Text, Time, Truth } from '../schemas.ts'
 import { monitorSettings } from './monitor-settings.ts'
 import { readPastedHost } from './pasted-host.ts'
@@ -128,3 +129,5 @@ export const Discovery = Type.Object({
   expires_at: field(Time, 'When it is deleted', '2026-10-06T08:30:41.502Z'),
 })
 export type Discovery = Static<typeof Discovery>
+
+nameSchemas({ Discovery, NewDiscovery, ProposedMonitor: Proposal })

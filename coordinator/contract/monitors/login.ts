@@ -1,6 +1,7 @@
 /** A monitor's login: a password, or OAuth as in the agent's `agent.json`. Responses omit the secrets. */
 import { type Static, Type } from 'typebox'
 import { passwordCharsMax } from '../../../common/limits.ts'
+import { nameSchemas } from '../names.ts'
 
 /** Allows for the text that tools print around a PEM block, which users may paste with it. */
 export const pemCharsMax = 16_000
@@ -114,3 +115,5 @@ export const Login = Type.Object(
   },
 )
 export type Login = Static<typeof Login>
+
+nameSchemas({ Login, OAuthLogin: OAuth, ServiceAccountLogin: ServiceAccount })

@@ -1,4 +1,5 @@
 import { type Static, Type } from 'typebox'
+import { nameSchemas } from '../names.ts'
 import { CustomerId, field, Name, NewOwner, partial, query, SystemId } from '../schemas.ts'
 import { monitorSettings, Preset } from './monitor-settings.ts'
 import { Monitor } from './monitors.ts'
@@ -43,3 +44,5 @@ export const MailSystem = Type.Object({
   name: SystemName,
   monitors: Type.Array(Monitor, { description: 'Its monitors, sorted by name' }),
 })
+
+nameSchemas({ MailSystem, NewMailSystem: NewSystem, NewMailSystemMonitor: NewMember })

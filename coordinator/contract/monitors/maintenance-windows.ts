@@ -1,5 +1,6 @@
 import { Type } from 'typebox'
 import { weekdays, weeklyDurationMaxS } from '../../core/monitors/maintenance.ts'
+import { nameSchemas } from '../names.ts'
 import {
   CustomerId,
   field,
@@ -92,3 +93,10 @@ export const NewWindow = Type.With(query({ customer_id: NewOwner, name, ...parti
   examples,
 })
 export const WindowChange = Type.With(partial(windowSettings), { examples })
+
+nameSchemas({
+  MaintenanceWindow,
+  NewMaintenanceWindow: NewWindow,
+  MaintenanceWindowChange: WindowChange,
+  WeeklyMaintenance: Weekly,
+})

@@ -9,6 +9,7 @@
 import { type Static, Type } from 'typebox'
 import { kinds, monitorTypes } from '../../../common/monitor-types/kinds.ts'
 import { type MonitorTarget, planFields } from '../../../common/wire/assignment.ts'
+import { nameSchemas } from '../names.ts'
 import { field, Mode, Name, oneOf, PolicyId, Seconds, SystemId } from '../schemas.ts'
 import { Target } from './target.ts'
 
@@ -145,3 +146,5 @@ export const settingsOf = (row: MonitorSettings): MonitorSettings =>
 
 /** The settings that are sent to probes. */
 export const planSettings = settingNames.filter((name) => planFields.includes(name))
+
+nameSchemas({ MonitorKind: monitorSettings.kind, Preset })

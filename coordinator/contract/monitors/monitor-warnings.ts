@@ -3,6 +3,7 @@ import { outcomes } from '../../../common/wire/results.ts'
 import { urgencies } from '../../core/monitors/certificates.ts'
 import { settingWarningCodes } from '../../core/monitors/setting-warnings.ts'
 import { warningKinds } from '../../core/warnings/kinds.ts'
+import { nameSchemas } from '../names.ts'
 import { at, field, Int, oneOf, orNull, ProbeId, Text, Time } from '../schemas.ts'
 
 export const Notice = Type.Object({
@@ -101,3 +102,5 @@ export const MessagesPerDay = Type.Object(
       "What the customer's mailbox handles in a day without incidents. Both are 0 for a service check",
   },
 )
+
+nameSchemas({ MonitorWarning: Notice, Route, Certificate, SettingWarning, MessagesPerDay })

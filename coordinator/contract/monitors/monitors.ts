@@ -2,6 +2,7 @@ import { type Static, Type } from 'typebox'
 import { statuses } from '../../core/monitors/display-status.ts'
 import { type Lack, lacks } from '../../core/time-to-alert/lacks.ts'
 import { externalIdField, Labels, shownIdentifiers } from '../labels.ts'
+import { nameSchemas } from '../names.ts'
 import {
   at,
   CustomerId,
@@ -278,3 +279,19 @@ export const Preview = Type.Object({
 })
 
 export type Decision = (typeof decisions)[number]
+
+nameSchemas({
+  Monitor,
+  NewMonitor,
+  MonitorChange,
+  MonitorStatus: Monitor.properties.decision,
+  LocationResult: Verdict,
+  Pause,
+  ActiveMaintenance: InMaintenance,
+  NewPause,
+  PresetChange,
+  PresetResult,
+  RequestedTests: Jobs,
+  MonitorCounts: Counts,
+  MonitorPreview: Preview,
+})

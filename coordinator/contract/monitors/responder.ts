@@ -1,5 +1,6 @@
 import { Type } from 'typebox'
 import { readMailbox } from '../../../common/typed.ts'
+import { nameSchemas } from '../names.ts'
 import { field, oneOf, orNull, Text, Truth } from '../schemas.ts'
 
 export const responderSystems = [
@@ -95,3 +96,5 @@ export const Guide = Type.Object({
     'The next test shows whether it works. A new monitor is "pending" until its first reply.',
   ),
 })
+
+nameSchemas({ ResponderGuide: Guide })

@@ -2,6 +2,7 @@ import { type Static, Type } from 'typebox'
 import { recentTestsMax } from '../../core/history/history.ts'
 import { Availability } from '../history/history.ts'
 import { Result } from '../history/results.ts'
+import { nameSchemas } from '../names.ts'
 import { Monitor } from './monitors.ts'
 
 const { id, started_at, outcome } = Result.properties
@@ -20,3 +21,5 @@ export const Summary = Type.Object(
 export type Summary = Static<typeof Summary>
 
 export const ListedMonitor = Type.Object({ ...Monitor.properties, summary: Type.Optional(Summary) })
+
+nameSchemas({ MonitorSummary: Summary, ListedMonitor })

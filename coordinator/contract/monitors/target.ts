@@ -4,6 +4,7 @@ import { type Static, Type } from 'typebox'
 import { domainError, mailboxError, readMailbox } from '../../../common/typed.ts'
 import type { MonitorTarget, TargetOf } from '../../../common/wire/assignment.ts'
 import { HostName, Port, Recipient } from '../../../common/wire/schema.ts'
+import { nameSchemas } from '../names.ts'
 import { field, oneOf, Seconds } from '../schemas.ts'
 import { Login } from './login.ts'
 import { includesLogin, readPastedHost } from './pasted-host.ts'
@@ -190,3 +191,5 @@ function hostError(host: string): string | undefined {
     ? domainError(host)
     : `includes port ${port}, which differs from the port field: remove one of them`
 }
+
+nameSchemas({ Target, TargetMailbox: Mailbox, TargetSubmission: Submission })

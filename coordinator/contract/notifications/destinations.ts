@@ -1,6 +1,7 @@
 /** A contact method or an operator destination. Each channel validates which fields its kind accepts. */
 import { Type } from 'typebox'
 import { channelKinds } from '../../core/notifications/channels.ts'
+import { nameSchemas } from '../names.ts'
 import { field, MethodId, oneOf, orNull, query, Truth } from '../schemas.ts'
 
 const kind = field(oneOf(...channelKinds), 'The channel', 'sms')
@@ -61,3 +62,5 @@ export const ShownDestination = Type.Object({
   notice,
   disabled: Type.Optional(disabled),
 })
+
+nameSchemas({ ContactMethod: ShownDestination, NewContactMethod: NewDestination, Channel: kind })

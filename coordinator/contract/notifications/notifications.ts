@@ -1,6 +1,7 @@
 import { Type } from 'typebox'
 import { channelKinds } from '../../core/notifications/channels.ts'
 import { deliveryStates } from '../../core/notifications/receipts.ts'
+import { nameSchemas } from '../names.ts'
 import {
   at,
   CustomerId,
@@ -72,3 +73,5 @@ export const Notification = Type.Object({
   attempts: field(Int, 'The number of attempts to send it', 1),
   last_error: field(orNull(Text), 'The error of the last failed attempt; null if none failed', null),
 })
+
+nameSchemas({ Notification })

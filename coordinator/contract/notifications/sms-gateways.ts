@@ -1,4 +1,5 @@
 import { Type } from 'typebox'
+import { nameSchemas } from '../names.ts'
 import { field, orNull, Text } from '../schemas.ts'
 
 export const SmsGateway = Type.Object({
@@ -17,3 +18,5 @@ export const SmsGateway = Type.Object({
 export const SmsGateways = Type.Object({
   data: Type.Array(SmsGateway, { description: 'The gateways in failover order' }),
 })
+
+nameSchemas({ SmsGateway, SmsGateways })

@@ -1,4 +1,5 @@
 import { Type } from 'typebox'
+import { nameSchemas } from '../names.ts'
 import { ContactId, CustomerId, field, Id, oneOf, orNull, query, Text, Time } from '../schemas.ts'
 
 export const NewTest = Type.With(
@@ -59,3 +60,5 @@ export const SmsTest = Type.Object({
   ),
   answered_at: field(orNull(Time), 'When that was reported; null if not yet', '2026-10-05T08:40:41.002Z'),
 })
+
+nameSchemas({ SmsTest, NewSmsTest: NewTest, SmsTestAnswer: Answer, SmsAttempt: Attempt })

@@ -1,5 +1,6 @@
 import { Type } from 'typebox'
 import { channelKinds } from '../../core/notifications/channels.ts'
+import { nameSchemas } from '../names.ts'
 import { ContactId, field, Id, MethodId, oneOf, orNull, query, Text } from '../schemas.ts'
 
 export const NewTestMessage = query({
@@ -21,3 +22,5 @@ export const TestMessage = Type.Object({
   ),
   response: field(orNull(Text), "The provider's response, or what went wrong", '200 published as hwQ2YpKdmg'),
 })
+
+nameSchemas({ TestMessage, NewTestMessage })

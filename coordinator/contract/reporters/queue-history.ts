@@ -1,4 +1,5 @@
 import { type Static, Type } from 'typebox'
+import { nameSchemas } from '../names.ts'
 import { at, field, Int, orNull, query, Time, Truth } from '../schemas.ts'
 
 export const queueStepS = 300
@@ -28,3 +29,5 @@ export const QueueHistory = Type.Object({
   }),
 })
 export type QueueHistory = Static<typeof QueueHistory>
+
+nameSchemas({ QueueHistoryStep: Step, QueueHistory })

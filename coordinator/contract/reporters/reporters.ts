@@ -1,5 +1,6 @@
 import { type Static, Type } from 'typebox'
 import type { ServerState } from '../../../common/wire/server-report.ts'
+import { nameSchemas } from '../names.ts'
 import { at, CustomerId, field, Id, Name, orNull, query, Text, Time } from '../schemas.ts'
 
 export const serverReportsPath = '/v1/server-reports'
@@ -48,3 +49,5 @@ export const CreatedReporter = Type.Object({
   install_flag: field(orNull(Text), "What to add to the responder's install command", `--reporter '${url}'`),
 })
 export type CreatedReporter = Static<typeof CreatedReporter>
+
+nameSchemas({ NewReporter, Reporter, CreatedReporter })

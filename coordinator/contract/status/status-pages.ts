@@ -3,6 +3,7 @@ import { Type } from 'typebox'
 import { readServer } from '../../../common/typed.ts'
 import { fileNames } from '../../core/status/address.ts'
 import { updateStates } from '../../core/status/updates.ts'
+import { nameSchemas } from '../names.ts'
 import {
   at,
   CustomerId,
@@ -143,4 +144,13 @@ export const StatusUpdateQuery = query({
   ...OwnedListQuery.properties,
   status_page_id: Type.Optional(field(PageId, 'Only the updates on this page')),
   incident_id: Type.Optional(field(IncidentId, 'Only the updates about this incident')),
+})
+
+nameSchemas({
+  StatusPage,
+  NewStatusPage,
+  StatusPageChange,
+  StatusUpdate,
+  NewStatusUpdate,
+  StatusUpdateChange,
 })

@@ -2,6 +2,7 @@ import { Type } from 'typebox'
 import { allWarningKinds } from '../../core/warnings/kinds.ts'
 import { closeReasons } from '../../core/warnings/warning.ts'
 import { Notice } from '../monitors/monitor-warnings.ts'
+import { nameSchemas } from '../names.ts'
 import { ReporterId } from '../reporters/reporters.ts'
 import {
   at,
@@ -78,3 +79,5 @@ export const WarningsQuery = query({
   kind: Type.Optional(field(kind, 'Filter by kind', 'certificate_expires')),
   muted: Type.Optional(field(Truth, 'Only muted warnings, or only the others', false)),
 })
+
+nameSchemas({ Warning, WarningKind: kind })

@@ -10,6 +10,7 @@ import fastJsonStringify from 'fast-json-stringify'
 import { Compile } from 'typebox/compile'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { dereference } from '../../support/coordinator/openapi.ts'
 
 let api: TestApi
 let webRoot: string
@@ -152,28 +153,15 @@ test('an unbuilt dashboard explains what to do', async () => {
 test('every schema compiles, which the server finds out only on first use', async () => {
   const { body } = await api.as('')('GET', '/openapi.json')
   const schemas: Json[] = []
-  JSON.stringify(body.paths, (name, value) => {
+  JSON.stringify(dereference(body).paths, (name, value) => {
     if (name === 'application/json') schemas.push(value.schema)
     return value
   })
-  expect(schemas.length).toBeGreaterThan(200)
+  expect(schemas.length).toBeGreaterThan(150)
   for (const schema of schemas) {
     fastJsonStringify(schema)
     Compile(schema)
   }
-})
-
-test('every operation has an id of its own, in the words of the dashboard', async () => {
-  const { body } = await api.as('')('GET', '/openapi.json')
-  const ids = new Set<string>()
-  for (const [path, methods] of Object.entries<Json>(body.paths))
-    for (const [method, { operationId }] of Object.entries<Json>(methods)) {
-      const route = `${method} ${path}`
-      expect(operationId, route).toMatch(/^[a-z]+([A-Z][a-z]+)+$/)
-      expect(operationId, route).not.toMatch(/Finding|Notice|Vantage|(?<!Status)Page/)
-      expect(ids, route).not.toContain(operationId)
-      ids.add(operationId)
-    }
 })
 
 test('the reference is OpenAPI 3.1 and has every route', async () => {

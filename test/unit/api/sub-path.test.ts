@@ -1,12 +1,11 @@
 /** The API reference behind a proxy that strips a path prefix, and without a proxy. */
 import Fastify from 'fastify'
 import { expect, test } from 'vitest'
-import { collectReference, serveReference } from '../../../coordinator/api/openapi.ts'
+import { collectReference, serveReference } from '../../../coordinator/api/openapi/reference.ts'
 
 async function referenceAt(publicUrl: string) {
   const app = Fastify()
-  await collectReference(app, '0.0.0-test')
-  await serveReference(app, { publicUrl })
+  await serveReference(app, collectReference(app, '0.0.0-test'), { publicUrl })
   return app
 }
 
@@ -34,5 +33,5 @@ test.each(['/openapi.json', '/docs/json'])('%s sends requests below the prefix',
 
 test('without a prefix, requests go to the host that served the document', async () => {
   const plain = await referenceAt('http://localhost:8080')
-  expect((await plain.inject('/openapi.json')).json().servers).toBeUndefined()
+  expect((await plain.inject('/openapi.json')).json().servers).toEqual([{ url: '/' }])
 })
