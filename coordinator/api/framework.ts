@@ -1,4 +1,5 @@
 /** The Fastify setup shared by the coordinator and its worker processes. */
+
 import type { Socket } from 'node:net'
 import fastJsonStringify from 'fast-json-stringify'
 import Fastify, {
@@ -11,6 +12,7 @@ import { uuidv7 } from '../../common/runtime.ts'
 import type { DatabaseContext } from '../flow/context.ts'
 import { takeJsonOnly } from './body.ts'
 import type { ApiServer } from './context.ts'
+import { sendEtags } from './etag.ts'
 import { describeProblem, handleError } from './problem.ts'
 import { limitRequestSize } from './request-size.ts'
 import { validatorCompiler } from './validation.ts'
@@ -29,6 +31,7 @@ export function createFramework(context: DatabaseContext): ApiServer {
   app.setErrorHandler(handleError)
   takeJsonOnly(app, bodyBytesMax)
   limitRequestSize(app)
+  sendEtags(app)
   return app
 }
 

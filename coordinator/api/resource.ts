@@ -1,17 +1,23 @@
 /** Builds a resource's standard routes (list, show, create, change, delete) from `manage`. */
+
 import type { FastifyReply, FastifyRequest, HTTPMethods } from 'fastify'
 import { type Static, type TSchema, Type } from 'typebox'
 import { ById as IdParameter, listOf, OwnedListQuery } from '../contract/schemas.ts'
-import { type Actor, type ById, customerOf, type Tx } from '../manage/actor.ts'
+import { type Actor, type ById, customerOf, readLocked, type Tx } from '../manage/actor.ts'
 import { found } from '../manage/errors.ts'
 import type { Sql } from '../store/db/connection.ts'
 import type { Paging, Whose } from '../store/db/listing.ts'
+import { lockRow } from '../store/db/lock-row.ts'
+import type { Tables } from '../store/tables.ts'
 import type { Needs } from './access/auth.ts'
 import { change } from './change.ts'
 import { type ApiServer, type RouteContext, read, whoseList } from './context.ts'
 import { type PageQuery, pageOf, pagingOf } from './cursor.ts'
+import { requireMatch } from './etag.ts'
 
 type View<Row, Shown extends TSchema> = (row: Row) => Static<Shown>
+
+type Find<Row> = (sql: Sql, whose: Whose, id: string) => Promise<Row | undefined>
 
 type Resource<Row, Shown extends TSchema> = {
   /** The URL segment and the tag in the API reference, such as `contacts`. */
@@ -23,6 +29,8 @@ type Resource<Row, Shown extends TSchema> = {
   Shown: Shown
   /** Only operators may change the resource, and their changes are not limited to one customer's rows. */
   ofOperator?: true
+  /** For a resource with an `etag`: how to lock and read it for If-Match. */
+  stored?: { table: keyof Tables; find: Find<Row> }
   /** Called before any transaction begins, so that it may load what the view needs. */
   view: () => View<Row, Shown> | Promise<View<Row, Shown>>
 }
@@ -35,7 +43,13 @@ type Operation = {
   needs?: Needs
   heavy?: true
 }
-type Route = Operation & { operationId: string; body?: TSchema; querystring?: TSchema; response: object }
+type Route = Operation & {
+  operationId: string
+  conditional?: boolean
+  body?: TSchema
+  querystring?: TSchema
+  response: object
+}
 type Changing<Body extends TSchema> = Operation & { body: Body }
 /**
  * `prepare` runs before the transaction. On creation, it may normalize the body before a repeated request is
@@ -54,13 +68,13 @@ const operationIdOf = (verb: string, name: string): string =>
 export function resourceRoutes<Row extends ById, Shown extends TSchema>(
   app: ApiServer,
   context: RouteContext,
-  { path, name, plural = `${name}s`, Shown, ofOperator, view }: Resource<Row, Shown>,
+  { path, name, plural = `${name}s`, Shown, ofOperator, stored, view }: Resource<Row, Shown>,
 ) {
   /** `tail` is appended to the resource's path. */
   function route<Body = unknown, Query = unknown>(
     method: HTTPMethods,
     tail: string,
-    { needs, heavy, ...schema }: Route,
+    { needs, heavy, conditional, ...schema }: Route,
     handler: (request: Request<Body, Query>, reply: FastifyReply) => Promise<unknown>,
   ): void {
     app.route({
@@ -69,14 +83,38 @@ export function resourceRoutes<Row extends ById, Shown extends TSchema>(
       config: {
         needs: needs ?? (method === 'GET' ? 'read' : ofOperator ? 'operator' : 'write'),
         ...(heavy && { heavy }),
+        ...(conditional && { conditional }),
       },
       schema: { tags: [path], ...(tail === '' ? {} : { params: IdParameter }), ...schema },
       handler: (request, reply) => handler(request as Request<Body, Query>, reply),
     })
   }
 
+  const conditional = stored !== undefined
+
+  /** Like `change`, but with If-Match only if the resource is still as the caller has seen it. */
+  async function changeIfMatch<T>(
+    request: Request<unknown, unknown>,
+    reply: FastifyReply,
+    work: (tx: Tx, show: View<Row, Shown>) => Promise<T>,
+  ): Promise<T> {
+    const { identity, params } = request
+    const show = await view()
+    return change(context, { request, reply }, async (tx) => {
+      if (stored !== undefined)
+        await requireMatch(request, async () => {
+          const find = async () => found(await stored.find(tx.sql, identity.customer_id, params.id), name)
+          return show(await readLocked(find, ({ id }) => lockRow(tx.sql, stored.table, id))) as {
+            etag: string
+          }
+        })
+      return work(tx, show)
+    })
+  }
+
   return {
     route,
+    changeIfMatch,
 
     /** `list` may lower `paging.limit` to end the page early. */
     list<Query extends TSchema = typeof OwnedListQuery>(
@@ -102,7 +140,7 @@ export function resourceRoutes<Row extends ById, Shown extends TSchema>(
       })
     },
 
-    show(operation: Operation, find: (sql: Sql, whose: Whose, id: string) => Promise<Row | undefined>): void {
+    show(operation: Operation, find: Find<Row>): void {
       const schema = { operationId: operationIdOf('get', name), ...operation, response: { 200: Shown } }
       route('GET', '/:id', schema, async ({ identity, params }) => {
         const whose = identity.customer_id
@@ -140,13 +178,13 @@ export function resourceRoutes<Row extends ById, Shown extends TSchema>(
     ): void {
       const [method, tail] = verb === undefined ? ['PATCH', '/:id'] : ['POST', `/:id/${verb}`]
       const operationId = operationIdOf(verb ?? 'update', name)
-      route(method, tail, { operationId, ...operation, response: { 200: Shown } }, async (request, reply) => {
+      const schema = { operationId, conditional, ...operation, response: { 200: Shown } }
+      route(method, tail, schema, async (request, reply) => {
         const actor = request.identity
         const body = request.body as Static<Body> & object
         const { id } = request.params
         await prepare?.(actor, { ...body, id })
-        const show = await view()
-        const shown = await change(context, { request, reply }, async (tx) =>
+        const shown = await changeIfMatch(request, reply, async (tx, show) =>
           show(await apply(tx, actor, { ...body, id })),
         )
         await after?.(id)
@@ -159,9 +197,9 @@ export function resourceRoutes<Row extends ById, Shown extends TSchema>(
       remove: (tx: Tx, actor: Actor, input: ById) => Promise<void>,
     ): void {
       const operationId = operationIdOf('delete', name)
-      const schema = { operationId, ...operation, response: { 204: Type.Null() } }
+      const schema = { operationId, conditional, ...operation, response: { 204: Type.Null() } }
       route('DELETE', '/:id', schema, async (request, reply) => {
-        await change(context, { request, reply }, (tx) => remove(tx, request.identity, request.params))
+        await changeIfMatch(request, reply, (tx) => remove(tx, request.identity, request.params))
         await after?.(request.params.id)
         return reply.code(204).send(null)
       })

@@ -15,6 +15,7 @@ import { inboxSourceOf } from '../core/text/released-wording.ts'
 import type { ProbeRow } from '../store/fleet/probes.ts'
 import type { ResultRow } from '../store/history/results.ts'
 import type { NotificationRow } from '../store/notifications/notifications.ts'
+import { etagOf } from './etag.ts'
 
 export const isoOrNull = (ms: number | null): string | null => (ms === null ? null : isoTime(ms))
 
@@ -78,6 +79,7 @@ export const showProbe = (row: ProbeRow): Probe => ({
   ...showQuotas(row),
   last_seen_at: isoOrNull(row.last_seen_at),
   version: row.version,
+  etag: etagOf([row.name, row.region, row.asn, row.provider]),
   created_at: isoTime(row.created_at),
 })
 

@@ -86,3 +86,16 @@ export function exampleOf(node: Node): unknown {
     return Object.fromEntries(required.map((name) => [name, exampleOf(properties[name] ?? {})]))
   return node.minimum
 }
+
+/** Reduces a resource from the API to the fields that a request may contain. */
+export function settable(node: Node, value: unknown): unknown {
+  const { items, properties } = withoutNull(node)
+  if (value === null || value === undefined) return undefined
+  if (items !== undefined) return (value as unknown[]).map((item) => settable(items, item))
+  if (properties === undefined) return value
+  const members = Object.entries(properties).map(([name, inner]) => [
+    name,
+    settable(inner, (value as Record<string, unknown>)[name]),
+  ])
+  return Object.fromEntries(members.filter(([, one]) => one !== undefined))
+}

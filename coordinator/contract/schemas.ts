@@ -137,6 +137,11 @@ export const Text = Type.String()
 export const Num = Type.Number()
 export const Int = Type.Integer()
 export const Truth = Type.Boolean()
+export const Etag = field(
+  Text,
+  'Changes only with the settings. Send it as `If-Match` to change or delete only what you have seen',
+  '"5d41402abc4b2a76b9719d91"',
+)
 export const Detail = Type.Record(Type.String(), Type.Unknown())
 
 /** A page of `Contact` is named `ContactList`. */

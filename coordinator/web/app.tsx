@@ -1,4 +1,5 @@
 /** The root component: signs in, opens the session and shows the view for the current URL. */
+
 import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { AcceptInvitation } from './account/accept-invitation.tsx'
@@ -14,6 +15,7 @@ import { CurrentPage } from './pages.tsx'
 import { Header, NoChannelNotice, StaleNotice } from './parts/header.tsx'
 import { NewSecrets } from './parts/new-secrets.tsx'
 import { Waiting } from './parts/panel.tsx'
+import { SuspensionNotice } from './parts/suspension-notice.tsx'
 import { ThemeContext, useTheme } from './parts/theme.ts'
 import { useEntrance } from './state/entrance.ts'
 import {
@@ -75,6 +77,7 @@ export function App() {
       >
         <Header theme={theme} onTheme={choose} onZone={chooseZone} onSignOut={signOut} />
         {notice && <UnlessNew>{notice}</UnlessNew>}
+        <SuspensionNotice me={me} />
         <StaleNotice />
       </Dashboard>
     </ThemeContext>

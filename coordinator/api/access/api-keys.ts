@@ -5,21 +5,24 @@ import { changeApiKey, createApiKey, ownerOfNewKey, removeApiKey } from '../../m
 import { type ApiKeyRow, findApiKey, listApiKeys } from '../../store/access/api-keys.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
+import { withEtag } from '../etag.ts'
 import { resourceRoutes } from '../resource.ts'
 import { isoOrNull } from '../views.ts'
 
-const show = (row: ApiKeyRow): Static<typeof ApiKey> => ({
-  ...row,
-  created_at: isoTime(row.created_at),
-  last_used_at: isoOrNull(row.last_used_at),
-  revoked_at: isoOrNull(row.revoked_at),
-})
+const show = (row: ApiKeyRow): Static<typeof ApiKey> =>
+  withEtag(ApiKeyChange, {
+    ...row,
+    created_at: isoTime(row.created_at),
+    last_used_at: isoOrNull(row.last_used_at),
+    revoked_at: isoOrNull(row.revoked_at),
+  })
 
 export function registerApiKeys(app: ApiServer, context: ApiContext): void {
   const routes = resourceRoutes(app, context, {
     path: 'api-keys',
     name: 'API key',
     Shown: ApiKey,
+    stored: { table: 'api_keys', find: findApiKey },
     view: () => show,
   })
   const after = (id: string) => context.authenticator.forget(id)

@@ -9,22 +9,25 @@ import { changeCustomer, createCustomer, removeCustomer } from '../../manage/acc
 import { suspendCustomer, unsuspendCustomer } from '../../manage/access/suspension.ts'
 import { type CustomerRow, findCustomer, listCustomers } from '../../store/access/customers.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
+import { withEtag } from '../etag.ts'
 import { resourceRoutes } from '../resource.ts'
 import { showSuspension } from './suspension.ts'
 
-export const showCustomer = (row: CustomerRow): Static<typeof Customer> => ({
-  ...row,
-  suspension: showSuspension(row),
-  created_at: isoTime(row.created_at),
-})
+export const showCustomer = (row: CustomerRow): Static<typeof Customer> =>
+  withEtag(CustomerChange, {
+    ...row,
+    suspension: showSuspension(row),
+    created_at: isoTime(row.created_at),
+  })
 
-const search = Type.Optional(Search('Only customers whose name contains this'))
+const search = Type.Optional(Search('Only customers whose name contains this, or whose `external_id` it is'))
 
 export function registerCustomers(app: ApiServer, context: ApiContext): void {
   const routes = resourceRoutes(app, context, {
     path: 'customers',
     name: 'customer',
     Shown: Customer,
+    stored: { table: 'customers', find: findCustomer },
     ofOperator: true,
     view: () => showCustomer,
   })

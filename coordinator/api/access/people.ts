@@ -17,16 +17,18 @@ import { listSessions } from '../../store/access/sessions.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
+import { withEtag } from '../etag.ts'
 import { resourceRoutes } from '../resource.ts'
 import { isoOrNull } from '../views.ts'
 import type { Identity } from './auth.ts'
 import { sessionsToEnd, showSessions } from './session-view.ts'
 
-const show = (row: PersonRow): Static<typeof Person> => ({
-  ...row,
-  invitation_expires_at: isoOrNull(row.invitation_expires_at),
-  last_used_at: isoOrNull(row.last_used_at),
-})
+const show = (row: PersonRow): Static<typeof Person> =>
+  withEtag(PersonChange, {
+    ...row,
+    invitation_expires_at: isoOrNull(row.invitation_expires_at),
+    last_used_at: isoOrNull(row.last_used_at),
+  })
 
 export function registerPeople(app: ApiServer, context: ApiContext): void {
   const routes = resourceRoutes(app, context, {
@@ -34,6 +36,7 @@ export function registerPeople(app: ApiServer, context: ApiContext): void {
     name: 'person',
     plural: 'people',
     Shown: Person,
+    stored: { table: 'api_keys', find: findPerson },
     view: () => show,
   })
   const after = (id: string) => context.authenticator.forget(id)

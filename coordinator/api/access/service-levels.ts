@@ -21,19 +21,22 @@ import {
   type ServiceLevelRow,
 } from '../../store/access/service-levels.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
+import { withEtag } from '../etag.ts'
 import { resourceRoutes } from '../resource.ts'
 
-const show = (row: ServiceLevelRow): Static<typeof ShownServiceLevel> => ({
-  ...row,
-  channels: row.channels as 'sms'[],
-  created_at: isoTime(row.created_at),
-})
+const show = (row: ServiceLevelRow): Static<typeof ShownServiceLevel> =>
+  withEtag(ServiceLevelChange, {
+    ...row,
+    channels: row.channels as 'sms'[],
+    created_at: isoTime(row.created_at),
+  })
 
 export function registerServiceLevels(app: ApiServer, context: ApiContext): void {
   const routes = resourceRoutes(app, context, {
     path: 'service-levels',
     name: 'service level',
     Shown: ShownServiceLevel,
+    stored: { table: 'service_levels', find: (sql, _, id) => findServiceLevel(sql, id) },
     ofOperator: true,
     view: () => show,
   })

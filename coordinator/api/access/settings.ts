@@ -1,16 +1,20 @@
 /** The settings that the operator can change without a restart. */
+
 import type { Static } from 'typebox'
 import { Settings, SettingsChange } from '../../contract/access/settings.ts'
 import { builtInProbeId } from '../../core/operations/built-in.ts'
 import { showAccount, showMailAccount } from '../../manage/access/account-login.ts'
 import { changeSettings, readStored, type SavedSettings, variables } from '../../manage/access/settings.ts'
 import type { Tx } from '../../manage/actor.ts'
+import { shownMethods } from '../../manage/config/compare.ts'
 import { checkHostNames } from '../../manage/notifications/refused-urls.ts'
 import { maskedUrl, withMasks } from '../../settings/masks.ts'
 import { alertAccountOf } from '../../settings/stored.ts'
+import { lockSettings } from '../../store/access/settings.ts'
 import { problemsOfOperator } from '../../store/notifications/destinations.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
+import { etagOf, requireMatch } from '../etag.ts'
 import { showDestination } from '../notifications/destination-view.ts'
 
 export function registerSettings(app: ApiServer, context: ApiContext): void {
@@ -30,7 +34,7 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
       smtp: environment.smtp ?? alertAccountOf(stored),
       voice,
     }
-    return {
+    const shown = {
       public_url: environment.public_url ?? stored.public_url,
       heartbeat_url: maskedUrl(environment.heartbeat_url ?? stored.heartbeat_url),
       monitored_networks: stored.monitored_networks ?? [],
@@ -57,6 +61,9 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
         mail_account: builtIn?.host.mailVariable ?? null,
       },
     }
+    const { built_in_probe: _, locked: __, ...editable } = shown
+    const operator_destinations = shownMethods(stored.operator_destinations)
+    return { ...shown, etag: etagOf({ ...editable, operator_destinations }) }
   }
 
   app.get(
@@ -74,7 +81,7 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
   app.patch(
     '/settings',
     {
-      config,
+      config: { ...config, conditional: true },
       schema: {
         ...common,
         operationId: 'updateSettings',
@@ -87,9 +94,14 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
       const { heartbeat_url: text, destination_networks } = request.body
       if (text && destination_networks === undefined && settings.environment.heartbeat_url === null)
         await checkHostNames([{ field: 'heartbeat_url', text }], settings.network)
-      const shown = await change(context, { request, reply, whose: null }, async (tx) =>
-        show(tx, await changeSettings(tx, request.identity, request.body, settings.environment)),
-      )
+      const shown = await change(context, { request, reply, whose: null }, async (tx) => {
+        await requireMatch(request, async () => {
+          await lockSettings(tx.sql)
+          return show(tx, await readStored(tx))
+        })
+        const { etag: _, ...input } = request.body
+        return show(tx, await changeSettings(tx, request.identity, input, settings.environment))
+      })
       // Reload immediately, because the caller's next request may test the new settings.
       await settings.load(database.system)
       return shown

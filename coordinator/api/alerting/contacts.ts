@@ -9,10 +9,12 @@ import {
   removeContact,
   type SavedContact,
 } from '../../manage/alerting/contacts.ts'
+import { shownMethods } from '../../manage/config/compare.ts'
 import type { TypedDestination } from '../../manage/notifications/destinations.ts'
 import { checkHostNames } from '../../manage/notifications/refused-urls.ts'
 import { findContact, listContacts } from '../../store/alerting/contacts.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
+import { etagOf } from '../etag.ts'
 import { showDestination } from '../notifications/destination-view.ts'
 import { resourceRoutes } from '../resource.ts'
 import { appliesAtOnce } from './escalation-policies.ts'
@@ -20,6 +22,7 @@ import { appliesAtOnce } from './escalation-policies.ts'
 export function registerContacts(app: ApiServer, context: ApiContext): void {
   const show = ({ methods, ...contact }: SavedContact): Static<typeof Contact> => ({
     ...contact,
+    etag: etagOf([contact.name, contact.external_id, shownMethods(methods)]),
     methods: methods.map((method) => showDestination(method, context.settings)),
   })
   /** Only for the dashboard: a program may save a contact first, and allow its address afterwards. */
@@ -34,6 +37,7 @@ export function registerContacts(app: ApiServer, context: ApiContext): void {
     path: 'contacts',
     name: 'contact',
     Shown: Contact,
+    stored: { table: 'contacts', find: findContact },
     view: () => show,
   })
   routes.list({ summary: 'List contacts' }, listContacts)

@@ -7,6 +7,7 @@ import {
   type ShownPolicyRow,
 } from '../../store/alerting/escalation-policies.ts'
 import type { ApiServer, RouteContext } from '../context.ts'
+import { withEtag } from '../etag.ts'
 import { resourceRoutes } from '../resource.ts'
 
 /** Part of the description of every route that changes who is alerted. */
@@ -19,9 +20,11 @@ export function registerEscalationPolicies(app: ApiServer, context: RouteContext
     name: 'escalation policy',
     plural: 'escalation policies',
     Shown: Policy,
+    stored: { table: 'escalation_policies', find: findEscalationPolicy },
     view:
       () =>
-      ({ reach, ...row }: ShownPolicyRow) => ({ ...row, notice: emailOnlyNotice(reach) }),
+      ({ reach, ...row }: ShownPolicyRow) =>
+        withEtag(PolicyChange, { ...row, notice: emailOnlyNotice(reach) }),
   })
   routes.list({ summary: 'List escalation policies', heavy: true }, listEscalationPolicies)
   routes.show({ summary: 'Show an escalation policy' }, findEscalationPolicy)

@@ -24,6 +24,7 @@ import { readTime } from '../../manage/read-time.ts'
 import { findSchedule, listSchedules, type ScheduleRow } from '../../store/alerting/schedules.ts'
 import { change } from '../change.ts'
 import { type ApiServer, type RouteContext, read } from '../context.ts'
+import { withEtag } from '../etag.ts'
 import { resourceRoutes } from '../resource.ts'
 import { isoOrNull } from '../views.ts'
 import { feedPath, nameIn } from './schedule-feed.ts'
@@ -41,7 +42,7 @@ const showShift = (row: ScheduleRow, { contact_id, start_ms, end_ms, is_override
 function showSchedule(row: ScheduleRow): Static<typeof Schedule> {
   const { names: _, history: __, now_ms, ...schedule } = row
   const { now, next } = nowAndNext(row, now_ms)
-  return {
+  return withEtag(ScheduleChange, {
     ...schedule,
     on_call: now && {
       contact_id: now.contact_id,
@@ -49,7 +50,7 @@ function showSchedule(row: ScheduleRow): Static<typeof Schedule> {
       until: isoOrNull(now.until_ms),
     },
     next: next && showShift(row, next),
-  }
+  })
 }
 
 export function registerSchedules(app: ApiServer, context: RouteContext): void {
@@ -57,6 +58,7 @@ export function registerSchedules(app: ApiServer, context: RouteContext): void {
     path: 'schedules',
     name: 'schedule',
     Shown: Schedule,
+    stored: { table: 'schedules', find: findSchedule },
     view: () => showSchedule,
   })
   routes.list({ summary: 'List on-call schedules', heavy: true }, listSchedules)

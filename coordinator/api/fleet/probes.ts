@@ -22,6 +22,7 @@ export function registerProbes(app: ApiServer, context: ApiContext): void {
     path: 'probes',
     name: 'probe',
     Shown: Probe,
+    stored: { table: 'probes', find: (sql, _, id) => findProbe(sql, id) },
     ofOperator: true,
     view: () => showProbe,
   })
@@ -59,6 +60,7 @@ export function registerProbes(app: ApiServer, context: ApiContext): void {
   )
   const retirement = {
     operationId: 'retireProbe',
+    conditional: true,
     summary: 'Retire a probe permanently',
     description:
       'Its results are kept, and others take over its monitors at once. Enroll its replacement first: ' +
@@ -67,7 +69,7 @@ export function registerProbes(app: ApiServer, context: ApiContext): void {
     response: { 200: Probe },
   }
   routes.route('DELETE', '/:id', retirement, async (request, reply) =>
-    change(context, { request, reply }, async (tx) =>
+    routes.changeIfMatch(request, reply, async (tx) =>
       showProbe(await removeProbe(tx, request.identity, request.params)),
     ),
   )

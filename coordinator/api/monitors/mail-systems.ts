@@ -12,6 +12,7 @@ import {
 import { listMailSystems, monitorsOfSystems } from '../../store/monitors/mail-systems.ts'
 import { findMonitors } from '../../store/monitors/monitor-rows.ts'
 import type { ApiServer, RouteContext } from '../context.ts'
+import { etagOf } from '../etag.ts'
 import { resourceRoutes } from '../resource.ts'
 import { showMonitor } from './monitor-view.ts'
 
@@ -40,10 +41,12 @@ export function registerMailSystems(app: ApiServer, context: RouteContext): void
     path: 'mail-systems',
     name: 'mail system',
     Shown: MailSystem,
+    stored: { table: 'mail_systems', find: readMailSystem },
     async view() {
       const installation = await context.backing()
       return ({ monitors, ...system }: SystemWithMonitors) => ({
         ...system,
+        etag: etagOf(system.name),
         monitors: monitors.map((row) => showMonitor(row, installation)),
       })
     },

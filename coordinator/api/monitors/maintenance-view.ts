@@ -1,15 +1,16 @@
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
-import type { MaintenanceWindow } from '../../contract/monitors/maintenance-windows.ts'
+import { type MaintenanceWindow, WindowChange } from '../../contract/monitors/maintenance-windows.ts'
 import { nextOccurrence } from '../../core/monitors/maintenance.ts'
 import type { MaintenanceWindowRow } from '../../store/monitors/maintenance.ts'
+import { withEtag } from '../etag.ts'
 import { isoOrNull } from '../views.ts'
 
 export function showMaintenanceWindow(row: MaintenanceWindowRow): Static<typeof MaintenanceWindow> {
   const { id, customer_id, name, monitor_ids, schedule, created_at, now_ms } = row
   const next = nextOccurrence(row, now_ms)
   const once = schedule.kind === 'once' ? schedule : null
-  return {
+  return withEtag(WindowChange, {
     id,
     customer_id,
     name,
@@ -20,5 +21,5 @@ export function showMaintenanceWindow(row: MaintenanceWindowRow): Static<typeof 
     created_at: isoTime(created_at),
     active: next !== null && next.start_ms <= now_ms,
     next: next === null ? null : { starts_at: isoTime(next.start_ms), ends_at: isoTime(next.end_ms) },
-  }
+  })
 }

@@ -17,6 +17,7 @@ export function registerMaintenanceWindows(app: ApiServer, context: ApiContext):
     path: 'maintenance-windows',
     name: 'maintenance window',
     Shown: MaintenanceWindow,
+    stored: { table: 'maintenance_windows', find: findMaintenanceWindow },
     view: () => showMaintenanceWindow,
   })
   routes.list(

@@ -2,6 +2,7 @@ import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { sendsMail } from '../../../common/monitor-types/kinds.ts'
 import { isRelayable } from '../../../common/wire/abilities.ts'
+import { settingsOf } from '../../contract/monitors/monitor-settings.ts'
 import type { Monitor, Verdict } from '../../contract/monitors/monitors.ts'
 import { domainOfTarget } from '../../core/evaluation/contradiction.ts'
 import { latestVerdict, verdictOf } from '../../core/evaluation/verdict.ts'
@@ -19,6 +20,7 @@ import { isMailArriving } from '../../core/warnings/kind.ts'
 import { showTarget } from '../../manage/monitors/login.ts'
 import type { LatestTest } from '../../store/monitors/latest-tests.ts'
 import type { MonitorRow } from '../../store/monitors/monitor-rows.ts'
+import { etagOf } from '../etag.ts'
 import { isoOrNull } from '../views.ts'
 import { showNotices } from '../warnings/warning-view.ts'
 import { showCertificates } from './monitor-certificates.ts'
@@ -74,6 +76,8 @@ export function showMonitor(
   )
   return {
     ...row,
+    // The stored target has the id of its password, so a new password changes the ETag too.
+    etag: etagOf([settingsOf(row), row.external_id, row.labels, row.team_policy_id]),
     alerts_team: effective_team_policy_id !== null,
     target: showTarget(row.target),
     maintenance:

@@ -29,6 +29,7 @@ export const monitorRoutes = (app: ApiServer, context: ApiContext) =>
     path: 'monitors',
     name: 'monitor',
     Shown: Monitor,
+    stored: { table: 'monitors', find: findMonitor },
     async view() {
       const installation = await context.backing()
       return (row: MonitorRow) => showMonitor(row, installation)

@@ -22,6 +22,7 @@ import { findStatusPage, listStatusPages, type StatusPageRow } from '../../store
 import { findStatusUpdate, listStatusUpdates, type StatusUpdateRow } from '../../store/status/updates.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
+import { withEtag } from '../etag.ts'
 import { resourceRoutes } from '../resource.ts'
 
 export function registerStatusPages(app: ApiServer, context: ApiContext): void {
@@ -29,6 +30,7 @@ export function registerStatusPages(app: ApiServer, context: ApiContext): void {
     path: 'status-pages',
     name: 'status page',
     Shown: StatusPage,
+    stored: { table: 'status_pages', find: findStatusPage },
     view: () => (row: StatusPageRow) => showPage(row, context.setup.publicUrl),
   })
   routes.list({ summary: 'List status pages' }, listStatusPages)
@@ -61,6 +63,7 @@ function registerUpdates(app: ApiServer, context: ApiContext): void {
     path: 'status-updates',
     name: 'status update',
     Shown: StatusUpdate,
+    stored: { table: 'status_updates', find: findStatusUpdate },
     view: () => showUpdate,
   })
   routes.list({ summary: 'List status updates', querystring: StatusUpdateQuery }, listStatusUpdates)
@@ -87,17 +90,18 @@ function registerUpdates(app: ApiServer, context: ApiContext): void {
 function showPage(row: StatusPageRow, publicUrl: string): Static<typeof StatusPage> {
   const { token: _, created_at, ...settings } = row
   const url = urlOf(row, publicUrl)
-  return {
+  return withEtag(StatusPageChange, {
     ...settings,
     url,
     feed_url: url + fileNames.feed,
     json_url: url + fileNames.json,
     badge_url: url + fileNames.badge,
     created_at: isoTime(created_at),
-  }
+  })
 }
 
-const showUpdate = (row: StatusUpdateRow): Static<typeof StatusUpdate> => ({
-  ...row,
-  created_at: isoTime(row.created_at),
-})
+const showUpdate = (row: StatusUpdateRow): Static<typeof StatusUpdate> =>
+  withEtag(StatusUpdateChange, {
+    ...row,
+    created_at: isoTime(row.created_at),
+  })

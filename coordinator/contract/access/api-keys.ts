@@ -3,6 +3,7 @@ import { nameSchemas } from '../names.ts'
 import {
   at,
   CustomerId,
+  Etag,
   field,
   Id,
   Name,
@@ -49,6 +50,7 @@ const shown = {
   created_at: field(Time, 'When it was created', '2026-10-05T08:14:00.879Z'),
   last_used_at: field(orNull(Time), 'Time of last use, to the minute; null if never', at('15:12:09.004')),
   revoked_at: field(orNull(Time), 'When it was revoked; null if it is still valid', null),
+  etag: Etag,
 }
 export const ApiKey = Type.Object(shown)
 export const CreatedApiKey = Type.Object({

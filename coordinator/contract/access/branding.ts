@@ -1,7 +1,7 @@
 import { Type } from 'typebox'
 import { logoBytesMax, logoPixelsMax } from '../../core/access/logo.ts'
 import { nameSchemas } from '../names.ts'
-import { field, Name, partial } from '../schemas.ts'
+import { Etag, field, Name, partial } from '../schemas.ts'
 
 const onePixel =
   'data:image/png;base64,iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9' +
@@ -17,7 +17,7 @@ const branding = {
   ),
 }
 
-export const Branding = Type.Object(branding)
+export const Branding = Type.Object({ ...branding, etag: Etag })
 export const BrandingChange = partial(branding)
 
 nameSchemas({ Branding, BrandingChange })

@@ -4,7 +4,19 @@ import { type Country as CountryCode, countries } from '../../core/sms/phone-num
 import { isTimeZone } from '../../core/time/local-time.ts'
 import { externalIdField, Labels, shownIdentifiers } from '../labels.ts'
 import { nameSchemas } from '../names.ts'
-import { CustomerId, field, Int, LevelName, Name, orNull, partial, query, Text, Time } from '../schemas.ts'
+import {
+  CustomerId,
+  Etag,
+  field,
+  Int,
+  LevelName,
+  Name,
+  orNull,
+  partial,
+  query,
+  Text,
+  Time,
+} from '../schemas.ts'
 import { mailbox } from './setting-fields.ts'
 
 const Country = Type.Unsafe<CountryCode>({
@@ -88,6 +100,7 @@ export const Customer = Type.Object({
   monitors_paused: field(Int, 'How many of them were paused by pausing the customer', 0),
   suspension: Suspension,
   created_at: field(Time, 'When it was created', '2026-10-05T08:12:30.331Z'),
+  etag: Etag,
 })
 
 nameSchemas({

@@ -4,6 +4,7 @@ import {
   at,
   ContactId,
   CustomerId,
+  Etag,
   field,
   Id,
   Name,
@@ -43,6 +44,7 @@ const shown = {
   invitation_expires_at: field(orNull(Time), 'When the open link expires; null if none', at('08:00:00.000')),
   contact_id,
   last_used_at: field(orNull(Time), 'When the person was last active, to the minute; null if never', null),
+  etag: Etag,
 }
 export const Person = Type.Object(shown)
 export const InvitedPerson = Type.Object({
@@ -62,7 +64,7 @@ const rules = {
     false,
   ),
 }
-export const SignInRules = Type.Object(rules)
+export const SignInRules = Type.Object({ ...rules, etag: Etag })
 export const SignInRulesChange = partial(rules)
 
 const named = { id: field(Id, 'Its id'), name: field(Text, 'Its name', 'Mail on call') }

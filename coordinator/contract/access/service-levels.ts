@@ -1,7 +1,19 @@
 import { Type } from 'typebox'
 import { paidChannels } from '../../core/notifications/channels.ts'
 import { nameSchemas } from '../names.ts'
-import { field, Id, LevelName, Mode, oneOf, partial, query, Seconds, TeamPolicyId, Time } from '../schemas.ts'
+import {
+  Etag,
+  field,
+  Id,
+  LevelName,
+  Mode,
+  oneOf,
+  partial,
+  query,
+  Seconds,
+  TeamPolicyId,
+  Time,
+} from '../schemas.ts'
 import { readPercent } from '../typed-numbers.ts'
 
 const Percent = Type.Refine(
@@ -81,6 +93,7 @@ export const ShownServiceLevel = Type.Object({
   id: field(Id, 'The id of the service level', '01a0f678-65da-7d20-928b-2f330c5c7fd0'),
   ...settings,
   created_at: field(Time, 'When it was created', '2026-10-01T07:58:00.666Z'),
+  etag: Etag,
 })
 
 nameSchemas({

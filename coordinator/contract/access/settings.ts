@@ -6,7 +6,7 @@ import { MailAccount } from '../fleet/mail-account.ts'
 import { oauthLogins } from '../monitors/login.ts'
 import { nameSchemas } from '../names.ts'
 import { NewDestination, ShownDestination } from '../notifications/destinations.ts'
-import { Detail, field, oneOf, orNull, query, Truth } from '../schemas.ts'
+import { Detail, Etag, field, oneOf, orNull, query, Truth } from '../schemas.ts'
 import { host, line, mailbox, port, secret } from './setting-fields.ts'
 
 export const Smtp = query({
@@ -181,6 +181,7 @@ export const Settings = Type.Object({
   ...settings,
   operator_destinations: Type.Array(ShownDestination, { description: destinations }),
   ...readOnly,
+  etag: Etag,
 })
 
 export const SettingsChange = Type.With(
@@ -190,6 +191,7 @@ export const SettingsChange = Type.With(
         ...settings,
         operator_destinations: Type.Array(NewDestination, { maxItems: 10, description: destinations }),
         ...readOnly,
+        etag: field(Etag, 'Read-only'),
       }),
     ).properties,
   ),

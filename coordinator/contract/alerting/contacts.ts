@@ -2,7 +2,7 @@ import { Type } from 'typebox'
 import { OnboardingId } from '../labels.ts'
 import { nameSchemas } from '../names.ts'
 import { NewDestination, ShownDestination } from '../notifications/destinations.ts'
-import { ContactId, CustomerId, field, Name, NewOwnerOrTeam, partial, query } from '../schemas.ts'
+import { ContactId, CustomerId, Etag, field, Name, NewOwnerOrTeam, partial, query } from '../schemas.ts'
 
 const name = field(Name, "The person's name, as shown to other contacts", 'Ann Lee')
 const methods = Type.Array(NewDestination, {
@@ -19,6 +19,7 @@ export const Contact = Type.Object({
   name,
   external_id: OnboardingId,
   methods: Type.Array(ShownDestination, { description: 'How the contact is alerted' }),
+  etag: Etag,
 })
 
 nameSchemas({ Contact, NewContact, ContactChange })

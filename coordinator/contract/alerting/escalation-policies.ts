@@ -5,6 +5,7 @@ import { nameSchemas } from '../names.ts'
 import {
   ContactId,
   CustomerId,
+  Etag,
   field,
   Name,
   NewOwnerOrTeam,
@@ -97,6 +98,7 @@ export const Policy = Type.Object({
   external_id: OnboardingId,
   steps: Steps(Step),
   notice: field(orNull(Text), 'A warning if the policy depends on e-mail alone; otherwise null', null),
+  etag: Etag,
 })
 
 nameSchemas({

@@ -5,6 +5,7 @@ import {
   at,
   ContactId,
   CustomerId,
+  Etag,
   field,
   Name,
   NewOwnerOrTeam,
@@ -125,6 +126,7 @@ export const Schedule = Type.Object({
   on_call: Type.Union([OnCall, Type.Null()], { description: 'Who is on call now; null if nobody is' }),
   next: Type.Union([Shift, Type.Null()], { description: 'The shift after that; null if none is near' }),
   has_feed: field(Truth, 'Whether it has an iCalendar feed', false),
+  etag: Etag,
 })
 
 export const ShiftsQuery = query({

@@ -3,6 +3,7 @@ import { SettingWarning } from '../monitors/monitor-warnings.ts'
 import { nameSchemas } from '../names.ts'
 import {
   at,
+  Etag,
   field,
   Int,
   Name,
@@ -104,6 +105,7 @@ export const Probe = Type.Object({
   last_seen_at: field(orNull(Time), 'When it last made contact; null if never', at('16:12:30.201')),
   version: field(orNull(Text), 'Its software version; null if it has never connected', '0.2.0'),
   created_at: field(Time, 'When it was created', '2026-10-02T09:15:20.434Z'),
+  etag: Etag,
 })
 export type Probe = Static<typeof Probe>
 

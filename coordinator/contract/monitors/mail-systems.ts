@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox'
 import { nameSchemas } from '../names.ts'
-import { CustomerId, field, Name, NewOwner, partial, query, SystemId } from '../schemas.ts'
+import { CustomerId, Etag, field, Name, NewOwner, partial, query, SystemId } from '../schemas.ts'
 import { monitorSettings, Preset } from './monitor-settings.ts'
 import { Monitor } from './monitors.ts'
 
@@ -43,6 +43,7 @@ export const MailSystem = Type.Object({
   customer_id: CustomerId,
   name: SystemName,
   monitors: Type.Array(Monitor, { description: 'Its monitors, sorted by name' }),
+  etag: Etag,
 })
 
 nameSchemas({ MailSystem, NewMailSystem: NewSystem, NewMailSystemMonitor: NewMember })

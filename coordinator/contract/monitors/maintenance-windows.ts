@@ -3,6 +3,7 @@ import { weekdays, weeklyDurationMaxS } from '../../core/monitors/maintenance.ts
 import { nameSchemas } from '../names.ts'
 import {
   CustomerId,
+  Etag,
   field,
   Id,
   MonitorId,
@@ -85,6 +86,7 @@ export const MaintenanceWindow = Type.Object({
   next: Type.Union([Type.Object({ starts_at, ends_at }), Type.Null()], {
     description: 'The current or next occurrence; null if there are no more',
   }),
+  etag: Etag,
 })
 
 const { name, ...optional } = windowSettings

@@ -6,6 +6,7 @@ import { nameSchemas } from '../names.ts'
 import {
   at,
   CustomerId,
+  Etag,
   field,
   Id,
   IncidentId,
@@ -83,6 +84,7 @@ export const Monitor = Type.Object({
   id: field(MonitorId, 'The id of the monitor'),
   customer_id: CustomerId,
   customer_name: field(Text, "The customer's name", 'Acme'),
+  customer_labels: field(shownIdentifiers.labels, "The customer's labels", { plan: 'gold' }),
   ...monitorSettings,
   ...shownIdentifiers,
   locked_fields: field(
@@ -187,6 +189,7 @@ export const Monitor = Type.Object({
       examples: [[]],
     },
   ),
+  etag: Etag,
 })
 export type Monitor = Static<typeof Monitor>
 

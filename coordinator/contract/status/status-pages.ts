@@ -7,6 +7,7 @@ import { nameSchemas } from '../names.ts'
 import {
   at,
   CustomerId,
+  Etag,
   field,
   Id,
   IncidentId,
@@ -90,6 +91,7 @@ export const StatusPage = Type.Object({
   json_url: field(Text, 'The address of its content as JSON', url + fileNames.json),
   badge_url: field(Text, 'The address of its SVG badge', url + fileNames.badge),
   created_at: field(Time, 'When it was created', '2026-11-20T10:02:00.999Z'),
+  etag: Etag,
 })
 
 const state = field(oneOf(...updateStates), 'How things stand. `resolved` ends a notice', 'identified')
@@ -138,6 +140,7 @@ export const StatusUpdate = Type.Object({
   state,
   text,
   created_at: field(Time, 'When it was posted', at('15:52:10.000')),
+  etag: Etag,
 })
 
 export const StatusUpdateQuery = query({

@@ -48,7 +48,8 @@ export async function listCustomers(
   return sql<CustomerRow[]>`
     select ${columns(sql)} from customers
     where ${ofCustomer(sql, whose, 'id')} and ${olderThan(sql, paging)} and deleted_at is null
-      and strpos(lower(name), lower(${search})) > 0 and ${customerHasLabels(sql, labels)}
+      and (strpos(lower(name), lower(${search})) > 0 or external_id = ${search})
+      and ${customerHasLabels(sql, labels)}
       and ${external_id === undefined ? sql`true` : sql`external_id = ${external_id}`}
     order by id desc limit ${paging.limit + 1}`
 }

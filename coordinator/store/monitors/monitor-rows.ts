@@ -2,6 +2,7 @@
 
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import type { MonitorIdentifiers } from '../../core/access/identifiers.ts'
+import type { Labels } from '../../core/access/labels.ts'
 import type { CheckedRoute } from '../../core/monitors/mail-routes.ts'
 import type { Maintenance } from '../../core/monitors/maintenance.ts'
 import type { RelayLoad } from '../../core/quotas/relay-cap.ts'
@@ -41,6 +42,7 @@ export type MonitorRow = MonitorSettings &
   > &
   Narrowed<Tables['monitors'], { pause: Pause | null }> & {
     customer_name: string
+    customer_labels: Labels
     mail_system_name: string | null
     group: string
     /** `team_policy_id`, or else that of the customer's service level. */
@@ -115,6 +117,7 @@ export type BareMonitor = Omit<
 
 const bareMonitors = (sql: Sql) => sql`
   select m.id, m.customer_id, (select name from customers where id = m.customer_id) as customer_name,
+    (select labels from customers where id = m.customer_id) as customer_labels,
     ${systemName(sql)} as mail_system_name, ${groupName(sql)} as "group",
     ${settingColumns(sql)}, ${identifierColumns(sql)}, ${overdueColumn(sql)},
     generation, m.created_at, s.decision, s.decision_since, s.watched_since, s.incident_id,

@@ -25,6 +25,8 @@ export type Api = {
   post<T>(path: string, body?: unknown): Promise<T>
   /** A POST that is repeated with the same `idempotencyKey` takes effect only once. */
   send<T>(method: string, path: string, body?: unknown, idempotencyKey?: string): Promise<T>
+  /** Fails with the code PRECONDITION_FAILED if the resource no longer has this ETag. */
+  patch<T>(path: string, body: unknown, etag: string): Promise<T>
   /** Like `send`, with a longer timeout for requests that wait for other servers. */
   sendSlow<T>(method: string, path: string, body: unknown): Promise<T>
   entrance(): Promise<SessionInfo>
@@ -88,18 +90,12 @@ export function createApi(options: ApiOptions): Api {
     })) as T
   }
 
-  const send = <T>(
-    method: string,
-    path: string,
-    body?: unknown,
-    idempotencyKey = options.randomId(),
-    waitMs?: number,
-  ) =>
+  const send = <T>(method: string, path: string, body: unknown, headers: object, waitMs?: number) =>
     json<T>(
       `/v1${path}`,
       {
         method,
-        headers: { ...jsonHeaders, 'idempotency-key': idempotencyKey },
+        headers: { ...jsonHeaders, 'idempotency-key': options.randomId(), ...headers },
         body: JSON.stringify(body),
       },
       waitMs,
@@ -116,9 +112,10 @@ export function createApi(options: ApiOptions): Api {
 
   return {
     get: (path) => json(`/v1${path}`, {}),
-    post: (path, body = {}) => send('POST', path, body),
-    send,
-    sendSlow: (method, path, body) => send(method, path, body, undefined, slowAnswerMsMax),
+    post: (path, body = {}) => send('POST', path, body, {}),
+    send: (method, path, body, key) => send(method, path, body, key ? { 'idempotency-key': key } : {}),
+    patch: (path, body, etag) => send('PATCH', path, body, { 'if-match': etag }),
+    sendSlow: (method, path, body) => send(method, path, body, {}, slowAnswerMsMax),
     entrance: () => json('/session', {}),
     // Not in Authorization, which a proxy with its own login needs for itself.
     signIn: (key, keep) => openSession({ key, keep }),

@@ -28,6 +28,9 @@ export class ApiError extends Error {
 export const needsSignIn = (error: unknown): error is ApiError =>
   error instanceof ApiError && (error.code === 'UNAUTHENTICATED' || error.code === 'SECOND_FACTOR_REQUIRED')
 
+export const isStale = (error: unknown): boolean =>
+  error instanceof ApiError && error.code === 'PRECONDITION_FAILED'
+
 const text = (value: unknown): string | null =>
   typeof value === 'string' && value.trim() !== '' ? value.trim() : null
 
@@ -50,18 +53,22 @@ export function readProblem(status: number, body: unknown): Problem {
 const proxyLogin =
   'The proxy in front of Mailscout did not pass on the request. Reload the page to sign in there again.'
 
+const changedMeanwhile = 'Someone else changed this at the same time. Reload and try again.'
+
 /** For responses without a `detail`, which Mailscout's own always have. */
 const byStatus: Record<number, string> = {
   0: 'Cannot reach Mailscout. Check your connection; this page retries automatically.',
   401: proxyLogin,
   403: proxyLogin,
   404: 'Not found. It may have been deleted.',
-  409: 'Someone else changed this at the same time. Reload and try again.',
+  409: changedMeanwhile,
   429: 'Too many requests. Wait a moment and try again.',
   503: 'Mailscout is starting or its database is down. This page retries automatically.',
 }
 
 export function problemSentence(problem: Problem): string {
+  // The API's message is about ETags.
+  if (problem.code === 'PRECONDITION_FAILED') return changedMeanwhile
   // The coordinator's `detail` already includes these messages; another server's may not.
   const fields = problem.errors
     .filter(({ message }) => problem.detail?.includes(message) !== true)

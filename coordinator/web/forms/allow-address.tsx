@@ -18,8 +18,8 @@ function Offer({ addresses }: { addresses: string[] }) {
   const [loading] = useLoad(() => api.get<Settings>('/settings'), '')
   const [doing, allow] = useAction(async () => {
     // Read again, because the request replaces the whole list.
-    const { destination_networks: before } = await api.get<Settings>('/settings')
-    await api.send('PATCH', '/settings', { destination_networks: [...before, ...addresses] })
+    const { destination_networks: before, etag } = await api.get<Settings>('/settings')
+    await api.patch('/settings', { destination_networks: [...before, ...addresses] }, etag)
     button.current?.form?.requestSubmit()
   })
   if (loading.state !== 'ready') return null

@@ -2,7 +2,7 @@
 
 import { type ComponentChildren, createContext } from 'preact'
 import { useContext, useEffect, useMemo, useRef, useState } from 'preact/hooks'
-import type { Node } from '../../contract/expectation.ts'
+import { type Node, settable } from '../../contract/expectation.ts'
 import { notPublic, unusableUrl } from '../../core/text/field-errors.ts'
 import { ApiError, errorSentence } from '../api/problem.ts'
 import type { Forms } from '../api/resources.ts'
@@ -10,8 +10,9 @@ import { browser } from '../browser.ts'
 import { Loaded } from '../parts/panel.tsx'
 import { useLoad } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
-import { fieldErrorSentence } from './labels.ts'
-import { changes, errorsOf, type FieldError, settable, type Values, withValue } from './values.ts'
+import { fieldErrorSentence, labelOf } from './labels.ts'
+import { saveChanges, type Version } from './save-changes.ts'
+import { changes, errorsOf, type FieldError, type Values, withValue } from './values.ts'
 
 type FormState = {
   forms: Forms
@@ -35,6 +36,7 @@ type Props<T> = {
   /** As in `PATCH /contacts/:id`. */
   request: string
   id?: string
+  /** With an `etag`, a PATCH does not overwrite somebody else's change. */
   initial: object
   /** Prefilled values that count as changes, unlike `initial`. */
   draft?: Values
@@ -75,6 +77,8 @@ function Ready<T>({
   const [before, setBefore] = useState(() => settable(schema, initial) as Values)
   const [values, setValues] = useState({ ...before, ...draft })
   const [busy, setBusy] = useState(false)
+  const seen = useRef<Version>(initial)
+  const [conflicts, setConflicts] = useState(0)
   const { element, errors, sentence, showErrors, clearErrors } = useFormErrors()
   // The key changes only with the values, so resubmitting after a lost response creates no duplicate.
   const idempotencyKey = useMemo(browser.randomId, [values])
@@ -88,6 +92,21 @@ function Ready<T>({
     setBefore(put(field, undefined))
     set(field, undefined)
   }
+  const patch = async (path: string, body: Values): Promise<unknown> => {
+    const outcome = await saveChanges<T>(api, { path, schema }, seen.current, body)
+    if ('saved' in outcome) {
+      seen.current = outcome.saved as Version
+      return await onDone(outcome.saved)
+    }
+    const { theirs } = outcome
+    // The ETag stays stale, so their other changes are compared again at the next attempt.
+    seen.current = { ...seen.current, ...theirs }
+    setBefore({ ...before, ...theirs })
+    setValues({ ...values, ...theirs })
+    // Some fields keep the text as it was typed, so they are mounted again.
+    setConflicts(conflicts + 1)
+    return showErrors([], conflictSentence(Object.keys(theirs)))
+  }
   const send = async (event: Event) => {
     event.preventDefault()
     if (busy) return
@@ -98,7 +117,8 @@ function Ready<T>({
     if (found.length > 0) return
     setBusy(true)
     try {
-      await onDone(await (sendInstead?.(body) ?? api.send<T>(method, path, body, idempotencyKey)))
+      if (method === 'PATCH' && !sendInstead) await patch(path, body)
+      else await onDone(await (sendInstead?.(body) ?? api.send<T>(method, path, body, idempotencyKey)))
     } catch (error) {
       const ofFields =
         error instanceof ApiError ? error.errors.filter(({ code }) => code !== 'request_refused') : []
@@ -111,7 +131,7 @@ function Ready<T>({
   }
   return (
     <form class="form" ref={element} onSubmit={send}>
-      <fieldset class="fields" disabled={!mayAct}>
+      <fieldset key={conflicts} class="fields" disabled={!mayAct}>
         <FormContext value={{ forms, schema, values, errors, set, drop }}>{children}</FormContext>
       </fieldset>
       {sentence !== '' && (
@@ -130,6 +150,10 @@ function Ready<T>({
     </form>
   )
 }
+
+const conflictSentence = (fields: readonly string[]): string =>
+  `Nothing was saved, because someone else has changed ${fields.map((name) => `“${labelOf(name)}”`).join(' and ')} ` +
+  'meanwhile. The form now shows their version: make your change again.'
 
 /** The API's message ends by pointing to the settings, for which the form has a button (`AllowAddress`). */
 const withoutRemedy = (error: FieldError): FieldError =>

@@ -6,6 +6,7 @@ import { humanise } from '../text/verdicts.ts'
 import { duration } from './typed.ts'
 
 const labels: Record<string, string> = {
+  external_id: 'External ID',
   period_s: 'Interval',
   timeout_s: 'Timeout',
   slow_s: 'Latency threshold',

@@ -28,19 +28,6 @@ export const nodeAt = (schema: Node, field: string): Node =>
     return items ?? properties?.[name] ?? {}
   }, schema)
 
-/** Reduces a resource from the API to the fields that a request may contain. */
-export function settable(node: Node, value: unknown): unknown {
-  const { items, properties } = withoutNull(node)
-  if (value === null || value === undefined) return undefined
-  if (items !== undefined) return (value as unknown[]).map((item) => settable(items, item))
-  if (properties === undefined) return value
-  const members = Object.entries(properties).map(([name, inner]) => [
-    name,
-    settable(inner, valueAt(value, name)),
-  ])
-  return Object.fromEntries(members.filter(([, one]) => one !== undefined))
-}
-
 /** Only changed fields, so that someone else's edit of another field is kept. Cleared fields become null. */
 export const changes = (before: Values, after: Values): Values =>
   Object.fromEntries(

@@ -1,4 +1,5 @@
 /** The three generic pages for a configurable resource: list, create, and edit or delete. */
+
 import type { ComponentChildren, ComponentType } from 'preact'
 import { useRef, useState } from 'preact/hooks'
 import { teamId } from '../../core/access/team.ts'
@@ -12,6 +13,7 @@ import { Page, PagedList } from '../parts/page.tsx'
 import { Empty, Loaded } from '../parts/panel.tsx'
 import { useDebounced, useLoad, useNow } from '../state/hooks.ts'
 import { useAll, useCustomers } from '../state/lists.ts'
+import { usableLabel } from '../state/select.ts'
 import { type Session, useSession } from '../state/session.tsx'
 
 type Item = { id: string; name?: string | null; title?: string; customer_id?: string | null }
@@ -28,6 +30,8 @@ export type Collection<T extends Item> = {
   /** The page size, if smaller than the default. */
   pageSize?: number
   searchable?: true
+  /** Sets the parameter `label`. */
+  Filter?: ComponentType
   blank: (params: Params, nowMs: number, session: Session) => object
   /** An item's destinations. Saving them may generate secrets and change whether alerts can be sent. */
   destinationsOf?: (item: T) => readonly Destination[]
@@ -65,8 +69,10 @@ function List<T extends Item>({ of }: Of<T>) {
   const customers = useCustomers()
   const href = useHref(of)
   const search = useDebounced(of.searchable ? (route.params.search ?? '') : '', 250)
+  const label = usableLabel(useDebounced(of.Filter ? (route.params.label ?? '') : '', 250))
   const path = withQuery(`/${of.path}`, {
     search,
+    label,
     customer_id: of.owned === 'never' ? '' : route.params.customer,
   })
   const ownerOf = (item: T) =>
@@ -100,12 +106,13 @@ function List<T extends Item>({ of }: Of<T>) {
       <div class="filters">
         {of.owned !== 'never' && <CustomerFilter customers={customers} />}
         {of.searchable && <TextFilter name="search" label="Search" type="search" />}
+        {of.Filter && <of.Filter />}
       </div>
       <PagedList<T>
         key={path}
         path={path}
         pageSize={of.pageSize}
-        empty={search ? 'No matches.' : `No ${of.one.replace(/cy$/, 'cie')}s yet.`}
+        empty={search || label ? 'No matches.' : `No ${of.one.replace(/cy$/, 'cie')}s yet.`}
       >
         {rows}
       </PagedList>

@@ -5,16 +5,19 @@ import type { Customer, ServiceLevel } from '../api/resources.ts'
 import { countryOptions } from '../forms/countries.ts'
 import { Field } from '../forms/fields.tsx'
 import { useForm } from '../forms/form.tsx'
+import { IdentifierFields } from '../forms/identifier-fields.tsx'
 import { ListField } from '../forms/list-field.tsx'
 import { nodeAt } from '../forms/values.ts'
 import { withQuery } from '../links.ts'
+import { LabelFilter, LabelLinks } from '../parts/labels.tsx'
 import { Loaded, Panel } from '../parts/panel.tsx'
 import { useDebounced, useLoad } from '../state/hooks.ts'
-import { useAll } from '../state/lists.ts'
+import { useAll, useCustomers } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
 import type { Collection } from './collection.tsx'
 import { PauseButtons } from './monitors/pause.tsx'
 import { levelText } from './service-levels.tsx'
+import { SuspensionButtons } from './suspension.tsx'
 
 export const blankCustomer = {
   service_level: 'standard',
@@ -39,9 +42,17 @@ export const customers: Collection<Customer> = {
         label="E-mail the monthly report to"
         hint="Sent on the first day of each month, through the account for alert e-mails"
       />
+      <IdentifierFields />
     </>
   ),
-  Summary: ({ item }) => `Service level “${item.service_level}”, ${monitorText(item)}`,
+  Filter: () => <LabelFilter known={useCustomers().map(({ labels }) => labels)} />,
+  Summary: ({ item }) => (
+    <>
+      {item.suspension && <strong class="tone-warn">Suspended. </strong>}
+      Service level “{item.service_level}”, {monitorText(item)}
+      {item.external_id !== null && `, ID ${item.external_id}`} <LabelLinks labels={item.labels} />
+    </>
+  ),
   Extra: ({ item, reload }) => (
     <Panel title="Monitors">
       <div class="actions">
@@ -51,7 +62,7 @@ export const customers: Collection<Customer> = {
         <a class="button" href={withQuery('#/reports', { customer: item.id })}>
           Show reports
         </a>
-        {item.monitors > 0 && (
+        {item.monitors > 0 && !item.suspension && (
           <PauseButtons
             of="customers"
             id={item.id}
@@ -60,6 +71,7 @@ export const customers: Collection<Customer> = {
             onChange={reload}
           />
         )}
+        <SuspensionButtons customer={item} onChange={reload} />
       </div>
     </Panel>
   ),

@@ -163,6 +163,6 @@ function useFound(query: MonitorQuery): MonitorList {
 
 /** Empty without a query. */
 function searchPath(query: MonitorQuery): string {
-  const { search, standing, customer } = query
-  return hasFilter(query) ? listPath({ search, standing: standing ?? '', customer_id: customer }) : ''
+  const { search, standing, customer, label } = query
+  return hasFilter(query) ? listPath({ search, standing: standing ?? '', customer_id: customer, label }) : ''
 }

@@ -1,5 +1,6 @@
 /** Selectors and sort orders for the views. Pure. */
 
+import { hasAllLabels, type Labels, readLabelFilter } from '../../core/access/labels.ts'
 import { statuses } from '../../core/monitors/display-status.ts'
 import { searchWords } from '../../core/monitors/search-words.ts'
 import { builtInProbeId } from '../../core/operations/built-in.ts'
@@ -14,10 +15,16 @@ export type MonitorQuery = {
   search: string
   standing: Counts['standings'][number]['standing'] | null
   customer?: string | undefined
+  label?: string | undefined
 }
 
-export const hasFilter = ({ search, standing, customer }: MonitorQuery): boolean =>
-  search.trim() !== '' || standing !== null || customer !== undefined
+/** A label that is still being typed filters nothing. */
+export const usableLabel = (typed = ''): string | undefined => (readLabelFilter(typed) ? typed : undefined)
+
+export const labelsOf = ({ customer_labels, labels }: Monitor): Labels => ({ ...customer_labels, ...labels })
+
+export const hasFilter = ({ search, standing, customer, label }: MonitorQuery): boolean =>
+  search.trim() !== '' || standing !== null || customer !== undefined || label !== undefined
 
 export const listPath = (filter: Params = {}): string =>
   withQuery('/monitors', { order: 'grouped', include: 'summary', ...filter })
@@ -156,10 +163,11 @@ export const notificationsOf = (state: State, incidentId: string): Notification[
 /** Applies the coordinator's search rules to the loaded monitors. */
 export function searchMonitors(
   { monitors, incidents }: Pick<State, 'monitors' | 'incidents'>,
-  { search, standing, customer }: MonitorQuery,
+  { search, standing, customer, label = '' }: MonitorQuery,
   nowMs: number,
 ): Monitor[] {
   const words = searchWords(search)
+  const labels = readLabelFilter(label) ?? {}
   const codes = Map.groupBy(incidents.values(), ({ monitor_id }) => monitor_id)
   const found = [...monitors.values()].filter((monitor) => {
     const { id, name, target, customer_name, decision } = monitor
@@ -168,6 +176,7 @@ export function searchMonitors(
     const isWanted = standing === null || countedStatus(monitor, nowMs) === standing
     return (
       isWanted &&
+      hasAllLabels(labelsOf(monitor), labels) &&
       (customer ?? monitor.customer_id) === monitor.customer_id &&
       words.every((word) => exact.includes(word) || text.includes(word))
     )

@@ -19,6 +19,7 @@ import {
   type MonitorQuery,
   troubledCount,
   troubledShownMax,
+  usableLabel,
 } from './select.ts'
 import { type Action, initialState, type Snapshot, type State } from './state.ts'
 
@@ -133,8 +134,13 @@ export function useLiveSession(options: SessionOptions): Session {
     })
   }, [api])
   useRecount(state, reloaders.current.count)
-  const { search = '', standing, customer } = routing.route.params
-  const query = { search, customer, standing: statuses.find((one) => one === standing) ?? null }
+  const { search = '', standing, customer, label } = routing.route.params
+  const query = {
+    search,
+    customer,
+    label: usableLabel(label),
+    standing: statuses.find((one) => one === standing) ?? null,
+  }
   return {
     ...options,
     ...routing,
@@ -143,7 +149,7 @@ export function useLiveSession(options: SessionOptions): Session {
     dispatch,
     serverOffsetMs,
     query,
-    mayAct: me.scope !== 'read',
+    mayAct: me.scope !== 'read' && me.suspension === null,
     reload: () => reloaders.current.load(),
   }
 }

@@ -30,7 +30,9 @@ export const sampleMonitor = (given: Partial<Monitor> = {}): Monitor => ({
   escalation_policy_id: 'e1',
   external_id: null,
   labels: {},
+  customer_labels: {},
   locked_fields: [],
+  etag: '"1"',
   team_policy_id: null,
   alerts_team: false,
   created_at: at(86_400),
@@ -159,6 +161,7 @@ export const sampleNotification = (given: Partial<Notification> = {}): Notificat
 })
 
 export const sampleProbe = (given: Partial<Probe> = {}): Probe => ({
+  etag: '"1"',
   id: 'p1',
   name: 'eu-1',
   region: 'eu',

@@ -106,6 +106,7 @@ describe('a monitor in maintenance', () => {
 
 describe('a window', () => {
   const window = (given: Partial<MaintenanceWindow>): MaintenanceWindow => ({
+    etag: '"1"',
     id: 'w1',
     customer_id: 'c1',
     created_at: at(86_400),

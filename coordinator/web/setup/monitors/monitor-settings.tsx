@@ -2,6 +2,7 @@ import { isService } from '../../../../common/monitor-types/kinds.ts'
 import type { EscalationPolicy, MailSystem, Monitor } from '../../api/resources.ts'
 import { Field, Group } from '../../forms/fields.tsx'
 import { Form, useForm } from '../../forms/form.tsx'
+import { IdentifierFields } from '../../forms/identifier-fields.tsx'
 import { monitorHref, withQuery } from '../../links.ts'
 import { Confirm } from '../../parts/dialog.tsx'
 import { Page } from '../../parts/page.tsx'
@@ -76,6 +77,8 @@ const customFields = [
   'escalation_policy_id',
   'team_policy_id',
   'mail_system_id',
+  'external_id',
+  'labels',
 ]
 
 function Fields({ monitor: { id, kind, customer_id, detection_bound_s, vantages } }: { monitor: Monitor }) {
@@ -121,6 +124,7 @@ function Fields({ monitor: { id, kind, customer_id, detection_bound_s, vantages 
           <Field key={name} name={name} />
         ))}
       </Group>
+      <IdentifierFields />
       <Preview monitorId={id} customerId={customer_id} beforeS={detection_bound_s} />
     </>
   )

@@ -1,5 +1,6 @@
+import { settable } from '../../../contract/expectation.ts'
 import { useForm } from '../../forms/form.tsx'
-import { errorsOf, settable } from '../../forms/values.ts'
+import { errorsOf } from '../../forms/values.ts'
 import type { Params } from '../../links.ts'
 import { PresetChoice, usePresetPreviews } from './preset-choice.tsx'
 import { targetQuery } from './target-query.ts'

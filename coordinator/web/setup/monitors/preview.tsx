@@ -1,10 +1,11 @@
 /** Previews the maximum time to alert for the form's settings, and the limits of the service level. */
 
+import { settable } from '../../../contract/expectation.ts'
 import { several } from '../../../core/text/numbers.ts'
 import type { MonitorPreview } from '../../api/resources.ts'
 import { useForm } from '../../forms/form.tsx'
 import { choiceLabel, fieldErrorSentence } from '../../forms/labels.ts'
-import { errorsOf, type FieldError, settable } from '../../forms/values.ts'
+import { errorsOf, type FieldError } from '../../forms/values.ts'
 import { type Params, withQuery } from '../../links.ts'
 import { Loaded } from '../../parts/panel.tsx'
 import { SettingWarnings } from '../../parts/setting-warnings.tsx'

@@ -12,12 +12,12 @@ import { useSession } from '../../state/session.tsx'
 
 export function Overrides({ schedule, onChange }: { schedule: Schedule; onChange: () => void }) {
   const { api } = useSession()
-  const { id, customer_id, overrides } = schedule
+  const { id, customer_id, overrides, etag } = schedule
   const now = useNow()
   const startMs = now - (now % minuteMs)
   const coming = overrides.filter(({ ends_at }) => Date.parse(ends_at) > now)
   const remove = async (override: (typeof overrides)[number]) => {
-    await api.send('PATCH', `/schedules/${id}`, { overrides: overrides.filter((one) => one !== override) })
+    await api.patch(`/schedules/${id}`, { overrides: overrides.filter((one) => one !== override) }, etag)
     onChange()
   }
   const add = (contacts: readonly Contact[]) => (

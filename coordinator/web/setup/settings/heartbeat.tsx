@@ -20,11 +20,11 @@ export const heartbeat: Section = {
   Form: HeartbeatForm,
 }
 
-export function HeartbeatForm({ settings: { heartbeat_url }, onDone, beside }: FormProps) {
+export function HeartbeatForm({ settings: { heartbeat_url, etag }, onDone, beside }: FormProps) {
   return (
     <Form<Settings>
       request="PATCH /settings"
-      initial={{ heartbeat_url }}
+      initial={{ heartbeat_url, etag }}
       check={(body) => (heartbeat_url || body[name] ? [] : [{ field: name, message: 'must not be empty' }])}
       submit="Save heartbeat"
       onDone={onDone}

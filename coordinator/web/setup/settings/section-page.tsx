@@ -66,7 +66,7 @@ function MemberForm({ section, settings, ...rest }: FormProps & { section: Secti
   return (
     <Form<Settings>
       request="PATCH /settings"
-      initial={{ [member]: settings[member] }}
+      initial={{ [member]: settings[member], etag: settings.etag }}
       draft={isNew ? { [member]: blank(session) } : {}}
       check={check}
       submit="Save"

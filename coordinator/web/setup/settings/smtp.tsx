@@ -27,7 +27,7 @@ export const smtp: Section = {
 
 const choices = optionsFrom({ shared: 'Same as for test messages', separate: 'A separate account' })
 
-function AccountForm({ settings: { smtp, mail_account }, ...rest }: FormProps) {
+function AccountForm({ settings: { smtp, mail_account, etag }, ...rest }: FormProps) {
   const [chosen, choose] = useState(mail_account && !smtp ? 'shared' : 'separate')
   const form = { request: 'PATCH /settings', submit: 'Save', ...rest }
   return (
@@ -45,7 +45,7 @@ function AccountForm({ settings: { smtp, mail_account }, ...rest }: FormProps) {
           </p>
         </Form>
       ) : (
-        <Form<Settings> key="separate" {...form} initial={{ smtp }} draft={smtp ? {} : { smtp: {} }}>
+        <Form<Settings> key="separate" {...form} initial={{ smtp, etag }} draft={smtp ? {} : { smtp: {} }}>
           <Field name="smtp.host" />
           <Field name="smtp.from" label="Sender address" hint="" />
           <Field

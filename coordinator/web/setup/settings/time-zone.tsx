@@ -37,14 +37,14 @@ export function TimeZoneField() {
   )
 }
 
-export function TimeZonePage({ customer: { id, time_zone } }: { customer: Customer }) {
+export function TimeZonePage({ customer: { id, time_zone, etag } }: { customer: Customer }) {
   return (
     <Page title={title} about="Webhooks and PagerDuty always get times in UTC.">
       <div class="panel">
         <Form
           request="PATCH /customers/:id"
           id={id}
-          initial={{ time_zone }}
+          initial={{ time_zone, etag }}
           submit="Save"
           onDone={() => location.assign(settingsHref())}
           beside={<Cancel />}

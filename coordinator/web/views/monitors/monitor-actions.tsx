@@ -9,11 +9,14 @@ import { useSession } from '../../state/session.tsx'
 
 export function MonitorActions({ monitor }: { monitor: Monitor }) {
   const { id, name, pause } = monitor
+  const reload = useFetchMonitor(id)
   const hasPolicy = monitor.escalation_policy_id !== null || monitor.alerts_team
   return (
     <div class="actions">
       {pause === null && <TestNow monitor={monitor} />}
-      <PauseButtons of="monitors" id={id} name={name} pause={pause} onChange={useFetchMonitor(id)} />
+      {!pause?.suspended && (
+        <PauseButtons of="monitors" id={id} name={name} pause={pause} onChange={reload} />
+      )}
       <a class="button" href={`${monitorHref(id)}/settings`}>
         Edit monitor
       </a>

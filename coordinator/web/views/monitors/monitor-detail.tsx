@@ -2,6 +2,7 @@ import { minuteMs } from '../../../../common/durations.ts'
 import { inUnicode } from '../../../core/text/international-domains.ts'
 import type { Incident, Monitor } from '../../api/resources.ts'
 import { groupHref, monitorHref, withQuery } from '../../links.ts'
+import { LabelLinks } from '../../parts/labels.tsx'
 import { BackLink } from '../../parts/loading-page.tsx'
 import { Badge, StateShape } from '../../parts/mark.tsx'
 import { OverdueNotice } from '../../parts/overdue.tsx'
@@ -10,7 +11,7 @@ import { SettingWarnings } from '../../parts/setting-warnings.tsx'
 import { VerdictChips } from '../../parts/votes.tsx'
 import { useLoad, useNow } from '../../state/hooks.ts'
 import { useFetchMonitor } from '../../state/monitors.ts'
-import { incidentsOf, showsCustomers } from '../../state/select.ts'
+import { incidentsOf, labelsOf, showsCustomers } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
 import { monitorFacts, relayCaution } from '../../text/configuration.ts'
 import { targetName } from '../../text/kinds.ts'
@@ -127,11 +128,12 @@ function SetupTab({ monitor }: { monitor: Monitor }) {
 function PauseNotice({ monitor: { pause } }: { monitor: Monitor }) {
   const now = useNow()
   if (!pause) return null
+  const openEnd = pause.suspended ? 'the suspension is lifted' : 'resumed manually'
+  const end = pause.until === null ? openEnd : moment(pause.until, now)
   return (
     <p class="notice tone-idle" role="note">
       <StateShape shape="pause" />
-      Paused by {pause.by} since {moment(pause.since, now)}, until{' '}
-      {pause.until === null ? 'resumed manually' : moment(pause.until, now)}.
+      Paused by {pause.by} since {moment(pause.since, now)}, until {end}.
     </p>
   )
 }
@@ -159,6 +161,7 @@ function MonitorHead({ monitor }: { monitor: Monitor }) {
           {targetName(monitor)} · <a href={groupHref(monitor)}>{inUnicode(monitor.group)}</a>
           {showsCustomers(session) && ` · ${monitor.customer_name}`}
         </p>
+        <LabelLinks labels={labelsOf(monitor)} />
       </div>
       <MonitorActions monitor={monitor} />
     </header>

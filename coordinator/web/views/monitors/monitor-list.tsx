@@ -4,11 +4,12 @@ import { amount } from '../../../core/text/numbers.ts'
 import type { Monitor } from '../../api/resources.ts'
 import { withQuery } from '../../links.ts'
 import { CustomerFilter } from '../../parts/filters.tsx'
+import { LabelFilter } from '../../parts/labels.tsx'
 import { ActionError, Empty, Panel } from '../../parts/panel.tsx'
 import { useAction, useNow } from '../../state/hooks.ts'
 import { useCustomers } from '../../state/lists.ts'
 import { type MonitorList as List, pageRows, useMonitorList } from '../../state/monitors.ts'
-import { hasFilter, isTroubled, troubledCount } from '../../state/select.ts'
+import { hasFilter, isTroubled, labelsOf, troubledCount } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
 import { FirstMonitor } from './first-monitor.tsx'
 import { MonitorFilter, MonitorSearch } from './monitor-filter.tsx'
@@ -19,7 +20,7 @@ const searchFrom = 8
 
 export function MonitorList() {
   const session = useSession()
-  const { state, query, mayAct } = session
+  const { state, query, mayAct, route } = session
   const customers = useCustomers()
   const asked = hasFilter(query)
   const list = useMonitorList(query)
@@ -41,10 +42,11 @@ export function MonitorList() {
         )
       }
     >
-      {(all >= searchFrom || asked) && (
+      {(all >= searchFrom || asked || route.params.label) && (
         <div class="finder">
           <MonitorSearch />
           <CustomerFilter customers={customers} />
+          <LabelFilter known={[...state.monitors.values()].map(labelsOf)} />
           <MonitorFilter />
         </div>
       )}
@@ -58,13 +60,13 @@ export function MonitorList() {
 
 /** Says which monitors were searched, so that an empty or partial result is not misleading. */
 function Searched({ list: { monitors, from, why } }: { list: List }) {
-  const { state } = useSession()
+  const { state, query } = useSession()
   const here = `${amount(state.monitors.size)} of ${amount(state.counts.monitors)}`
   if (from === 'all') {
     if (monitors.length > 0) return null
     return (
       <Empty title="No matching monitors.">
-        <p>Every word must match a name, test address, host, ID or incident code.</p>
+        {query.search !== '' && <p>Every word must match a name, test address, host, ID or incident code.</p>}
       </Empty>
     )
   }
