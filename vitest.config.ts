@@ -29,6 +29,7 @@ const slowFlows = [
   'test/flow/notifications/self-monitoring.test.ts',
   'test/flow/api/worker-pool.test.ts',
   'test/flow/bin/commands.test.ts',
+  'test/flow/config/billing-guide.test.ts',
   'test/flow/common/slow-dns.test.ts',
   'test/flow/db/{backup,change-version,coordinator-start,dial-hosts,dial-tls,embedded,pgbouncer,replica}.test.ts',
   'test/flow/db/{connection-limit,daily-backup-priority,reconnect}.test.ts',

@@ -13,6 +13,7 @@ import { benchDevLoop } from './dev-loop.ts'
 import { benchGrowth } from './growth.ts'
 import { benchIngest } from './ingest.ts'
 import { benchMassOutage } from './mass-outage.ts'
+import { benchOnboarding } from './onboarding.ts'
 import { benchProbeCpu } from './probe-cpu.ts'
 import { print, type Row } from './report.ts'
 import { benchReport } from './report-time.ts'
@@ -30,6 +31,7 @@ const benches: Record<string, Bench> = {
   'responder-cpu': benchResponderCpu,
   orders: benchAssignments,
   apply: benchApply,
+  onboarding: benchOnboarding,
   report: benchReport,
   growth: benchGrowth,
   'probe-connection-memory': benchConnectionMemory,

@@ -15,7 +15,7 @@ const day = (daysAgo: number) => isoTime(Date.now() - daysAgo * dayMs).slice(0, 
  * Reads come first. `last` contains the requests that affect the whole customer, ending with its deletion.
  */
 export async function requestsOf(
-  { api }: Coordinator,
+  { api, admin }: Coordinator,
   customer: Customer,
   scale: number,
 ): Promise<{ first: Request[]; last: Request[] }> {
@@ -44,6 +44,7 @@ export async function requestsOf(
       return [wrong, { ...request, body: {} }]
     }),
   )
+  await admin`update customers set external_id = id where id = ${customer.id}`
   const feed = await api.post<Json>(`/v1/schedules/${ids.schedules}/feed`, {})
   const rank = ({ method }: Request) => (method === 'GET' ? 0 : method === 'DELETE' ? 2 : 1)
   const requests = [...awkward(customer, ids, scale, new URL(feed.url).pathname), ...documented]
@@ -86,6 +87,18 @@ function awkward(
       target: { address: `scout@new${n}.example` },
       ...more,
     }))
+  const onboard = (title: string): Request => ({
+    name: `onboard, ${title}`,
+    method: 'POST',
+    url: '/v1/customers/onboard',
+    body: {
+      external_id: id,
+      labels: Object.fromEntries(times(32, (n) => [`label-${n}`, 'x'.repeat(200)])),
+      monitors: monitors({})
+        .slice(0, 100)
+        .map((monitor, n) => ({ ...monitor, external_id: `${n}` })),
+    },
+  })
   const window = { name: 'Wrong', monitors: times(1900, () => 0) }
   return [
     ...['', 'status.json', 'feed.atom', 'badge.svg'].map((file, page) => get(`/status/page-${page}/${file}`)),
@@ -99,6 +112,10 @@ function awkward(
     get(`/v1/monitors/${ids.monitors}/availability?from=${day(360)}T00:00:00Z`, 'availability of a year'),
     get(`/v1/monitors?search=mail&limit=${500 * scale}`, 'search'),
     get(`/v1/monitors?order=grouped&include=summary&customer_id=${id}`, 'overview'),
+    get(`/v1/monitors?order=grouped&label=${times(32, (n) => `label-${n}=x`).join()}`, 'labels'),
+    get('/v1/monitors?order=grouped&external_id=none', 'an unknown external id'),
+    onboard('new monitors'),
+    onboard('repeated'),
     apply('windows all wrong', { maintenance_windows: times(2500 * scale, () => window) }),
     apply('a typo in each monitor', { monitors: monitors({ perod_s: 60 }) }),
     apply('an unknown policy in each monitor', { monitors: monitors({ escalation_policy: 'Polcy 1' }) }),

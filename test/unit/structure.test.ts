@@ -92,7 +92,10 @@ test('a top-level folder imports only those that it may, and none imports the te
 })
 
 test('every top-level folder with TypeScript has its rule', () => {
-  const files = globSync('*/**/*.ts', { cwd: root, exclude: ['node_modules', 'dist', 'data', 'test'] })
+  const files = globSync('*/**/*.ts', {
+    cwd: root,
+    exclude: ['docs/**', 'node_modules', 'dist', 'data', 'test'],
+  })
   expect(new Set(files.map(folderOf))).toEqual(new Set(Object.keys(allowedFolders)))
 })
 

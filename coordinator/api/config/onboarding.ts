@@ -11,8 +11,9 @@ import { showChange } from './config.ts'
 const schema = {
   tags: ['customers'],
   operationId: 'onboardCustomer',
-  summary: 'Create or update a customer with its contacts, policy and monitors',
+  summary: 'Onboard a customer',
   description:
+    'Creates or updates a customer with its contacts, escalation policy and monitors. ' +
     'Everything is found by `external_id`, never by name, so the request is safe to repeat, also ' +
     'concurrently. Either all changes are made, or none. Omitted fields, whatever the customer added and a ' +
     'suspension stay as they are. Nothing is deleted. A new customer needs `name` and `service_level`.',

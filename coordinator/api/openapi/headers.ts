@@ -1,5 +1,6 @@
 /** The headers that operations take and return. A new one needs only an entry here. */
 import type { RouteOptions } from 'fastify'
+import type { Node } from '../../contract/expectation.ts'
 
 type Header = {
   name: string
@@ -18,6 +19,12 @@ const requestHeaders: Header[] = [
     schema: { type: 'string', maxLength: 255 },
     applies: isRepeatable,
   },
+  {
+    name: 'if-match',
+    description: 'The `etag` that you read. If the settings have changed since, the response is 412',
+    schema: { type: 'string' },
+    applies: ({ config }) => config?.conditional === true,
+  },
 ]
 
 /** Of successful responses. */
@@ -27,6 +34,13 @@ const responseHeaders: Header[] = [
     description: 'Present if this is the stored response to an earlier request with the same key',
     schema: { type: 'string', enum: ['true'] },
     applies: isRepeatable,
+  },
+  {
+    name: 'etag',
+    description: 'The same as the field `etag`',
+    schema: { type: 'string' },
+    applies: ({ schema }) =>
+      Object.values(schema?.response ?? {}).some((one) => (one as Node).properties?.etag),
   },
 ]
 

@@ -65,6 +65,7 @@ export function operationOf(route: RouteOptions, schemas: SchemaPublisher): obje
   ])
   const problems = problemsOf({
     checksCaller: security.length > 0 || route.method !== 'GET',
+    conditional: route.config?.conditional === true,
     hasId: params !== undefined,
     hasBody: requestBody !== undefined,
     changes: route.method !== 'GET' && route.config?.needs !== undefined,

@@ -3,7 +3,13 @@ import { ProblemSchema } from '../../contract/schemas.ts'
 import type { SchemaPublisher } from './schemas.ts'
 
 /** What decides the errors that an operation can return. */
-export type Traits = { checksCaller: boolean; hasId: boolean; hasBody: boolean; changes: boolean }
+export type Traits = {
+  checksCaller: boolean
+  hasId: boolean
+  hasBody: boolean
+  changes: boolean
+  conditional: boolean
+}
 
 type ErrorResponse = { name: string; description: string; applies(traits: Traits): boolean; headers?: object }
 
@@ -24,7 +30,7 @@ const errors: Record<string, ErrorResponse> = {
   },
   403: {
     name: 'Forbidden',
-    description: '`FORBIDDEN`: the caller may not do this',
+    description: '`FORBIDDEN`: the caller may not do this. `CUSTOMER_SUSPENDED`: its customer may only read',
     applies: ({ checksCaller }) => checksCaller,
   },
   404: {
@@ -38,6 +44,11 @@ const errors: Record<string, ErrorResponse> = {
       '`CONFLICT`: the current state does not allow it. `IDEMPOTENCY_CONFLICT`: the `Idempotency-Key` was ' +
       'used for another request',
     applies: ({ changes }) => changes,
+  },
+  412: {
+    name: 'PreconditionFailed',
+    description: '`PRECONDITION_FAILED`: the settings have changed since the `If-Match` was read',
+    applies: ({ conditional }) => conditional,
   },
   413: {
     name: 'ContentTooLarge',

@@ -72,6 +72,7 @@ const Notice = Type.String({
   maxLength: 500,
   pattern: '^\\P{Cc}*$',
   expects: 'a text of up to 500 characters',
+  examples: [noticeExample],
 })
 export const NewSuspension = partial({
   notice: field(Type.Union([Notice, Type.Null()]), noticeMeaning, noticeExample),

@@ -151,9 +151,13 @@ function Ready<T>({
   )
 }
 
-const conflictSentence = (fields: readonly string[]): string =>
-  `Nothing was saved, because someone else has changed ${fields.map((name) => `“${labelOf(name)}”`).join(' and ')} ` +
-  'meanwhile. The form now shows their version: make your change again.'
+function conflictSentence(fields: readonly string[]): string {
+  const names = fields.map((name) => `“${labelOf(name)}”`).join(' and ')
+  return (
+    `Nothing was saved, because someone else has changed ${names} meanwhile. ` +
+    'The form now shows their version: make your change again.'
+  )
+}
 
 /** The API's message ends by pointing to the settings, for which the form has a button (`AllowAddress`). */
 const withoutRemedy = (error: FieldError): FieldError =>

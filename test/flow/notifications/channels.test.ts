@@ -89,6 +89,10 @@ test("people read the customer's time zone, programs get UTC, and the only custo
 
 test('every channel gets the alert, its acknowledgement via the link, and the recovery', async () => {
   const { monitor, contact, settled } = await story(Object.values(providers.methods))
+  const ofCustomer = { external_id: 'C-1', labels: { plan: 'gold' } }
+  const ofMonitor = { external_id: 'mail', labels: { server: 'mx7' } }
+  await api.operator('PATCH', `/v1/customers/${monitor.customerId}`, ofCustomer)
+  await api.operator('PATCH', `/v1/monitors/${monitor.id}`, ofMonitor)
   const incidentId = await monitor.goDown()
   await settled()
   const link = new URL(providers.of('ntfy')[0]?.body.click)
@@ -108,8 +112,8 @@ test('every channel gets the alert, its acknowledgement via the link, and the re
   const verifier = new Webhook(contact.methods[0].secret)
   const verified = providers.of('webhook').map(({ raw, headers }) => verifier.verify(raw, headers as never))
   const about = (incident: object) => ({
-    customer: { id: monitor.customerId, name: 'Example' },
-    monitor: { id: monitor.id },
+    customer: { id: monitor.customerId, name: 'Example', ...ofCustomer },
+    monitor: { id: monitor.id, ...ofMonitor },
     incident: { id: incidentId, ...incident },
   })
   expect(verified).toMatchObject([

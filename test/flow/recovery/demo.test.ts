@@ -1,29 +1,9 @@
 /** The demo after a power cut and a move. */
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs'
+import { existsSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { createApi } from '../../../demo/api.ts'
-import { freePort } from '../../../demo/free-port.ts'
-import { untilRunning } from '../../support/coordinator/running.ts'
+import { startDemo } from '../../support/coordinator/demo.ts'
 import { damages, openFolder } from '../../support/damage.ts'
-
-async function startDemo(DATA_DIR: string) {
-  const PORT = String(await freePort())
-  const { PATH, NODE_COMPILE_CACHE } = process.env
-  const env = { PATH, NODE_COMPILE_CACHE, DATA_DIR, PORT, MAILSCOUT_DNS: '127.0.0.1:1' }
-  const child = spawn(process.execPath, [join(import.meta.dirname, '../../../demo/main.ts')], { env })
-  const exited = once(child, 'exit')
-  const stop = async () => {
-    child.kill()
-    await exited
-  }
-  onTestFinished(stop)
-  await untilRunning(child)
-  const { operatorKey, ports } = JSON.parse(readFileSync(join(DATA_DIR, 'trial.json'), 'utf8'))
-  return { stop, ports, api: createApi(`http://127.0.0.1:${PORT}`, operatorKey) }
-}
 
 test('comes back with its monitor and all three probes', { timeout: 180_000 }, async () => {
   const folder = openFolder()
