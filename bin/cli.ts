@@ -29,6 +29,7 @@ const ofDemo = { program: 'demo/signal.ts', named: true, data: ['trial'] } as co
 const coordinatorData = { data: ['coordinator'], units: ['mailscout-coordinator', 'mailscout'] } as const
 const ofCoordinator = { program: 'coordinator/main.ts', named: true, ...coordinatorData } as const
 const ofConfig = { program: 'bin/config.ts', named: true } as const
+const ofOperator = { program: 'bin/operate.ts', named: true } as const
 const databaseUrl =
   '  DATABASE_URL               postgres://user:password@host/database (default: embedded database)'
 const passphrase = '  MAILSCOUT_BACKUP_PASSPHRASE  encrypts and decrypts the file (default: not encrypted)'
@@ -97,6 +98,12 @@ mailscout doctor probe ADDRESS …  also tests other probes' inboxes from here`,
   },
   export: { usage: '…', summary: 'prints customers, monitors and alerting as YAML', ...ofConfig },
   apply: { usage: 'FILE', summary: 'makes the configuration match a YAML file', ...ofConfig },
+  status: { usage: '[--json]', summary: 'shows monitors, incidents, probes and readiness', ...ofOperator },
+  maintenance: {
+    usage: 'start|stop',
+    summary: "holds the alerts for a server's monitors, across customers",
+    ...ofOperator,
+  },
   backup: {
     usage: 'FILE',
     summary: 'saves the database and keys to one file; the coordinator can keep running',
@@ -147,7 +154,7 @@ else if (isHelp(name)) console.log(overview)
 else if (command === undefined) usageError(`unknown command ${name}\n\n${overview}`)
 // Imported, because starting Node a second time would take longer than the check of a nearby server.
 else if (name === 'check') await (await import(join(root, command.program))).check(args)
-// The responder, export and apply print their own help.
+// The responder and the clients of the API print their own help.
 else if (command.data !== undefined && args.some(isHelp)) console.log(helpOf(command))
 else if (command.usage === undefined && args.length > 0)
   usageError(`${name} takes no options\n\n${helpOf(command)}`)

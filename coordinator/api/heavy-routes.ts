@@ -17,6 +17,7 @@ import { createFramework } from './framework.ts'
 import { registerMonitorMetrics } from './history/monitor-metrics.ts'
 import { registerReports } from './history/reports.ts'
 import { registerMailSystems } from './monitors/mail-systems.ts'
+import { registerServerWindows } from './monitors/server-windows.ts'
 
 /** Every module under /v1 that has a heavy route. */
 const resources = [
@@ -25,6 +26,7 @@ const resources = [
   registerImports,
   registerConfig,
   registerMailSystems,
+  registerServerWindows,
   registerMonitorMetrics,
   registerReports,
   registerDrains,

@@ -80,6 +80,7 @@ import { registerMonitors } from './monitors/monitors.ts'
 import { registerPauses } from './monitors/pauses.ts'
 import { registerResponder } from './monitors/responder.ts'
 import { registerResponderFiles } from './monitors/responder-downloads.ts'
+import { registerServerWindows } from './monitors/server-windows.ts'
 import { registerNotifications } from './notifications/notifications.ts'
 import { registerSmsGateways } from './notifications/sms-gateways.ts'
 import { registerSmsTests } from './notifications/sms-tests.ts'
@@ -217,6 +218,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerDomainChanges(app, context)
   registerNotifications(app, context)
   registerMaintenanceWindows(app, context)
+  registerServerWindows(app, context)
   registerStatusPages(app, context)
   registerBranding(app, context)
   registerProbes(app, context)

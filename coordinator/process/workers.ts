@@ -19,6 +19,7 @@ import { reviewLossNext } from '../flow/loss/review.ts'
 import type { SetupFacts } from '../flow/monitors/installation.ts'
 import { resumeNext } from '../flow/monitors/pause.ts'
 import { orderRouteChecks } from '../flow/monitors/route-checks.ts'
+import { reviewServerWindowNext } from '../flow/monitors/server-windows.ts'
 import { startDispatcher } from '../flow/notifications/dispatcher.ts'
 import { queueMonthlyTests } from '../flow/notifications/monthly-tests.ts'
 import { evaluateNextReceipt } from '../flow/notifications/receipts.ts'
@@ -120,6 +121,7 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
       () => reviewWarningsNext(context, turns.findings),
       async () => null,
     ),
+    serverWindows: start('server windows', 1, reviewServerWindowNext, async () => null),
     reporters: start('reporters', 1, reviewReporterNext, async () => null),
     losses: start(
       'losses',

@@ -694,10 +694,13 @@ create table maintenance_windows (
   created_at timestamptz not null default now(),
   valid_from timestamptz not null default now(),
   valid_until timestamptz,
+  server_window_id uuid references server_windows(id),
   primary key (customer_id, id, version)
 );
 create unique index maintenance_windows_in_force on maintenance_windows (customer_id, id)
   where valid_until is null;
+create index maintenance_windows_of_server on maintenance_windows (server_window_id)
+  where server_window_id is not null and valid_until is null;
 alter table maintenance_windows enable row level security, force row level security;
 create policy customer on maintenance_windows using (customer_matches(customer_id))
   with check (customer_matches(customer_id));
@@ -1253,6 +1256,23 @@ alter table secrets enable row level security, force row level security;
 create policy customer on secrets using (customer_matches(customer_id))
   with check (customer_matches(customer_id));
 grant select, insert, update, delete on secrets to mailscout_app;
+
+create table server_windows (
+  id uuid primary key,
+  name text not null,
+  labels jsonb not null,
+  server text,
+  addresses text[] not null,
+  selector text not null,
+  starts_at timestamptz not null,
+  ends_at timestamptz not null,
+  monitors int not null default 0,
+  customers int not null default 0,
+  review_at timestamptz
+);
+create index server_windows_by_selector on server_windows (selector, id);
+create index server_windows_to_review on server_windows (review_at) where review_at is not null;
+grant select, insert, update, delete on server_windows to mailscout_app;
 
 create table service_levels (
   id uuid primary key,

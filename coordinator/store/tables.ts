@@ -441,6 +441,7 @@ export type Tables = {
     created_at: number
     valid_from: number
     valid_until: number | null
+    server_window_id: string | null
   }
   missing_messages: {
     customer_id: string
@@ -782,6 +783,19 @@ export type Tables = {
     key_id: string
     box: Uint8Array
     is_oauth: boolean
+  }
+  server_windows: {
+    id: string
+    name: string
+    labels: unknown
+    server: string | null
+    addresses: string[]
+    selector: string
+    starts_at: number
+    ends_at: number
+    monitors: number
+    customers: number
+    review_at: number | null
   }
   service_levels: {
     id: string

@@ -46,6 +46,7 @@ const DomainPage = lazy(
 const ImportPage = lazy('the page', async () => (await import('./setup/import/page.tsx')).ImportPage)
 const FirstMail = lazy('the page', async () => (await import('./setup/monitors/first-mail.tsx')).FirstMail)
 const Reporters = lazy('the page', async () => (await import('./reporters/pages.tsx')).ReporterPages)
+const ServerWindows = lazy('the page', async () => (await import('./setup/server-windows.tsx')).ServerWindows)
 
 const ofCollection = <T extends { id: string }>(of: Collection<T>) =>
   [of.path, () => <CollectionPages of={of} />] as const
@@ -54,6 +55,7 @@ const views = new Map<string, ComponentType>([
   ['', Overview],
   ['domains', DomainList],
   ['reporters', Reporters],
+  ['server-windows', ServerWindows],
   ['incidents', IncidentList],
   ['warnings', WarningList],
   ['notifications', NotificationsPage],

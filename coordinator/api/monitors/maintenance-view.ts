@@ -19,6 +19,7 @@ export function showMaintenanceWindow(row: MaintenanceWindowRow): Static<typeof 
     ends_at: isoOrNull(once?.ends_ms ?? null),
     weekly: schedule.kind === 'weekly' ? schedule.weekly : null,
     created_at: isoTime(created_at),
+    by_operator: row.server_window_id !== null,
     active: next !== null && next.start_ms <= now_ms,
     next: next === null ? null : { starts_at: isoTime(next.start_ms), ends_at: isoTime(next.end_ms) },
   })

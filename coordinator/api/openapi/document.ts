@@ -32,6 +32,7 @@ const tags = {
   imports: 'Customers and monitors from a spreadsheet',
   config: 'The configuration as a whole: export and apply',
   'maintenance-windows': 'Planned periods in which tests run but nobody is alerted',
+  'server-windows': "The operator's maintenance across customers, by label or by server",
   'status-pages': 'Pages on which the public sees the status of chosen monitors',
   'status-updates': 'What people write on a status page: about an incident, or as a notice',
   branding: "The operator's name and logo, as customers see them",

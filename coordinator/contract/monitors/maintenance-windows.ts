@@ -82,6 +82,11 @@ export const MaintenanceWindow = Type.Object({
     examples: [null],
   }),
   created_at: field(Time, 'When it was created', '2026-11-20T10:02:00.999Z'),
+  by_operator: field(
+    Truth,
+    "Whether it is the customer's part of a server window. It then cannot be changed or deleted",
+    false,
+  ),
   active: field(Truth, 'Whether the window is active now', false),
   next: Type.Union([Type.Object({ starts_at, ends_at }), Type.Null()], {
     description: 'The current or next occurrence; null if there are no more',

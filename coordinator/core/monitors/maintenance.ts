@@ -32,6 +32,8 @@ export type Maintenance = { id: string; started_ms: number; ends_ms: number; end
 
 /** How far ahead to look for the end of maintenance where windows follow each other without a gap. */
 export const lookAheadMs = 40 * dayMs
+/** A longer one-time window would suppress alerts until everyone has forgotten it. */
+export const onceDaysMax = 31
 const dayS = 86_400
 /** The longest weekly window: it must end before it begins again. */
 export const weeklyDurationMaxS = 6 * dayS

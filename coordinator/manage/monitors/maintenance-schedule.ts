@@ -2,7 +2,12 @@
 import type { Static } from 'typebox'
 import { dayMs } from '../../../common/durations.ts'
 import type { Weekly } from '../../contract/monitors/maintenance-windows.ts'
-import { isPermanent, type Schedule, type WeeklySchedule } from '../../core/monitors/maintenance.ts'
+import {
+  isPermanent,
+  onceDaysMax,
+  type Schedule,
+  type WeeklySchedule,
+} from '../../core/monitors/maintenance.ts'
 import { isTimeZone } from '../../core/time/local-time.ts'
 import type { FieldError } from '../errors.ts'
 
@@ -11,9 +16,6 @@ export type ScheduleRequest = { starts_at?: string; ends_at?: string; weekly?: S
 const permanent =
   'must end before the window begins again on the next of `days`. To switch off all alerts for a ' +
   'monitor, set its `escalation_policy_id` to null'
-
-/** A longer window would suppress alerts until everyone has forgotten it. */
-const onceDaysMax = 31
 
 /** Returns the requested schedule, or the request's errors. `before` is the schedule being changed. */
 export function scheduleOf(

@@ -1,4 +1,5 @@
 import type { Static } from 'typebox'
+import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import type { NewWindow, WindowChange } from '../../contract/monitors/maintenance-windows.ts'
 import type { Schedule } from '../../core/monitors/maintenance.ts'
@@ -79,9 +80,19 @@ const known = async (sql: Sql, actor: Actor, id: string): Promise<MaintenanceWin
 
 const lockedWindow = (sql: Sql, actor: Actor, id: string): Promise<MaintenanceWindowRow> =>
   readLocked(
-    () => known(sql, actor, id),
+    async () => changeable(await known(sql, actor, id), actor),
     ({ customer_id }) => lockMaintenanceWindow(sql, customer_id, id),
   )
+
+function changeable(window: MaintenanceWindowRow, actor: Actor): MaintenanceWindowRow {
+  if (window.server_window_id === null) return window
+  throw actor.customer_id === null
+    ? new MailscoutError(
+        'CONFLICT',
+        `This is part of the server window ${window.server_window_id}: change that`,
+      )
+    : new MailscoutError('FORBIDDEN', 'Your provider opened this window, and only they can change or end it')
+}
 
 async function readSchedule(sql: Sql, request: ScheduleRequest, before: Schedule | null): Promise<Schedule> {
   const schedule = scheduleOf(request, before, await databaseNowMs(sql))

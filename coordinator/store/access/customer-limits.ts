@@ -13,8 +13,9 @@ const counted = (sql: Sql): Record<Limited, Part> => ({
   system_monitors: sql`monitors where mail_system_id is not null and deleted_at is null`,
   status_pages: sql`status_pages where true`,
   reporters: sql`reporters where revoked_at is null`,
-  maintenance_windows: sql`maintenance_windows where ${notOver(sql)}`,
-  window_changes: sql`maintenance_windows where valid_from > now() - interval '1 day'`,
+  maintenance_windows: sql`maintenance_windows where server_window_id is null and ${notOver(sql)}`,
+  window_changes: sql`maintenance_windows
+    where server_window_id is null and valid_from > now() - interval '1 day'`,
 })
 
 /** `systemId` narrows `system_monitors` to that mail system. */

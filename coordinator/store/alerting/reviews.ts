@@ -29,6 +29,14 @@ export const reviewAfterEdit = (sql: Sql, id: string): Promise<void> =>
       where is_live and (customer_id = ${id} or owner_id = ${id})`,
   )
 
+/** Call after the maintenance of these customers has changed. */
+export const reviewCustomers = (sql: Sql, ids: readonly string[]): Promise<void> =>
+  request(
+    sql,
+    sql`select distinct customer_id, owner_id, null::uuid from escalations
+      where is_live and customer_id = any(${ids}::uuid[])`,
+  )
+
 const open = (sql: Sql, rows: Part): Promise<void> =>
   request(
     sql,

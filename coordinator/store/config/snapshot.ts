@@ -73,7 +73,8 @@ export async function readOwned(sql: Sql, owners: string[], externalIds?: string
       order by name, id`,
     maintenance_windows: await sql<(Owned & { monitor_ids: string[] | null; schedule: Schedule })[]>`
       select id, customer_id, name, monitor_ids, schedule
-      from maintenance_windows where ${isOwned()} and valid_until is null order by name, id`,
+      from maintenance_windows where ${isOwned()} and valid_until is null and server_window_id is null
+      order by name, id`,
     status_pages: await sql<Omit<StatusPageRow, 'token' | 'created_at'>[]>`
       select id, customer_id, title, published, slug, host, monitors
       from status_pages where ${isOwned()} order by title, id`,

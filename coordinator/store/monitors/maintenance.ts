@@ -17,7 +17,7 @@ export type MaintenanceWindowSettings = Pick<Tables['maintenance_windows'], 'nam
   }
 
 export type MaintenanceWindowRow = MaintenanceWindowSettings &
-  Pick<Tables['maintenance_windows'], 'id' | 'customer_id' | 'created_at'> & {
+  Pick<Tables['maintenance_windows'], 'id' | 'customer_id' | 'created_at' | 'server_window_id'> & {
     valid_from_ms: number
     valid_until_ms: null
     /** The database's clock when the row was read. */
@@ -29,9 +29,13 @@ const versionColumns = (sql: Sql) =>
   sql`id, schedule, valid_from as valid_from_ms, valid_until as valid_until_ms`
 
 const columns = (sql: Sql) => sql`
-  customer_id, name, monitor_ids, created_at, ${versionColumns(sql)}, clock_timestamp() as now_ms`
+  customer_id, name, monitor_ids, created_at, server_window_id, ${versionColumns(sql)},
+  clock_timestamp() as now_ms`
 
-/** `monitorId`: only windows that cover this monitor. */
+/**
+ * `monitorId`: only windows that cover this monitor. The list of all customers leaves out their parts of
+ * server windows, which would bury the rest.
+ */
 export async function listMaintenanceWindows(
   sql: Sql,
   whose: Whose,
@@ -40,7 +44,7 @@ export async function listMaintenanceWindows(
 ): Promise<MaintenanceWindowRow[]> {
   const ofMonitor =
     monitorId === undefined
-      ? sql`true`
+      ? sql`(${whose !== null} or server_window_id is null)`
       : sql`(monitor_ids is null or ${monitorId} = any(monitor_ids))
         and customer_id = (select customer_id from monitors where id = ${monitorId})`
   return sql<MaintenanceWindowRow[]>`

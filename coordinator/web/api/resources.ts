@@ -30,6 +30,7 @@ import type * as systems from '../../contract/monitors/mail-systems.ts'
 import type * as windows from '../../contract/monitors/maintenance-windows.ts'
 import type * as monitors from '../../contract/monitors/monitors.ts'
 import type * as responder from '../../contract/monitors/responder.ts'
+import type * as serverWindows from '../../contract/monitors/server-windows.ts'
 import type * as summary from '../../contract/monitors/summary.ts'
 import type * as destinations from '../../contract/notifications/destinations.ts'
 import type * as notifications from '../../contract/notifications/notifications.ts'
@@ -72,6 +73,7 @@ export type Counts = Omit<Static<typeof monitors.Counts>, 'decisions'>
 export type MonitorPreview = Static<typeof monitors.Preview>
 export type MailSystem = Static<typeof systems.MailSystem>
 export type MaintenanceWindow = Static<typeof windows.MaintenanceWindow>
+export type ServerWindow = serverWindows.ServerWindow
 export type Discovery = discoveries.Discovery
 export type Proposal = Discovery['proposals'][number]
 export type ResponderGuide = Static<typeof responder.Guide>

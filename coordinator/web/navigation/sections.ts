@@ -27,6 +27,7 @@ const sections: Section[] = [
       { path: 'mail-systems', title: 'Mail systems' },
       { path: 'reporters', title: 'Reporters', isListed: ({ reporters }) => reporters },
       { path: 'maintenance-windows', title: 'Maintenance' },
+      { path: 'server-windows', title: 'Server maintenance', ...ofCustomers },
       { path: 'status-pages', title: 'Status pages' },
     ],
   },

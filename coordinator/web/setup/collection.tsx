@@ -42,6 +42,8 @@ export type Collection<T extends Item> = {
   BelowList?: ComponentType
   /** Shown after creation, for a secret that is displayed only once. */
   Created?: ComponentType<{ item: T }>
+  /** Replaces the edit form and the removal, for an item that cannot be changed here. */
+  fixed?: { is: (item: T) => boolean; Notice: ComponentType }
   /** For resources whose removal is not called "Delete". */
   deletion?: { verb: string; isDone?: (item: T) => boolean }
   /** Explains the consequences in the deletion dialog. */
@@ -217,6 +219,18 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
     )
   const item = loading.value
   const owner = customers.length > 1 && customers.find((customer) => customer.id === item.customer_id)
+  const about = (
+    <>
+      {owner && `${owner.name} · `}
+      <of.Summary item={item} />
+    </>
+  )
+  if (of.fixed?.is(item))
+    return (
+      <Page title={nameOf(item)} about={about}>
+        <of.fixed.Notice />
+      </Page>
+    )
   const { verb, isDone } = of.deletion ?? { verb: 'Delete' }
   const remove = async () => {
     await api.send('DELETE', path)
@@ -236,12 +250,7 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
   return (
     <Page
       title={nameOf(item)}
-      about={
-        <>
-          {owner && `${owner.name} · `}
-          <of.Summary item={item} />
-        </>
-      }
+      about={about}
       tools={
         !isDone?.(item) && (
           <Confirm button={verb} title={`${verb} ${nameOf(item)}?`} act={remove}>

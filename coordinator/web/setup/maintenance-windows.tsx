@@ -23,12 +23,27 @@ export const maintenanceWindows: Collection<MaintenanceWindow> = {
     const monitors = item.monitor_ids ? several(item.monitor_ids.length, 'monitor') : 'all monitors'
     return `${scheduleText(item)} · ${nextText(item, useNow()) ?? 'ended'} · ${monitors}`
   },
+  fixed: { is: ({ by_operator }) => by_operator, Notice: OfOperator },
   DeleteWarning: () => (
     <p>
       If the window is active, it ends now and alerting resumes for monitors that are down. Past maintenance
       stays excluded from uptime.
     </p>
   ),
+}
+
+function OfOperator() {
+  return (
+    <p class="panel">
+      {useSession().me.customer_id === null ? (
+        <>
+          This is the customer’s part of a window under <a href="#/server-windows">Server maintenance</a>.
+        </>
+      ) : (
+        'Your provider opened this window, and only they can change or end it.'
+      )}
+    </p>
+  )
 }
 
 function comingHour(nowMs: number) {

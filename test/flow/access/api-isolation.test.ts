@@ -133,6 +133,7 @@ test('the same reads show each customer its own data', async () => {
         collection,
       ) ||
       collection === 'imports' ||
+      collection === 'server-windows' ||
       collection === 'sign-in-rules' ||
       url === '/v1/reports' ||
       collection === 'branding' ||

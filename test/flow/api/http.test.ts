@@ -228,6 +228,8 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       'GET /v1/branding',
       'PATCH /v1/branding',
       'GET /v1/probes/{id}/dns',
+      ...['', '/{id}'].map((tail) => `GET /v1/server-windows${tail}`),
+      ...['', '/{id}/extend', '/{id}/end'].map((tail) => `POST /v1/server-windows${tail}`),
       ...['GET', 'POST', 'DELETE'].map((method) => `${method} /v1/probes/{id}/drain`),
       'GET /v1/reports',
       'GET /v1/reports/{id}',

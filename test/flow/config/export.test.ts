@@ -34,7 +34,7 @@ afterAll(() => Promise.all([old.stop(), fresh.stop()]))
 /** Keep the list in docs/guides/config-as-code.md in step. Actions store no configuration of their own. */
 const leftOut = {
   access: ['api-keys', 'people', 'sign-in-rules', 'reporters'],
-  installation: ['probes', 'settings', 'branding'],
+  installation: ['probes', 'server-windows', 'settings', 'branding'],
   history: ['incidents', 'findings', 'status-updates', 'server-reports'],
   actions: ['config', 'imports', 'rollout', 'domains', 'discoveries', 'test-messages', 'sms-tests'],
 }

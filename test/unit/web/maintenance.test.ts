@@ -110,6 +110,7 @@ describe('a window', () => {
     id: 'w1',
     customer_id: 'c1',
     created_at: at(86_400),
+    by_operator: false,
     active: false,
     name: 'Patches',
     monitor_ids: null,

@@ -3,9 +3,8 @@ import { useState } from 'preact/hooks'
 import { amount, several } from '../../../core/text/numbers.ts'
 import type { Drain, Probe } from '../../api/resources.ts'
 import { Field } from '../../forms/fields.tsx'
-import { Form } from '../../forms/form.tsx'
+import { FormDialog } from '../../forms/form-dialog.tsx'
 import { monitorHref, withQuery } from '../../links.ts'
-import { Dialog } from '../../parts/dialog.tsx'
 import { ActionError, Loaded, Panel } from '../../parts/panel.tsx'
 import { Moment } from '../../parts/time.tsx'
 import { useAction, useLoad, useNow } from '../../state/hooks.ts'
@@ -24,27 +23,17 @@ export function DrainPanel({ probe }: { probe: Probe }) {
   const [ending, end] = useAction(() => api.send('DELETE', pathOf(probe)))
   const tools = (
     <div class="actions">
-      <Dialog button={drained ? 'Change end' : 'Drain'} title={`Drain ${probe.name}`}>
-        {(close) => (
-          <>
-            {!drained && <Effect probe={probe} round="" />}
-            <Form<Drain>
-              request="POST /probes/:id/drain"
-              id={probe.id}
-              initial={{ duration_s: 3600 }}
-              submit={drained ? 'Save' : 'Drain now'}
-              onDone={close}
-              beside={
-                <button type="button" class="button" onClick={close}>
-                  Cancel
-                </button>
-              }
-            >
-              <Field name="duration_s" hint="From now. After that, an offline probe is reported as usual" />
-            </Form>
-          </>
-        )}
-      </Dialog>
+      <FormDialog
+        button={drained ? 'Change end' : 'Drain'}
+        title={`Drain ${probe.name}`}
+        intro={!drained && <Effect probe={probe} round="" />}
+        request="POST /probes/:id/drain"
+        id={probe.id}
+        initial={{ duration_s: 3600 }}
+        submit={drained ? 'Save' : 'Drain now'}
+      >
+        <Field name="duration_s" hint="From now. After that, an offline probe is reported as usual" />
+      </FormDialog>
       {drained && mayAct && (
         <button type="button" class="button" aria-disabled={ending.state === 'busy'} onClick={end}>
           End drain
@@ -81,15 +70,15 @@ function Effect({ probe, round }: { probe: Probe; round: string }) {
       {({ moving, staying, losing_quorum: { count, data, next_cursor } }) => (
         <>
           <dl class="probe-facts">
-            <Count of="Monitors to move" count={moving} />
+            <Count of="To move" count={moving} />
             <Count of="Nowhere else to go" count={staying} />
             <Count of="Without quorum" count={count} />
           </dl>
           {count > 0 && (
             <>
               <p class="tone-warn strong">
-                While the drained probes are offline, no outage of {several(count, 'monitor')} can be
-                confirmed, and you are alerted to that.
+                While the drained probes are offline, {several(count, 'monitor')} cannot confirm an outage.
+                Such monitors become unconfirmed, which alerts you.
               </p>
               <ul class="rows">
                 {data.map(({ id, name, locations, quorum }) => (
