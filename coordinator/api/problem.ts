@@ -4,6 +4,7 @@ import { STATUS_CODES } from 'node:http'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { type ErrorCode, isMailscoutError, MailscoutError } from '../../common/errors.ts'
 import { dashboardHeader } from '../core/access/dashboard-header.ts'
+import { type Reader, remedyFor } from '../core/text/remedies.ts'
 import { type FieldError, RequestError } from '../manage/errors.ts'
 import { isExternalIdRace } from '../store/access/external-ids.ts'
 import { isConnectionError } from '../store/db/errors.ts'
@@ -77,8 +78,21 @@ const busyStates = new Set(['57014', '55P03', '40001', '40P01'])
 const isBusy = (error: unknown): boolean =>
   busyStates.has(String((error as { code?: unknown } | undefined)?.code))
 
-export function problemOf(error: unknown, requestId: string): Problem {
-  if (error instanceof RequestError) return describeProblem(error.code, error.message, error.errors)
+function withRemedies(error: RequestError, reader: Reader): RequestError {
+  if (!error.errors.some(({ code }) => code === 'private_address')) return error
+  const remedy = remedyFor(reader, 'allow_destination')
+  const errors = error.errors.map((one) =>
+    one.code === 'private_address' ? { ...one, message: `${one.message}; ${remedy}` } : one,
+  )
+  return new RequestError(errors, error.code)
+}
+
+/** Without a `reader`, the caller is unknown and gets no advice. */
+export function problemOf(error: unknown, requestId: string, reader?: Reader): Problem {
+  if (error instanceof RequestError) {
+    const { code, message, errors } = reader ? withRemedies(error, reader) : error
+    return describeProblem(code, message, errors)
+  }
   if (isMailscoutError(error) && (statuses[error.code] ?? 500) < 500) {
     const { code, field, message } = error
     return describeProblem(
@@ -97,10 +111,8 @@ export function problemOf(error: unknown, requestId: string): Problem {
   const { statusCode, message } = (error ?? {}) as { statusCode?: unknown; message?: string }
   const known = typeof statusCode === 'number' ? frameworkProblem(statusCode, message ?? '') : undefined
   // The error may contain paths, addresses or SQL, so it is only logged.
-  return (
-    known ??
-    describeProblem('INTERNAL', `Internal error. For details, search the log for request ${requestId}`)
-  )
+  const advice = reader ? `. ${remedyFor(reader, 'read_log')}` : ' in request'
+  return known ?? describeProblem('INTERNAL', `Internal error${advice} ${requestId}`)
 }
 
 export function sendProblem(reply: FastifyReply, problem: Problem): FastifyReply {
@@ -108,7 +120,7 @@ export function sendProblem(reply: FastifyReply, problem: Problem): FastifyReply
 }
 
 export function handleError(error: unknown, request: FastifyRequest, reply: FastifyReply): FastifyReply {
-  const problem = problemOf(error, request.id)
+  const problem = problemOf(error, request.id, request.identity)
   if (problem.status >= 500) request.log.error({ err: error, code: problem.code }, 'a request failed')
   // After a 401, a browser forgets the password of a proxy's Basic authentication, and asks for it again.
   if (problem.status === 401 && request.headers[dashboardHeader] !== undefined)

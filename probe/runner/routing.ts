@@ -43,9 +43,7 @@ const withoutMail: Routing = {
 }
 
 const atRelayCap = (perHour: number): Refusal => ({
-  reason:
-    `This customer has used its ${perHour} relayed messages an hour. Use longer intervals, or raise ` +
-    'MAILSCOUT_RELAY_PER_HOUR on the probe.',
+  reason: `This customer has used its ${perHour} relayed messages an hour. Use longer intervals.`,
   reason_code: 'relay_cap',
   relay_per_hour: perHour,
 })

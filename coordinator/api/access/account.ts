@@ -16,6 +16,7 @@ import {
   SignOut,
 } from '../../contract/access/account.ts'
 import { signInKeyId } from '../../core/operations/built-in.ts'
+import { remedyFor } from '../../core/text/remedies.ts'
 import { claimAccount, lockVerified, setPassword } from '../../manage/access/accounts.ts'
 import { endSessions } from '../../manage/access/people.ts'
 import { beginEnrolment, confirmEnrolment, switchOffSecondFactor } from '../../manage/access/second-factor.ts'
@@ -99,7 +100,7 @@ function registerPassword(app: ApiServer, context: ApiContext): void {
   app.post('/account', claim, async ({ identity, body: { password, ...person } }, reply) => {
     const { key_id, session } = identity
     if (key_id !== signInKeyId || session === undefined)
-      throw new MailscoutError('FORBIDDEN', 'Sign in with a link from "mailscout sign-in" first')
+      throw new MailscoutError('FORBIDDEN', remedyFor(identity, 'use_sign_in_link'))
     const hash = await context.passwords.hashNew({ ...person, customer_id: null }, password)
     const account = await inTransaction(context, async (tx) => {
       const claimed = await claimAccount(tx, identity, person, hash)

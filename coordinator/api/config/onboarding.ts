@@ -35,7 +35,7 @@ export function registerOnboarding(app: ApiServer, context: ApiContext): void {
       const commandOf = async ({ round_trip }: OnboardedRow) => {
         if (round_trip === null) return null
         const guide = await guideOf?.(tx.sql, { customer_id: customer.id, ...round_trip }, { system })
-        if (!guide?.one_line) notes.add(guide ? needsSteps(system) : `${noReturnDomains}.`)
+        if (!guide?.one_line) notes.add(guide ? needsSteps(system) : `${noReturnDomains(request.identity)}.`)
         return guide?.one_line?.command ?? null
       }
       const shown: Onboarded['monitors'] = []

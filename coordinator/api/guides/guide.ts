@@ -105,10 +105,7 @@ export const writeCommands = (files: readonly GuideFile[]): string =>
 
 /** The program's download URL and checksum. */
 export const programSource = ({ from, sha256 }: GuideInput): string => {
-  const remark =
-    sha256 === undefined
-      ? 'not built yet: run "npm run build" where Mailscout is installed'
-      : `SHA-256 ${sha256}`
+  const remark = sha256 === undefined ? 'not built yet' : `SHA-256 ${sha256}`
   return `${from}/mailscout-responder.cjs (${remark})`
 }
 

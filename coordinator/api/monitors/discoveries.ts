@@ -9,6 +9,7 @@ import { deliveryTestOf, type FleetProbe, propose } from '../../core/discovery/p
 import { softwareOf } from '../../core/discovery/software.ts'
 import { restartTolerance } from '../../core/monitors/restart-tolerance.ts'
 import { builtInProbeId } from '../../core/operations/built-in.ts'
+import { type Reader, remedyFor } from '../../core/text/remedies.ts'
 import { requireCustomer } from '../../manage/access/known-customer.ts'
 import { type Actor, audit, customerOf, type Tx } from '../../manage/actor.ts'
 import { fieldError, found } from '../../manage/errors.ts'
@@ -45,7 +46,7 @@ export function registerDiscoveries(app: ApiServer, context: ApiContext): void {
     async (request, reply) => {
       await awaitBuiltInProbe(context, request.body.probe_id)
       return change(context, { request, reply: reply.code(202), whose: null }, async (tx) =>
-        showDiscovery(await startDiscovery(tx, request.identity, request.body), []),
+        showDiscovery(await startDiscovery(tx, request.identity, request.body), [], request.identity),
       )
     },
   )
@@ -61,12 +62,14 @@ export function registerDiscoveries(app: ApiServer, context: ApiContext): void {
         response: { 200: Discovery },
       },
     },
-    async ({ identity: { customer_id: whose }, params }) => {
+    async ({ identity, params }) => {
+      const whose = identity.customer_id
       const row = found(
         await read(context, whose, (sql) => findDiscovery(sql, whose, params.id)),
         'discovery',
       )
-      return showDiscovery(row, row.report === null ? [] : await readFleetAbilities(context.database.system))
+      const fleet = row.report === null ? [] : await readFleetAbilities(context.database.system)
+      return showDiscovery(row, fleet, identity)
     },
   )
 }
@@ -99,7 +102,8 @@ async function startDiscovery(tx: Tx, actor: Actor, input: Static<typeof NewDisc
   if (able.length === 0)
     throw new MailscoutError(
       'CONFLICT',
-      'No connected probe can look up a domain: start or upgrade a probe, or add a single monitor by hand',
+      `No connected probe can look up a domain: ${remedyFor(actor, 'add_discoverer')}, or add a single ` +
+        'monitor by hand',
     )
   const admission = admitDiscovery(load, able)
   if ('refusal' in admission) throw new RateLimited(admission.refusal, admission.retry_after_s)
@@ -109,12 +113,14 @@ async function startDiscovery(tx: Tx, actor: Actor, input: Static<typeof NewDisc
   return row
 }
 
-function showDiscovery(row: DiscoveryRow, fleet: readonly FleetProbe[]): Discovery {
+function showDiscovery(row: DiscoveryRow, fleet: readonly FleetProbe[], reader: Reader): Discovery {
   const { id, customer_id, probe_id, subject, report } = row
   const failure =
     report?.refusal ?? (report || row.is_running ? null : 'The probe did not answer. Try again.')
   const { proposals, advice } =
-    report && failure === null ? propose({ subject, probe_id, report }, fleet) : { proposals: [], advice: [] }
+    report && failure === null
+      ? propose({ subject, probe_id, report }, fleet, reader)
+      : { proposals: [], advice: [] }
   const owner = customer_id === null ? {} : { customer_id }
   return {
     id,

@@ -79,8 +79,12 @@ const sumLine = (sha256: string, name: string): string => `${sha256}  ${name}\n`
 async function built(path: string) {
   const download = await readDownload(path)
   if (download !== undefined) return download
+  // Anybody may ask for a download, so the command goes only to the log.
   throw new MailscoutError(
     'NOT_READY',
-    'The responder is not built: run "npm run build" where the coordinator is installed, then try again',
+    'The responder is not built: whoever runs this service can fix that',
+    {
+      cause: new Error('run "npm run build" where the coordinator is installed'),
+    },
   )
 }

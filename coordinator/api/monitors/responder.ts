@@ -8,6 +8,7 @@ import { ById, field, query } from '../../contract/schemas.ts'
 import { everyDomainOf } from '../../core/monitors/every-domain.ts'
 import { receivesAtGoogle } from '../../core/quotas/probe-quota.ts'
 import { domainsToPin } from '../../core/readiness/return-domains.ts'
+import { type Reader, remedyFor } from '../../core/text/remedies.ts'
 import { fieldError } from '../../manage/errors.ts'
 import { knownMonitor } from '../../manage/monitors/monitors.ts'
 import type { Sql } from '../../store/db/connection.ts'
@@ -45,7 +46,7 @@ export function registerResponder(app: ApiServer, context: ApiContext): void {
       if (!isOfKind(monitor, 'roundtrip'))
         throw new MailscoutError('CONFLICT', `A monitor of kind ${monitor.kind} needs no responder`)
       const guideOf = await prepareGuides(context)
-      if (guideOf === undefined) throw new MailscoutError('CONFLICT', noReturnDomains)
+      if (guideOf === undefined) throw new MailscoutError('CONFLICT', noReturnDomains(request.identity))
       const subject = {
         customer_id: monitor.customer_id,
         address: monitor.target.address,
@@ -57,9 +58,9 @@ export function registerResponder(app: ApiServer, context: ApiContext): void {
   )
 }
 
-export const noReturnDomains =
-  'No probe has enrolled yet, so the domains for replies are unknown: enroll one, ' +
-  'or list the domains in MAILSCOUT_RETURN_DOMAINS'
+export const noReturnDomains = (reader: Reader): string =>
+  'No probe has enrolled yet, so the domains for replies are unknown: ' +
+  remedyFor(reader, 'add_return_domain')
 
 type Subject = { customer_id: string; address: string; period_s: number; hasReplacedKey?: boolean }
 

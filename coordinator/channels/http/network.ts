@@ -22,17 +22,15 @@ export type Network = {
 
 export const directNetwork: Network = { proxies: noProxies, targets: createAddressPolicy() }
 
-/** Why a customer's URL may not lead to this address, or null if it may. */
+/** Why a customer's URL may not lead to this address, or null if it may. Customers read it. */
 export function addressError(address: string, port: number, { targets }: Network): string | null {
   const found = classifyAddress(address, targets)
   if (found.kind === 'allowed') return null
-  if (found.kind === 'forbidden')
-    return `${address} is ${found.name}, which MAILSCOUT_ALLOW_TARGETS cannot allow`
-  const remedy =
-    'it can be allowed under Settings > Private networks for alerts, or with MAILSCOUT_ALLOW_TARGETS'
-  if (found.kind === 'private') return `${notPublic({ address, range: found.name })}; ${remedy}`
+  if (found.kind === 'forbidden') return `${address} is ${found.name}, which cannot be allowed`
+  const unlisted = 'is not among the networks allowed for alerts'
+  if (found.kind === 'private') return `${notPublic({ address, range: found.name })}, and ${unlisted}`
   // Self-hosted services use any port, but HTTP sent to a mail server would get the coordinator blocklisted.
-  return mailPorts.has(port) ? `port ${port} is a mail port; ${remedy}` : null
+  return mailPorts.has(port) ? `port ${port} is a mail port, and ${address} ${unlisted}` : null
 }
 
 export type Refusal = {

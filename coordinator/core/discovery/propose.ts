@@ -3,6 +3,7 @@
 import type { DiscoveredService, DiscoveryReport } from '../../../common/wire/discovery.ts'
 import { isAtGoogle, isAtMicrosoft } from '../quotas/providers.ts'
 import { inUnicode } from '../text/international-domains.ts'
+import { operatorReader, type Reader, remedyFor } from '../text/remedies.ts'
 import type { Advice, Proposal } from './proposal.ts'
 import { isHosted } from './software.ts'
 
@@ -14,6 +15,7 @@ export type Discovered = { subject: string; probe_id: string; report: DiscoveryR
 export function propose(
   { subject, probe_id, report }: Discovered,
   probes: readonly FleetProbe[],
+  reader = operatorReader,
 ): { proposals: Proposal[]; advice: Advice[] } {
   const isBlocked = seemsBlocked(report, probes.find(({ id }) => id === probe_id)?.port_25_blocked ?? false)
   const fleet = probes.map((probe) =>
@@ -26,7 +28,7 @@ export function propose(
     obstacle === undefined ? proposal : lacking(proposal, 'mail_account', obstacle)
   return {
     proposals: [...services, ...messages.map(inFleet)],
-    advice: advise(report, fleet, isBlocked),
+    advice: advise(report, fleet, isBlocked, reader),
   }
 }
 
@@ -209,14 +211,19 @@ function whyNoMessages(fleet: readonly FleetProbe[]): string | undefined {
   return 'No probe can send test messages: port 25 seems to be blocked, and none has a relay.'
 }
 
-function advise(report: DiscoveryReport, fleet: readonly FleetProbe[], isBlocked: boolean): Advice[] {
+function advise(
+  report: DiscoveryReport,
+  fleet: readonly FleetProbe[],
+  isBlocked: boolean,
+  reader: Reader,
+): Advice[] {
   const { mx_problem, private_addresses: closed, notes } = report
   const advice: Advice[] = []
   if (mx_problem !== undefined) advice.push({ code: 'no_mx', text: withUnicodeNames(mx_problem) })
   if (isBlocked) {
     const remedy = fleet.some(({ has_relay }) => has_relay)
       ? 'Test messages are sent through the relay instead.'
-      : 'To test delivery anyway, give the probe an account for test messages as its relay.'
+      : remedyFor(reader, 'add_relay')
     const cause = "The probe's hosting provider probably blocks port 25, so it cannot check MX servers."
     advice.push({ code: 'port_25_blocked', text: `${cause} ${remedy}` })
   }
@@ -224,8 +231,8 @@ function advise(report: DiscoveryReport, fleet: readonly FleetProbe[], isBlocked
     advice.push({
       code: 'private_address',
       text:
-        `The probe may not connect to private addresses (${closed.join(', ')}). Allow the ` +
-        "network: in the settings for the built-in probe, or in another probe's MAILSCOUT_ALLOW_TARGETS.",
+        `The probe may not connect to private addresses (${closed.join(', ')}). ` +
+        remedyFor(reader, 'allow_target'),
     })
   // The advice about port 25 already suggests a mail account.
   if (!isBlocked && !fleet.some(({ returns_mail }) => returns_mail))

@@ -31,7 +31,7 @@ export function relayExcess(
   const period_s = fittingPeriodS(quota, periodS, own, othersOf(load))
   const remedy =
     period_s === null
-      ? 'Use longer intervals for the other monitors, or have MAILSCOUT_RELAY_PER_HOUR raised.'
+      ? 'Use longer intervals for the other monitors, or have the relay cap raised.'
       : `An interval of ${interval(period_s)} or longer fits.`
   const demand = `the monitors need ${count((othersOf(load) + own) / 24)}, so some tests are skipped`
   return { quota, period_s, text: `${quota.rule}, but ${demand}. ${remedy}` }

@@ -27,7 +27,10 @@ export function withReasonCode(outcome: Outcome, detail: ResultDetail): ResultDe
   if (reason === undefined || reason_code !== undefined) return detail
   if (outcome === 'not_run') {
     const perHour = /^This customer has used its (\d{1,7}) relayed messages an hour/.exec(reason)?.[1]
-    if (perHour !== undefined) return { ...detail, reason_code: 'relay_cap', relay_per_hour: Number(perHour) }
+    // Customers read their results, and cannot follow this advice.
+    const own = reason.replace(', or raise MAILSCOUT_RELAY_PER_HOUR on the probe', '')
+    if (perHour !== undefined)
+      return { ...detail, reason: own, reason_code: 'relay_cap', relay_per_hour: Number(perHour) }
   }
   if (outcome !== 'unreachable') return detail
   // The rest is about other hosts than the one that the result names.

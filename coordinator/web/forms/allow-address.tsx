@@ -9,7 +9,9 @@ import { useForm } from './form.tsx'
 export function AllowAddress({ name }: { name: string }) {
   const { me } = useSession()
   const addresses = useForm().errors.find(({ field }) => field === name)?.allowable_addresses
-  return addresses !== undefined && me.scope === 'operator' ? <Offer addresses={addresses} /> : null
+  if (addresses === undefined) return null
+  if (me.scope === 'operator') return <Offer addresses={addresses} />
+  return <p class="field-wide field-hint">Ask your provider to allow it.</p>
 }
 
 function Offer({ addresses }: { addresses: string[] }) {

@@ -97,7 +97,7 @@ const texts: Partial<Record<IncidentEventType, (detail: Detail) => string | null
   },
   nobody_to_page: (detail) =>
     detail.recipient === 'operator'
-      ? 'The operator has no working destination. Add one under Settings > General.'
+      ? 'The operator has no working destination for alerts about Mailscout.'
       : 'The contacts in this step have no working destination. Add one under Alerting > Contacts.',
   no_policy: () => 'The monitor has no escalation policy. Edit the monitor to choose one.',
   all_clear_waits: () => 'The monitor is flapping, so people get it once tests have kept passing.',

@@ -88,11 +88,11 @@ test('a program that is not built says what to do, and is served once it is', as
   for (const url of ['/responder/mailscout-responder.cjs', '/responder/mailscout-responder.cjs.sha256'])
     expect(await get(url)).toMatchObject({
       status: 503,
-      body: { code: 'NOT_READY', detail: expect.stringContaining('npm run build') },
+      body: { code: 'NOT_READY', detail: expect.stringContaining('is not built') },
     })
   const { install, steps } = await guideFor('postfix')
   expect(install).not.toContain('--sha256')
-  expect(steps.join('\n')).toContain('npm run build')
+  expect(steps.join('\n')).toContain('not built yet')
   writeFileSync(responderPath, program)
   expect((await get('/responder/mailscout-responder.cjs')).status).toBe(200)
 })

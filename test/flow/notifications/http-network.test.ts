@@ -110,7 +110,7 @@ test("a customer's URL is refused if any of its addresses is not allowed", async
       network: { ...networkOf({ MAILSCOUT_ALLOW_TARGETS }), nameServers },
       isCustomers: true,
     })
-  const refusal = { code: 'GATEWAY_REFUSED', message: expect.stringContaining('MAILSCOUT_ALLOW_TARGETS') }
+  const refusal = { code: 'GATEWAY_REFUSED', message: expect.stringContaining('allowed for alerts') }
   for (const host of ['good.test', 'localhost', '127.0.0.1']) {
     await expect(ask(host, '')).rejects.toMatchObject(refusal)
     expect((await ask(host, '127.0.0.1')).body).toBe(`${host}:${port}/`)

@@ -143,7 +143,7 @@ describe.skipIf(certificate === undefined)('a probe with a relay', () => {
     const { run, relay } = await world({ perHour: 3 })
     const results = [await run(), await run(), await run(), await run(), await run({}, uuidOf(2))]
     expect(results.map(({ outcome }) => outcome)).toEqual(['ok', 'ok', 'ok', 'not_run', 'ok'])
-    expect(results[3]?.detail.reason).toContain('MAILSCOUT_RELAY_PER_HOUR')
+    expect(results[3]?.detail.reason).toContain('relayed messages an hour')
     expect(relay.recipients()).toHaveLength(4)
   })
 })

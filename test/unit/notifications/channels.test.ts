@@ -90,7 +90,7 @@ describe.each(kinds)('%s', (kind) => {
   test('follows no redirect, and reaches no private address unless that is allowed', async () => {
     providers.answer(kind, { status: 307, headers: { location: `${providers.origin}/webhook` } })
     expect((await send(kind)).said).toContain('redirects are not followed')
-    expect((await send(kind, down, 'Acme', directNetwork)).said).toContain('MAILSCOUT_ALLOW_TARGETS')
+    expect((await send(kind, down, 'Acme', directNetwork)).said).toContain('allowed for alerts')
     expect(providers.received).toHaveLength(1)
   })
 })

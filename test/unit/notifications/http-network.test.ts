@@ -31,7 +31,7 @@ test.for([
   '::ffff:10.0.0.1',
   '64:ff9b::a00:1',
 ])('%s is blocked, and the message names the setting', (address) => {
-  expect(addressError(address, 443, directNetwork)).toMatch(/not a public address.*MAILSCOUT_ALLOW_TARGETS/)
+  expect(addressError(address, 443, directNetwork)).toMatch(/not a public address.*allowed for alerts/)
 })
 
 test('MAILSCOUT_ALLOW_TARGETS allows its networks, but never a metadata service', () => {
