@@ -18,6 +18,7 @@ import { type PageQuery, pageOf, pagingOf } from './cursor.ts'
 import type { LiveHub } from './incidents/live.ts'
 import type { TokenBuckets } from './rate-limit.ts'
 import { readAs } from './read-as.ts'
+import type { Site } from './status/site.ts'
 
 /** The setup in the coordinator's main process, which can also control the built-in probe. */
 export type Setup = SetupFacts & { builtIn?: { readonly host: ProbeHost; review(): Promise<void> } }
@@ -31,6 +32,7 @@ export type ApiContext = RouteContext & {
   passwords: PasswordChecker
   failedSignIns: FailedSignIns
   live: LiveHub
+  site: Site
   setup: Setup
   settings: InstallationSettings
   responderPath: string

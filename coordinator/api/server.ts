@@ -21,7 +21,7 @@ import { registerAccount } from './access/account.ts'
 import { registerApiKeys } from './access/api-keys.ts'
 import { registerAuditLog } from './access/audit-log.ts'
 import { createAuthenticator, hasBearer, requireEnrolled, requireRights } from './access/auth.ts'
-import { registerBranding } from './access/branding.ts'
+import { registerBranding, serveLogo } from './access/branding.ts'
 import { registerCustomers } from './access/customers.ts'
 import { FailedSignIns } from './access/failed-sign-ins.ts'
 import { registerMe } from './access/me.ts'
@@ -94,6 +94,7 @@ import { registerReporters } from './reporters/reporters.ts'
 import { registerServerReports } from './reporters/server-reports.ts'
 import { addSecurityHeaders } from './security-headers.ts'
 import { serveStatusPages } from './status/serve.ts'
+import { createSite } from './status/site.ts'
 import { registerStatusPages } from './status/status-pages.ts'
 import { registerWarnings } from './warnings/warnings.ts'
 
@@ -137,6 +138,7 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
   const context: ApiContext = {
     ...options,
     live,
+    site: createSite(options),
     backing,
     authenticator: createAuthenticator(database, runtime, options.keys.rootKid),
     passwords: new PasswordChecker(database, runtime),
@@ -163,6 +165,7 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
   registerServerReports(app, context)
   registerSession(app, context, Boolean(options.singleSignOn))
   registerInvitation(app, context)
+  serveLogo(app, context)
   await app.register(async (scope) => registerAccount(scope.withTypeProvider(), context))
   if (options.singleSignOn) registerSingleSignOn(app, context, options.singleSignOn)
   registerResponderFiles(app, context)

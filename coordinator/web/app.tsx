@@ -5,6 +5,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { AcceptInvitation } from './account/accept-invitation.tsx'
 import { ConfirmLink } from './account/confirm-link.tsx'
 import { RequiredEnrolment } from './account/enrol.tsx'
+import type { SessionInfo } from './api/resources.ts'
 import { browser, storedZone } from './browser.ts'
 import badIcon from './icons/bad.svg'
 import goodIcon from './icons/good.svg'
@@ -12,6 +13,7 @@ import idleIcon from './icons/idle.svg'
 import unsureIcon from './icons/unsure.svg'
 import warnIcon from './icons/warn.svg'
 import { CurrentPage } from './pages.tsx'
+import { BrandingContext, useBrandName } from './parts/brand.tsx'
 import { Header, NoChannelNotice, StaleNotice } from './parts/header.tsx'
 import { NewSecrets } from './parts/new-secrets.tsx'
 import { Waiting } from './parts/panel.tsx'
@@ -31,16 +33,30 @@ import type { Tone } from './text/verdicts.ts'
 import { SignIn } from './views/sign-in.tsx'
 
 export function App() {
-  const { entrance, sentence, round, begin, onRead, signIn, signInWith, signOut, api, invitation, link } =
-    useEntrance()
-  const { theme, shown, choose } = useTheme()
+  const { entrance, ...entering } = useEntrance()
+  const look = useTheme()
+  if (entrance === null) return <FirstLoad sentence={entering.sentence} />
+  return (
+    <BrandingContext value={entrance.branding}>
+      <Screen {...entering} entrance={entrance} look={look} />
+    </BrandingContext>
+  )
+}
+
+type ScreenProps = ReturnType<typeof useEntrance> & {
+  entrance: SessionInfo
+  look: ReturnType<typeof useTheme>
+}
+
+function Screen({ entrance, look, ...entering }: ScreenProps) {
+  const { sentence, round, begin, onRead, signIn, signInWith, signOut, api, invitation, link } = entering
+  const { theme, shown, choose } = look
   const [zone, setZone] = useState(storedZone.read)
   showTimesIn(zone)
   const chooseZone = (chosen: Zone) => {
     storedZone.write(chosen)
     setZone(chosen)
   }
-  if (entrance === null) return <FirstLoad sentence={sentence} />
   if (invitation !== undefined)
     return <AcceptInvitation key={invitation} api={api} token={invitation} signIn={signInWith} />
   // Keep the session, because this user has no API key to sign in with again.
@@ -56,6 +72,7 @@ export function App() {
           sentence={sentence}
           signIn={signIn}
           signInWithPassword={signInWith}
+          servesCustomers={entrance.serves_customers}
           ssoUrl={entrance.single_sign_on ? `${public_url}/sso` : null}
         />
       </>
@@ -149,7 +166,7 @@ const icons: Record<Tone, string> = {
 /** Shows the status in the tab's title and icon, so that it is visible from other tabs. */
 function useTab({ state, serverOffsetMs }: Session): void {
   const isLive = !state.loaded || state.link.state === 'live'
-  const title = tabTitle(state.counts, isLive)
+  const title = tabTitle(state.counts, isLive, useBrandName())
   const icon = icons[isLive ? statusSentence(state.counts, browser.wallMs() + serverOffsetMs).tone : 'idle']
   useEffect(() => {
     document.title = title

@@ -4,13 +4,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import axe from 'axe-core'
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { systemRuntime } from '../../common/runtime.ts'
 import { createSignInLink } from '../../coordinator/manage/access/sign-in-links.ts'
 import { buildWeb } from '../../scripts/build-web.ts'
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
 import { startTestApi, type TestApi } from '../support/coordinator/api.ts'
 import { codeAt, password } from '../support/coordinator/people.ts'
+import { logoOf } from '../support/samples/logos.ts'
 
 let api: TestApi
 let browser: Browser
@@ -192,5 +193,42 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
     await ben.getByText('Your session has ended').waitFor()
     await ben.goto(`${base}/${hash}`)
     await see(ben, 'This link has been used')
+  })
+
+  test('is told the command to get in, until a name and logo make it a provider', async () => {
+    const alone = await startTestApi({ webRoot })
+    onTestFinished(() => alone.stop())
+    const url = await alone.app.listen({ port: 0, host: '127.0.0.1' })
+    const page = await browser.newPage({ viewport: { width: 390, height: 780 } })
+    await page.goto(url)
+    await see(page, 'mailscout sign-in')
+
+    await alone.operator('PATCH', '/v1/branding', { name: 'Northwind IT', logo: logoOf(1200, 100) })
+    await page.reload()
+    await see(page, 'Ask your administrator or Northwind IT')
+    expect(await page.getByRole('main').textContent()).not.toMatch(/mailscout/i)
+    const help = await page.getByRole('link', { name: 'If you run this service' }).getAttribute('href')
+    expect((await alone.app.inject(new URL(help ?? '', url).pathname)).body).toContain(
+      'id="if-you-cannot-sign-in"',
+    )
+
+    const isBranded = async () => {
+      await expect.poll(() => page.title()).toBe('Northwind IT')
+      await page.locator('.branded').getByText('Northwind IT').waitFor()
+      await page.waitForFunction('document.querySelector(".branded img").naturalWidth === 1200')
+    }
+    await isBranded()
+    const { ask } = await alone.customer('Acme')
+    const invited = await ask('POST', '/v1/people', {
+      name: 'Ann',
+      email: 'ann@acme.example',
+      scope: 'customer',
+    })
+    await page.goto(`${url}/${new URL(invited.body.url).hash}`)
+    await see(page, 'Choose your password')
+    await isBranded()
+    await submit(page, { Password: password }, 'Set password and sign in')
+    await signedIn(page)
+    await isBranded()
   })
 })

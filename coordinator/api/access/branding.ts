@@ -1,12 +1,15 @@
-/** The operator's name and logo. Any key may read them, because reports and status pages show them. */
-import { Branding, BrandingChange } from '../../contract/access/branding.ts'
+/** The operator's name and logo. They are public, because the sign-in page and status pages show them. */
+import { Branding, BrandingChange, type ShownBranding } from '../../contract/access/branding.ts'
 import { changeBranding } from '../../manage/access/branding.ts'
+import { found } from '../../manage/errors.ts'
 import { readBranding } from '../../store/access/branding.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { lockSingleRow } from '../../store/db/lock-row.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { requireMatch, withEtag } from '../etag.ts'
+import type { File } from '../status/files.ts'
+import type { Site } from '../status/site.ts'
 
 const show = async (sql: Sql) => withEtag(BrandingChange, await readBranding(sql))
 
@@ -31,10 +34,32 @@ export function registerBranding(app: ApiServer, context: ApiContext): void {
         body: BrandingChange,
       },
     },
-    (request, reply) =>
-      change(context, { request, reply }, async (tx) => {
+    async (request, reply) => {
+      const branding = await change(context, { request, reply }, async (tx) => {
         await requireMatch(request, () => lockSingleRow(tx.sql, 'branding').then(() => show(tx.sql)))
         return withEtag(BrandingChange, await changeBranding(tx, request.identity, request.body))
-      }),
+      })
+      // The dashboard reads its header next.
+      await context.site.directory.refresh()
+      return branding
+    },
   )
+}
+
+const versionOf = ({ plain }: File): string => plain.headers.etag?.replaceAll(/^W\/|"/g, '') ?? ''
+
+/** For the dashboard, also before anybody has signed in. The path changes with the logo. */
+export function shownBranding({ directory, logo }: Site): ShownBranding {
+  const file = logo()
+  return { name: directory.branding.name, logo_path: file && `logo?v=${versionOf(file)}` }
+}
+
+/** It is a PNG or JPEG (core/access/logo.ts), so opening it runs no script. */
+export function serveLogo(app: ApiServer, { site }: ApiContext): void {
+  app.get<{ Querystring: { v?: string } }>('/logo', { schema: { hide: true } }, async ({ query }, reply) => {
+    const file = found(site.logo() ?? undefined, 'logo')
+    // Another coordinator may have announced a version that this one is about to read.
+    const caching = query.v === versionOf(file) ? 'public, max-age=31536000, immutable' : 'no-cache'
+    return reply.headers({ ...file.plain.headers, 'cache-control': caching }).send(file.plain.body)
+  })
 }

@@ -18,6 +18,7 @@ import type { ApiContext, ApiServer } from '../context.ts'
 import { RateLimited } from '../problem.ts'
 import { TokenBuckets } from '../rate-limit.ts'
 import type { Identity } from './auth.ts'
+import { shownBranding } from './branding.ts'
 import { openSession, replaceSession } from './open-session.ts'
 import { signInWithPassword } from './passwords/sign-in.ts'
 import { requireOwnOrigin } from './session-cookie.ts'
@@ -40,6 +41,8 @@ export function registerSession(app: ApiServer, context: ApiContext, single_sign
     const phones_ring = has_sms_gateway || (await hasOthers(me))
     const first_run = me?.scope === 'operator' && setup.builtIn !== undefined && !context.settings.isConfirmed
     const has_one_customer = me?.customer_id === null && (await hasOneCustomer(database.system))
+    const branding = shownBranding(context.site)
+    const isBranded = branding.name !== null || branding.logo_path !== null
     return {
       me: me && {
         ...me,
@@ -55,6 +58,8 @@ export function registerSession(app: ApiServer, context: ApiContext, single_sign
       first_run,
       has_one_customer,
       single_sign_on,
+      branding,
+      serves_customers: isBranded || (await backing()).has_customer_keys,
     }
   }
 

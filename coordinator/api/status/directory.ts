@@ -44,6 +44,11 @@ export class Directory {
     }
   }
 
+  /** Resolves once a change that has been committed is shown, without waiting for its notification. */
+  refresh(): Promise<void> {
+    return this.#reload(null)
+  }
+
   /** One read at a time, so that an older result never replaces a newer one. */
   #reload(id: string | null): Promise<void> {
     if (this.#due.size === 0)

@@ -1,20 +1,9 @@
 /** Serves status pages from memory: below `/status`, and on their own hosts, which serve nothing else. */
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { errorMessage } from '../../../common/errors.ts'
-import {
-  fileNames,
-  hostNameOf,
-  isReservedHost,
-  keyOf,
-  pathOnHost,
-  statusPath,
-} from '../../core/status/address.ts'
+import { hostNameOf, isReservedHost, keyOf, pathOnHost, statusPath } from '../../core/status/address.ts'
 import type { PageAddress } from '../../store/status/pages.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
-import { Copies } from './copies.ts'
-import { Directory } from './directory.ts'
-import { type File, type Files, logoFile, notFound, unavailable } from './files.ts'
-import { statusTask } from './read-status.ts'
+import { type File, notFound } from './files.ts'
 
 declare module 'fastify' {
   interface FastifyInstance {
@@ -25,7 +14,7 @@ declare module 'fastify' {
 
 /** Must be called before any other hook is added. */
 export async function serveStatusPages(app: ApiServer, context: ApiContext): Promise<void> {
-  const { directory, fileOf } = createSite(context)
+  const { directory, fileOf } = context.site
   app.addHook('onClose', await directory.follow())
 
   const pageOfHost = ({ headers }: IncomingMessage): PageAddress | undefined => {
@@ -67,43 +56,6 @@ export async function serveStatusPages(app: ApiServer, context: ApiContext): Pro
     if (answer(request.raw, reply.raw)) reply.hijack()
     else next()
   })
-}
-
-function createSite({ database, runtime, logger, heavyWork }: ApiContext) {
-  const directory = new Directory({ database, runtime, logger }, (id) => copies.forget(id))
-  const copies: Copies<Files> = new Copies(runtime, async (id) => {
-    const page = directory.byId.get(id)
-    if (page === undefined) return null
-    try {
-      const turn = { owner: page.customer_id, name: 'status page' }
-      return await heavyWork.run(turn, statusTask, () => ({ page, branding: directory.branding }))
-    } catch (error) {
-      logger.warn({ status_page_id: id, reason: errorMessage(error) }, 'could not read a status page')
-      throw error
-    }
-  })
-  /** One logo for all pages. */
-  const logos = new WeakMap<object, File>()
-
-  function fileOf(page: PageAddress, name: string): File | Promise<File> {
-    const { branding } = directory
-    if (name === fileNames.logo) {
-      const logo = logos.get(branding) ?? (branding.logo === null ? notFound : logoFile(branding.logo))
-      logos.set(branding, logo)
-      return logo
-    }
-    const files = copies.get(page.id, page.customer_id)
-    if (!(files instanceof Promise)) return files.get(name) ?? notFound
-    return files
-      .catch(() => null)
-      .then((found) => {
-        // While the visitor waited, the page may have been withdrawn or given a new link.
-        const now = directory.byId.get(page.id)
-        if (!now?.published || now.slug !== page.slug || now.token !== page.token) return notFound
-        return found === null ? unavailable : (found.get(name) ?? notFound)
-      })
-  }
-  return { directory, fileOf }
 }
 
 function send({ headers }: IncomingMessage, response: ServerResponse, file: File): void {

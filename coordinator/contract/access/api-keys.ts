@@ -15,6 +15,7 @@ import {
   Time,
   Truth,
 } from '../schemas.ts'
+import { ShownBranding } from './branding.ts'
 import { Suspension } from './customers.ts'
 
 const Scope = field(
@@ -95,6 +96,8 @@ export const Session = Type.Object({
   first_run: field(Truth, 'True if the operator has yet to confirm the public URL and networks', false),
   has_one_customer: field(Truth, 'True for an operator while there is exactly one customer', false),
   single_sign_on: field(Truth, 'True if a browser can sign in through an identity provider, at /sso', false),
+  branding: ShownBranding,
+  serves_customers: field(Truth, 'True if the operator has a name or logo, or customers can sign in', false),
 })
 
 /** The reason for a failed single sign-on, passed to the dashboard as `#sso=…`. */

@@ -1,7 +1,7 @@
-import { Type } from 'typebox'
+import { type Static, Type } from 'typebox'
 import { logoBytesMax, logoPixelsMax } from '../../core/access/logo.ts'
 import { nameSchemas } from '../names.ts'
-import { Etag, field, Name, partial } from '../schemas.ts'
+import { Etag, field, Name, orNull, partial, Text } from '../schemas.ts'
 
 const onePixel =
   'data:image/png;base64,iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9' +
@@ -20,4 +20,17 @@ const branding = {
 export const Branding = Type.Object({ ...branding, etag: Etag })
 export const BrandingChange = partial(branding)
 
-nameSchemas({ Branding, BrandingChange })
+export const ShownBranding = Type.Object(
+  {
+    name: branding.name,
+    logo_path: field(
+      orNull(Text),
+      'Where the logo is, relative to the dashboard; null for none',
+      'logo?v=k3J9wQ2v',
+    ),
+  },
+  { description: "The operator's name and logo" },
+)
+export type ShownBranding = Static<typeof ShownBranding>
+
+nameSchemas({ Branding, BrandingChange, ShownBranding })

@@ -10,6 +10,7 @@ import type { BuiltInStatus } from '../../core/operations/built-in.ts'
 import type { DailyBackups } from '../../core/operations/daily-backups.ts'
 import { smsDelivery } from '../../core/sms/delivery.ts'
 import type { Installation } from '../../core/time-to-alert/time-to-alert.ts'
+import { hasCustomerKeys } from '../../store/access/api-keys.ts'
 import type { Database } from '../../store/db/database.ts'
 import {
   countedDomains,
@@ -39,23 +40,26 @@ export type SetupFacts = {
 
 const freshMs = 5_000
 
-export type ReadInstallation = () => Promise<Installation>
+/** The sign-in page, which anybody may ask for, shares this cache. */
+type Facts = Installation & { has_customer_keys: boolean }
+export type ReadInstallation = () => Promise<Facts>
 
 export function createInstallation(
   { database, runtime, settings }: { database: Database; runtime: Runtime; settings: LiveSettings },
   setup: SetupFacts,
 ): ReadInstallation {
-  let known: { untilMs: number; backing: Promise<Installation> } | null = null
+  let known: { untilMs: number; backing: Promise<Facts> } | null = null
   settings.subscribe(() => {
     known = null
   })
-  const load = async (): Promise<Installation> => {
+  const load = async (): Promise<Facts> => {
     const { system } = database
-    const [tests, stuck, watched_domains, hasOthers] = await Promise.all([
+    const [tests, stuck, watched_domains, hasOthers, has_customer_keys] = await Promise.all([
       listOperatorTests(system, operatorPhoneOf(settings)),
       readStuckNotifications(system),
       countedDomains(system),
       hasOtherChannels(system, channelsWithoutAccount(settings)),
+      hasCustomerKeys(system),
     ])
     return {
       sms: smsDelivery({ gateways: settings.gateways, isDemo: setup.isDemo }, tests, stuck),
@@ -63,6 +67,7 @@ export function createInstallation(
       has_other_channels: hasOthers,
       references: settings.references.map(({ address }) => address),
       watched_domains,
+      has_customer_keys,
     }
   }
   return () => {

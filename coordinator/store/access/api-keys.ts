@@ -82,3 +82,10 @@ export async function putOperatorKey(sql: Sql, key: { id: string; secret_hash: s
 export async function lockOperatorKey(sql: Sql): Promise<void> {
   await sql`select pg_advisory_xact_lock(20070712)`
 }
+
+/** People count too, because each has a key. */
+export async function hasCustomerKeys(sql: Sql): Promise<boolean> {
+  return (
+    (await sql`select from api_keys where customer_id is not null and revoked_at is null limit 1`).length > 0
+  )
+}

@@ -1,4 +1,4 @@
-/** The operator's name and logo, for reports and status pages. */
+/** The operator's name and logo. */
 import type { Sql } from '../db/connection.ts'
 import type { Tables } from '../tables.ts'
 

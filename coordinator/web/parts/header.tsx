@@ -7,6 +7,7 @@ import { Navigation } from '../navigation/navigation.tsx'
 import { useAction, useNow } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
 import { clockTime, howLong, type Zone, zonedTime, zoneName } from '../text/time.ts'
+import { Brand } from './brand.tsx'
 import { StateShape } from './mark.tsx'
 import { ActionError } from './panel.tsx'
 
@@ -28,8 +29,7 @@ export function Header({ theme, onTheme, onZone, onSignOut }: Props) {
   return (
     <header class="top">
       <a class="brand" href={overviewHref}>
-        <Logo />
-        Mailscout
+        <Brand />
       </a>
       <LinkState />
       <Navigation>
@@ -130,16 +130,6 @@ export function NoChannelNotice({ me }: { me: Me | null }) {
         )}
       </p>
     </aside>
-  )
-}
-
-export function Logo() {
-  return (
-    <svg class="logo" viewBox="0 0 24 24" aria-hidden="true">
-      <path d="M3.2 7.2 12 13l8.8-5.8" class="line" />
-      <path d="M20.5 12.4V7a2 2 0 0 0-2-2h-13a2 2 0 0 0-2 2v10a2 2 0 0 0 2 2h7" class="line" />
-      <path d="M15 18.5h6.2m0 0-2.5-2.4m2.5 2.4-2.5 2.4" class="line accent" />
-    </svg>
   )
 }
 

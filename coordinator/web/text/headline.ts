@@ -108,14 +108,14 @@ export function freshnessSentence(lastResultAtMs: number | null, nowMs: number):
 }
 
 /** The title of the browser tab: the state comes first, because a narrow tab shows only the beginning. */
-export function tabTitle({ standings }: Counts, isLive: boolean): string {
+export function tabTitle({ standings }: Counts, isLive: boolean, name = 'Mailscout'): string {
   const number = (...which: string[]) =>
     standings.reduce((sum, { standing, monitors }) => (which.includes(standing) ? sum + monitors : sum), 0)
   const down = number('down')
   const doubt = number('suspected', 'unconfirmed')
   const state = down > 0 ? `✕ ${amount(down)} down` : doubt > 0 ? `? ${amount(doubt)} uncertain` : null
   const prefix = isLive ? state : state === null ? 'Not live' : `${state}, not live`
-  return prefix === null ? 'Mailscout' : `${prefix} · Mailscout`
+  return prefix === null ? name : `${prefix} · ${name}`
 }
 
 /** Explains, below the headline, why some monitors cannot be evaluated. */

@@ -1,5 +1,5 @@
 /** Asks for a password or an API key, or links to the identity provider. */
-import { useState } from 'preact/hooks'
+import { useContext, useState } from 'preact/hooks'
 import type { SignInError } from '../../contract/access/api-keys.ts'
 import {
   Button,
@@ -13,16 +13,17 @@ import { EntranceCard } from '../account/entrance-card.tsx'
 import type { Credentials } from '../api/client.ts'
 import { ApiError } from '../api/problem.ts'
 import { signInErrorFromHash, withQuery } from '../links.ts'
+import { BrandingContext } from '../parts/brand.tsx'
 
 const errors: Record<SignInError, string> = {
   unreachable: 'The identity provider cannot be reached. Try again, or sign in another way.',
   expired: 'The sign-in took more than 10 minutes, or this browser blocks cookies. Try again.',
-  failed: 'The identity provider did not confirm the sign-in. The server log has the reason.',
+  failed: 'The identity provider did not confirm the sign-in.',
   no_role: 'Your account has no role here. Ask an administrator: the audit log shows why.',
   no_customer: 'Your role names a customer that does not exist or is not unique. Ask the operator to fix it.',
 }
 
-function SingleSignOn({ url }: { url: string }) {
+function SingleSignOn({ url, servesCustomers }: { url: string; servesCustomers: boolean }) {
   const code = signInErrorFromHash(location.hash)
   const error = Object.entries(errors).find(([name]) => name === code)?.[1]
   const page = location.hash.startsWith('#/') ? location.hash : undefined
@@ -34,6 +35,7 @@ function SingleSignOn({ url }: { url: string }) {
       {error !== undefined && (
         <p class="field-error" role="alert">
           {error}
+          {code === 'failed' && (servesCustomers ? ' Ask your provider.' : ' The server log has the reason.')}
         </p>
       )}
     </>
@@ -42,12 +44,14 @@ function SingleSignOn({ url }: { url: string }) {
 
 type Props = {
   ssoUrl: string | null
+  /** The visitor may be a customer, who cannot do anything on the server. */
+  servesCustomers: boolean
   sentence: string | null
   signIn: (key: string, keep: boolean) => Promise<void>
   signInWithPassword: (credentials: Credentials) => Promise<void>
 }
 
-export function SignIn({ sentence, signIn, signInWithPassword, ssoUrl }: Props) {
+export function SignIn({ sentence, signIn, signInWithPassword, ssoUrl, servesCustomers }: Props) {
   const [usesKey, setUsesKey] = useState(false)
   /** A password that was right, and is sent again with the code. */
   const [accepted, setAccepted] = useState<Credentials | null>(null)
@@ -61,6 +65,7 @@ export function SignIn({ sentence, signIn, signInWithPassword, ssoUrl }: Props) 
       setAccepted(credentials)
     }
   }
+  const wayBackIn = servesCustomers ? <AskProvider /> : <WayBackIn />
   if (accepted !== null)
     return (
       <EntranceCard key="code" title="Enter your code">
@@ -77,12 +82,12 @@ export function SignIn({ sentence, signIn, signInWithPassword, ssoUrl }: Props) 
             takesFocus
           />
         </CredentialForm>
-        <WayBackIn />
+        {wayBackIn}
       </EntranceCard>
     )
   return (
     <EntranceCard title="Sign in">
-      {ssoUrl !== null && <SingleSignOn url={ssoUrl} />}
+      {ssoUrl !== null && <SingleSignOn url={ssoUrl} servesCustomers={servesCustomers} />}
       <CredentialForm
         key={usesKey}
         submit="Sign in"
@@ -105,7 +110,7 @@ export function SignIn({ sentence, signIn, signInWithPassword, ssoUrl }: Props) 
           Stay signed in for 30 days
         </label>
       </CredentialForm>
-      <WayBackIn />
+      {wayBackIn}
     </EntranceCard>
   )
 }
@@ -116,3 +121,14 @@ const WayBackIn = () => (
     server.
   </p>
 )
+
+/** The link is for an administrator who has nobody to ask. */
+function AskProvider() {
+  const provider = useContext(BrandingContext).name ?? 'your provider'
+  return (
+    <p class="quiet small">
+      No password, or locked out? Ask your administrator or <bdi>{provider}</bdi> for a link.{' '}
+      <a href="./manual/docs/guides/accounts.html#if-you-cannot-sign-in">If you run this service</a>
+    </p>
+  )
+}

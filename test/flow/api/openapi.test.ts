@@ -154,7 +154,8 @@ const config = await client.GET('/v1/config')
 export const host: string | undefined = config.data?.customers?.[0]?.monitors?.[0]?.target.host
 
 type Event = webhooks[keyof webhooks]['post']['requestBody']['content']['application/json']
-export const causeOf = (event: Event): string => (event.type === 'incident.opened' ? event.data.incident.cause : '')
+export const causeOf = (event: Event): string =>
+  (event.type === 'incident.opened' ? event.data.incident.cause : '')
 `
 
 test('openapi-typescript generates types that compile, and that a client can use', async () => {

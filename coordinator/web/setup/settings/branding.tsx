@@ -6,12 +6,13 @@ import { Field, useField } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
 import { settingsHref } from '../../links.ts'
 import { Page } from '../../parts/page.tsx'
+import { useSession } from '../../state/session.tsx'
 import type { Row } from './row.tsx'
 import { Cancel } from './section-page.tsx'
 
 export const brandingPath = 'branding'
 const title = 'Name and logo'
-const about = 'Shown on reports and status pages.'
+const about = 'Shown on the sign-in page, invitations, the dashboard, reports and status pages.'
 
 const Logo = ({ src }: { src: string }) => <img class="logo-preview" src={src} alt="The logo" />
 
@@ -23,16 +24,15 @@ export const brandingRow = ({ name, logo }: Branding): Row => ({
 })
 
 export function BrandingPage({ branding }: { branding: Branding }) {
+  const { reload } = useSession()
+  const onDone = () => {
+    reload()
+    location.assign(settingsHref())
+  }
   return (
     <Page title={title} about={about}>
       <div class="panel">
-        <Form
-          request="PATCH /branding"
-          initial={branding}
-          submit="Save"
-          onDone={() => location.assign(settingsHref())}
-          beside={<Cancel />}
-        >
+        <Form request="PATCH /branding" initial={branding} submit="Save" onDone={onDone} beside={<Cancel />}>
           <Field name="name" hint="Your organization" />
           <LogoField />
         </Form>
