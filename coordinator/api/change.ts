@@ -63,18 +63,17 @@ export async function change<T>(
   })
 }
 
-/** Also clears fields named `secret` at any depth, such as in a contact's methods. */
-const withoutSecrets = (answer: unknown, members: string[]): unknown =>
-  answer === undefined
-    ? answer
-    : JSON.parse(
-        JSON.stringify(
-          members.length === 0
-            ? answer
-            : { ...answer, ...Object.fromEntries(members.map((name) => [name, null])) },
-          (name, value) => (name === 'secret' ? null : value),
-        ),
-      )
+/** Also clears fields named `secret` at any depth, such as in a contact's methods. A label is no secret. */
+function withoutSecrets(answer: unknown, members: string[]): unknown {
+  if (answer === undefined) return answer
+  const labels = new Set<unknown>()
+  function clear(this: unknown, name: string, value: unknown): unknown {
+    if (name === 'labels' || name === 'customer_labels') labels.add(value)
+    return name === 'secret' && !labels.has(this) ? null : value
+  }
+  const cleared = Object.fromEntries(members.map((name) => [name, null]))
+  return JSON.parse(JSON.stringify(members.length === 0 ? answer : { ...answer, ...cleared }, clear))
+}
 
 /** Any printable ASCII. Most clients send a UUID. */
 const keyPattern = /^[\x21-\x7e]{1,255}$/

@@ -46,6 +46,7 @@ async function usageInZone(read: Read, customers: readonly ReportCustomer[], day
       .filter(({ customer_id }) => customer_id === customer.id)
       .map((used) => ({
         ...customerFieldsOf(customer),
+        external_id: customer.external_id,
         deleted: customer.deleted,
         ...days,
         ...used,

@@ -1,3 +1,4 @@
+import { shownIdentifiers } from '../labels.ts'
 import { type Static, Type } from 'typebox'
 import { reportLimits } from '../../core/reports/limits.ts'
 import { mailStates } from '../../core/reports/mail.ts'
@@ -169,6 +170,7 @@ export type Report = Static<typeof Report>
 
 export const CustomerUsage = Type.Object({
   ...customerFields,
+  external_id: shownIdentifiers.external_id,
   deleted: field(Truth, 'Whether the customer has been deleted since', false),
   ...period,
   ...verdict,

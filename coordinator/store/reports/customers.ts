@@ -5,7 +5,7 @@ import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts
 import type { MonitorKey } from '../monitors/pauses.ts'
 import type { Tables } from '../tables.ts'
 
-export type ReportCustomer = Pick<Tables['customers'], 'id' | 'name' | 'time_zone'> &
+export type ReportCustomer = Pick<Tables['customers'], 'id' | 'name' | 'external_id' | 'time_zone'> &
   Pick<Tables['service_levels'], 'uptime_target_percent'> & {
     deleted: boolean
     /** Null for a deleted customer. */
@@ -14,8 +14,8 @@ export type ReportCustomer = Pick<Tables['customers'], 'id' | 'name' | 'time_zon
   }
 
 const customers = (sql: Sql) => sql`
-  select c.id, c.name, c.time_zone, c.deleted_at is not null as deleted, l.name as service_level,
-    l.uptime_target_percent, clock_timestamp() as now_ms
+  select c.id, c.name, c.external_id, c.time_zone, c.deleted_at is not null as deleted,
+    l.name as service_level, l.uptime_target_percent, clock_timestamp() as now_ms
   from customers c left join service_levels l on l.id = c.service_level_id
   where c.id <> ${teamId}`
 

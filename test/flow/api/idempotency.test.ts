@@ -87,3 +87,10 @@ test('a malformed key is rejected with the header name', async () => {
       body: { errors: [{ field: 'Idempotency-Key' }] },
     })
 })
+
+test('a label named secret is repeated as it is', async () => {
+  const customer = { name: 'Labelled', service_level: 'standard', labels: { secret: 'no' } }
+  const create = () => api.operator('POST', '/v1/customers', customer, { 'idempotency-key': 'labels' })
+  await create()
+  expect((await create()).body.labels).toEqual({ secret: 'no' })
+})

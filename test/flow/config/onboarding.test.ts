@@ -65,6 +65,7 @@ test('it creates everything, connects it, and returns the ids and the command of
   expect(await get(`monitors/${monitors[0].id}`)).toMatchObject({ external_id: 'mail', escalation_policy_id })
   const guide = await get(`monitors/${monitors[0].id}/responder`)
   expect(monitors.map((one: Json) => one.responder_command)).toEqual([guide.one_line.command, null])
+  expect((await get('reports')).data).toMatchObject([{ external_id }])
   expect((await get('settings')).operator_destinations).toEqual([])
 
   const log = await get(`audit-log?customer_id=${customer.id}`)
