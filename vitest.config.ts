@@ -80,7 +80,15 @@ export default defineConfig({
           ...last,
         },
       },
-      { test: { name: 'browser', include: ['test/e2e/**/*.test.ts'], ...withDatabase, ...last } },
+      {
+        test: {
+          name: 'browser',
+          include: ['test/e2e/**/*.test.ts'],
+          ...withDatabase,
+          globalSetup: [...withDatabase.globalSetup, 'test/support/browser/dashboard.global.ts'],
+          ...last,
+        },
+      },
     ],
   },
 })

@@ -1,13 +1,11 @@
 /** Accounts in a phone-sized browser, on the real API. SCREENSHOTS names a folder for pictures. */
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import axe from 'axe-core'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { systemRuntime } from '../../common/runtime.ts'
 import { createSignInLink } from '../../coordinator/manage/access/sign-in-links.ts'
-import { buildWeb } from '../../scripts/build-web.ts'
+import { webDirectory } from '../../scripts/build-web.ts'
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
 import { startTestApi, type TestApi } from '../support/coordinator/api.ts'
 import { codeAt, password } from '../support/coordinator/people.ts'
@@ -16,7 +14,6 @@ import { logoOf } from '../support/samples/logos.ts'
 let api: TestApi
 let browser: Browser
 let base: string
-let webRoot: string
 let own: Awaited<ReturnType<TestApi['customer']>>
 
 async function open(hash: string): Promise<Page> {
@@ -70,9 +67,7 @@ async function enrol(page: Page): Promise<string[]> {
 
 describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
   beforeAll(async () => {
-    webRoot = mkdtempSync(join(tmpdir(), 'mailscout-accounts-'))
-    await buildWeb(webRoot)
-    api = await startTestApi({ webRoot })
+    api = await startTestApi({ webRoot: webDirectory })
     own = await api.customer('Own mail')
     base = await api.app.listen({ port: 0, host: '127.0.0.1' })
     browser = await launchChromium(chromiumPath ?? '')
@@ -80,7 +75,6 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
   afterAll(async () => {
     await browser?.close()
     await api?.stop()
-    rmSync(webRoot, { recursive: true })
   })
 
   test('can use a link that a scanner has opened, but only once', async () => {
@@ -196,7 +190,7 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
   })
 
   test('is told the command to get in, until a name and logo make it a provider', async () => {
-    const alone = await startTestApi({ webRoot })
+    const alone = await startTestApi({ webRoot: webDirectory })
     onTestFinished(() => alone.stop())
     const url = await alone.app.listen({ port: 0, host: '127.0.0.1' })
     const page = await browser.newPage({ viewport: { width: 390, height: 780 } })

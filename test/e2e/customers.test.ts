@@ -1,10 +1,8 @@
 /** Labels, suspension and concurrent edits in the dashboard. SCREENSHOTS names a folder for pictures. */
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { buildWeb } from '../../scripts/build-web.ts'
+import { webDirectory } from '../../scripts/build-web.ts'
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
 import { checkPage } from '../support/browser/page-checks.ts'
 import { type Json, startTestApi, type TestApi } from '../support/coordinator/api.ts'
@@ -12,7 +10,6 @@ import { type Json, startTestApi, type TestApi } from '../support/coordinator/ap
 let api: TestApi
 let browser: Browser
 let base: string
-let webRoot: string
 let acme: Json
 
 async function open(key: string, hash: string): Promise<Page> {
@@ -50,9 +47,7 @@ async function onboard(name: string, server: string) {
 
 describe.skipIf(chromiumPath === undefined)('a hosting company', () => {
   beforeAll(async () => {
-    webRoot = mkdtempSync(join(tmpdir(), 'mailscout-customers-'))
-    await buildWeb(webRoot)
-    api = await startTestApi({ webRoot })
+    api = await startTestApi({ webRoot: webDirectory })
     acme = await onboard('Acme', 'mx7')
     await onboard('Globex', 'mx8')
     base = await api.app.listen({ port: 0, host: '127.0.0.1' })
@@ -61,7 +56,6 @@ describe.skipIf(chromiumPath === undefined)('a hosting company', () => {
   afterAll(async () => {
     await browser?.close()
     await api?.stop()
-    rmSync(webRoot, { recursive: true })
   })
 
   test('filters customers and monitors by label, and edits labels', async () => {

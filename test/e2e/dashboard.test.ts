@@ -1,12 +1,9 @@
 /** The built dashboard in a real browser, on the real API and database. */
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { hourMs, isoTime } from '../../common/durations.ts'
 import { responderSystems } from '../../coordinator/contract/monitors/responder.ts'
-import { buildWeb } from '../../scripts/build-web.ts'
+import { webDirectory } from '../../scripts/build-web.ts'
 import { watchFaults } from '../by-hand/faults.ts'
 import { chromiumPath, launchChromium, noChromium } from '../support/browser/chromium.ts'
 import { checkPage, tooWide } from '../support/browser/page-checks.ts'
@@ -19,7 +16,6 @@ import { failures, Scene } from '../support/samples/seeded-scene.ts'
 if (chromiumPath === undefined) console.warn(`skipped test/e2e/dashboard.test.ts: ${noChromium}`)
 
 describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
-  let webRoot: string
   let browser: Browser
   let page: Page
   let api: TestApi
@@ -28,13 +24,11 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
   let faults: string[]
 
   beforeAll(async () => {
-    webRoot = await mkdtemp(join(tmpdir(), 'mailscout-web-'))
-    await buildWeb(webRoot)
     browser = await launchChromium(chromiumPath ?? '')
   })
   beforeEach(async () => {
     api = await startTestApi({
-      webRoot,
+      webRoot: webDirectory,
       settings: testSettings({ operatorPhone: '+61491570157' }),
     })
     scene = new Scene(api)
@@ -55,7 +49,6 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
   })
   afterAll(async () => {
     await browser.close()
-    await rm(webRoot, { recursive: true, force: true })
   })
 
   const see = (text: string | RegExp) => page.getByText(text).filter({ visible: true }).first().waitFor()

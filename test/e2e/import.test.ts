@@ -2,7 +2,6 @@
 import { chmodSync } from 'node:fs'
 import { writeXlsx } from 'hucre/xlsx'
 import { expect, onTestFinished, test } from 'vitest'
-import { buildWeb } from '../../scripts/build-web.ts'
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
 import { checkPage } from '../support/browser/page-checks.ts'
 import { startServe } from '../support/coordinator/served.ts'
@@ -24,7 +23,6 @@ test.skipIf(chromiumPath === undefined)(
     onTestFinished(() => folder.remove())
     // As root, the database runs as another user.
     chmodSync(folder.path, 0o755)
-    await buildWeb()
     const served = await startServe({ DATA_DIR: `${folder.path}/data`, MAILSCOUT_DNS: '127.0.0.1:1' })
     onTestFinished(async () => void (await served.stop()))
     await served.signIn(await served.command('sign-in'))

@@ -1,11 +1,8 @@
 /** Menus and panels in a real browser, with more entries than the dashboard loads at once. */
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { dayMs, hourMs, isoTime } from '../../common/durations.ts'
-import { buildWeb } from '../../scripts/build-web.ts'
+import { webDirectory } from '../../scripts/build-web.ts'
 import { chromiumPath, launchChromium, noChromium } from '../support/browser/chromium.ts'
 import { type Json, startTestApi, type TestApi } from '../support/coordinator/api.ts'
 import { addCustomers, addMonitors } from '../support/samples/large-installation.ts'
@@ -13,7 +10,6 @@ import { addCustomers, addMonitors } from '../support/samples/large-installation
 if (chromiumPath === undefined) console.warn(`skipped test/e2e/long-lists.test.ts: ${noChromium}`)
 
 describe.skipIf(chromiumPath === undefined)('long lists', () => {
-  let webRoot: string
   let browser: Browser
   let page: Page
   let api: TestApi
@@ -22,10 +18,8 @@ describe.skipIf(chromiumPath === undefined)('long lists', () => {
   let monitor: Json
 
   beforeAll(async () => {
-    webRoot = await mkdtemp(join(tmpdir(), 'mailscout-web-'))
-    await buildWeb(webRoot)
     browser = await launchChromium(chromiumPath ?? '')
-    api = await startTestApi({ webRoot })
+    api = await startTestApi({ webRoot: webDirectory })
     const size = { monitors: 510, customers: 5010, resultsPerLocation: 0, pastIncidents: 0 }
     await addCustomers(api.admin, size)
     await addMonitors(api.admin, { ...size, customers: 1 }, Date.now())
@@ -44,7 +38,6 @@ describe.skipIf(chromiumPath === undefined)('long lists', () => {
   afterAll(async () => {
     await browser?.close()
     await api?.stop()
-    await rm(webRoot, { recursive: true, force: true })
   })
 
   const see = (text: string | RegExp) => page.getByText(text).filter({ visible: true }).first().waitFor()

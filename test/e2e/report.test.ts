@@ -1,10 +1,7 @@
 /** From the dashboard to a report and its files, in a real browser on the real API. */
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import axe from 'axe-core'
 import { expect, onTestFinished, test } from 'vitest'
-import { buildWeb } from '../../scripts/build-web.ts'
+import { webDirectory } from '../../scripts/build-web.ts'
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
 import { startTestApi } from '../support/coordinator/api.ts'
 import { addKnownMonth, expected, month } from '../support/samples/known-month.ts'
@@ -12,11 +9,12 @@ import { addKnownMonth, expected, month } from '../support/samples/known-month.t
 test.skipIf(chromiumPath === undefined)(
   'a report is opened from the table of customers, and printed',
   async () => {
-    const webRoot = await mkdtemp(join(tmpdir(), 'mailscout-web-'))
-    await buildWeb(webRoot)
-    const [api, browser] = await Promise.all([startTestApi({ webRoot }), launchChromium(chromiumPath ?? '')])
+    const [api, browser] = await Promise.all([
+      startTestApi({ webRoot: webDirectory }),
+      launchChromium(chromiumPath ?? ''),
+    ])
     onTestFinished(async () => {
-      await Promise.all([browser.close(), api.stop(), rm(webRoot, { recursive: true })])
+      await Promise.all([browser.close(), api.stop()])
     })
     await addKnownMonth(api, 'Acme')
     await api.customer('Other')

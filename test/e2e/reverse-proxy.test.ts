@@ -1,12 +1,9 @@
 /** The dashboard behind a real nginx that has a login of its own. SCREENSHOTS names a folder for pictures. */
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { systemRuntime } from '../../common/runtime.ts'
 import { createSignInLink } from '../../coordinator/manage/access/sign-in-links.ts'
-import { buildWeb } from '../../scripts/build-web.ts'
+import { webDirectory } from '../../scripts/build-web.ts'
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
 import { startTestApi, type TestApi } from '../support/coordinator/api.ts'
 import { addPerson, password } from '../support/coordinator/people.ts'
@@ -15,7 +12,6 @@ import { basicLogin, hasNginx, startNginx } from '../support/servers/nginx.ts'
 let api: TestApi
 let browser: Browser
 let upstream: string
-let webRoot: string
 
 async function newPage(): Promise<Page> {
   const page = await browser.newPage()
@@ -46,16 +42,13 @@ async function signIn(page: Page, values: Record<string, string>): Promise<void>
 
 describe.skipIf(chromiumPath === undefined || !hasNginx)('behind a proxy with its own login', () => {
   beforeAll(async () => {
-    webRoot = mkdtempSync(join(tmpdir(), 'mailscout-proxied-'))
-    await buildWeb(webRoot)
-    api = await startTestApi({ webRoot })
+    api = await startTestApi({ webRoot: webDirectory })
     upstream = await api.app.listen({ port: 0, host: '127.0.0.1' })
     browser = await launchChromium(chromiumPath ?? '')
   })
   afterAll(async () => {
     await browser?.close()
     await api?.stop()
-    rmSync(webRoot, { recursive: true })
   })
 
   test('a key signs in', async () => {

@@ -13,7 +13,6 @@ import axe from 'axe-core'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { ownCustomerId as customer_id } from '../../coordinator/core/operations/built-in.ts'
-import { buildWeb } from '../../scripts/build-web.ts'
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
 import { providerWords } from '../support/browser/provider-words.ts'
 import { type Served, startServe } from '../support/coordinator/served.ts'
@@ -36,7 +35,6 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
     // As root, the database runs as another user.
     chmodSync(folder, 0o755)
     writeFileSync(join(folder, 'ca.pem'), certificate?.cert ?? '')
-    await buildWeb()
     dns = await dnsServer({
       'acme.example': { MX: ['mx.acme.example'], TXT: ['v=spf1 mx -all'] },
       'mx.acme.example': { A: ['127.0.0.9'] },

@@ -1,7 +1,6 @@
 /** The account for test messages is entered inside "Add monitors", on a real `mailscout serve`. */
 import { chmodSync } from 'node:fs'
 import { expect, onTestFinished, test } from 'vitest'
-import { buildWeb } from '../../scripts/build-web.ts'
 import { Person } from '../by-hand/person.ts'
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
 import { startServe } from '../support/coordinator/served.ts'
@@ -20,7 +19,6 @@ test.skipIf(chromiumPath === undefined || certificate === undefined || whyNoDove
     onTestFinished(() => folder.remove())
     // As root, the database runs as another user.
     chmodSync(folder.path, 0o755)
-    await buildWeb()
     const provider = await mailProvider(certificate ?? { key: '', cert: '' })
     onTestFinished(provider.close)
     const dns = await dnsServer({ 'acme.example': { MX: ['gone.acme.example'] } })

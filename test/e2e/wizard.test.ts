@@ -2,9 +2,6 @@
  * "Add monitors" for a provider and its customers, on the real API with stored discovery reports. Set
  * SCREENSHOTS to a folder to save the pages.
  */
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import type { Browser } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
@@ -12,7 +9,7 @@ import type { DiscoveredService } from '../../common/wire/discovery.ts'
 import { reviewReporterNext } from '../../coordinator/flow/reporters/review.ts'
 import { insertDiscovery, saveDiscoveryReport } from '../../coordinator/store/monitors/discoveries.ts'
 import { selfSigned } from '../../probe/inbox/self-signed.ts'
-import { buildWeb } from '../../scripts/build-web.ts'
+import { webDirectory } from '../../scripts/build-web.ts'
 import { Person } from '../by-hand/person.ts'
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
 import { type Json, startTestApi, type TestApi } from '../support/coordinator/api.ts'
@@ -33,7 +30,6 @@ const server = (role: keyof typeof ports, host: string, more = {}): DiscoveredSe
 const exim = server('mx', 'mail.acme.example', { greeting: '220 mail.acme.example ESMTP Exim 4.96' })
 
 describe.skipIf(chromiumPath === undefined)('the wizard', () => {
-  let webRoot: string
   let browser: Browser
   let api: TestApi
   let probe: Awaited<ReturnType<typeof addProbe>>
@@ -41,12 +37,10 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
   let ann: Person
 
   beforeAll(async () => {
-    webRoot = await mkdtemp(join(tmpdir(), 'mailscout-web-'))
-    await buildWeb(webRoot)
     browser = await launchChromium(chromiumPath ?? '')
   })
   beforeEach(async () => {
-    api = await startTestApi({ webRoot })
+    api = await startTestApi({ webRoot: webDirectory })
     probe = await addProbe(api.admin, 'eu')
     acme = await api.customer('Acme')
     const { port } = new URL(await api.app.listen({ host: '127.0.0.1', port: 0 }))
@@ -61,7 +55,6 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
   })
   afterAll(async () => {
     await browser.close()
-    await rm(webRoot, { recursive: true, force: true })
   })
 
   type Found = { services: DiscoveredService[]; private_addresses?: string[] }
