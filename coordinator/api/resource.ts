@@ -3,6 +3,7 @@
 import type { FastifyReply, FastifyRequest, HTTPMethods } from 'fastify'
 import { type Static, type TSchema, Type } from 'typebox'
 import { ById as IdParameter, listOf, OwnedListQuery } from '../contract/schemas.ts'
+import { camelCase } from '../core/text/camel-case.ts'
 import { type Actor, type ById, customerOf, readLocked, type Tx } from '../manage/actor.ts'
 import { found } from '../manage/errors.ts'
 import type { Sql } from '../store/db/connection.ts'
@@ -61,9 +62,7 @@ type After = { after?: (id: string) => unknown }
 type Request<Body, Query> = FastifyRequest<{ Params: ById; Body: Body; Querystring: Query }>
 type ListQuery = PageQuery & { customer_id?: string }
 
-/** `operationIdOf('get', 'API key')` is `getApiKey`. */
-const operationIdOf = (verb: string, name: string): string =>
-  `${verb} ${name}`.toLowerCase().replaceAll(/[ -](.)/g, (_, letter: string) => letter.toUpperCase())
+const operationIdOf = (verb: string, name: string): string => camelCase(`${verb} ${name}`)
 
 export function resourceRoutes<Row extends ById, Shown extends TSchema>(
   app: ApiServer,

@@ -23,7 +23,6 @@ import { policies } from './setup/policies.tsx'
 import { probes } from './setup/probes.tsx'
 import { schedules } from './setup/schedules/schedules.tsx'
 import { serviceLevels } from './setup/service-levels.tsx'
-import { SettingsPages } from './setup/settings/pages.tsx'
 import { statusPages } from './setup/status/status-pages.tsx'
 import { TeamPage } from './setup/team.tsx'
 import { useMonitor } from './state/monitors.ts'
@@ -45,6 +44,10 @@ const DomainPage = lazy(
 )
 const ImportPage = lazy('the page', async () => (await import('./setup/import/page.tsx')).ImportPage)
 const FirstMail = lazy('the page', async () => (await import('./setup/monitors/first-mail.tsx')).FirstMail)
+const SettingsPages = lazy(
+  'the settings',
+  async () => (await import('./setup/settings/pages.tsx')).SettingsPages,
+)
 const Reporters = lazy('the page', async () => (await import('./reporters/pages.tsx')).ReporterPages)
 const ServerWindows = lazy('the page', async () => (await import('./setup/server-windows.tsx')).ServerWindows)
 

@@ -1,7 +1,9 @@
 /** A button that opens a short form in a dialog. */
+
 import type { ComponentChildren } from 'preact'
 import { Dialog } from '../parts/dialog.tsx'
 import { Form } from './form.tsx'
+import type { Values } from './values.ts'
 
 type Props = {
   button: string
@@ -11,6 +13,7 @@ type Props = {
   request: string
   id?: string
   initial: object
+  send?: (body: Values) => Promise<unknown>
   submit: string
   onDone?: () => void
   children: ComponentChildren

@@ -1,10 +1,10 @@
 /** The operator's maintenance across customers: opens, lists, extends and ends server windows. */
-import { useState } from 'preact/hooks'
-import { readLabelFilter } from '../../core/access/labels.ts'
+
 import { coverageText, selectorText } from '../../core/monitors/server-windows.ts'
 import type { ServerWindow } from '../api/resources.ts'
-import { Field, useField } from '../forms/fields.tsx'
+import { Field } from '../forms/fields.tsx'
 import { FormDialog } from '../forms/form-dialog.tsx'
+import { LabelsField } from '../forms/labels-field.tsx'
 import { Confirm } from '../parts/dialog.tsx'
 import { Page, PagedList } from '../parts/page.tsx'
 import { Empty, Loaded, Panel } from '../parts/panel.tsx'
@@ -110,42 +110,8 @@ const Start = ({ onDone }: { onDone: () => void }) => (
     onDone={onDone}
   >
     <Field name="server" hint="Its host name or IP address" />
-    <LabelsField />
+    <LabelsField hint="Instead of a server, or to narrow it down" />
     <Field name="duration_s" hint="From now" />
     <Field name="name" label="Name (optional)" hint="Customers see it" />
   </FormDialog>
 )
-
-function LabelsField() {
-  const { id, value, set, attributes, note } = useField({
-    name: 'labels',
-    hint: 'Instead of a server, or to narrow it down',
-  })
-  const [typed, setTyped] = useState('')
-  const onInput = (text: string) => {
-    setTyped(text)
-    // Unreadable text is kept, for the schema to reject.
-    set(text.trim() === '' ? undefined : (readLabelFilter(text) ?? text))
-  }
-  return (
-    <div class="field">
-      <label for={id}>Labels</label>
-      <input
-        id={id}
-        {...attributes}
-        type="text"
-        autoComplete="off"
-        placeholder="e.g. server=mx7"
-        value={typed}
-        onInput={(event) => onInput(event.currentTarget.value)}
-      />
-      {typeof value === 'string' && attributes['aria-invalid'] ? (
-        <p id={attributes['aria-describedby']} class="field-error">
-          Write each label as NAME=VALUE, with commas between them.
-        </p>
-      ) : (
-        note
-      )}
-    </div>
-  )
-}

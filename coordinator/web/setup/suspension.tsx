@@ -1,8 +1,8 @@
 /** Suspends a customer, or lifts its suspension. */
 import type { Customer } from '../api/resources.ts'
 import { Field } from '../forms/fields.tsx'
-import { Form } from '../forms/form.tsx'
-import { Confirm, Dialog } from '../parts/dialog.tsx'
+import { FormDialog } from '../forms/form-dialog.tsx'
+import { Confirm } from '../parts/dialog.tsx'
 import { useSession } from '../state/session.tsx'
 
 export function SuspensionButtons({ customer, onChange }: { customer: Customer; onChange: () => void }) {
@@ -16,36 +16,26 @@ export function SuspensionButtons({ customer, onChange }: { customer: Customer; 
           <p>Monitors that were running before are tested again, and the customer can make changes.</p>
         </Confirm>
       )}
-      <Dialog button={suspension ? 'Edit notice' : 'Suspend'} title={`Suspend ${name}?`}>
-        {(close) => (
-          <>
-            <p>
-              Tests and alerts stop, and open incidents are closed. The customer can still read everything,
-              but change nothing until you lift the suspension.
-            </p>
-            <Form
-              request="POST /customers/:id/suspend"
-              id={id}
-              initial={suspension ?? {}}
-              send={({ notice = null }) => api.post(`/customers/${id}/suspend`, { notice })}
-              submit={suspension ? 'Save' : 'Suspend now'}
-              onDone={() => {
-                onChange()
-                close()
-              }}
-              beside={
-                <button type="button" class="button" onClick={close}>
-                  Cancel
-                </button>
-              }
-            >
-              <div class="field-wide">
-                <Field name="notice" label="Notice (optional)" hint="The customer sees it on every page" />
-              </div>
-            </Form>
-          </>
-        )}
-      </Dialog>
+      <FormDialog
+        button={suspension ? 'Edit notice' : 'Suspend'}
+        title={`Suspend ${name}?`}
+        intro={
+          <p>
+            Tests and alerts stop, and open incidents are closed. The customer can still read everything, but
+            change nothing until you lift the suspension.
+          </p>
+        }
+        request="POST /customers/:id/suspend"
+        id={id}
+        initial={suspension ?? {}}
+        send={({ notice = null }) => api.post(`/customers/${id}/suspend`, { notice })}
+        submit={suspension ? 'Save' : 'Suspend now'}
+        onDone={onChange}
+      >
+        <div class="field-wide">
+          <Field name="notice" label="Notice (optional)" hint="The customer sees it on every page" />
+        </div>
+      </FormDialog>
     </>
   )
 }
