@@ -1,8 +1,8 @@
-import { shownIdentifiers } from '../labels.ts'
 import { type Static, Type } from 'typebox'
 import { reportLimits } from '../../core/reports/limits.ts'
 import { mailStates } from '../../core/reports/mail.ts'
 import { warningKinds } from '../../core/warnings/kinds.ts'
+import { shownIdentifiers } from '../labels.ts'
 import { nameSchemas } from '../names.ts'
 import {
   at,
