@@ -40,7 +40,13 @@ export async function requireMatch(
 }
 
 /** Lists and events have no header for each item, so the ETag is a field, and is copied to the header. */
-export function sendEtags(app: FastifyInstance): void {
+export function handleEtags(app: FastifyInstance): void {
+  // Programs that predate the field send back what they have read.
+  app.addHook('preValidation', ({ routeOptions, body }, _, done) => {
+    if (routeOptions.config.conditional && typeof body === 'object' && body !== null)
+      Reflect.deleteProperty(body, 'etag')
+    done()
+  })
   app.addHook('preSerialization', (_, reply, payload: { etag?: unknown } | null, done) => {
     if (typeof payload?.etag === 'string') reply.header('etag', payload.etag)
     done(null, payload)

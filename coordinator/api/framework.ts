@@ -12,7 +12,7 @@ import { uuidv7 } from '../../common/runtime.ts'
 import type { DatabaseContext } from '../flow/context.ts'
 import { takeJsonOnly } from './body.ts'
 import type { ApiServer } from './context.ts'
-import { sendEtags } from './etag.ts'
+import { handleEtags } from './etag.ts'
 import { describeProblem, handleError } from './problem.ts'
 import { limitRequestSize } from './request-size.ts'
 import { validatorCompiler } from './validation.ts'
@@ -31,7 +31,7 @@ export function createFramework(context: DatabaseContext): ApiServer {
   app.setErrorHandler(handleError)
   takeJsonOnly(app, bodyBytesMax)
   limitRequestSize(app)
-  sendEtags(app)
+  handleEtags(app)
   return app
 }
 

@@ -99,8 +99,7 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
           await lockSettings(tx.sql)
           return show(tx, await readStored(tx))
         })
-        const { etag: _, ...input } = request.body
-        return show(tx, await changeSettings(tx, request.identity, input, settings.environment))
+        return show(tx, await changeSettings(tx, request.identity, request.body, settings.environment))
       })
       // Reload immediately, because the caller's next request may test the new settings.
       await settings.load(database.system)

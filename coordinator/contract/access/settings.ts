@@ -191,7 +191,6 @@ export const SettingsChange = Type.With(
         ...settings,
         operator_destinations: Type.Array(NewDestination, { maxItems: 10, description: destinations }),
         ...readOnly,
-        etag: Type.With(Etag, { expects: 'an ETag', description: 'Ignored: send it as `If-Match`' }),
       }),
     ).properties,
   ),

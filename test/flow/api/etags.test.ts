@@ -86,6 +86,13 @@ test('every resource that can be changed has one ETag in all responses, and refu
   }
 })
 
+test('a program that sends back what it has read keeps working', async () => {
+  for (const url of ['/v1/settings', '/v1/branding', '/v1/sign-in-rules']) {
+    const { body } = await api.operator('GET', url)
+    expect((await api.operator('PATCH', url, { ...body, etag: '"stale"' })).body, url).toEqual(body)
+  }
+})
+
 test('of concurrent changes with one ETag, exactly one is saved', async () => {
   for (const path of ['/v1/contacts/{id}', '/v1/monitors/{id}', '/v1/customers/{id}', '/v1/branding']) {
     const url = samples.get(path)?.url ?? ''

@@ -124,7 +124,7 @@ test('contacts and policies can be changed, and deleted only when unused', async
   const steps = [{ after_s: 60, contact_ids: [contact.id] }]
   const { body: policy } = await acme.ask('POST', '/v1/escalation-policies', { name: 'P', steps, repeat: 2 })
   const patched = await acme.ask('PATCH', `/v1/escalation-policies/${policy.id}`, { repeat: 3 })
-  expect(patched.body).toEqual({ ...policy, repeat: 3 })
+  expect(patched.body).toEqual({ ...policy, repeat: 3, etag: expect.any(String) })
   const { body: monitor } = await acme.ask('POST', '/v1/monitors', {
     name: 'M',
     kind: 'roundtrip',
@@ -160,6 +160,7 @@ test('an operator adds, changes and removes service levels', async () => {
   expect((await api.operator('PATCH', `/v1/service-levels/${body.id}`, { quorum: 3 })).body).toEqual({
     ...body,
     quorum: 3,
+    etag: expect.any(String),
   })
   expect((await api.operator('GET', `/v1/service-levels/${body.id}`)).body.quorum).toBe(3)
   await api.customer('Golden', 'gold')

@@ -80,6 +80,7 @@ test('an update needs a subject and plain text, can be corrected, and displaces 
   expect((await ask('PATCH', `/v1/status-updates/${first.id}`, { text: 'y' })).body).toEqual({
     ...first,
     text: 'y',
+    etag: expect.any(String),
   })
   await api.admin`
     insert into status_updates (customer_id, id, status_page_id, title, state, text)
@@ -107,7 +108,7 @@ test('the logo may be as large as its limit, is served with the page, and stays 
   await ask('PATCH', path, { published: true })
   await set({ logo })
   await set({ name: 'Northwind IT' })
-  expect((await ask('GET', '/v1/branding')).body).toEqual({ name: 'Northwind IT', logo })
+  expect((await ask('GET', '/v1/branding')).body).toMatchObject({ name: 'Northwind IT', logo })
   const visit = (file: string) => api.as('')('GET', `/status/acme/${file}`)
   await expect.poll(async () => (await visit('')).body, soon).toContain('Northwind IT')
   expect((await visit('logo')).headers).toMatchObject({
