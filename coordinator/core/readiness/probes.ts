@@ -97,6 +97,7 @@ function probesWarning({ probes }: ReadinessFacts, online: readonly ProbeFact[],
   if (online.length === 0) return `No probe is connected. Registered probes: ${names(probes)}.`
   if (online.length === 1) return `Only one probe is connected: ${names(online)}.`
   const shared = online.flatMap((a, index) => online.slice(0, index).flatMap((b) => sharing(b, a)))
+  if (shared.length === 0) return `Only ${online.length} probes are connected: ${names(online)}.`
   const what = listed(shared.slice(0, shown))
   return `${plural(online.length, 'probe')} are connected but count as ${groups}: ${what}.`
 }

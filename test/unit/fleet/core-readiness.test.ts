@@ -103,6 +103,13 @@ describe('the readiness list', () => {
       '2 probes are connected but count as 1: eu-1 and us-1 share the network AS64500 and the return domain eu.probe.example.',
     ],
     [
+      'two independent probes for a quorum of three',
+      { monitors: { ...readyFacts.monitors, quorum_max: 3 }, probes: [probeFact('eu'), probeFact('us')] },
+      'independent_probes',
+      'failing',
+      'Only 2 probes are connected: eu-1 and us-1.',
+    ],
+    [
       'one of two lost',
       { probes: [probeFact('eu'), probeFact('us', { state: 'lost' })] },
       'independent_probes',
