@@ -19,6 +19,11 @@ const withDatabase = {
   hookTimeout: 60_000,
 }
 
+const withDashboard = {
+  ...withDatabase,
+  globalSetup: [...withDatabase.globalSetup, 'test/support/browser/dashboard.global.ts'],
+}
+
 /** For projects that keep both cores busy, which would delay the slow flow tests. */
 const last = { sequence: { groupOrder: 1 } }
 
@@ -42,12 +47,21 @@ const slowFlows = [
   'test/flow/responder/{agent-imap,imail,install,install-lists,pipe,sh}.test.ts',
 ]
 
+/** Too long for the 20 minutes of `.ci/run`, and about what seldom changes. `npm run test:all` runs them. */
+const long = [
+  'test/e2e/{dev,reverse-proxy,settings}.test.ts',
+  'test/flow/db/{change-version,replica}.test.ts',
+  'test/flow/recovery/{root-key,serve}.test.ts',
+  'test/flow/responder/install-lists.test.ts',
+]
+
 /** It sweeps over every start time of an outage, as the simulator does. */
 const slowScenarios = ['test/scenarios/evaluation-bound.test.ts']
 
 /**
- * `npm test` runs `pure` and `flow`, and `npm run test:slow` the others. PostgreSQL is started only when a
- * file needs it. There are two workers, because on two cores a third would only delay timing tests.
+ * `npm test` runs `pure` and `flow`, `npm run test:long` runs `long`, and `npm run test:slow` the others.
+ * PostgreSQL is started only when a file needs it. There are two workers, because on two cores a third would
+ * only delay timing tests.
  */
 export default defineConfig({
   test: {
@@ -70,7 +84,7 @@ export default defineConfig({
         },
       },
       { test: { name: 'flow', include: ['test/flow/**/*.test.ts'], exclude: slowFlows, ...withDatabase } },
-      { test: { name: 'slow-flow', include: slowFlows, ...withDatabase } },
+      { test: { name: 'slow-flow', include: slowFlows, exclude: long, ...withDatabase } },
       {
         test: {
           name: 'sim',
@@ -84,11 +98,12 @@ export default defineConfig({
         test: {
           name: 'browser',
           include: ['test/e2e/**/*.test.ts'],
-          ...withDatabase,
-          globalSetup: [...withDatabase.globalSetup, 'test/support/browser/dashboard.global.ts'],
+          exclude: long,
+          ...withDashboard,
           ...last,
         },
       },
+      { test: { name: 'long', include: long, ...withDashboard, ...last } },
     ],
   },
 })

@@ -24,6 +24,7 @@ jobs:
           cache: npm
       - run: npm test
       - run: npm run test:slow
+      - run: npm run test:long
 
   image:
     runs-on: ubuntu-24.04

@@ -1,4 +1,9 @@
 /** Builds the dashboard once for all browser tests. */
-import { buildWeb } from '../../../scripts/build-web.ts'
+import { execFileSync } from 'node:child_process'
+import { join } from 'node:path'
 
-export const setup = (): Promise<void> => buildWeb()
+/** In a process of its own, because under Vitest's NODE_ENV it would be a development build. */
+export function setup(): void {
+  const script = join(import.meta.dirname, '../../../scripts/build-web.ts')
+  execFileSync(process.execPath, [script], { env: { ...process.env, NODE_ENV: 'production' } })
+}
