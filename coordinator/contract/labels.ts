@@ -81,7 +81,7 @@ export const identifierFilters = {
         expects: 'NAME=VALUE, or several with commas between them',
         description:
           'Only those with all these labels, such as `server=mx7,plan=gold`. A monitor also has the labels ' +
-          'of its customer, unless it has one of the same name',
+          'of its customer, unless the operator gave it one of the same name',
         examples: ['server=mx7'],
       }),
       (text) => readLabelFilter(text) !== undefined,

@@ -94,7 +94,9 @@ describe.skipIf(chromiumPath === undefined)('a hosting company', () => {
     const { id } = acme.customer
     const page = await open(api.operatorKey, `#/customers/${id}`)
     await press(page, 'Suspend')
-    await field(page, 'Notice (optional)').fill('Invoice 114 is overdue.')
+    await field(page, 'Notice (optional)').fill(
+      `Invoice 114 is overdue. https://pay.example/${'7'.repeat(70)}`,
+    )
     await press(page, 'Suspend now')
     await see(page, 'Lift suspension')
     const { body } = await api.operator('POST', '/v1/api-keys', { scope: 'customer', customer_id: id })

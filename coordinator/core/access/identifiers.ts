@@ -7,7 +7,7 @@ export type MonitorIdentifiers = Identifiers & { locked_fields: string[] }
 
 export const noIdentifiers: MonitorIdentifiers = { external_id: null, labels: {}, locked_fields: [] }
 
-/** `inherited`: the labels that the operator gave the customer, which a monitor's own would override. */
+/** `inherited`: the labels that the operator gave the customer. */
 export type Editor = { is: 'operator' } | { is: 'customer'; inherited: Labels }
 export type Refusal = { field: string; reason: 'locked' | 'too_many' }
 
@@ -32,8 +32,7 @@ export function changeIdentifiers(
     (one) => isChanged(one) && (isLocked(one) || inherited.includes(one)),
   )
   if (field !== undefined) return { refused: { field, reason: 'locked' } }
-  const kept = Object.entries(before.labels).filter(([name]) => isLocked(labelField(name)))
-  const all = { ...labels, ...Object.fromEntries(kept) }
+  const all = { ...labels, ...lockedLabels(before) }
   if (Object.keys(all).length > labelLimits.count) return { refused: { field: 'labels', reason: 'too_many' } }
   return { external_id, labels: all, locked_fields: before.locked_fields }
 }
@@ -42,6 +41,14 @@ function valuesOf({ external_id, labels }: Identifiers): Map<string, string> {
   const values = new Map(Object.entries(labels).map(([name, value]) => [labelField(name), value]))
   return external_id === null ? values : values.set('external_id', external_id)
 }
+
+/** A monitor also has its customer's labels. Only those that the operator gave the monitor override them. */
+export function labelsOf(monitor: MonitorIdentifiers & { customer_labels: Labels }): Labels {
+  return { ...monitor.labels, ...monitor.customer_labels, ...lockedLabels(monitor) }
+}
+
+const lockedLabels = ({ labels, locked_fields }: MonitorIdentifiers): Labels =>
+  Object.fromEntries(Object.entries(labels).filter(([name]) => locked_fields.includes(labelField(name))))
 
 /** Picks them from a row that has other fields too. */
 export const identifiersOf = ({ external_id, labels, locked_fields }: MonitorIdentifiers) => ({

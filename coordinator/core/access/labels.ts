@@ -26,7 +26,6 @@ export const labelPairs = (labels: Labels): string[] =>
     .map(([key, value]) => `${key}=${value}`)
     .toSorted()
 
-/** `hasLabels` of store/monitors/labels.ts, for monitors that are already loaded. */
 export const hasAllLabels = (held: Labels, wanted: Labels): boolean =>
   Object.entries(wanted).every(
     ([key, value]) => Object.hasOwn(held, key) && held[key]?.toLowerCase() === value.toLowerCase(),

@@ -25,7 +25,7 @@ export function mergeTarget(held: Fields, given: Fields): Fields {
 
 /**
  * Schedules and contacts that a request cannot name stay in their step. So does a later step, as long as it
- * has one of them.
+ * has one of them, but without the contacts that the request no longer alerts at all.
  */
 export function mergeSteps(
   held: readonly PolicyStep[],
@@ -39,7 +39,9 @@ export function mergeSteps(
     contact_ids: [...step.contact_ids, ...addedTo(held[index])],
   }))
   const later = held.slice(given.length).filter((step) => addedTo(step).length > 0 || step.schedule_ids)
-  return [...merged, ...later]
+  const isAlerted = (id: string) =>
+    !isOnboarded(id) || given.some(({ contact_ids }) => contact_ids.includes(id))
+  return [...merged, ...later.map((step) => ({ ...step, contact_ids: step.contact_ids.filter(isAlerted) }))]
 }
 
 export function joinFirstStep(held: readonly PolicyStep[], contactIds: readonly string[]): PolicyStep[] {

@@ -36,7 +36,10 @@ export async function takeMonitorIdentifiers(
   before: MonitorIdentifiers & { customer_id: string },
   given: Partial<Identifiers>,
 ): Promise<MonitorIdentifiers> {
-  const after = changedIdentifiers(before, given, await editorOf(sql, actor, given))
+  const editor = await editorOf(sql, actor, given)
+  // The operator takes over a customer's id by setting it, even to the same value.
+  const takesOver = editor.is === 'operator' && given.external_id !== undefined
+  const after = changedIdentifiers(takesOver ? { ...before, external_id: null } : before, given, editor)
   if (after.external_id !== before.external_id)
     await requireFreeExternalId(sql, 'monitors', before.customer_id, after.external_id)
   return after

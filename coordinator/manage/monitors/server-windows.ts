@@ -13,6 +13,7 @@ import {
   insertServerWindow,
   lockOpenWindowOf,
   lockServerWindow,
+  renameServerWindow,
   type ServerWindowRow,
 } from '../../store/monitors/server-windows.ts'
 import { type Actor, audit, type ById, type Tx } from '../actor.ts'
@@ -27,15 +28,17 @@ export async function openServerWindow(
   actor: Actor,
   input: Opening,
 ): Promise<{ row: ServerWindowRow; isNew: boolean }> {
-  const { name = 'Server maintenance', labels, server, addresses } = input
+  const { labels, server, addresses } = input
   if (server === null && Object.keys(labels).length === 0)
     throw fieldError('server', 'is missing: name a server, labels or both')
   const open = await lockOpenWindowOf(tx.sql, input)
+  const { name = open?.name ?? 'Server maintenance' } = input
   const now_ms = await databaseNowMs(tx.sql)
   const ends_at = endMsOf(input, now_ms, serverWindowMsMax)
+  if (open !== undefined && name !== open.name) await renameServerWindow(tx.sql, open.id, name)
   if (open !== undefined)
     return {
-      row: await moveEnd(tx, actor, { ...open, now_ms }, Math.max(ends_at, open.ends_at)),
+      row: await moveEnd(tx, actor, { ...open, name, now_ms }, Math.max(ends_at, open.ends_at)),
       isNew: false,
     }
   const id = uuidv7(tx.runtime)

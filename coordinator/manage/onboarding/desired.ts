@@ -31,6 +31,9 @@ export type Translation = { desired: Desired; errors: FieldError[]; added: Added
 type Around = Omit<CompareContext, 'customer'>
 type Request = Omit<Onboarding, 'adjust_monitors' | 'responder_system'>
 
+export const listsPolicy = ({ contacts = [], escalation_policy }: Request): boolean =>
+  escalation_policy !== undefined || contacts.length > 0
+
 /** `stored`: the service levels, the customer if it exists, and what it and the team own. */
 export const translate = (request: Request, stored: readonly Stored[], around: Around): Translation =>
   new Translator(request, stored, around).run()
@@ -60,13 +63,10 @@ class Translator {
     const held = this.#customer?.fields
     const fields = { ...held, ...own, labels: this.#labels('', held, labels) }
     const customer = this.#entry('', fields, NewCustomer)
-    const policies = this.#policies()
     const lists = {
       contacts: contacts.map((contact, index) => this.#contact(`contacts.${index}`, contact)),
-      escalation_policies: policies,
-      monitors: monitors.map((monitor, index) =>
-        this.#monitor(`monitors.${index}`, monitor, policies.length > 0),
-      ),
+      escalation_policies: this.#policies(),
+      monitors: monitors.map((monitor, index) => this.#monitor(`monitors.${index}`, monitor)),
     }
     return { desired: { customers: [{ ...customer, lists }] }, errors: this.#errors, added: this.#added }
   }
@@ -149,7 +149,7 @@ class Translator {
   #policies(): Entry[] {
     const { contacts = [], escalation_policy } = this.#request
     const held = this.#find('escalation_policies', policyExternalId)?.fields
-    if (escalation_policy === undefined && contacts.length === 0) return []
+    if (!listsPolicy(this.#request)) return []
     const { steps: givenSteps, ...given } = escalation_policy ?? {}
     const heldSteps = (held?.steps ?? []) as PolicyStep[]
     const joining = contacts.filter(({ external_id }) => !held || !this.#find('contacts', external_id))
@@ -179,13 +179,20 @@ class Translator {
     }))
   }
 
-  #monitor(path: string, given: NonNullable<Request['monitors']>[number], listsPolicy: boolean): Entry {
-    const stored = this.#find('monitors', given.external_id)?.fields
+  #monitor(path: string, given: NonNullable<Request['monitors']>[number]): Entry {
+    const { id, fields: stored } = this.#find('monitors', given.external_id) ?? {}
+    if (stored && !(stored.locked_fields as string[]).includes('external_id'))
+      this.#refuse(
+        path,
+        'external_id',
+        `was given to the monitor "${stored.name}" by the customer: use another, or take that one over by ` +
+          `setting its external_id with PATCH /v1/monitors/${id}`,
+      )
     // Without its defaults, which must follow the settings that they depend on.
     const held = stored && ownSettings(stored as MonitorSettings, this.#level)
     const heldPolicy = this.#find('escalation_policies', policyExternalId)?.id
     const newPolicy =
-      listsPolicy && !heldPolicy ? placeholderOf('escalation_policies', policyPath) : undefined
+      listsPolicy(this.#request) && !heldPolicy ? placeholderOf('escalation_policies', policyPath) : undefined
     // A stored monitor without a policy gets one only once, because the customer may have chosen that.
     const escalation_policy_id =
       held?.escalation_policy_id ?? newPolicy ?? (held ? null : (heldPolicy ?? null))

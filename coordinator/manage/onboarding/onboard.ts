@@ -9,6 +9,7 @@ import {
   lockExternalId,
   lockOnboarded,
   markOnboardedMethods,
+  monitorsWithoutPolicy,
   type OnboardedRow,
   readOnboarded,
 } from '../../store/config/onboarding.ts'
@@ -20,7 +21,7 @@ import { applyConfig, type Snapshot } from '../config/apply.ts'
 import type { Change } from '../config/plan.ts'
 import { loadOwned, loadSecrets, loadUnowned } from '../config/stored.ts'
 import { found } from '../errors.ts'
-import { policyExternalId, translate } from './desired.ts'
+import { listsPolicy, policyExternalId, translate } from './desired.ts'
 
 export type OnboardingOutcome = {
   created: boolean
@@ -38,19 +39,20 @@ export async function onboard(
 ): Promise<OnboardingOutcome> {
   const tx: Tx = { ...given, keepsOperatorContact: true }
   const { sql } = tx
-  const findId = () => findByExternalId(sql, 'customers', null, request.external_id)
-  await lockExternalId(sql, request.external_id)
-  const knownId = await findId()
-  if (knownId !== undefined) await lockOnboarded(sql, knownId)
+  const knownId = await lockCustomerOf(sql, request.external_id)
   const moved = knownId && adjust_monitors ? await moveToLevel(tx, actor, knownId, request.service_level) : []
 
-  const monitorIds = request.monitors?.map(({ external_id }) => external_id) ?? []
+  const monitors = [...(request.monitors ?? []), ...(await awaitingPolicy(sql, knownId, request))]
+  const monitorIds = monitors.map(({ external_id }) => external_id)
   const snapshot = await loadOneCustomer(sql, knownId, monitorIds)
   const around = { context: tx, openSecret: await loadSecrets(tx, snapshot.owners) }
-  const { desired, errors, added } = translate(request, snapshot.stored, around)
+  const { desired, errors, added } = translate({ ...request, monitors }, snapshot.stored, around)
   const { steps } = await applyConfig(tx, actor, desired, snapshot, { errors })
 
-  const id = found(knownId ?? (await findId()), 'customer')
+  const id = found(
+    knownId ?? (await findByExternalId(sql, 'customers', null, request.external_id)),
+    'customer',
+  )
   const rows = await readOnboarded(sql, id, monitorIds)
   const rowsOf = (wanted: List, items: readonly { external_id: string }[] = []) =>
     items.flatMap((item) => rows.filter((row) => row.list === wanted && row.external_id === item.external_id))
@@ -68,6 +70,27 @@ export async function onboard(
     monitors: rowsOf('monitors', request.monitors),
     changes: [...moved, ...steps],
   }
+}
+
+/** Returns the customer's id, if it exists. */
+async function lockCustomerOf(sql: Sql, externalId: string): Promise<string | undefined> {
+  const findId = () => findByExternalId(sql, 'customers', null, externalId)
+  await lockExternalId(sql, externalId)
+  const id = await findId()
+  if (id === undefined) return undefined
+  await lockOnboarded(sql, id)
+  // It may have been deleted, or given another id, while this waited for the lock.
+  return (await findId()) === id ? id : await lockCustomerOf(sql, externalId)
+}
+
+/** If the request creates the policy: the monitors of earlier requests, which must get it too. */
+async function awaitingPolicy(sql: Sql, id: string | undefined, request: Onboarding) {
+  if (id === undefined || !listsPolicy(request)) return []
+  if (await findByExternalId(sql, 'escalation_policies', id, policyExternalId)) return []
+  const listed = new Set(request.monitors?.map(({ external_id }) => external_id))
+  return (await monitorsWithoutPolicy(sql, id))
+    .filter((external_id) => !listed.has(external_id))
+    .map((external_id) => ({ external_id }))
 }
 
 /** A change of plan must also reach the monitors that the request does not list. */

@@ -14,6 +14,15 @@ export async function lockOnboarded(sql: Sql, customerId: string): Promise<void>
       order by id for no key update`
 }
 
+/** The `external_id`s of the operator's monitors that have no policy. */
+export async function monitorsWithoutPolicy(sql: Sql, customerId: string): Promise<string[]> {
+  const rows = await sql<{ external_id: string }[]>`
+    select external_id from monitors
+    where customer_id = ${customerId} and deleted_at is null and escalation_policy_id is null
+      and 'external_id' = any(locked_fields)`
+  return rows.map(({ external_id }) => external_id)
+}
+
 /** Marks the methods of these contacts as set by onboarding, except those with `addedIds`. */
 export async function markOnboardedMethods(
   sql: Sql,

@@ -15,13 +15,16 @@ export const customerHasLabels = (sql: Sql, labels: Labels): Part =>
     Object.entries(labels).map(([name, value]) => hasLabel(sql, 'customers', name, value)),
   )
 
-/** A condition on `monitors m`. A monitor also has its customer's labels, but its own win. */
+/** A condition on `monitors m`: `labelsOf` of core/access/identifiers.ts in SQL. */
 export const hasLabels = (sql: Sql, labels: Labels, whose: Whose = null): Part =>
   all(
     sql,
-    Object.entries(labels).map(
-      ([name, value]) => sql`coalesce(${hasLabel(sql, 'm', name, value)}, m.customer_id in (
-        select id from customers
-        where ${ofCustomer(sql, whose, 'customers.id')} and ${hasLabel(sql, 'customers', name, value)}))`,
-    ),
+    Object.entries(labels).map(([name, value]) => {
+      const customersWith = (condition: Part) =>
+        sql`(select id from customers where ${ofCustomer(sql, whose, 'customers.id')} and ${condition})`
+      const own = hasLabel(sql, 'm', name, value)
+      return sql`(case when ${`labels.${name}`}::text = any(m.locked_fields) then ${own}
+        else m.customer_id in ${customersWith(hasLabel(sql, 'customers', name, value))}
+          or ${own} and not m.customer_id in ${customersWith(sql`labels ? ${name}::text`)} end) is true`
+    }),
   )

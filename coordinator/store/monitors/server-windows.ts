@@ -82,6 +82,11 @@ export async function saveServerWindow(
 
 const sharesOf = (sql: Sql, id: string) => sql`server_window_id = ${id} and valid_until is null`
 
+export async function renameServerWindow(sql: Sql, id: string, name: string): Promise<void> {
+  await sql`update server_windows set name = ${name} where id = ${id}`
+  await sql`update maintenance_windows set name = ${name} where ${sharesOf(sql, id)}`
+}
+
 export const readShares = (sql: Sql, id: string) =>
   sql<StoredShare[]>`
     select customer_id, id, version, monitor_ids from maintenance_windows where ${sharesOf(sql, id)}`

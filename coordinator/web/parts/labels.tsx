@@ -1,6 +1,6 @@
 /** Shows labels, and filters lists by them. */
 import { useId } from 'preact/hooks'
-import { type Labels, labelPairs } from '../../core/access/labels.ts'
+import { type Labels, labelPairs, readLabelFilter } from '../../core/access/labels.ts'
 import { withQuery } from '../links.ts'
 import { useSession } from '../state/session.tsx'
 
@@ -19,9 +19,10 @@ export function LabelFilter({ known }: { known: readonly Labels[] }) {
   const pairs = [...new Set(known.flatMap(labelPairs))].toSorted()
   if (pairs.length === 0 && !route.params.label) return null
   return (
-    <label class="field">
-      Label
+    <div class="field">
+      <label for={`${id}-input`}>Label</label>
       <input
+        id={`${id}-input`}
         type="search"
         list={id}
         placeholder={`e.g. ${pairs[0] ?? 'server=mx7'}`}
@@ -34,6 +35,11 @@ export function LabelFilter({ known }: { known: readonly Labels[] }) {
           <option key={pair} value={pair} />
         ))}
       </datalist>
-    </label>
+      {route.params.label && !readLabelFilter(route.params.label) && (
+        <p class="field-hint" role="status">
+          Type NAME=VALUE
+        </p>
+      )}
+    </div>
   )
 }

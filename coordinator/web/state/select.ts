@@ -1,6 +1,7 @@
 /** Selectors and sort orders for the views. Pure. */
 
-import { hasAllLabels, type Labels, readLabelFilter } from '../../core/access/labels.ts'
+import { labelsOf } from '../../core/access/identifiers.ts'
+import { hasAllLabels, readLabelFilter } from '../../core/access/labels.ts'
 import { statuses } from '../../core/monitors/display-status.ts'
 import { searchWords } from '../../core/monitors/search-words.ts'
 import { builtInProbeId } from '../../core/operations/built-in.ts'
@@ -20,8 +21,6 @@ export type MonitorQuery = {
 
 /** A label that is still being typed filters nothing. */
 export const usableLabel = (typed = ''): string | undefined => (readLabelFilter(typed) ? typed : undefined)
-
-export const labelsOf = ({ customer_labels, labels }: Monitor): Labels => ({ ...customer_labels, ...labels })
 
 export const hasFilter = ({ search, standing, customer, label }: MonitorQuery): boolean =>
   search.trim() !== '' || standing !== null || customer !== undefined || label !== undefined

@@ -14,12 +14,13 @@ const add = (ask: Ask, customer_id: string, name: string, more = {}) =>
 const names = async (ask: Ask, path: string) =>
   (await ask('GET', `/v1/${path}`)).body.data.map(({ name }: Json) => name).toSorted()
 
-test("lists filter by id and label, and a monitor has its customer's labels unless it has its own", async () => {
+test("lists filter by id and label, and a monitor has its customer's labels unless the operator gave it others", async () => {
   const one = await api.customer('One')
   const two = await api.customer('Two')
+  await add(one.ask, one.id, 'inherits', { external_id: 'm', labels: { server: 'mine' } })
   const labels = { server: 'MX7', owner: 'Lee, Ann' }
   await api.operator('PATCH', `/v1/customers/${one.id}`, { external_id: 'gid://shop/1', labels })
-  await add(api.operator, one.id, 'inherits', { external_id: 'm' })
+  expect(await names(api.operator, 'monitors?label=server=mine')).toEqual([])
   await add(api.operator, one.id, 'moved', { labels: { server: 'mx8' } })
   await add(api.operator, two.id, 'own', { external_id: 'm', labels: { ' Server ': ' mx7 ' } })
   for (const order of ['newest', 'worst_first', 'grouped'])

@@ -1,6 +1,8 @@
 /** One request that creates or updates a customer, keyed by `external_id`. */
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { deleteCustomer } from '../../../coordinator/store/access/customers.ts'
 import { type Ask, type Json, startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
+import { sessionsWaitingForLocks } from '../../support/database/locks.ts'
 
 let api: TestApi
 let external_id: string
@@ -154,11 +156,44 @@ test('nothing is adopted by name, but an existing customer can be linked by its 
 test('later contacts join the first step, and later monitors get the policy', async () => {
   const bare = await onboard({ ...whole, contacts: [] })
   expect(bare.escalation_policy_id).toBeNull()
-  const { escalation_policy_id } = await onboard()
+  const { escalation_policy_id } = await onboard({ contacts: [ann] })
   await onboard({ contacts: [{ ...ann, external_id: 'second' }] })
   const { monitors } = await onboard({ monitors: [mail, { ...imap, external_id: 'other' }] })
   expect((await get(`escalation-policies/${escalation_policy_id}`)).steps[0].contact_ids).toHaveLength(2)
   for (const { id } of monitors) expect(await get(`monitors/${id}`)).toMatchObject({ escalation_policy_id })
+})
+
+test('a contact that the request drops leaves a later step, which stays for those that the customer added', async () => {
+  const stepsOf = (...ids: string[]) => ({ steps: ids.map((id) => ({ after_s: 60, contacts: [id] })) })
+  const contacts = [ann, { ...ann, external_id: 'gone' }]
+  const first = await onboard({ ...whole, contacts, escalation_policy: stepsOf('admin', 'gone') })
+  const ask = await keyOf(first)
+  const policy = `escalation-policies/${first.escalation_policy_id}`
+  const bob = (await ask('POST', '/v1/contacts', { name: 'Bob', methods: [sms('+61412000003')] })).body
+  const { steps } = await get(policy)
+  steps[1].contact_ids.push(bob.id)
+  await ask('PATCH', `/v1/${policy}`, { steps })
+  await onboard({ escalation_policy: stepsOf('admin') })
+  expect((await get(policy)).steps).toEqual([steps[0], { after_s: 60, contact_ids: [bob.id] }])
+})
+
+test("a monitor with the customer's own external_id is changed only once the operator takes it over", async () => {
+  const ask = await keyOf(await onboard({ ...whole, monitors: [] }))
+  const own = (await ask('POST', '/v1/monitors', { ...imap, name: 'Own' })).body
+  expect(await errorsOf(whole)).toEqual(['monitors.1.external_id'])
+  await api.operator('PATCH', `/v1/monitors/${own.id}`, { external_id: 'imap' })
+  expect((await onboard()).monitors[1].id).toBe(own.id)
+})
+
+test('a request that waits for the deletion of its customer creates a new one', async () => {
+  const { customer } = await onboard()
+  const { waiting } = await api.admin.begin(async (sql) => {
+    await deleteCustomer(sql, customer.id)
+    const waiting = onboard()
+    await expect.poll(() => sessionsWaitingForLocks(api.admin)).toBe(1)
+    return { waiting }
+  })
+  expect((await waiting).created).toBe(true)
 })
 
 test('a change of service level adjusts all monitors', async () => {
@@ -189,12 +224,6 @@ test.each([
 ])('an invalid request names its fields and creates nothing: %j', async (body, fields) => {
   expect(await errorsOf(body)).toEqual(fields)
   expect((await get(`customers?external_id=${external_id}`)).data).toEqual([])
-})
-
-test('a deleted customer frees its id', async () => {
-  const { customer } = await onboard()
-  await api.operator('DELETE', `/v1/customers/${customer.id}`)
-  expect((await onboard()).created).toBe(true)
 })
 
 test('an export moves the customer to another installation, where the sync goes on', async () => {

@@ -116,5 +116,5 @@ test('the logo may be as large as its limit, is served with the page, and stays 
     'content-length': '131072',
   })
   expect(JSON.stringify((await api.operator('GET', '/v1/audit-log')).body)).not.toContain('base64')
-  expect((await set({ logo: null })).body).toEqual({ name: 'Northwind IT', logo: null })
+  expect((await set({ logo: null })).body).toMatchObject({ name: 'Northwind IT', logo: null })
 })

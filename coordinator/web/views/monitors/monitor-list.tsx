@@ -1,5 +1,6 @@
 /** All monitors, the worst first, or those that match a search. */
 
+import { labelsOf } from '../../../core/access/identifiers.ts'
 import { amount } from '../../../core/text/numbers.ts'
 import type { Monitor } from '../../api/resources.ts'
 import { withQuery } from '../../links.ts'
@@ -9,7 +10,7 @@ import { ActionError, Empty, Panel } from '../../parts/panel.tsx'
 import { useAction, useNow } from '../../state/hooks.ts'
 import { useCustomers } from '../../state/lists.ts'
 import { type MonitorList as List, pageRows, useMonitorList } from '../../state/monitors.ts'
-import { hasFilter, isTroubled, labelsOf, troubledCount } from '../../state/select.ts'
+import { hasFilter, isTroubled, troubledCount } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
 import { FirstMonitor } from './first-monitor.tsx'
 import { MonitorFilter, MonitorSearch } from './monitor-filter.tsx'
