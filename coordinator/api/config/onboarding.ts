@@ -2,6 +2,7 @@ import { Onboarded, Onboarding } from '../../contract/config/onboarding.ts'
 import type { ResponderSystem } from '../../contract/monitors/responder.ts'
 import { onboard } from '../../manage/onboarding/onboard.ts'
 import type { OnboardedRow } from '../../store/config/onboarding.ts'
+import { readNeighbors } from '../../store/monitors/monitors.ts'
 import { showCustomer } from '../access/customers.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
@@ -32,14 +33,15 @@ export function registerOnboarding(app: ApiServer, context: ApiContext): void {
     return change(context, { request, reply }, async (tx): Promise<Onboarded> => {
       const { customer, monitors, changes, ...ids } = await onboard(tx, request.identity, input)
       const notes = new Set(customer.suspended_at === null ? [] : [suspended])
-      const commandOf = async ({ round_trip }: OnboardedRow) => {
+      const tested = monitors.flatMap(({ round_trip }) => round_trip?.address ?? [])
+      const neighborsOf = await readNeighbors(tx.sql, customer.id, tested)
+      const commandOf = ({ round_trip }: OnboardedRow) => {
         if (round_trip === null) return null
-        const guide = await guideOf?.(tx.sql, { customer_id: customer.id, ...round_trip }, { system })
+        const guide = guideOf?.({ ...round_trip, addresses: neighborsOf(round_trip.address) }, { system })
         if (!guide?.one_line) notes.add(guide ? needsSteps(system) : `${noReturnDomains(request.identity)}.`)
         return guide?.one_line?.command ?? null
       }
-      const shown: Onboarded['monitors'] = []
-      for (const monitor of monitors) shown.push({ ...monitor, responder_command: await commandOf(monitor) })
+      const shown = monitors.map((monitor) => ({ ...monitor, responder_command: commandOf(monitor) }))
       return {
         ...ids,
         customer: showCustomer(customer),

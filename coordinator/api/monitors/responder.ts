@@ -11,9 +11,8 @@ import { domainsToPin } from '../../core/readiness/return-domains.ts'
 import { type Reader, remedyFor } from '../../core/text/remedies.ts'
 import { fieldError } from '../../manage/errors.ts'
 import { knownMonitor } from '../../manage/monitors/monitors.ts'
-import type { Sql } from '../../store/db/connection.ts'
 import { listProbeAccounts, returnDomains } from '../../store/fleet/probes.ts'
-import { targetAddresses } from '../../store/monitors/monitors.ts'
+import { readNeighbors } from '../../store/monitors/monitors.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 import type { ResponderConfig } from '../guides/guide.ts'
 import { readDownload, shProgramPath } from './responder-files.ts'
@@ -47,13 +46,15 @@ export function registerResponder(app: ApiServer, context: ApiContext): void {
         throw new MailscoutError('CONFLICT', `A monitor of kind ${monitor.kind} needs no responder`)
       const guideOf = await prepareGuides(context)
       if (guideOf === undefined) throw new MailscoutError('CONFLICT', noReturnDomains(request.identity))
-      const subject = {
-        customer_id: monitor.customer_id,
-        address: monitor.target.address,
-        period_s: monitor.period_s,
-        hasReplacedKey: monitor.decision_reason === 'root_key_replaced',
-      }
-      return read(context, whose, (sql) => guideOf(sql, subject, request.query))
+      const { address } = monitor.target
+      const neighborsOf = await read(context, whose, (sql) =>
+        readNeighbors(sql, monitor.customer_id, [address]),
+      )
+      const hasReplacedKey = monitor.decision_reason === 'root_key_replaced'
+      return guideOf(
+        { address, addresses: neighborsOf(address), period_s: monitor.period_s, hasReplacedKey },
+        request.query,
+      )
     },
   )
 }
@@ -62,7 +63,8 @@ export const noReturnDomains = (reader: Reader): string =>
   'No probe has enrolled yet, so the domains for replies are unknown: ' +
   remedyFor(reader, 'add_return_domain')
 
-type Subject = { customer_id: string; address: string; period_s: number; hasReplacedKey?: boolean }
+/** Without `addresses`, the responder would also reply to an intercepted test message for another address. */
+type Subject = { address: string; addresses: string[]; period_s: number; hasReplacedKey?: boolean }
 
 /** Loads what the guides of all monitors share. Undefined while the domains for replies are unknown. */
 export async function prepareGuides(context: ApiContext) {
@@ -75,11 +77,9 @@ export async function prepareGuides(context: ApiContext) {
     sha256: (await readDownload(context.responderPath))?.sha256.toString('hex'),
     shSha256: (await readDownload(shProgramPath))?.sha256.toString('hex'),
   }
-  return async (sql: Sql, subject: Subject, asked: Static<typeof GuideQuery>) => {
-    const { customer_id, address, period_s: periodS, hasReplacedKey = false } = subject
+  return (subject: Subject, asked: Static<typeof GuideQuery>) => {
+    const { address, addresses, period_s: periodS, hasReplacedKey = false } = subject
     const { system = 'postfix', platform = 'linux', envelope_from, every_domain } = asked
-    // Without this list, the responder would also reply to an intercepted test message for another address.
-    const addresses = await targetAddresses(sql, customer_id, address.split('@')[1]?.toLowerCase() ?? '')
     const config = {
       root_keys: [context.keys.rootX],
       return_domains,

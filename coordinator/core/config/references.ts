@@ -59,3 +59,12 @@ export function mapReferences<T>(whole: T, replace: Replace): T {
   }
   return visit(whole, []) as T
 }
+
+export function referencesIn(whole: unknown): string[] {
+  const found: string[] = []
+  mapReferences(whole, (text) => {
+    found.push(text)
+    return text
+  })
+  return found
+}

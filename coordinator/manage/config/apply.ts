@@ -12,7 +12,7 @@ import { refuseIfMany } from './many-errors.ts'
 import { type Plan, type Pruning, planSteps } from './plan.ts'
 import { loadOwned, loadSecrets, loadUnowned } from './stored.ts'
 
-export type Snapshot = { stored: Stored[]; owners: string[]; nowMs: number }
+export type Snapshot = { stored: Stored[]; nowMs: number }
 
 /** Loads owned objects only for the customers that `desired` lists. */
 export async function loadSnapshot({ sql }: Tx, actor: Actor, desired: Desired): Promise<Snapshot> {
@@ -24,7 +24,7 @@ export async function loadSnapshot({ sql }: Tx, actor: Actor, desired: Desired):
     ...(actor.customer_id === null ? [teamId] : []),
   ]
   const nowMs = await databaseNowMs(sql)
-  return { stored: [...unowned, ...(await loadOwned(sql, owners, nowMs))], owners, nowMs }
+  return { stored: [...unowned, ...(await loadOwned(sql, owners, nowMs))], nowMs }
 }
 
 /**
@@ -35,10 +35,10 @@ export async function applyConfig(
   tx: Tx,
   actor: Actor,
   desired: Desired,
-  { stored, owners, nowMs }: Snapshot,
+  { stored, nowMs }: Snapshot,
   { errors: known = [], ...pruning }: Pruning & { errors?: FieldError[] } = {},
 ): Promise<Plan> {
-  const planning = { ...pruning, context: tx, actor, nowMs, openSecret: await loadSecrets(tx, owners) }
+  const planning = { ...pruning, context: tx, actor, nowMs, openSecret: await loadSecrets(tx, stored) }
   const plan = planSteps(matchEntries(desired, stored), stored, planning)
   // Skip deletions after an error. An invalid entry may not match its object, and deleting that object would
   // add a misleading "in use" error.

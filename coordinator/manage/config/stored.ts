@@ -1,8 +1,16 @@
 /** The stored configuration, in the form in which it is compared and exported. */
 import { isoTime } from '../../../common/durations.ts'
+import { secretsOf } from '../../../common/wire/assignment.ts'
+import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import { type Fields, type List, nameField, type Stored } from '../../core/config/entries.ts'
 import { currentOverrides } from '../../core/config/overrides.ts'
-import { readCustomers, readLevels, readOwned, readSecretsOf } from '../../store/config/snapshot.ts'
+import {
+  readCustomers,
+  readLevels,
+  readOwned,
+  readSecretsOf,
+  type StoredMethod,
+} from '../../store/config/snapshot.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'
 import type { Tx } from '../actor.ts'
@@ -27,9 +35,9 @@ export async function loadOwned(
   sql: Sql,
   owners: string[],
   nowMs: number,
-  externalIds?: string[],
+  ids?: string[],
 ): Promise<Stored[]> {
-  const { maintenance_windows, ...lists } = await readOwned(sql, owners, externalIds)
+  const { maintenance_windows, ...lists } = await readOwned(sql, owners, ids)
   const monitorIds = new Set(lists.monitors.map(({ id }) => id))
   const windows = maintenance_windows
     .filter(({ schedule }) => schedule.kind === 'weekly' || schedule.ends_ms > nowMs)
@@ -58,8 +66,16 @@ export async function loadOwned(
 /** Returns a decrypted secret, undefined if there is none, or null if its key is missing. */
 export type OpenSecret = (id: string) => string | null | undefined
 
-export async function loadSecrets({ sql, secretKeys }: Tx, owners: string[]): Promise<OpenSecret> {
-  const secrets = new Map((await readSecretsOf(sql, owners)).map((secret) => [secret.id, secret]))
+function secretIdsOf({ list, fields }: Stored): string[] {
+  if (list === 'monitors') return secretsOf(fields as MonitorSettings)
+  return list === 'contacts' ? (fields.methods as StoredMethod[]).map(({ id }) => id) : []
+}
+
+export async function loadSecrets({ sql, secretKeys }: Tx, stored: readonly Stored[]): Promise<OpenSecret> {
+  const ids = stored.flatMap(secretIdsOf)
+  const owners = [...new Set(stored.flatMap(({ owner }) => owner ?? []))]
+  const rows = ids.length === 0 ? [] : await readSecretsOf(sql, owners, ids)
+  const secrets = new Map(rows.map((secret) => [secret.id, secret]))
   if (secrets.size === 0) return () => undefined
   const keys = secretKeys()
   return (id) => {

@@ -34,7 +34,7 @@ type Request = Omit<Onboarding, 'adjust_monitors' | 'responder_system'>
 export const listsPolicy = ({ contacts = [], escalation_policy }: Request): boolean =>
   escalation_policy !== undefined || contacts.length > 0
 
-/** `stored`: the service levels, the customer if it exists, and what it and the team own. */
+/** `stored`: the service levels, the customer if it exists, its onboarded objects and what they refer to. */
 export const translate = (request: Request, stored: readonly Stored[], around: Around): Translation =>
   new Translator(request, stored, around).run()
 

@@ -3,6 +3,7 @@
 import type { Onboarding } from '../../contract/config/onboarding.ts'
 import { teamId } from '../../core/access/team.ts'
 import { type List, nameKey } from '../../core/config/entries.ts'
+import { referencesIn } from '../../core/config/references.ts'
 import { type CustomerRow, findCustomer } from '../../store/access/customers.ts'
 import { findByExternalId } from '../../store/access/external-ids.ts'
 import {
@@ -45,7 +46,7 @@ export async function onboard(
   const monitors = [...(request.monitors ?? []), ...(await awaitingPolicy(sql, knownId, request))]
   const monitorIds = monitors.map(({ external_id }) => external_id)
   const snapshot = await loadOneCustomer(sql, knownId, monitorIds)
-  const around = { context: tx, openSecret: await loadSecrets(tx, snapshot.owners) }
+  const around = { context: tx, openSecret: await loadSecrets(tx, snapshot.stored) }
   const { desired, errors, added } = translate({ ...request, monitors }, snapshot.stored, around)
   const { steps } = await applyConfig(tx, actor, desired, snapshot, { errors })
 
@@ -102,12 +103,15 @@ async function moveToLevel(tx: Tx, actor: Actor, id: string, level: string | und
   return [{ action: 'change', list: 'customers', name, customer: null, differences }]
 }
 
-/** Unlike `loadSnapshot`, this grows neither with the number of customers nor with one's monitors. */
+/** Unlike `loadSnapshot`, it has only what onboarding created, and what that refers to. */
 async function loadOneCustomer(sql: Sql, id: string | undefined, externalIds: string[]): Promise<Snapshot> {
   // The team is no customer, so for a new one only the service levels are loaded.
   const unowned = await loadUnowned(sql, id ?? teamId)
-  const owners = id === undefined ? [] : [id, teamId]
   const nowMs = await databaseNowMs(sql)
-  const owned = id === undefined ? [] : await loadOwned(sql, owners, nowMs, externalIds)
-  return { stored: [...unowned, ...owned], owners, nowMs }
+  if (id === undefined) return { stored: unowned, nowMs }
+  const load = async (ids: string[]) => (ids.length === 0 ? [] : loadOwned(sql, [id, teamId], nowMs, ids))
+  const ownIds = (await readOnboarded(sql, id, externalIds)).map((row) => row.id)
+  const own = await load(ownIds)
+  const referenced = new Set(own.flatMap(({ fields }) => referencesIn(fields))).difference(new Set(ownIds))
+  return { stored: [...unowned, ...own, ...(await load([...referenced]))], nowMs }
 }

@@ -45,9 +45,10 @@ export async function countMonitorsOf(sql: Sql, owners: string[]): Promise<numbe
   return only(rows).count
 }
 
-/** `externalIds`: read only the monitors that have one of these. */
-export async function readOwned(sql: Sql, owners: string[], externalIds?: string[]) {
-  const isOwned = () => sql`customer_id = any(${owners}::uuid[])`
+/** `ids`: read only these objects. */
+export async function readOwned(sql: Sql, owners: string[], ids?: string[]) {
+  const isOwned = () =>
+    sql`customer_id = any(${owners}::uuid[]) ${ids === undefined ? sql`` : sql`and id = any(${ids}::uuid[])`}`
   return {
     contacts: await sql<(Owned & { methods: StoredMethod[] })[]>`
       select id, customer_id, name, external_id, array(
@@ -68,9 +69,7 @@ export async function readOwned(sql: Sql, owners: string[], externalIds?: string
       select id, customer_id, name from mail_systems where ${isOwned()} order by name, id`,
     monitors: await sql<(Owned & MonitorSettings & { team_policy_id: string | null })[]>`
       select m.id, m.customer_id, ${settingColumns(sql)}, ${identifierColumns(sql)}, m.team_policy_id
-      from monitors m where ${isOwned()} and deleted_at is null
-        ${externalIds === undefined ? sql`` : sql`and external_id = any(${externalIds}::text[])`}
-      order by name, id`,
+      from monitors m where ${isOwned()} and deleted_at is null order by name, id`,
     maintenance_windows: await sql<(Owned & { monitor_ids: string[] | null; schedule: Schedule })[]>`
       select id, customer_id, name, monitor_ids, schedule
       from maintenance_windows where ${isOwned()} and valid_until is null and server_window_id is null
@@ -81,5 +80,6 @@ export async function readOwned(sql: Sql, owners: string[], externalIds?: string
   }
 }
 
-export const readSecretsOf = (sql: Sql, owners: string[]) => sql<EncryptedSecret[]>`
-  select customer_id, id, key_id, box from secrets where customer_id = any(${owners}::uuid[])`
+export const readSecretsOf = (sql: Sql, owners: string[], ids: string[]) => sql<EncryptedSecret[]>`
+  select customer_id, id, key_id, box from secrets
+  where customer_id = any(${owners}::uuid[]) and id = any(${ids}::uuid[])`

@@ -108,14 +108,22 @@ export async function deleteMonitor(sql: Sql, customerId: string, id: string): P
     where customer_id = ${customerId} and id = ${id}`
 }
 
-/** The customer's test addresses in one mail domain, which a responder there serves. The order is stable. */
-export async function targetAddresses(sql: Sql, customerId: string, domain: string): Promise<string[]> {
+/**
+ * For each of these test addresses, all the customer's in the same mail domain, which one responder serves.
+ * Their order is stable.
+ */
+export async function readNeighbors(sql: Sql, customerId: string, addresses: string[]) {
+  const domainOf = (address: string) => address.split('@')[1]?.toLowerCase() ?? ''
   const rows = await sql<{ address: string }[]>`
     select distinct lower(target->>'address') as address from monitors
     where customer_id = ${customerId} and deleted_at is null and kind = 'roundtrip'
-      and lower(split_part(target->>'address', '@', 2)) = ${domain}
+      and lower(split_part(target->>'address', '@', 2)) = any(${addresses.map(domainOf)}::text[])
     order by address`
-  return rows.map((row) => row.address)
+  const byDomain = Map.groupBy(
+    rows.map(({ address }) => address),
+    domainOf,
+  )
+  return (address: string): string[] => byDomain.get(domainOf(address)) ?? []
 }
 
 export async function assignedProbes(sql: Sql, customerId: string, monitorId: string): Promise<string[]> {

@@ -123,6 +123,10 @@ test('what the customer added survives a sync, and what the sync set is replaced
     escalation_policy_id: null,
     labels: { a: 'b' },
   })
+  const system = (await ask('POST', '/v1/mail-systems', { name: 'Theirs' })).body
+  const theirs = (await ask('POST', '/v1/escalation-policies', { name: 'Theirs', steps: [later] })).body
+  const moved = { mail_system_id: system.id, escalation_policy_id: theirs.id }
+  expect((await ask('PATCH', `/v1/monitors/${first.monitors[1].id}`, moved)).status).toBe(200)
   expect((await onboard()).changes).toEqual([])
 
   const cy = { external_id: 'tech', name: 'Cy', methods: [sms('+61412000004')] }
