@@ -1,19 +1,16 @@
 /** Optimistic locking. An ETag is a hash of a resource's settings, so its status does not change it. */
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import type { TSchema } from 'typebox'
 import { MailscoutError } from '../../common/errors.ts'
 import { nodeOf, settable } from '../contract/expectation.ts'
 
-/** The database returns the fields of a JSON value in another order than they were written. */
-const withSortedFields = (_: string, value: unknown) =>
-  typeof value !== 'object' || value === null || Array.isArray(value)
-    ? value
-    : Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)))
-
-/** `settings` must hold no secret, because the hash would let a reader test guesses. */
+/**
+ * `settings` must hold no secret, because the hash would let a reader test guesses. Its fields must be in a
+ * fixed order, such as that of the database.
+ */
 export const etagOf = (settings: unknown): string =>
-  `"${createHash('sha256').update(JSON.stringify(settings, withSortedFields)).digest('hex').slice(0, 24)}"`
+  `"${hash('sha256', JSON.stringify(settings)).slice(0, 24)}"`
 
 /** Adds the ETag of the fields that a request with the body `Change` can set. */
 export const withEtag = <Shown extends object>(Change: TSchema, shown: Shown): Shown & { etag: string } => ({
