@@ -99,7 +99,12 @@ async function measure(scale: number) {
       for (const request of first) await make(request)
       await startAlerts(coordinator, customer.id)
       await pause(stormMs)
-      for (const request of last) await make(request)
+      for (const request of last) {
+        await make(request)
+        // Pausing is refused until the suspension has been lifted from all monitors.
+        if (request.url.endsWith('/unsuspend'))
+          while ((await admin`select from customer_actions`).length > 0) await pause(500)
+      }
     }, outageEveryMs)
     return { timed, idleMs, delayMs, peakMb, nodeMb }
   } finally {
