@@ -3,6 +3,7 @@ import { Counter, Gauge, type Registry } from '@prometheus-io/client'
 import { registryWithProcessMetrics } from '../../common/process-metrics.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { backgroundFailures } from '../background.ts'
+import { severity } from '../core/readiness/item.ts'
 import type { Readiness } from '../core/readiness/readiness.ts'
 import type { Hub } from '../hub/server.ts'
 import type { Database } from '../store/db/database.ts'
@@ -14,7 +15,6 @@ export type Metrics = { registry: Registry; watch(hub: WatchedHub): void }
 
 /** Prometheus gives a scrape 10 s. */
 const readinessMsMax = 5_000
-const unreadiness = { ok: 0, warning: 1, failing: 2 }
 
 export function createMetrics(
   { database, runtime }: { database: Database; runtime: Runtime },
@@ -52,7 +52,7 @@ export function createMetrics(
       reading ??= readReadiness()
         .then(({ items }) => {
           this.reset()
-          for (const { id, status } of items) this.set({ item: id }, unreadiness[status])
+          for (const { id, status } of items) this.set({ item: id }, severity[status])
         })
         .catch(() => {})
         .finally(() => {

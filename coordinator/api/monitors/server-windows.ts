@@ -8,13 +8,14 @@ import {
 import { query } from '../../contract/schemas.ts'
 import { type Labels, readLabelFilter } from '../../core/access/labels.ts'
 import type { Selector } from '../../core/monitors/server-windows.ts'
-import { addressesOf, canonicalServer } from '../../flow/monitors/server-addresses.ts'
+import { addressesOf } from '../../flow/monitors/server-addresses.ts'
 import { isOpen } from '../../flow/monitors/server-windows.ts'
 import {
   endServerWindow,
   extendServerWindow,
   openServerWindow,
 } from '../../manage/monitors/server-windows.ts'
+import { canonicalHost } from '../../manage/monitors/target-identity.ts'
 import {
   findServerWindow,
   listServerWindows,
@@ -31,7 +32,7 @@ function showServerWindow(row: ServerWindowRow): ServerWindow {
 
 const selectorOf = (labels: Labels = {}, server?: string): Selector => ({
   labels,
-  server: server === undefined ? null : canonicalServer(server),
+  server: server === undefined ? null : canonicalHost(server),
 })
 
 export function registerServerWindows(app: ApiServer, context: RouteContext): void {

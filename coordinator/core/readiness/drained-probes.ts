@@ -1,10 +1,8 @@
 /** What is wrong only because a drained probe is away is still shown, but not as a warning or failure. */
 import { builtInProbeId } from '../operations/built-in.ts'
 import type { ProbeFact, ReadinessFacts } from './facts.ts'
-import type { ReadinessItem } from './item.ts'
+import { type ReadinessItem, severity } from './item.ts'
 import { names } from './probes.ts'
-
-const severity = { ok: 0, warning: 1, failing: 2 }
 
 export function excusingDrains(
   evaluate: (facts: ReadinessFacts) => ReadinessItem | null,

@@ -87,3 +87,6 @@ export function some(names: readonly string[], count: number): string {
 
 export const plural = (count: number, one: string, many = `${one}s`): string =>
   `${count} ${count === 1 ? one : many}`
+
+/** Also the values of the metric `mailscout_unready`. */
+export const severity = { ok: 0, warning: 1, failing: 2 }

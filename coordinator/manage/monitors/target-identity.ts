@@ -46,7 +46,8 @@ function literalOf(address: string): string | undefined {
   return literal && canonicalHost(literal)
 }
 
-const canonicalHost = (host: string): string =>
+/** An IPv6 address has many notations, and tests report the shortest. */
+export const canonicalHost = (host: string): string =>
   isIP(host) === 6
     ? new SocketAddress({ address: host, family: 'ipv6' }).address
     : host.toLowerCase().replace(/\.$/, '')
