@@ -4,7 +4,7 @@ import { calendarOf } from '../../core/on-call/icalendar.ts'
 import { shiftsIn } from '../../core/on-call/shifts.ts'
 import { hashToken } from '../../flow/notifications/phone-link.ts'
 import { found } from '../../manage/errors.ts'
-import { findScheduleByFeed, type ScheduleRow } from '../../store/alerting/schedules.ts'
+import { findScheduleByFeed, type ListedSchedule } from '../../store/alerting/schedules.ts'
 import type { ApiServer, RouteContext } from '../context.ts'
 import { RateLimited } from '../problem.ts'
 import { TokenBuckets } from '../rate-limit.ts'
@@ -14,8 +14,8 @@ export const feedPath = '/calendar'
 /** Per client. A calendar service fetches the feeds of many people from one address. */
 const rate = { burst: 100, perSecond: 2 }
 
-export const nameIn = ({ names }: ScheduleRow, contactId: string): string =>
-  names[contactId] ?? 'A deleted contact'
+export const nameIn = ({ names }: ListedSchedule, contactId: string): string =>
+  names.get(contactId) ?? 'A deleted contact'
 
 export function registerScheduleFeeds(app: ApiServer, { database, runtime }: RouteContext): void {
   const callers = new TokenBuckets(rate)

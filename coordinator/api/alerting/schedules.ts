@@ -21,7 +21,7 @@ import {
 } from '../../manage/alerting/schedules.ts'
 import { fieldError, found } from '../../manage/errors.ts'
 import { readTime } from '../../manage/read-time.ts'
-import { findSchedule, listSchedules, type ScheduleRow } from '../../store/alerting/schedules.ts'
+import { findSchedule, type ListedSchedule, listSchedules } from '../../store/alerting/schedules.ts'
 import { change } from '../change.ts'
 import { type ApiServer, type RouteContext, read } from '../context.ts'
 import { withEtag } from '../etag.ts'
@@ -31,7 +31,7 @@ import { feedPath, nameIn } from './schedule-feed.ts'
 
 const daysMax = 400
 
-const showShift = (row: ScheduleRow, { contact_id, start_ms, end_ms, is_override }: OnCallShift) => ({
+const showShift = (row: ListedSchedule, { contact_id, start_ms, end_ms, is_override }: OnCallShift) => ({
   contact_id,
   contact_name: nameIn(row, contact_id),
   starts_at: isoTime(start_ms),
@@ -39,7 +39,7 @@ const showShift = (row: ScheduleRow, { contact_id, start_ms, end_ms, is_override
   is_override,
 })
 
-function showSchedule(row: ScheduleRow): Static<typeof Schedule> {
+function showSchedule(row: ListedSchedule): Static<typeof Schedule> {
   const { names: _, history: __, now_ms, ...schedule } = row
   const { now, next } = nowAndNext(row, now_ms)
   return withEtag(ScheduleChange, {
@@ -54,7 +54,7 @@ function showSchedule(row: ScheduleRow): Static<typeof Schedule> {
 }
 
 export function registerSchedules(app: ApiServer, context: RouteContext): void {
-  const routes = resourceRoutes(app, context, {
+  const routes = resourceRoutes<ListedSchedule, typeof Schedule>(app, context, {
     path: 'schedules',
     name: 'schedule',
     Shown: Schedule,

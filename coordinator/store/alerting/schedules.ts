@@ -5,40 +5,58 @@ import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts
 import type { Tables } from '../tables.ts'
 
 export type StoredSchedule = OnCallSchedule & Pick<Tables['schedules'], 'id' | 'customer_id' | 'name'>
-export type ScheduleRow = Required<StoredSchedule> & {
-  /** Contact names by id. */
-  names: Record<string, string>
-  has_feed: boolean
-  now_ms: number
-}
+type Unnamed = StoredSchedule &
+  Required<Omit<StoredSchedule, 'history'>> & { has_feed: boolean; now_ms: number }
+/** Contact names by id. Schedules that were read together share them. */
+type Named = { names: ReadonlyMap<string, string> }
+/** It may lack its history, which only past shifts need. */
+export type ListedSchedule = Unnamed & Named
+export type ScheduleRow = ListedSchedule & Required<StoredSchedule>
 type Key = Pick<StoredSchedule, 'customer_id' | 'id'>
 
 const stored = (sql: Sql): Part => sql`
   s.id, s.customer_id, s.name, s.time_zone, to_jsonb(s.contact_ids) as contact_ids, s.rotation, s.start_date,
   s.handover_time, s.hours, s.overrides, s.first_turn, s.kept_turns`
 
-/** The contacts of `schedules s`, from its rotation, its overrides and its history. */
-const membersOf = (sql: Sql): Part => sql`(s.contact_ids || array(
-  select distinct jsonb_array_elements_text(jsonb_path_query_array(s.overrides, '$[*].contact_id')
-    || jsonb_path_query_array(s.history, '$.overrides[*].contact_id')
-    || jsonb_path_query_array(s.history, '$.rotations[*].contact_ids[*]'))::uuid))`
+const shown = (sql: Sql): Part =>
+  sql`${stored(sql)}, s.feed_hash is not null as has_feed, clock_timestamp() as now_ms`
 
-const rows = (sql: Sql): Part => sql`
-  select ${stored(sql)}, s.history, s.feed_hash is not null as has_feed, clock_timestamp() as now_ms, (
-    select coalesce(jsonb_object_agg(c.id, c.name), '{}') from contacts c
-    where c.customer_id = s.customer_id and c.id = any(${membersOf(sql)})) as names
-  from schedules s`
+const membersOf = ({ contact_ids, overrides, history }: OnCallSchedule): string[] => [
+  ...contact_ids,
+  ...[...overrides, ...(history?.overrides ?? [])].map(({ contact_id }) => contact_id),
+  ...(history?.rotations ?? []).flatMap((rotation) => rotation.contact_ids),
+]
 
-export const listSchedules = (sql: Sql, whose: Whose, paging: Paging): Promise<ScheduleRow[]> =>
-  sql<ScheduleRow[]>`
-    ${rows(sql)} where ${ofListedOwner(sql, whose)} and ${olderThan(sql, paging)}
+/** One statement for all. A subquery would read and send each contact again for every schedule. */
+async function withNames<T extends Unnamed>(sql: Sql, schedules: readonly T[]): Promise<(T & Named)[]> {
+  if (schedules.length === 0) return []
+  const ownerIds = [...new Set(schedules.map(({ customer_id }) => customer_id))]
+  const ids = [...new Set(schedules.flatMap(membersOf))]
+  const contacts = await sql<Pick<Tables['contacts'], 'id' | 'name'>[]>`
+    select id, name from contacts join unnest(${ids}::uuid[]) as member (id) using (id)
+    where customer_id = any(${ownerIds}::uuid[])`
+  const names = new Map(contacts.map(({ id, name }) => [id, name]))
+  return schedules.map((schedule) => ({ ...schedule, names }))
+}
+
+export async function listSchedules(sql: Sql, whose: Whose, paging: Paging): Promise<ListedSchedule[]> {
+  const page = await sql<Unnamed[]>`
+    select ${shown(sql)} from schedules s where ${ofListedOwner(sql, whose)} and ${olderThan(sql, paging)}
     order by id desc limit ${paging.limit + 1}`
+  return await withNames(sql, page)
+}
 
-export const findSchedule = async (sql: Sql, whose: Whose, id: string): Promise<ScheduleRow | undefined> =>
-  (await sql<ScheduleRow[]>`${rows(sql)} where id = ${id} and ${ofCustomer(sql, whose)}`)[0]
+async function findWhere(sql: Sql, condition: Part): Promise<ScheduleRow | undefined> {
+  const found = await sql<Omit<ScheduleRow, 'names'>[]>`
+    select ${shown(sql)}, s.history from schedules s where ${condition}`
+  return (await withNames(sql, found))[0]
+}
 
-export const findScheduleByFeed = async (sql: Sql, hash: string): Promise<ScheduleRow | undefined> =>
-  (await sql<ScheduleRow[]>`${rows(sql)} where feed_hash = ${hash}`)[0]
+export const findSchedule = (sql: Sql, whose: Whose, id: string): Promise<ScheduleRow | undefined> =>
+  findWhere(sql, sql`id = ${id} and ${ofCustomer(sql, whose)}`)
+
+export const findScheduleByFeed = (sql: Sql, hash: string): Promise<ScheduleRow | undefined> =>
+  findWhere(sql, sql`feed_hash = ${hash}`)
 
 /** A null `ownerId` matches any owner. */
 export const readSchedules = (sql: Sql, ownerId: Whose, ids: string[]): Promise<StoredSchedule[]> =>

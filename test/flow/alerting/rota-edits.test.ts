@@ -1,6 +1,8 @@
 /** Editing a rota changes neither the running shift nor the past. */
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { dayMs, isoTime } from '../../../common/durations.ts'
+import { teamId } from '../../../coordinator/core/access/team.ts'
+import { listSchedules } from '../../../coordinator/store/alerting/schedules.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 
 let api: TestApi
@@ -115,4 +117,32 @@ test('export and apply keep who is on call, here and in an empty installation', 
   const { data } = await call('GET', 'schedules?customer_id=team', undefined, empty)
   const copy = data.find(({ name }: Json) => name === 'Exported')
   expect(await shifts(`schedules/${copy.id}`, 0, 90, empty)).toEqual(await shifts(path, 0, 90))
+})
+
+test('a list shows an edited rota as reading it alone does', async () => {
+  const path = await rota('Listed')
+  await call('PATCH', path, { ...people('CA'), at_once: true })
+  await call('POST', `${path}/overrides`, { contact_id: ids.D, starts_at: inDays(-1), ends_at: inDays(1) })
+  const [listed] = (await call('GET', 'schedules?customer_id=team&limit=1')).data
+  expect(listed).toMatchObject({ on_call: { contact_name: 'D' }, next: { contact_name: 'C' } })
+  expect(listed).toEqual(await call('GET', path))
+})
+
+test('a page reads the contacts once, however many rotas share them', async () => {
+  for (const number of [1, 2, 3, 4, 5, 6]) await rota(`Shared ${number}`)
+  const contactsRead = (limit: number) =>
+    api.admin.begin(async (sql) => {
+      const count = async () => {
+        const [row] = await sql`
+          select seq_tup_read + idx_tup_fetch as rows from pg_stat_xact_user_tables
+          where relname = 'contacts'`
+        return Number(row?.rows)
+      }
+      const before = await count()
+      await listSchedules(sql, teamId, { before: undefined, limit })
+      return (await count()) - before
+    })
+  const few = await contactsRead(1)
+  expect(few).toBeGreaterThan(0)
+  expect(await contactsRead(5)).toBe(few)
 })
