@@ -143,7 +143,15 @@ const nextWithinMs = 62 * dayMs
 
 /** `until_ms` is null if the same person stays on call for all of `nextWithinMs`. */
 export function nowAndNext(schedule: OnCallSchedule, nowMs: number) {
-  const shifts = shiftsIn(schedule, { start_ms: nowMs, end_ms: nowMs + nextWithinMs })
+  // Two turns nearly always contain the answer, and each further day costs time zone lookups.
+  const soonMs = nowMs + (2 * turnDays(schedule) + 1) * dayMs
+  const soon = nowAndNextUntil(schedule, nowMs, soonMs)
+  const isComplete = soon.next !== null && soon.next.end_ms < soonMs
+  return isComplete ? soon : nowAndNextUntil(schedule, nowMs, nowMs + nextWithinMs)
+}
+
+function nowAndNextUntil(schedule: OnCallSchedule, nowMs: number, untilMs: number) {
+  const shifts = shiftsIn(schedule, { start_ms: nowMs, end_ms: untilMs })
   const [first] = shifts
   if (first?.start_ms !== nowMs) return { now: null, next: first ?? null }
   const last = shifts.findIndex(
@@ -152,7 +160,7 @@ export function nowAndNext(schedule: OnCallSchedule, nowMs: number) {
   )
   const endMs = shifts[last]?.end_ms ?? first.end_ms
   return {
-    now: { contact_id: first.contact_id, until_ms: endMs === nowMs + nextWithinMs ? null : endMs },
+    now: { contact_id: first.contact_id, until_ms: endMs === untilMs ? null : endMs },
     next: shifts[last + 1] ?? null,
   }
 }

@@ -115,6 +115,20 @@ test('the current and next shifts skip handovers to the same person', () => {
   expect(nowAndNext(berlin, nowMs - dayMs)).toMatchObject({ now: null, next: { contact_id: 'ann' } })
 })
 
+test.each([2, 3, 30])('the next shift is whole if it starts or ends in %i days', (days) => {
+  const nowMs = Date.parse('2027-04-01T12:00Z')
+  const inDays = (count: number) => nowMs + count * dayMs
+  const nextWith = (start_ms: number, end_ms: number) => {
+    const overrides = [{ contact_id: 'bob', starts_at: isoTime(start_ms), ends_at: isoTime(end_ms) }]
+    return nowAndNext({ ...berlin, contact_ids: ['ann'], overrides }, nowMs).next
+  }
+  for (const [start_ms, end_ms] of [
+    [inDays(1), inDays(days)],
+    [inDays(days), inDays(days + 5)],
+  ] as const)
+    expect(nextWith(start_ms, end_ms)).toEqual({ contact_id: 'bob', is_override: true, start_ms, end_ms })
+})
+
 test('readiness distinguishes a gap that another step covers from an uncovered one', () => {
   const schedules = new Map([
     ['nights', nights],
