@@ -93,9 +93,11 @@ export function settable(node: Node, value: unknown): unknown {
   if (value === null || value === undefined) return undefined
   if (items !== undefined) return (value as unknown[]).map((item) => settable(items, item))
   if (properties === undefined) return value
-  const members = Object.entries(properties).map(([name, inner]) => [
-    name,
-    settable(inner, (value as Record<string, unknown>)[name]),
-  ])
-  return Object.fromEntries(members.filter(([, one]) => one !== undefined))
+  // No lists in between, because the ETags of one page may need 40,000 objects.
+  const kept: Record<string, unknown> = {}
+  for (const name in properties) {
+    const one = settable(properties[name] ?? {}, (value as Record<string, unknown>)[name])
+    if (one !== undefined) kept[name] = one
+  }
+  return kept
 }
