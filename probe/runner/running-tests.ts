@@ -210,8 +210,13 @@ export class RunningTests {
     }
   }
 
+  /** Drops the entries of ended tests, each of which would otherwise wake the process for nothing. */
   nextWakeAt(): number | null {
-    return this.#queue.peek()?.atMs ?? null
+    for (let first = this.#queue.peek(); first !== undefined; first = this.#queue.peek()) {
+      if (this.#tests.has(first.value)) return first.atMs
+      this.#queue.popDue(first.atMs)
+    }
+    return null
   }
 
   /** Gives open sessions `waitMs` to finish, then aborts them. Running tests stay in the journal. */

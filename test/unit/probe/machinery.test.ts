@@ -1,4 +1,4 @@
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { silentLogger } from '../../../common/log.ts'
 import type { Assignment, Reference } from '../../../common/wire/assignment.ts'
 import { LateReturn, Overdue, RouteTest, SelfCheck, TestResult } from '../../../common/wire/results.ts'
@@ -180,6 +180,16 @@ const plan = { period_s: 1200, timeout_s: 600, slow_s: 120 }
 const ordered = (changes: Parameters<typeof assignmentOf>[1] = {}) =>
   assignmentOf({ id: uuidOf(61) }, { ...plan, ...changes })
 const reference = { address: 'rt@reference.example' }
+
+it('does not wake at the latency threshold of a test that has passed', async () => {
+  const { runtime, outcomes } = probe([ordered({ slow_s: 3 })])
+  await runtime.advanceAsync(3000)
+  expect(outcomes()).toEqual(['0:01 slot 1 ok'])
+  // Each wake-up sets the next timer.
+  const setTimer = vi.spyOn(runtime, 'setTimer')
+  await runtime.advanceAsync(5000)
+  expect(setTimer).not.toHaveBeenCalled()
+})
 
 describe('a clock that is set back', () => {
   const everyMinute = { period_s: 60, timeout_s: 30, slow_s: 10 }
