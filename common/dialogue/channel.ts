@@ -257,7 +257,10 @@ export class Channel<Reply> {
     socket.on('error', (error) => {
       this.#socketError = error
     })
-    socket.on('close', () => this.end(this.#closed()))
+    socket.on('close', () => {
+      // After a goodbye nobody reads the error, and capturing its stack is not free.
+      if (this.isOpen) this.end(this.#closed())
+    })
   }
 
   #read(chunk: Buffer): void {
