@@ -29,6 +29,18 @@ export const instantNow = (runtime: Pick<Runtime, 'wallMs' | 'monotonicMs'>): In
 export const randomFraction = (runtime: Pick<Runtime, 'randomBytes'>): number =>
   Buffer.from(runtime.randomBytes(4)).readUInt32BE() / 2 ** 32
 
+let unusedRandom = Buffer.alloc(0)
+
+/** Asks the system for many at once, because a call costs more than the rest of an id. None is reused. */
+function takeRandomBytes(length: number): Uint8Array {
+  if (unusedRandom.length < length) unusedRandom = randomBytes(Math.max(length, 4096))
+  const taken = Buffer.alloc(length)
+  unusedRandom.copy(taken)
+  unusedRandom.fill(0, 0, length)
+  unusedRandom = unusedRandom.subarray(length)
+  return taken
+}
+
 /** setTimeout accepts at most 2^31-1 ms, and fires immediately for more. */
 const timerDelayMsMax = 2 ** 31 - 1
 
@@ -36,7 +48,7 @@ export const systemRuntime: Runtime = {
   wallMs: () => Date.now(),
   monotonicMs: () => Number(process.hrtime.bigint() / 1000n) / 1000,
   bootId: readBootId(),
-  randomBytes: (length) => randomBytes(length),
+  randomBytes: takeRandomBytes,
   setTimer(delayMs, callback) {
     // Add 1 ms, because Node counts from the last whole millisecond and could fire before anything is due.
     const wholeMs = Math.ceil(Math.max(0, delayMs)) + 1

@@ -83,6 +83,7 @@ export function fillPositions(
   }
   const placeAll = (arriving: readonly Candidate[], isAllowed: (candidate: Candidate) => boolean) => {
     for (const candidate of arriving) {
+      if (filled.size === count) return
       const free = Array.from({ length: count }, (_, position) => position).filter(
         (position) => !filled.has(position),
       )
