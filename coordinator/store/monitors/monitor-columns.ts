@@ -44,7 +44,11 @@ export const activeLocations = (
 ): Part => sql`
   unnest(${monitors.map((row) => row.customer_id)}::uuid[],
     ${monitors.map((row) => row.id)}::uuid[]) as wanted (customer_id, id)
-  join monitors m on m.customer_id = wanted.customer_id and m.id = wanted.id
-  join assignments a on a.customer_id = m.customer_id and a.monitor_id = m.id and a.withdrawn_at is null
-    and a.last_slot is null
+  -- Laterally, or with the statistics from before an import, all its assignments are read.
+  cross join lateral (
+    select * from monitors where customer_id = wanted.customer_id and id = wanted.id offset 0) m
+  cross join lateral (
+    select * from assignments
+    where customer_id = m.customer_id and monitor_id = m.id and withdrawn_at is null and last_slot is null
+    offset 0) a
   join probes p on p.id = a.probe_id`
