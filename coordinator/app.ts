@@ -23,6 +23,7 @@ import type { CoordinatorConfig } from './config.ts'
 import { type Problem, stalledWorker } from './core/operations/self-monitoring.ts'
 import type { DatabaseContext } from './flow/context.ts'
 import { followClock } from './flow/fleet/clock-step.ts'
+import { ReportBacklog } from './flow/fleet/report-backlog.ts'
 import { logUnreadableSecrets } from './flow/monitors/secrets.ts'
 import { openCoordinatorKeys } from './keys/root-key-check.ts'
 import { secretKeysFrom } from './keys/secret-keys.ts'
@@ -196,7 +197,8 @@ async function startOnce(
     const keys = await openCoordinatorKeys(database.system, config.dataDir, runtime)
     const publicUrl = () => settings.publicUrl ?? config.publicUrl
     const callbackUrls = new CallbackUrls(publicUrl, keys.callbackKey)
-    const context = { ...createContext(options, database, settings), callbackUrls }
+    const reportBacklog = new ReportBacklog(runtime)
+    const context = { ...createContext(options, database, settings), callbackUrls, reportBacklog }
     stops.push(await followSettings(settings, context))
     stops.push(await startHeartbeat(context))
     stops.push(repeat(context, 'following the clock', clockCheckMs, () => followClock(context)))

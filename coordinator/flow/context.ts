@@ -4,6 +4,7 @@ import type { CallbackUrls } from '../channels/callback-urls.ts'
 import type { LiveSettings } from '../channels/live-settings.ts'
 import type { Sql } from '../store/db/connection.ts'
 import type { Database } from '../store/db/database.ts'
+import type { ReportBacklog } from './fleet/report-backlog.ts'
 
 export type DatabaseContext = {
   database: Database
@@ -20,6 +21,8 @@ export type DatabaseContext = {
   callbackUrls?: CallbackUrls
   /** MAILSCOUT_RETURN_DOMAINS. Responders are given these domains even before a probe uses them. */
   returnDomains?: readonly string[]
+  /** Shared by the hub and the evaluation of one process. */
+  reportBacklog?: ReportBacklog
 }
 
 export type Transaction = DatabaseContext & { sql: Sql }

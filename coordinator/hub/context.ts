@@ -29,9 +29,14 @@ export type Session = {
   manifestVersion: number
   /** Recently sent jobs with their expiry, so that none is sent twice before the probe responds. */
   jobsSent?: Map<string, number>
-  /** If more jobs are waiting than are sent at once: how many the probe must accept before the next batch. */
+  /** Jobs that the probe has accepted, until that is stored. */
+  jobsTaken?: string[]
+  nextJobRun?: Promise<void> | undefined
+  /** More jobs may be waiting than are sent at once: how many the probe must accept before the next look. */
   takenUntilMore: number
   /** During a backlog of jobs: the monotonic time of the next query for each customer's first jobs. */
   nextFairReadMs?: number
+  /** How many more first tests may be sent until this monotonic time. */
+  pace?: { untilMs: number; left: number }
   cancelNextTurn?: () => void
 }

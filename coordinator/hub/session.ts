@@ -1,6 +1,6 @@
 /** Handles a connection's frames: the handshake, then reports. Each handler checks the sender's authority. */
 
-import { MailscoutError } from '../../common/errors.ts'
+import { errorMessage, MailscoutError } from '../../common/errors.ts'
 import { uuidv7 } from '../../common/runtime.ts'
 import { type Capabilities, sharedCapabilities } from '../../common/wire/capabilities.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
@@ -14,11 +14,13 @@ import { openSession } from '../store/fleet/probe-link.ts'
 import { saveJobProgress } from '../store/monitors/job-progress.ts'
 import { version as ownVersion } from '../version.ts'
 import { sendToken } from './access-tokens.ts'
-import { noteJobTaken, sendChunks, sendJobs } from './assignments.ts'
+import { sendChunks } from './assignments.ts'
+import { closeCodes } from './close-codes.ts'
 import type { HubContext, LinkContext, Session } from './context.ts'
 import { receiveDiscovery, sendDiscoveries } from './discoveries.ts'
 import { receiveCheckFrame } from './domain-checks.ts'
 import { type Challenged, challenge, checkProof, currentCertificate, enrol, signedBy } from './handshake.ts'
+import { noteJobTaken, sendJobs } from './jobs.ts'
 import { sendSecrets } from './secrets.ts'
 
 export type Connection = Session['socket'] & {
@@ -73,7 +75,7 @@ async function welcome(
     socket,
     buckets: [],
     manifestVersion: 0,
-    takenUntilMore: Number.POSITIVE_INFINITY,
+    takenUntilMore: 0,
   }
   const certificate = await database.system.begin(async (sql) => {
     await openSession(sql, probe.id, { id: session.id, coordinatorId, version, capabilities })
@@ -102,7 +104,12 @@ async function receiveReport(context: LinkContext, session: Session, frame: Prob
     case 'sample':
       return receiveCheckFrame(context, session, frame)
     case 'job_taken':
-      return await noteJobTaken(context, session, frame.job_id)
+      // Not awaited, so that the frames of a burst are stored together, and results do not queue behind them.
+      return void noteJobTaken(context, session, frame.job_id).catch((error: unknown) => {
+        context.logger.error({ err: error }, `probe link: ${errorMessage(error)}`)
+        // The next session sends the jobs that are still waiting.
+        session.socket.close(closeCodes.internalError, 'INTERNAL')
+      })
     case 'job_progress':
       return await saveJobProgress(context.database.system, session.probe.id, frame.job_id, frame.progress)
     case 'applied':

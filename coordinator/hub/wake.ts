@@ -3,13 +3,14 @@ import { errorMessage } from '../../common/errors.ts'
 import { sleep } from '../../common/runtime.ts'
 import type { Channels, Spots } from '../store/db/announce.ts'
 import { findProbe } from '../store/fleet/probe-link.ts'
-import { sendJobs, sendManifest } from './assignments.ts'
+import { sendManifest } from './assignments.ts'
 import { closeCodes } from './close-codes.ts'
 import type { HubContext, Session } from './context.ts'
 import { sendDiscoveries } from './discoveries.ts'
 import { sendDomainChecks } from './domain-checks.ts'
+import { sendJobs } from './jobs.ts'
 
-type Also = Pick<Channels['probe'], 'discoveries' | 'domains'>
+type Also = Pick<Channels['probe'], 'orders' | 'discoveries' | 'domains'>
 
 const retryMs = 2_000
 
@@ -26,11 +27,11 @@ export async function wakeSessions(
   const fail = (error: unknown) => logger.error({ err: error }, `probe link: ${errorMessage(error)}`)
 
   const onProbeChanged = async (payload: string) => {
-    const { probe_id, orders, ...also } = JSON.parse(payload) as Channels['probe']
+    const { probe_id, ...also } = JSON.parse(payload) as Channels['probe']
     const session = sessions.get(probe_id)
     // Another coordinator may hold its session.
     if (session === undefined) return
-    if (orders !== undefined) stale.set(session, joined(stale.get(session) ?? [], orders))
+    if (also.orders !== undefined) stale.set(session, joined(stale.get(session) ?? [], also.orders))
     wakeOrRetry(session, also)
   }
   const wake = async (session: Session, also: Also) => {
@@ -40,7 +41,7 @@ export async function wakeSessions(
     await sendJobs(context, session)
     if (also.discoveries) await sendDiscoveries(context, session)
     if (also.domains) await sendDomainChecks(context, session)
-    await updateManifest(session)
+    await updateManifest(session, also.orders !== undefined)
   }
   // Retry on failure, because the notification is not repeated and the manifest is renewed only once an hour.
   const wakeOrRetry = (session: Session, also: Also = {}) =>
@@ -85,19 +86,31 @@ const spotsMax = 10_000
 const joined = (some: Spots, more: Spots): Spots =>
   typeof some !== 'object' || typeof more !== 'object' || some.length > spotsMax ? 'all' : [...some, ...more]
 
-/** After an update, changes accumulate for this multiple of its duration. */
+/** After an update, changes accumulate for this multiple of its duration, while they keep coming. */
 const restFactor = 10
 const restMsMax = 30_000
+/** They have stopped once none has come for this part of the rest, and for at least a second. */
+const quietShare = 0.05
+const quietMsMin = 1000
 
 /** A session stays stale until its update succeeds, so that the next notification of any kind retries it. */
 function manifestUpdates(
   context: HubContext,
   stale: WeakMap<Session, Spots>,
   stopping: AbortSignal,
-): (session: Session) => Promise<void> {
+): (session: Session, hasChanged: boolean) => Promise<void> {
   const { runtime } = context
   const updating = new WeakSet<Session>()
-  return async (session) => {
+  const changedMs = new WeakMap<Session, number>()
+  const rest = async (session: Session, restMs: number) => {
+    const endMs = runtime.monotonicMs() + restMs
+    const quietMs = Math.max(quietShare * restMs, quietMsMin)
+    const leftMs = () => Math.min(endMs, (changedMs.get(session) ?? 0) + quietMs) - runtime.monotonicMs()
+    while (!stopping.aborted && leftMs() > 0)
+      await sleep(runtime, leftMs(), AbortSignal.any([stopping])).catch(() => {})
+  }
+  return async (session, hasChanged) => {
+    if (hasChanged) changedMs.set(session, runtime.monotonicMs())
     if (updating.has(session)) return
     updating.add(session)
     try {
@@ -106,8 +119,7 @@ function manifestUpdates(
         stale.delete(session)
         const startedMs = runtime.monotonicMs()
         await sendManifest(context, session, changed)
-        const restMs = Math.min(restFactor * (runtime.monotonicMs() - startedMs), restMsMax)
-        await sleep(runtime, restMs, AbortSignal.any([stopping])).catch(() => {})
+        await rest(session, Math.min(restFactor * (runtime.monotonicMs() - startedMs), restMsMax))
       }
     } catch (error) {
       stale.set(session, 'all')

@@ -15,6 +15,7 @@ import type { HeavyWork } from '../flow/heavy-work.ts'
 import { rollUpNext, rotateWeeks } from '../flow/history/history.ts'
 import { evaluateNext } from '../flow/incidents/evaluate.ts'
 import { reviewDiagnoses } from '../flow/incidents/review-diagnoses.ts'
+import { Rounds } from '../flow/incidents/rounds.ts'
 import { reviewLossNext } from '../flow/loss/review.ts'
 import type { SetupFacts } from '../flow/monitors/installation.ts'
 import { resumeNext } from '../flow/monitors/pause.ts'
@@ -36,7 +37,7 @@ import { shares, Turns } from '../store/db/turns.ts'
 import { expediteChecksForIncidents } from '../store/domains/schedule.ts'
 import { nextAssignmentDue } from '../store/fleet/assignments.ts'
 import { saveHeartbeat, signOff } from '../store/fleet/probe-link.ts'
-import { nextEvaluationDue } from '../store/incidents/evaluation.ts'
+import { nextEvaluationDue } from '../store/incidents/evaluation-queue.ts'
 
 /**
  * A coordinator without a heartbeat counts as dead after 5 s (store/notifications/claim.ts) and 10 s
@@ -94,15 +95,15 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
     })
   const turns = {
     assign: new Turns(shares.assignments, runtime),
-    judge: new Turns(shares.judgements, runtime),
     resume: new Turns(shares.resumes, runtime),
     findings: new Turns(shares.findings, runtime),
     losses: new Turns(shares.losses, runtime),
     domains: new Turns(shares.domains, runtime),
   }
+  const rounds = new Rounds()
   const workers = {
-    assign: start('assign', 1, () => assignNext(context, turns.assign), nextAssignmentDue),
-    judge: start('judge', 2, () => evaluateNext(context, turns.judge), nextEvaluationDue),
+    assign: start('assign', 2, () => assignNext(context, turns.assign), nextAssignmentDue),
+    judge: start('judge', 2, () => evaluateNext(context, rounds), nextEvaluationDue),
     alerts: startEngine(context),
     pages: startDispatcher(context),
     // These can wait for the next poll, and then share a transaction.

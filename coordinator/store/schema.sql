@@ -389,6 +389,15 @@ create policy customer on escalations using (customer_matches(customer_id))
   with check (customer_matches(customer_id));
 grant select, insert, update, delete on escalations to mailscout_app;
 
+create table evaluation_requests (
+  customer_id uuid not null,
+  monitor_id uuid not null
+);
+alter table evaluation_requests enable row level security, force row level security;
+create policy customer on evaluation_requests using (customer_matches(customer_id))
+  with check (customer_matches(customer_id));
+grant select, insert, update, delete on evaluation_requests to mailscout_app;
+
 create table finding_reviews (
   customer_id uuid not null,
   monitor_id uuid not null,
@@ -447,7 +456,8 @@ create table fleet (
   watched int not null default 0,
   counted_at timestamptz,
   blind_spell jsonb,
-  counts jsonb
+  counts jsonb,
+  recount_at timestamptz
 );
 grant select, insert, update, delete on fleet to mailscout_app;
 
@@ -610,7 +620,6 @@ create table jobs (
   cause text not null check (cause in ('confirm', 'open', 'test_now', 'routes')),
   created_at timestamptz not null default now(),
   expires_at timestamptz not null,
-  sent_at timestamptz,
   taken_at timestamptz,
   generation int,
   progress jsonb,
@@ -624,6 +633,8 @@ create index jobs_by_monitor on jobs (probe_id, monitor_id) where cause <> 'rout
 create index jobs_by_turn on jobs (monitor_id, turn_at) where turn_at is not null;
 create index jobs_of_probe on jobs (probe_id, expires_at);
 create index jobs_to_send on jobs (probe_id, expires_at) where taken_at is null;
+create index jobs_to_send_first on jobs (probe_id, expires_at)
+  where taken_at is null and cause <> 'test_now';
 alter table jobs enable row level security, force row level security;
 create policy customer on jobs using (customer_matches(customer_id))
   with check (customer_matches(customer_id));
@@ -753,6 +764,8 @@ create index monitor_states_awaiting on monitor_states (customer_id, monitor_id)
   where awaiting_proof <> '{}';
 create index monitor_states_blocked on monitor_states (customer_id, monitor_id) where blocked <> '{}';
 create index monitor_states_due on monitor_states (judge_at) where judge_at is not null;
+create index monitor_states_due_by_urgency on monitor_states ((decision in ('suspected', 'partial',
+  'unconfirmed')), judge_at) where judge_at is not null;
 create index monitor_states_not_up on monitor_states (customer_id, monitor_id)
   where decision <> 'up' or decision_reason = 'paused';
 alter table monitor_states enable row level security, force row level security;

@@ -244,6 +244,10 @@ export type Tables = {
     acknowledged_contact_id: string | null
     acknowledged_by_unnamed_key: boolean
   }
+  evaluation_requests: {
+    customer_id: string
+    monitor_id: string
+  }
   finding_reviews: {
     customer_id: string
     monitor_id: string
@@ -279,6 +283,7 @@ export type Tables = {
     counted_at: number | null
     blind_spell: unknown
     counts: unknown
+    recount_at: number | null
   }
   full_results: {
     customer_id: string
@@ -394,7 +399,6 @@ export type Tables = {
     cause: 'confirm' | 'open' | 'test_now' | 'routes'
     created_at: number
     expires_at: number
-    sent_at: number | null
     taken_at: number | null
     generation: number | null
     progress: unknown

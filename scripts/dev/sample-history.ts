@@ -10,7 +10,7 @@ import type { DatabaseAddress, Sql } from '../../coordinator/store/db/connection
 import { openDatabase } from '../../coordinator/store/db/database.ts'
 import type { AdmittedResult } from '../../coordinator/store/history/compact-form.ts'
 import { insertResults } from '../../coordinator/store/history/insert-results.ts'
-import { insertIncident, insertIncidentEvents } from '../../coordinator/store/incidents/incident-log.ts'
+import { insertIncidentEvents, insertIncidents } from '../../coordinator/store/incidents/incident-log.ts'
 import type { Started } from '../../demo/demo.ts'
 import { demoDomains, findOrCreate } from '../../demo/setup.ts'
 
@@ -135,20 +135,22 @@ async function insertOutage(sql: Sql, monitor: Monitor, probes: Probe[], outage:
     ({ id, region }) =>
       ({ probe_id: id, region, vote: 'fail', reason: 'failed', outcome, test_id: null }) as const,
   )
-  await insertIncident(sql, {
-    id,
-    customer_id,
-    monitor_id: monitor.id,
-    code,
-    kind: 'down',
-    since_at: sinceMs,
-    last_good_at: sinceMs - 5 * minuteMs,
-    opened_at: openedMs,
-    flapping: false,
-    cause,
-    vantages: votes,
-    end: { resolved_at: endMs, last_fail_at: endMs - 5 * minuteMs, first_pass_at: endMs },
-  })
+  await insertIncidents(sql, [
+    {
+      id,
+      customer_id,
+      monitor_id: monitor.id,
+      code,
+      kind: 'down',
+      since_at: sinceMs,
+      last_good_at: sinceMs - 5 * minuteMs,
+      opened_at: openedMs,
+      flapping: false,
+      cause,
+      vantages: votes,
+      end: { resolved_at: endMs, last_fail_at: endMs - 5 * minuteMs, first_pass_at: endMs },
+    },
+  ])
   const ofIncident = { customer_id, incident_id: id }
   await insertIncidentEvents(sql, [
     {

@@ -162,5 +162,8 @@ export async function startAlerts({ admin }: Coordinator, customerId: string): P
   await admin`update maintenance_windows set valid_until = now() where valid_until is null`
   const open = await admin<{ id: string }[]>`
     select id from incidents where customer_id = ${customerId} and resolved_at is null`
-  for (const { id } of open) await openEscalations(admin, id)
+  await openEscalations(
+    admin,
+    open.map(({ id }) => id),
+  )
 }

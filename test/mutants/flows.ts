@@ -8,8 +8,8 @@ export const flowMutants: Mutant[] = [
   {
     name: 'late-return-leaves-the-cause',
     file: 'coordinator/flow/incidents/late-returns.ts',
-    find: '  await setIncidentCause(',
-    replace: '  if (false) await setIncidentCause(',
+    find: '...revised.map(({ customer_id, id, cause })',
+    replace: '...revised.slice(1).map(({ customer_id, id, cause })',
     why: 'Where a mail was held is known once it is back: the cause of the open incident says so.',
     caughtBy: {
       file: lateReturns,

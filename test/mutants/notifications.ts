@@ -19,8 +19,8 @@ export const commitMutants: Mutant[] = [
   {
     name: 'page-before-commit',
     file: 'coordinator/flow/incidents/evaluate.ts',
-    find: 'await applyEffects(tx, monitor, evaluation)',
-    replace: 'await inTransaction(tx as never, (own) => applyEffects(own, monitor, evaluation))',
+    find: 'await applyEffects(tx, all)',
+    replace: 'await inTransaction(tx as never, (own) => applyEffects(own, all))',
     why: 'Incident, pages and the new state commit in one transaction.',
     caughtBy: {
       file: votes,
@@ -40,9 +40,9 @@ export const commitMutants: Mutant[] = [
   },
   {
     name: 'judged-twice-at-once',
-    file: 'coordinator/store/incidents/evaluation.ts',
-    find: 'order by judge_at limit 1 for update skip locked',
-    replace: 'order by judge_at limit 1',
+    file: 'coordinator/store/incidents/evaluation-queue.ts',
+    find: 'is true\n    for update skip locked',
+    replace: 'is true',
     why: 'An evaluation locks its monitor.',
     caughtBy: {
       file: 'test/flow/incidents/store-evaluation.test.ts',

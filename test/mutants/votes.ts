@@ -75,8 +75,8 @@ export const verdictMutants: Mutant[] = [
   {
     name: 'overdue-by-a-wrong-clock',
     file: 'coordinator/store/incidents/evidence.ts',
-    find: 'and least(o.at + ',
-    replace: 'and least(o.at + 0 * ',
+    find: 'where least(o.at + ',
+    replace: 'where least(o.at + 0 * ',
     why: 'The age of an overdue report is measured by the corrected clock.',
     caughtBy: {
       file: 'test/flow/incidents/evidence.test.ts',
@@ -96,7 +96,7 @@ export const verdictMutants: Mutant[] = [
   },
   {
     name: 'future-tests-hide-new-ones',
-    file: 'coordinator/store/incidents/evidence.ts',
+    file: 'coordinator/store/incidents/tests.ts',
     find: 'r.started_at <= ',
     replace: 'r.started_at >= ',
     why: 'Where a clock was ahead and has been set right, the tests since are read.',

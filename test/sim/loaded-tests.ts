@@ -1,6 +1,6 @@
 /**
  * The tests of one location, and which of them an evaluation reads: an in-memory version of the query in
- * coordinator/store/incidents/evidence.ts.
+ * coordinator/store/incidents/tests.ts.
  */
 
 import type { TestFact } from '../../coordinator/core/evaluation/verdict.ts'

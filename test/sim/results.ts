@@ -7,6 +7,7 @@ import { domainOf } from '../../common/mail/headers.ts'
 import type { Outcome, TestResult } from '../../common/wire/results.ts'
 import { domainOfTarget } from '../../coordinator/core/evaluation/contradiction.ts'
 import type { Evidence, LocationEvidence, MonitorState } from '../../coordinator/core/evaluation/evidence.ts'
+import { testsNeededSinceMs } from '../../coordinator/core/evaluation/long-outage.ts'
 import { isDelayedResult } from '../../coordinator/core/evaluation/past-outage.ts'
 import { isPass, isPossibleFailure, type TestFact } from '../../coordinator/core/evaluation/verdict.ts'
 import { admit } from '../../coordinator/core/fleet/admission.ts'
@@ -170,8 +171,7 @@ export class Results {
     )
     const asked = [
       testsSinceMs,
-      state.suspicion?.since_ms,
-      state.incident?.since_ms,
+      testsNeededSinceMs(state, this.#around.rules, events.nowMs),
       this.#lateSinceMs ?? undefined,
     ]
     const sinceMs = Math.min(...asked.filter((ms) => ms !== undefined))

@@ -15,7 +15,7 @@ import { levelOf } from '../../manage/access/known-customer.ts'
 import { customerOf } from '../../manage/actor.ts'
 import { beyondLevel, modesGranted, timingErrors } from '../../manage/monitors/monitor-rules.ts'
 import { presetSettings } from '../../manage/monitors/presets.ts'
-import { canFollowUp, readReplyHistory } from '../../store/monitors/follow-ups.ts'
+import { canFollowUp, readReplyHistories } from '../../store/monitors/follow-ups.ts'
 import { findBareMonitor } from '../../store/monitors/monitor-rows.ts'
 import { stepsOfPolicies } from '../../store/monitors/time-to-alert.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
@@ -85,7 +85,8 @@ export function registerMonitorPreview(app: ApiServer, context: ApiContext): voi
       const [steps = null] = (await stepsOfPolicies(sql, [{ ...monitor, customer_id }])).values()
       if (!monitor.follow_up || !(await canFollowUp(sql, id)))
         return { level, monitor, steps, overdue_s: null }
-      const history = stored ? await readReplyHistory(sql, stored) : { scheduled: [], newest: [] }
+      const key = stored && { customer_id: stored.customer_id, monitor_id: stored.id }
+      const history = key ? (await readReplyHistories(sql, [key]))(key) : { scheduled: [], newest: [] }
       return { level, monitor, steps, overdue_s: overdueSOf(history) }
     })
     const errors = [...timingErrors(monitor), ...beyondLevel(monitor, level)]

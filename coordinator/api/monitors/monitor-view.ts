@@ -10,6 +10,7 @@ import { allowsLegacyTls, legacyTlsWarning, quotaWarnings } from '../../core/mon
 import { mailboxExcess, mailboxUseOf } from '../../core/quotas/monitor-quota.ts'
 import { relayExcess } from '../../core/quotas/relay-cap.ts'
 import { volumeOf } from '../../core/quotas/volume.ts'
+import { evaluationDelayS } from '../../core/time-to-alert/detection-bound.ts'
 import {
   type Installation,
   isSelfCheckWaived,
@@ -107,6 +108,7 @@ export function showMonitor(
     certificates: showCertificates({ target: row.target, latest, routes }),
     detection_bound_s: alertTime.contract_s,
     detection_bound_now_s: alertTime.now_s,
+    evaluation_delay_s: evaluationDelayS(installation.evaluation_lag_s),
     detection_bound_lacks: alertTime.lacks,
   }
 }

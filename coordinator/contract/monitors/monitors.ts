@@ -169,10 +169,11 @@ export const Monitor = Type.Object({
   ),
   detection_bound_now_s: field(
     orNull(Num),
-    `${bound}, with the locations that are healthy now; null if it cannot be guaranteed (see ` +
-      '`detection_bound_lacks`)',
+    `${bound}, with the locations that are healthy now and any \`evaluation_delay_s\`; null if it cannot ` +
+      'be guaranteed (see `detection_bound_lacks`)',
     1660,
   ),
+  evaluation_delay_s: field(Num, 'How much later an alert may be, because evaluation is behind', 0),
   detection_bound_lacks: Type.Array(
     Type.Unsafe<Lack>({
       type: 'string',

@@ -35,7 +35,7 @@ export const testsSince = (location: Location, sinceMs: number): TestWithVerdict
   location.tests.filter((test) => test.started_ms >= sinceMs)
 
 /** A vote lasts as long as a verdict, plus the time that a hard failure must last. */
-const voteLastsMs = (rules: MonitorRules): number => staleAfterMs(rules) + rules.hard_confirm_s * 1000
+export const voteLastsMs = (rules: MonitorRules): number => staleAfterMs(rules) + rules.hard_confirm_s * 1000
 
 export const isStale = (test: TestFact, rules: MonitorRules, nowMs: number): boolean =>
   nowMs > currentUntilMs(test) + voteLastsMs(rules)

@@ -47,3 +47,21 @@ export function reviewMassOutageHold(
     begins: isOver,
   }
 }
+
+/** In a mass outage, counting for each of thousands of incidents would only delay their alerts. */
+const recountMsMax = 10_000
+/** So would counting as many at one server, which is no mass outage. */
+const manyOutages = 500
+const recountMsPerOutage = 0.2
+
+/** When a count of this many outages is repeated at the earliest. Null: for the very next outage. */
+export const recountTimeMs = (outages: number, nowMs: number): number | null =>
+  outages < manyOutages ? null : nowMs + Math.min(Math.round(outages * recountMsPerOutage), recountMsMax)
+
+/** A `recount_ms` that is too far ahead is from before the clock was set back. */
+export const isCountCurrent = (
+  { seen_ms, recount_ms }: MassOutageHold & { recount_ms: number | null },
+  nowMs: number,
+): boolean =>
+  nowMs < (seen_ms ?? 0) + recountMsMax ||
+  (recount_ms !== null && nowMs < recount_ms && recount_ms <= nowMs + recountMsMax)

@@ -90,6 +90,7 @@ export type ReadinessFacts = {
   listed_probes: readonly (Named & { listings: string })[]
   unusable_blocklists: readonly string[]
   watched_domains: number
+  evaluation_lag_s: number
   monitors: {
     count: number
     quorum_max: number

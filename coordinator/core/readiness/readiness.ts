@@ -9,6 +9,7 @@ import { builtInProbe } from './built-in-probe.ts'
 import { destinations } from './destinations.ts'
 import { diskSpace } from './disk.ts'
 import { excusingDrains } from './drained-probes.ts'
+import { evaluationLag } from './evaluation-lag.ts'
 import type { ReadinessFacts } from './facts.ts'
 import { heartbeat } from './heartbeat.ts'
 import type { ReadinessItem, Status } from './item.ts'
@@ -32,6 +33,7 @@ export type Readiness = { status: Status; items: ReadinessItem[] }
 
 const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
   unreachedAlerts,
+  evaluationLag,
   settingNames,
   publicAddress,
   newRootKey,

@@ -26,6 +26,10 @@ export type Timing = Omit<MonitorRules, 'open_period_s'>
  * test starts later than that, its location counts as offline at that time (probe/schedule/timetable.ts).
  */
 export const detectionBudgetS = 30
+const evaluationBudgetS = 2
+
+/** What a backlog adds. An outage waits in it twice: with its first failure, and with its confirmation. */
+export const evaluationDelayS = (lagS: number): number => (lagS > evaluationBudgetS ? 2 * Math.ceil(lagS) : 0)
 
 /**
  * A location whose vote counts. `start_ms`: the offset of its tests within the interval. Locations with the

@@ -11,6 +11,7 @@ import {
   boundS,
   type CurrentLocation,
   detectionBoundS,
+  evaluationDelayS,
   type Timing,
 } from './detection-bound.ts'
 import { type Lack, lacks } from './lacks.ts'
@@ -25,6 +26,8 @@ export type Installation = {
   /** The addresses of the reference servers. */
   references: readonly string[]
   watched_domains: number
+  /** How long the monitor that has been due longest has waited for its evaluation. */
+  evaluation_lag_s: number
 }
 
 export type ReferenceSelfCheck = { reference: string; domain: string; returned: boolean }
@@ -88,9 +91,10 @@ export function timeToAlert(
     proof: activeBoundS !== null && provenBoundS === null,
   }
   const found = lacks.filter((lack) => missing[lack])
+  const delayS = evaluationDelayS(installation.evaluation_lag_s)
   return {
     contract_s: contractS(monitor, reach),
-    now_s: found.length > 0 || provenBoundS === null ? null : provenBoundS + (firstS ?? 0),
+    now_s: found.length > 0 || provenBoundS === null ? null : provenBoundS + delayS + (firstS ?? 0),
     lacks: found,
   }
 }

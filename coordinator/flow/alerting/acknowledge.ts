@@ -48,7 +48,8 @@ async function stop(tx: Transaction, incident: Key, ownerId: string, who: Acknow
 /** `by` is null if the team acknowledged. */
 async function note(tx: Transaction, incident: Key, by: string | null): Promise<void> {
   const { customer_id, id, monitor_id } = incident
-  const detail = by === null ? {} : { by, pages_cancelled: await countQueued(tx.sql, incident) }
+  const detail =
+    by === null ? {} : { by, pages_cancelled: (await countQueued(tx.sql, [incident]))(incident.id) }
   await logIncidentEvent(
     tx,
     incident,

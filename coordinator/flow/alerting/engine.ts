@@ -201,24 +201,22 @@ async function withMailSystems(
   { is_team }: RunInput,
   messages: Message[],
 ): Promise<Message[]> {
-  const members = new Map<string, ReturnType<typeof readMembers>>()
-  const complete = async (message: Message): Promise<Message> => {
-    const { alert, lines } = message
-    const {
-      customer,
-      monitor_id,
-      monitor_name: name,
-      mail_system_id: id,
-      mail_system_name,
-      incident,
-    } = lines[0].subject
-    if (alert.type !== 'down' && alert.type !== 'resolved') return message
-    if (is_team || incident === null || id === null || mail_system_name === null) return message
-    if (!members.has(id)) members.set(id, readMembers(sql, customer.id, id))
-    const own = { monitor_id, name, kind: incident.monitor_kind }
-    const suspects = alert.type === 'down' ? alert.diagnosis?.suspects : []
-    const system = systemFacts(mail_system_name, own, (await members.get(id)) ?? [], suspects)
-    return { ...message, alert: { ...alert, system } }
+  const systemOf = ({ alert, lines }: Message) => {
+    const { mail_system_id: id, mail_system_name: name, incident } = lines[0].subject
+    if (alert.type !== 'down' && alert.type !== 'resolved') return null
+    return is_team || incident === null || id === null || name === null ? null : { id, name, alert, incident }
   }
-  return await Promise.all(messages.map(complete))
+  const membersOf = await readMembers(
+    sql,
+    messages.flatMap((message) => systemOf(message)?.id ?? []),
+  )
+  return messages.map((message) => {
+    const found = systemOf(message)
+    if (found === null) return message
+    const { id, name, alert, incident } = found
+    const { monitor_id, monitor_name } = message.lines[0].subject
+    const own = { monitor_id, name: monitor_name, kind: incident.monitor_kind }
+    const suspects = alert.type === 'down' ? alert.diagnosis?.suspects : []
+    return { ...message, alert: { ...alert, system: systemFacts(name, own, membersOf(id), suspects) } }
+  })
 }

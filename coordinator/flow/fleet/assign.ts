@@ -17,11 +17,12 @@ import {
   setAssigned,
   withdrawEnded,
 } from '../../store/fleet/assignments.ts'
-import { insertJobs } from '../../store/incidents/evaluation.ts'
+import { findBusyProbes } from '../../store/fleet/probe-link.ts'
+import { insertJobs, type NewJob } from '../../store/incidents/evaluation.ts'
 import type { DatabaseContext } from '../context.ts'
 
 /** Large enough to amortize the commit, and small enough that locks are held only briefly. */
-const monitorsAtOnce = 100
+const monitorsAtOnce = 500
 /** More do not fit into a database notification. */
 const spotsMax = 1000
 
@@ -54,7 +55,7 @@ export async function assignNext(
         ? given.map(({ probe_id }) => ({ id: uuidv7(runtime), customer_id, monitor_id, probe_id }))
         : [],
     )
-    await insertJobs(sql, jobs, 'test_now', jobStartMsMax)
+    await insertJobs(sql, await withoutHopeless(sql, jobs), 'test_now', jobStartMsMax)
     await announceAssignments(sql, [
       ...(await insertAssignments(sql, given)),
       ...(await endAssignments(sql, ended)),
@@ -74,6 +75,17 @@ export async function assignNext(
     )
     return true
   })
+}
+
+/**
+ * Leaves out first tests that would expire unsent. Those monitors begin with their first scheduled test. A
+ * customer that has none waiting still gets them, because customers take turns.
+ */
+async function withoutHopeless(sql: Sql, jobs: NewJob[]): Promise<NewJob[]> {
+  if (jobs.length === 0) return jobs
+  const distinct = (name: 'probe_id' | 'customer_id') => [...new Set(jobs.map((job) => job[name]))]
+  const busy = await findBusyProbes(sql, distinct('probe_id'), distinct('customer_id'))
+  return jobs.filter(({ probe_id, customer_id }) => !busy.get(probe_id)?.has(customer_id))
 }
 
 async function announceAssignments(sql: Sql, changed: readonly AssignmentChange[]): Promise<void> {

@@ -4,7 +4,13 @@ import { isoTime } from '../../../common/durations.ts'
 import type { IncidentSubject, RunInput } from '../../core/alerting/inputs.ts'
 import { contradictionWindowMs, isContradicted } from '../../core/evaluation/contradiction.ts'
 import { failsWidely, isRejectedWidely } from '../../core/evaluation/verdict.ts'
-import { holdMs, massOutageWindowMs, reviewMassOutageHold } from '../../core/fleet/mass-outage-hold.ts'
+import {
+  holdMs,
+  isCountCurrent,
+  massOutageWindowMs,
+  recountTimeMs,
+  reviewMassOutageHold,
+} from '../../core/fleet/mass-outage-hold.ts'
 import { countByProbe, total } from '../../core/fleet/system-counts.ts'
 import {
   countWatchedDomains,
@@ -14,6 +20,7 @@ import {
   readMassOutageHold,
   saveMassOutageHold,
   saveProbeCounts,
+  saveRecountTime,
 } from '../../store/fleet/fleet.ts'
 import type { DatabaseContext, Transaction } from '../context.ts'
 import { notifyOperator } from '../notifications/write-notifications.ts'
@@ -46,9 +53,6 @@ export async function reviewFleet({ database, logger }: DatabaseContext): Promis
   }
 }
 
-/** In a mass outage, counting for each of thousands of incidents would only delay their alerts. */
-const recountMs = 10_000
-
 /**
  * Returns the active hold, if any. `fresh` is an outage that has not been counted yet. If it starts a hold,
  * the operator is alerted.
@@ -59,11 +63,13 @@ export async function massOutageHold(
   nowMs: number,
 ): Promise<RunInput['mass_outage']> {
   const known = await readMassOutageHold(tx.sql)
-  if (fresh === undefined || nowMs < (known.seen_ms ?? 0) + recountMs) {
+  if (fresh === undefined || isCountCurrent(known, nowMs)) {
     const until_ms = (known.since_ms ?? 0) + holdMs
     return until_ms > nowMs ? { until_ms, ...known.fleet } : null
   }
-  const { hold, fleet } = await lockFleet(tx.sql, massOutageWindowMs)
+  const { hold, fleet, outages } = await lockFleet(tx.sql, massOutageWindowMs)
+  const recountMs = recountTimeMs(outages, nowMs)
+  if (recountMs !== null) await saveRecountTime(tx.sql, recountMs)
   const { hold: next, holdUntilMs: until_ms, begins } = reviewMassOutageHold(hold, fleet, nowMs)
   if (next.since_ms !== hold.since_ms || next.seen_ms !== hold.seen_ms)
     await saveMassOutageHold(tx.sql, next, fleet)

@@ -8,6 +8,7 @@ import { domainOf } from '../../../common/mail/headers.ts'
 import type { ResultBatch } from '../../../common/wire/documents.ts'
 import type { SelfCheck, TestResult } from '../../../common/wire/results.ts'
 import { mailSystemOf } from '../../core/evaluation/contradiction.ts'
+import { repeatsFailure } from '../../core/evaluation/long-outage.ts'
 import { isDelayedResult } from '../../core/evaluation/past-outage.ts'
 import { isPass, isPossibleFailure } from '../../core/evaluation/verdict.ts'
 import { admit, type Rejection, type ReportingProbe, type ServicePort } from '../../core/fleet/admission.ts'
@@ -26,12 +27,12 @@ import {
   insertLateReturns,
   insertOverdues,
   insertSelfChecks,
-  markForEvaluation,
   recordGreetings,
   recordHealthEvidence,
 } from '../../store/fleet/ingest.ts'
 import type { AdmittedResult } from '../../store/history/compact-form.ts'
 import { insertResults } from '../../store/history/insert-results.ts'
+import { markForEvaluation } from '../../store/incidents/evaluation-queue.ts'
 import { deleteMissingMessages } from '../../store/loss/messages.ts'
 import { requestLossReviews } from '../../store/loss/states.ts'
 import { requestReviews } from '../../store/warnings/reviews.ts'
@@ -84,6 +85,7 @@ export async function ingestBatch(
   batch: ResultBatch,
 ): Promise<Rejection[]> {
   const { system } = context.database
+  context.reportBacklog?.noteBatch(batch.results.length)
   const refused: Rejection[] = []
   const admitted: Admitted[] = []
   const { lates, overdues } = await system.begin(async (sql) => {
@@ -110,6 +112,7 @@ export async function ingestBatch(
       probeId: probe.id,
       told,
       troubled,
+      changed: admitted.filter((result) => !repeatsFailure(result)),
       returned: notes.returned,
       late,
       proved,

@@ -41,6 +41,7 @@ import {
 } from '../../store/fleet/readiness.ts'
 import { listCapped, listRelayLoads } from '../../store/fleet/relay-caps.ts'
 import { nameOutdatedResponders } from '../../store/fleet/root-keys.ts'
+import { readEvaluationLagS } from '../../store/incidents/evaluation-queue.ts'
 import { listBusyMailboxes } from '../../store/monitors/volumes.ts'
 import { listFailingMethods } from '../../store/notifications/destination-failures.ts'
 import { problemsOfOperator } from '../../store/notifications/destinations.ts'
@@ -172,6 +173,7 @@ async function readFacts({
     watched_domains,
     ...phones,
     ...(await readDestinationFacts(sql, settings)),
+    evaluation_lag_s: await readEvaluationLagS(sql),
     unreached: await listUnreached(sql),
     password_error: passwordError?.message ?? null,
     public_url: setup.publicUrl,

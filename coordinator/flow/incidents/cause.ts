@@ -3,96 +3,128 @@ import { legRunOf, readLegs, windowMs } from '../../core/history/legs.ts'
 import { type Cause, clearestFailure, describeCause, leadingFailures } from '../../core/incidents/cause.ts'
 import { type Delay, delayOf } from '../../core/incidents/delay.ts'
 import { type CauseEvidence, explainCause, otherMonitors } from '../../core/incidents/explain.ts'
-import type { TestEvidence } from '../../core/incidents/failure-stage.ts'
 import { ownCustomerId } from '../../core/operations/built-in.ts'
 import { listStampedTests } from '../../store/history/legs.ts'
-import { readTestEvidence } from '../../store/history/results.ts'
-import { readDiagnosed } from '../../store/incidents/diagnoses.ts'
+import { type DatedEvidence, readTestEvidence } from '../../store/history/results.ts'
 import type { ClaimedMonitor } from '../../store/incidents/evaluation.ts'
+import { readIncidents } from '../../store/incidents/incident-log.ts'
 import { readMembers } from '../../store/incidents/mail-systems.ts'
 import { readReporters } from '../../store/incidents/reported-tests.ts'
 import type { Transaction } from '../context.ts'
 
-/**
- * Describes the failure that most locations report, with its diagnosis. `before`: the cause of the incident
- * that these votes have opened.
- */
-export async function findCause(
-  tx: Transaction,
-  monitor: ClaimedMonitor,
-  votes: VoteView[],
-  before?: Cause,
-): Promise<Cause> {
-  const failures = leadingFailures(votes)
-  const passing = new Set(votes.flatMap(({ vote, region }) => (vote === 'pass' ? [region] : [])))
-  const tests = await readEvidence(tx, monitor, failures)
-  const plain = describeCause(failures, tests, monitor.rules.timeout_s, [...passing])
-  const { vote, test, stage } = clearestFailure(failures, tests) ?? {}
-  if (!vote || !test || !stage) return plain
-  const failed = { id: vote.test_id, outcome: test.outcome, place: stage.place, detail: test.detail }
-  return explainCause(plain, failed, await readSurroundings(tx, monitor, [...tests.keys()]), before)
-}
+type Voted = { monitor: ClaimedMonitor; votes: readonly VoteView[] }
+type Tests = ReadonlyMap<string, DatedEvidence>
 
-async function readSurroundings(
-  { sql }: Transaction,
-  monitor: ClaimedMonitor,
-  testIds: string[],
-): Promise<CauseEvidence> {
-  const { customer_id, monitor_id, mail_system_id, now_ms } = monitor
-  const { system_name, since_ms: firstMs, ...tested } = await readDiagnosed(sql, monitor, testIds)
-  const since_ms = firstMs ?? now_ms
-  const known = { monitor: tested, since_ms, now_ms }
-  if (monitor.port !== null) return { ...known, reporters: [], others: [] }
-  const [reporters, members] = await Promise.all([
-    readReporters(sql, monitor, since_ms),
-    mail_system_id === null ? [] : readMembers(sql, customer_id, mail_system_id),
+/**
+ * Adds to each the failure that most locations report, with its diagnosis, and the `tests` of all votes by
+ * id. `before`: the cause of the incident that these votes have opened.
+ */
+export async function findCauses<T extends Voted & { before?: Cause | undefined }>(
+  tx: Transaction,
+  all: readonly T[],
+): Promise<(T & { cause: Cause; tests: Tests })[]> {
+  const failed = (await withTests(tx, all)).map((voted) => {
+    const { customer_id, monitor_id, now_ms } = voted.monitor
+    const failures = leadingFailures(voted.votes)
+    const startsMs = failures.flatMap(({ test_id }) => voted.tests.get(test_id ?? '')?.started_ms ?? [])
+    const since_ms = startsMs.length === 0 ? now_ms : Math.min(...startsMs)
+    return { voted, failures, customer_id, monitor_id, since_ms }
+  })
+  const sending = failed.filter(({ voted, failures }) => voted.monitor.port === null && failures.length > 0)
+  const [reportersOf, membersOf] = await Promise.all([
+    readReporters(tx.sql, sending),
+    readMembers(
+      tx.sql,
+      sending.flatMap(({ voted }) => voted.monitor.mail_system_id ?? []),
+    ),
   ])
-  return {
-    ...known,
-    reporters: reporters.map(({ customer_id: owner, ...reporter }) => ({
-      ...reporter,
-      is_customers: (owner ?? ownCustomerId) === customer_id,
-    })),
-    others: otherMonitors({ name: system_name ?? '', members }, { monitor_id, since_ms, now_ms }),
-  }
+  return failed.map((outage) => {
+    const { voted, failures, customer_id, monitor_id, since_ms } = outage
+    const { monitor, votes, tests, before } = voted
+    const { kind, target, port, now_ms, mail_system_id, system_name } = monitor
+    const passing = new Set(votes.flatMap(({ vote, region }) => (vote === 'pass' ? [region] : [])))
+    const plain = describeCause(failures, tests, monitor.rules.timeout_s, [...passing])
+    const { vote, test, stage } = clearestFailure(failures, tests) ?? {}
+    if (!vote || !test || !stage) return { ...voted, cause: plain }
+    const members = port === null && mail_system_id !== null ? membersOf(mail_system_id) : []
+    const surroundings: CauseEvidence = {
+      monitor: { kind, target },
+      since_ms,
+      now_ms,
+      reporters: reportersOf(outage).map(({ customer_id: owner, ...reporter }) => ({
+        ...reporter,
+        is_customers: (owner ?? ownCustomerId) === customer_id,
+      })),
+      others: otherMonitors({ name: system_name ?? '', members }, { monitor_id, since_ms, now_ms }),
+    }
+    const failedTest = { id: vote.test_id, outcome: test.outcome, place: stage.place, detail: test.detail }
+    return { ...voted, cause: explainCause(plain, failedTest, surroundings, before) }
+  })
 }
 
-/**
- * Returns the evidence by test id. Delivery and return times are computed only if a reply arrived late,
- * because nothing else needs them.
- */
-export async function readEvidence(
+/** `findCauses` for stored incidents. Without `votes`, those that opened the incident apply. */
+export async function reviseCauses<T extends Partial<Voted> & { monitor: ClaimedMonitor; id: string }>(
   tx: Transaction,
-  { customer_id, monitor_id, now_ms }: ClaimedMonitor,
-  votes: readonly VoteView[],
-): Promise<Map<string, TestEvidence>> {
-  const found = await readTestEvidence(
+  changes: readonly T[],
+) {
+  const stored = await readIncidents(
     tx.sql,
-    customer_id,
-    votes.flatMap(({ test_id }) => test_id ?? []),
+    changes.map(({ monitor, id }) => ({ customer_id: monitor.customer_id, id })),
   )
-  if (![...found.values()].some(({ late }) => late !== null)) return found
-  const tests = await listStampedTests(tx.sql, { customer_id, id: monitor_id }, now_ms - windowMs)
-  const { legs } = readLegs(tests.map(legRunOf), now_ms)
-  const withLegs = [...found].map(([id, { late, ...test }]): [string, TestEvidence] => [
-    id,
-    { ...test, late: late === null ? null : { ...late, legs: legs.get(id) ?? null } },
-  ])
-  return new Map(withLegs)
+  return await findCauses(
+    tx,
+    changes.map((change) => ({
+      ...change,
+      votes: change.votes ?? stored.get(change.id)?.vantages ?? [],
+      before: stored.get(change.id)?.cause,
+    })),
+  )
 }
 
-/** `opening` and `ending`: the votes that opened and that end an incident. */
-export async function findDelay(
-  { sql }: Transaction,
-  customerId: string,
-  opening: readonly VoteView[],
-  ending: readonly VoteView[],
-): Promise<Delay | null> {
-  const overdue = opening.filter(({ outcome }) => outcome === 'timeout')
-  if (overdue.length === 0) return null
-  const testsOf = async (votes: readonly VoteView[]) => {
-    const testIds = votes.flatMap(({ test_id }) => test_id ?? [])
-    return [...(await readTestEvidence(sql, customerId, testIds)).values()]
+const keysOf = (customer_id: string, votes: readonly VoteView[]) =>
+  votes.flatMap(({ test_id: id }) => (id === null ? [] : { customer_id, id }))
+
+/** Delivery and return times are computed only if a reply arrived late, because nothing else needs them. */
+async function withTests<T extends Voted>({ sql }: Transaction, all: readonly T[]) {
+  const testOf = await readTestEvidence(
+    sql,
+    all.flatMap(({ monitor, votes }) => keysOf(monitor.customer_id, votes)),
+  )
+  const complete = async (voted: T): Promise<T & { tests: Tests }> => {
+    const { customer_id, monitor_id, now_ms } = voted.monitor
+    const found = keysOf(customer_id, voted.votes).flatMap(({ id }) => testOf(customer_id, id) ?? [])
+    const stamped = found.some(({ late }) => late !== null)
+      ? await listStampedTests(sql, { customer_id, id: monitor_id }, now_ms - windowMs)
+      : null
+    const legs = stamped && readLegs(stamped.map(legRunOf), now_ms).legs
+    const withLegs = (test: DatedEvidence): DatedEvidence =>
+      test.late === null ? test : { ...test, late: { ...test.late, legs: legs?.get(test.id) ?? null } }
+    return { ...voted, tests: new Map(found.map((test) => [test.id, withLegs(test)])) }
   }
-  return delayOf(await testsOf(overdue), await testsOf(ending.filter(({ vote }) => vote === 'pass')))
+  return await Promise.all(all.map(complete))
+}
+
+/** `opening` and `votes`: the votes that opened and that end an incident. */
+type Ended = { customer_id: string; opening: readonly VoteView[]; votes: readonly VoteView[] }
+
+export async function findDelays(
+  { sql }: Transaction,
+  all: readonly Ended[],
+): Promise<(ended: Ended) => Delay | null> {
+  const overdueOf = ({ customer_id, opening }: Ended) =>
+    keysOf(
+      customer_id,
+      opening.filter(({ outcome }) => outcome === 'timeout'),
+    )
+  const passesOf = ({ customer_id, votes }: Ended) =>
+    keysOf(
+      customer_id,
+      votes.filter(({ vote }) => vote === 'pass'),
+    )
+  const delayed = all.filter((ended) => overdueOf(ended).length > 0)
+  const testOf = await readTestEvidence(sql, [...delayed.flatMap(overdueOf), ...delayed.flatMap(passesOf)])
+  const testsOf = (keys: ReturnType<typeof keysOf>) =>
+    keys.flatMap(({ customer_id, id }) => testOf(customer_id, id) ?? [])
+  return (ended) =>
+    delayed.includes(ended) ? delayOf(testsOf(overdueOf(ended)), testsOf(passesOf(ended))) : null
 }

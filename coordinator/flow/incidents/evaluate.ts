@@ -1,108 +1,136 @@
 /**
- * Evaluates one monitor, in one transaction:
+ * Evaluates a batch of monitors, in one transaction:
  *
- *   claim and lock ─► read all votes ─► core decides ─► incident and jobs ─► commit
+ *   claim and lock ─► read all votes ─► core decides on each ─► incidents and jobs ─► commit
  */
 
-import { jobStartMsMax } from '../../../common/limits.ts'
-import { uuidv7 } from '../../../common/runtime.ts'
+import { reportFailure } from '../../background.ts'
 import { evaluate, isSteadilyUp } from '../../core/evaluation/evaluate.ts'
-import type { Effect, Evaluation, VoteView } from '../../core/evaluation/evidence.ts'
+import type { Evaluation, VoteView } from '../../core/evaluation/evidence.ts'
+import { steadilyDownUntilMs } from '../../core/evaluation/long-outage.ts'
 import { isPass } from '../../core/evaluation/verdict.ts'
-import { announce } from '../../store/db/announce.ts'
-import { isConnectionError, isLostRace } from '../../store/db/errors.ts'
-import type { Turns } from '../../store/db/turns.ts'
-import { readTestEvidence } from '../../store/history/results.ts'
-import type { ClaimedMonitor } from '../../store/incidents/evaluation.ts'
-import {
-  claimDueMonitor,
-  insertJob,
-  postponeEvaluation,
-  saveEvaluation,
-} from '../../store/incidents/evaluation.ts'
-import { loadEvidence } from '../../store/incidents/evidence.ts'
+import { announceAll } from '../../store/db/announce.ts'
+import { type OfMonitor, preferIndexes } from '../../store/db/batch.ts'
+import { isConnectionError, isDuplicate, isLostRace } from '../../store/db/errors.ts'
+import { readMonitors, type SavedEvaluation, saveEvaluations } from '../../store/incidents/evaluation.ts'
+import { claimMonitors, postponeEvaluation } from '../../store/incidents/evaluation-queue.ts'
+import { loadEvidence, type WithEvidence } from '../../store/incidents/evidence.ts'
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
 import { learnOverdue, testEarly } from '../monitors/follow-ups.ts'
-import {
-  confirmOpenIncident,
-  noteCorroboration,
-  openIncident,
-  recordPastIncident,
-  resolveOpenIncident,
-} from './incident.ts'
+import { applyEffects } from './effects.ts'
 import { noteLateReturns } from './late-returns.ts'
+import { Rounds } from './rounds.ts'
 
 /** Delay after an evaluation has thrown, so that the monitor does not block the others. */
 const pauseAfterErrorMs = 60_000
 
-/** Evaluates the monitor that has been due longest. Returns false if none is due. */
-export async function evaluateNext(context: DatabaseContext, turns?: Turns): Promise<boolean> {
-  let claimed: ClaimedMonitor | null = null
+type Failure = { monitor: OfMonitor; error: unknown }
+type Outcome = { evaluated: number; failures: Failure[] }
+
+/** Evaluates the next batch of due monitors. Returns false if none is due, and throws if all of them fail. */
+export async function evaluateNext(context: DatabaseContext, rounds = new Rounds()): Promise<boolean> {
+  await context.reportBacklog?.giveWay()
+  await rounds.refill(context.database.system)
+  for (let batch = rounds.take(); batch.length > 0; batch = rounds.take()) {
+    const { evaluated, failures } = await evaluateOrSplit(context, batch)
+    const thrown = evaluated === 0 ? failures.pop() : undefined
+    for (const { monitor, error } of failures)
+      reportFailure(context.logger, 'judge', error, { monitor: monitor.monitor_id })
+    if (thrown !== undefined) throw thrown.error
+    if (evaluated > 0) return true
+  }
+  return false
+}
+
+/** Bisects a batch that fails, until the monitor that causes it is isolated. */
+async function evaluateOrSplit(context: DatabaseContext, batch: readonly OfMonitor[]): Promise<Outcome> {
+  let claimed: readonly OfMonitor[] = []
   try {
-    return await inTransaction(context, async (tx) => {
-      claimed = await claimDueMonitor(tx.sql, turns)
-      if (claimed === null) return false
-      await evaluateMonitor(tx, claimed)
-      return true
+    await inTransaction(context, async (tx) => {
+      await preferIndexes(tx.sql)
+      claimed = await claimMonitors(tx.sql, batch)
+      if (claimed.length > 0) await evaluateMonitors(tx, claimed)
     })
+    return { evaluated: claimed.length, failures: [] }
   } catch (error) {
-    const monitor: ClaimedMonitor | null = claimed
-    // After a connection error or a lost race, the monitor is not the problem and stays due.
-    const isMonitorError = !isConnectionError(error) && !isLostRace(error)
-    if (monitor !== null && isMonitorError)
-      await inTransaction(context, (tx) => postponeEvaluation(tx.sql, monitor, pauseAfterErrorMs))
-    throw error
+    const [monitor] = claimed
+    if (monitor === undefined || isConnectionError(error)) throw error
+    if (claimed.length > 1) {
+      const first = await evaluateOrSplit(context, claimed.slice(0, claimed.length / 2))
+      const second = await evaluateOrSplit(context, claimed.slice(claimed.length / 2))
+      return {
+        evaluated: first.evaluated + second.evaluated,
+        failures: [...first.failures, ...second.failures],
+      }
+    }
+    // After a lost race, the monitor is not the problem and stays due.
+    if (!isLostRace(error) && !isDuplicate(error, 'incidents_open_code'))
+      await postponeEvaluation(context.database.system, monitor, pauseAfterErrorMs)
+    return { evaluated: 0, failures: [{ monitor, error }] }
   }
 }
 
-export async function evaluateMonitor(tx: Transaction, monitor: ClaimedMonitor): Promise<Evaluation> {
-  const evidence = await loadEvidence(tx.sql, monitor, {
+type Evaluated = WithEvidence & ReturnType<typeof evaluate>
+
+async function evaluateMonitors(tx: Transaction, claimed: readonly OfMonitor[]): Promise<void> {
+  const { sql } = tx
+  const loaded = await loadEvidence(sql, await readMonitors(sql, claimed), {
     withoutReferences: tx.settings.references.length === 0,
     returnDomains: tx.returnDomains ?? [],
   })
-  const evaluation = evaluate(monitor.state, monitor.rules, evidence, monitor.now_ms)
-  const incidentId = await applyEffects(tx, monitor, evaluation)
-  // A late reply often arrives together with the passes that end its incident.
-  const lastIncidentId = incidentId ?? monitor.incident_id
-  if (monitor.returned_late && lastIncidentId !== null) await noteLateReturns(tx, monitor, lastIncidentId)
-  await saveEvaluation(tx.sql, monitor, {
-    state: evaluation.state,
-    incidentId,
-    quiet: isSteadilyUp(evaluation.state),
-    awaitingSelfCheck: evaluation.awaiting_proof,
-    evaluateAtMs: evaluation.wake_ms,
+  const all = loaded.map(({ monitor, evidence }): Evaluated => {
+    return { monitor, evidence, ...evaluate(monitor.state, monitor.rules, evidence, monitor.now_ms) }
   })
-  const hasPassed = evidence.locations.some(({ tests: [test] }) => test !== undefined && isPass(test.outcome))
-  if (monitor.rules.overdue_s && hasPassed && evaluation.state.suspicion === null)
-    await learnOverdue(tx.sql, monitor)
-  const { customer_id, mail_system_id } = monitor
-  if (mail_system_id !== null && serviceBeginsToFail(monitor, evaluation))
-    await testEarly(tx, { customer_id, mail_system_id })
-  if (evaluation.state.decision !== monitor.state.decision) {
-    tx.logger.info(
-      {
-        monitor: monitor.monitor_id,
-        from: monitor.state.decision,
-        to: evaluation.state.decision,
-        reason: evaluation.state.reason,
-        votes: decidingVotes(evaluation),
-      },
-      'decision',
-    )
-    await announce(tx.sql, 'live', {
-      kind: 'monitor',
-      customer_id: monitor.customer_id,
-      id: monitor.monitor_id,
-    })
-  }
-  return evaluation
+  const incidentOf = await applyEffects(tx, all)
+  await noteLateReturns(
+    tx,
+    all.flatMap(({ monitor }) => {
+      // A late reply often arrives together with the passes that end its incident.
+      const id = incidentOf(monitor) ?? monitor.incident_id
+      return monitor.returned_late && id !== null ? { monitor, id } : []
+    }),
+  )
+  await saveEvaluations(
+    sql,
+    all.map((one) => toSave(one, incidentOf(one.monitor))),
+  )
+  await learnOverdue(
+    sql,
+    all.filter(showsReplyTimes).map(({ monitor }) => monitor),
+  )
+  const mail_system_ids = all
+    .filter(serviceBeginsToFail)
+    .flatMap(({ monitor }) => monitor.mail_system_id ?? [])
+  if (mail_system_ids.length > 0) await testEarly(tx, { mail_system_ids })
+  await announceDecisions(
+    tx,
+    all.filter(({ monitor, state }) => state.decision !== monitor.state.decision),
+  )
 }
 
+function toSave(evaluated: Evaluated, incidentId: string | null): SavedEvaluation {
+  const { monitor, evidence, state, awaiting_proof, wake_ms } = evaluated
+  const downUntilMs = steadilyDownUntilMs(state, monitor.rules, evidence, monitor.now_ms)
+  return {
+    monitor,
+    state,
+    incidentId,
+    quiet: downUntilMs !== null || isSteadilyUp(state),
+    awaitingSelfCheck: downUntilMs === null ? awaiting_proof : [],
+    evaluateAtMs: downUntilMs ?? wake_ms,
+  }
+}
+
+const showsReplyTimes = ({ monitor, evidence, state }: Evaluated): boolean =>
+  Boolean(monitor.rules.overdue_s) &&
+  state.suspicion === null &&
+  evidence.locations.some(({ tests: [test] }) => test !== undefined && isPass(test.outcome))
+
 /** Ignores failures that may be the probe's own, or one broken probe would trigger tests of all systems. */
-const serviceBeginsToFail = ({ port, state }: ClaimedMonitor, evaluation: Evaluation): boolean =>
-  port !== null &&
-  ['up', 'slow', 'suspected'].includes(state.decision) &&
-  decidingVotes(evaluation).some(({ reason }) => reason === 'failed' || reason === 'retest_awaited')
+const serviceBeginsToFail = (evaluated: Evaluated): boolean =>
+  evaluated.monitor.port !== null &&
+  ['up', 'slow', 'suspected'].includes(evaluated.monitor.state.decision) &&
+  decidingVotes(evaluated).some(({ reason }) => reason === 'failed' || reason === 'retest_awaited')
 
 /**
  * The votes that opened or resolved an incident. By then `votes` may be empty, because it belongs to the next
@@ -112,70 +140,27 @@ const decidingVotes = ({ effects, votes }: Evaluation): VoteView[] =>
   effects.flatMap((effect) => ('votes' in effect && effect.votes.length > 0 ? [effect.votes] : [])).at(-1) ??
   votes
 
-/** Applies the effects in order, and returns the id of the incident that is open afterwards. */
-async function applyEffects(
-  tx: Transaction,
-  monitor: ClaimedMonitor,
-  evaluation: Evaluation,
-): Promise<string | null> {
-  let incidentId = monitor.incident_id
-  for (const effect of evaluation.effects) {
-    switch (effect.kind) {
-      case 'ask': {
-        const id = uuidv7(tx.runtime)
-        const { customer_id, monitor_id } = monitor
-        await insertJob(tx.sql, {
-          id,
-          customer_id,
-          monitor_id,
-          probe_id: effect.probe_id,
-          cause: effect.cause,
-          ...(effect.retry_login ? { retry_login: true } : {}),
-          expires_in_ms: jobStartMsMax,
-        })
-        await announce(tx.sql, 'probe', { probe_id: effect.probe_id })
-        break
-      }
-      case 'open_incident':
-        incidentId = await openIncident(tx, monitor, effect)
-        break
-      case 'confirm_incident':
-        if (incidentId !== null) await confirmOpenIncident(tx, monitor, incidentId, effect)
-        break
-      case 'corroborate_incident':
-        if (incidentId !== null) await noteCorroboration(tx, monitor, incidentId, effect)
-        break
-      case 'resolve_incident':
-        if (incidentId !== null) await resolveOpenIncident(tx, monitor, incidentId, effect)
-        incidentId = null
-        break
-      case 'past_incident':
-        await recordPastIncident(tx, monitor, effect)
-        break
-      case 'sender_blocked':
-        await logBlocked(tx, monitor, effect)
-        break
-      case 'block_ended': {
-        const { customer_id, monitor_id } = monitor
-        tx.logger.info({ monitor: monitor_id, probe: effect.probe_id }, 'the probe is no longer rejected')
-        await announce(tx.sql, 'live', { kind: 'monitor', customer_id, id: monitor_id })
-      }
-    }
-  }
-  return incidentId
-}
-
-/** Sends no alert. The log and the monitor's `notice` say that the probe needs to be allowed. */
-async function logBlocked(
-  tx: Transaction,
-  { customer_id, monitor_id }: ClaimedMonitor,
-  { probe_id, test_id }: Extract<Effect, { kind: 'sender_blocked' }>,
-): Promise<void> {
-  const detail = (await readTestEvidence(tx.sql, customer_id, [test_id])).get(test_id)?.detail
-  const rejection = { server: detail?.mx, words: detail?.dsn_words ?? detail?.server_words }
-  tx.logger.warn(
-    { monitor: monitor_id, probe: probe_id, ...rejection },
-    'a mail server rejects the probe by policy',
+async function announceDecisions({ sql, logger }: Transaction, changed: readonly Evaluated[]): Promise<void> {
+  await announceAll(
+    sql,
+    'live',
+    changed.map(({ monitor }) => ({
+      kind: 'monitor',
+      customer_id: monitor.customer_id,
+      id: monitor.monitor_id,
+    })),
   )
-  await announce(tx.sql, 'live', { kind: 'monitor', customer_id, id: monitor_id })
+  for (const evaluated of changed) {
+    const { monitor, state } = evaluated
+    logger.info(
+      {
+        monitor: monitor.monitor_id,
+        from: monitor.state.decision,
+        to: state.decision,
+        reason: state.reason,
+        votes: decidingVotes(evaluated),
+      },
+      'decision',
+    )
+  }
 }

@@ -5,33 +5,37 @@
 
 import { isoTime } from '../../../common/durations.ts'
 import { classify, type TestEvidence } from '../../core/incidents/failure-stage.ts'
-import { announce } from '../../store/db/announce.ts'
 import type { ClaimedMonitor } from '../../store/incidents/evaluation.ts'
-import { readIncident, setIncidentCause } from '../../store/incidents/incident-log.ts'
-import type { LateReturnRow } from '../../store/incidents/late-returns.ts'
-import { listUnloggedReturns } from '../../store/incidents/late-returns.ts'
+import { setIncidentCause } from '../../store/incidents/incident-log.ts'
+import { type LateReturnRow, listUnloggedReturns } from '../../store/incidents/late-returns.ts'
 import type { Transaction } from '../context.ts'
-import { logIncidentEvent } from '../notifications/write-notifications.ts'
-import { findCause, readEvidence } from './cause.ts'
+import { type IncidentEvent, logIncidentEvents } from '../notifications/write-notifications.ts'
+import { reviseCauses } from './cause.ts'
+import { announceIncidents } from './incident.ts'
 
-/** Needs the lock on the monitor's state, so that each late reply is logged once. */
+/** Needs the locks on the monitors' states, so that each late reply is logged once. */
 export async function noteLateReturns(
   tx: Transaction,
-  monitor: ClaimedMonitor,
-  incidentId: string,
+  candidates: readonly { monitor: ClaimedMonitor; id: string }[],
 ): Promise<void> {
-  const { customer_id, now_ms, rules } = monitor
-  const lates = await listUnloggedReturns(tx.sql, customer_id, incidentId)
-  const incident = lates.length === 0 ? null : await readIncident(tx.sql, customer_id, incidentId)
-  if (incident === null) return
-  const evidence = await readEvidence(tx, monitor, incident.vantages)
-  for (const late of lates) {
-    const detail = describeReturn(late, evidence.get(late.test_id), rules.timeout_s)
-    await logIncidentEvent(tx, incident, now_ms, 'returned_late', detail)
-  }
-  const cause = await findCause(tx, monitor, incident.vantages, incident.cause)
-  await setIncidentCause(tx.sql, customer_id, incidentId, cause)
-  await announce(tx.sql, 'live', { kind: 'incident', customer_id, id: incidentId })
+  const incidents = candidates.map(({ monitor, id }) => ({ monitor, customer_id: monitor.customer_id, id }))
+  const latesOf = await listUnloggedReturns(tx.sql, incidents)
+  const revised = await reviseCauses(
+    tx,
+    incidents.map((one) => ({ ...one, lates: latesOf(one) })).filter(({ lates }) => lates.length > 0),
+  )
+  const events = revised.flatMap((incident) =>
+    incident.lates.map((late): IncidentEvent => {
+      const { now_ms, rules } = incident.monitor
+      const detail = describeReturn(late, incident.tests.get(late.test_id), rules.timeout_s)
+      return { incident, at_ms: now_ms, type: 'returned_late', detail }
+    }),
+  )
+  await Promise.all([
+    logIncidentEvents(tx, events),
+    ...revised.map(({ customer_id, id, cause }) => setIncidentCause(tx.sql, customer_id, id, cause)),
+    announceIncidents(tx, revised),
+  ])
 }
 
 /**

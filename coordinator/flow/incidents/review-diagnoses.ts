@@ -6,23 +6,28 @@ import { isDeepStrictEqual } from 'node:util'
 import { errorMessage } from '../../../common/errors.ts'
 import { publicCause } from '../../core/incidents/cause.ts'
 import { causeFor, isNews } from '../../core/incidents/explain.ts'
+import { evaluationDelayS } from '../../core/time-to-alert/detection-bound.ts'
 import { reviewSubjects } from '../../store/alerting/reviews.ts'
 import { announce } from '../../store/db/announce.ts'
+import { only } from '../../store/db/listing.ts'
 import { incidentsAtOnce, lockOpenIncident, takeDueDiagnoses } from '../../store/incidents/diagnoses.ts'
 import { readMonitor } from '../../store/incidents/evaluation.ts'
+import { readEvaluationLagS } from '../../store/incidents/evaluation-queue.ts'
 import { setIncidentCause } from '../../store/incidents/incident-log.ts'
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
 import { logIncidentEvent } from '../notifications/write-notifications.ts'
-import { findCause } from './cause.ts'
+import { findCauses } from './cause.ts'
 
-/** Returns true if more may be due. An interrupted review is made up for by the next one. */
+/** Returns true to go on at once. An interrupted review is made up for by the next one. */
 export async function reviewDiagnoses(context: DatabaseContext): Promise<boolean> {
   const due = await takeDueDiagnoses(context.database.system)
   for (const incident of due.filter(({ has_evidence }) => has_evidence))
     await inTransaction(context, (tx) => reviewDiagnosis(tx, incident)).catch((error: unknown) =>
       context.logger.warn({ incident: incident.id }, `the diagnosis failed: ${errorMessage(error)}`),
     )
-  return due.length === incidentsAtOnce
+  if (due.length < incidentsAtOnce) return false
+  // Thousands of reviews must not slow the confirmation of the rest of a mass outage.
+  return evaluationDelayS(await readEvaluationLagS(context.database.system)) === 0
 }
 
 async function reviewDiagnosis(
@@ -34,7 +39,7 @@ async function reviewDiagnosis(
   const monitor = await readMonitor(tx.sql, customer_id, monitor_id)
   if (open === null || monitor === null) return
   const before = open.cause
-  const cause = await findCause(tx, monitor, open.vantages, before)
+  const { cause } = only(await findCauses(tx, [{ monitor, votes: open.vantages, before }]))
   if (isDeepStrictEqual(JSON.parse(JSON.stringify(cause)), before)) return
   await setIncidentCause(tx.sql, customer_id, id, cause)
   const isNewsFor = (isOperator: boolean) => isNews(causeFor(before, isOperator), causeFor(cause, isOperator))

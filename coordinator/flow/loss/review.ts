@@ -11,6 +11,7 @@ import { isPaused } from '../../core/evaluation/evaluate.ts'
 import { excludedSpans, type SentMessage, statusOfTimeout } from '../../core/loss/messages.ts'
 import { messagesToRead, reviewLoss } from '../../core/loss/review.ts'
 import { isConnectionError, isLostRace } from '../../store/db/errors.ts'
+import { only } from '../../store/db/listing.ts'
 import type { Turns } from '../../store/db/turns.ts'
 import { readPasts } from '../../store/history/past.ts'
 import { type ClaimedMonitor, readMonitor } from '../../store/incidents/evaluation.ts'
@@ -80,11 +81,12 @@ async function withVerdicts(
 ): Promise<readonly SentMessage[]> {
   const oldest = messages.find(({ status }) => status === 'unverified')
   if (oldest === undefined) return messages
-  const evidence = await loadEvidence(tx.sql, monitor, {
+  const loaded = await loadEvidence(tx.sql, [monitor], {
     withoutReferences: tx.settings.references.length === 0,
     returnDomains: tx.returnDomains ?? [],
     testsSinceMs: oldest.sent_ms,
   })
+  const { evidence } = only(loaded)
   const { locations } = applyVerdicts(monitor.state, monitor.rules, evidence, monitor.now_ms).evidence
   const verdicts = new Map(locations.flatMap(({ tests }) => tests).map(({ id, verdict }) => [id, verdict]))
   return messages.map((message) =>

@@ -12,6 +12,7 @@ import { smsDelivery } from '../../core/sms/delivery.ts'
 import type { Installation } from '../../core/time-to-alert/time-to-alert.ts'
 import { hasCustomerKeys } from '../../store/access/api-keys.ts'
 import type { Database } from '../../store/db/database.ts'
+import { readEvaluationLagS } from '../../store/incidents/evaluation-queue.ts'
 import {
   countedDomains,
   hasOtherChannels,
@@ -54,19 +55,23 @@ export function createInstallation(
   })
   const load = async (): Promise<Facts> => {
     const { system } = database
-    const [tests, stuck, watched_domains, hasOthers, has_customer_keys] = await Promise.all([
-      listOperatorTests(system, operatorPhoneOf(settings)),
-      readStuckNotifications(system),
-      countedDomains(system),
-      hasOtherChannels(system, channelsWithoutAccount(settings)),
-      hasCustomerKeys(system),
-    ])
+    const [tests, stuck, watched_domains, hasOthers, has_customer_keys, evaluation_lag_s] = await Promise.all(
+      [
+        listOperatorTests(system, operatorPhoneOf(settings)),
+        readStuckNotifications(system),
+        countedDomains(system),
+        hasOtherChannels(system, channelsWithoutAccount(settings)),
+        hasCustomerKeys(system),
+        readEvaluationLagS(system),
+      ],
+    )
     return {
       sms: smsDelivery({ gateways: settings.gateways, isDemo: setup.isDemo }, tests, stuck),
       without_account: channelsWithoutAccount(settings),
       has_other_channels: hasOthers,
       references: settings.references.map(({ address }) => address),
       watched_domains,
+      evaluation_lag_s,
       has_customer_keys,
     }
   }

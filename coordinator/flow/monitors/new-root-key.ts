@@ -6,16 +6,15 @@ import { awaitingResponder } from '../../core/evaluation/evaluate.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import { restartRoundTrips, savePendingStates } from '../../store/monitors/round-trip-restart.ts'
 import type { Transaction } from '../context.ts'
-import { resolveOpenIncident } from '../incidents/incident.ts'
+import { resolveIncidents } from '../incidents/incident.ts'
 
 /** Returns the number of round trips. `rootKey` is the new public key. */
 export async function awaitResponders(tx: Transaction, rootKey: string): Promise<number> {
   const now_ms = await databaseNowMs(tx.sql)
   const monitors = await restartRoundTrips(tx.sql)
   // Without an updated responder, the end of an outage could not be seen.
-  for (const { customer_id, incident_id } of monitors)
-    if (incident_id !== null)
-      await resolveOpenIncident(tx, { customer_id, now_ms }, incident_id, { votes: [] }, 'root_key_replaced')
+  const ends = monitors.flatMap(({ customer_id, incident_id: id }) => (id ? { customer_id, id, now_ms } : []))
+  await resolveIncidents(tx, ends, 'root_key_replaced')
   await savePendingStates(
     tx.sql,
     monitors.map(({ customer_id, monitor_id, state }) => ({

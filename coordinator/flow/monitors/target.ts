@@ -6,7 +6,7 @@
 import { initialMonitorState, isPaused, paused } from '../../core/evaluation/evaluate.ts'
 import { lockMonitor } from '../../store/incidents/evaluation.ts'
 import type { Transaction } from '../context.ts'
-import { resetMonitorState, resolveOpenIncident } from '../incidents/incident.ts'
+import { resetMonitorState, resolveIncidents } from '../incidents/incident.ts'
 
 /** Ends the open incident about the old target, and notifies everyone who was alerted about it. */
 export async function moveTarget(
@@ -17,7 +17,11 @@ export async function moveTarget(
   if (monitor === null) return
   const { incident_id, now_ms } = monitor
   if (incident_id !== null)
-    await resolveOpenIncident(tx, monitor, incident_id, { votes: [] }, 'target_changed')
+    await resolveIncidents(
+      tx,
+      [{ customer_id: monitor.customer_id, id: incident_id, now_ms }],
+      'target_changed',
+    )
   const state = initialMonitorState(now_ms)
   await resetMonitorState(tx, monitor, isPaused(monitor.state) ? paused(state, now_ms) : state)
   tx.logger.info(

@@ -93,11 +93,28 @@ export async function notifyOperator(
   await logIncidentEvent(tx, incident, nowMs, 'paged', { kind, to: ['operator'] })
 }
 
+export type IncidentEvent = {
+  incident: { customer_id: string; id: string }
+  at_ms: number
+  type: IncidentEventType
+  detail: Record<string, unknown>
+}
+
+export const logIncidentEvents = ({ sql, runtime }: Transaction, events: readonly IncidentEvent[]) =>
+  insertIncidentEvents(
+    sql,
+    events.map(({ incident: { customer_id, id: incident_id }, ...event }) => ({
+      ...event,
+      id: uuidv7(runtime),
+      customer_id,
+      incident_id,
+    })),
+  )
+
 export const logIncidentEvent = (
-  { sql, runtime }: Transaction,
-  { customer_id, id: incident_id }: { customer_id: string; id: string },
+  tx: Transaction,
+  incident: IncidentEvent['incident'],
   at_ms: number,
   type: IncidentEventType,
   detail: Record<string, unknown>,
-): Promise<void> =>
-  insertIncidentEvents(sql, [{ id: uuidv7(runtime), customer_id, incident_id, at_ms, type, detail }])
+): Promise<void> => logIncidentEvents(tx, [{ incident, at_ms, type, detail }])

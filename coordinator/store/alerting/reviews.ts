@@ -46,14 +46,18 @@ const open = (sql: Sql, rows: Part): Promise<void> =>
       on conflict do nothing returning customer_id, owner_id, subject_id),`,
   )
 
-/** Without an id, covers the open incidents whose monitor has since been given a team policy. */
-export const openEscalations = (sql: Sql, incidentId?: string): Promise<void> =>
+/** Without ids, covers the open incidents whose monitor has since been given a team policy. */
+export const openEscalations = (sql: Sql, incidentIds?: string[]): Promise<void> =>
   open(
     sql,
     sql`select i.customer_id, i.id, owner_id, i.monitor_id from incidents i
       join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id
       cross join unnest(array[i.customer_id, ${teamId}::uuid]) owner_id
-      where ${incidentId ? sql`i.id = ${incidentId}` : sql`i.resolved_at is null and owner_id = ${teamId}`}
+      where ${
+        incidentIds
+          ? sql`i.id = any(${incidentIds}::uuid[])`
+          : sql`i.resolved_at is null and owner_id = ${teamId}`
+      }
         and (owner_id = i.customer_id or ${teamPolicyOf(sql)} is not null)
         and not exists (select from escalations e
           where e.subject_id = i.id and e.owner_id = owner_id.owner_id)`,

@@ -18,7 +18,6 @@ export type Scope = { fromMs: number; skipped: readonly string[]; ageMsMax: numb
 /** How many rows of each queue a customer gets in a round: about a second of work, or less. */
 export const shares = {
   assignments: 1000,
-  judgements: 50,
   looks: 5,
   pages: 8,
   resumes: 50,

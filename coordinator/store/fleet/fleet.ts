@@ -24,11 +24,11 @@ import type { Tables } from '../tables.ts'
 export async function lockFleet(
   sql: Sql,
   windowMs: number,
-): Promise<{ hold: MassOutageHold; fleet: OutageCounts }> {
+): Promise<{ hold: MassOutageHold; fleet: OutageCounts; outages: number }> {
   const [row] = await sql<(MassOutageHold & { watched: number })[]>`
     select since_at as since_ms, seen_at as seen_ms, watched from fleet for update`
-  const [count] = await sql<{ domains: number; servers: number }[]>`
-    select count(distinct ${targetDomain(sql)})::int as domains,
+  const [count] = await sql<{ outages: number; domains: number; servers: number }[]>`
+    select count(*)::int as outages, count(distinct ${targetDomain(sql)})::int as domains,
       count(distinct coalesce(i.server, ${targetDomain(sql)}))::int as servers
     from incidents i
     join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id
@@ -36,14 +36,15 @@ export async function lockFleet(
       and (i.resolved_at is null or i.resolved_at = i.opened_at)
       and exists (select from escalations e where e.subject_id = i.id and not e.held)`
   const { since_ms = null, seen_ms = null, watched = 0 } = row ?? {}
-  return { hold: { since_ms, seen_ms }, fleet: outageCountsOf(count ?? { domains: 0, servers: 0 }, watched) }
+  const fleet = outageCountsOf(count ?? { domains: 0, servers: 0 }, watched)
+  return { hold: { since_ms, seen_ms }, fleet, outages: count?.outages ?? 0 }
 }
 
 /** `fleet` holds the most recently saved counts. */
 export const readMassOutageHold = async (sql: Sql) =>
   only(
-    await sql<(MassOutageHold & { fleet: OutageCounts })[]>`
-      select since_at as since_ms, seen_at as seen_ms,
+    await sql<(MassOutageHold & { fleet: OutageCounts; recount_ms: number | null })[]>`
+      select since_at as since_ms, seen_at as seen_ms, recount_at as recount_ms,
         coalesce(counts, '{"failing": 0, "watched": 0}') as fleet
       from fleet`,
   )
@@ -54,6 +55,10 @@ export async function saveMassOutageHold(
   fleet: OutageCounts,
 ): Promise<void> {
   await sql`update fleet set since_at = ${since_ms}, seen_at = ${seen_ms}, counts = ${sql.json(fleet)}`
+}
+
+export async function saveRecountTime(sql: Sql, atMs: number): Promise<void> {
+  await sql`update fleet set recount_at = ${atMs}`
 }
 
 /** Counting stops here, because more unevaluated monitors make no difference. */

@@ -13,19 +13,24 @@ import type { Greeting } from '../../core/fleet/service-health.ts'
 import { merged } from '../../core/time/spans.ts'
 import type { Part, Sql } from '../db/connection.ts'
 
-export type ReportedTest = OwnTest & { probe_id: string }
+type Location = { probe_id: string; tests: readonly OwnTest[] }
 /** The tests that one probe ran between two reboots. */
 type Boot = { probe_id: string; boot_id: string; tests: OwnTest[] }
 
 export type HealthRecord = ProbeRecord & { greetings: readonly Greeting[] }
 
-/** Each probe's health evidence, apart from these tests. Reads nothing if none of them needs a self-check. */
+const noRecord: HealthRecord = { selfChecks: [], returns: [], failures: [], greetings: [] }
+
+/**
+ * Reads the probes' health evidence around all these tests once, and nothing if none needs a self-check.
+ * Returns a way to get the part of it that is about some of the tests.
+ */
 export async function readProbeRecords(
   sql: Sql,
-  tests: readonly ReportedTest[],
-): Promise<(probeId: string) => HealthRecord> {
-  const boots = bootsOf(tests.filter(needsSelfCheck))
-  if (boots.length === 0) return () => ({ selfChecks: [], returns: [], failures: [], greetings: [] })
+  locations: readonly Location[],
+): Promise<(probeId: string, tests: readonly OwnTest[]) => HealthRecord> {
+  const boots = bootsOf(locations)
+  if (boots.length === 0) return () => noRecord
   const [selfChecks, returns, failures, greetings] = await Promise.all([
     readSelfChecks(sql, boots),
     readReturns(sql, boots),
@@ -36,24 +41,30 @@ export async function readProbeRecords(
   const returnsOf = byProbe(returns)
   const failuresOf = byProbe(failures)
   const greetingsOf = byProbe(greetings)
-  return (probeId) => ({
-    selfChecks: selfChecksOf.get(probeId) ?? [],
-    returns: returnsOf.get(probeId) ?? [],
-    failures: failuresOf.get(probeId) ?? [],
-    greetings: greetingsOf.get(probeId) ?? [],
-  })
+  return (probeId, tests) => {
+    const spans = merged(tests.filter(needsSelfCheck).map(spanOfSelfChecks))
+    if (spans.length === 0) return noRecord
+    const isNear = ({ started_uptime_ms: atMs }: SelfCheck) =>
+      spans.some(({ start_ms, end_ms }) => atMs >= start_ms && atMs <= end_ms)
+    return {
+      selfChecks: selfChecksOf.get(probeId)?.filter(isNear) ?? [],
+      returns: returnsOf.get(probeId) ?? [],
+      failures: failuresOf.get(probeId) ?? [],
+      greetings: greetingsOf.get(probeId) ?? [],
+    }
+  }
 }
 
 const byProbe = <T extends { probe_id: string }>(rows: readonly T[]): Map<string, T[]> =>
   Map.groupBy(rows, ({ probe_id }) => probe_id)
 
-function bootsOf(tests: readonly ReportedTest[]): Boot[] {
-  const known = tests.flatMap(({ boot_id, ...test }) => (boot_id === null ? [] : { boot_id, ...test }))
-  const groups = [...Map.groupBy(known, ({ probe_id, boot_id }) => `${probe_id} ${boot_id}`).values()]
-  return groups.flatMap((its) =>
-    its.slice(0, 1).map(({ probe_id, boot_id }) => ({ probe_id, boot_id, tests: its })),
-  )
-}
+const bootsOf = (locations: readonly Location[]): Boot[] =>
+  [...byProbe(locations)].flatMap(([probe_id, its]) => {
+    const failed = its.flatMap(({ tests }) => tests.filter(needsSelfCheck))
+    return [...Map.groupBy(failed, ({ boot_id }) => boot_id)].flatMap(([boot_id, tests]) =>
+      boot_id === null ? [] : { probe_id, boot_id, tests },
+    )
+  })
 
 type SelfCheckRow = SelfCheck & { probe_id: string }
 
@@ -102,7 +113,8 @@ const failuresMax = 20
 
 /**
  * Skips monitors that have never passed, because their target may simply be wrong. With a plain join, the
- * planner expects few rows and reads every failure for each evaluation during a mass outage.
+ * planner expects few rows and sorts every failure during a mass outage. An unknown limit makes it follow the
+ * index.
  */
 function readFailures(sql: Sql, boots: readonly Boot[]): Promise<(OtherFailure & { probe_id: string })[]> {
   return sql<(OtherFailure & { probe_id: string })[]>`
@@ -111,11 +123,13 @@ function readFailures(sql: Sql, boots: readonly Boot[]): Promise<(OtherFailure &
     cross join lateral (
       select f.domain, f.port, f.address, f.started_uptime_ms, f.outcome,
         (s.state#>>'{incident,since_ms}')::float8 as incident_since_ms
-      from probe_failures f
+      from (
+        select * from probe_failures where probe_id = b.probe_id
+        order by started_at desc limit (select null::int)) f
       cross join lateral (
         select state from monitor_states
         where customer_id = f.customer_id and monitor_id = f.monitor_id and decision <> 'pending' offset 0) s
-      where f.probe_id = b.probe_id and f.boot_id = b.boot_id and f.outcome is distinct from 'blocked'
+      where f.boot_id = b.boot_id and f.outcome is distinct from 'blocked'
       order by f.started_at desc limit ${failuresMax}) as f`
 }
 
@@ -127,9 +141,9 @@ function readGreetings(sql: Sql, boots: readonly Boot[]): Promise<(Greeting & { 
       select g.*, row_number() over newest as place, row_number() over newest_verified as verified_place
       from probe_greetings g
       join ${bootRows(sql, boots)} on b.probe_id = g.probe_id and b.boot_id = g.boot_id
-      window newest as (partition by g.probe_id, g.port order by g.started_uptime_ms desc),
+      window newest as (partition by g.probe_id, g.boot_id, g.port order by g.started_uptime_ms desc),
         newest_verified as (
-          partition by g.probe_id, g.port
+          partition by g.probe_id, g.boot_id, g.port
           order by g.reached @> '{verified_tls}' desc, g.started_uptime_ms desc)) g
     where place <= 2 or verified_place <= 2`
 }

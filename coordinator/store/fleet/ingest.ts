@@ -1,4 +1,4 @@
-/** Stores what probes report, each record once, and marks the monitors that need evaluation. */
+/** Stores what probes report, each record once. */
 import type { LateReturn, Overdue, Reach, SelfCheck } from '../../../common/wire/results.ts'
 import { isPass } from '../../core/evaluation/verdict.ts'
 import type { GivenJob, HeldAssignment } from '../../core/fleet/admission.ts'
@@ -61,16 +61,15 @@ export async function insertLateReturns<T extends LateReturn & { customer_id: st
   probeId: string,
   lates: T[],
 ): Promise<T[]> {
-  const isNew: T[] = []
-  for (const late of lates) {
-    const { count } = await sql`
-      insert into late_returns (customer_id, test_id, monitor_id, probe_id, returned_at, rtt_ms, stamp_at)
-      values (${late.customer_id}, ${late.test_id}, ${late.monitor_id}, ${probeId}, ${late.returned_at},
-        ${late.rtt_ms}, ${late.stamp_at})
-      on conflict do nothing`
-    if (count > 0) isNew.push(late)
-  }
-  return isNew
+  if (lates.length === 0) return []
+  const added = await sql<{ test_id: string }[]>`
+    insert into late_returns (customer_id, test_id, monitor_id, probe_id, returned_at, rtt_ms, stamp_at)
+    select customer_id, test_id, monitor_id, ${probeId}, to_timestamp(returned_at / 1000), rtt_ms,
+      to_timestamp(stamp_at / 1000)
+    from jsonb_to_recordset(${sql.json(lates)}) as l (customer_id uuid, test_id uuid, monitor_id uuid,
+      returned_at float8, rtt_ms float8, stamp_at float8)
+    on conflict do nothing returning test_id`
+  return lates.filter((late) => added.some(({ test_id }) => test_id === late.test_id))
 }
 
 export async function insertOverdues(
@@ -78,13 +77,14 @@ export async function insertOverdues(
   probeId: string,
   overdues: (Overdue & { customer_id: string })[],
 ): Promise<void> {
-  for (const overdue of overdues) {
-    await sql`
-      insert into overdues (customer_id, test_id, monitor_id, probe_id, started_at, at)
-      values (${overdue.customer_id}, ${overdue.test_id}, ${overdue.monitor_id}, ${probeId},
-        ${overdue.started_at}, ${overdue.at})
-      on conflict do nothing`
-  }
+  if (overdues.length === 0) return
+  await sql`
+    insert into overdues (customer_id, test_id, monitor_id, probe_id, started_at, at)
+    select customer_id, test_id, monitor_id, ${probeId}, to_timestamp(started_at / 1000),
+      to_timestamp(at / 1000)
+    from jsonb_to_recordset(${sql.json(overdues)})
+      as o (customer_id uuid, test_id uuid, monitor_id uuid, started_at float8, at float8)
+    on conflict do nothing`
 }
 
 /**
@@ -183,58 +183,4 @@ export async function recordGreetings(sql: Sql, probeId: string, greetings: Answ
       where probe_greetings.boot_id <> excluded.boot_id
         or probe_greetings.started_uptime_ms < excluded.started_uptime_ms`
   }
-}
-
-export type NewRecords = {
-  probeId: string
-  /** Monitors with a new record of any kind. */
-  told: readonly { customer_id: string; monitor_id: string }[]
-  /** Monitors with a new record other than a clean pass. */
-  troubled: readonly { customer_id: string; monitor_id: string }[]
-  returned: readonly { customer_id: string; monitor_id: string }[]
-  /** Failures that were reported late (core/evaluation/past-outage.ts), with clock-corrected start times. */
-  late: readonly { monitor_id: string; started_at: number }[]
-  /** The probe has shown that it is healthy, so monitors that were waiting for this can be evaluated. */
-  proved: boolean
-}
-
-/**
- * Marks monitors for evaluation, and returns how many. A `quiet` monitor is marked only by a record other
- * than a clean pass, and any other monitor by every record.
- *
- * Monitors that are already due are updated too. This locks them, so their evaluation waits for this commit.
- * All batches lock in the same order, so that they cannot deadlock.
- */
-export async function markForEvaluation(
-  sql: Sql,
-  { probeId, told, troubled, returned, late, proved }: NewRecords,
-): Promise<number> {
-  const concerned = [...told, ...troubled, ...returned]
-  const monitorIds = arrayOf(concerned, (monitor) => monitor.monitor_id)
-  const customerIds = [...new Set(concerned.map((monitor) => monitor.customer_id))]
-  const troubledIds = troubled.map((monitor) => monitor.monitor_id)
-  const { count } = await sql`
-    with concerned as (
-      select customer_id, monitor_id from monitor_states
-      where customer_id = any(${customerIds}::uuid[]) and monitor_id = any(${monitorIds}::uuid[])
-        and (not quiet or monitor_id = any(${troubledIds}::uuid[]))
-      union
-      select customer_id, monitor_id from monitor_states
-      where ${proved} and awaiting_proof @> array[${probeId}]::uuid[] and awaiting_proof <> '{}'),
-    locked as (
-      select s.customer_id, s.monitor_id
-      from monitor_states s
-      join concerned c on c.customer_id = s.customer_id and c.monitor_id = s.monitor_id
-      order by s.customer_id, s.monitor_id for update of s)
-    update monitor_states s set judge_at = least(s.judge_at, now()),
-      returned_late = s.returned_late
-      or s.monitor_id = any(${returned.map((monitor) => monitor.monitor_id)}::uuid[]),
-      late_since = least(s.late_since, (
-          select to_timestamp(min(told.started_at) / 1000)
-          from unnest(${late.map((failure) => failure.monitor_id)}::uuid[],
-            ${late.map((failure) => failure.started_at)}::float8[]) as told (monitor_id, started_at)
-          where told.monitor_id = s.monitor_id))
-    from locked l
-    where s.customer_id = l.customer_id and s.monitor_id = l.monitor_id`
-  return count
 }

@@ -1,3 +1,4 @@
+import { jobStartMsMax } from '../../../common/limits.ts'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import { withoutFollowUps } from '../../../common/wire/assignment.ts'
 import type { Capabilities } from '../../../common/wire/capabilities.ts'
@@ -126,10 +127,13 @@ export type JobToSend = Pick<
   wait_ms: number
 }
 
-/** With thousands of new monitors, a confirmation must not queue behind their first tests. */
+/**
+ * With thousands of new monitors, a confirmation must not queue behind their first tests. A probe has at most
+ * this many that it has not taken, and gets at most this many a second.
+ */
 export const testsNowAtOnce = 100
 
-const isWaitingFor = (sql: Sql, probeId: string): Part =>
+const isWaitingFor = (sql: Sql, probeId: string | Part): Part =>
   sql`j.probe_id = ${probeId} and j.taken_at is null and j.expires_at > now()`
 
 /**
@@ -178,20 +182,34 @@ export async function readJobsByCustomer(sql: Sql, probeId: string): Promise<Job
   return rows.map(jobOf)
 }
 
+/**
+ * The probes that have more first tests waiting than can be sent before they expire, each with those of these
+ * customers that have one among them.
+ */
+export async function findBusyProbes(
+  sql: Sql,
+  probeIds: string[],
+  customerIds: string[],
+): Promise<Map<string, Set<string>>> {
+  const rows = await sql<{ probe_id: string; customer_ids: string[] | null }[]>`
+    select w.probe_id, waiting.customer_ids from unnest(${probeIds}::uuid[]) as w (probe_id)
+    cross join lateral (
+      select array_agg(distinct customer_id) filter (where customer_id = any(${customerIds}::uuid[]))
+        as customer_ids
+      from jobs j where ${isWaitingFor(sql, sql`w.probe_id`)} and cause = 'test_now'
+      having count(*) >= ${(testsNowAtOnce * jobStartMsMax) / 1000}) waiting`
+  return new Map(rows.map(({ probe_id, customer_ids }) => [probe_id, new Set(customer_ids)]))
+}
+
 /** For lookups by job id. Compared as text, or in a burst the planner scans all the probe's jobs for each. */
 export const isJobOf = (sql: Sql, probeId: string): Part => sql`probe_id::text = ${probeId}`
 
-/** Safe, because after a crash the job is just sent again, and the probe deduplicates jobs by id. */
-const withoutWaitingForDisk = (sql: Sql): Part => sql`returning set_config('synchronous_commit', 'off', true)`
-
-export async function markJobsSent(sql: Sql, jobIds: string[]): Promise<void> {
-  await sql`update jobs set sent_at = now() where id = any(${jobIds}::uuid[]) ${withoutWaitingForDisk(sql)}`
-}
-
-export async function markJobTaken(sql: Sql, probeId: string, jobId: string): Promise<void> {
+/** Does not wait for the disk: after a crash a job is just sent again, and the probe deduplicates by id. */
+export async function markJobsTaken(sql: Sql, probeId: string, jobIds: string[]): Promise<void> {
+  if (jobIds.length === 0) return
   await sql`
-    update jobs set taken_at = now() where id = ${jobId} and ${isJobOf(sql, probeId)}
-    ${withoutWaitingForDisk(sql)}`
+    update jobs set taken_at = now() where id = any(${jobIds}::uuid[]) and ${isJobOf(sql, probeId)}
+    returning set_config('synchronous_commit', 'off', true)`
 }
 
 /**

@@ -13,7 +13,7 @@ import { newestResults, resultsOf } from './result-rows.ts'
 import { isPassed } from './results.ts'
 
 /**
- * For an incident that has just ended, stores the two times between which mail recovered: the start of the
+ * For each incident that has just ended, stores the two times between which mail recovered: the start of the
  * last failed test, and when the first passing message after it was accepted (the server may have deferred it
  * until then).
  *
@@ -21,15 +21,18 @@ import { isPassed } from './results.ts'
  * probes that detected the outage are used. As for the votes, all times are corrected by each probe's clock
  * offset.
  */
-export async function recordOutageEnd(
+export async function recordOutageEnds(
   sql: Sql,
-  customerId: string,
-  incidentId: string,
-  passing: string[],
+  ended: readonly { customer_id: string; id: string; passing: string[] }[],
 ): Promise<void> {
+  const rows = ended.map(({ customer_id, id, passing }) => ({ customer_id, id, passing }))
   const clockOffset = clockCorrection(sql, 'r')
   const correctedStart = sql`(r.started_at + ${clockOffset})`
-  const location = { customer_id: customerId, monitor_id: sql`o.monitor_id`, probe_id: sql`v.probe_id` }
+  const location = {
+    customer_id: sql`w.customer_id`,
+    monitor_id: sql`o.monitor_id`,
+    probe_id: sql`v.probe_id`,
+  }
   // The index has the uncorrected start time. This margin covers the clock error, and the corrected time is
   // then compared exactly.
   const margin = sql`interval '5 minutes'`
@@ -40,27 +43,22 @@ export async function recordOutageEnd(
   const passed = sql`r.started_at >= last_fail.at - ${margin} and ${correctedStart} > last_fail.at
     and ${isPassed(sql, 'r')} and ${isPast}`
   await sql`
-    with outage as (
+    update incidents i set last_fail_at = last_fail.at, first_pass_at = first_pass.at
+    from jsonb_to_recordset(${sql.json(rows)}) as w (customer_id uuid, id uuid, passing uuid[])
+    cross join lateral (
       select monitor_id, since_at,
-        case when cardinality(${passing}::uuid[]) > 0 then ${passing}::uuid[]
+        case when cardinality(w.passing) > 0 then w.passing
           else array(select distinct (vote->>'probe_id')::uuid from jsonb_array_elements(vantages) as vote)
           end as probe_ids
-      from incidents
-      where customer_id = ${customerId} and id = ${incidentId} and kind = 'down'),
-    last_fail as (
-      select coalesce(max(${correctedStart}), min(o.since_at)) as at
-      from outage o
-      left join lateral unnest(o.probe_ids) as v (probe_id) on true
-      left join lateral ${newestResults(sql, location, 1, failed)} r on true),
-    first_pass as (
+      from incidents where customer_id = w.customer_id and id = w.id and kind = 'down' offset 0) o
+    cross join lateral (
+      select coalesce(max(${correctedStart}), o.since_at) as at from unnest(o.probe_ids) as v (probe_id)
+      cross join lateral ${newestResults(sql, location, 1, failed)} r) last_fail
+    cross join lateral (
       select min(coalesce(r.sent_at, r.started_at) + ${clockOffset}) as at
-      from outage o
-      cross join last_fail
-      cross join lateral unnest(o.probe_ids) as v (probe_id)
-      cross join lateral ${resultsOf(sql, location, passed)} r)
-    update incidents i set last_fail_at = last_fail.at, first_pass_at = first_pass.at
-    from last_fail, first_pass
-    where i.customer_id = ${customerId} and i.id = ${incidentId} and i.kind = 'down'`
+      from unnest(o.probe_ids) as v (probe_id)
+      cross join lateral ${resultsOf(sql, location, passed)} r) first_pass
+    where i.customer_id = w.customer_id and i.id = w.id`
 }
 
 /** How many incidents of one monitor are read at most. */

@@ -21,7 +21,8 @@ export const locationOf = (sql: Sql, monitor: string, probe: string): Location =
 export const startedIn = (sql: Sql, fromMs: number, toMs: number): Part =>
   sql`r.started_at >= ${fromMs} and r.started_at < ${toMs}`
 
-type First = { order: Part; count: number }
+/** `columns`: only these are read, and unpacked. */
+type First = { order: Part; count: number | Part; columns?: Part }
 
 const ending = (sql: Sql, first: First | undefined, count?: Part): Part =>
   first === undefined ? sql`offset 0` : sql`order by ${first.order} limit ${count ?? first.count}`
@@ -34,11 +35,12 @@ export function resultsOf(sql: Sql, location: Location, where: Part, first?: Fir
   const key = sql`(select vantage_key(${customer_id}, ${monitor_id}, ${probe_id}))`
   const count = first && sql`(select ${first.count}::int)`
   return sql`(
-    (select *, null::int8 as vantage from full_results r
+    (select ${first?.columns ?? sql`*, null::int8 as vantage`} from full_results r
       where r.customer_id = ${customer_id} and r.monitor_id = ${monitor_id} and r.probe_id = ${probe_id}
         and ${where} ${ending(sql, first)})
     union all
-    (select * from unpacked_results r where r.vantage = ${key} and ${where} ${ending(sql, first, count)})
+    (select ${first?.columns ?? sql`*`} from unpacked_results r
+      where r.vantage = ${key} and ${where} ${ending(sql, first, count)})
     ${ending(sql, first)})`
 }
 

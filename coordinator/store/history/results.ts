@@ -4,6 +4,7 @@ import type { Outcome, ResultDetail, Stage } from '../../../common/wire/results.
 import { expiredCertificate } from '../../core/fleet/probe-health.ts'
 import type { TestEvidence } from '../../core/incidents/failure-stage.ts'
 import { withReasonCode } from '../../core/text/released-wording.ts'
+import { type Key, keyTable } from '../db/batch.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
@@ -97,23 +98,29 @@ export async function findResults(sql: Sql, whose: Whose, keys: ResultKey[]): Pr
     where ${ofCustomer(sql, whose, 'r.customer_id')}`
 }
 
-/** The inputs of a diagnosis, by test id. flow/incidents/cause.ts adds the `legs` of a late return. */
+export type DatedEvidence = TestEvidence & { id: string; started_ms: number }
+
+/** The inputs of diagnoses. flow/incidents/cause.ts adds the `legs` of a late return. */
 export async function readTestEvidence(
   sql: Sql,
-  customerId: string,
-  testIds: string[],
-): Promise<Map<string, TestEvidence>> {
-  const rows = await sql<(Omit<TestEvidence, 'late'> & { id: string; late_rtt_ms: number | null })[]>`
-    select r.id, r.outcome, r.detail, r.rtt_ms, late.rtt_ms as late_rtt_ms,
-      case when m.kind = 'mailbox' then m.kind when m.kind <> 'roundtrip' then upper(m.kind) end as service
-    from unnest(${testIds}::uuid[]) as wanted (id)
-    cross join lateral ${resultById(sql, customerId, sql`wanted.id`)} r
-    join monitors m on m.customer_id = r.customer_id and m.id = r.monitor_id
-    ${joinLate(sql)}`
-  return new Map(
-    rows.map(({ id, late_rtt_ms, ...test }) => {
+  tests: readonly Key[],
+): Promise<(customerId: string, testId: string) => DatedEvidence | undefined> {
+  if (tests.length === 0) return () => undefined
+  const rows = await sql<
+    (Omit<DatedEvidence, 'late'> & { customer_id: string; late_rtt_ms: number | null })[]
+  >`
+    select r.customer_id, r.id, r.started_at as started_ms, r.outcome, r.detail, r.rtt_ms,
+      (select rtt_ms from late_returns where customer_id = r.customer_id and test_id = r.id) as late_rtt_ms,
+      (select case when kind = 'mailbox' then kind when kind <> 'roundtrip' then upper(kind) end
+        from monitors where customer_id = r.customer_id and id = r.monitor_id) as service
+    from ${keyTable(sql, tests)}
+    cross join lateral ${resultById(sql, sql`w.customer_id`, sql`w.id`)} r`
+  // Probes choose the ids, so two customers may have the same.
+  const found = new Map(
+    rows.map(({ customer_id, late_rtt_ms, ...test }) => {
       const late = late_rtt_ms === null ? null : { rtt_ms: late_rtt_ms, legs: null }
-      return [id, { ...test, detail: withReasonCode(test.outcome, test.detail), late }]
+      return [customer_id + test.id, { ...test, detail: withReasonCode(test.outcome, test.detail), late }]
     }),
   )
+  return (customerId, testId) => found.get(customerId + testId)
 }

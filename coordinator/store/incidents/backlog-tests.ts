@@ -1,23 +1,21 @@
 /** Selects the tests that an evaluation reads from a backlog of results reported long after they ran. */
 import { dayMs } from '../../../common/durations.ts'
 import { resultAgeMsMax } from '../../../common/limits.ts'
-import type { MonitorRules } from '../../core/evaluation/evidence.ts'
-import { decisionWindowMs } from '../../core/evaluation/replay.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { resultsOfMonitor } from '../history/result-rows.ts'
 
 /**
- * A subquery for the keys of the monitor's results `r` that match `where`. It skips the middle of long
- * periods in which no location's outcome changes, because the status cannot change there. Three days of
- * backlog with one outage shrink to a few dozen rows.
+ * A subquery for the keys of the monitor's results `r` that match `where`. It skips those that are further
+ * than `windowMs` from any change of a location's outcome, because the status cannot change there. Three days
+ * of backlog with one outage shrink to a few dozen rows.
  */
 export function backlogKeys(
   sql: Sql,
-  monitor: { customer_id: string; monitor_id: string },
+  monitor: { customer_id: Part; monitor_id: Part },
   where: Part,
-  rules: MonitorRules,
+  windowMs: Part,
 ): Part {
-  const window = sql`${decisionWindowMs(rules)} * interval '1 millisecond'`
+  const window = sql`${windowMs} * interval '1 millisecond'`
   const outcome = sql`case when outcome = 'slow' then 'ok' else outcome end`
   const recent = sql`r.started_at > now() - ${resultAgeMsMax + dayMs} * interval '1 millisecond'`
   return sql`

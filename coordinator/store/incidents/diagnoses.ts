@@ -1,29 +1,8 @@
-/** What a diagnosis needs to know about a monitor, and the open incidents that are due for another. */
-import type { Tested } from '../../core/diagnosis/steps.ts'
+/** The open incidents that are due for another diagnosis. */
 import type { VoteView } from '../../core/evaluation/evidence.ts'
 import type { Cause } from '../../core/incidents/cause.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { only } from '../db/listing.ts'
-import { resultById } from '../history/result-rows.ts'
 import { reportedOf } from './reported-tests.ts'
-
-type Diagnosed = Tested & { system_name: string | null; since_ms: number | null }
-
-/** `since_ms`: when the first of these tests started. */
-export const readDiagnosed = async (
-  sql: Sql,
-  { customer_id, monitor_id }: { customer_id: string; monitor_id: string },
-  testIds: string[],
-): Promise<Diagnosed> =>
-  only(
-    await sql<Diagnosed[]>`
-      select m.kind, m.target,
-        (select name from mail_systems where customer_id = m.customer_id and id = m.mail_system_id)
-          as system_name,
-        (select min(r.started_at) from unnest(${testIds}::uuid[]) as wanted (id)
-          cross join lateral ${resultById(sql, customer_id, sql`wanted.id`)} r) as since_ms
-      from monitors m where m.customer_id = ${customer_id} and m.id = ${monitor_id}`,
-  )
 
 export const incidentsAtOnce = 100
 
@@ -51,12 +30,12 @@ export const takeDueDiagnoses = (sql: Sql): Promise<DueIncident[]> =>
 const hasReporter = (sql: Sql): Part => sql`exists (select from reporters) and exists (
   select from ${reportedOf(sql, { customer_id: sql`m.customer_id`, monitor_id: sql`m.id` })})`
 
-/** Nothing explains it yet, and a monitor of another type in its mail system has failed since it opened. */
+/** Nothing explains it yet, and a monitor of another type in its mail system has failed with it or since. */
 const hasLaterOutage = (sql: Sql): Part => sql`i.cause #> '{facts,finding}' is null and exists (
   select from monitors other
   join incidents its on its.customer_id = other.customer_id and its.monitor_id = other.id
   where other.customer_id = m.customer_id and other.mail_system_id = m.mail_system_id and other.kind <> m.kind
-    and its.resolved_at is null and its.down_at > i.opened_at and its.down_at > now() - interval '6 min')`
+    and its.resolved_at is null and its.down_at >= i.opened_at and its.down_at > now() - interval '6 min')`
 
 /** Null if it has ended. */
 export async function lockOpenIncident(

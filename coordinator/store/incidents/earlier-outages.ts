@@ -1,19 +1,23 @@
 import { type EarlierOutage, ordinaryOutagesMax } from '../../core/alerting/flapping.ts'
+import { monitorTable, type OfMonitor, rowsFor } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'
 
 /**
- * The monitor's last outages that count towards flapping, newest first: those that alerted, and confirmed
+ * Each monitor's last outages that count towards flapping, newest first: those that alerted, and confirmed
  * ones that maintenance did not suppress. After a manual resolution it is unknown whether mail recovered.
  */
-export const readEarlierOutages = (
-  sql: Sql,
-  { customer_id, monitor_id }: { customer_id: string; monitor_id: string },
-): Promise<EarlierOutage[]> =>
-  sql<EarlierOutage[]>`
-    select coalesce(down_at, witnessed_at, opened_at) as detected_ms, resolved_at as ended_ms, flapping
-    from incidents i
-    where customer_id = ${customer_id} and monitor_id = ${monitor_id} and resolved_at is not null
-      and not closed and exists (
-        select from escalations e
-        where e.subject_id = i.id and (e.progress ? 'last' or i.kind = 'down' and not e.held))
-    order by opened_at desc limit ${ordinaryOutagesMax}`
+export const readEarlierOutages = (sql: Sql, monitors: readonly OfMonitor[]) =>
+  rowsFor(
+    monitors,
+    () => sql<(EarlierOutage & { place: number })[]>`
+      select w.place, coalesce(down_at, witnessed_at, opened_at) as detected_ms, resolved_at as ended_ms,
+        flapping
+      from ${monitorTable(sql, monitors)} cross join lateral (
+        select * from incidents i
+        where customer_id = w.customer_id and monitor_id = w.monitor_id and resolved_at is not null
+          and not closed and exists (
+            select from escalations e
+            where e.subject_id = i.id and (e.progress ? 'last' or i.kind = 'down' and not e.held))
+        order by opened_at desc limit ${ordinaryOutagesMax}) i
+      order by opened_at desc`,
+  )

@@ -1,22 +1,29 @@
-/** Claims a monitor for evaluation and saves the outcome. Its state row stays locked until the commit. */
+/** Reads monitors for evaluation and saves the outcomes. Their state rows stay locked until the commit. */
 import { isDeepStrictEqual } from 'node:util'
-import type { JobCause } from '../../../common/wire/assignment.ts'
+import type { JobCause, TestPlan } from '../../../common/wire/assignment.ts'
 import { type MonitorSettings, settingsOf } from '../../contract/monitors/monitor-settings.ts'
 import { isPaused } from '../../core/evaluation/evaluate.ts'
 import type { MonitorRules, MonitorState } from '../../core/evaluation/evidence.ts'
 import { delayedAfterMs } from '../../core/evaluation/past-outage.ts'
-import { type Due, earliestDue } from '../db/clock.ts'
+import { monitorTable, type OfMonitor } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
-import { claimInTurn, type Turns } from '../db/turns.ts'
-import { overdueColumn, servicePort, settingColumns, targetDomain } from '../monitors/monitor-columns.ts'
+import {
+  overdueColumn,
+  servicePort,
+  settingColumns,
+  systemName,
+  targetDomain,
+} from '../monitors/monitor-columns.ts'
 import { endPending } from '../monitors/targets.ts'
 import type { Tables } from '../tables.ts'
-import { requestReview } from '../warnings/reviews.ts'
+import { requestReviews } from '../warnings/reviews.ts'
 
 export type ClaimedMonitor = Pick<Tables['monitor_states'], 'customer_id' | 'monitor_id' | 'incident_id'> &
-  Pick<Tables['monitors'], 'name' | 'mail_system_id'> &
+  Pick<Tables['monitors'], 'name' | 'mail_system_id' | 'generation'> &
+  Pick<TestPlan, 'kind' | 'target'> &
   Narrowed<Tables['monitor_states'], { state: MonitorState }> & {
+    system_name: string | null
     target_domain: string
     /** The port of the tested service. Null for monitors that send a message. */
     port: number | null
@@ -31,22 +38,6 @@ export type ClaimedMonitor = Pick<Tables['monitor_states'], 'customer_id' | 'mon
     now_ms: number
   }
 
-/** Locks the next monitor that is due, skipping those that another worker holds. */
-export async function claimDueMonitor(sql: Sql, turns?: Turns): Promise<ClaimedMonitor | null> {
-  type Row = Pick<Tables['monitor_states'], 'customer_id' | 'monitor_id'> &
-    Narrowed<Tables['monitor_states'], { judge_at: number }>
-  const [claimed] = await claimInTurn<Row>(
-    sql,
-    turns,
-    { table: 's', column: 'judge_at', dueMsOf: (row) => row.judge_at },
-    (inTurn) => sql<Row[]>`
-      select customer_id, monitor_id, judge_at from monitor_states s
-      where judge_at <= now() and ${inTurn}
-      order by judge_at limit 1 for update skip locked`,
-  )
-  return claimed === undefined ? null : await readMonitor(sql, claimed.customer_id, claimed.monitor_id)
-}
-
 /** Locks one monitor's state, waiting for any evaluation in progress. */
 export async function lockMonitor(
   sql: Sql,
@@ -59,51 +50,76 @@ export async function lockMonitor(
   return await readMonitor(sql, customerId, monitorId)
 }
 
-export async function readMonitor(
+export const readMonitor = async (
   sql: Sql,
-  customerId: string,
-  monitorId: string,
-): Promise<ClaimedMonitor | null> {
-  const [row] = await sql<(MonitorSettings & Omit<ClaimedMonitor, 'rules'> & { overdue_s: number | null })[]>`
+  customer_id: string,
+  monitor_id: string,
+): Promise<ClaimedMonitor | null> => (await readMonitors(sql, [{ customer_id, monitor_id }]))[0] ?? null
+
+export async function readMonitors(sql: Sql, monitors: readonly OfMonitor[]): Promise<ClaimedMonitor[]> {
+  const rows = await sql<(MonitorSettings & Omit<ClaimedMonitor, 'rules'> & { overdue_s: number | null })[]>`
     select s.customer_id, s.monitor_id, ${targetDomain(sql)} as target_domain,
-      ${servicePort(sql, sql`m.kind`, sql`m.target`)} as port, m.target_generation, s.state,
-      s.incident_id, s.returned_late, clock_timestamp() as now_ms,
+      ${servicePort(sql, sql`m.kind`, sql`m.target`)} as port, m.generation, m.target_generation, s.state,
+      s.incident_id, s.returned_late, (select clock_timestamp()) as now_ms, ${systemName(sql)} as system_name,
       -- Results that waited long for evaluation count as delayed, like those that waited for a coordinator.
       least(s.late_since, case when s.judge_at < now() - ${delayedAfterMs} * interval '1 millisecond'
         then s.judge_at - m.timeout_s * interval '1 second' end) as late_since_ms,
       ${settingColumns(sql)}, ${overdueColumn(sql)}
-    from monitor_states s
-    join monitors m on m.customer_id = s.customer_id and m.id = s.monitor_id
-    where s.customer_id = ${customerId} and s.monitor_id = ${monitorId}`
-  return row === undefined ? null : { ...row, rules: { ...settingsOf(row), overdue_s: row.overdue_s } }
+    from ${monitorTable(sql, monitors)}
+    cross join lateral (
+      select * from monitor_states where customer_id = w.customer_id and monitor_id = w.monitor_id offset 0) s
+    cross join lateral (
+      select * from monitors where customer_id = w.customer_id and id = w.monitor_id offset 0) m`
+  return rows.map((row) => ({ ...row, rules: { ...settingsOf(row), overdue_s: row.overdue_s } }))
 }
 
-/** Saves the state for the next evaluation, and the columns that other code queries. */
-export async function saveEvaluation(
-  sql: Sql,
-  monitor: ClaimedMonitor,
-  saved: {
-    state: MonitorState
-    incidentId: string | null
-    quiet: boolean
-    awaitingSelfCheck: string[]
-    evaluateAtMs: number | null
-  },
-): Promise<void> {
+export type SavedEvaluation = {
+  monitor: ClaimedMonitor
+  state: MonitorState
+  incidentId: string | null
+  /** A result that only repeats the status needs no evaluation. */
+  quiet: boolean
+  awaitingSelfCheck: string[]
+  evaluateAtMs: number | null
+}
+
+/** Saves the states for the next evaluation, and the columns that other code queries. */
+export async function saveEvaluations(sql: Sql, all: readonly SavedEvaluation[]): Promise<void> {
+  const rows = all.map(({ monitor, state, incidentId, quiet, awaitingSelfCheck, evaluateAtMs }) => ({
+    customer_id: monitor.customer_id,
+    monitor_id: monitor.monitor_id,
+    state,
+    incident_id: incidentId,
+    quiet,
+    awaiting_proof: awaitingSelfCheck,
+    blocked: Object.keys(state.blocked),
+    evaluate_ms: evaluateAtMs,
+    late_since_ms: state.late === null ? null : monitor.late_since_ms,
+  }))
+  const monitorsWhere = (test: (before: MonitorState, now: MonitorState) => boolean) =>
+    all.flatMap(({ monitor, state }) => (test(monitor.state, state) ? monitor : []))
   await sql`
-    update monitor_states set state = ${sql.json(saved.state)}, decision = ${saved.state.decision},
-      decision_reason = ${saved.state.reason}, decision_since = ${saved.state.decision_since_ms},
-      incident_id = ${saved.incidentId}, quiet = ${saved.quiet},
-      awaiting_proof = ${saved.awaitingSelfCheck}::uuid[], judge_at = ${saved.evaluateAtMs},
-        judged_at = now(),
-      blocked = ${Object.keys(saved.state.blocked)}::uuid[], returned_late = false,
-      late_since = ${saved.state.late === null ? null : monitor.late_since_ms},
-      watched_since = coalesce(watched_since, case when ${saved.state.watched}::boolean then now() end)
-    where customer_id = ${monitor.customer_id} and monitor_id = ${monitor.monitor_id}`
-  if (saved.state.watched && !monitor.state.watched)
-    await endPending(sql, monitor.customer_id, monitor.monitor_id)
-  if (!isDeepStrictEqual(shownAsWarnings(saved.state), shownAsWarnings(monitor.state)))
-    await requestReview(sql, monitor)
+    update monitor_states s set state = e.state, decision = e.state->>'decision',
+      decision_reason = e.state->>'reason',
+      decision_since = to_timestamp((e.state->>'decision_since_ms')::float8 / 1000),
+      incident_id = e.incident_id, quiet = e.quiet, awaiting_proof = e.awaiting_proof, blocked = e.blocked,
+      judge_at = to_timestamp(e.evaluate_ms / 1000), judged_at = now(), returned_late = false,
+      late_since = to_timestamp(e.late_since_ms / 1000),
+      watched_since = coalesce(watched_since, case when (e.state->>'watched')::boolean then now() end)
+    from jsonb_to_recordset(${sql.json(rows)}) as e (customer_id uuid, monitor_id uuid, state jsonb,
+      incident_id uuid, quiet boolean, awaiting_proof uuid[], blocked uuid[], evaluate_ms float8,
+      late_since_ms float8)
+    where s.customer_id = e.customer_id and s.monitor_id = e.monitor_id`
+  await endPending(
+    sql,
+    monitorsWhere((before, now) => now.watched && !before.watched),
+  )
+  await requestReviews(sql, {
+    ifOpen: [],
+    suspected: monitorsWhere(
+      (before, now) => !isDeepStrictEqual(shownAsWarnings(now), shownAsWarnings(before)),
+    ),
+  })
 }
 
 const shownAsWarnings = (state: MonitorState) => ({
@@ -111,17 +127,7 @@ const shownAsWarnings = (state: MonitorState) => ({
   awaited_root_key: isPaused(state) ? undefined : state.awaited_root_key,
 })
 
-/** Retries after `delayMs`, so that an evaluation that keeps failing does not block the others. */
-export async function postponeEvaluation(sql: Sql, monitor: ClaimedMonitor, delayMs: number): Promise<void> {
-  await sql`
-    update monitor_states set judge_at = now() + ${delayMs} * interval '1 millisecond'
-    where customer_id = ${monitor.customer_id} and monitor_id = ${monitor.monitor_id}`
-}
-
-export const nextEvaluationDue = (sql: Sql): Promise<Due | null> =>
-  earliestDue(sql, sql`judge_at`, sql`monitor_states where judge_at is not null`)
-
-type NewJob = Pick<Tables['jobs'], 'id' | 'customer_id' | 'monitor_id' | 'probe_id'> & {
+export type NewJob = Pick<Tables['jobs'], 'id' | 'customer_id' | 'monitor_id' | 'probe_id'> & {
   retry_login?: Tables['jobs']['retry_login']
 }
 

@@ -4,10 +4,11 @@ import { storable } from '../../../common/storable.ts'
 import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
 import type { VoteView } from '../../core/evaluation/evidence.ts'
 import type { Cause } from '../../core/incidents/cause.ts'
+import { type Key, keyTable, tableOf } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
 import type { Tables } from '../tables.ts'
-import { readServer } from './servers.ts'
+import { readServers } from './servers.ts'
 
 export type IncidentRow = Pick<Tables['incidents'], 'customer_id' | 'id' | 'kind' | 'resolved_at'> &
   Narrowed<Tables['incidents'], { cause: Cause; vantages: VoteView[] }> & {
@@ -15,46 +16,47 @@ export type IncidentRow = Pick<Tables['incidents'], 'customer_id' | 'id' | 'kind
     put_off_at: Tables['incidents']['put_off_at']
   }
 
-export async function insertIncident(
-  sql: Sql,
-  incident: {
-    id: string
-    customer_id: string
-    monitor_id: string
-    code: string
-    kind: 'down' | 'unconfirmed'
-    since_at: number
-    last_good_at: number | null
-    opened_at: number
-    flapping: boolean
-    witnessed_at?: number | null
-    cause: Cause
-    vantages: VoteView[]
-    /** For an outage that ended before its detection. Its incident is never open, so another one may be. */
-    end?: { resolved_at: number; last_fail_at: number; first_pass_at: number | null }
-  },
-): Promise<void> {
-  const { resolved_at, last_fail_at, first_pass_at } = incident.end ?? {
-    resolved_at: null,
-    last_fail_at: null,
-    first_pass_at: null,
-  }
-  const { server, server_name } = await readServer(sql, incident.customer_id, incident.vantages)
+export type NewIncident = {
+  id: string
+  customer_id: string
+  monitor_id: string
+  code: string
+  kind: 'down' | 'unconfirmed'
+  since_at: number
+  last_good_at: number | null
+  opened_at: number
+  flapping: boolean
+  witnessed_at?: number | null
+  cause: Cause
+  vantages: VoteView[]
+  /** For an outage that ended before its detection. Its incident is never open, so another one may be. */
+  end?: { resolved_at: number; last_fail_at: number; first_pass_at: number | null }
+}
+
+export async function insertIncidents(sql: Sql, incidents: readonly NewIncident[]): Promise<void> {
+  const serverOf = await readServers(sql, incidents)
+  const rows = incidents.map((incident) => ({ ...incident, ...incident.end, ...serverOf(incident) }))
+  const time = (column: string) => sql`to_timestamp(${sql(column)} / 1000)`
   await sql`
     insert into incidents (customer_id, id, monitor_id, code, kind, since_at, last_good_at, opened_at,
       down_at, flapping, witnessed_at, cause, vantages, resolved_at, last_fail_at, first_pass_at, server,
       server_name)
-    values (${incident.customer_id}, ${incident.id}, ${incident.monitor_id}, ${incident.code},
-      ${incident.kind}, ${incident.since_at}, ${incident.last_good_at}, ${incident.opened_at},
-      ${incident.kind === 'down' ? incident.opened_at : null}, ${incident.flapping},
-      ${incident.witnessed_at ?? null}, ${sql.json(incident.cause)}, ${sql.json(incident.vantages)},
-      ${resolved_at}, ${last_fail_at}, ${first_pass_at}, ${server}, ${server_name})`
+    select customer_id, id, monitor_id, code, kind, ${time('since_at')}, ${time('last_good_at')},
+      ${time('opened_at')}, case when kind = 'down' then ${time('opened_at')} end, flapping,
+      ${time('witnessed_at')}, cause, vantages, ${time('resolved_at')}, ${time('last_fail_at')},
+      ${time('first_pass_at')}, server, server_name
+    from jsonb_to_recordset(${sql.json(rows)}) as i (customer_id uuid, id uuid, monitor_id uuid, code text,
+      kind text, since_at float8, last_good_at float8, opened_at float8, flapping boolean,
+      witnessed_at float8, cause jsonb, vantages jsonb, resolved_at float8, last_fail_at float8,
+      first_pass_at float8, server text, server_name text)`
 }
 
-/** True if no open incident has this code, so that it is unambiguous on the phone. */
-export async function codeIsFree(sql: Sql, code: string): Promise<boolean> {
-  const rows = await sql`select 1 from incidents where code = ${code} and resolved_at is null`
-  return rows.length === 0
+/** Those that an open incident has. A code must be unambiguous on the phone. */
+export async function findTakenCodes(sql: Sql, codes: readonly string[]): Promise<string[]> {
+  const rows = await sql<{ code: string }[]>`
+    select code from unnest(${[...codes]}::text[]) as w (code)
+    where exists (select from incidents where code = w.code and resolved_at is null offset 0)`
+  return rows.map(({ code }) => code)
 }
 
 /**
@@ -73,7 +75,7 @@ export async function confirmIncident(
     vantages: VoteView[]
   },
 ): Promise<void> {
-  const { server, server_name } = await readServer(sql, incident.customer_id, incident.vantages)
+  const { server, server_name } = (await readServers(sql, [incident]))(incident)
   await sql`
     update incidents set kind = 'down', down_at = clock_timestamp(), server = ${server},
       server_name = ${server_name},
@@ -97,30 +99,43 @@ export async function setIncidentCause(
     where customer_id = ${customerId} and id = ${incidentId}`
 }
 
-/** False if it had already ended. `closed` means that something other than test results ended it. */
-export async function closeIncident(
+const incidentColumns = (sql: Sql) =>
+  sql`i.customer_id, i.id, i.kind, i.cause, i.vantages, i.resolved_at, i.put_off_at`
+
+const byId = (rows: readonly IncidentRow[]) => new Map(rows.map((row) => [row.id, row]))
+
+/** Returns those that had not ended yet. `closed` means that something other than test results ended them. */
+export async function closeIncidents(
   sql: Sql,
-  customerId: string,
-  incidentId: string,
-  atMs: number,
+  ends: readonly (Key & { now_ms: number })[],
   closed = false,
-): Promise<boolean> {
-  const { count } = await sql`
-    update incidents set resolved_at = ${atMs}, closed = ${closed}
-    where customer_id = ${customerId} and id = ${incidentId} and resolved_at is null`
-  return count > 0
+): Promise<Map<string, IncidentRow>> {
+  if (ends.length === 0) return new Map()
+  const asked = tableOf(sql, ends, {
+    customer_id: ['uuid', ({ customer_id }) => customer_id],
+    id: ['uuid', ({ id }) => id],
+    at_ms: ['float8', ({ now_ms }) => now_ms],
+  })
+  return byId(
+    await sql<IncidentRow[]>`
+      update incidents i set resolved_at = to_timestamp(w.at_ms / 1000), closed = ${closed} from ${asked}
+      where i.customer_id = w.customer_id and i.id = w.id and i.resolved_at is null
+      returning ${incidentColumns(sql)}`,
+  )
 }
 
-export async function readIncident(
-  sql: Sql,
-  customerId: string,
-  incidentId: string,
-): Promise<IncidentRow | null> {
-  const [row] = await sql<IncidentRow[]>`
-    select customer_id, id, kind, cause, vantages, resolved_at, put_off_at from incidents
-    where customer_id = ${customerId} and id = ${incidentId}`
-  return row ?? null
+export async function readIncidents(sql: Sql, keys: readonly Key[]): Promise<Map<string, IncidentRow>> {
+  if (keys.length === 0) return new Map()
+  return byId(
+    await sql<IncidentRow[]>`
+      select ${incidentColumns(sql)} from ${keyTable(sql, keys)}
+      cross join lateral (
+        select * from incidents where customer_id = w.customer_id and id = w.id offset 0) i`,
+  )
 }
+
+export const readIncident = async (sql: Sql, customer_id: string, id: string): Promise<IncidentRow | null> =>
+  [...(await readIncidents(sql, [{ customer_id, id }])).values()][0] ?? null
 
 type NewEvent = Pick<Tables['incident_events'], 'id' | 'customer_id' | 'incident_id'> &
   Narrowed<Tables['incident_events'], { type: IncidentEventType; detail: Record<string, unknown> }> & {

@@ -1,6 +1,7 @@
 /** What reporters have said about test messages. */
 import { storable } from '../../../common/storable.ts'
 import type { ReportedTest, ServerState } from '../../../common/wire/server-report.ts'
+import { monitorOfRow, monitorTable, type OfMonitor, rowsFor } from '../db/batch.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { resultsOfMonitor } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
@@ -42,16 +43,24 @@ export type ReporterRow = {
   tests: (ReportedTest & { reported_ms: number })[]
 }
 
-/** `tests`: those that failed since `sinceMs` and have not come back late, newest first. */
-export const readReporters = (sql: Sql, monitor: Monitor, sinceMs: number): Promise<ReporterRow[]> =>
-  sql<ReporterRow[]>`
-    select p.customer_id, p.state, p.reported_at as reported_ms,
-      coalesce(jsonb_agg(t.facts || jsonb_build_object('id', r.id,
-          'reported_ms', floor(extract(epoch from t.reported_at) * 1000)) order by r.started_at desc)
-        filter (where not ${isPassed(sql, 'r')} and r.outcome <> 'not_run' and r.started_at >= ${sinceMs}
-          and not exists (
-            select from late_returns late where late.customer_id = r.customer_id and late.test_id = r.id)),
-        '[]') as tests
-    from ${reportedOf(sql, monitor)}
-    where exists (select from reporters where customer_id is null or customer_id = ${monitor.customer_id})
-    group by p.id order by p.reported_at desc`
+/** `tests`: those that failed since `since_ms` and have not come back late, newest first. */
+export const readReporters = (sql: Sql, outages: readonly (OfMonitor & { since_ms: number })[]) =>
+  rowsFor(
+    outages,
+    () => sql<(ReporterRow & { place: number })[]>`
+      select w.place, its.*
+      from ${monitorTable(sql, outages, { since_ms: ['float8', (one) => one.since_ms] })}
+      cross join lateral (
+        select p.customer_id, p.state, p.reported_at as reported_ms,
+          coalesce(jsonb_agg(t.facts || jsonb_build_object('id', r.id,
+              'reported_ms', floor(extract(epoch from t.reported_at) * 1000)) order by r.started_at desc)
+            filter (where not ${isPassed(sql, 'r')} and r.outcome <> 'not_run'
+              and r.started_at >= to_timestamp(w.since_ms / 1000) and not exists (
+                select from late_returns late
+                where late.customer_id = r.customer_id and late.test_id = r.id)),
+            '[]') as tests
+        from ${reportedOf(sql, monitorOfRow(sql))}
+        where exists (select from reporters where customer_id is null or customer_id = w.customer_id)
+        group by p.id) its
+      order by its.reported_ms desc`,
+  )

@@ -1,6 +1,7 @@
 /** The server that an incident's failed tests connected to. */
 import type { VoteView } from '../../core/evaluation/evidence.ts'
-import { type Contacted, serverOf } from '../../core/monitors/servers.ts'
+import { type Contacted, type Server, serverOf } from '../../core/monitors/servers.ts'
+import { keyTable, rowsFor } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'
 import { resultById } from '../history/result-rows.ts'
 
@@ -10,13 +11,30 @@ export const domainMxOf = (sql: Sql) => sql`(
   from domain_monitors l join domains d on d.id = l.domain_id
   where l.customer_id = m.customer_id and l.monitor_id = m.id)`
 
-export async function readServer(sql: Sql, customerId: string, votes: readonly VoteView[]) {
-  const ids = votes.flatMap(({ vote, test_id }) => (vote === 'pass' ? [] : (test_id ?? [])))
-  const rows = await sql<{ test: Contacted }[]>`
-    select r.detail || jsonb_build_object('port', coalesce(r.detail->'port', m.target->'port'),
-      'domain_mx', case when r.detail ? 'relay' then ${domainMxOf(sql)} end) as test
-    from unnest(${ids}::uuid[]) as wanted (id)
-    cross join lateral ${resultById(sql, customerId, sql`wanted.id`)} r
-    join monitors m on m.customer_id = r.customer_id and m.id = r.monitor_id`
-  return serverOf(rows.map(({ test }) => test))
+type Voted = { customer_id: string; vantages: readonly VoteView[] }
+
+export async function readServers(
+  sql: Sql,
+  incidents: readonly Voted[],
+): Promise<(incident: Voted) => Server> {
+  const failedOf = new Map(
+    incidents.map((incident) => [
+      incident,
+      incident.vantages.flatMap(({ vote, test_id: id }) =>
+        vote === 'pass' || id === null ? [] : { customer_id: incident.customer_id, id },
+      ),
+    ]),
+  )
+  const tests = [...failedOf.values()].flat()
+  const contactedBy = await rowsFor(
+    tests,
+    () => sql<{ place: number; test: Contacted }[]>`
+      select w.place, r.detail || jsonb_build_object('port', coalesce(r.detail->'port', m.target->'port'),
+        'domain_mx', case when r.detail ? 'relay' then ${domainMxOf(sql)} end) as test
+      from ${keyTable(sql, tests)}
+      cross join lateral ${resultById(sql, sql`w.customer_id`, sql`w.id`)} r
+      cross join lateral (
+        select * from monitors where customer_id = r.customer_id and id = r.monitor_id offset 0) m`,
+  )
+  return (incident) => serverOf((failedOf.get(incident) ?? []).flatMap(contactedBy).map(({ test }) => test))
 }

@@ -1,25 +1,38 @@
 /** The reply history of monitors with follow-up tests, and which of them can be tested early. */
 import { type Reply, type ReplyHistory, repliesRead } from '../../core/monitors/reply-history.ts'
+import { monitorOfRow, monitorTable, type OfMonitor, rowsFor } from '../db/batch.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { latestOfMonitor } from '../history/result-rows.ts'
+import { resultsOfMonitor } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
 import { ofTarget } from './monitor-columns.ts'
 
-type Monitor = { customer_id: string; id: string }
-
-export async function readReplyHistory(sql: Sql, monitor: Monitor): Promise<ReplyHistory> {
-  const generation = sql`(select target_generation from monitors where id = ${monitor.id})`
+export async function readReplyHistories(
+  sql: Sql,
+  monitors: readonly OfMonitor[],
+): Promise<(monitor: OfMonitor) => ReplyHistory> {
+  const generation = sql`(select target_generation from monitors where id = w.monitor_id)`
   const passed = sql`${isPassed(sql, 'r')} and r.rtt_ms is not null and ${ofTarget(sql, sql`r`, generation)}`
-  const read = async (count: number, where: Part): Promise<Reply[]> => {
-    const rows = await sql<{ rtt_ms: number; detail: Omit<Reply, 'rtt_ms'> }[]>`
-      select rtt_ms, detail from ${latestOfMonitor(sql, monitor, count, where)} r`
-    return rows.map(({ rtt_ms, detail }) => ({ ...detail, rtt_ms }))
+  const read = (count: number, where: Part) => {
+    const columns = sql`id, started_at, rtt_ms, detail`
+    const first = { order: sql`started_at desc, id desc`, count, columns }
+    return rowsFor(
+      monitors,
+      () => sql<{ place: number; reply: Reply }[]>`
+        select w.place, jsonb_strip_nulls(jsonb_build_object('rtt_ms', rtt_ms,
+          'mailbox_wait_ms', detail->'mailbox_wait_ms', 'login_delay_s', detail->'login_delay_s')) as reply
+        from ${monitorTable(sql, monitors)} cross join lateral (
+          select * from ${resultsOfMonitor(sql, monitorOfRow(sql), where, first)} r
+          order by ${first.order} limit ${count}) r`,
+    )
   }
-  const [scheduled, newest] = await Promise.all([
+  const [scheduledOf, newestOf] = await Promise.all([
     read(repliesRead.scheduled, sql`${passed} and r.cause = 'slot'`),
     read(repliesRead.newest, passed),
   ])
-  return { scheduled, newest }
+  return (monitor) => ({
+    scheduled: scheduledOf(monitor).map(({ reply }) => reply),
+    newest: newestOf(monitor).map(({ reply }) => reply),
+  })
 }
 
 /** Whether the monitor's probes can send follow-ups. If it has no probes yet, all probes are considered. */
@@ -33,43 +46,44 @@ export async function canFollowUp(sql: Sql, monitorId: string | null): Promise<b
   return row?.can ?? true
 }
 
-/** False while the monitor is being edited: waiting would deadlock, and the edit triggers an evaluation. */
-export async function saveOverdue(
-  sql: Sql,
-  { customer_id, id }: Monitor,
-  overdueS: number,
-): Promise<boolean> {
-  const { count } = await sql`
-    update monitors set overdue_s = ${overdueS}, generation = generation + 1, assign_at = now()
-    where id = (
-      select id from monitors where customer_id = ${customer_id} and id = ${id}
-      for no key update skip locked)`
-  return count > 0
-}
+/**
+ * Returns the changed monitors. It skips those that are being edited: waiting would deadlock, and the edit
+ * triggers an evaluation.
+ */
+export const saveOverdue = (sql: Sql, monitors: readonly (OfMonitor & { overdue_s: number })[]) =>
+  sql<{ customer_id: string; id: string }[]>`
+    update monitors m set overdue_s = w.overdue_s, generation = generation + 1, assign_at = now()
+    from ${monitorTable(sql, monitors, { overdue_s: ['int', ({ overdue_s }) => overdue_s] })}
+    cross join lateral (
+      select id from monitors where customer_id = w.customer_id and id = w.monitor_id
+      for no key update skip locked) free
+    where m.id = free.id returning m.customer_id, m.id`
 
-/** The monitors of a mail system, or those of a domain and of their mail systems. */
-export type Related = { customer_id: string } & ({ mail_system_id: string } | { domain_id: string })
+/** The monitors of these mail systems, or those of a domain and of their mail systems. */
+export type Related = { mail_system_ids: string[] } | { customer_id: string; domain_id: string }
 
 /** The locations of healthy related monitors that were not asked for a confirmation within `restMs`. */
 export async function listRestedLocations(sql: Sql, related: Related, restMs: number) {
-  const { customer_id } = related
   const ofDomain = (domainId: string) => sql`
     from domain_monitors d join monitors o on o.customer_id = d.customer_id and o.id = d.monitor_id
     where d.domain_id = ${domainId}`
   const isRelated =
     'domain_id' in related
-      ? sql`(m.id in (select o.id ${ofDomain(related.domain_id)})
+      ? sql`m.customer_id = ${related.customer_id} and (m.id in (select o.id ${ofDomain(related.domain_id)})
           or m.mail_system_id in (select o.mail_system_id ${ofDomain(related.domain_id)}))`
-      : sql`m.mail_system_id = ${related.mail_system_id}`
+      : sql`(m.customer_id, m.mail_system_id) in (
+          select customer_id, id from mail_systems where id = any(${related.mail_system_ids}::uuid[]))`
   // Several checks of one server fail at the same time, and the others must see the first one's requests.
-  const key = 'domain_id' in related ? related.domain_id : related.mail_system_id
-  await sql`select pg_advisory_xact_lock(hashtext('early tests'), hashtext(${key}))`
+  // The keys are sorted, so that two batches cannot deadlock.
+  const keys = 'domain_id' in related ? [related.domain_id] : related.mail_system_ids.toSorted()
+  await sql`
+    select pg_advisory_xact_lock(hashtext('early tests'), hashtext(key)) from unnest(${keys}::text[]) key`
   return await sql<{ customer_id: string; monitor_id: string; probe_id: string }[]>`
     select a.customer_id, a.monitor_id, a.probe_id from monitors m
     join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
     join assignments a on a.customer_id = m.customer_id and a.monitor_id = m.id and a.withdrawn_at is null
       and a.last_slot is null
-    where m.customer_id = ${customer_id} and ${isRelated} and m.follow_up and m.pause is null
+    where ${isRelated} and m.follow_up and m.pause is null
       and s.decision in ('up', 'slow') and not exists (
         select from jobs j where j.probe_id = a.probe_id and j.monitor_id = m.id and j.cause = 'confirm'
           and j.created_at > now() - ${restMs} * interval '1 ms')`

@@ -93,7 +93,7 @@ export async function readLatestTests(
 export function latestTestOf(
   row: LatestTestColumns,
   { target, customer_id }: MonitorKey & Pick<MonitorSettings, 'target'>,
-  recordOf: (probeId: string) => HealthRecord,
+  recordOf: (probeId: string, tests: readonly OwnTest[]) => HealthRecord,
   maybe_ignored: boolean,
 ): Omit<LatestTest, 'selfChecks'> {
   const {
@@ -140,7 +140,7 @@ export function latestTestOf(
   const { mx, port, ...test } = shown
   const domain = domainOfTarget(target)
   const system = mailSystemOf(domain, mx ?? undefined)
-  const health = healthOf(result, recordOf(probe_id), { domain, system, port })
+  const health = healthOf(result, recordOf(probe_id, [result]), { domain, system, port })
   const login = {
     login_skipped: detail?.login_skipped ?? null,
     ...(skipped_until_ms ? { skipped_until_ms } : {}),

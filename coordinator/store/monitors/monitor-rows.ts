@@ -139,7 +139,10 @@ export async function withLatestTests(sql: Sql, monitors: readonly BareMonitor[]
   if (monitors.length === 0) return []
   const rows = await readLatestTests(sql, monitors)
   const byMonitor = Map.groupBy(rows, (row) => row.monitor_id)
-  const recordOf = await readProbeRecords(sql, rows.filter(hasResult))
+  const recordOf = await readProbeRecords(
+    sql,
+    rows.filter(hasResult).map((row) => ({ probe_id: row.probe_id, tests: [row] })),
+  )
   // Before the first reply and during an outage, messages from all locations time out alike.
   const lostAlone = monitors
     .filter(({ decision }) => decision !== 'pending' && decision !== 'down')

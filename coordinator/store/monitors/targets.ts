@@ -3,6 +3,7 @@
  * separates the results of the old and new targets.
  */
 
+import { monitorTable } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'
 import { eachMonitor } from '../db/listing.ts'
 import type { Tables } from '../tables.ts'
@@ -33,10 +34,11 @@ export async function leaveTarget(sql: Sql, { customer_id, monitor_id }: Named):
 }
 
 /** Call when the first reply arrives from the new target. */
-export async function endPending(sql: Sql, customerId: string, monitorId: string): Promise<void> {
+export async function endPending(sql: Sql, monitors: readonly Named[]): Promise<void> {
+  if (monitors.length === 0) return
   await sql`
-    update pending_spans set end_at = now()
-    where customer_id = ${customerId} and monitor_id = ${monitorId} and end_at is null`
+    update pending_spans p set end_at = now() from ${monitorTable(sql, monitors)}
+    where p.customer_id = w.customer_id and p.monitor_id = w.monitor_id and end_at is null`
 }
 
 /** The times when the monitors were pending again after a change of their target, oldest first. */

@@ -8,6 +8,7 @@ import type { Alert, NotificationKind } from '../../core/notifications/alert.ts'
 import { systemChannels } from '../../core/notifications/channels.ts'
 import { type Receipts, receiptMsMax } from '../../core/notifications/receipts.ts'
 import { announce, announceAll } from '../db/announce.ts'
+import { type Key, keyTable } from '../db/batch.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
 import type { Tables } from '../tables.ts'
@@ -188,12 +189,16 @@ export const isToPerson = (sql: Sql) => sql`channel <> all(${systemChannels as s
 /** The row's recipient has been notified, may have been, or is being notified right now. */
 export const mayBeDelivered = (sql: Sql) => sql`(state in ('accepted', 'sending') or doubts > 0)`
 
-/** Counts the customer's queued alerts for the incident, which will be cancelled once it is handled. */
-export async function countQueued(sql: Sql, { customer_id, id }: { customer_id: string; id: string }) {
-  const rows = await sql`
-    select from pages where customer_id = ${customer_id} and incident_id = ${id} and state = 'pending'
-      and kind in ('down', 'unconfirmed') and ${isToPerson(sql)}`
-  return rows.length
+/** Counts the customer's queued alerts for each incident, which will be cancelled once it is handled. */
+export async function countQueued(sql: Sql, incidents: readonly Key[]): Promise<(id: string) => number> {
+  const rows = await sql<{ id: string; count: number }[]>`
+    select w.id, (
+      select count(*) from pages
+      where customer_id = w.customer_id and incident_id = w.id and state = 'pending'
+        and kind in ('down', 'unconfirmed') and ${isToPerson(sql)}) as count
+    from ${keyTable(sql, incidents)}`
+  const counts = new Map(rows.map(({ id, count }) => [id, count]))
+  return (id) => counts.get(id) ?? 0
 }
 
 /** Cancels queued alerts about an ended monitoring outage. Returns who needs a recovery notification. */

@@ -40,10 +40,12 @@ export function timeToAlertSentence(monitor: Monitor): string {
   if (obstacle !== null) return `${notYet}${noMaximum}: ${obstacle} ${onceHealthy(monitor)}, ${usual}.`
   if (decision === 'pending') return `${notYet}After that, ${usual} ${from}.`
   if (nowS === null || nowS === contractS) return `Maximum time to alert: ${time(contractS)} ${from}.`
-  return (
-    `Maximum time to alert: currently ${time(nowS)} ${from}, ` +
-    `because ${missingLocations(monitor)}. With all locations healthy, it is ${time(contractS)}.`
-  )
+  const now = `Maximum time to alert: currently ${time(nowS)} ${from}`
+  const delayS = monitor.evaluation_delay_s
+  const missing = missingLocations(monitor)
+  if (delayS === 0) return `${now}, because ${missing}. With all locations healthy, it is ${time(contractS)}.`
+  const also = nowS - delayS > contractS ? `, and ${missing}` : ''
+  return `${now}, because evaluation is behind${also}. Normally it is ${time(contractS)}.`
 }
 
 /** Why there is currently no maximum time to alert. Null if there is one. */

@@ -5,6 +5,7 @@ import { systemRuntime } from '../../../common/runtime.ts'
 import { reviewAlertsNext } from '../../../coordinator/flow/alerting/engine.ts'
 import { assignNext } from '../../../coordinator/flow/fleet/assign.ts'
 import { evaluateNext } from '../../../coordinator/flow/incidents/evaluate.ts'
+import { monitorsAtOnce, Rounds } from '../../../coordinator/flow/incidents/rounds.ts'
 import { resumeNext } from '../../../coordinator/flow/monitors/pause.ts'
 import { takeNotifications } from '../../../coordinator/flow/notifications/dispatcher.ts'
 import { sendNotification } from '../../../coordinator/flow/notifications/send.ts'
@@ -88,12 +89,12 @@ test('expired pauses', async () => {
 })
 
 test('evaluations', async () => {
-  await copyMonitor(own.admin, large.id, 120)
+  await copyMonitor(own.admin, large.id, 3 * monitorsAtOnce)
   await own.admin`update monitor_states set judge_at = ${dueAt()} where ${ofBoth()}`
-  const turns = new Turns(shares.judgements, systemRuntime)
-  const step = () => evaluateNext(context, turns)
+  const rounds = new Rounds()
+  const step = () => evaluateNext(context, rounds)
   expect(await stepsUntilServed(step, "monitor_states where judge_at < now() - interval '30 seconds'")).toBe(
-    51,
+    1,
   )
 })
 

@@ -42,7 +42,10 @@ async function outageOf(monitors: number, laterContacts = 0): Promise<WatchedMon
     select customer_id, gen_random_uuid(), id, right(id::text, 8), 'down', now(), now(), now(),
       '{"outcome":"timeout","place":null,"text":"not back"}', '[]', '192.0.2.1'
     from monitors where customer_id = ${customerId} returning id`
-  for (const { id } of incidents) await openEscalations(admin, id)
+  await openEscalations(
+    admin,
+    incidents.map(({ id }) => id),
+  )
   return first
 }
 

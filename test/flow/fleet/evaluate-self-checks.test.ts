@@ -5,9 +5,9 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { recordHealthEvidence } from '../../../coordinator/store/fleet/ingest.ts'
 import { lockMonitor } from '../../../coordinator/store/incidents/evaluation.ts'
-import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
 import { findMonitors } from '../../../coordinator/store/monitors/monitor-rows.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { loadEvidenceOf } from '../../support/evaluation/load-evidence.ts'
 import { type SelfCheckCase, selfCheckCases } from '../../support/evaluation/self-check-cases.ts'
 import { startUptimeOf } from '../../support/evaluation/uptime.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
@@ -59,7 +59,7 @@ describe('the self-checks around a test', () => {
     await monitor.report('eu', [test], { controls })
     const claimed = await lockMonitor(monitor.sql, monitor.customerId, monitor.id)
     if (claimed === null) throw new Error('the monitor is not there')
-    const evidence = await loadEvidence(monitor.sql, claimed)
+    const evidence = await loadEvidenceOf(monitor.sql, claimed)
     expect(evidence.locations[0]?.tests).toMatchObject([{ outcome, doubted, proved }])
     const [shown] = await findMonitors(monitor.sql, monitor.customerId, [monitor.id])
     expect(shown?.latest[0]?.test).toMatchObject({ doubted, proved })

@@ -10,8 +10,9 @@ import type { Chunk, Manifest } from '../../../common/wire/documents.ts'
 import { type CoordinatorFrame, readCoordinatorFrame, writeFrame } from '../../../common/wire/frames.ts'
 import { assignNext } from '../../../coordinator/flow/fleet/assign.ts'
 import { chunksOn } from '../../../coordinator/hub/assignment-chunks.ts'
-import { noteJobTaken, sendJobs, sendManifest } from '../../../coordinator/hub/assignments.ts'
+import { sendManifest } from '../../../coordinator/hub/assignments.ts'
 import type { HubContext, Session } from '../../../coordinator/hub/context.ts'
+import { noteJobTaken, sendJobs } from '../../../coordinator/hub/jobs.ts'
 import { startHub } from '../../../coordinator/hub/server.ts'
 import { wakeSessions } from '../../../coordinator/hub/wake.ts'
 import { loadCoordinatorKeys } from '../../../coordinator/keys/signing-keys.ts'
@@ -81,14 +82,20 @@ async function connect(capabilities: Session['capabilities'] = []) {
 }
 const bodyOf = <T>(signed: string): T => decodeJwt<{ body: T }>(signed).body
 
-test('a confirmation goes first, and first tests follow as the probe accepts them, each once', async () => {
+test('a confirmation goes first, and first tests follow each second as the probe accepts them, each once', async () => {
   const { session, jobs } = await connect()
+  const runtime = new FakeRuntime()
   const about = { customer_id: monitor.customerId, monitor_id: monitor.id, probe_id: session.probe.id }
   await insertJob(own.admin, { id: uuidOf(1), ...about, cause: 'confirm', expires_in_ms: 90_000 })
-  await sendJobs(context, session)
-  expect([jobs[0]?.cause, jobs.length]).toEqual(['confirm', testsNowAtOnce + 1])
-  for (const { id } of jobs) await noteJobTaken(context, session, id)
-  expect([jobs.length, new Set(jobs.map(({ id }) => id)).size]).toEqual([many + 1, many + 1])
+  await sendJobs({ ...context, runtime }, session)
+  expect(jobs[0]?.cause).toBe('confirm')
+  for (let sent = testsNowAtOnce; sent <= many; sent += testsNowAtOnce) {
+    await expect.poll(() => jobs.length).toBe(sent + 1)
+    await Promise.all(jobs.map(({ id }) => noteJobTaken({ ...context, runtime }, session, id)))
+    expect(jobs).toHaveLength(sent + 1)
+    runtime.advance(1100)
+  }
+  expect(new Set(jobs.map(({ id }) => id)).size).toBe(many + 1)
 })
 
 test('locations take turns on one mailbox: the next job is sent 5 s later', async () => {
@@ -183,6 +190,24 @@ test("another customer's job overtakes a backlog, and only probes that support t
   }
   expect(await customersSentTo([])).toEqual([[undefined], [undefined]])
   expect(await customersSentTo(['fair_share'])).toEqual([[other.customerId], [other.customerId]])
+  await own.admin`delete from jobs`
+})
+
+test('a customer gets no more first tests than a probe can be sent in time, but others still get theirs', async () => {
+  const probes = [monitor.probe('eu')]
+  const importing = await WatchedMonitor.create(own, { regions: ['eu'], probes })
+  const other = await WatchedMonitor.create(own, { regions: ['eu'], probes })
+  await own.admin`
+    insert into jobs (customer_id, id, monitor_id, probe_id, cause, expires_at)
+    select ${importing.customerId}, gen_random_uuid(), ${importing.id}, id, 'test_now', now() + interval '1 min'
+    from probes, generate_series(1, ${90 * testsNowAtOnce}::int) where id = ${monitor.probe('eu').id}`
+  const isNew = own.admin`in (${importing.id}, ${other.id})`
+  await own.admin`delete from assignments where monitor_id ${isNew}`
+  await own.admin`update monitors set assign_at = now() where id ${isNew}`
+  await assignNext(context)
+  const counts =
+    await own.admin`select count(*) from jobs where monitor_id ${isNew} group by monitor_id order by 1`
+  expect(counts).toEqual([{ count: 1 }, { count: 90 * testsNowAtOnce }])
   await own.admin`delete from jobs`
 })
 

@@ -3,7 +3,7 @@
  */
 
 import { Registry } from '@prometheus-io/client'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
 import { item } from '../../../coordinator/core/readiness/item.ts'
 import { readReadiness } from '../../../coordinator/flow/fleet/readiness.ts'
@@ -19,6 +19,7 @@ import {
 import { testSettings } from '../../support/coordinator/settings.ts'
 import { startUptimeOf } from '../../support/evaluation/uptime.ts'
 import { addAssignment, addProbe } from '../../support/samples/records.ts'
+import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 const operatorPhone = '+61400000999'
 let api: TestApi
@@ -184,4 +185,22 @@ test('ten thousand monitors, each with its own policy and phone, produce one lin
   })
   await api.admin`analyze`
   expect((await open()).contacts).toMatch(/^No test SMS has arrived yet at .* and 9995 more\.$/)
+})
+
+test('a backlog of evaluations is a warning, and lengthens the time to alert', async () => {
+  const own = await startTestApi({ settings: testSettings({ operatorPhone }) })
+  onTestFinished(own.stop)
+  const monitor = await WatchedMonitor.create(own)
+  await own.admin`update monitor_states set judge_at = now() - interval '90 seconds'`
+  const { items } = (await own.operator('GET', '/v1/readiness')).body
+  expect(items.find(({ id }: Json) => id === 'evaluation_lag')).toMatchObject({
+    status: 'warning',
+    finding: expect.stringMatching(/^It is 1 min 3\d s behind/),
+  })
+  const { body } = await own.operator('GET', `/v1/monitors/${monitor.id}`)
+  expect(body.evaluation_delay_s).toBeGreaterThanOrEqual(180)
+  await monitor.evaluate()
+  expect((await own.operator('GET', '/v1/readiness')).body.items).not.toContainEqual(
+    expect.objectContaining({ id: 'evaluation_lag' }),
+  )
 })

@@ -8,7 +8,7 @@ import {
   saveMassOutageHold,
   saveMonitoringOutage,
 } from '../../../coordinator/store/fleet/fleet.ts'
-import { closeIncident, confirmIncident } from '../../../coordinator/store/incidents/incident-log.ts'
+import { closeIncidents, confirmIncident } from '../../../coordinator/store/incidents/incident-log.ts'
 import { cause, storedMonitor } from '../../support/samples/stored-monitor.ts'
 import { newId } from '../../support/samples/watched-monitor.ts'
 
@@ -62,7 +62,7 @@ test('counts an outage that ended before it was reported', async () => {
   const before = (await look()).fleet.failing
   const past = await open()
   const [{ opened_at } = {}] = await stage.monitor.incidents()
-  await closeIncident(stage.sql, customerId(), past, Number(opened_at))
+  await closeIncidents(stage.sql, [{ customer_id: customerId(), id: past, now_ms: Number(opened_at) }])
   expect((await look()).fleet.failing).toBe(before + 1)
 })
 

@@ -3,8 +3,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { TestFact } from '../../../coordinator/core/evaluation/verdict.ts'
 import { listStampedTests } from '../../../coordinator/store/history/legs.ts'
 import { lockMonitor } from '../../../coordinator/store/incidents/evaluation.ts'
-import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { loadEvidenceOf } from '../../support/evaluation/load-evidence.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let own: TestDatabase
@@ -16,7 +16,7 @@ afterAll(() => own?.drop())
 async function testsOf(monitor: WatchedMonitor): Promise<TestFact[]> {
   const claimed = await lockMonitor(monitor.sql, monitor.customerId, monitor.id)
   if (claimed === null) throw new Error('the monitor is not there')
-  const { locations } = await loadEvidence(monitor.sql, claimed)
+  const { locations } = await loadEvidenceOf(monitor.sql, claimed)
   return locations.flatMap(({ tests }) => tests)
 }
 

@@ -7,9 +7,9 @@ import { dayMs } from '../../../common/durations.ts'
 import type { TargetOf } from '../../../common/wire/assignment.ts'
 import type { ResultDetail } from '../../../common/wire/results.ts'
 import { lockMonitor } from '../../../coordinator/store/incidents/evaluation.ts'
-import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
 import { findMonitors } from '../../../coordinator/store/monitors/monitor-rows.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { loadEvidenceOf } from '../../support/evaluation/load-evidence.ts'
 import {
   type KnownProbe,
   newId,
@@ -45,7 +45,7 @@ async function healthIn(monitor: WatchedMonitor) {
   const claimed = await lockMonitor(monitor.sql, monitor.customerId, monitor.id)
   if (claimed === null) throw new Error('the monitor is not there')
   const { doubted, proved, port_suspect } =
-    (await loadEvidence(monitor.sql, claimed)).locations[0]?.tests[0] ?? {}
+    (await loadEvidenceOf(monitor.sql, claimed)).locations[0]?.tests[0] ?? {}
   const [shown] = await findMonitors(monitor.sql, monitor.customerId, [monitor.id])
   expect(shown?.latest[0]?.test).toMatchObject({ doubted, proved })
   return { doubted: doubted || port_suspect === true, proved }

@@ -1,9 +1,9 @@
 /** Presence: since when a coordinator can receive results, and when a probe was last seen. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { saveHeartbeat, touchSessions } from '../../../coordinator/store/fleet/probe-link.ts'
-import { claimDueMonitor } from '../../../coordinator/store/incidents/evaluation.ts'
-import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
+import { lockMonitor } from '../../../coordinator/store/incidents/evaluation.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { loadEvidenceOf } from '../../support/evaluation/load-evidence.ts'
 import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let own: TestDatabase
@@ -16,10 +16,9 @@ afterAll(() => own?.drop())
 
 const evidence = () =>
   own.database.system.begin(async (sql) => {
-    await sql`update monitor_states set judge_at = now() where monitor_id = ${monitor.id}`
-    const claimed = await claimDueMonitor(sql)
-    if (claimed === null) throw new Error('nothing is due')
-    return await loadEvidence(sql, claimed)
+    const claimed = await lockMonitor(sql, monitor.customerId, monitor.id)
+    if (claimed === null) throw new Error('no monitor')
+    return await loadEvidenceOf(sql, claimed)
   })
 const observedForMs = async () => Date.now() - (await evidence()).observing_since_ms
 

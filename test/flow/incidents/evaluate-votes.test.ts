@@ -2,7 +2,7 @@
 import { pino } from 'pino'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { evaluateNext } from '../../../coordinator/flow/incidents/evaluate.ts'
-import { markForEvaluation } from '../../../coordinator/store/fleet/ingest.ts'
+import { markForEvaluation } from '../../../coordinator/store/incidents/evaluation-queue.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
@@ -119,8 +119,7 @@ describe('from results to an incident', () => {
       set state = '{"watched": true, "settled": null}', judge_at = now() - interval '1 hour'
       where monitor_id = ${poisoned.id}`
     await monitor.report('eu', [lostAtSlot])
-    await expect(evaluateNext(monitor.context)).rejects.toThrow()
-    await monitor.evaluate()
+    expect(await evaluateNext(monitor.context)).toBe(true)
     expect((await monitor.state()).decision).toBe('suspected')
     expect((await poisoned.state()).judge_at).toBeGreaterThan(Date.now() + 30_000)
     await own.admin`update monitor_states set judge_at = null where monitor_id = ${poisoned.id}`
@@ -159,6 +158,7 @@ describe('marking for evaluation', () => {
         probeId: monitor.probe('us').id,
         told,
         troubled: told,
+        changed: told,
         returned: [],
         late: [],
         proved: false,

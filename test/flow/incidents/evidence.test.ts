@@ -143,12 +143,14 @@ describe.each([
       expect((await startsOf('eu', confirmation(150))).at(-1)).toBe(215)
       const incident = {
         since_ms: ground.startMs - 160 * 60_000,
-        kind: 'down' as const,
+        kind: 'unconfirmed' as const,
         opened_ms: 0,
         asked_ms: 0,
       }
       const both = { ...confirmation(150), incident }
       expect((await startsOf('eu', both)).at(-1)).toBe(225)
+      // In an outage, tests that old are stale, so only the newest five are left.
+      expect(await startsOf('eu', { incident: { ...incident, kind: 'down' } })).toHaveLength(5)
     })
 
     test('passing and failing tests are loaded with their cause and end time', async () => {

@@ -1,20 +1,27 @@
 /** Claiming a monitor for evaluation, and saving the result. */
 
 import { expect, test } from 'vitest'
+import type { Sql } from '../../../coordinator/store/db/connection.ts'
 import { saveHeartbeat } from '../../../coordinator/store/fleet/probe-link.ts'
 import {
-  claimDueMonitor,
   lockMonitor,
+  readMonitors,
+  saveEvaluations,
+} from '../../../coordinator/store/incidents/evaluation.ts'
+import {
+  claimMonitors,
   nextEvaluationDue,
   postponeEvaluation,
-  saveEvaluation,
-} from '../../../coordinator/store/incidents/evaluation.ts'
-import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
+} from '../../../coordinator/store/incidents/evaluation-queue.ts'
+import { loadEvidenceOf } from '../../support/evaluation/load-evidence.ts'
 import { alive, other, storedMonitor } from '../../support/samples/stored-monitor.ts'
 import { newId } from '../../support/samples/watched-monitor.ts'
 
 const stage = storedMonitor()
 const { open, customerId, holding } = stage
+
+const claimDueMonitor = async (sql: Sql) =>
+  (await readMonitors(sql, await claimMonitors(sql, [stage.key])))[0] ?? null
 
 const mark = async () => {
   await stage.sql`update monitor_states set judge_at = now() where monitor_id = ${stage.monitor.id}`
@@ -40,7 +47,7 @@ test('a monitor that is marked during its evaluation is evaluated again', async 
     const monitor = await claimDueMonitor(sql)
     if (monitor === null) throw new Error('not due')
     const saved = { incidentId: null, quiet: true, awaitingSelfCheck: [], evaluateAtMs: null }
-    await saveEvaluation(sql, monitor, { state: monitor.state, ...saved })
+    await saveEvaluations(sql, [{ monitor, state: monitor.state, ...saved }])
   })
   const marking = mark()
   await evaluating.end()
@@ -57,13 +64,9 @@ test('the saved state and due time are read back', async () => {
     const monitor = await claimDueMonitor(sql)
     if (monitor === null) throw new Error('not due')
     const state = { ...monitor.state, decision: 'down' as const, reason: 'quorum_fails' as const }
-    await saveEvaluation(sql, monitor, {
-      state,
-      incidentId,
-      quiet: false,
-      awaitingSelfCheck: [probeId],
-      evaluateAtMs: dueMs,
-    })
+    await saveEvaluations(sql, [
+      { monitor, state, incidentId, quiet: false, awaitingSelfCheck: [probeId], evaluateAtMs: dueMs },
+    ])
   })
   expect(await stage.monitor.state()).toMatchObject({
     quiet: false,
@@ -96,7 +99,7 @@ test('the observation period begins at the earliest start among live coordinator
     stage.sql.begin(async (sql) => {
       const monitor = await lockMonitor(sql, customerId(), stage.key.monitor_id)
       if (monitor === null) throw new Error('no monitor')
-      return (await stage.nowMs()) - (await loadEvidence(sql, monitor)).observing_since_ms
+      return (await stage.nowMs()) - (await loadEvidenceOf(sql, monitor)).observing_since_ms
     })
   /** Allows for the database clock advancing between statements on a busy machine. */
   const expectSince = async (seconds: number) => {

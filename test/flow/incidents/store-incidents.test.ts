@@ -2,12 +2,13 @@
 
 import { describe, expect, test } from 'vitest'
 import { saveProgress } from '../../../coordinator/store/alerting/escalations.ts'
+import type { Sql } from '../../../coordinator/store/db/connection.ts'
 import { readEarlierOutages } from '../../../coordinator/store/incidents/earlier-outages.ts'
 import {
-  codeIsFree,
   confirmIncident,
-  insertIncident,
+  findTakenCodes,
   insertIncidentEvents,
+  insertIncidents,
   setIncidentCause,
 } from '../../../coordinator/store/incidents/incident-log.ts'
 import { listUnloggedReturns } from '../../../coordinator/store/incidents/late-returns.ts'
@@ -32,10 +33,10 @@ describe('an incident', () => {
     await open()
     await expect(open()).rejects.toThrow()
     const [{ code, id } = {}] = await stage.monitor.incidents()
-    expect(await codeIsFree(stage.sql, String(code))).toBe(false)
+    expect(await findTakenCodes(stage.sql, [String(code), 'FREE'])).toEqual([code])
     expect(await close(String(id))).toBe(true)
     expect(await close(String(id))).toBe(false)
-    expect(await codeIsFree(stage.sql, String(code))).toBe(true)
+    expect(await findTakenCodes(stage.sql, [String(code)])).toEqual([])
     await open()
   })
 
@@ -63,14 +64,16 @@ describe('an incident', () => {
     const id = newId()
     const opened = { since_at: nowMs, last_good_at: nowMs - agoMs, opened_at: nowMs }
     const said = { flapping: false, cause, vantages: [] }
-    await insertIncident(stage.sql, {
-      ...stage.key,
-      id,
-      code: 'K7QX',
-      kind: 'unconfirmed',
-      ...opened,
-      ...said,
-    })
+    await insertIncidents(stage.sql, [
+      {
+        ...stage.key,
+        id,
+        code: 'K7QX',
+        kind: 'unconfirmed',
+        ...opened,
+        ...said,
+      },
+    ])
     const confirmed = { customer_id: customerId(), id, since_at: nowMs - 1000, last_good_at: null, ...said }
     await confirmIncident(stage.sql, confirmed)
     const last_good_at = kept ? nowMs - agoMs : null
@@ -102,8 +105,9 @@ describe('an incident', () => {
       flapping: false,
       cause,
     }
-    await insertIncident(stage.sql, { ...incident, vantages: [vote] })
-    const unlogged = () => listUnloggedReturns(stage.sql, customerId(), id)
+    await insertIncidents(stage.sql, [{ ...incident, vantages: [vote] }])
+    const key = named(id)
+    const unlogged = async (sql: Sql = stage.sql) => (await listUnloggedReturns(sql, [key]))(key)
     await stage.returnLate(newId(), probeId)
     expect(await unlogged()).toEqual([])
     await stage.returnLate(testId, probeId)
@@ -121,7 +125,7 @@ describe('an incident', () => {
       }
       await insertIncidentEvents(sql, [{ ...event, type: 'returned_late' }])
       await setIncidentCause(sql, customerId(), id, late)
-      return listUnloggedReturns(sql, customerId(), id)
+      return unlogged(sql)
     })
     expect([seenWithin, await unlogged()]).toEqual([[], []])
     expect(await stage.monitor.incidents()).toMatchObject([{ cause: late }])
@@ -195,5 +199,6 @@ test.each([
 ] as const)('%s towards flapping', async (_, kind, byHand, count) => {
   await close(await open(kind), byHand)
   await stage.sql`update escalations set held = false where customer_id = ${customerId()}`
-  expect(await readEarlierOutages(stage.sql, stage.key)).toHaveLength(count)
+  const { key } = stage
+  expect((await readEarlierOutages(stage.sql, [key]))(key)).toHaveLength(count)
 })

@@ -1,9 +1,9 @@
 /** What the store knows about the tests behind an incident. */
 
 import { describe, expect, test } from 'vitest'
-import { recordOutageEnd } from '../../../coordinator/store/history/outages.ts'
+import { recordOutageEnds } from '../../../coordinator/store/history/outages.ts'
 import { readTestEvidence } from '../../../coordinator/store/history/results.ts'
-import { insertIncident } from '../../../coordinator/store/incidents/incident-log.ts'
+import { insertIncidents } from '../../../coordinator/store/incidents/incident-log.ts'
 import { cause, storedMonitor } from '../../support/samples/stored-monitor.ts'
 import { newId } from '../../support/samples/watched-monitor.ts'
 
@@ -12,7 +12,7 @@ const { open, customerId } = stage
 
 describe('an outage that is over', () => {
   const ended = async (id: string, passing: string[]) => {
-    await recordOutageEnd(stage.sql, customerId(), id, passing)
+    await recordOutageEnds(stage.sql, [{ customer_id: customerId(), id, passing }])
     const [{ last_fail_at, first_pass_at } = {}] = await stage.monitor.incidents()
     return { last_fail_at, first_pass_at }
   }
@@ -61,7 +61,7 @@ describe('an outage that is over', () => {
       cause,
       end,
     }
-    await insertIncident(stage.sql, { ...past, vantages: [] })
+    await insertIncidents(stage.sql, [{ ...past, vantages: [] }])
     expect((await stage.monitor.incidents()).find((incident) => incident.id === id)).toMatchObject(end)
   })
 
@@ -74,10 +74,16 @@ describe('an outage that is over', () => {
 
 test("a test's server response, and whether its reply came late, are read by its id", async () => {
   const told = await stage.tell('timeout', 30)
-  const read = () => readTestEvidence(stage.sql, customerId(), [told.id, newId()])
-  expect(await read()).toEqual(
-    new Map([[told.id, { outcome: 'timeout', detail: {}, rtt_ms: null, late: null, service: null }]]),
-  )
+  const keys = [told.id, newId()].map((id) => ({ customer_id: customerId(), id }))
+  const read = async (customer = customerId()) => (await readTestEvidence(stage.sql, keys))(customer, told.id)
+  expect(await read()).toMatchObject({
+    outcome: 'timeout',
+    detail: {},
+    rtt_ms: null,
+    late: null,
+    service: null,
+  })
+  expect(await read(newId())).toBeUndefined()
   await stage.returnLate(told.id, told.probe_id)
-  expect((await read()).get(told.id)?.late).toEqual({ rtt_ms: 900_000, legs: null })
+  expect((await read())?.late).toEqual({ rtt_ms: 900_000, legs: null })
 })

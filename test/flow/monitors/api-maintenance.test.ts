@@ -1,7 +1,7 @@
 /** Maintenance windows in the API (validation, effect and history), and availability. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { dayMs, hourMs, isoTime } from '../../../common/durations.ts'
-import { insertIncident } from '../../../coordinator/store/incidents/incident-log.ts'
+import { insertIncidents } from '../../../coordinator/store/incidents/incident-log.ts'
 import { type Ask, type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { addCoverage } from '../../support/samples/coverage.ts'
 import { addIncident, addProbe } from '../../support/samples/records.ts'
@@ -196,7 +196,7 @@ describe('availability', () => {
     const times = { since_at: at(since), last_good_at: at(good), opened_at: at(heard ?? since + 0.3) }
     const end = { last_fail_at: at(fail), first_pass_at: at(pass), resolved_at: at(heard ?? pass) }
     const cause = { outcome: 'timeout' as const, text: 'mail accepted, not back in 10 min', place: null }
-    await insertIncident(api.admin, { ...names, ...times, flapping: false, cause, vantages: [], end })
+    await insertIncidents(api.admin, [{ ...names, ...times, flapping: false, cause, vantages: [], end }])
   }
 
   beforeAll(async () => {
@@ -277,13 +277,15 @@ describe('availability', () => {
     const times = { since_at: at(10), last_good_at: at(9), opened_at: at(11), flapping: false }
     const cause = { outcome: 'timeout' as const, text: 'our probe unproven', place: null }
     const end = { resolved_at: at(13), last_fail_at: at(12), first_pass_at: at(13) }
-    await insertIncident(api.admin, {
-      ...names,
-      ...times,
-      cause,
-      end,
-      vantages: [{ ...vote, probe_id: newId() }],
-    })
+    await insertIncidents(api.admin, [
+      {
+        ...names,
+        ...times,
+        cause,
+        end,
+        vantages: [{ ...vote, probe_id: newId() }],
+      },
+    ])
     await addCoverage(api.admin, doubtful.id, at(0), at(240))
     expect((await ask('GET', `/v1/monitors/${doubtful.id}/availability?${period}`)).body).toMatchObject({
       availability_min: 1,

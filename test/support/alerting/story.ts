@@ -17,18 +17,12 @@ import type { Effect, VoteView } from '../../../coordinator/core/evaluation/evid
 import { acknowledge } from '../../../coordinator/flow/alerting/acknowledge.ts'
 import { reportUnreached } from '../../../coordinator/flow/alerting/unreached.ts'
 import { inTransaction, type Transaction } from '../../../coordinator/flow/context.ts'
-import {
-  confirmOpenIncident,
-  noteCorroboration,
-  openIncident,
-  recordPastIncident,
-  resolveOpenIncident,
-} from '../../../coordinator/flow/incidents/incident.ts'
+import { applyEffects } from '../../../coordinator/flow/incidents/effects.ts'
 import { openEscalations } from '../../../coordinator/store/alerting/reviews.ts'
 import {
   type ClaimedMonitor,
   lockMonitor,
-  saveEvaluation,
+  saveEvaluations,
 } from '../../../coordinator/store/incidents/evaluation.ts'
 import { readIncident } from '../../../coordinator/store/incidents/incident-log.ts'
 import { findAlertedByCode } from '../../../coordinator/store/notifications/phone-links.ts'
@@ -164,13 +158,9 @@ export class AlertStory {
             ? null
             : (monitor.state.incident ?? newIncident('down', this.#nowMs, this.#nowMs)),
       }
-      await saveEvaluation(tx.sql, monitor, {
-        state,
-        incidentId,
-        quiet: false,
-        awaitingSelfCheck: [],
-        evaluateAtMs: null,
-      })
+      await saveEvaluations(tx.sql, [
+        { monitor, state, incidentId, quiet: false, awaitingSelfCheck: [], evaluateAtMs: null },
+      ])
     })
     await reviewAlerts(this.#context)
   }
@@ -218,45 +208,23 @@ export class AlertStory {
       witnessed,
     })
     const { incident_id } = monitor
-    if (what === 'down' || what === 'unconfirmed') return await openIncident(tx, monitor, opening(what))
-    if (what === 'witnessed') return await openIncident(tx, monitor, opening('unconfirmed', true))
+    const apply = async (effect: Effect) =>
+      (await applyEffects(tx, [{ monitor, effects: [effect] }]))(monitor)
+    if (what === 'down' || what === 'unconfirmed') return await apply(opening(what))
+    if (what === 'witnessed') return await apply(opening('unconfirmed', true))
     if (what === 'past') {
-      await recordPastIncident(tx, monitor, {
-        kind: 'past_incident',
-        ...known,
-        last_fail_ms: known.since_ms,
-        first_pass_ms: null,
-        ended_ms: nowMs,
-      })
+      const end = { last_fail_ms: known.since_ms, first_pass_ms: null, ended_ms: nowMs }
+      await apply({ kind: 'past_incident', ...known, ...end })
       return null
     }
     if (incident_id === null) throw new Error(`${monitor.name} has no open incident`)
-    if (what === 'resolved') {
-      await resolveOpenIncident(tx, monitor, incident_id, {
-        votes: passing,
-      })
-      return null
-    }
-    if (what === 'seen' || what === 'unseen') {
-      const effect = { kind: 'corroborate_incident', witnessed: what === 'seen', votes: failing } as const
-      await noteCorroboration(tx, monitor, incident_id, effect)
-      return incident_id
-    }
-    if (what === 'confirmed')
-      await confirmOpenIncident(tx, monitor, incident_id, {
-        kind: 'confirm_incident',
-        ...known,
-      })
-    else {
-      const kind = (await readIncident(tx.sql, monitor.customer_id, incident_id))?.kind ?? 'down'
-      const rights = what === 'put_off' ? 'operator' : this.#setting.is_team ? 'team' : 'customer'
-      await acknowledge(
-        tx,
-        { ...monitor, id: incident_id, kind },
-        { by: 'a person', contact_id: null },
-        rights,
-      )
-    }
+    if (what === 'resolved') return await apply({ kind: 'resolve_incident', votes: passing })
+    if (what === 'seen' || what === 'unseen')
+      return await apply({ kind: 'corroborate_incident', witnessed: what === 'seen', votes: failing })
+    if (what === 'confirmed') return await apply({ kind: 'confirm_incident', ...known })
+    const kind = (await readIncident(tx.sql, monitor.customer_id, incident_id))?.kind ?? 'down'
+    const rights = what === 'put_off' ? 'operator' : this.#setting.is_team ? 'team' : 'customer'
+    await acknowledge(tx, { ...monitor, id: incident_id, kind }, { by: 'a person', contact_id: null }, rights)
     return incident_id
   }
 

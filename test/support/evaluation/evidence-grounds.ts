@@ -7,7 +7,6 @@ import type { Outcome, Overdue, SelfCheck, TestResult } from '../../../common/wi
 import { initialMonitorState } from '../../../coordinator/core/evaluation/evaluate.ts'
 import type { Evidence, MonitorState } from '../../../coordinator/core/evaluation/evidence.ts'
 import { insertJob, lockMonitor } from '../../../coordinator/store/incidents/evaluation.ts'
-import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
 import type { SimJob, Surroundings } from '../../sim/coordination.ts'
 import { MachineClock } from '../../sim/machine-clock.ts'
 import type { SimProbe } from '../../sim/probe.ts'
@@ -16,6 +15,7 @@ import { Seats } from '../../sim/seats.ts'
 import type { TestDatabase } from '../database/database.ts'
 import { testPlan } from '../probe/plans.ts'
 import { newId, WatchedMonitor } from '../samples/watched-monitor.ts'
+import { loadEvidenceOf } from './load-evidence.ts'
 import { uptimeOf } from './uptime.ts'
 
 export const holders = ['eu', 'us', 'ap'] as const
@@ -164,7 +164,7 @@ export async function postgresEvidence(own: TestDatabase): Promise<EvidenceGroun
     async evidence(state = {}) {
       const claimed = await lockMonitor(sql, customerId, monitor_id)
       if (claimed === null) throw new Error('the monitor is not there')
-      return await loadEvidence(sql, { ...claimed, state: { ...claimed.state, ...state } })
+      return await loadEvidenceOf(sql, { ...claimed, state: { ...claimed.state, ...state } })
     },
   }
 }

@@ -4,7 +4,7 @@
  */
 import { silentLogger } from '../../../common/log.ts'
 import { rollUpNext } from '../../../coordinator/flow/history/history.ts'
-import { insertIncident } from '../../../coordinator/store/incidents/incident-log.ts'
+import { insertIncidents } from '../../../coordinator/store/incidents/incident-log.ts'
 import type { TestApi } from '../coordinator/api.ts'
 import { addProbe, type RecordedMonitor } from './records.ts'
 import { newId } from './watched-monitor.ts'
@@ -112,20 +112,22 @@ export async function addKnownMonth(api: TestApi, name = 'Acme') {
 
 async function addOutages({ admin }: TestApi, { id, customer_id }: RecordedMonitor): Promise<void> {
   for (const [from, to] of outages)
-    await insertIncident(admin, {
-      id: newId(),
-      customer_id,
-      monitor_id: id,
-      code: 'PAST',
-      kind: 'down',
-      flapping: false,
-      vantages: [],
-      last_good_at: at(from),
-      since_at: at(from + interval),
-      opened_at: at(from + interval + 1),
-      cause: { outcome: 'timeout', place: null, text: 'no connection to mx.acme.example' },
-      end: { last_fail_at: at(to - interval), first_pass_at: at(to), resolved_at: at(to + 1) },
-    })
+    await insertIncidents(admin, [
+      {
+        id: newId(),
+        customer_id,
+        monitor_id: id,
+        code: 'PAST',
+        kind: 'down',
+        flapping: false,
+        vantages: [],
+        last_good_at: at(from),
+        since_at: at(from + interval),
+        opened_at: at(from + interval + 1),
+        cause: { outcome: 'timeout', place: null, text: 'no connection to mx.acme.example' },
+        end: { last_fail_at: at(to - interval), first_pass_at: at(to), resolved_at: at(to + 1) },
+      },
+    ])
   await admin`
     update incidents set acknowledged_at = opened_at + interval '4 minutes'
     where monitor_id = ${id} and since_at > ${at(change - 60)}`

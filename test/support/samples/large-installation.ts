@@ -10,7 +10,7 @@ import type { VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
 import type { Sql } from '../../../coordinator/store/db/connection.ts'
 import { recordHealthEvidence } from '../../../coordinator/store/fleet/ingest.ts'
 import { insertResults } from '../../../coordinator/store/history/insert-results.ts'
-import { insertIncident } from '../../../coordinator/store/incidents/incident-log.ts'
+import { insertIncidents } from '../../../coordinator/store/incidents/incident-log.ts'
 import { insertMaintenanceWindow } from '../../../coordinator/store/monitors/maintenance.ts'
 import { passedTest } from '../../bench/passed-test.ts'
 import { startUptimeOf } from '../evaluation/uptime.ts'
@@ -180,7 +180,7 @@ async function addTrouble(
     const text = `${unproven ? 'probe not verified: ' : ''}mail accepted, not back in 10 min`
     const cause = { outcome: 'timeout', place: unproven ? 'our_side' : 'accepted_then_lost', text } as const
     const times = { last_good_at: since_at - 5 * minuteMs, opened_at: since_at + 11 * minuteMs }
-    await insertIncident(sql, { ...incident, ...times, flapping, cause, vantages })
+    await insertIncidents(sql, [{ ...incident, ...times, flapping, cause, vantages }])
     await storeInFull(sql, monitor.monitor_id)
     await sql`
       update full_results set outcome = 'timeout', returned_at = null, rtt_ms = null,

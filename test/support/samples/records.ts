@@ -14,7 +14,7 @@ import { insertAssignments } from '../../../coordinator/store/fleet/assignments.
 import { openSession, saveEnrolment } from '../../../coordinator/store/fleet/probe-link.ts'
 import { insertProbe } from '../../../coordinator/store/fleet/probes.ts'
 import { insertResults } from '../../../coordinator/store/history/insert-results.ts'
-import { insertIncident, insertIncidentEvents } from '../../../coordinator/store/incidents/incident-log.ts'
+import { insertIncidentEvents, insertIncidents } from '../../../coordinator/store/incidents/incident-log.ts'
 import { insertNotifications } from '../../../coordinator/store/notifications/outbox.ts'
 import { saveWarning } from '../../../coordinator/store/warnings/warnings.ts'
 import { uptimeOf } from '../evaluation/uptime.ts'
@@ -120,18 +120,20 @@ export async function addIncident(
     place: 'accepted_then_lost',
     text: 'mail accepted, not back in 10 min',
   } as const
-  await insertIncident(sql, {
-    ...incident,
-    monitor_id,
-    code,
-    kind: 'down',
-    since_at: nowMs - 700_000,
-    last_good_at: nowMs - 1_900_000,
-    opened_at: nowMs,
-    flapping: false,
-    cause,
-    vantages: [vote],
-  })
+  await insertIncidents(sql, [
+    {
+      ...incident,
+      monitor_id,
+      code,
+      kind: 'down',
+      since_at: nowMs - 700_000,
+      last_good_at: nowMs - 1_900_000,
+      opened_at: nowMs,
+      flapping: false,
+      cause,
+      vantages: [vote],
+    },
+  ])
   const progress = {
     last: { step: 0, round: 0, taken_ms: nowMs },
     next: { step: 1, round: 0, due_ms: nowMs + 600_000 },

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, beforeEach } from 'vitest'
 import type { Outcome } from '../../../common/wire/results.ts'
 import type { Sql } from '../../../coordinator/store/db/connection.ts'
 import { insertLateReturns } from '../../../coordinator/store/fleet/ingest.ts'
-import { closeIncident, insertIncident } from '../../../coordinator/store/incidents/incident-log.ts'
+import { closeIncidents, insertIncidents } from '../../../coordinator/store/incidents/incident-log.ts'
 import { insertNotifications, type NewNotification } from '../../../coordinator/store/notifications/outbox.ts'
 import { dropEarlierAlerts } from '../alerting/time.ts'
 import { freshDatabase, type TestDatabase } from '../database/database.ts'
@@ -50,18 +50,20 @@ export function storedMonitor() {
     async open(kind: 'down' | 'unconfirmed' = 'down', agoMs = 0): Promise<string> {
       const id = newId()
       const opened_at = (await nowMs()) - agoMs
-      await insertIncident(monitor.sql, {
-        ...key(),
-        id,
-        code: id.slice(-6),
-        kind,
-        flapping: false,
-        cause,
-        vantages: [],
-        since_at: opened_at - 60_000,
-        last_good_at: null,
-        opened_at,
-      })
+      await insertIncidents(monitor.sql, [
+        {
+          ...key(),
+          id,
+          code: id.slice(-6),
+          kind,
+          flapping: false,
+          cause,
+          vantages: [],
+          since_at: opened_at - 60_000,
+          last_good_at: null,
+          opened_at,
+        },
+      ])
       await monitor.sql`
         insert into escalations (customer_id, subject_id, owner_id, monitor_id, held)
         values (${monitor.customerId}, ${id}, ${monitor.customerId}, ${monitor.id}, false)`
@@ -69,7 +71,13 @@ export function storedMonitor() {
     },
 
     close: async (id: string, byHand = false) =>
-      closeIncident(monitor.sql, monitor.customerId, id, await nowMs(), byHand),
+      (
+        await closeIncidents(
+          monitor.sql,
+          [{ customer_id: monitor.customerId, id, now_ms: await nowMs() }],
+          byHand,
+        )
+      ).has(id),
 
     async addNotification(incident_id: string, changes: Partial<NewNotification> = {}): Promise<string> {
       const { customerId, methodId } = monitor

@@ -4,8 +4,10 @@
  */
 import { describe, expect, test } from 'vitest'
 import {
+  isCountCurrent,
   type MassOutageHold,
   type OutageCounts,
+  recountTimeMs,
   reviewMassOutageHold,
 } from '../../../coordinator/core/fleet/mass-outage-hold.ts'
 
@@ -59,4 +61,15 @@ describe('a mass outage', () => {
     const { hold } = reviewMassOutageHold(none, mass, 0)
     expect(reviewMassOutageHold(hold, { failing: 1, watched: 40 }, min).holdUntilMs).toBe(3 * min)
   })
+})
+
+test('few outages are counted again at once, and thousands at one server after a pause', () => {
+  const nowMs = 1_000_000
+  const isCurrent = (outages: number, laterMs: number) =>
+    isCountCurrent(
+      { since_ms: null, seen_ms: null, recount_ms: recountTimeMs(outages, nowMs) },
+      nowMs + laterMs,
+    )
+  expect([isCurrent(499, 0), isCurrent(10_000, 1999), isCurrent(10_000, 2000)]).toEqual([false, true, false])
+  expect([isCurrent(1_000_000, 10_000), isCurrent(10_000, -60_000)]).toEqual([false, false])
 })

@@ -37,12 +37,15 @@ const backing: Installation = {
   has_other_channels: false,
   references: [reference],
   watched_domains: 1,
+  evaluation_lag_s: 0,
 }
 const boundS = 600 + 600 + 630 + 30
 
 describe("a monitor's maximum time to alert", () => {
   it.each<[string, Parameters<typeof timeToAlert>, number | null, string[]]>([
     ['all is there', [monitor, both, atOnce, backing], boundS, []],
+    ['evaluation keeps up', [monitor, both, atOnce, { ...backing, evaluation_lag_s: 2 }], boundS, []],
+    ['evaluation is behind', [monitor, both, atOnce, { ...backing, evaluation_lag_s: 9.5 }], boundS + 20, []],
     ['a person watches the terminal', [monitor, both, atOnce, { ...backing, sms: 'terminal' }], boundS, []],
     [
       'the console is the only gateway',

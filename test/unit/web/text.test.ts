@@ -307,6 +307,10 @@ describe('a monitor and its parts', () => {
     expect(timeToAlertSentence(sampleMonitor({ vantages: 2, detection_bound_now_s: 2060 }))).toContain(
       'because some locations are unhealthy. With all locations healthy, it is',
     )
+    const late = (detection_bound_now_s: number) =>
+      timeToAlertSentence(sampleMonitor({ detection_bound_now_s, evaluation_delay_s: 60 }))
+    expect(late(1720)).toContain('because evaluation is behind. Normally it is 27 min 40 s.')
+    expect(late(2120)).toContain('because evaluation is behind, and only 2 of 3 locations have a probe.')
   })
   it('states no time without a healthy quorum, before the first reply, or in maintenance', () => {
     const tooFew: Partial<Monitor> = { detection_bound_now_s: null, detection_bound_lacks: ['vantages'] }

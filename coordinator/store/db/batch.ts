@@ -1,0 +1,58 @@
+/** Passes many monitors, incidents or results to one statement, and sorts its rows back to them. */
+import { arrayOf } from './arrays.ts'
+import type { Part, Sql } from './connection.ts'
+
+export type OfMonitor = { customer_id: string; monitor_id: string }
+/** Of an incident or a result. */
+export type Key = { customer_id: string; id: string }
+
+/** Only for ids, numbers and words that need no quotes. Times are passed as `float8` milliseconds. */
+export type Column<Row> = [type: 'uuid' | 'int' | 'float8', read: (row: Row) => string | number | null]
+
+/**
+ * A table `w` with these columns and each row's `place`, counted from 1. Join other tables laterally: in a
+ * burst the statistics are out of date, and the planner would read them whole.
+ */
+export function tableOf<Row>(sql: Sql, rows: readonly Row[], columns: Record<string, Column<Row>>): Part {
+  const arrays = Object.values(columns).map(
+    ([type, read]) => sql`${arrayOf([...rows], read)}::${sql.unsafe(type)}[]`,
+  )
+  return sql`unnest(${arrays.reduce((some, next) => sql`${some}, ${next}`)})
+    with ordinality as w (${sql.unsafe(Object.keys(columns).join())}, place)`
+}
+
+/** `tableOf` monitors, with their keys and any `more` columns. */
+export const monitorTable = <Row extends OfMonitor>(
+  sql: Sql,
+  rows: readonly Row[],
+  more: Record<string, Column<Row>> = {},
+): Part =>
+  tableOf(sql, rows, {
+    customer_id: ['uuid', (row) => row.customer_id],
+    monitor_id: ['uuid', (row) => row.monitor_id],
+    ...more,
+  })
+
+export const keyTable = (sql: Sql, keys: readonly Key[]): Part =>
+  tableOf(sql, keys, { customer_id: ['uuid', (row) => row.customer_id], id: ['uuid', (row) => row.id] })
+
+/** The monitor of the current row of `w`. */
+export const monitorOfRow = (sql: Sql) => ({ customer_id: sql`w.customer_id`, monitor_id: sql`w.monitor_id` })
+
+/** Runs `read` unless there is nothing to ask, and returns a way to get the rows for each of `asked`. */
+export async function rowsFor<Asked, Row extends { place: number }>(
+  asked: readonly Asked[],
+  read: () => PromiseLike<Row[]>,
+): Promise<(one: Asked) => Row[]> {
+  const found = new Map<Asked | undefined, Row[]>(asked.map((one) => [one, []]))
+  for (const row of asked.length === 0 ? [] : await read()) found.get(asked[row.place - 1])?.push(row)
+  return (one) => found.get(one) ?? []
+}
+
+/**
+ * For the rest of the transaction. Plans are cached, and one that was made while a table was empty would scan
+ * the table for every row of a batch, just when an outage fills it.
+ */
+export async function preferIndexes(sql: Sql): Promise<void> {
+  await sql`select set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true)`
+}

@@ -1,0 +1,145 @@
+/** Which monitors are due for evaluation, and in which order they get their turn. */
+import { arrayOf } from '../db/arrays.ts'
+import { monitorTable, type OfMonitor } from '../db/batch.ts'
+import { type Due, earliestDue } from '../db/clock.ts'
+import type { Sql } from '../db/connection.ts'
+
+export type NewRecords = {
+  probeId: string
+  /** Monitors with a new record of any kind. */
+  told: readonly OfMonitor[]
+  /** Monitors with a new record other than a clean pass. */
+  troubled: readonly OfMonitor[]
+  /** Monitors with a new result that is not just another failure (core/evaluation/long-outage.ts). */
+  changed: readonly OfMonitor[]
+  returned: readonly OfMonitor[]
+  /** Failures that were reported late (core/evaluation/past-outage.ts), with clock-corrected start times. */
+  late: readonly { monitor_id: string; started_at: number }[]
+  /** The probe has shown that it is healthy, so monitors that were waiting for this can be evaluated. */
+  proved: boolean
+}
+
+/**
+ * Marks monitors for evaluation, and returns how many. A `quiet` monitor is not marked by a result that only
+ * repeats its status, and any other monitor by every record.
+ *
+ * Monitors that are already due are updated too. This locks them, so their evaluation waits for this commit.
+ * One that is being evaluated gets a request instead, so that ingest does not wait. Only late failures and
+ * replies do wait, because an evaluation must not see them without their marks. All batches then lock in the
+ * same order, so that they cannot deadlock.
+ */
+export async function markForEvaluation(
+  sql: Sql,
+  { probeId, told, troubled, changed, returned, late, proved }: NewRecords,
+): Promise<number> {
+  const concerned = [...told, ...troubled, ...returned]
+  const customerIds = [...new Set(concerned.map((monitor) => monitor.customer_id))]
+  const idsOf = (monitors: readonly { monitor_id: string }[]) =>
+    sql`${arrayOf([...monitors], ({ monitor_id }) => monitor_id)}::uuid[]`
+  const [marked] = await sql<{ count: number }[]>`
+    with concerned as (
+      select customer_id, monitor_id from monitor_states
+      where customer_id = any(${customerIds}::uuid[]) and monitor_id = any(${idsOf(concerned)})
+        and (not quiet or monitor_id = any(case when decision = 'down'
+          then ${idsOf([...changed, ...returned, ...late])} else ${idsOf(troubled)} end))
+      union
+      select customer_id, monitor_id from monitor_states
+      where ${proved} and awaiting_proof @> array[${probeId}]::uuid[] and awaiting_proof <> '{}'
+        -- In a backlog, every batch would update thousands that are waiting for their turn anyway.
+        and (judge_at < now() - interval '1 second') is not true),
+    locked as (
+      select s.customer_id, s.monitor_id
+      from (select * from concerned order by customer_id, monitor_id) c
+      cross join lateral (
+        select customer_id, monitor_id from monitor_states
+        where customer_id = c.customer_id and monitor_id = c.monitor_id
+        for update ${late.length + returned.length > 0 ? sql`` : sql`skip locked`}) s),
+    requested as (
+      insert into evaluation_requests select * from concerned except select * from locked),
+    updated as (
+      update monitor_states s set judge_at = least(s.judge_at, now()), quiet = false,
+        returned_late = s.returned_late or s.monitor_id = any(${idsOf(returned)}),
+        late_since = least(s.late_since, (
+          select to_timestamp(min(told.started_at) / 1000)
+          from unnest(${idsOf(late)}, ${late.map((failure) => failure.started_at)}::float8[])
+            as told (monitor_id, started_at)
+          where told.monitor_id = s.monitor_id))
+      from locked l
+      where s.customer_id = l.customer_id and s.monitor_id = l.monitor_id)
+    select count(*) from concerned`
+  return marked?.count ?? 0
+}
+
+/** Marks the monitors that were locked when their results arrived, unless they still are. */
+export async function markRequested(sql: Sql): Promise<void> {
+  await sql`
+    with locked as (
+      select s.* from (select distinct * from evaluation_requests) r
+      cross join lateral (
+        select customer_id, monitor_id from monitor_states
+        where customer_id = r.customer_id and monitor_id = r.monitor_id for update skip locked) s),
+    taken as (delete from evaluation_requests where monitor_id = any(array(select monitor_id from locked)))
+    update monitor_states s set judge_at = least(s.judge_at, now()), quiet = false
+    from locked l where s.customer_id = l.customer_id and s.monitor_id = l.monitor_id`
+}
+
+const roundSizeMin = 200
+/** Listing a round reads the whole backlog, so a round takes at least this share of it. */
+const roundShareMin = 0.05
+
+/**
+ * The next round of due monitors: the oldest of every customer, then the second oldest, and so on, and
+ * customers with few first. `isConfirming`: those with a confirmation in progress, or else all others.
+ */
+export const listRound = (sql: Sql, isConfirming: boolean): Promise<OfMonitor[]> => sql<OfMonitor[]>`
+  with due as (
+    select customer_id, monitor_id, judge_at, count(*) over (partition by customer_id) as waiting,
+      row_number() over (partition by customer_id order by judge_at) as place
+    from (
+      select * from monitor_states
+      where (decision in ('suspected', 'partial', 'unconfirmed')) = ${isConfirming} and judge_at <= now()
+      -- An unknown limit keeps the planner on the index, even with the statistics from a backlog.
+      order by judge_at limit (select null::int)) s)
+  select customer_id, monitor_id from due order by place, waiting, judge_at
+  limit (
+    select greatest(${roundSizeMin}::int, count(*) filter (where place = 1),
+      count(*) * ${roundShareMin}::float8)
+    from due)`
+
+/**
+ * Locks those of the monitors that are still due. It also takes the other row locks that an evaluation may
+ * need, and skips a monitor if one is held, so that the rest of a batch does not wait for it.
+ */
+export const claimMonitors = (sql: Sql, monitors: readonly OfMonitor[]): Promise<OfMonitor[]> => sql<
+  OfMonitor[]
+>`
+  select w.customer_id, w.monitor_id from ${monitorTable(sql, monitors)}
+  cross join lateral (
+    select id from monitors where customer_id = w.customer_id and id = w.monitor_id
+    for key share skip locked) m
+  cross join lateral (
+    select incident_id from monitor_states
+    where customer_id = w.customer_id and monitor_id = m.id
+      -- Not as an index condition, or the planner may scan all that are due for each.
+      and (judge_at <= now()) is true
+    for update skip locked) s
+  where not exists (select from incidents where customer_id = w.customer_id and id = s.incident_id offset 0)
+    or exists (
+      select from incidents where customer_id = w.customer_id and id = s.incident_id
+      for no key update skip locked)`
+
+/** Retries after `delayMs`, so that an evaluation that keeps failing does not block the others. */
+export async function postponeEvaluation(sql: Sql, monitor: OfMonitor, delayMs: number): Promise<void> {
+  await sql`
+    update monitor_states set judge_at = now() + ${delayMs} * interval '1 millisecond'
+    where customer_id = ${monitor.customer_id} and monitor_id = ${monitor.monitor_id}`
+}
+
+export const nextEvaluationDue = (sql: Sql): Promise<Due | null> =>
+  earliestDue(sql, sql`judge_at`, sql`monitor_states where judge_at is not null`)
+
+/** How long the monitor that has been due longest has waited. */
+export async function readEvaluationLagS(sql: Sql): Promise<number> {
+  const due = await nextEvaluationDue(sql)
+  return due === null ? 0 : Math.max(0, due.now_ms - due.due_ms) / 1000
+}
