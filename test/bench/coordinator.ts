@@ -3,6 +3,7 @@
  */
 import { chmodSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
 import { silentLogger as logger } from '../../common/log.ts'
 import { systemRuntime as runtime } from '../../common/runtime.ts'
 import { connect } from '../../coordinator/store/db/connection.ts'
@@ -69,6 +70,13 @@ export async function startCoordinator(settings: Record<string, string> = {}) {
   }
 }
 export type Coordinator = Awaited<ReturnType<typeof startCoordinator>>
+
+/** Of one core, for the coordinator and its database together. */
+export async function cpuPercent({ cpuMs }: Coordinator, seconds: number): Promise<number> {
+  const before = cpuMs()
+  await pause(seconds * 1000)
+  return Math.round((cpuMs() - before) / seconds) / 10
+}
 
 function cpuMsWithChildren(root: number): number {
   const processes = readdirSync('/proc').flatMap((pid) => {

@@ -6,11 +6,10 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { systemRuntime as runtime } from '../../common/runtime.ts'
 import type { Sql } from '../../coordinator/store/db/connection.ts'
-import { planColumns } from '../../coordinator/store/monitors/monitor-columns.ts'
 import { addCustomers, addMonitors } from '../support/samples/large-installation.ts'
-import { type Coordinator, startCoordinator } from './coordinator.ts'
-import { median, type Row } from './report.ts'
-import { enrolProbes, SimulatedProbe } from './simulated-probe.ts'
+import { type Coordinator, cpuPercent, startCoordinator } from './coordinator.ts'
+import { againstGoal, median, type Row } from './report.ts'
+import { enrolProbes, loadAssignments, SimulatedProbe, startTesting } from './simulated-probe.ts'
 
 const sizes = (process.env.GROWTH_SIZES ?? '1000,10000,100000,1000000').split(',').map(Number)
 /** Monitors per group of three probes. Larger sizes add probes, whose assignments are loaded by SQL. */
@@ -21,11 +20,14 @@ const waitSMax = 900
 
 export async function benchGrowth(): Promise<Row[]> {
   const rows: Row[] = []
+  const assigning: Row[] = []
   for (const [n, monitors] of sizes.entries()) {
     const startedMs = runtime.monotonicMs()
     const coordinator = await startCoordinator()
     const figures = await measure(coordinator, monitors).finally(coordinator.stop)
     console.error('growth:', { monitors, ...figures, wholeS: secondsSince(startedMs) })
+    if (monitors === groupSize)
+      assigning.push(againstGoal('assign-100000', figures.assignS, 60, 's', 'until the probes have them'))
     const ours = figures.busyCpuPercent
     const floor = ((rows.at(-1)?.ours ?? ours) * monitors) / (sizes[n - 1] ?? monitors)
     const met = ours <= floor && figures.resultsPerS >= (0.9 * 3 * monitors) / 1200 - 1
@@ -41,7 +43,7 @@ export async function benchGrowth(): Promise<Row[]> {
       runs: 1,
     })
   }
-  return rows
+  return [...rows, ...assigning]
 }
 
 const rounded = (value: number) => Math.round(value * 10) / 10
@@ -109,35 +111,8 @@ async function load(sql: Sql, monitors: number, groups: number): Promise<void> {
   await addMonitors(sql, size, runtime.wallMs())
   await sql`analyze`
   if (groups === 1) return
-  await sql`
-    insert into assignments (customer_id, id, monitor_id, probe_id, generation, phase_ms, first_slot, epoch_ms, plan)
-    select customer_id, gen_random_uuid(), m.id, p.id, 1, p.n % 3 * 400000, 0, extract(epoch from epoch_at) * 1000,
-      (select jsonb_strip_nulls(to_jsonb(plan))
-        from (select m.id as monitor_id, ${planColumns(sql)}) plan)
-    from monitors m
-    join (select id, row_number() over (order by id) - 1 as n from probes) p
-      on p.n / 3 = abs(hashtext(m.id::text) % ${groups}::int)
-    order by customer_id, m.id`
+  await loadAssignments(sql, groups)
   await sql`vacuum analyze`
-}
-
-/** Each probe reports once a second, at its own offset. Returns a function that stops them. */
-function startTesting(probes: SimulatedProbe[]): () => void {
-  const testedMs = probes.map(() => runtime.wallMs())
-  let turn = 0
-  const timer = setInterval(() => {
-    const n = turn++ % probes.length
-    const nowMs = runtime.wallMs()
-    probes[n]?.test(testedMs[n] ?? nowMs, nowMs)
-    testedMs[n] = nowMs
-  }, 1000 / probes.length)
-  return () => clearInterval(timer)
-}
-
-async function cpuPercent({ cpuMs }: Coordinator, seconds: number): Promise<number> {
-  const before = cpuMs()
-  await pause(seconds * 1000)
-  return rounded((cpuMs() - before) / seconds / 10)
 }
 
 const questions = {

@@ -12,7 +12,8 @@ import { benchDecisionToGateway } from './decision-to-gateway.ts'
 import { benchDevLoop } from './dev-loop.ts'
 import { benchGrowth } from './growth.ts'
 import { benchIngest } from './ingest.ts'
-import { benchMassOutage } from './mass-outage.ts'
+import { benchLongOutage } from './long-outage.ts'
+import { benchHugeOutage, benchMassOutage, benchProviderOutage } from './mass-outage.ts'
 import { benchOnboarding } from './onboarding.ts'
 import { benchProbeCpu } from './probe-cpu.ts'
 import { print, type Row } from './report.ts'
@@ -41,6 +42,9 @@ const benches: Record<string, Bench> = {
   'dashboard-queries': benchDashboardQueries,
   'decision-to-gateway': benchDecisionToGateway,
   'mass-outage': benchMassOutage,
+  'provider-outage': benchProviderOutage,
+  'huge-outage': benchHugeOutage,
+  'long-outage': benchLongOutage,
   'status-page': benchStatusPage,
   'worst-customer': benchWorstCustomer,
   'dev-loop': benchDevLoop,

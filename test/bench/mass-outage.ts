@@ -1,107 +1,134 @@
 /**
- * `mass-outage`: 10,000 monitors of 400 customers fail in the same second, at one server and domain per
- * customer. Three simulated probes report that to a real coordinator. The figure is how long after the end of
- * the mass-outage hold the last customer's first alert reaches the SMS gateway.
+ * Thousands of monitors fail in the same second, 25 of each customer. All times count from the failure, and
+ * include the 31 s after which the first location re-tests.
  */
-import { once } from 'node:events'
-import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 import { holdMs } from '../../coordinator/core/fleet/mass-outage-hold.ts'
-import { addCustomers, addMonitors } from '../support/samples/large-installation.ts'
-import { type Coordinator, startCoordinator } from './coordinator.ts'
+import { only } from '../../coordinator/store/db/listing.ts'
+import { countOpenIncidents, type Scene, until, withScene } from './outage-scene.ts'
 import { againstGoal, type Row } from './report.ts'
-import { enrolProbes, SimulatedProbe } from './simulated-probe.ts'
 
-const size = { monitors: 10_000, customers: 400, resultsPerLocation: 0, pastIncidents: 0 }
-/** Time for the assignments to reach the probes. */
-const leadS = 60
-const waitSMax = 900
+const monitorsPerCustomer = 25
+const waitSMax = 1200
+const sinceFailure = 'after the failure'
 
-export async function benchMassOutage(): Promise<Row> {
-  const sms: { to: string; at: number }[] = []
-  const gateway = createServer(({ url = '' }, response) => {
-    const query = new URL(url, 'http://gateway').searchParams
-    if (query.get('text')?.startsWith('DOWN')) sms.push({ to: query.get('to') ?? '', at: Date.now() })
-    response.writeHead(204).end()
+const sizeOf = (monitors: number) => ({ monitors, customers: monitors / monitorsPerCustomer })
+
+/** When other customers' monitors fail, from the mass outage. The first does so while all is quiet. */
+const unrelatedS = [-35, 1, 3, 6, 10, 15]
+
+/** `mass-outage`: each customer has its own server, so the alerts are held. */
+export const benchMassOutage = (): Promise<Row[]> =>
+  withScene(sizeOf(10_000), async (scene) => {
+    const { failedMs, firstS, lastS, unrelated } = await failAll(scene, { others: unrelatedS })
+    const [idleS = 0, ...meanwhileS] = unrelated
+    const lastAlertMs = await awaitAlerts(scene)
+    const { since_at } = only(await scene.admin<{ since_at: number | null }[]>`select since_at from fleet`)
+    if (since_at === null) throw new Error('there was no mass-outage hold')
+    const heldCount = [...scene.alertedMs.values()].filter((atMs) => atMs >= since_at + holdMs).length
+    console.error('mass-outage:', { holdBeganS: (since_at - failedMs) / 1000, heldCount, idleS, meanwhileS })
+    return [
+      againstGoal('mass-outage-first', firstS, 40, 's', sinceFailure),
+      againstGoal('mass-outage-all', lastS, 60, 's', sinceFailure),
+      againstGoal('mass-outage-unrelated', Math.max(...meanwhileS) - idleS, 3, 's', 'later than while idle'),
+      againstGoal('mass-outage', (lastAlertMs - since_at - holdMs) / 1000, 60, 's', 'after the hold'),
+    ]
   })
-  await once(gateway.listen(0, '127.0.0.1'), 'listening')
-  const url = `http://127.0.0.1:${(gateway.address() as AddressInfo).port}/?to={to}&text={text}`
-  const coordinator = await startCoordinator({
-    MAILSCOUT_SMS_GATEWAYS: JSON.stringify([{ kind: 'http', url }]),
-    MAILSCOUT_REFERENCES: 'echo@reference.example',
-  })
-  try {
-    const { failedMs, probes } = await fail(coordinator)
-    const reporting = setInterval(() => probes.map((probe) => probe.report()), 200)
-    const firsts = () => [...Map.groupBy(sms, ({ to }) => to).values()].map(([first]) => first?.at ?? 0)
-    const read = async () => {
-      const [row] = await coordinator.admin<{ down: number; last_ms: number; hold_ms: number | null }[]>`
-        select count(*) as down, max(down_at) as last_ms, (select since_at from fleet) as hold_ms
-        from incidents where kind = 'down'`
-      return row ?? { down: 0, last_ms: 0, hold_ms: null }
-    }
-    while (firsts().length < size.customers || (await read()).down < size.monitors) {
-      if (Date.now() > failedMs + waitSMax * 1000)
-        throw new Error(`only ${firsts().length} customers were alerted`)
-      await pause(1000)
-    }
-    clearInterval(reporting)
-    for (const probe of probes) probe.close()
-    const { last_ms, hold_ms } = await read()
-    if (hold_ms === null) throw new Error('there was no mass-outage hold')
-    const afterS = (ms: number) => Math.round((ms - failedMs) / 1000)
-    console.error('mass-outage:', {
-      holdBeganS: afterS(hold_ms),
-      allConfirmedS: afterS(last_ms),
-      sms: sms.length,
+
+/** `provider-outage`: all are at one server, so nothing is held. Then the server recovers. */
+export const benchProviderOutage = (): Promise<Row[]> =>
+  withScene(sizeOf(10_000), async (scene) => {
+    const { admin, probes } = scene
+    const { failedMs, firstS, lastS } = await failAll(scene, { isOneServer: true })
+    const alertedS = ((await awaitAlerts(scene)) - failedMs) / 1000
+    console.error('provider-outage:', { firstS, lastS })
+    await until('the alerting', waitSMax, async () => {
+      return (await admin`select from alert_reviews where due_at <= now() limit 1`).length === 0
     })
-    return againstGoal(
-      'mass-outage',
-      (Math.max(...firsts()) - hold_ms - holdMs) / 1000,
-      60,
-      's',
-      'after the hold',
+    scene.fail([])
+    const recoveredMs = Date.now()
+    for (const probe of probes) probe.testFailing()
+    await until('the recovery', waitSMax, async () => (await countOpenIncidents(admin)) === 0)
+    const { last_ms } = only(
+      await admin<{ last_ms: number }[]>`select max(resolved_at) last_ms from incidents`,
     )
-  } finally {
-    gateway.closeAllConnections()
-    gateway.close()
-    await coordinator.stop()
+    return [
+      againstGoal('provider-outage-alerts', alertedS, 75, 's', sinceFailure),
+      againstGoal('provider-recovery', (last_ms - recoveredMs) / 1000, 60, 's', 'after the recovery'),
+    ]
+  })
+
+/** `huge-outage`: ten times as many as in `mass-outage`, beside that size. */
+export async function benchHugeOutage(): Promise<Row[]> {
+  const run = (monitors: number) =>
+    withScene(sizeOf(monitors), async (scene) => ({ ...(await failAll(scene)), peakMb: scene.peakMb() }))
+  const small = await run(10_000)
+  const huge = await run(100_000)
+  console.error('huge-outage:', { small, huge })
+  const row = againstGoal('huge-outage', huge.lastS, 12 * small.lastS, 's', '')
+  return [
+    { ...row, floor: small.lastS, ratio: huge.lastS / small.lastS, goal: '12 times as long as for 10,000' },
+    againstGoal('huge-outage-memory', huge.peakMb, 1000, 'MB', 'at the peak'),
+  ]
+}
+
+/**
+ * Every monitor's first location tests at the same moment. `others`: one monitor of an additional customer
+ * fails at each of these seconds. Returns when all are confirmed.
+ */
+async function failAll(scene: Scene, { isOneServer = false, others = [] as number[] } = {}) {
+  const { admin } = scene
+  const otherIds = await addUnrelated(scene, others.length)
+  const monitors = await admin<{ id: string; server: number }[]>`
+    select id, dense_rank() over (order by customer_id) as server from monitors`
+  const leadS = 8 + monitors.length / 1500 - Math.min(0, ...others)
+  const failedMs = Date.now() + Math.round(leadS) * 1000
+  await admin`update monitors set epoch_at = ${failedMs}`
+  for (const [n, id] of otherIds.entries())
+    await admin`update monitors set epoch_at = ${failedMs + (others[n] ?? 0) * 1000} where id = ${id}`
+  await scene.start()
+  scene.fail(isOneServer ? monitors.map(({ id }) => ({ id, server: 1 })) : monitors)
+  const spareMs = failedMs + Math.min(0, ...others) * 1000 - Date.now()
+  if (spareMs < 0) throw new Error('the assignments took too long')
+  await pause(failedMs - Date.now())
+  await until('the confirmation', waitSMax, async () => (await countOpenIncidents(admin)) >= monitors.length)
+  const confirmed = await admin<{ id: string; after_s: number }[]>`
+    select m.id, extract(epoch from i.down_at - m.epoch_at)::float8 as after_s
+    from incidents i join monitors m on m.id = i.monitor_id where i.kind = 'down' order by after_s`
+  const ofOutage = confirmed.filter(({ id }) => !otherIds.includes(id))
+  return {
+    failedMs,
+    firstS: ofOutage[0]?.after_s ?? Number.NaN,
+    lastS: ofOutage.at(-1)?.after_s ?? Number.NaN,
+    unrelated: otherIds.map((other) => confirmed.find(({ id }) => id === other)?.after_s ?? Number.NaN),
   }
 }
 
-/** Every monitor's first location tests at the same moment, and is the first to fail. */
-async function fail({ admin, port }: Coordinator) {
-  const enrolled = await enrolProbes(admin, 3)
-  await addCustomers(admin, size)
-  await addMonitors(admin, size, Date.now())
-  await admin`
-    update monitors
-    set target = jsonb_build_object('address', id || '@mail.' || customer_id || '.example')`
-  const failedMs = Date.now() + leadS * 1000
-  await admin`insert into contacts (customer_id, id, name) select id, id, 'On call' from escalation_policies`
-  await admin`
-    insert into contact_methods (customer_id, id, contact_id, kind, address)
-    select id, id, id, 'sms', '+614' || 12000000 + row_number() over () from contacts`
-  await admin`
-    update escalation_policies
-    set steps = jsonb_build_array(jsonb_build_object('after_s', 0, 'contact_ids', array[id]))`
-  const monitors = await admin<{ id: string; server: number }[]>`
-    select id, dense_rank() over (order by customer_id) as server from monitors`
-  const probes = enrolled.map((probe) => new SimulatedProbe(probe, port))
-  await Promise.all(probes.map(({ connected }) => connected))
-  await admin`update monitors set epoch_at = ${failedMs}, assign_at = now(), hard_confirm_s = 0`
-  await admin`update fleet set counted_at = null`
-  while (Date.now() < failedMs - 10_000)
-    await Promise.all([pause(200), ...probes.map((probe) => probe.report())])
-  if (probes.some(({ assignments }) => assignments < size.monitors))
-    throw new Error('the assignments took too long')
-  await admin`vacuum analyze`
-  await pause(failedMs + 1000 - Date.now())
-  const servers = new Map(monitors.map(({ id, server }) => [id, `198.18.${server >> 8}.${server & 255}`]))
-  for (const probe of probes) {
-    probe.failAt(servers)
-    probe.test(failedMs - 1000, failedMs + 1000)
+/** Copies a monitor to each of `count` new customers. They alert nobody. */
+async function addUnrelated({ admin }: Scene, count: number): Promise<string[]> {
+  const ids = Array.from({ length: count }, () => crypto.randomUUID())
+  const columnsOf = async (table: string) => {
+    const rows = await admin<{ name: string }[]>`
+      select column_name as name from information_schema.columns
+      where table_schema = 'public' and table_name = ${table} and is_generated = 'NEVER'`
+    return rows.map(({ name }) => `"${name}"`).join()
   }
-  return { failedMs, probes }
+  for (const table of ['customers', 'monitors', 'monitor_states']) {
+    const columns = admin.unsafe(await columnsOf(table))
+    for (const id of ids) {
+      const target = { address: `scout@${id}.example` }
+      const own = { id, customer_id: id, monitor_id: id, name: id, target, escalation_policy_id: null }
+      await admin`
+        insert into ${admin(table)} (${columns}) select ${columns}
+        from jsonb_populate_record((select one from ${admin(table)} one limit 1), ${admin.json(own)})`
+    }
+  }
+  return ids
+}
+
+/** Returns when the last customer's first alert arrived. */
+async function awaitAlerts({ admin, alertedMs }: Scene): Promise<number> {
+  const { count } = only(await admin<{ count: number }[]>`select count(*) from contact_methods`)
+  await until('the alerts', waitSMax, () => alertedMs.size >= count)
+  return Math.max(...alertedMs.values())
 }

@@ -10,6 +10,7 @@ import { createKeyPair, type KeyPair } from '../../common/wire/keys.ts'
 import type { TestResult } from '../../common/wire/results.ts'
 import { seal } from '../../common/wire/seal.ts'
 import type { Sql } from '../../coordinator/store/db/connection.ts'
+import { planColumns } from '../../coordinator/store/monitors/monitor-columns.ts'
 import { version } from '../../coordinator/version.ts'
 import { healthy } from '../support/probe/probe-parts.ts'
 import { failedTest, passedSelfCheck, passedTest } from './passed-test.ts'
@@ -25,7 +26,35 @@ export async function enrolProbes(sql: Sql, count: number): Promise<Enrolled[]> 
   return probes
 }
 
-const periodMs = 1_200_000
+/** Assigns each monitor to one of `groups` sets of three probes, faster than the coordinator would. */
+export async function loadAssignments(sql: Sql, groups = 1): Promise<void> {
+  await sql`
+    insert into assignments (customer_id, id, monitor_id, probe_id, generation, phase_ms, first_slot,
+      epoch_ms, plan)
+    select customer_id, gen_random_uuid(), m.id, p.id, 1,
+      (p.n + abs(hashtext(m.id::text) / 1000)) % 3 * period_s * 1000 / 3, 0, extract(epoch from epoch_at) * 1000,
+      (select jsonb_strip_nulls(to_jsonb(plan)) from (select m.id as monitor_id, ${planColumns(sql)}) plan)
+    from monitors m
+    join (select id, row_number() over (order by id) - 1 as n from probes) p
+      on p.n / 3 = abs(hashtext(m.id::text) % ${groups}::int)
+    order by customer_id, m.id`
+}
+
+/** Each probe reports its scheduled tests every `everyMs`, at its own offset. Returns a way to stop them. */
+export function startTesting(probes: SimulatedProbe[], everyMs = 1000): () => void {
+  const testedMs = probes.map(() => runtime.wallMs())
+  let turn = 0
+  const timer = setInterval(() => {
+    const n = turn++ % probes.length
+    const nowMs = runtime.wallMs()
+    probes[n]?.test(testedMs[n] ?? nowMs, nowMs)
+    testedMs[n] = nowMs
+  }, everyMs / probes.length)
+  return () => clearInterval(timer)
+}
+
+type Timetable = { monitor_id: string; originMs: number; periodMs: number; first_slot: number }
+
 const retestMs = 31_000
 const bodyOf = <T>(signed: string): T => decodeJwt<{ body: T }>(signed).body
 
@@ -38,7 +67,8 @@ export class SimulatedProbe {
   readonly #socket: WebSocket
   readonly #sent = new Map<string, number>()
   readonly #waiting: TestResult[] = []
-  #chunks = new Map<string, { monitors: string[]; originsMs: number[]; firstsMs: number[] } | undefined>()
+  readonly #failing = new Set<string>()
+  #chunks = new Map<string, Timetable[] | undefined>()
   #installation = ''
   #servers: ReadonlyMap<string, string> | null = null
 
@@ -60,14 +90,14 @@ export class SimulatedProbe {
 
   get assignments(): number {
     if (this.#socket.readyState === WebSocket.CLOSED) throw new Error('a probe was cut off')
-    return [...this.#chunks.values()].reduce((sum, chunk) => sum + (chunk?.monitors.length ?? 0), 0)
+    return [...this.#chunks.values()].reduce((sum, chunk) => sum + (chunk?.length ?? 0), 0)
   }
 
   get unreported(): number {
     return this.#waiting.length
   }
 
-  /** From now on each monitor's server, given by its address, rejects every message. */
+  /** From now on only these monitors fail: their server, given by its address, rejects every message. */
   failAt(servers: ReadonlyMap<string, string>): void {
     this.#servers = servers
   }
@@ -77,7 +107,8 @@ export class SimulatedProbe {
     if (address === undefined) return void this.#waiting.push(passed)
     const failed = failedTest(passed, address)
     this.#waiting.push(failed)
-    if (failed.cause !== 'slot') return
+    if (failed.cause !== 'slot' || this.#failing.has(failed.monitor_id)) return
+    this.#failing.add(failed.monitor_id)
     const again = {
       cause: 'retest',
       attempt: 2,
@@ -94,13 +125,18 @@ export class SimulatedProbe {
   /** Reports the slots that began in this span. */
   test(fromMs: number, toMs: number): void {
     for (const chunk of this.#chunks.values())
-      chunk?.originsMs.forEach((originMs, n) => {
+      for (const { monitor_id, originMs, periodMs, first_slot } of chunk ?? []) {
         const slot = Math.ceil((fromMs - originMs) / periodMs)
         const startMs = originMs + slot * periodMs
-        if (startMs < toMs && startMs >= (chunk.firstsMs[n] ?? 0))
-          this.#add(passedTest(chunk.monitors[n] ?? '', slot, startMs))
-      })
+        if (startMs < toMs && slot >= first_slot) this.#add(passedTest(monitor_id, slot, startMs))
+      }
     void this.report()
+  }
+
+  /** Tests the monitors that have failed here once more, as a probe does during an incident. */
+  testFailing(): void {
+    const again = { cause: 'open', slot: null, slot_at: null } as const
+    for (const id of this.#failing) this.#add({ ...passedTest(id, 0, runtime.wallMs() - 1000), ...again })
   }
 
   async report(): Promise<void> {
@@ -136,10 +172,13 @@ export class SimulatedProbe {
       }
       case 'page': {
         const { assignments } = bodyOf<Chunk>(frame.page)
-        const monitors = assignments.map(({ plan }) => plan.monitor_id)
-        const originsMs = assignments.map(({ epoch_ms, phase_ms }) => epoch_ms + phase_ms)
-        const firstsMs = assignments.map((one) => one.epoch_ms + one.phase_ms + one.first_slot * periodMs)
-        if (this.#chunks.has(frame.hash)) this.#chunks.set(frame.hash, { monitors, originsMs, firstsMs })
+        const timetables = assignments.map(({ plan, epoch_ms, phase_ms, first_slot }) => ({
+          monitor_id: plan.monitor_id,
+          originMs: epoch_ms + phase_ms,
+          periodMs: plan.period_s * 1000,
+          first_slot,
+        }))
+        if (this.#chunks.has(frame.hash)) this.#chunks.set(frame.hash, timetables)
         return
       }
       case 'job': {

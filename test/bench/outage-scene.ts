@@ -1,0 +1,143 @@
+/** A real coordinator with many monitors, three simulated probes and an SMS gateway, ready for an outage. */
+import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { setTimeout as pause } from 'node:timers/promises'
+import { systemRuntime as runtime, uuidv7 } from '../../common/runtime.ts'
+import type { Sql } from '../../coordinator/store/db/connection.ts'
+import { insertResults } from '../../coordinator/store/history/insert-results.ts'
+import { addCustomers, addMonitors } from '../support/samples/large-installation.ts'
+import { type Coordinator, startCoordinator } from './coordinator.ts'
+import { passedTest } from './passed-test.ts'
+import {
+  type Enrolled,
+  enrolProbes,
+  loadAssignments,
+  SimulatedProbe,
+  startTesting,
+} from './simulated-probe.ts'
+
+export type Scene = {
+  coordinator: Coordinator
+  admin: Sql
+  probes: SimulatedProbe[]
+  /** By phone, when its first alert arrived. */
+  alertedMs: Map<string, number>
+  /** Assigns the monitors as they are now, and lets the probes test them. */
+  start(): Promise<void>
+  /** From now on, only these monitors fail, each at the server with its number. */
+  fail(servers: readonly { id: string; server: number }[]): void
+  peakMb(): number
+}
+
+/** As many as an evaluation reads of a healthy location. */
+const passesPerLocation = 5
+
+/** Each customer has its own domain and SMS contact. A rejection counts as soon as it is re-tested. */
+export async function withScene<T>(
+  size: { monitors: number; customers: number },
+  play: (scene: Scene) => Promise<T>,
+): Promise<T> {
+  const alertedMs = new Map<string, number>()
+  const gateway = createServer(({ url = '' }, response) => {
+    const query = new URL(url, 'http://gateway').searchParams
+    const to = query.get('to') ?? ''
+    if (query.get('text')?.startsWith('DOWN') && !alertedMs.has(to)) alertedMs.set(to, Date.now())
+    response.writeHead(204).end()
+  })
+  await once(gateway.listen(0, '127.0.0.1'), 'listening')
+  const url = `http://127.0.0.1:${(gateway.address() as AddressInfo).port}/?to={to}&text={text}`
+  const coordinator = await startCoordinator({
+    MAILSCOUT_SMS_GATEWAYS: JSON.stringify([{ kind: 'http', url }]),
+    MAILSCOUT_REFERENCES: 'echo@reference.example',
+  })
+  const { admin, port, pid } = coordinator
+  const probes: SimulatedProbe[] = []
+  let stopTesting = () => {}
+  try {
+    const enrolled = await enrolProbes(admin, 3)
+    await addPeople(admin, size)
+    await addPasses(admin, enrolled)
+    return await play({
+      coordinator,
+      admin,
+      probes,
+      alertedMs,
+      async start() {
+        await loadAssignments(admin)
+        await admin`update fleet set counted_at = null`
+        await admin`vacuum analyze`
+        await admin`checkpoint`
+        probes.push(...enrolled.map((probe) => new SimulatedProbe(probe, port)))
+        await until('the assignments', 120, () => probes.every((one) => one.assignments >= size.monitors))
+        stopTesting = startTesting(probes, 200)
+      },
+      fail(servers) {
+        const addresses = new Map(servers.map(({ id, server: n }) => [id, `198.18.${n >> 8}.${n & 255}`]))
+        for (const probe of probes) probe.failAt(addresses)
+      },
+      peakMb: () => Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1000,
+    })
+  } finally {
+    stopTesting()
+    for (const probe of probes) probe.close()
+    gateway.closeAllConnections()
+    gateway.close()
+    await coordinator.stop()
+  }
+}
+
+async function addPeople(sql: Sql, counts: { monitors: number; customers: number }): Promise<void> {
+  const size = { ...counts, resultsPerLocation: 0, pastIncidents: 0 }
+  await addCustomers(sql, size)
+  await sql`analyze`
+  await addMonitors(sql, size, Date.now())
+  await sql`
+    update monitors
+    set target = jsonb_build_object('address', id || '@mail.' || customer_id || '.example'),
+      hard_confirm_s = 0`
+  await sql`insert into contacts (customer_id, id, name) select id, id, 'On call' from escalation_policies`
+  await sql`
+    insert into contact_methods (customer_id, id, contact_id, kind, address)
+    select id, id, id, 'sms', '+614' || 12000000 + row_number() over () from contacts`
+  await sql`
+    update escalation_policies
+    set steps = jsonb_build_array(jsonb_build_object('after_s', 0, 'contact_ids', array[id]))`
+}
+
+const monitorsAtOnce = 1000
+
+/** They lie seconds apart, so that they are current whatever interval the monitors get. */
+async function addPasses(sql: Sql, probes: readonly Enrolled[]): Promise<void> {
+  const monitors = await sql<{ customer_id: string; id: string }[]>`select customer_id, id from monitors`
+  const add = async ({ id }: Enrolled, n: number) => {
+    for (let first = 0; first < monitors.length; first += monitorsAtOnce) {
+      const results = monitors
+        .slice(first, first + monitorsAtOnce)
+        .flatMap(({ customer_id, id: monitorId }) =>
+          Array.from({ length: passesPerLocation }, (_, age) => ({
+            ...passedTest(monitorId, 0, Date.now() - (age + 1) * 2000),
+            id: uuidv7(runtime),
+            customer_id,
+          })),
+        )
+      await insertResults(sql, { id, region: `r${n}` }, results)
+    }
+  }
+  await Promise.all(probes.map(add))
+}
+
+export async function until(what: string, secondsMax: number, isDone: () => boolean | Promise<boolean>) {
+  const endMs = Date.now() + secondsMax * 1000
+  while (!(await isDone())) {
+    if (Date.now() > endMs) throw new Error(`${what} took more than ${secondsMax} s`)
+    await pause(1000)
+  }
+}
+
+export async function countOpenIncidents(sql: Sql): Promise<number> {
+  const [row] = await sql<{ count: number }[]>`
+    select count(*) from incidents where resolved_at is null and kind = 'down'`
+  return row?.count ?? 0
+}
