@@ -70,7 +70,7 @@ function sending(): SendContext & { sentTo: string[] } {
 }
 
 test('assignments', async () => {
-  await copyMonitor(own.admin, large.id, 300)
+  await copyMonitor(own.admin, large.id, 1100)
   await own.admin`update monitors set assign_at = ${dueAt()} where ${ofBoth()}`
   const turns = new Turns(100, systemRuntime)
   const step = () => assignNext(context, turns)
