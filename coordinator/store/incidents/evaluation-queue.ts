@@ -34,14 +34,16 @@ export async function markForEvaluation(
 ): Promise<number> {
   const concerned = [...told, ...troubled, ...returned]
   const customerIds = [...new Set(concerned.map((monitor) => monitor.customer_id))]
+  const withNews = new Set([...changed, ...returned, ...late].map(({ monitor_id }) => monitor_id))
+  const stillFailing = troubled.filter(({ monitor_id }) => !withNews.has(monitor_id))
   const idsOf = (monitors: readonly { monitor_id: string }[]) =>
     sql`${arrayOf([...monitors], ({ monitor_id }) => monitor_id)}::uuid[]`
   const [marked] = await sql<{ count: number }[]>`
     with concerned as (
       select customer_id, monitor_id from monitor_states
       where customer_id = any(${customerIds}::uuid[]) and monitor_id = any(${idsOf(concerned)})
-        and (not quiet or monitor_id = any(case when decision = 'down'
-          then ${idsOf([...changed, ...returned, ...late])} else ${idsOf(troubled)} end))
+        and (not quiet or case when decision = 'down' then monitor_id <> all(${idsOf(stillFailing)})
+          else monitor_id = any(${idsOf(troubled)}) end)
       union
       select customer_id, monitor_id from monitor_states
       where ${proved} and awaiting_proof @> array[${probeId}]::uuid[] and awaiting_proof <> '{}'
