@@ -38,17 +38,20 @@ export async function markForEvaluation(
   const stillFailing = troubled.filter(({ monitor_id }) => !withNews.has(monitor_id))
   const idsOf = (monitors: readonly { monitor_id: string }[]) =>
     sql`${arrayOf([...monitors], ({ monitor_id }) => monitor_id)}::uuid[]`
+  const toMark = () => sql`
+    select customer_id, monitor_id from monitor_states
+    where customer_id = any(${customerIds}::uuid[]) and monitor_id = any(${idsOf(concerned)})
+      and (not quiet or case when decision = 'down' then monitor_id <> all(${idsOf(stillFailing)})
+        else monitor_id = any(${idsOf(troubled)}) end)
+    union
+    select customer_id, monitor_id from monitor_states
+    where ${proved} and awaiting_proof @> array[${probeId}]::uuid[] and awaiting_proof <> '{}'
+      -- In a backlog, every batch would update thousands that are waiting for their turn anyway.
+      and (judge_at < now() - interval '1 second') is not true`
+  // Nearly every batch has only passes of healthy monitors, and needs no statement that writes.
+  if (troubled.length === 0 && (await sql`${toMark()} limit 1`).length === 0) return 0
   const [marked] = await sql<{ count: number }[]>`
-    with concerned as (
-      select customer_id, monitor_id from monitor_states
-      where customer_id = any(${customerIds}::uuid[]) and monitor_id = any(${idsOf(concerned)})
-        and (not quiet or case when decision = 'down' then monitor_id <> all(${idsOf(stillFailing)})
-          else monitor_id = any(${idsOf(troubled)}) end)
-      union
-      select customer_id, monitor_id from monitor_states
-      where ${proved} and awaiting_proof @> array[${probeId}]::uuid[] and awaiting_proof <> '{}'
-        -- In a backlog, every batch would update thousands that are waiting for their turn anyway.
-        and (judge_at < now() - interval '1 second') is not true),
+    with concerned as (${toMark()}),
     locked as (
       select s.customer_id, s.monitor_id
       from (select * from concerned order by customer_id, monitor_id) c
