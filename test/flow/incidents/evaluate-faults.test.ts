@@ -35,7 +35,8 @@ test('an evaluation that a database failure interrupts is retried as soon as the
     await cutConnections()
     await interrupted
   })
-  expect(await evaluateNext(context)).toBe(true)
+  // Like the worker, it tries again if it gets an idle connection whose end has not been noticed yet.
+  await expect.poll(() => evaluateNext(context)).toBe(true)
   expect((await monitor.state()).decision).toBe('suspected')
 })
 
