@@ -1,7 +1,7 @@
 /** The return mailbox's spam folder, where replies may have been filed. */
 import type { ImapFlow } from 'imapflow'
+import { imapMessage } from '../../common/imapflow/client.ts'
 import type { Logger } from '../../common/log.ts'
-import { imapMessage } from './imap-client.ts'
 import type { ImapFolder } from './imap-folder.ts'
 
 export type JunkFolderOptions = {

@@ -5,11 +5,12 @@
 
 import type { ExistsEvent, ImapFlow } from 'imapflow'
 import { errorMessage } from '../../common/errors.ts'
+import { type ImapAccount, imapMessage, within } from '../../common/imapflow/client.ts'
 import type { Logger } from '../../common/log.ts'
 import type { AccessToken, AccessTokens } from '../../common/oauth.ts'
 import { type Instant, instantNow, type Runtime, sleep } from '../../common/runtime.ts'
 import type { InboxSource } from '../../common/wire/results.ts'
-import { backoffMs, createClient, type ImapAccount, imapMessage, supports, within } from './imap-client.ts'
+import { backoffMs, createClient, supports } from './imap-client.ts'
 import { folderCounters, ImapFolder } from './imap-folder.ts'
 import { JunkFolder, type JunkFolderOptions } from './imap-junk.ts'
 import { type Inbox, type InboxState, inboxStateAfter, type OnMail } from './inbox.ts'

@@ -1,17 +1,19 @@
 import { describe, expect, it } from 'vitest'
-import { backoffMs, clientOptions, imapMessage } from '../../../probe/inbox/imap-client.ts'
+import { clientOptions, imapMessage } from '../../../common/imapflow/client.ts'
+import { backoffMs } from '../../../probe/inbox/imap-client.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 
 const account = { host: 'mail.example', port: 993, secure: true, user: 'u', password: 'secret' }
+const use = { messageBytesMax: 256 * 1024 }
 
 describe('connecting to the return mailbox', () => {
   it('verifies certificates and bounds what the server may send', () => {
-    expect(clientOptions(account)).toMatchObject({
+    expect(clientOptions(account, use)).toMatchObject({
       tls: { rejectUnauthorized: true },
       maxLiteralSize: 512 * 1024,
       logger: false,
     })
-    expect(clientOptions({ ...account, ca: 'PEM' }).tls).toEqual({
+    expect(clientOptions({ ...account, ca: 'PEM' }, use).tls).toEqual({
       rejectUnauthorized: true,
       secureContext: expect.anything(),
     })

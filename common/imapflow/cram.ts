@@ -1,7 +1,7 @@
-/** CRAM-MD5 for imapflow, which lacks it, so that a return mailbox accepts the same logins as a monitor. */
+/** CRAM-MD5 for imapflow, which lacks it, so that our own mailboxes accept the same logins as a monitor. */
 import type { ImapFlow } from 'imapflow'
-import type { Credentials } from '../../common/dialogue/credentials.ts'
-import { cramResponse } from '../../common/dialogue/sasl.ts'
+import type { Credentials } from '../dialogue/credentials.ts'
+import { cramResponse } from '../dialogue/sasl.ts'
 
 type Challenge = { attributes?: { value?: string }[] }
 /** Undeclared imapflow internals. Its version is pinned, and a test against Dovecot covers them. */
