@@ -165,7 +165,7 @@ test('common/mail is pure: it imports nothing but itself, common/errors and node
   ).toEqual([])
 })
 
-test('the core has no I/O: it imports itself, pure parts of common, a hash and the numbering plans', () => {
+test('the core has no I/O: it imports itself, pure parts of common, a hash and tables of names', () => {
   const allowed = (target: string) =>
     target.startsWith('coordinator/core/') ||
     /^common\/(certificate-warning|domains|durations|follow-up|limits|reason-codes|timetable|errors)\.ts/.test(
@@ -184,6 +184,7 @@ test('the core has no I/O: it imports itself, pure parts of common, a hash and t
     /^common\/deliverability\/(blocklist-codes|checks|limits|problems)\.ts/.test(target) ||
     // Only tables and pure functions: it reads no file, clock or network.
     target.startsWith('libphonenumber-js/') ||
+    target === 'tldts' ||
     target === 'node:crypto'
   expect(
     imports.filter(({ file, target }) => file.startsWith('coordinator/core/') && !allowed(target)).map(show),

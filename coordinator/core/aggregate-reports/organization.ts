@@ -1,0 +1,7 @@
+import { getDomain } from 'tldts'
+
+/** The registered domain of a host name, by the public suffix list. */
+export const organizationOf = (name: string): string => getDomain(name, { extractHostname: false }) ?? name
+
+export const isInOrganization = (name: string, organization: string): boolean =>
+  name === organization || (name.endsWith(organization) && name.at(-organization.length - 1) === '.')

@@ -1,0 +1,38 @@
+/**
+ * Whose a report is. The domain that it names never decides that alone, because any customer can add any
+ * domain.
+ */
+import { teamId } from '../access/team.ts'
+
+/** Reports that are not assigned belong to the operator's team, which no customer can see. */
+export const unassigned = teamId
+
+/** Matches the tag of a customer's own address, which the database generates. */
+const tagPattern = /\+([0-9a-f]{15})@/gi
+
+export const addressWithTag = (mailbox: string, tag: string): string =>
+  mailbox.replace(/(\+[^@]*)?@/, `+${tag}@`)
+
+export const tagsIn = (text: string): string[] =>
+  [...text.matchAll(tagPattern)].map(([, tag = '']) => tag.toLowerCase())
+
+export type Directory = {
+  /** Null: that customer has been deleted. */
+  byTag: ReadonlyMap<string, string | null>
+  /** The customers to whom the operator has assigned these domains. */
+  byDomain: ReadonlyMap<string, string>
+  /** Set if the installation has never had another customer. */
+  only: string | null
+}
+
+/** `is_assigned`: it also gets this domain's later reports, even when there are more customers. */
+export type Owner = { customer_id: string; is_assigned: boolean }
+
+/** Empty if the report was sent only to deleted customers. */
+export function ownersOf(domain: string, tags: readonly string[], directory: Directory): Owner[] {
+  const addressed = [...new Set(tags)].map((tag) => directory.byTag.get(tag)).filter((id) => id !== undefined)
+  if (addressed.length > 0)
+    return addressed.flatMap((id) => (id === null ? [] : { customer_id: id, is_assigned: false }))
+  const assigned = directory.byDomain.get(domain) ?? directory.only
+  return [{ customer_id: assigned ?? unassigned, is_assigned: assigned !== null }]
+}

@@ -1,0 +1,13 @@
+import type { Refusal } from '../../../core/aggregate-reports/report.ts'
+
+/** Thrown for a file that cannot be used. `reason` follows the file's name. */
+export class Refused extends Error {
+  readonly refusal: Refusal
+
+  constructor(code: Refusal['code'], reason: string) {
+    super(reason)
+    this.refusal = { code, reason }
+  }
+}
+
+export const notAReport = (reason = 'is not a DMARC or TLS report') => new Refused('not_a_report', reason)

@@ -1,0 +1,41 @@
+/** Authenticates the message of a report by DKIM. SPF would need the connection, which a mailbox hides. */
+import { dkimVerify } from 'mailauth/lib/dkim/verify.js'
+import type { DnsClient } from '../../../../common/dns/client.ts'
+import { mailauthResolver } from '../../../../common/dns/mailauth-resolver.ts'
+import { failed } from '../../../../common/dns/records.ts'
+import { domainOf, isMailAddress } from '../../../../common/mail/headers.ts'
+import { organizationOf } from '../../../core/aggregate-reports/organization.ts'
+import type { Signed } from '../../../core/aggregate-reports/report.ts'
+
+/** `is_undecided`: DNS gave no answer for a key that might have verified. */
+export type Verified = Signed & { is_undecided: boolean }
+
+/** For one message. */
+const keysMax = 8
+
+export const unsigned: Verified = { signer: null, is_undecided: false }
+
+/**
+ * The signer is the whole From address, not its domain: providers sign their users' mail with the same
+ * keys as their reports.
+ */
+export async function verifySigner(raw: Buffer, receivedMs: number, dns: DnsClient): Promise<Verified> {
+  let keys = 0
+  const limited: DnsClient = {
+    ask: async (name, type) => (++keys > keysMax ? failed('budget') : dns.ask(name, type)),
+  }
+  const options = { resolver: mailauthResolver(limited), curTime: new Date(receivedMs) }
+  const verified = await dkimVerify(raw, options).catch(() => null)
+  const [from, second] = verified?.headerFrom ?? []
+  if (verified?.fromFields !== 1 || !isMailAddress(from) || second !== undefined) return unsigned
+  const outcomes = verified.results
+    .filter(
+      ({ signingDomain = '' }) =>
+        organizationOf(signingDomain.toLowerCase()) === organizationOf(domainOf(from)),
+    )
+    // With l=, anybody can append another report to a signed message.
+    .filter(({ status }) => !status.underSized)
+    .map(({ status }) => status.result)
+  if (outcomes.includes('pass')) return { signer: from.toLowerCase(), is_undecided: false }
+  return { signer: null, is_undecided: outcomes.includes('temperror') }
+}
