@@ -21,6 +21,7 @@ import { CallbackUrls } from './channels/callback-urls.ts'
 import { createGateways, defaultGateways } from './channels/sms/gateways/config.ts'
 import type { CoordinatorConfig } from './config.ts'
 import { type Problem, stalledWorker } from './core/operations/self-monitoring.ts'
+import { startAggregateReports } from './flow/aggregate-reports/workers.ts'
 import type { DatabaseContext } from './flow/context.ts'
 import { followClock } from './flow/fleet/clock-step.ts'
 import { ReportBacklog } from './flow/fleet/report-backlog.ts'
@@ -219,7 +220,8 @@ async function startOnce(
       retentionDays: config.retentionDays,
     })
     // The pools stop first, so that nothing waits for a long task.
-    stops.push(workers.stop, startImportWorker(sharing).stop, startReportWorker(sharing).stop, pools.stop)
+    stops.push(workers.stop, startImportWorker(sharing).stop, startReportWorker(sharing).stop)
+    stops.push(startAggregateReports(sharing), pools.stop)
     await serve(sharing, config, stops)
     if (builtIn) stops.push(builtIn.start())
     if (backups) stops.push(backups.start())

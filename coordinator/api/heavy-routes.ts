@@ -5,6 +5,8 @@ import { createInstallation } from '../flow/monitors/installation.ts'
 import { registerAuditLog } from './access/audit-log.ts'
 import type { Identity } from './access/auth.ts'
 import { registerRemoval } from './access/removal.ts'
+import { registerReportDomains } from './aggregate-reports/domains.ts'
+import { registerReportUpload } from './aggregate-reports/upload.ts'
 import { registerEscalationPolicies } from './alerting/escalation-policies.ts'
 import { registerScheduleFeeds } from './alerting/schedule-feed.ts'
 import { registerSchedules } from './alerting/schedules.ts'
@@ -29,6 +31,8 @@ const resources = [
   registerServerWindows,
   registerMonitorMetrics,
   registerReports,
+  registerReportUpload,
+  registerReportDomains,
   registerDrains,
   registerReadiness,
   registerAuditLog,

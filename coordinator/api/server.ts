@@ -36,6 +36,10 @@ import { registerSettings } from './access/settings.ts'
 import { registerSignInRules } from './access/sign-in-rules.ts'
 import { registerSingleSignOn } from './access/sso/routes.ts'
 import { refuseIfSuspended } from './access/suspension.ts'
+import { registerReportDomains } from './aggregate-reports/domains.ts'
+import { registerReportMailbox } from './aggregate-reports/mailbox.ts'
+import { registerReportRecords } from './aggregate-reports/records.ts'
+import { registerReportUpload } from './aggregate-reports/upload.ts'
 import { registerContacts } from './alerting/contacts.ts'
 import { registerEscalationPolicies } from './alerting/escalation-policies.ts'
 import { registerScheduleFeeds } from './alerting/schedule-feed.ts'
@@ -219,6 +223,9 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerWarnings(app, context)
   registerDomains(app, context)
   registerDomainChanges(app, context)
+  registerReportRecords(app, context)
+  registerReportUpload(app, context)
+  registerReportDomains(app, context)
   registerNotifications(app, context)
   registerMaintenanceWindows(app, context)
   registerServerWindows(app, context)
@@ -233,6 +240,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerTestMessages(app, context)
   registerSettings(app, context)
   registerMailAccount(app, context)
+  registerReportMailbox(app, context)
   registerReadiness(app, context)
   registerAuditLog(app, context)
   registerStream(app, context)

@@ -87,6 +87,8 @@ export const Time = Type.String({
   examples: ['2026-11-23T15:33:48.123Z'],
   read: readTime,
 })
+export const Day = (description: string, example: string) =>
+  Type.String({ format: 'date', expects: 'a date', description, examples: [example] })
 /** `usual` is the example shown in error messages and in the API reference. */
 export const Seconds = (minimum: number, maximum: number, usual = minimum) =>
   Type.Integer({ minimum, maximum, examples: [usual], read: readDuration })

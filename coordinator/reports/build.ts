@@ -4,6 +4,7 @@ import { isoTime } from '../../common/durations.ts'
 import { MailscoutError } from '../../common/errors.ts'
 import { sendsMail } from '../../common/monitor-types/kinds.ts'
 import type { Report } from '../contract/history/reports.ts'
+import { summarize } from '../core/aggregate-reports/summary.ts'
 import { maintenanceSpans } from '../core/monitors/maintenance.ts'
 import { acknowledgedAfterMs, downtimeMsOf, incidentsIn } from '../core/reports/incidents.ts'
 import { reportLimits } from '../core/reports/limits.ts'
@@ -13,6 +14,7 @@ import { uptimeOfAll } from '../core/reports/uptime.ts'
 import { type Span, within } from '../core/time/spans.ts'
 import { isMailArriving } from '../core/warnings/kind.ts'
 import { textOf } from '../core/warnings/warning.ts'
+import { busiestDomains, readDays } from '../store/aggregate-reports/days.ts'
 import type { Sql } from '../store/db/connection.ts'
 import { readTested, rolledUpUntil, samplesOf } from '../store/history/histograms.ts'
 import { incidentsMax } from '../store/history/outages.ts'
@@ -104,6 +106,7 @@ export async function buildReport(read: Read, customer: ReportCustomer, days: Da
     monitors: monitors.flatMap(({ id }) => rows.get(id) ?? []),
     ...incidentsOf(all, now_ms),
     maintenance: await read((sql) => readMaintenance(sql, id, period)),
+    ...(await read((sql) => readReportedDomains(sql, id, days))),
     findings: await read((sql) => readWarnings(sql, id)),
   }
 }
@@ -151,6 +154,23 @@ async function readMaintenance(sql: Sql, customerId: string, period: Span): Prom
       to: isoTime(end_ms),
       monitors,
     }))
+}
+
+async function readReportedDomains(sql: Sql, customerId: string, days: Days) {
+  const busiest = await busiestDomains(sql, customerId, days, reportLimits.domains)
+  const reported_domains: Report['reported_domains'] = []
+  for (const { id, name } of busiest) {
+    const { groups, messages, passed, tls } = summarize(name, await readDays(sql, id, days, 'all'))
+    reported_domains.push({
+      domain: name,
+      own_messages: groups.own.messages,
+      own_failed: groups.own.failed,
+      other_failed: messages - passed - groups.own.failed,
+      tls_sessions: tls.sessions,
+      tls_failed: tls.failed,
+    })
+  }
+  return { reported_domains, reported_domains_total: busiest[0]?.total ?? 0 }
 }
 
 async function readWarnings(sql: Sql, customerId: string): Promise<Report['findings']> {

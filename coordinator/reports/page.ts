@@ -4,6 +4,7 @@ import type { Report } from '../contract/history/reports.ts'
 import { kindName } from '../core/monitors/mail-system.ts'
 import { doubtText, lengthText, lossText, periodText, targetText, uptimeText } from '../core/reports/text.ts'
 import { timeText } from '../core/text/dates.ts'
+import { inUnicode } from '../core/text/international-domains.ts'
 import { amount, measured, several } from '../core/text/numbers.ts'
 import { lossPercent } from '../core/text/uptime.ts'
 import { type Html, html, inlineStyle } from '../html.ts'
@@ -40,6 +41,7 @@ ${durations('Server response time', report.response, 'How long a check of SMTP, 
 ${incidents(report)}
 ${maintenance(report)}
 ${excluded(report)}
+${reportedDomains(report)}
 ${warnings(report)}
 <footer>
 <p>Uptime is the share of the observed time in which a monitor was up. An outage starts and ends between two
@@ -182,6 +184,25 @@ function excluded(report: Report): Html | null {
     'Excluded time',
     remark(`This time counts as neither up nor down.${sum}`),
     table(['Reason', '>Time'], rows),
+  )
+}
+
+function reportedDomains({ reported_domains: domains, reported_domains_total: total }: Report): Html | null {
+  if (domains.length === 0) return null
+  const rows = domains.map(({ domain, own_messages, own_failed, other_failed, tls_sessions, tls_failed }) => [
+    inUnicode(domain),
+    amount(own_messages),
+    amount(own_failed),
+    amount(other_failed),
+    tls_sessions === 0 ? '–' : `${amount(tls_failed)} of ${amount(tls_sessions)}`,
+  ])
+  return section(
+    'What other providers report',
+    remark('From their DMARC and TLS reports. Other mail is forwarded, forged, or from unconfirmed senders.'),
+    table(['Domain', '>Own mail', '>Own mail failed', '>Other mail failed', '>TLS sessions failed'], rows),
+    total > domains.length
+      ? remark(`These are the busiest ${domains.length} of ${amount(total)} domains.`)
+      : null,
   )
 }
 

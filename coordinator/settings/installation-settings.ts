@@ -16,6 +16,7 @@ import type { Sql } from '../store/db/connection.ts'
 import { accountTokens, type Rotations } from './account-tokens.ts'
 import { readCache, textOfRows, writeCache } from './cache-file.ts'
 import type { MailAccount } from './mail-account.ts'
+import type { ReportMailbox } from './report-mailbox.ts'
 import { alertAccountOf, noSettings, openSettings, type StoredSettings, sealSetting } from './stored.ts'
 
 /** Null: the variable is not set. */
@@ -88,6 +89,10 @@ export class InstallationSettings implements LiveSettings {
     return this.#stored.mail_account
   }
 
+  get reportMailbox(): ReportMailbox | null {
+    return this.#stored.report_mailbox
+  }
+
   /** The built-in probe reads MAILSCOUT_ALLOW_TARGETS like any other probe, so both lists apply. */
   get probeNetworks(): readonly string[] {
     return [...(this.environment.destination_networks ?? []), ...(this.#stored.monitored_networks ?? [])]
@@ -156,7 +161,8 @@ export class InstallationSettings implements LiveSettings {
 
   readonly #rotations: Rotations = {
     latestOf: (entered) => {
-      const saved = [this.#stored.smtp_refresh_token, this.#stored.mail_account_refresh_token]
+      const { smtp_refresh_token, mail_account_refresh_token, report_mailbox_refresh_token } = this.#stored
+      const saved = [smtp_refresh_token, mail_account_refresh_token, report_mailbox_refresh_token]
       return this.#unsaved.get(entered) ?? saved.find((one) => one?.entered === entered)?.latest ?? entered
     },
     rotate: (entered, latest) => {
@@ -170,6 +176,7 @@ export class InstallationSettings implements LiveSettings {
     const accounts = Object.entries({
       smtp_refresh_token: this.environment.smtp ?? this.#stored.smtp,
       mail_account_refresh_token: this.#stored.mail_account,
+      report_mailbox_refresh_token: this.#stored.report_mailbox,
     })
     for (const [entered, latest] of this.#unsaved) {
       const users = accounts.filter(([, account]) => account?.oauth?.refresh_token === entered)

@@ -10,6 +10,7 @@ import type { VoiceAccount } from '../channels/voice/account.ts'
 import type { SecretKeys } from '../keys/secret-keys.ts'
 import type { SettingRow } from '../store/access/settings.ts'
 import type { MailAccount } from './mail-account.ts'
+import type { ReportMailbox } from './report-mailbox.ts'
 
 export type StoredDestination = ShownDestination & { id: string; destination: Destination }
 
@@ -32,9 +33,11 @@ export type StoredSettings = {
   monitored_networks: string[] | null
   destination_networks: string[]
   mail_account: MailAccount | null
+  report_mailbox: ReportMailbox | null
   heartbeat_url: string | null
   smtp_refresh_token: RotatedToken | null
   mail_account_refresh_token: RotatedToken | null
+  report_mailbox_refresh_token: RotatedToken | null
 }
 
 export const noSettings: StoredSettings = {
@@ -50,9 +53,11 @@ export const noSettings: StoredSettings = {
   monitored_networks: null,
   destination_networks: [],
   mail_account: null,
+  report_mailbox: null,
   heartbeat_url: null,
   smtp_refresh_token: null,
   mail_account_refresh_token: null,
+  report_mailbox_refresh_token: null,
 }
 
 /** The account that alert e-mails are sent through. */

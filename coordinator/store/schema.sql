@@ -25,6 +25,47 @@ alter table accounts enable row level security, force row level security;
 create policy customer on accounts using (customer_matches(customer_id));
 grant select, insert, update, delete on accounts to mailscout_app;
 
+create table address_names (
+  address text primary key,
+  name text,
+  has_failed boolean not null,
+  expires_at timestamptz not null
+);
+grant select, insert, update, delete on address_names to mailscout_app;
+
+create table aggregate_reports (
+  customer_id uuid not null,
+  domain_id uuid not null references report_domains(id) on delete cascade,
+  id uuid not null,
+  day date not null,
+  kind text not null,
+  reporter text not null,
+  organization text not null,
+  report_id text not null,
+  begin_at timestamptz not null,
+  end_at timestamptz not null,
+  signer text,
+  rank smallint not null,
+  received_at timestamptz not null,
+  stored_at timestamptz not null default now(),
+  policy text,
+  records int not null,
+  skipped_records int not null,
+  total bigint not null,
+  passed bigint not null,
+  rows json not null,
+  primary key (domain_id, id)
+);
+create index aggregate_reports_by_age on aggregate_reports (stored_at);
+create index aggregate_reports_by_signer on aggregate_reports (domain_id, signer, received_at)
+  where signer is not null;
+create unique index aggregate_reports_once on aggregate_reports (domain_id, day, kind, reporter, report_id,
+  begin_at, end_at);
+alter table aggregate_reports enable row level security, force row level security;
+create policy customer on aggregate_reports using (customer_matches(customer_id))
+  with check (customer_matches(customer_id));
+grant select, insert, update, delete on aggregate_reports to mailscout_app;
+
 create table alert_reviews (
   customer_id uuid not null,
   owner_id uuid not null,
@@ -228,6 +269,7 @@ create table customers (
   labels jsonb not null default '{}',
   suspended_at timestamptz,
   suspension_notice text,
+  report_tag text not null default "right"(replace(gen_random_uuid()::text, '-', ''), 15),
   check ((deleted_at is null) = (service_level_id is not null))
 );
 comment on column customers.sms_exceeded_at is 'Unused: see notice_keys';
@@ -235,6 +277,7 @@ create index customers_by_name on customers (name collate "C", id);
 create unique index customers_external_id on customers (external_id)
   where external_id is not null and deleted_at is null;
 create index customers_report_due on customers (report_due_at nulls first) where report_recipients <> '{}';
+create unique index customers_report_tag on customers (report_tag);
 create trigger remove_status_pages after update of deleted_at on customers
   for each row when (new.deleted_at is not null) execute function remove_status_pages();
 alter table customers enable row level security, force row level security;
@@ -339,6 +382,7 @@ create table domains (
   check ((customer_id is null) <> (probe_id is null))
 );
 comment on column domains.alerted_at is 'Unused: see notice_keys';
+create index domains_by_suffix on domains (customer_id, reverse(name) collate "C");
 create index domains_due on domains (due_at);
 alter table domains enable row level security, force row level security;
 create policy customer on domains using (customer_matches(customer_id));
@@ -1089,6 +1133,57 @@ create table reference_answers (
 );
 grant select, insert, update, delete on reference_answers to mailscout_app;
 
+create table report_days (
+  customer_id uuid not null,
+  domain_id uuid not null references report_domains(id) on delete cascade,
+  day date not null,
+  sum json not null,
+  trusted_sum json,
+  volume double precision not null,
+  stored_at timestamptz not null,
+  due_at timestamptz,
+  primary key (domain_id, day)
+);
+create index report_days_by_age on report_days (stored_at);
+alter table report_days enable row level security, force row level security;
+create policy customer on report_days using (customer_matches(customer_id))
+  with check (customer_matches(customer_id));
+grant select, insert, update, delete on report_days to mailscout_app;
+
+create table report_domains (
+  id uuid default time_ordered_id() primary key,
+  customer_id uuid not null references customers(id),
+  name text not null,
+  is_assigned boolean not null default false,
+  trends jsonb,
+  are_trends_current boolean not null default false,
+  review_at timestamptz,
+  unique (customer_id, name)
+);
+create unique index report_domains_assigned on report_domains (name) where is_assigned;
+create index report_domains_due on report_domains (review_at) where review_at is not null;
+alter table report_domains enable row level security, force row level security;
+create policy customer on report_domains using (customer_matches(customer_id))
+  with check (customer_matches(customer_id));
+grant select, insert, update, delete on report_domains to mailscout_app;
+
+create table report_mailbox (
+  account text primary key,
+  uid_validity bigint,
+  last_uid bigint not null default 0,
+  messages int not null default 0,
+  messages_read int not null default 0,
+  reports int not null default 0,
+  duplicates int not null default 0,
+  reader uuid,
+  due_at timestamptz not null default now(),
+  read_at timestamptz,
+  last_report_at timestamptz,
+  problem text,
+  failing_since timestamptz
+);
+grant select, insert, update, delete on report_mailbox to mailscout_app;
+
 create table report_mails (
   customer_id uuid not null references customers(id),
   month text not null,
@@ -1343,6 +1438,18 @@ create table sign_in_rules (
   seed text not null
 );
 grant select, update on sign_in_rules to mailscout_app;
+
+create table skipped_messages (
+  id uuid not null default time_ordered_id() unique,
+  uid bigint primary key,
+  received_at timestamptz not null,
+  stored_at timestamptz not null default now(),
+  sender text not null,
+  code text not null,
+  reason text not null,
+  retry_at timestamptz
+);
+grant select, insert, update, delete on skipped_messages to mailscout_app;
 
 create table sms_replies (
   gateway text not null,

@@ -19,6 +19,34 @@ export type Tables = {
     totp_step: number
     recovery_hashes: string[]
   }
+  address_names: {
+    address: string
+    name: string | null
+    has_failed: boolean
+    expires_at: number
+  }
+  aggregate_reports: {
+    customer_id: string
+    domain_id: string
+    id: string
+    day: string
+    kind: string
+    reporter: string
+    organization: string
+    report_id: string
+    begin_at: number
+    end_at: number
+    signer: string | null
+    rank: number
+    received_at: number
+    stored_at: number
+    policy: string | null
+    records: number
+    skipped_records: number
+    total: number
+    passed: number
+    rows: unknown
+  }
   alert_reviews: {
     customer_id: string
     owner_id: string
@@ -152,6 +180,7 @@ export type Tables = {
     labels: unknown
     suspended_at: number | null
     suspension_notice: string | null
+    report_tag: string
   }
   destination_states: {
     customer_id: string | null
@@ -672,6 +701,40 @@ export type Tables = {
     reference: string
     answers: boolean
   }
+  report_days: {
+    customer_id: string
+    domain_id: string
+    day: string
+    sum: unknown
+    trusted_sum: unknown
+    volume: number
+    stored_at: number
+    due_at: number | null
+  }
+  report_domains: {
+    id: string
+    customer_id: string
+    name: string
+    is_assigned: boolean
+    trends: unknown
+    are_trends_current: boolean
+    review_at: number | null
+  }
+  report_mailbox: {
+    account: string
+    uid_validity: number | null
+    last_uid: number
+    messages: number
+    messages_read: number
+    reports: number
+    duplicates: number
+    reader: string | null
+    due_at: number
+    read_at: number | null
+    last_report_at: number | null
+    problem: string | null
+    failing_since: number | null
+  }
   report_mails: {
     customer_id: string
     month: string
@@ -842,6 +905,16 @@ export type Tables = {
   sign_in_rules: {
     require_second_factor: boolean
     seed: string
+  }
+  skipped_messages: {
+    id: string
+    uid: number
+    received_at: number
+    stored_at: number
+    sender: string
+    code: string
+    reason: string
+    retry_at: number | null
   }
   sms_replies: {
     gateway: string

@@ -16,6 +16,8 @@ export const driverTypes: Record<string, string> = {
   bytea: 'Uint8Array',
   'double precision': 'number',
   integer: 'number',
+  date: 'string',
+  json: 'unknown',
   jsonb: 'unknown',
   smallint: 'number',
   text: 'string',

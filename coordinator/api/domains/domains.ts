@@ -9,7 +9,7 @@ import { resourceRoutes } from '../resource.ts'
 import { showDomain, showDomainDetail } from './domain-view.ts'
 
 /** Converts a search term to the stored ASCII form of a domain. Users also paste whole addresses. */
-function asStored(word: string): string {
+export function asStored(word: string): string {
   const name = word.slice(word.lastIndexOf('@') + 1)
   return /\P{ASCII}/u.test(name) ? domainToASCII(name) || name : name
 }

@@ -26,6 +26,7 @@ const tags = {
   incidents: 'Outages, each with a start, an end, a short code and an event log',
   findings: 'Warnings: problems that need attention but are not outages',
   domains: 'Deliverability checks of the mail domains that monitors send to',
+  'report-domains': 'The DMARC and TLS reports that other providers send about a domain',
   pages: 'Alerts and other notifications sent by SMS',
   reports: 'Monthly reports for customers, and usage for billing',
   schedules: 'Who is on call when',

@@ -7,6 +7,7 @@ import { nameSchemas } from '../names.ts'
 import {
   at,
   CustomerId,
+  Day,
   field,
   IncidentId,
   Int,
@@ -21,9 +22,6 @@ import {
   Truth,
 } from '../schemas.ts'
 import { Availability, MailLoss } from './history.ts'
-
-const Day = (description: string, example: string) =>
-  Type.String({ format: 'date', expects: 'a date', description, examples: [example] })
 
 const days = {
   month: Type.Optional(
@@ -148,7 +146,16 @@ const Warning = Type.Object({
   since: field(Time, 'Since when', at('09:00:00.000')),
 })
 
-const { incidents, listed } = reportLimits
+const ReportedDomain = Type.Object({
+  domain: field(Text, 'The domain', 'acme.example'),
+  own_messages: field(Int, 'The messages from its own senders', 1200),
+  own_failed: field(Int, 'How many of them failed DMARC', 14),
+  other_failed: field(Int, 'The forwarded, forged and unconfirmed messages that failed', 310),
+  tls_sessions: field(Int, 'The reported SMTP sessions to it', 410),
+  tls_failed: field(Int, 'How many of them failed', 0),
+})
+
+const { incidents, listed, domains } = reportLimits
 export const Report = Type.Object({
   ...customerFields,
   ...period,
@@ -164,6 +171,10 @@ export const Report = Type.Object({
   incidents: Type.Array(Incident, { description: `Oldest first; of more than ${incidents}, the longest` }),
   incidents_total: field(Int, 'How many incidents there were', 1),
   maintenance: Type.Array(Maintenance, { description: `The first ${listed} maintenance periods` }),
+  reported_domains: Type.Array(ReportedDomain, {
+    description: `What DMARC and TLS reports say about the busiest ${domains} domains, by UTC days`,
+  }),
+  reported_domains_total: field(Int, 'How many domains have such reports', 1),
   findings: Type.Array(Warning, { description: `Up to ${listed} warnings that are open now, and not muted` }),
 })
 export type Report = Static<typeof Report>
@@ -196,5 +207,6 @@ nameSchemas({
   ReportIncident: Incident,
   ReportMaintenance: Maintenance,
   ReportWarning: Warning,
+  ReportedDomain,
   CustomerUsage,
 })

@@ -7,6 +7,7 @@ export const faultAdvice = {
   backup: 'Remove the cause, or set MAILSCOUT_BACKUP_DIR to another folder. It is tried again every hour.',
   disk: 'Free up space, enlarge the disk, or lower MAILSCOUT_RETENTION_DAYS.',
   replica: 'Check the standby, its replication, and DATABASE_READ_URL.',
+  report_mailbox: 'Check its login in the settings, its quota, and that it receives mail.',
 }
 
 export type FaultKind = keyof typeof faultAdvice

@@ -57,6 +57,13 @@ export type ReadinessFacts = {
   /** Null: this coordinator has no built-in probe. */
   built_in: BuiltInStatus | null
   replica: { problem: string | null } | null
+  /** `is_shared`: the installation has several customers. */
+  report_mailbox?:
+    | ({ problem: string | null; is_shared: boolean } & Record<
+        'failing_since' | 'read_at' | 'last_report_at',
+        number | null
+      >)
+    | undefined
   backups: DailyBackups | null
   /** Null: the database is not the embedded one. */
   disk: DiskUse | null

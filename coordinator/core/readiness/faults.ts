@@ -6,10 +6,11 @@ import { builtInProbeId } from '../operations/built-in.ts'
 import type { Sighting } from '../operations/faults.ts'
 import { diskSpace } from './disk.ts'
 import type { ProbeFact, ReadinessFacts } from './facts.ts'
+import { mailboxFault } from './report-mailbox.ts'
 
 export type FaultFacts = Pick<
   ReadinessFacts,
-  'now_ms' | 'probes' | 'built_in' | 'backups' | 'disk' | 'replica' | 'references'
+  'now_ms' | 'probes' | 'built_in' | 'backups' | 'disk' | 'replica' | 'references' | 'report_mailbox'
 >
 
 export const findFaults = (facts: FaultFacts): Sighting[] => [
@@ -21,6 +22,7 @@ export const findFaults = (facts: FaultFacts): Sighting[] => [
   ...ofBackups(facts),
   ...ofDisk(facts),
   ...ofReplica(facts),
+  ...ofReportMailbox(facts),
 ]
 
 function ofProbe(probe: ProbeFact, { built_in }: FaultFacts): Sighting[] {
@@ -84,3 +86,8 @@ const ofReplica = ({ replica }: FaultFacts): Sighting[] =>
         },
       ]
     : []
+
+function ofReportMailbox(facts: FaultFacts): Sighting[] {
+  const text = mailboxFault(facts)
+  return text === null ? [] : [{ kind: 'report_mailbox', subject: '', name: 'Report mailbox', text }]
+}

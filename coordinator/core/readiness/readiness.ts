@@ -23,6 +23,7 @@ import { providerLimits } from './quotas.ts'
 import { rejectedProbes } from './rejected-probes.ts'
 import { relayCaps } from './relay-caps.ts'
 import { readReplica } from './replica.ts'
+import { reportMailbox } from './report-mailbox.ts'
 import { returnDomains } from './return-domains.ts'
 import { newRootKey } from './root-key.ts'
 import { monitors, passwords, publicAddress, settingNames } from './setup.ts'
@@ -52,6 +53,7 @@ const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
   passwords,
   dailyBackups,
   readReplica,
+  reportMailbox,
   silentPolicies,
   onCallGaps,
   contacts,

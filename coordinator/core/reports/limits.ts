@@ -6,5 +6,7 @@ export const reportLimits = {
   incidents: 1000,
   /** Applies to maintenance periods and to open warnings. */
   listed: 200,
+  /** Those with DMARC and TLS reports. */
+  domains: 10,
   recipients: 10,
 }

@@ -1,4 +1,5 @@
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
+import type { Trends } from '../aggregate-reports/trends.ts'
 import type { Location, Tally } from '../domains/tally.ts'
 import type { SeenBlock } from '../evaluation/blocked.ts'
 import type { AwaitedRootKey } from '../evaluation/evidence.ts'
@@ -20,6 +21,14 @@ export type Situation = {
   time_zone?: string
 }
 
+/** `listened_ms`: reports that arrived until then are in `trends`. Null if that is not known. */
+export type ReportEvidence = {
+  domain: string
+  trends: Trends
+  has_mailbox: boolean
+  listened_ms: number | null
+}
+
 /** What is known about one monitor's present target. */
 export type WarningEvidence = Situation & {
   is_service?: boolean
@@ -33,6 +42,8 @@ export type WarningEvidence = Situation & {
   awaited_root_key?: AwaitedRootKey | null
   /** The checks of its domain and of its own messages; null if it sends no mail. */
   domain: { name: string; tallies: readonly Tally[] } | null
+  /** The DMARC and TLS reports about that domain and its parents. */
+  reports?: readonly ReportEvidence[]
 }
 
 /** One problem as a person sees it, however many locations report it. `key` is unique within its kind. */

@@ -2,6 +2,7 @@
 
 import type { ServerEvidence } from '../reporters/evidence.ts'
 import type { Kind, TestOutcome } from './kind.ts'
+import { aggregateReportKinds } from './kinds/aggregate-reports.ts'
 import { certificateExpires } from './kinds/certificate-expires.ts'
 import { deliverabilityKinds } from './kinds/deliverability.ts'
 import { filedAsJunk } from './kinds/filed-as-junk.ts'
@@ -26,6 +27,7 @@ const kinds = {
   oauth_rejected: oauthRejected,
   responder_outdated: responderOutdated,
   ...deliverabilityKinds,
+  ...aggregateReportKinds,
 }
 
 export type WarningKind = keyof typeof kinds

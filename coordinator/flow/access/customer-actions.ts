@@ -13,6 +13,7 @@ import {
 } from '../../store/access/customer-actions.ts'
 import { deleteSetup, detachMonitor } from '../../store/access/customers.ts'
 import { readSuspension } from '../../store/access/suspension.ts'
+import { deleteSomeReports } from '../../store/aggregate-reports/domains.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { withRetry } from '../../store/db/retry.ts'
 import { deleteWarnings } from '../../store/warnings/warnings.ts'
@@ -67,6 +68,7 @@ async function takeStep(context: DatabaseContext, sql: Sql, pending: CustomerAct
   }
   const last = monitors.at(-1)
   if (last !== undefined && found.length > monitors.length) return await advanceCustomerAction(sql, last)
+  if (action === 'delete' && (await deleteSomeReports(sql, customer_id))) return
   if (action === 'delete') await deleteSetup(sql, customer_id)
   await endCustomerAction(sql, customer_id)
 }

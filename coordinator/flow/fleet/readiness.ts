@@ -17,6 +17,7 @@ import { probesOutside } from '../../core/readiness/return-domains.ts'
 import { phoneError } from '../../core/sms/phone-numbers.ts'
 import type { ReadSecretKeys } from '../../keys/secret-keys.ts'
 import { hasOneCustomer } from '../../store/access/customers.ts'
+import { readMailboxState } from '../../store/aggregate-reports/mailbox.ts'
 import { listUnreached } from '../../store/alerting/escalations.ts'
 import { readSchedules } from '../../store/alerting/schedules.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
@@ -133,6 +134,7 @@ export async function readFaultFacts({
     probes: await readProbeFacts(database.system),
     built_in: setup.builtIn?.status ?? null,
     replica: setup.replica ?? null,
+    report_mailbox: await readMailboxState(database.system),
     backups: setup.backups ?? null,
     disk: setup.embedded === undefined ? null : await readDiskUse(database.system, setup.embedded),
     references: settings.references.map(({ address }) => ({ address, domain: domainOf(address) })),

@@ -3,7 +3,6 @@ import type { TlsChoices } from '../../../common/dialogue/tls-options.ts'
 import type { AccountSecret } from '../../channels/email/account.ts'
 import { isMasked, mask } from '../../channels/stored-destination.ts'
 import type { Login } from '../../contract/monitors/login.ts'
-import type { MailAccount } from '../../settings/mail-account.ts'
 import { fieldError, RequestError } from '../errors.ts'
 import { secretField, showOAuth, takeOAuth } from '../monitors/oauth-login.ts'
 
@@ -43,7 +42,7 @@ export function showAccount<A extends AccountSecret & TlsChoices>(account: A) {
   return { ...rest, ...(password && { password: mask }), ...(oauth && showOAuth(oauth)) }
 }
 
-export const showMailAccount = (account: MailAccount) => ({
+export const showMailAccount = <A extends AccountSecret & { ca?: string }>(account: A) => ({
   ...showAccount(account),
   ...(account.ca !== undefined && { ca: account.ca }),
 })

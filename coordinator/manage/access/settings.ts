@@ -94,7 +94,7 @@ export async function afterAccountChanges(
   before: StoredSettings,
   after: StoredSettings,
 ) {
-  for (const name of ['smtp', 'mail_account'] as const)
+  for (const name of ['smtp', 'mail_account', 'report_mailbox'] as const)
     if (before[name]?.oauth?.refresh_token !== after[name]?.oauth?.refresh_token)
       await saveSetting(sql, sealSetting(secretKeys(), `${name}_refresh_token`, null))
   if (!isDeepStrictEqual(alertAccountOf(before), alertAccountOf(after))) await clearFailures(sql, 'email')

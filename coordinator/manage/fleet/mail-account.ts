@@ -18,7 +18,7 @@ type TypedAccount = Static<typeof Typed>
 export function readMailAccount(typed: TypedAccount, stored: MailAccount | null): MailAccount {
   const { address, user = address } = typed
   const smtp = completeServer('smtp', typed.smtp, { implicit: 465, starttls: 587 }, 'starttls')
-  const imap = completeServer('imap', typed.imap, { implicit: 993, starttls: 143 }, 'implicit')
+  const imap = completeImap(typed.imap)
   const ca = typed.ca === undefined ? undefined : readAccountCa(typed.ca)
   // With another CA, the same name can be another server.
   const isSameHost =
@@ -29,13 +29,16 @@ export function readMailAccount(typed: TypedAccount, stored: MailAccount | null)
   return { address, user, ...secret, smtp, imap, ...(ca !== undefined && { ca }) }
 }
 
-function readAccountCa(pasted: string): string {
+export function readAccountCa(pasted: string): string {
   try {
     return readCa(pasted)
   } catch (error) {
     throw fieldError('ca', errorMessage(error))
   }
 }
+
+export const completeImap = (typed: TypedAccount['imap']): MailServer =>
+  completeServer('imap', typed, { implicit: 993, starttls: 143 }, 'implicit')
 
 function completeServer(
   field: string,

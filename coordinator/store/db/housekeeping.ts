@@ -4,12 +4,17 @@
  */
 
 import { queueHoursMax } from '../../contract/reporters/queue-history.ts'
+import { aggregateLimits } from '../../core/aggregate-reports/limits.ts'
 import { keptMs } from '../../core/history/history.ts'
 import { purgeIdempotencyKeys } from '../access/idempotency.ts'
 import { isExpiredImport } from '../config/imports.ts'
 import { isExpiredDiscovery } from '../monitors/discoveries.ts'
 import { purgeJunk } from '../monitors/junk-returns.ts'
 import type { Part, Sql } from './connection.ts'
+
+/** Counted from when it was stored, so that the old reports of an existing mailbox can be looked at. */
+const isOldReport = (sql: Sql): Part =>
+  sql`stored_at < now() - ${aggregateLimits.keptDays} * interval '1 day'`
 
 /** When rows expire, by table. Results are accepted for 7 days, so rows they depend on last longer. */
 const expiryConditions = (sql: Sql): Record<string, Part> => ({
@@ -47,6 +52,11 @@ const expiryConditions = (sql: Sql): Record<string, Part> => ({
   imports: isExpiredImport(sql),
   domain_requests: sql`created_at < now() - interval '1 hour'`,
   domain_changes: sql`noticed_at < now() - interval '400 days'`,
+  aggregate_reports: isOldReport(sql),
+  report_days: isOldReport(sql),
+  skipped_messages: isOldReport(sql),
+  report_domains: sql`not is_assigned and not exists (select from report_days where domain_id = t.id)`,
+  address_names: sql`expires_at < now() - interval '30 days'`,
   sessions: sql`expires_at < now()`,
   sign_in_attempts: sql`full_at < now()`,
   coordinators: sql`seen_at < now() - interval '1 hour'`,

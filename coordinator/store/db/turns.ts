@@ -24,6 +24,7 @@ export const shares = {
   findings: 500,
   losses: 20,
   domains: 100,
+  reportDomains: 3,
 }
 
 /** A round ends after this many shares without a further skip, so that a backlog is never starved. */

@@ -7,6 +7,7 @@ import { certificatesSeen } from '../../core/monitors/certificates.ts'
 import type { Maintenance } from '../../core/monitors/maintenance.ts'
 import { isMailArriving, type WarningEvidence } from '../../core/warnings/kind.ts'
 import { teamPolicyOf } from '../access/team.ts'
+import { reportsOfMonitors } from '../aggregate-reports/reviews.ts'
 import type { Sql } from '../db/connection.ts'
 import { domainsOfMonitors } from '../domains/links.ts'
 import { locationOf, newestResults } from '../history/result-rows.ts'
@@ -61,7 +62,7 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
     from monitors m left join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
     where m.id = any(${monitorIds}::uuid[])
     order by m.id`
-  const [tests, routes, blocks, junk, maintenanceOf, domains, losses] = await Promise.all([
+  const [tests, routes, blocks, junk, maintenanceOf, domains, losses, reports] = await Promise.all([
     latestTests(sql, monitorIds),
     routesOfMonitors(sql, monitors),
     blocksOfMonitors(sql, monitors),
@@ -69,6 +70,7 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
     readMaintenanceOf(sql, monitors),
     domainsOfMonitors(sql, monitorIds),
     lossOfMonitors(sql, monitorIds),
+    reportsOfMonitors(sql, monitorIds),
   ])
   return monitors.map((monitor) => {
     const { customer_id, monitor_id, name, customer_name, policy, kind, port, is_tested, now_ms } = monitor
@@ -81,6 +83,7 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
       junk: junk.get(monitor_id) ?? [],
       loss: losses.get(monitor_id),
       domain: domains.get(monitor_id) ?? null,
+      reports: reports.get(monitor_id) ?? [],
       awaited_root_key: monitor.awaited_root_key,
       mail_arrives: isMailArriving(monitor.decision),
       now_ms,

@@ -1,7 +1,9 @@
 /** Tests every route with two customers: no response to one contains data of the other. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { upload } from '../../support/coordinator/aggregate-reports.ts'
 import { type Ask, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { addPerson, password } from '../../support/coordinator/people.ts'
+import { dmarcXml } from '../../support/samples/aggregate-reports.ts'
 import { addAssignment, addFinding, addIncident, addProbe, addResult } from '../../support/samples/records.ts'
 import { serverReport } from '../../support/samples/server-reports.ts'
 
@@ -57,7 +59,9 @@ async function populate(name: string, code: string, probe: { id: string; region:
   const person = await addPerson(api, ask, { name, scope: 'customer', contact_id: contact.id })
   const reporter = (await ask('POST', '/v1/reporters', { name: `${name} server` })).body
   await api.as(reporter.token)('POST', '/v1/server-reports', serverReport({ host: `mx.${name}.example` }))
+  const report = await upload(ask, dmarcXml([], { domain: domain.name }))
   const ids = {
+    'report-domains': report.body.files[0].report_domain_id,
     reporters: reporter.id,
     people: person.id,
     imports: (await api.operator('POST', '/v1/imports', { csv })).body.id,
@@ -137,7 +141,7 @@ test('the same reads show each customer its own data', async () => {
       collection === 'sign-in-rules' ||
       url === '/v1/reports' ||
       collection === 'branding' ||
-      /\/(availability|certificate-changes|counts|history|preview|progress)$/.test(url)
+      /\/(availability|certificate-changes|counts|history|preview|progress|report-records)$/.test(url)
     )
       continue
     const answer = await other.ask('GET', url)
@@ -157,6 +161,7 @@ test('list filters cannot select the other customer', async () => {
     'incidents',
     'findings',
     'domains',
+    'report-domains',
     'status-pages',
     'status-updates',
     'schedules',
@@ -176,6 +181,7 @@ test('list filters cannot select the other customer', async () => {
   const narrowed = [
     `findings?monitor_id=${other.ids.monitors}`,
     `domains?monitor_id=${other.ids.monitors}`,
+    `report-domains?domain_id=${other.ids.domains}`,
     `incidents?monitor_id=${other.ids.monitors}`,
     `maintenance-windows?monitor_id=${other.ids.monitors}`,
     `status-updates?status_page_id=${other.ids['status-pages']}`,
@@ -213,6 +219,7 @@ test('no change affects the other customer', async () => {
     const body = { customer_id: other.id, ...samples[collection] }
     expect(await acme.ask('POST', `/v1/${collection}`, body), collection).toMatchObject({ status: 403 })
   }
+  expect((await upload(acme.ask, dmarcXml([]), `?customer_id=${other.id}`)).status).toBe(403)
   for (const external_id of ['acmemark', 'othermark'])
     expect((await acme.ask('POST', '/v1/customers/onboard', { external_id, name: 'x' })).status).toBe(403)
   for (const verb of ['suspend', 'unsuspend'])
@@ -253,6 +260,7 @@ async function snapshot(): Promise<unknown> {
     'monitors',
     'incidents',
     'domains',
+    'report-domains',
     'status-pages',
     'status-updates',
     'schedules',

@@ -35,7 +35,14 @@ afterAll(() => Promise.all([old.stop(), fresh.stop()]))
 const leftOut = {
   access: ['api-keys', 'people', 'sign-in-rules', 'reporters'],
   installation: ['probes', 'server-windows', 'settings', 'branding'],
-  history: ['incidents', 'findings', 'status-updates', 'server-reports'],
+  history: [
+    'incidents',
+    'findings',
+    'status-updates',
+    'server-reports',
+    'aggregate-reports',
+    'report-domains',
+  ],
   actions: ['config', 'imports', 'rollout', 'domains', 'discoveries', 'test-messages', 'sms-tests'],
 }
 

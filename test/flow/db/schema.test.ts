@@ -22,6 +22,7 @@ test.for(generatedFiles)('$path is current', ({ path, print }) => {
 })
 
 const samples: Record<string, string> = {
+  date: '2026-11-23',
   bytea: 'x',
   'timestamp with time zone': '2020-01-01Z',
   tstzmultirange: '{}',

@@ -1,0 +1,131 @@
+import { isoTime } from '../../../common/durations.ts'
+import { Assignment, ReportDomain, ReportDomainsQuery } from '../../contract/aggregate-reports/domains.ts'
+import { AggregateReport } from '../../contract/aggregate-reports/reports.ts'
+import { ReportSummary, SummaryQuery } from '../../contract/aggregate-reports/summary.ts'
+import { ListQuery, listOf } from '../../contract/schemas.ts'
+import { aggregateLimits } from '../../core/aggregate-reports/limits.ts'
+import { unassigned } from '../../core/aggregate-reports/owners.ts'
+import { addDays, dateOf, showHead } from '../../core/aggregate-reports/report.ts'
+import { summarize } from '../../core/aggregate-reports/summary.ts'
+import { searchWords } from '../../core/monitors/search-words.ts'
+import { countDays, type Days } from '../../core/reports/period.ts'
+import { assignReportDomain, removeReportDomain } from '../../manage/aggregate-reports/domains.ts'
+import { fieldError, found } from '../../manage/errors.ts'
+import { readDays } from '../../store/aggregate-reports/days.ts'
+import {
+  findReportDomain,
+  listReportDomains,
+  type ReportDomainRow,
+} from '../../store/aggregate-reports/domains.ts'
+import { listReports, type StoredReport } from '../../store/aggregate-reports/reports.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
+import { type ApiServer, type RouteContext, read } from '../context.ts'
+import { type PageQuery, pageOf, pagingOf } from '../cursor.ts'
+import { asStored } from '../domains/domains.ts'
+import { resourceRoutes } from '../resource.ts'
+
+const name = 'report domain'
+
+export function registerReportDomains(app: ApiServer, context: RouteContext): void {
+  const routes = resourceRoutes(app, context, {
+    path: 'report-domains',
+    name,
+    Shown: ReportDomain,
+    view: () => showReportDomain,
+  })
+  routes.list(
+    { summary: 'List the domains that have DMARC or TLS reports', querystring: ReportDomainsQuery },
+    (sql, whose, paging, { search = '', ...filter }) =>
+      listReportDomains(sql, whose, paging, { ...filter, search: searchWords(search).map(asStored) }),
+  )
+  routes.show({ summary: 'Show a report domain' }, findReportDomain)
+  routes.change(
+    {
+      verb: 'assign',
+      summary: "Give a domain's reports to a customer",
+      description:
+        "The customer also gets later reports that are not sent to a customer's own address. The response " +
+        'has the id under which the reports are now.',
+      needs: 'operator',
+      heavy: true,
+      body: Assignment,
+    },
+    assignReportDomain,
+  )
+  routes.remove(
+    { summary: "Delete a domain's reports", description: 'New reports create it again.', heavy: true },
+    removeReportDomain,
+  )
+
+  const summary = {
+    operationId: 'getReportSummary',
+    summary: "Summarize a domain's reports",
+    description: 'Who sends as the domain, who fails and why, and what `p=reject` would have rejected.',
+    heavy: true as const,
+    querystring: SummaryQuery,
+    response: { 200: ReportSummary },
+  }
+  type Asked = Partial<Days> & { trusted?: boolean }
+  routes.route<unknown, Asked>('GET', '/:id/summary', summary, ({ identity, params, query }) =>
+    read(context, identity.customer_id, async (sql): Promise<ReportSummary> => {
+      const domain = found(await findReportDomain(sql, identity.customer_id, params.id), name)
+      const period = periodOf(query, await databaseNowMs(sql))
+      const days = await readDays(sql, domain.id, period, query.trusted ? 'trusted' : 'all')
+      return { ...period, ...summarize(domain.name, days) }
+    }),
+  )
+
+  const reports = {
+    operationId: 'listAggregateReports',
+    summary: "List a domain's reports with their records",
+    description: 'This exports all that is stored of them. The last one stored comes first.',
+    heavy: true as const,
+    querystring: ListQuery,
+    response: { 200: listOf(AggregateReport) },
+  }
+  routes.route<unknown, PageQuery>('GET', '/:id/reports', reports, ({ identity, params, query }) =>
+    read(context, identity.customer_id, async (sql) => {
+      const { id } = found(await findReportDomain(sql, identity.customer_id, params.id), name)
+      const paging = pagingOf(query)
+      return pageOf(await listReports(sql, id, paging), paging.limit, showReport)
+    }),
+  )
+}
+
+function periodOf(asked: Partial<Days>, nowMs: number): Days {
+  const { last_day = dateOf(nowMs), first_day = addDays(last_day, -29) } = asked
+  const count = countDays({ first_day, last_day })
+  if (count < 1) throw fieldError('first_day', `must not be after the last day, ${last_day}`)
+  if (count > aggregateLimits.summaryDays)
+    throw fieldError(
+      'first_day',
+      `is too early: a summary covers at most ${aggregateLimits.summaryDays} days`,
+    )
+  return { first_day, last_day }
+}
+
+function showReportDomain(row: ReportDomainRow): ReportDomain {
+  const hasCustomer = row.customer_id !== unassigned
+  return {
+    id: row.id,
+    customer_id: hasCustomer ? row.customer_id : null,
+    customer_name: hasCustomer ? row.customer_name : null,
+    name: row.name,
+    assigned: row.is_assigned,
+    first_day: row.first_day,
+    last_day: row.last_day,
+    monitored: row.has_monitor,
+    reviewed: row.are_trends_current,
+  }
+}
+
+const showReport = (report: StoredReport): AggregateReport => ({
+  id: report.id,
+  ...showHead(report),
+  signer: report.signer,
+  trust: report.trust,
+  received_at: isoTime(report.received_ms),
+  policy: report.policy,
+  rows: report.kind === 'dmarc' ? report.rows : [],
+  failures: report.kind === 'tls' ? report.rows : [],
+})

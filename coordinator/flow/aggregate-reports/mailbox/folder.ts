@@ -1,0 +1,124 @@
+/** The report mailbox's folder over IMAP. It is opened read-only, so no message is deleted or marked. */
+import type { ImapFlow } from 'imapflow'
+import { isUnknownAuthority } from '../../../../common/dialogue/certificate.ts'
+import { createImapClient, imapMessage, within } from '../../../../common/imapflow/client.ts'
+import type { AccessTokens } from '../../../../common/oauth.ts'
+import type { Runtime } from '../../../../common/runtime.ts'
+import { aggregateLimits } from '../../../core/aggregate-reports/limits.ts'
+import type { ReportMailbox } from '../../../settings/report-mailbox.ts'
+
+/** `place` counts from 1. */
+export type Listed = { uid: number; place: number; size: number; received_ms: number }
+
+/** What the mail server did wrong, as opposed to the database or a worker. */
+export class MailboxError extends Error {}
+
+const unknownAuthority =
+  'its certificate is self-signed or from a private CA: enter that certificate as the CA'
+
+const loginMsMax = 45_000
+const answerMsMax = 120_000
+const uidsAtOnce = 1000
+
+type Access = { tokens: AccessTokens | undefined; runtime: Runtime; signal: AbortSignal }
+
+export async function withFolder<T>(
+  { imap, user, password, ca, folder }: ReportMailbox,
+  { tokens, runtime, signal }: Access,
+  work: (folder: Folder) => Promise<T>,
+): Promise<T> {
+  const fail = (error: unknown): never => {
+    // Node's own message recommends a command-line option.
+    const isUnknown = isUnknownAuthority((error as NodeJS.ErrnoException).code)
+    throw new MailboxError(isUnknown ? unknownAuthority : imapMessage(error))
+  }
+  const account = { host: imap.host, port: imap.port, secure: imap.tls === 'implicit', user }
+  const client = createImapClient(
+    { ...account, requiresTls: true, ...(password && { password }), ...(ca && { ca }) },
+    {
+      accessToken: (await tokens?.current().catch(fail))?.text,
+      messageBytesMax: aggregateLimits.packedBytes,
+    },
+  )
+  // The running command fails with the same error.
+  client.on('error', () => {})
+  const close = () => client.close()
+  signal.throwIfAborted()
+  signal.addEventListener('abort', close)
+  try {
+    await within(runtime, loginMsMax, client, client.connect()).catch((error: unknown) => {
+      tokens?.forget()
+      fail(error)
+    })
+    const opening = client.mailboxOpen(folder, { readOnly: true })
+    const { uidValidity, exists } = await within(runtime, loginMsMax, client, opening).catch(fail)
+    const ask = <R>(command: Promise<R>) => within(runtime, answerMsMax, client, command).catch(fail)
+    const result = await work(new Folder(client, ask, Number(uidValidity), exists))
+    await within(runtime, loginMsMax, client, client.logout()).catch(() => {})
+    return result
+  } finally {
+    signal.removeEventListener('abort', close)
+    close()
+  }
+}
+
+type Ask = <R>(command: Promise<R>) => Promise<R>
+
+export class Folder {
+  readonly uidValidity: number
+  /** When it was opened. */
+  readonly messages: number
+  readonly #client: ImapFlow
+  readonly #ask: Ask
+
+  constructor(client: ImapFlow, ask: Ask, uidValidity: number, messages: number) {
+    this.#client = client
+    this.#ask = ask
+    this.uidValidity = uidValidity
+    this.messages = messages
+  }
+
+  /** In pages, because the list of a million messages would not fit into memory. */
+  async *listAfter(lastUid: number): AsyncIterable<Listed[]> {
+    const highest = this.messages === 0 ? 0 : ((await this.list('*')).at(-1)?.uid ?? 0)
+    for (let first = lastUid + 1, width = uidsAtOnce; first <= highest; ) {
+      const last = Math.min(highest, first + width - 1)
+      const listed = await this.list(`${first}:${last}`)
+      if (listed.length > 0) yield listed
+      // Deleted messages can leave a gap of millions.
+      width = listed.length === 0 ? Math.min(2 * width, 64 * uidsAtOnce) : uidsAtOnce
+      first = last + 1
+    }
+  }
+
+  async list(uids: string): Promise<Listed[]> {
+    const found = await this.#ask(
+      this.#client.fetchAll(uids, { size: true, internalDate: true }, { uid: true }),
+    )
+    return found
+      .filter(({ size }) => size !== undefined)
+      .map(({ uid, seq, size = 0, internalDate }) => ({
+        uid,
+        place: seq,
+        size,
+        received_ms: new Date(internalDate ?? 0).getTime() || 0,
+      }))
+      .sort((a, b) => a.uid - b.uid)
+  }
+
+  /** By UID. It lacks those that the server refuses to give. Throws if the connection is lost. */
+  async fetch(uids: readonly number[]): Promise<Map<number, Buffer>> {
+    if (uids.length === 0) return new Map()
+    // Exchange only estimates sizes. One byte too many shows that a message is too large.
+    const source = { maxLength: aggregateLimits.packedBytes + 1 }
+    try {
+      const found = await this.#ask(this.#client.fetchAll(uids.join(), { source }, { uid: true }))
+      return new Map(found.flatMap(({ uid, source }) => (source === undefined ? [] : [[uid, source]])))
+    } catch (error) {
+      if (!this.#client.usable) throw error
+      const each: [number, Buffer][] = []
+      if (uids.length > 1) for (const uid of uids) each.push(...(await this.fetch([uid])))
+      return new Map(each)
+    }
+  }
+}

@@ -1,0 +1,70 @@
+/**
+ * Finishes what storing a report leaves: it names the senders, and then finds the trends that warnings are
+ * based on. DNS is asked from the coordinator itself, so that no worker process waits for it.
+ */
+import { isMailscoutError } from '../../../common/errors.ts'
+import { addDays, dateOf } from '../../core/aggregate-reports/report.ts'
+import { findTrends, trendDays } from '../../core/aggregate-reports/trends.ts'
+import { readDays, readDueDays } from '../../store/aggregate-reports/days.ts'
+import type { DomainKey } from '../../store/aggregate-reports/domains.ts'
+import { saveNames } from '../../store/aggregate-reports/names.ts'
+import {
+  claimReportDomain,
+  continueReview,
+  saveTrends,
+  scheduleReview,
+} from '../../store/aggregate-reports/reviews.ts'
+import { preferIndexes } from '../../store/db/batch.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
+import { lockRow } from '../../store/db/lock-row.ts'
+import type { Turns } from '../../store/db/turns.ts'
+import type { HeavyWork, TaskContext } from '../heavy-work.ts'
+import { sumUpDays } from './days.ts'
+import { lookUpNames } from './names.ts'
+
+/** One turn. A domain with years of reports takes many, and others get theirs in between. */
+const daysPerTurn = 30
+const namesPerTurn = 500
+const namesMsMax = 10_000
+
+type Context = Pick<TaskContext, 'database' | 'runtime' | 'setup'> & {
+  heavyWork: HeavyWork
+  signal: AbortSignal
+}
+
+/** False if no domain was due. */
+export async function reviewReportsNext(context: Context, turns?: Turns): Promise<boolean> {
+  const { database, runtime, setup, heavyWork, signal } = context
+  const domain = await claimReportDomain(database.system, turns)
+  if (domain === undefined) return false
+  const turn = { owner: 'aggregate reports', name: 'report review' }
+  const unnamed = await heavyWork
+    .run(turn, { module: import.meta.url, run: reviewDomain }, () => domain)
+    .catch(async (error: unknown) => {
+      // The workers are busy, or the coordinator is stopping.
+      if (isMailscoutError(error, 'NOT_READY')) await continueReview(database.system, domain.id)
+      throw error
+    })
+  if (unnamed.length === 0) return true
+  const deadline = AbortSignal.any([signal, AbortSignal.timeout(namesMsMax)])
+  const names = await lookUpNames(unnamed, { runtime, servers: setup.dnsServers ?? [], signal: deadline })
+  if (!signal.aborted) await saveNames(database.system, names)
+  await continueReview(database.system, domain.id)
+  return true
+}
+
+/** Returns the addresses whose names it needs to go on. */
+export const reviewDomain = ({ database }: TaskContext, { id, name }: DomainKey): Promise<string[]> =>
+  database.system.begin(async (sql) => {
+    await preferIndexes(sql)
+    await lockRow(sql, 'report_domains', id)
+    const nowMs = await databaseNowMs(sql)
+    const unnamed = await sumUpDays(sql, await readDueDays(sql, id, daysPerTurn), nowMs)
+    if (unnamed.length > 0) return unnamed.slice(0, namesPerTurn)
+    const days = { first_day: addDays(dateOf(nowMs), -trendDays), last_day: addDays(dateOf(nowMs), 1) }
+    const [due] = await readDueDays(sql, id, 1)
+    if (due === undefined || due.day < days.first_day)
+      await saveTrends(sql, id, findTrends(name, await readDays(sql, id, days, 'trusted')))
+    await scheduleReview(sql, id)
+    return []
+  })

@@ -1,0 +1,140 @@
+/**
+ * The way of every report, from an upload or from the mailbox. It runs in a worker process.
+ *
+ *   readFiles: unpack ─► parse ─► verify DKIM      storeReports: owner ─► lock ─► admit ─► insert ─► sum up
+ */
+import { createDnsClient } from '../../../common/dns/client.ts'
+import { type Runtime, uuidv7 } from '../../../common/runtime.ts'
+import { type Admission, admit, refusalOfDate } from '../../core/aggregate-reports/admit.ts'
+import { type Owner, ownersOf } from '../../core/aggregate-reports/owners.ts'
+import { dayOf, type Refusal, type Report } from '../../core/aggregate-reports/report.ts'
+import { type DomainKey, openReportDomains, readDirectory } from '../../store/aggregate-reports/domains.ts'
+import {
+  deleteCopies,
+  insertReports,
+  type NewReport,
+  readCopies,
+} from '../../store/aggregate-reports/reports.ts'
+import { preferIndexes } from '../../store/db/batch.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { TaskContext } from '../heavy-work.ts'
+import { sumUpDays } from './days.ts'
+import { type Found, findReports } from './read/files.ts'
+import type { Message } from './read/mail.ts'
+import { unsigned, type Verified, verifySigner } from './read/signer.ts'
+
+export type Arrival = { name: string; bytes: Buffer; received_ms: number }
+
+export type Item<File> = Found & Verified & { file: File }
+
+export type Taken<File> = Pick<Item<File>, 'file' | 'name' | 'message' | 'signer' | 'is_undecided'> & {
+  /** `dropped`: its customer has been deleted. */
+  status: Admission['status'] | 'dropped'
+  report?: Report | undefined
+  refusal?: Refusal | undefined
+  /** The first, if it was sent to several customers. */
+  owner?: DomainKey | undefined
+}
+
+/** For all keys together, so that a stranger's dead name server delays the others by no more. */
+const keysMsMax = 8000
+
+export async function readFiles<File extends Arrival>(
+  { runtime, setup }: Pick<TaskContext, 'runtime' | 'setup'>,
+  files: readonly File[],
+): Promise<Item<File>[]> {
+  const found: (Found & { file: File })[] = []
+  for (const file of files)
+    for (const one of await findReports(file.name, file.bytes)) found.push({ ...one, file })
+  const deadline = new AbortController()
+  const cancel = runtime.setTimer(keysMsMax, () => deadline.abort())
+  const servers = setup.dnsServers ?? []
+  const dns = createDnsClient({
+    runtime,
+    servers,
+    signal: deadline.signal,
+    lookupsMax: Number.POSITIVE_INFINITY,
+  })
+  const signers = new Map<Message, Promise<Verified>>()
+  const verify = async (one: Found & { file: File }): Promise<Item<File>> => {
+    const { message, report, file } = one
+    if (message === null || report === undefined) return { ...one, ...unsigned }
+    if (!signers.has(message)) signers.set(message, verifySigner(message.raw, file.received_ms, dns))
+    return { ...one, ...unsigned, ...(await signers.get(message)) }
+  }
+  return await Promise.all(found.map(verify)).finally(cancel)
+}
+
+/** `sql` must see all customers. Without `customerId`, each report's recipients and domain decide. */
+export async function storeReports<File extends Arrival>(
+  { sql, runtime }: { sql: Sql; runtime: Runtime },
+  items: readonly Item<File>[],
+  customerId: string | null,
+): Promise<Taken<File>[]> {
+  await preferIndexes(sql)
+  const nowMs = await databaseNowMs(sql)
+  const refusalOf = ({ report, refusal }: Found) => refusal ?? refusalOfDate(report, nowMs)
+  const usable = items.filter((item): item is Usable<File> => refusalOf(item) === null)
+  const domainsOf = await openDomains(sql, usable, customerId)
+  const copies = new Map<Item<File>, NewReport[]>(
+    usable.map((item) => {
+      const { report, signer, file } = item
+      const { received_ms } = file
+      return [
+        item,
+        domainsOf(item).map((owner) => ({ ...report, id: uuidv7(runtime), signer, received_ms, owner })),
+      ]
+    }),
+  )
+  const admissions = await storeCopies(sql, [...copies.values()].flat(), nowMs)
+  return items.map((item) => {
+    const refusal = refusalOf(item)
+    if (refusal !== null) return { ...item, status: 'refused', refusal }
+    const [copy] = copies.get(item) ?? []
+    return { ...item, status: 'dropped', ...(copy && admissions.get(copy)), owner: copy?.owner }
+  })
+}
+
+type Usable<File> = Item<File> & { report: Report }
+
+async function openDomains<File>(sql: Sql, items: readonly Usable<File>[], customerId: string | null) {
+  const directory = await readDirectory(
+    sql,
+    [...new Set(items.flatMap(({ message }) => message?.tags ?? []))],
+    [...new Set(items.map(({ report }) => report.domain))],
+  )
+  const wantedBy = ({ report: { domain: name }, message }: Usable<File>) => {
+    const owners: Owner[] =
+      customerId === null
+        ? ownersOf(name, message?.tags ?? [], directory)
+        : [{ customer_id: customerId, is_assigned: false }]
+    return owners.map((owner) => ({ ...owner, name }))
+  }
+  const keyOf = ({ customer_id, name }: Omit<DomainKey, 'id'>) => `${customer_id} ${name}`
+  const opened = await openReportDomains(sql, items.flatMap(wantedBy))
+  const byKey = new Map(opened.map((domain) => [keyOf(domain), domain]))
+  return (item: Usable<File>): DomainKey[] => wantedBy(item).flatMap((one) => byKey.get(keyOf(one)) ?? [])
+}
+
+function daysOf(copies: readonly NewReport[]) {
+  const days = copies.map((copy) => ({ domain_id: copy.owner.id, day: dayOf(copy) }))
+  return [...new Map(days.map((key) => [`${key.domain_id} ${key.day}`, key])).values()]
+}
+
+async function storeCopies(sql: Sql, arriving: readonly NewReport[], nowMs: number) {
+  const stored = await readCopies(sql, daysOf(arriving))
+  const storedFor = Map.groupBy(stored, ({ domain_id }) => domain_id)
+  const decided = [...Map.groupBy(arriving, ({ owner }) => owner.id)].map(([id, copies]) =>
+    admit(storedFor.get(id) ?? [], copies),
+  )
+  const kept = new Set(decided.flatMap((one) => [...one.kept]))
+  const added = arriving.filter((copy) => kept.has(copy))
+  await deleteCopies(
+    sql,
+    stored.filter((copy) => !kept.has(copy)),
+  )
+  await insertReports(sql, added)
+  await sumUpDays(sql, daysOf(added), nowMs)
+  return new Map(decided.flatMap((one) => [...one.admissions]))
+}

@@ -1,0 +1,49 @@
+import { unassigned } from '../../core/aggregate-reports/owners.ts'
+import {
+  deleteReportDomain,
+  findReportDomain,
+  moveReports,
+  openReportDomains,
+  type ReportDomainRow,
+  unassignName,
+} from '../../store/aggregate-reports/domains.ts'
+import { requestWarningReviews } from '../../store/aggregate-reports/reviews.ts'
+import { only } from '../../store/db/listing.ts'
+import { lockRow } from '../../store/db/lock-row.ts'
+import { requireCustomer } from '../access/known-customer.ts'
+import { type Actor, audit, type ById, readLocked, type Tx } from '../actor.ts'
+import { found } from '../errors.ts'
+
+const lockDomain = ({ sql }: Tx, actor: Actor, id: string): Promise<ReportDomainRow> =>
+  readLocked(
+    async () => found(await findReportDomain(sql, actor.customer_id, id), 'report domain'),
+    () => lockRow(sql, 'report_domains', id),
+  )
+
+/** The result has another id, unless the customer stays the same. */
+export async function assignReportDomain(
+  tx: Tx,
+  actor: Actor,
+  { id, customer_id }: ById & { customer_id: string },
+): Promise<ReportDomainRow> {
+  const { sql } = tx
+  await requireCustomer(sql, customer_id)
+  const from = await lockDomain(tx, actor, id)
+  await unassignName(sql, from.name)
+  const to = only(await openReportDomains(sql, [{ customer_id, name: from.name, is_assigned: true }]))
+  if (to.id !== from.id) {
+    await moveReports(sql, from, to)
+    await requestWarningReviews(sql, from.id)
+    await deleteReportDomain(sql, from.id)
+  }
+  await audit(tx, actor, 'report_domain.assign', to, { name: to.name })
+  return found(await findReportDomain(sql, null, to.id), 'report domain')
+}
+
+export async function removeReportDomain(tx: Tx, actor: Actor, { id }: ById): Promise<void> {
+  const { customer_id, name } = await lockDomain(tx, actor, id)
+  await requestWarningReviews(tx.sql, id)
+  await deleteReportDomain(tx.sql, id)
+  const owner = customer_id === unassigned ? null : customer_id
+  await audit(tx, actor, 'report_domain.delete', { id, customer_id: owner }, { name })
+}
