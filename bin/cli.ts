@@ -65,6 +65,11 @@ ${databaseUrl}`,
     summary: 'checks a mail domain or one service, once; also works as a Nagios plugin',
     program: 'bin/check.ts',
   },
+  dmarc: {
+    usage: 'FILE…',
+    summary: 'summarizes DMARC and TLS reports, with nothing to set up',
+    program: 'bin/dmarc.ts',
+  },
   coordinator: {
     summary: 'runs the API, the dashboard, evaluation and alerting',
     help: `  PORT, PUBLIC_URL           listening port (default: 8080) and public URL
