@@ -30,6 +30,7 @@ const last = { sequence: { groupOrder: 1 } }
 /** These take longest, mostly waiting for real processes and timers. */
 const slowFlows = [
   'test/flow/access/fair-queues.test.ts',
+  'test/flow/aggregate-reports/mailbox.test.ts',
   'test/flow/alerting/{evaluate-notifications,team,transcripts}.test.ts',
   'test/flow/notifications/self-monitoring.test.ts',
   'test/flow/api/worker-pool.test.ts',
@@ -49,7 +50,7 @@ const slowFlows = [
 
 /** Too long for the 20 minutes of `.ci/run`, and about what seldom changes. `npm run test:all` runs them. */
 const long = [
-  'test/e2e/{dev,reverse-proxy,settings}.test.ts',
+  'test/e2e/{aggregate-reports,dev,reverse-proxy,settings}.test.ts',
   'test/flow/db/{change-version,replica}.test.ts',
   'test/flow/recovery/{root-key,serve}.test.ts',
   'test/flow/responder/install-lists.test.ts',

@@ -21,10 +21,14 @@ const given = (params: [string, string | undefined][]) =>
 export const monitorHref = (id: string): string => `#/monitors/${encodeURIComponent(id)}`
 export const incidentHref = (id: string): string => `#/incidents/${encodeURIComponent(id)}`
 export const domainHref = (id: string): string => `#/domains/${encodeURIComponent(id)}`
+/** Without an id, the list. */
+export const reportDomainHref = (id: string): string => `#/dmarc${id && `/${encodeURIComponent(id)}`}`
 export const reporterHref = (id: string): string => `#/reporters/${encodeURIComponent(id)}`
 export const groupHref = ({ customer_id, group }: { customer_id: string; group: string }): string =>
   `#/groups/${customer_id}/${encodeURIComponent(group)}`
 export const settingsHref = (section = ''): string => `#/settings${section && `/${section}`}`
+export const reportMailboxPath = 'report-mailbox'
+export const reportMailboxHref = settingsHref(reportMailboxPath)
 export const overviewHref = '#/'
 
 /** The API key from `#key=…`, as `npm start` prints it; undefined if there is none. */

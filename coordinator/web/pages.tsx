@@ -49,6 +49,10 @@ const SettingsPages = lazy(
   async () => (await import('./setup/settings/pages.tsx')).SettingsPages,
 )
 const Reporters = lazy('the page', async () => (await import('./reporters/pages.tsx')).ReporterPages)
+const ReportDomains = lazy(
+  'the page',
+  async () => (await import('./aggregate-reports/pages.tsx')).ReportDomainPages,
+)
 const ServerWindows = lazy('the page', async () => (await import('./setup/server-windows.tsx')).ServerWindows)
 
 const ofCollection = <T extends { id: string }>(of: Collection<T>) =>
@@ -57,6 +61,7 @@ const ofCollection = <T extends { id: string }>(of: Collection<T>) =>
 const views = new Map<string, ComponentType>([
   ['', Overview],
   ['domains', DomainList],
+  ['dmarc', ReportDomains],
   ['reporters', Reporters],
   ['server-windows', ServerWindows],
   ['incidents', IncidentList],

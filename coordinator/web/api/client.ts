@@ -29,6 +29,8 @@ export type Api = {
   patch<T>(path: string, body: unknown, etag: string): Promise<T>
   /** Like `send`, with a longer timeout for requests that wait for other servers. */
   sendSlow<T>(method: string, path: string, body: unknown): Promise<T>
+  /** Sends a file as the body. */
+  upload<T>(path: string, file: Blob): Promise<T>
   entrance(): Promise<SessionInfo>
   signIn(key: string, keep: boolean): Promise<SessionInfo>
   signInWith(credentials: Credentials): Promise<SessionInfo>
@@ -50,6 +52,7 @@ const pageItemsMax = 500
 const answerMsMax = 20_000
 const slowAnswerMsMax = 180_000
 const jsonHeaders = { 'content-type': 'application/json' }
+const fileHeaders = { 'content-type': 'application/octet-stream' }
 const unanswered = 'Mailscout did not respond. Check your connection and try again'
 const cookieBlocked = {
   code: 'UNAUTHENTICATED',
@@ -116,6 +119,10 @@ export function createApi(options: ApiOptions): Api {
     send: (method, path, body, key) => send(method, path, body, key ? { 'idempotency-key': key } : {}),
     patch: (path, body, etag) => send('PATCH', path, body, { 'if-match': etag }),
     sendSlow: (method, path, body) => send(method, path, body, {}, slowAnswerMsMax),
+    upload: <T>(path: string, body: Blob) =>
+      json<T>(`/v1${path}`, { method: 'POST', headers: fileHeaders, body }, slowAnswerMsMax).catch(
+        askToRetry,
+      ),
     entrance: () => json('/session', {}),
     // Not in Authorization, which a proxy with its own login needs for itself.
     signIn: (key, keep) => openSession({ key, keep }),

@@ -82,3 +82,11 @@ export function timeLabels(ticksS: readonly number[], nowMs: number): string[] {
     dayStart(tick * 1000) === tick * 1000 ? dayOf(tick * 1000, nowMs) : clockTime(tick * 1000, close),
   )
 }
+
+/** Up to five round steps from 0, of which the last covers `most`. */
+export function countTicks(most: number): number[] {
+  const least = Math.max(1, most / 5)
+  const power = 10 ** Math.floor(Math.log10(least))
+  const step = power * ([1, 2, 5].find((factor) => factor * power >= least) ?? 10)
+  return Array.from({ length: Math.max(2, Math.ceil(most / step)) + 1 }, (_, n) => n * step)
+}

@@ -77,7 +77,9 @@ function useInUse(): InUse {
     hasOneCustomer && state.loaded ? String(state.loads) : null,
   )
   const [reporters] = useLoad(() => api.list('/reporters', 1), state.loaded ? String(state.loads) : null)
+  const [reported] = useLoad(() => api.list('/report-domains', 1), state.loaded ? String(state.loads) : null)
   return {
+    dmarc: reported.state === 'ready' && reported.value.items.length > 0,
     reporters: reporters.state === 'ready' && reporters.value.items.length > 0,
     customers: !hasOneCustomer,
     locations: state.loaded && !hasOneHost(state),

@@ -3,7 +3,7 @@ import type { Me } from '../api/resources.ts'
 import type { IconName } from '../icons/paths.ts'
 
 /** The parts of Mailscout that an installation may not need. */
-export type InUse = Record<'customers' | 'locations' | 'team' | 'reporters', boolean>
+export type InUse = Record<'customers' | 'locations' | 'team' | 'reporters' | 'dmarc', boolean>
 
 type PageEntry = {
   path: string
@@ -24,6 +24,7 @@ const sections: Section[] = [
     pages: [
       { path: '', title: 'Overview' },
       { path: 'domains', title: 'Domains' },
+      { path: 'dmarc', title: 'DMARC and TLS', isListed: ({ dmarc }) => dmarc },
       { path: 'mail-systems', title: 'Mail systems' },
       { path: 'reporters', title: 'Reporters', isListed: ({ reporters }) => reporters },
       { path: 'maintenance-windows', title: 'Maintenance' },

@@ -3,7 +3,7 @@ import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import type { QueueHistory } from '../../contract/reporters/queue-history.ts'
 import { amount, several } from '../../core/text/numbers.ts'
-import { timeLabels, timeTicks } from '../charts/ticks.ts'
+import { countTicks, timeLabels, timeTicks } from '../charts/ticks.ts'
 import { useWidth } from '../charts/use-width.ts'
 import { Loaded, Panel } from '../parts/panel.tsx'
 import { Segments } from '../parts/segments.tsx'
@@ -71,14 +71,6 @@ function summaryOf(most: QueueHistory['steps'][number] | undefined, nowMs: numbe
   if (most.messages === 0) return 'The queue was empty in every report.'
   const count = `${most.is_partial ? 'at least ' : ''}${several(most.messages, 'message')}`
   return `Highest: ${count} (${moment(most.from, nowMs)}). A gap has no figures.`
-}
-
-/** Up to five round steps from 0, of which the last covers `most`. */
-function countTicks(most: number): number[] {
-  const least = Math.max(1, most / 5)
-  const power = 10 ** Math.floor(Math.log10(least))
-  const step = power * ([1, 2, 5].find((factor) => factor * power >= least) ?? 10)
-  return Array.from({ length: Math.max(2, Math.ceil(most / step)) + 1 }, (_, n) => n * step)
 }
 
 function Plot({ history, width, most }: { history: QueueHistory; width: number; most: number }) {

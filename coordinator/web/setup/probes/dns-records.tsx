@@ -10,7 +10,7 @@ import { useDebounced, useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import type { Mark as MarkText } from '../../text/verdicts.ts'
 
-const marks: Record<ProbeRecords['records'][number]['status'], MarkText> = {
+export const recordMarks: Record<ProbeRecords['records'][number]['status'], MarkText> = {
   ok: { word: 'OK', tone: 'good', shape: 'check', meaning: '' },
   missing: { word: 'Missing', tone: 'warn', shape: 'alert', meaning: '' },
   wrong: { word: 'Wrong', tone: 'bad', shape: 'cross', meaning: '' },
@@ -61,7 +61,7 @@ export function DnsRecords({ probeId, domain }: { probeId: string; domain: strin
                   <code>
                     {name} {type} {value}
                   </code>
-                  <Mark mark={marks[status]} />
+                  <Mark mark={recordMarks[status]} />
                   <p class="small quiet row-detail">{detail}</p>
                 </li>
               ))}

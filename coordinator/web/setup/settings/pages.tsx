@@ -1,5 +1,8 @@
 /** The installation's settings: a list with one line each, which leads to their pages. */
+import type { ReportMailboxStatus } from '../../../contract/aggregate-reports/mailbox.ts'
+import { mailboxRequest } from '../../aggregate-reports/reading.tsx'
 import type { Branding, Settings } from '../../api/resources.ts'
+import { reportMailboxPath } from '../../links.ts'
 import { Page } from '../../parts/page.tsx'
 import { Loaded } from '../../parts/panel.tsx'
 import { useLoad } from '../../state/hooks.ts'
@@ -13,6 +16,7 @@ import { MailAccountPage, mailAccountPath, mailAccountRow } from './mail-account
 import { destinationNetworks, monitoredNetworks } from './networks.tsx'
 import { publicUrl } from './public-url.tsx'
 import { references } from './references.tsx'
+import { ReportMailboxPage, reportMailboxRow } from './report-mailbox.tsx'
 import { type Row, Rows } from './row.tsx'
 import { lockOf, SectionPage } from './section-page.tsx'
 import { smsGateways } from './sms-gateways.tsx'
@@ -42,14 +46,16 @@ export function SettingsPages() {
         api.get<Settings>('/settings'),
         api.get<Branding>('/branding'),
         loadOnlyCustomer(session),
+        api.get<ReportMailboxStatus>(mailboxRequest),
       ]),
     '',
   )
   if (loading.state === 'ready') {
-    const [settings, branding, customer] = loading.value
+    const [settings, branding, customer, reports] = loading.value
     const section = sections.find(({ path }) => path === route.id)
     if (section !== undefined) return <SectionPage section={section} settings={settings} reload={reload} />
     if (route.id === brandingPath) return <BrandingPage branding={branding} />
+    if (route.id === reportMailboxPath) return <ReportMailboxPage status={reports} />
     if (route.id === timeZonePath && customer) return <TimeZonePage customer={customer} />
     if (route.id === mailAccountPath && settings.built_in_probe)
       return <MailAccountPage settings={settings} />
@@ -57,9 +63,14 @@ export function SettingsPages() {
   return (
     <Page title="Settings" about="Changes apply at once, without a restart.">
       <Loaded of={[loading, reload]} what="the settings">
-        {([settings, branding, customer]) => (
+        {([settings, branding, customer, reports]) => (
           <List
-            rows={[...(customer ? [timeZoneRow(customer)] : []), ...rowsOf(settings), brandingRow(branding)]}
+            rows={[
+              ...(customer ? [timeZoneRow(customer)] : []),
+              ...rowsOf(settings),
+              reportMailboxRow(reports),
+              brandingRow(branding),
+            ]}
           />
         )}
       </Loaded>

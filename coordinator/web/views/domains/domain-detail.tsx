@@ -3,6 +3,7 @@
 import { recordKinds, recordTitles } from '../../../../common/deliverability/checks.ts'
 import { inUnicode } from '../../../core/text/international-domains.ts'
 import { several } from '../../../core/text/numbers.ts'
+import { DomainReports } from '../../aggregate-reports/records.tsx'
 import type { DomainDetail } from '../../api/resources.ts'
 import { settingsHref } from '../../links.ts'
 import { LoadingPage } from '../../parts/loading-page.tsx'
@@ -46,6 +47,7 @@ export function DomainPage({ id }: { id: string }) {
           <MonitorPath id={domain.monitors[0].id} />
         </Panel>
       )}
+      <DomainReports domainId={id} />
       <Changes domain={domain} />
       {others.length > 0 && (
         <Fold title={several(others.length, toFix.length > 0 ? 'other check' : 'check')}>

@@ -1,0 +1,66 @@
+/** Assigning and deleting a domain's reports. */
+import { useState } from 'preact/hooks'
+import type { ReportDomain } from '../../contract/aggregate-reports/domains.ts'
+import type { Customer } from '../api/resources.ts'
+import { reportDomainHref } from '../links.ts'
+import { Confirm, Dialog } from '../parts/dialog.tsx'
+import { ActionError, Loaded } from '../parts/panel.tsx'
+import { Select } from '../parts/select.tsx'
+import { useAction } from '../state/hooks.ts'
+import { useAll } from '../state/lists.ts'
+import { useSession } from '../state/session.tsx'
+import { servesSeveral } from './customers.ts'
+
+export function Actions({ domain }: { domain: ReportDomain }) {
+  const session = useSession()
+  const remove = async () => {
+    await session.api.sendSlow('DELETE', `/report-domains/${domain.id}`, undefined)
+    location.assign(reportDomainHref(''))
+  }
+  return (
+    <>
+      {(servesSeveral(session) || domain.customer_id === null) && (
+        <Dialog button="Assign" title={`Whose domain is ${domain.name}?`}>
+          {(close) => <Assign domain={domain} close={close} />}
+        </Dialog>
+      )}
+      <Confirm button="Delete" title={`Delete the reports on ${domain.name}?`} act={remove}>
+        <p>Their messages stay in the mailbox, and new reports are stored as before.</p>
+      </Confirm>
+    </>
+  )
+}
+
+function Assign({ domain, close }: { domain: ReportDomain; close: () => void }) {
+  const { api } = useSession()
+  const [customer_id, choose] = useState(domain.customer_id ?? '')
+  const [doing, assign] = useAction(async () => {
+    const { id } = await api.sendSlow<ReportDomain>('POST', `/report-domains/${domain.id}/assign`, {
+      customer_id,
+    })
+    close()
+    location.replace(reportDomainHref(id))
+  })
+  return (
+    <>
+      <p>
+        The customer gets these reports, and later ones that are not sent to a customer’s own address. Anybody
+        can add a monitor for any domain, so make sure that it owns this one.
+      </p>
+      <Loaded of={useAll<Customer>('/customers')} what="the customers">
+        {(customers) => (
+          <Select label="Customer" none="Choose…" options={customers} value={customer_id} onChange={choose} />
+        )}
+      </Loaded>
+      <div class="actions">
+        <button type="button" class="button button-primary" disabled={customer_id === ''} onClick={assign}>
+          Assign now
+        </button>
+        <button type="button" class="button" onClick={close}>
+          Cancel
+        </button>
+        <ActionError of={[doing]} />
+      </div>
+    </>
+  )
+}

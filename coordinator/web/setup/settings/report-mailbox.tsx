@@ -1,0 +1,73 @@
+/** The mailbox for DMARC and TLS reports: its line in the settings, and its page. */
+import type { ReportMailboxStatus } from '../../../contract/aggregate-reports/mailbox.ts'
+import { mailboxRequest } from '../../aggregate-reports/reading.tsx'
+import { Field, Group } from '../../forms/fields.tsx'
+import { Form } from '../../forms/form.tsx'
+import { TextArea } from '../../forms/text-area.tsx'
+import { reportDomainHref, reportMailboxPath, settingsHref } from '../../links.ts'
+import { Confirm } from '../../parts/dialog.tsx'
+import { Page } from '../../parts/page.tsx'
+import { useSession } from '../../state/session.tsx'
+import { LoginMethod } from '../monitors/login-fields.tsx'
+import type { Row } from './row.tsx'
+import { Cancel } from './section-page.tsx'
+
+const title = 'Report mailbox'
+const about =
+  'Mailscout reads DMARC and TLS reports from this mailbox, and never deletes or marks a message. Each ' +
+  "domain's page then shows the records to publish."
+const addressHint =
+  'Use a domain whose DNS you control, not gmail.com or outlook.com. With several customers, mail for ' +
+  'name+anything@ must arrive there too'
+
+export const reportMailboxRow = ({ mailbox, reading }: ReportMailboxStatus): Row => ({
+  path: reportMailboxPath,
+  title,
+  value: mailbox?.address ?? '',
+  problem: reading?.problem ? `It cannot be read: ${reading.problem}` : undefined,
+  isForProviders: true,
+})
+
+export function ReportMailboxPage({ status: { mailbox } }: { status: ReportMailboxStatus }) {
+  const { api } = useSession()
+  const remove = async () => {
+    await api.send('DELETE', mailboxRequest)
+    location.assign(settingsHref())
+  }
+  const tools = mailbox && (
+    <Confirm button="Remove" title="Stop reading the mailbox?" act={remove}>
+      <p>The stored reports stay, but no new ones arrive.</p>
+    </Confirm>
+  )
+  return (
+    <Page title={title} about={about} tools={tools}>
+      <div class="panel stack">
+        <Form<ReportMailboxStatus>
+          request={`PUT ${mailboxRequest}`}
+          // Leave the user name empty if it equals the address, so that it changes with the address.
+          initial={
+            mailbox ? { ...mailbox, user: mailbox.user === mailbox.address ? null : mailbox.user } : {}
+          }
+          send={(values) => api.sendSlow('PUT', mailboxRequest, values)}
+          submit="Test and save"
+          onDone={() => location.assign(reportDomainHref(''))}
+          beside={<Cancel />}
+        >
+          <Field name="address" label="E-mail address" hint={addressHint} />
+          <Field name="imap.host" label="IMAP server" hint="" />
+          <LoginMethod prefix="" password={{ hint: 'Many providers require an app password' }} />
+          <details class="disclose field-wide">
+            <summary>Port, encryption, user name, folder and CA</summary>
+            <Group title="Optional">
+              <Field name="imap.port" label="IMAP port" hint="Default: 993" />
+              <Field name="imap.tls" label="IMAP encryption" none="Default (by port)" hint="" />
+              <Field name="user" label="User name" hint="Default: the address" />
+              <Field name="folder" hint="Default: INBOX" />
+              <TextArea name="ca" hint="The certificate of a private CA, or a self-signed one (PEM)" />
+            </Group>
+          </details>
+        </Form>
+      </div>
+    </Page>
+  )
+}
