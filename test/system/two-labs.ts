@@ -7,8 +7,15 @@ import { createInterface } from 'node:readline'
 
 /** About half of the time. The last three all build in the checkout, so they must share a lab. */
 const ofFirstLab = ['outages.ts', 'survival.ts', 'one-host.ts', 'package.ts', 'wizard.ts']
-/** These use real timings or the whole machine, and run as separate parts of `test:all`. */
-const separate = ['quick.ts', 'defaults.ts', 'many-domains.ts', 'stuck-mail.ts', 'reporter-limits.ts']
+/** These use real timings, the whole machine or large packages, and run as separate parts of `test:all`. */
+const separate = [
+  'quick.ts',
+  'defaults.ts',
+  'many-domains.ts',
+  'stuck-mail.ts',
+  'reporter-limits.ts',
+  'dmarc-reports.ts',
+]
 const cases = readdirSync(join(import.meta.dirname, 'cases')).filter((name) => !separate.includes(name))
 
 type Labs = readonly (readonly string[])[]

@@ -17,6 +17,10 @@ const dnssec: Wanted[] = [
 export const casePackages: Readonly<Record<string, readonly Wanted[]>> = {
   'defaults.ts': [['postgrey', '/usr/sbin/postgrey'], faketimePackage],
   'deliverability.ts': [...dnssec, ['rbldnsd', '/usr/sbin/rbldnsd'], ['opendkim', '/usr/sbin/opendkim']],
+  'dmarc-reports.ts': [
+    ['rspamd', '/usr/bin/rspamadm'],
+    ['redis-server', '/usr/bin/redis-server'],
+  ],
   'event-sink.ts': winePackages,
   'imail.ts': winePackages,
   'package.ts': [systemd, ['caddy', '/usr/bin/caddy'], ['jq', '/usr/bin/jq']],

@@ -25,6 +25,7 @@ export class Dns {
   readonly #program: Program
   readonly #file: string
   readonly #domains: MailDomain[] = []
+  readonly #texts = new Map<string, string>()
   readonly #blocked: readonly Host[]
 
   /** `blocked` lists who is on the block list. */
@@ -41,7 +42,17 @@ export class Dns {
   /** Adds mail domains. This restarts the server, so queries go unanswered for a few milliseconds. */
   async add(...domains: readonly MailDomain[]): Promise<void> {
     this.#domains.push(...domains)
-    writeFileSync(this.#file, dnsmasqConfiguration(this.#domains, this.#blocked))
+    await this.#restart()
+  }
+
+  /** Sets or replaces TXT records, keyed by name. Like `add`, this restarts the server. */
+  async setTexts(texts: Readonly<Record<string, string>>): Promise<void> {
+    for (const [name, text] of Object.entries(texts)) this.#texts.set(name, text)
+    await this.#restart()
+  }
+
+  async #restart(): Promise<void> {
+    writeFileSync(this.#file, dnsmasqConfiguration(this.#domains, this.#texts, this.#blocked))
     await this.#program.stop()
     this.#program.start()
     await this.#program.awaitLog(/started, version/)
@@ -57,12 +68,17 @@ export class Dns {
   }
 }
 
-function dnsmasqConfiguration(domains: readonly MailDomain[], blocked: readonly Host[]): string {
+function dnsmasqConfiguration(
+  domains: readonly MailDomain[],
+  texts: ReadonlyMap<string, string>,
+  blocked: readonly Host[],
+): string {
   const records = domains.flatMap(({ domain, exchanger, host, priority = 10 }) => [
     `host-record=${exchanger},${host.address}`,
     `mx-host=${domain},${exchanger},${priority}`,
     `txt-record=${domain},"v=spf1 mx -all"`,
   ])
+  for (const [name, text] of texts) records.push(`txt-record=${name},"${text}"`)
   const listed = blocked.flatMap(({ address }) => {
     const name = `${address.split('.').reverse().join('.')}.${blockList}`
     return [`address=/${name}/127.0.0.2`, `txt-record=${name},"Poor reputation, it has sent spam"`]
