@@ -3,6 +3,7 @@
  * run.
  */
 
+import { benchAggregateReports } from './aggregate-reports.ts'
 import { benchApply } from './apply.ts'
 import { benchAssignments } from './assignments.ts'
 import { benchBytesPerResult } from './bytes-per-result.ts'
@@ -34,6 +35,7 @@ const benches: Record<string, Bench> = {
   apply: benchApply,
   onboarding: benchOnboarding,
   report: benchReport,
+  'aggregate-reports': benchAggregateReports,
   growth: benchGrowth,
   'probe-connection-memory': benchConnectionMemory,
   'serve-memory': benchServeMemory,
