@@ -33,8 +33,8 @@ export function adviceFor({ code, name, selector }: Cause, domain: string): Advi
       return { detail: `It is authenticated as ${name}, not as ${domain}.`, fix: setUpDkim }
     case 'strict_alignment':
       return {
-        detail: `It is authenticated as ${name}, which is not exactly the domain in From.`,
-        fix: 'Let it sign for that domain, or remove adkim=s and aspf=s from the DMARC record.',
+        detail: `It is authenticated as ${name}, but receivers do not count that for the domain in From.`,
+        fix: 'Let it sign for exactly that domain, or remove any adkim=s and aspf=s from the DMARC record.',
       }
     case 'unauthenticated':
       return { detail: 'It passes neither SPF nor DKIM.', fix: setUpDkim }

@@ -50,5 +50,6 @@ export function rejectionText({ policy, messages, groups }: Figures): { finding:
   if (groups.unconfirmed.failed > 0)
     return { finding, advice: 'Check whether the unconfirmed senders are yours.' }
   if (groups.own.messages === 0) return { finding, advice: 'No own sender appears in these reports.' }
-  return { finding, advice: 'All mail that came straight from your own senders passed.' }
+  const doubt = failed === 0 ? '' : ' Check that none of the other senders is yours, such as a new server.'
+  return { finding, advice: `Your known senders passed.${doubt}` }
 }

@@ -32,10 +32,13 @@ const silentDaysMin = 4
 
 /** `days`: oldest first. */
 export function findTrends(domain: string, days: readonly Day[]): Trends {
-  const senders = [...ownMail(domain, days)]
+  const senders = [...ownMail(domain, days)].map(([sender, history]) => {
+    const failure = findFailure(domain, sender, history) ?? findFailingKey(domain, sender, history)
+    return { sender, failure, isPassing: failure === null && !history.slice(-1).some(isBad) }
+  })
   return {
-    failing: senders.flatMap(([sender, history]) => findFailure(domain, sender, history) ?? []),
-    passing: senders.flatMap(([sender, history]) => (history.slice(-1).some(isBad) ? [] : sender)),
+    failing: senders.flatMap(({ failure }) => failure ?? []),
+    passing: senders.flatMap(({ sender, isPassing }) => (isPassing ? sender : [])),
     tls: findTlsFailure(days),
     rhythms: reportKinds.flatMap((kind) => rhythmOf(kind, days) ?? []),
   }
@@ -45,16 +48,18 @@ type SenderDay = { date: string; passed: number; failed: number; flows: Flow[] }
 
 const isBad = ({ passed, failed }: SenderDay): boolean => failed > passed
 
+function senderDay(date: string, flows: Flow[]): SenderDay {
+  const passed = sumOf(flows.filter(passes), ({ messages }) => messages)
+  return { date, flows, passed, failed: sumOf(flows, ({ messages }) => messages) - passed }
+}
+
 function ownMail(domain: string, days: readonly Day[]): Map<string, SenderDay[]> {
   const groupOf = grouperOf(domain, days)
   const senders = new Map<string, SenderDay[]>()
   for (const { date, sum } of days) {
     const own = sum.flows.filter((flow) => flow.sender !== otherSenders && groupOf(flow) === 'own')
-    for (const [sender, flows] of Map.groupBy(own, (flow) => flow.sender)) {
-      const passed = sumOf(flows.filter(passes), ({ messages }) => messages)
-      const failed = sumOf(flows, ({ messages }) => messages) - passed
-      senders.set(sender, [...(senders.get(sender) ?? []), { date, passed, failed, flows }])
-    }
+    for (const [sender, flows] of Map.groupBy(own, (flow) => flow.sender))
+      senders.set(sender, [...(senders.get(sender) ?? []), senderDay(date, flows)])
   }
   return senders
 }
@@ -68,13 +73,34 @@ function findFailure(domain: string, sender: string, history: readonly SenderDay
   const passed = sumOf(bad, (day) => day.passed)
   const failed = sumOf(bad, (day) => day.failed)
   const usedToPass = sumOf(good, (day) => day.passed) >= countMin
-  // The day's first report may come from one small receiver that fails everybody.
-  const isEnough = failed >= Math.max(countMin, usual / 4)
+  // A quiet day may have nothing but a few forwarded messages, and a day's first report may be a small one.
+  const isEnough = failed >= countMin && bad.some((day) => day.failed >= usual / 2)
   if (!usedToPass || !isEnough || passed / bad.length > usual / 2) return null
   const [worst] = causesOf(domain, bad.at(-1)?.flows ?? [])
   if (worst === undefined) return null
   const cause = { code: worst.code, name: worst.name, selector: worst.selector }
   return { sender, cause, ...spanOf(bad), failed, total: passed + failed }
+}
+
+/** One service may send for several applications, each with its own key. A new key ends a failure. */
+function findFailingKey(domain: string, sender: string, history: readonly SenderDay[]): FailingSender | null {
+  const selectorsIn = (some: readonly SenderDay[]) =>
+    new Set(some.flatMap(({ flows }) => flows.filter(passes).map(({ selector }) => selector)))
+  for (const selector of selectorsIn(history)) {
+    const ofKey = history
+      .map(({ date, flows }) =>
+        senderDay(
+          date,
+          flows.filter((flow) => flow.selector === selector),
+        ),
+      )
+      .filter(({ flows }) => flows.length > 0)
+    const failure = selector === '' ? null : findFailure(domain, sender, ofKey)
+    if (failure === null) continue
+    const before = selectorsIn(history.filter(({ date }) => date < failure.since))
+    if (selectorsIn(history.filter(({ date }) => date >= failure.last_on)).isSubsetOf(before)) return failure
+  }
+  return null
 }
 
 const spanOf = (days: readonly { date: string }[]) => ({

@@ -56,6 +56,12 @@ const google = (count: number): SampleRow => ({
   dkim: [domain, 'pass', 'g'],
 })
 
+const brokenGoogle = (count: number): SampleRow => ({
+  ...google(count),
+  dkim: [domain, 'fail', 'g'],
+  spf: [domain, 'fail'],
+})
+
 describe('the summary', () => {
   test('groups addresses by service, and sets forwarded and forged mail apart', () => {
     const usual = [server(100), invoicer(20), invoicer(10, 'pass', '198.51.100.8'), forwarder(4), forger(50)]
@@ -145,6 +151,26 @@ describe('a failing sender', () => {
     expect(failing(usual, broken, broken, broken, usual, broken)).toEqual(['invoicer.example'])
   })
 
+  test('may be a provider whose records are gone, or a gateway that is not in SPF', () => {
+    expect(failing(usual, [brokenGoogle(20)])).toEqual(['Google'])
+    const gateway = (dkim: string): SampleRow => ({
+      ...invoicer(300),
+      dkim: [domain, dkim, 's1'],
+      spf: [domain, 'fail'],
+    })
+    expect(failing([server(5), gateway('pass')], [server(5), gateway('fail')])).toEqual(['invoicer.example'])
+  })
+
+  test('may be one of two keys at a service, until a new key passes', () => {
+    const news: SampleRow = { ...invoicer(500), dkim: [domain, 'pass', 'news'] }
+    const days = [[news, invoicer(200)], [news, invoicer(200, 'fail')], [news]]
+    expect(findTrends(domain, daysOf(...days))).toMatchObject({
+      failing: [{ cause: { selector: 'inv' } }],
+      passing: [],
+    })
+    expect(failing(...days, [news, { ...invoicer(200), dkim: [domain, 'pass', 'inv2'] }])).toEqual([])
+  })
+
   test('may be a server that has changed its envelope domain', () => {
     const app = (spf: string): SampleRow => ({
       ip: '192.0.2.200',
@@ -162,6 +188,9 @@ describe('a failing sender', () => {
       [{ ip: '192.0.2.80', count: 500, spf: ['stranger.example', 'pass'] }],
     ],
     ['forged signatures beside its usual mail', [...usual, invoicer(500, 'fail')]],
+    ['forged mail with its envelope through its own provider', [forger(500, '192.0.2.80')]],
+    ['a list at its own provider', [{ ...forwarder(50), ip: '192.0.2.80', dkim: [domain, 'fail', 'g'] }]],
+    ['a quiet day with a few forwarded messages', [brokenGoogle(8)]],
     ['a list that breaks signatures', [forwarder(50, 'fail')]],
     ['a service that never passed', [newsletter(50)]],
     ['a few failures', [invoicer(4, 'fail')]],
