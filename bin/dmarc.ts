@@ -8,7 +8,7 @@ import { problemLines, summaryText } from './dmarc/text.ts'
 
 const help = `mailscout dmarc [--json] [--no-dns] FILE…: summarizes DMARC and TLS reports, by domain
 
-  FILE       XML, JSON, gzip, zip, a message (.eml), an mbox file, a folder of these, or - for standard input
+  FILE       XML, JSON, gzip, zip, a message (.eml), an mbox file, a folder or Maildir, or - for stdin
   --json     prints the summaries as the API does, and what was read from each file
   --no-dns   looks up no names: senders are then mostly shown by IP address
 

@@ -79,8 +79,7 @@ const asReceived = (report: Report): ReceivedReport => ({
 async function* entriesAt(path: string): AsyncIterable<Entry> {
   try {
     if (path !== '-' && (await stat(path)).isDirectory()) {
-      const names = (await readdir(path)).filter((name) => !name.startsWith('.'))
-      for (const name of names.sort()) yield* entriesAt(join(path, name))
+      for (const name of await namesIn(path)) yield* entriesAt(join(path, name))
       return
     }
     for (const { name, report, refusal } of await findReports(basename(path), await readStart(path)))
@@ -93,6 +92,18 @@ async function* entriesAt(path: string): AsyncIterable<Entry> {
       refusal: { code: 'damaged', reason: `cannot be opened: ${getSystemErrorMessage(errno)}` },
     }
   }
+}
+
+/** A Maildir has index files beside its messages, and the names of its subfolders start with a dot. */
+async function namesIn(folder: string): Promise<string[]> {
+  const entries = await readdir(folder, { withFileTypes: true })
+  const isMaildir = ['cur', 'new'].every((name) => entries.some((entry) => entry.name === name))
+  return entries
+    .filter((entry) =>
+      isMaildir ? entry.isDirectory() && entry.name !== 'tmp' : !entry.name.startsWith('.'),
+    )
+    .map(({ name }) => name)
+    .sort()
 }
 
 /** It stops once the file is known to be too large. */

@@ -21,9 +21,14 @@ export class Budget {
   #files = aggregateLimits.files
   #failedBytes = 0
 
+  /** For reports and unusable files. The archives and messages around them do not count. */
   takeFiles(count: number): void {
+    this.expectFiles(count)
     this.#files -= count
-    if (this.#files < 0) throw new OverBudget(`holds more than ${amount(aggregateLimits.files)} files`)
+  }
+
+  expectFiles(count: number): void {
+    if (count > this.#files) throw new OverBudget(`holds more than ${amount(aggregateLimits.files)} files`)
   }
 
   /** Also for what is not compressed, because the entries of a zip file can overlap. */
@@ -65,7 +70,7 @@ export async function listZip(zip: Buffer, budget: Budget): Promise<{ name: stri
   const archive = await yauzl.fromBufferPromise(zip, options).catch(() => {
     throw truncated()
   })
-  budget.takeFiles(archive.entryCount)
+  budget.expectFiles(archive.entryCount)
   const files = []
   try {
     for await (const entry of archive.eachEntry()) {

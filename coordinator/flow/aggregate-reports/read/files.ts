@@ -37,6 +37,7 @@ async function readPart(open: () => Buffer, reading: Reading): Promise<Found[]> 
     return found
   } catch (error) {
     if (error instanceof OverBudget) throw error
+    reading.budget.takeFiles(1)
     // One file that a library cannot handle must not stop a mailbox.
     const { refusal } = error instanceof Refused ? error : new Refused('damaged', 'cannot be read')
     return [{ name, message, refusal }]
@@ -65,7 +66,7 @@ async function read(bytes: Buffer, reading: Reading): Promise<Found[]> {
   // Reports are named REPORTER!DOMAIN!BEGIN!END.
   const domainHint = message?.domainHint || (fileName.split('!')[1] ?? '')
   const reports = text.startsWith('<') ? readDmarc(text) : readTls(text, domainHint)
-  budget.takeFiles(reports.length - 1)
+  budget.takeFiles(reports.length)
   return reports.map((report) => ({ name, message, report }))
 }
 
@@ -91,7 +92,7 @@ async function readParts(parts: { name: string; open: () => Buffer }[], outer: R
 
 function readMbox(bytes: Buffer, reading: Reading): Promise<Found[]> {
   const messages = splitMbox(bytes)
-  reading.budget.takeFiles(messages.length)
+  reading.budget.expectFiles(messages.length)
   const nameOf = (index: number) => (messages.length === 1 ? '' : `message ${index + 1}`)
   return readParts(
     messages.map((raw, index) => ({ name: nameOf(index), open: () => raw })),
@@ -101,7 +102,6 @@ function readMbox(bytes: Buffer, reading: Reading): Promise<Found[]> {
 
 async function readMessage(raw: Buffer, reading: Reading): Promise<Found[]> {
   const { message, parts } = await openMessage(raw)
-  reading.budget.takeFiles(parts.length)
   const found = await readParts(
     parts.map(({ name, bytes }) => ({ name, open: () => bytes })),
     { ...reading, message: { ...message, tags: [...message.tags, ...(reading.message?.tags ?? [])] } },
