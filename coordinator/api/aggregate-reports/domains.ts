@@ -17,7 +17,7 @@ import {
   listReportDomains,
   type ReportDomainRow,
 } from '../../store/aggregate-reports/domains.ts'
-import { listReports, type StoredReport } from '../../store/aggregate-reports/reports.ts'
+import { listReports, type StoredReport, shortenPage } from '../../store/aggregate-reports/reports.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import { type ApiServer, type RouteContext, read } from '../context.ts'
 import { type PageQuery, pageOf, pagingOf } from '../cursor.ts'
@@ -44,8 +44,9 @@ export function registerReportDomains(app: ApiServer, context: RouteContext): vo
       verb: 'assign',
       summary: "Give a domain's reports to a customer",
       description:
-        "The customer also gets later reports that are not sent to a customer's own address. The response " +
-        'has the id under which the reports are now.',
+        'A previous customer loses all of them, also its own uploads. ' +
+        "The new one also gets later reports that are not sent to a customer's own address. " +
+        'The response has the id under which the reports are now.',
       needs: 'operator',
       heavy: true,
       body: Assignment,
@@ -53,7 +54,11 @@ export function registerReportDomains(app: ApiServer, context: RouteContext): vo
     assignReportDomain,
   )
   routes.remove(
-    { summary: "Delete a domain's reports", description: 'New reports create it again.', heavy: true },
+    {
+      summary: "Delete a domain's reports",
+      description: 'An assigned domain stays, until it is deleted again while it has no reports.',
+      heavy: true,
+    },
     removeReportDomain,
   )
 
@@ -78,7 +83,7 @@ export function registerReportDomains(app: ApiServer, context: RouteContext): vo
   const reports = {
     operationId: 'listAggregateReports',
     summary: "List a domain's reports with their records",
-    description: 'This exports all that is stored of them. The last one stored comes first.',
+    description: 'Exports all that is stored. The last one stored comes first. Large ones end a page early.',
     heavy: true as const,
     querystring: ListQuery,
     response: { 200: listOf(AggregateReport) },
@@ -86,7 +91,7 @@ export function registerReportDomains(app: ApiServer, context: RouteContext): vo
   routes.route<unknown, PageQuery>('GET', '/:id/reports', reports, ({ identity, params, query }) =>
     read(context, identity.customer_id, async (sql) => {
       const { id } = found(await findReportDomain(sql, identity.customer_id, params.id), name)
-      const paging = pagingOf(query)
+      const paging = await shortenPage(sql, id, pagingOf(query))
       return pageOf(await listReports(sql, id, paging), paging.limit, showReport)
     }),
   )

@@ -23,6 +23,8 @@ export type Directory = {
   byDomain: ReadonlyMap<string, string>
   /** Set if the installation has never had another customer. */
   only: string | null
+  /** The domains for which that customer has a monitor. */
+  monitored: ReadonlySet<string>
 }
 
 /** `is_assigned`: it also gets this domain's later reports, even when there are more customers. */
@@ -33,6 +35,8 @@ export function ownersOf(domain: string, tags: readonly string[], directory: Dir
   const addressed = [...new Set(tags)].map((tag) => directory.byTag.get(tag)).filter((id) => id !== undefined)
   if (addressed.length > 0)
     return addressed.flatMap((id) => (id === null ? [] : { customer_id: id, is_assigned: false }))
-  const assigned = directory.byDomain.get(domain) ?? directory.only
-  return [{ customer_id: assigned ?? unassigned, is_assigned: assigned !== null }]
+  const assigned = directory.byDomain.get(domain)
+  if (assigned !== undefined) return [{ customer_id: assigned, is_assigned: true }]
+  // A provider may connect its mailbox before it adds the customers whose domains those are.
+  return [{ customer_id: directory.only ?? unassigned, is_assigned: directory.monitored.has(domain) }]
 }

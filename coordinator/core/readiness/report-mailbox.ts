@@ -26,7 +26,9 @@ export function reportMailbox(facts: Facts): ReadinessItem | null {
   if (!facts.report_mailbox) return null
   const title = 'Report mailbox'
   const fault = mailboxFault(facts)
-  if (fault === null) return item('report_mailbox', title, 'ok', 'DMARC and TLS reports are read from it.')
+  const { problem } = facts.report_mailbox
+  const finding = problem ? `It is tried again after a failure: ${problem}` : 'Reports are read from it.'
+  if (fault === null) return item('report_mailbox', title, 'ok', finding)
   return item('report_mailbox', title, 'warning', fault, {
     consequence: 'No warnings come from DMARC and TLS reports. Alerts still work.',
     steps: [step(faultAdvice.report_mailbox)],

@@ -1,6 +1,7 @@
 import { unassigned } from '../../core/aggregate-reports/owners.ts'
 import {
   deleteReportDomain,
+  emptyReportDomain,
   findReportDomain,
   moveReports,
   openReportDomains,
@@ -40,10 +41,11 @@ export async function assignReportDomain(
   return found(await findReportDomain(sql, null, to.id), 'report domain')
 }
 
+/** An assignment outlasts the reports, because the domain's published address may depend on it. */
 export async function removeReportDomain(tx: Tx, actor: Actor, { id }: ById): Promise<void> {
-  const { customer_id, name } = await lockDomain(tx, actor, id)
+  const { customer_id, name, is_assigned, last_day } = await lockDomain(tx, actor, id)
   await requestWarningReviews(tx.sql, id)
-  await deleteReportDomain(tx.sql, id)
+  await (is_assigned && last_day !== null ? emptyReportDomain : deleteReportDomain)(tx.sql, id)
   const owner = customer_id === unassigned ? null : customer_id
   await audit(tx, actor, 'report_domain.delete', { id, customer_id: owner }, { name })
 }

@@ -33,14 +33,15 @@ export const covers = (sql: Sql): Part => sql`
 const coversDomain = (sql: Sql, id: string): Part => sql`
   r.id = any(array(select r.id from domains d join report_domains r on ${covers(sql)} where d.id = ${id}))`
 
+const hasMonitor = (sql: Sql): Part => sql`
+  exists (select from domains d join domain_monitors l on l.domain_id = d.id where ${isCoveredBy(sql)})`
+
 const columns = (sql: Sql): Part => sql`
   r.id, r.customer_id, r.name, r.is_assigned, r.are_trends_current,
   (select name from customers where id = r.customer_id) as customer_name,
   (select min(day) from report_days where domain_id = r.id) as first_day,
   (select max(day) from report_days where domain_id = r.id) as last_day,
-  exists (
-    select from domains d join domain_monitors l on l.domain_id = d.id where ${isCoveredBy(sql)}
-  ) as has_monitor`
+  ${hasMonitor(sql)} as has_monitor`
 
 export const listReportDomains = (
   sql: Sql,
@@ -73,10 +74,15 @@ export async function readDirectory(sql: Sql, tags: string[], names: string[]): 
       select id, customer_id, name from report_domains where is_assigned and name = any(${names}::text[])`,
     sql<Customer[]>`select ${customer} from customers where id <> ${unassigned} limit 2`,
   ])
+  const only = first !== undefined && second === undefined && !first.is_deleted ? first.id : null
+  const monitored = await sql<{ name: string }[]>`
+    select name from (select ${only}::uuid as customer_id, unnest(${names}::text[]) as name) r
+    where ${hasMonitor(sql)}`
   return {
     byTag: new Map(tagged.map(({ id, tag, is_deleted }) => [tag, is_deleted ? null : id])),
     byDomain: new Map(assigned.map(({ name, customer_id }) => [name, customer_id])),
-    only: first !== undefined && second === undefined && !first.is_deleted ? first.id : null,
+    only,
+    monitored: new Set(monitored.map(({ name }) => name)),
   }
 }
 
@@ -136,6 +142,12 @@ export async function moveReports(sql: Sql, from: DomainKey, to: DomainKey): Pro
 
 export async function deleteReportDomain(sql: Sql, id: string): Promise<void> {
   await sql`delete from report_domains where id = ${id}`
+}
+
+export async function emptyReportDomain(sql: Sql, id: string): Promise<void> {
+  await sql`delete from aggregate_reports where domain_id = ${id}`
+  await sql`delete from report_days where domain_id = ${id}`
+  await sql`update report_domains set trends = null where id = ${id}`
 }
 
 const reportsPerStep = 10_000

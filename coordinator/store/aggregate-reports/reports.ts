@@ -39,6 +39,18 @@ export const readCopies = (sql: Sql, days: readonly DayKey[]): Promise<StoredCop
 export const readReports = (sql: Sql, days: readonly DayKey[]): Promise<StoredReport[]> =>
   sql<StoredReport[]>`select ${columns(sql)} from ${ofDays(sql, days)}`
 
+const recordsPerPage = 20_000
+
+/** A page ends with the report that brings it to `recordsPerPage`. */
+export async function shortenPage(sql: Sql, domainId: string, paging: Paging): Promise<Paging> {
+  const fitting = await sql`
+    select from (
+      select sum(records) over (order by id desc) - records as before from aggregate_reports
+      where domain_id = ${domainId} and ${olderThan(sql, paging)} order by id desc limit ${paging.limit}) a
+    where before < ${recordsPerPage}`
+  return { ...paging, limit: Math.max(1, fitting.length) }
+}
+
 export const listReports = (sql: Sql, domainId: string, paging: Paging): Promise<StoredReport[]> =>
   sql<StoredReport[]>`
     select ${columns(sql)} from aggregate_reports a

@@ -25,7 +25,11 @@ export function Actions({ domain }: { domain: ReportDomain }) {
         </Dialog>
       )}
       <Confirm button="Delete" title={`Delete the reports on ${domain.name}?`} act={remove}>
-        <p>Their messages stay in the mailbox, and new reports are stored as before.</p>
+        <p>
+          {domain.last_day === null
+            ? 'It has no reports, so this ends its assignment.'
+            : 'Their messages stay in the mailbox, and new reports are stored as before.'}
+        </p>
       </Confirm>
     </>
   )
@@ -47,6 +51,9 @@ function Assign({ domain, close }: { domain: ReportDomain; close: () => void }) 
         The customer gets these reports, and later ones that are not sent to a customer’s own address. Anybody
         can add a monitor for any domain, so make sure that it owns this one.
       </p>
+      {domain.customer_name !== null && (
+        <p class="strong">If you choose another, {domain.customer_name} loses them, also its own uploads.</p>
+      )}
       <Loaded of={useAll<Customer>('/customers')} what="the customers">
         {(customers) => (
           <Select label="Customer" none="Choose…" options={customers} value={customer_id} onChange={choose} />

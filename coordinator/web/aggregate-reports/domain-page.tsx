@@ -19,7 +19,7 @@ import { Fold } from '../views/domains/fold.tsx'
 import { Actions } from './actions.tsx'
 import { DailyChart } from './chart.tsx'
 import { servesSeveral } from './customers.ts'
-import { Senders } from './senders.tsx'
+import { Figures, Senders } from './senders.tsx'
 import './aggregate-reports.css'
 
 const reloadMs = 5000
@@ -87,7 +87,7 @@ function Period({ domain, path, nowMs }: { domain: ReportDomain; path: string; n
               {value.messages > 0 && <Dmarc summary={value} />}
               {!domain.reviewed && <p class="waiting">Looking up the names of new senders…</p>}
               <Senders senders={value.senders} />
-              <Tls tls={value.tls} />
+              <Tls summary={value} />
               <Reporters summary={value} />
             </>
           )
@@ -114,14 +114,7 @@ function Dmarc({ summary }: { summary: ReportSummary }) {
   return (
     <Panel title="DMARC" note={periodText(summary)}>
       <div class="stack">
-        <dl class="report-figures num">
-          {Object.entries(figures).map(([term, value]) => (
-            <div key={term}>
-              <dt class="quiet small">{term}</dt>
-              <dd>{value}</dd>
-            </div>
-          ))}
-        </dl>
+        <Figures class="report-figures" of={figures} />
         <p>
           {finding} <strong>{advice}</strong>
         </p>
@@ -137,10 +130,11 @@ function Dmarc({ summary }: { summary: ReportSummary }) {
   )
 }
 
-function Tls({ tls: { sessions, failed, last_failed_on, failures } }: Pick<ReportSummary, 'tls'>) {
+function Tls({ summary }: { summary: ReportSummary }) {
+  const { sessions, failed, last_failed_on, failures } = summary.tls
   if (sessions === 0) return null
   return (
-    <Panel title="TLS to your servers">
+    <Panel title="TLS to your servers" note={periodText(summary)}>
       <p>
         {failed === 0 ? 'None' : amount(failed)} of {several(sessions, 'session')} failed
         {last_failed_on && `, last on ${dateText(last_failed_on)}`}.

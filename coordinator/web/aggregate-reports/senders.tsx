@@ -71,14 +71,7 @@ function Row({ sender, mark }: { sender: Sender; mark: MarkText | null }) {
         </h3>
         <p class="quiet small">{addresses.filter((address) => address !== name).join(', ')}</p>
       </div>
-      <dl class="num">
-        {Object.entries(figures).map(([term, value]) => (
-          <div key={term}>
-            <dt class="quiet small">{term}</dt>
-            <dd>{value}</dd>
-          </div>
-        ))}
-      </dl>
+      <Figures of={figures} />
       {problems.map(({ code, fails_dmarc, messages, detail, fix }) => (
         <p key={`${code} ${fails_dmarc}`} class={fails_dmarc ? '' : 'quiet small'}>
           {several(messages, 'message')}: {detail} {fails_dmarc ? <strong>{fix}</strong> : fix}
@@ -87,3 +80,14 @@ function Row({ sender, mark }: { sender: Sender; mark: MarkText | null }) {
     </li>
   )
 }
+
+export const Figures = ({ of, class: extra = '' }: { of: Record<string, string>; class?: string }) => (
+  <dl class={`num ${extra}`}>
+    {Object.entries(of).map(([term, value]) => (
+      <div key={term}>
+        <dt class="quiet small">{term}</dt>
+        <dd>{value}</dd>
+      </div>
+    ))}
+  </dl>
+)

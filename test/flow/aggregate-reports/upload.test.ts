@@ -1,6 +1,6 @@
 /** Uploads: what is stored, whose it is, and when it goes. */
 import { execFile } from 'node:child_process'
-import { writeFileSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { gzipSync } from 'node:zlib'
@@ -63,14 +63,19 @@ test('an upload counts at once and once, its senders get names, and the command 
   expect(namesIn(summary)).toEqual(['mail.acme.example', 'invoicer.example', '203.0.113.66'])
 
   const folder = temporaryDirectory()
-  writeFileSync(join(folder.path, 'all.zip'), archive)
+  for (const name of ['cur', 'new', '.DMARC']) mkdirSync(join(folder.path, name))
+  writeFileSync(join(folder.path, 'dovecot-uidlist'), '3 V1')
+  writeFileSync(join(folder.path, '.DMARC/all.zip'), archive)
   const command = [join(import.meta.dirname, '../../../bin/cli.ts'), 'dmarc', folder.path]
   const env = { MAILSCOUT_DNS: api.dns.address }
   const run = (...flags: string[]) =>
     promisify(execFile)(process.execPath, [...command, ...flags], { env }).catch((error) => error)
   const [json, text] = await Promise.all([run('--json'), run()]).finally(folder.remove)
   expect(JSON.parse(json.stdout).domains).toEqual([summary])
-  expect(text).toMatchObject({ code: 1, stderr: expect.stringContaining('all.zip/c.xml is truncated') })
+  expect(text).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/^.*all.zip\/c.xml is truncated.*\n$/),
+  })
   expect(text.stdout).toMatch(/would have rejected 3 of 50 messages[\s\S]*invoicer.example +7 +0 /)
 
   const period = `first_day=${dateOf(3)}&last_day=${dateOf(0)}`
@@ -177,18 +182,35 @@ test('with several customers, only the address or the operator decides whose a r
     expect(await api.admin`select from ${api.admin(table)} where customer_id = ${acme.id}`).toHaveLength(0)
 })
 
-test("the first customer's domains stay its own when a second customer comes", async () => {
+test('the first customer keeps only its monitored domains when a second one comes', async () => {
   await using api = await startReportsApi()
   const first = await api.customer('First')
-  await upload(api.operator, xml)
+  await first.ask('POST', '/v1/monitors', {
+    name: 'x',
+    kind: 'roundtrip',
+    target: { address: 'x@acme.example' },
+  })
+  const arrive = async (id: string) => {
+    for (const domain of ['acme.example', 'bolt.example'])
+      await upload(api.operator, dmarcXml([], { domain, id }))
+  }
+  await arrive('a')
   await api.customer('Second')
-  for (const domain of ['acme.example', 'new.example'])
-    await upload(api.operator, dmarcXml([], { domain, id: 'b' }))
-  expect(await api.domains()).toMatchObject([
-    { name: 'new.example', customer_id: null },
-    { customer_id: first.id },
-  ])
-  expect((await api.summary()).reports).toBe(2)
+  const [{ id }] = await api.domains(first.ask, '?search=acme')
+  await first.ask('DELETE', `/v1/report-domains/${id}`)
+  await arrive('b')
+  expect(await api.domains(api.operator, '?unassigned=true')).toMatchObject([{ name: 'bolt.example' }])
+  expect((await api.summary('acme.example', '', first.ask)).reports).toBe(1)
+})
+
+test('large reports end a page of the export early', async () => {
+  await using api = await startReportsApi()
+  for (const id of ['a', 'b', 'c']) await upload(api.operator, dmarcXml([server(1)], { id }))
+  await api.admin`update aggregate_reports set records = 15000`
+  const path = `/v1/report-domains/${(await api.domains())[0].id}/reports`
+  const { data, next_cursor } = (await api.operator('GET', path)).body
+  const last = (await api.operator('GET', `${path}?cursor=${next_cursor}`)).body
+  expect([data.length, last.data.length, last.next_cursor]).toEqual([2, 1, null])
 })
 
 test('reports can be exported and deleted, and expire 400 days after they were stored', async () => {
