@@ -51,8 +51,9 @@ const slowFlows = [
 /** Too long for the 20 minutes of `.ci/run`, and about what seldom changes. `npm run test:all` runs them. */
 const long = [
   'test/e2e/{aggregate-reports,dev,reverse-proxy,settings}.test.ts',
-  'test/flow/db/{change-version,replica}.test.ts',
-  'test/flow/recovery/{root-key,serve}.test.ts',
+  'test/flow/config/billing-guide.test.ts',
+  'test/flow/db/{change-version,dial-hosts,pgbouncer,replica}.test.ts',
+  'test/flow/recovery/{demo,root-key,serve,slow-start}.test.ts',
   'test/flow/responder/install-lists.test.ts',
 ]
 
