@@ -233,6 +233,19 @@ test('a TLS report is split by domain, and a policy without one takes it from th
   }
 })
 
+test('the failures of a TLS report are added up by MX and reason, the rarest without their MX', async () => {
+  const report = JSON.parse(json)
+  const [failure] = report.policies[0]['failure-details']
+  report.policies[0]['failure-details'] = Array.from({ length: 1000 }, (_, n) => ({
+    ...failure,
+    'receiving-mx-hostname': `mx${n % 100}.acme.example`,
+  }))
+  expect((await reportIn(JSON.stringify(report)))?.rows).toMatchObject({
+    length: 21,
+    0: { mx: '', sessions: 8000 },
+  })
+})
+
 test('only a signature of the From domain that covers the whole message authenticates it', async () => {
   const zone: DnsTable = { ...keyZone('receiver.example'), ...keyZone('stranger.example') }
   const verify = (mail: Buffer, table = zone) => verifySigner(mail, head.dayMs, tableDns(table))

@@ -1,6 +1,7 @@
 /** Reads SMTP TLS reports (RFC 8460 §4.4). */
 import { jsonError } from '../../../../common/json.ts'
 import { isTlsReason, otherTlsReason } from '../../../core/aggregate-reports/advice.ts'
+import { limitFailures } from '../../../core/aggregate-reports/day.ts'
 import { type Report, sumOf, type TlsFailure } from '../../../core/aggregate-reports/report.ts'
 import { addressOf, countOf, headOf, nameOf, requireDomain, textOf, wordOf } from './fields.ts'
 import { notAReport, Refused } from './refuse.ts'
@@ -67,7 +68,8 @@ function reportOf(report: Fields, domain: string, policies: readonly Fields[]): 
     skipped_records: policies.length - counted.length,
     total: sumOf(counted, ({ passed, failed }) => passed + failed),
     passed: sumOf(counted, ({ passed }) => passed),
-    rows: policies.flatMap((entry) => listOf(entry['failure-details']).flatMap(failureOf)),
+    // Quotas count policies, so the failures of one report must be bounded here.
+    rows: limitFailures(policies.flatMap((entry) => listOf(entry['failure-details']).flatMap(failureOf))),
   }
 }
 
