@@ -16,9 +16,8 @@ const title = 'Report mailbox'
 const about =
   'Mailscout reads DMARC and TLS reports from this mailbox, and never deletes or marks a message. Each ' +
   "domain's page then shows the records to publish."
-const addressHint =
-  'Use a domain whose DNS you control, not gmail.com or outlook.com. With several customers, mail for ' +
-  'name+anything@ must arrive there too'
+const addressHint = 'Use a domain whose DNS you control, not gmail.com or outlook.com'
+const tagHint = '. Mail for name+anything@ must arrive there too, because each customer gets such an address'
 
 export const reportMailboxRow = ({ mailbox, reading }: ReportMailboxStatus): Row => ({
   path: reportMailboxPath,
@@ -29,7 +28,7 @@ export const reportMailboxRow = ({ mailbox, reading }: ReportMailboxStatus): Row
 })
 
 export function ReportMailboxPage({ status: { mailbox } }: { status: ReportMailboxStatus }) {
-  const { api } = useSession()
+  const { api, hasOneCustomer } = useSession()
   const remove = async () => {
     await api.send('DELETE', mailboxRequest)
     location.assign(settingsHref())
@@ -53,7 +52,7 @@ export function ReportMailboxPage({ status: { mailbox } }: { status: ReportMailb
           onDone={() => location.assign(reportDomainHref(''))}
           beside={<Cancel />}
         >
-          <Field name="address" label="E-mail address" hint={addressHint} />
+          <Field name="address" label="E-mail address" hint={addressHint + (hasOneCustomer ? '' : tagHint)} />
           <Field name="imap.host" label="IMAP server" hint="" />
           <LoginMethod prefix="" password={{ hint: 'Many providers require an app password' }} />
           <details class="disclose field-wide">
