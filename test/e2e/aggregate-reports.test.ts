@@ -62,7 +62,6 @@ test.skipIf(chromiumPath === undefined || whyNoDovecot() !== undefined)(
     const browser = await launchChromium(chromiumPath ?? '')
     onTestFinished(() => browser.close())
     const page = await browser.newPage()
-    page.setDefaultTimeout(15_000)
     const see = (text: string | RegExp) => page.getByText(text).first().waitFor()
     const follow = (name: string) => page.getByRole('link', { name }).first().click()
     const press = (name: string) => page.getByRole('button', { name, exact: true }).click()
