@@ -88,12 +88,23 @@ export async function changeSettings(
   return { ...before, ...changed }
 }
 
+/** For an account that is set by a route of its own. Null removes it. */
+export async function saveAccount<Name extends 'mail_account' | 'report_mailbox'>(
+  tx: Tx,
+  actor: Actor,
+  name: Name,
+  account: StoredSettings[Name],
+): Promise<void> {
+  await lockSettings(tx.sql)
+  const before = await readStored(tx)
+  await afterAccountChanges(tx, before, { ...before, [name]: account })
+  await saveSetting(tx.sql, sealSetting(tx.secretKeys(), name, account))
+  await announce(tx.sql, 'settings')
+  await audit(tx, actor, 'settings.change', { id: 'installation' }, { changed: [name] })
+}
+
 /** Drops what belonged to a previous account: its rotated refresh token, and the failures with it. */
-export async function afterAccountChanges(
-  { sql, secretKeys }: Tx,
-  before: StoredSettings,
-  after: StoredSettings,
-) {
+async function afterAccountChanges({ sql, secretKeys }: Tx, before: StoredSettings, after: StoredSettings) {
   for (const name of ['smtp', 'mail_account', 'report_mailbox'] as const)
     if (before[name]?.oauth?.refresh_token !== after[name]?.oauth?.refresh_token)
       await saveSetting(sql, sealSetting(secretKeys(), `${name}_refresh_token`, null))

@@ -2,13 +2,10 @@
 import type { Static } from 'typebox'
 import type { ReportMailbox as Typed } from '../../contract/aggregate-reports/mailbox.ts'
 import { accountOf, type ReportMailbox } from '../../settings/report-mailbox.ts'
-import { sealSetting } from '../../settings/stored.ts'
-import { lockSettings, saveSetting } from '../../store/access/settings.ts'
 import { resetMailbox } from '../../store/aggregate-reports/mailbox.ts'
-import { announce } from '../../store/db/announce.ts'
 import { readAccountSecret } from '../access/account-login.ts'
-import { afterAccountChanges, readStored } from '../access/settings.ts'
-import { type Actor, audit, type Tx } from '../actor.ts'
+import { saveAccount } from '../access/settings.ts'
+import type { Actor, Tx } from '../actor.ts'
 import { completeImap, readAccountCa } from '../fleet/mail-account.ts'
 
 /** Fills in the defaults, and the stored secrets that the request keeps. */
@@ -24,11 +21,6 @@ export function readReportMailbox(typed: Static<typeof Typed>, stored: ReportMai
 
 /** Null removes it. The stored reports stay. */
 export async function saveReportMailbox(tx: Tx, actor: Actor, mailbox: ReportMailbox | null): Promise<void> {
-  await lockSettings(tx.sql)
-  const before = await readStored(tx)
-  await afterAccountChanges(tx, before, { ...before, report_mailbox: mailbox })
-  await saveSetting(tx.sql, sealSetting(tx.secretKeys(), 'report_mailbox', mailbox))
+  await saveAccount(tx, actor, 'report_mailbox', mailbox)
   await resetMailbox(tx.sql, mailbox && accountOf(mailbox))
-  await announce(tx.sql, 'settings')
-  await audit(tx, actor, 'settings.change', { id: 'installation' }, { changed: ['report_mailbox'] })
 }

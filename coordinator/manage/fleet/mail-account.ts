@@ -4,11 +4,10 @@ import { errorMessage } from '../../../common/errors.ts'
 import type { MailAccount as Typed } from '../../contract/fleet/mail-account.ts'
 import type { MailAccount, MailServer } from '../../settings/mail-account.ts'
 import { sealSetting } from '../../settings/stored.ts'
-import { lockSettings, saveSetting } from '../../store/access/settings.ts'
-import { announce } from '../../store/db/announce.ts'
+import { saveSetting } from '../../store/access/settings.ts'
 import { readAccountSecret } from '../access/account-login.ts'
-import { afterAccountChanges, readStored } from '../access/settings.ts'
-import { type Actor, audit, type Tx } from '../actor.ts'
+import { saveAccount } from '../access/settings.ts'
+import type { Actor, Tx } from '../actor.ts'
 import { fieldError } from '../errors.ts'
 import { readCa } from '../monitors/pem.ts'
 
@@ -56,12 +55,7 @@ function completeServer(
 
 /** Null removes it. */
 export async function saveMailAccount(tx: Tx, actor: Actor, account: MailAccount | null): Promise<void> {
-  await lockSettings(tx.sql)
-  const before = await readStored(tx)
-  await afterAccountChanges(tx, before, { ...before, mail_account: account })
-  await saveSetting(tx.sql, sealSetting(tx.secretKeys(), 'mail_account', account))
+  await saveAccount(tx, actor, 'mail_account', account)
   if (account === null)
     await saveSetting(tx.sql, sealSetting(tx.secretKeys(), 'smtp_uses_mail_account', false))
-  await announce(tx.sql, 'settings')
-  await audit(tx, actor, 'settings.change', { id: 'installation' }, { changed: ['mail_account'] })
 }
