@@ -4,7 +4,12 @@ import { addressesToName, sumDay } from '../../core/aggregate-reports/day.ts'
 import { sumOf } from '../../core/aggregate-reports/report.ts'
 import { type SummedDay, saveDays } from '../../store/aggregate-reports/days.ts'
 import { type KnownName, readNames } from '../../store/aggregate-reports/names.ts'
-import { type DayKey, readReports, type StoredReport } from '../../store/aggregate-reports/reports.ts'
+import {
+  type DayKey,
+  keyOfDay,
+  readReports,
+  type StoredReport,
+} from '../../store/aggregate-reports/reports.ts'
 import type { Sql } from '../../store/db/connection.ts'
 
 /** Bounds the memory. */
@@ -15,10 +20,9 @@ export async function sumUpDays(sql: Sql, days: readonly DayKey[], nowMs: number
   const unnamed: string[][] = []
   for (let start = 0; start < days.length; start += daysAtOnce) {
     const keys = days.slice(start, start + daysAtOnce)
-    const keyOf = ({ domain_id, day }: DayKey) => `${domain_id} ${day}`
-    const reportsOf = Map.groupBy(await readReports(sql, keys), keyOf)
+    const reportsOf = Map.groupBy(await readReports(sql, keys), keyOfDay)
     const loaded = keys.map((key) => {
-      const reports = reportsOf.get(keyOf(key)) ?? []
+      const reports = reportsOf.get(keyOfDay(key)) ?? []
       return { key, reports, addresses: addressesToName(reports) }
     })
     const names = await readNames(sql, [...new Set(loaded.flatMap(({ addresses }) => addresses))])

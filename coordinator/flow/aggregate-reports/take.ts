@@ -12,6 +12,7 @@ import { type DomainKey, openReportDomains, readDirectory } from '../../store/ag
 import {
   deleteCopies,
   insertReports,
+  keyOfDay,
   type NewReport,
   readCopies,
 } from '../../store/aggregate-reports/reports.ts'
@@ -98,19 +99,25 @@ export async function storeReports<File extends Arrival>(
 
 type Usable<File> = Item<File> & { report: Report }
 
-async function openDomains<File>(sql: Sql, items: readonly Usable<File>[], customerId: string | null) {
+/** An upload for a customer needs no look-up. */
+async function ownerRule<File>(
+  sql: Sql,
+  items: readonly Usable<File>[],
+  customerId: string | null,
+): Promise<(item: Usable<File>) => Owner[]> {
+  if (customerId !== null) return () => [{ customer_id: customerId, is_assigned: false }]
   const directory = await readDirectory(
     sql,
     [...new Set(items.flatMap(({ message }) => message?.tags ?? []))],
     [...new Set(items.map(({ report }) => report.domain))],
   )
-  const wantedBy = ({ report: { domain: name }, message }: Usable<File>) => {
-    const owners: Owner[] =
-      customerId === null
-        ? ownersOf(name, message?.tags ?? [], directory)
-        : [{ customer_id: customerId, is_assigned: false }]
-    return owners.map((owner) => ({ ...owner, name }))
-  }
+  return ({ report, message }) => ownersOf(report.domain, message?.tags ?? [], directory)
+}
+
+async function openDomains<File>(sql: Sql, items: readonly Usable<File>[], customerId: string | null) {
+  const ownersFor = await ownerRule(sql, items, customerId)
+  const wantedBy = (item: Usable<File>) =>
+    ownersFor(item).map((owner) => ({ ...owner, name: item.report.domain }))
   const keyOf = ({ customer_id, name }: Omit<DomainKey, 'id'>) => `${customer_id} ${name}`
   const opened = await openReportDomains(sql, items.flatMap(wantedBy))
   const byKey = new Map(opened.map((domain) => [keyOf(domain), domain]))
@@ -119,7 +126,7 @@ async function openDomains<File>(sql: Sql, items: readonly Usable<File>[], custo
 
 function daysOf(copies: readonly NewReport[]) {
   const days = copies.map((copy) => ({ domain_id: copy.owner.id, day: dayOf(copy) }))
-  return [...new Map(days.map((key) => [`${key.domain_id} ${key.day}`, key])).values()]
+  return [...new Map(days.map((key) => [keyOfDay(key), key])).values()]
 }
 
 async function storeCopies(sql: Sql, arriving: readonly NewReport[], nowMs: number) {

@@ -8,6 +8,8 @@ import type { DomainKey } from './domains.ts'
 
 export type DayKey = { domain_id: string; day: string }
 
+export const keyOfDay = ({ domain_id, day }: DayKey): string => `${domain_id} ${day}`
+
 export type StoredReport = ReceivedReport & DayKey & { id: string; stored_ms: number }
 export type StoredCopy = Copy & { id: string; domain_id: string }
 export type NewReport = Report & Signed & { id: string; received_ms: number; owner: DomainKey }
