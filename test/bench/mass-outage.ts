@@ -117,7 +117,8 @@ async function addUnrelated({ admin }: Scene, count: number): Promise<string[]> 
     const columns = admin.unsafe(await columnsOf(table))
     for (const id of ids) {
       const target = { address: `scout@${id}.example` }
-      const own = { id, customer_id: id, monitor_id: id, name: id, target, escalation_policy_id: null }
+      const unique = { id, customer_id: id, monitor_id: id, name: id, report_tag: id }
+      const own = { ...unique, target, escalation_policy_id: null }
       await admin`
         insert into ${admin(table)} (${columns}) select ${columns}
         from jsonb_populate_record((select one from ${admin(table)} one limit 1), ${admin.json(own)})`
