@@ -3,7 +3,13 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 
-export const releases = { '0.1': 'b59696a', '0.2': 'dd6dbf4', '0.3': '3b47252a', '0.4': '7580bae1' }
+export const releases = {
+  '0.1': 'b59696a',
+  '0.2': 'dd6dbf4',
+  '0.3': '3b47252a',
+  '0.4': '7580bae1',
+  '0.5': 'fb7c4a3f',
+}
 
 export function checkOutRelease(version: keyof typeof releases, folder: string): string {
   mkdirSync(folder, { recursive: true })

@@ -1,5 +1,5 @@
 /**
- * node test/upgrade/main.ts [0.1|0.2|0.3|0.4]
+ * node test/upgrade/main.ts [RELEASE…]
  *
  * Runs scenario.ts for each release, all at once because they mostly wait. Needs root on Linux. A network
  * namespace keeps all traffic on loopback, and a PID namespace ends every process with its scenario.

@@ -17,8 +17,8 @@ const [version, folder] = process.argv.slice(2) as [Version, string]
 const old = folderOf(version)
 const current = join(import.meta.dirname, '../..')
 const dataDir = join(folder, 'coordinator')
-const bothKinds = ['plain', 'encrypted']
-const backups = { '0.1': [], '0.2': ['plain'], '0.3': bothKinds, '0.4': bothKinds }[version]
+const backups = version === '0.1' ? [] : version === '0.2' ? ['plain'] : ['plain', 'encrypted']
+const demoFile = version < '0.4' ? 'bin/demo.ts' : version === '0.4' ? 'bin/demo-setup.ts' : 'demo/setup.ts'
 const backupFile = (kind: string) => join(folder, `${kind}.backup`)
 const passphrase = (kind: string) =>
   kind === 'encrypted' && { MAILSCOUT_BACKUP_PASSPHRASE: 'a long passphrase' }
@@ -42,7 +42,6 @@ step('the release passes round trips, then alerts of an outage', async () => {
   await installation.startResponder(old, 'customer')
   await installation.startProbes(old, { enroll: true })
   // The release's own demo setup, because the current one uses newer API parameters.
-  const demoFile = version < '0.4' ? 'bin/demo.ts' : 'bin/demo-setup.ts'
   const demo: { setUpMonitor: typeof setUpMonitor } = await import(join(old, demoFile))
   monitorId = await demo.setUpMonitor(api, { host: '127.0.0.1', port: ports.customer })
   apiKey = (await api.post<{ key: string }>('/v1/api-keys', { scope: 'operator' })).key

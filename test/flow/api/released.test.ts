@@ -81,14 +81,6 @@ function breaksBetween(old: Operations, later: Operations): string[] {
   })
 }
 
-/** These differences appear only if a request asks for something that the release did not have. */
-const onlyOnRequest = [
-  // With `reporter_id`, or a reporter's kind of warning.
-  /^\w+ \/v1\/findings\S* 200(\.data\[\])?\.(customer|monitor)_(id|name): type null$/,
-  // With `every_domain`.
-  /^GET \/v1\/monitors\/\{id\}\/responder 200\.config\.addresses: required$/,
-]
-
 const opened = (schema: Json): Json =>
   JSON.parse(JSON.stringify(schema), (name, value) =>
     name === 'additionalProperties' && value === false ? undefined : value,
@@ -98,8 +90,7 @@ describe.each(released)('$version', ({ version, operations }) => {
   test('every operation exists, takes what it took, and returns what it returned', () => {
     // What has changed between two releases, such as that a name must not be blank, cannot be changed back.
     const earlier = breaksBetween(operations, newest)
-    const breaks = breaksBetween(operations, current).filter((one) => !earlier.includes(one))
-    expect(breaks.filter((one) => !onlyOnRequest.some((pattern) => pattern.test(one)))).toEqual([])
+    expect(breaksBetween(operations, current).filter((one) => !earlier.includes(one))).toEqual([])
   })
 
   test('real responses match its schemas', () => {
