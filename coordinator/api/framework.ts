@@ -35,11 +35,23 @@ export function createFramework(context: DatabaseContext): ApiServer {
   return app
 }
 
+type Serializer = (value: unknown) => string
+
+/** By the schema's text. Many routes return the same resource, and compiling is slow. */
+const serializers = new Map<string, Serializer>()
+
+function serializerOf(schema: object): Serializer {
+  const text = JSON.stringify(schema)
+  const serializer = serializers.get(text) ?? fastJsonStringify(schema)
+  serializers.set(text, serializer)
+  return serializer
+}
+
 /** Fastify's own serializer, but compiled on first use like the validators. */
-function serializerCompiler({ schema }: { schema: object }): (value: unknown) => string {
-  let serialize: ((value: unknown) => string) | undefined
+function serializerCompiler({ schema }: { schema: object }): Serializer {
+  let serialize: Serializer | undefined
   return (value) => {
-    serialize ??= fastJsonStringify(schema)
+    serialize ??= serializerOf(schema)
     return serialize(value)
   }
 }
