@@ -205,28 +205,12 @@ class Player {
       }))
     const policy = this.#history.policies.get(monitor.policies[owner] ?? '')
     const answeredMs = acknowledged[owner] ?? Number.POSITIVE_INFINITY
-    const log = this.#outbox.flatMap(({ message, doubts, ...queued }, index) =>
-      message.lines.flatMap(({ subject, kind }): Entry[] =>
-        subject.id === id && queued.owner === owner
-          ? [
-              {
-                ...message.to,
-                ...queued,
-                kind,
-                message_id: String(index),
-                in_doubt: doubts > 0,
-                is_update: message.is_update ?? false,
-              },
-            ]
-          : [],
-      ),
-    )
     return {
       id,
       progress,
       is_new,
       is_edited,
-      log,
+      log: this.#logOf(id, owner),
       windows,
       grace_ms: graceMs,
       maintenance: maintenanceStatus(windows, now),
@@ -260,6 +244,28 @@ class Player {
         monitor_status: to <= now ? 'up' : 'down',
       },
     }
+  }
+
+  #logOf(subjectId: string, owner: string): Entry[] {
+    const log: Entry[] = []
+    for (const [index, queued] of this.#outbox.entries()) {
+      if (queued.owner !== owner) continue
+      const { message, state, written_ms, sent_ms, error, doubts } = queued
+      for (const { subject, kind } of message.lines)
+        if (subject.id === subjectId)
+          log.push({
+            state,
+            written_ms,
+            sent_ms,
+            error,
+            kind,
+            message_id: String(index),
+            in_doubt: doubts > 0,
+            is_update: message.is_update ?? false,
+            ...message.to,
+          })
+    }
+    return log
   }
 
   /** One at a time for each destination, and in order for each incident. */

@@ -42,7 +42,8 @@ export async function emptyDatabase(template = 'template0'): Promise<Omit<TestDa
   const server = inject('databaseServer')
   const name = `mailscout_test_${process.pid}_${++count}`
   const maker = connect(server, adminSession)
-  await maker.unsafe(`create database ${name} template ${template}`)
+  // Twice as fast as the default, which writes every page to the log.
+  await maker.unsafe(`create database ${name} template ${template} strategy file_copy`)
   const address = inDatabase(server, name)
   const admin = connect(address, adminSession)
   return {

@@ -40,6 +40,9 @@ export const makeProbe = (region: string, planned: boolean, phase: number, start
   sequence: null,
 })
 
+/** The coordinator reads even fewer. Without a limit, a story's time would grow with the square of its length. */
+const testsMax = 200
+
 /** The probe's evidence, without its failure domain, link state and other monitors. */
 export const evidenceOf = (
   probe: Probe,
@@ -50,7 +53,8 @@ export const evidenceOf = (
   planned: probe.planned,
   assigned_ms: assignedMs,
   tests: probe.tests
-    .toSorted((a, b) => b.started_ms - a.started_ms)
+    .slice(-testsMax)
+    .sort((a, b) => b.started_ms - a.started_ms)
     .map((test) => ({ ...test, proved_since: probe.proofMs !== null && probe.proofMs >= test.started_ms })),
   overdue: probe.overdue,
   slot_started_ms: probe.slot,

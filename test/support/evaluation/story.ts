@@ -45,10 +45,10 @@ export class Story {
   state: MonitorState
   readonly #setting: Required<Setting>
   readonly #probes: Probe[]
-  #events: { ms: number; order: number; run: () => void }[] = []
+  /** By time, and then in the order in which they were planned. */
+  readonly #events: { ms: number; run: () => void }[] = []
   #nowMs = startMs
   #wakeMs: number | null = null
-  #order = 0
   #observingSinceMs = startMs - 86_400_000
   #tests = 0
   #lateSinceMs: number | null = null
@@ -97,7 +97,7 @@ export class Story {
   until(at: number): this {
     const endMs = startMs + at * 1000
     for (;;) {
-      const event = this.#events.toSorted((a, b) => a.ms - b.ms || a.order - b.order)[0]
+      const [event] = this.#events
       const wakeMs = this.#coordinating(this.#nowMs) ? this.#wakeMs : null
       const nextMs = Math.min(event?.ms ?? Number.POSITIVE_INFINITY, wakeMs ?? Number.POSITIVE_INFINITY)
       if (nextMs > endMs) break
@@ -105,7 +105,7 @@ export class Story {
       this.#nowMs = Math.max(this.#nowMs, nextMs)
       if (!wasCoordinating && this.#coordinating(this.#nowMs)) this.#observingSinceMs = this.#nowMs
       if (event !== undefined && event.ms <= nextMs) {
-        this.#events = this.#events.filter((other) => other !== event)
+        this.#events.shift()
         event.run()
       } else this.evaluate()
     }
@@ -192,7 +192,7 @@ export class Story {
   }
 
   #at(ms: number, run: () => void): void {
-    this.#events.push({ ms, order: ++this.#order, run })
+    this.#events.splice(this.#events.findLastIndex((event) => event.ms <= ms) + 1, 0, { ms, run })
   }
 
   #tell(line: string): void {
